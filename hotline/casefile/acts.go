@@ -10,7 +10,7 @@ import (
 // Act is what people did at one time, however many statements it took. Every screen shows an act as
 // one thing.
 type Act struct {
-	// Statement speaks for the act: the alert of a warning, or the supplement of a correction.
+	// Statement speaks for the act: the alert of a warning, or the main one of a correction.
 	*Statement
 	// Parts holds the detection and assessments behind a warning, or the restatements and
 	// retractions of a correction.
@@ -27,7 +27,7 @@ func (f *File) Acts() (acts []Act) {
 	corrections := map[*Statement]*Correction{}
 	isPart := map[*Statement]bool{}
 	for _, c := range f.corrections {
-		corrections[c.Supplement] = c
+		corrections[c.Main] = c
 		for _, x := range c.Parts()[1:] {
 			isPart[x] = true
 		}
@@ -65,26 +65,25 @@ func foldRecords(acts []Act) []Act {
 }
 
 // Stands reports whether a statement still holds for its readers. That differs from the log's
-// [File.Retracted] in three ways: a corrected report stands, a report falls with its warning, and a
+// [File.Retracted] in three ways: what was corrected stands, a report falls with its warning, and a
 // word on the traffic falls with its request.
 func (f *File) Stands(x *Statement) bool {
-	switch {
-	case IsReport(x.Kind):
-		return f.Withdrawal(x) == nil || f.edits[x.ID] != nil
-	case x.Confirms != 0 && f.Retraction(x.From, x.Re) != nil:
-		return false
+	if IsReport(x.Kind) {
+		return f.endOfWarning(x) == nil && (!f.Retracted(x) || f.edits[x.ID] != nil)
 	}
-	return !f.Retracted(x)
+	if x.Confirms != 0 && f.Retraction(x.From, x.Re) != nil {
+		if q := f.Current(f.byID[x.Re]); q == nil || f.Retracted(q) {
+			return false
+		}
+	}
+	return !f.Retracted(f.Current(x))
 }
-
-// CorrectedBy returns the correction that has replaced a report which still stands, or nil.
-func (f *File) CorrectedBy(id hotline.ID) *Correction { return f.edits[id] }
 
 // WrongIn returns the values in a statement that stands and that have been taken back since,
 // sorted: in a corrected report by its author, and otherwise by the party from which it has them.
 // It lacks those of a correction whose bodies are not all known.
 func (f *File) WrongIn(x *Statement) (values []string) {
-	if f.edits[x.ID] == nil {
+	if f.CorrectedBy(x.ID) == nil {
 		return f.takenBackIn(x)
 	}
 	named := Listed(x.Body)
@@ -92,7 +91,7 @@ func (f *File) WrongIn(x *Statement) (values []string) {
 		named = append(named, row.Target)
 	}
 	for _, c := range f.corrections {
-		if c.Supplement.From == x.From && overlap(c.Supplement.To, x.To) && c.Supplement.Signed() > x.Signed() {
+		if sharesList(c.Main, x) && c.Main.Signed() > x.Signed() {
 			wrong, _ := c.Wrong()
 			values = append(values, wrong...)
 		}
@@ -125,15 +124,15 @@ func (f *File) takenBackIn(x *Statement) []string {
 
 // between returns the statements that two parties have sent each other.
 func (f *File) between(a, b hotline.Party) []*Statement {
-	return f.filter(func(x *Statement) bool {
-		return x.From == a && slices.Contains(x.To, b) || x.From == b && slices.Contains(x.To, a)
-	})
+	list := slices.Concat(f.line(a, b).all, f.line(b, a).all)
+	slices.SortFunc(list, inLogOrder)
+	return list
 }
 
 // Blamed returns what the statements of an attack list and have not taken back, sorted. A copy
 // falls with its original, unless the victim says that the traffic continues.
 func (f *File) Blamed(a *Attack) (values []string) {
-	for _, x := range f.between(a.Victim, a.To) {
+	for _, x := range f.between(a.Victim, a.Other) {
 		if f.Withdrawal(x) != nil {
 			continue
 		}
@@ -150,7 +149,7 @@ func (f *File) Blamed(a *Attack) (values []string) {
 // victim, or as the third state that reported it.
 func (f *File) Beginnings(p hotline.Party) (list []*Statement) {
 	for _, a := range f.Attacks() {
-		adds := a.Victim == p && f.line(p, a.To).alerts == nil || a.To == p && a.Report != nil
+		adds := a.Victim == p && f.line(p, a.Other).alerts == nil || a.Other == p && a.Report != nil
 		if adds && !slices.Contains(list, a.Began) {
 			list = append(list, a.Began)
 		}

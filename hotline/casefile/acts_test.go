@@ -69,7 +69,7 @@ func TestTrailHasSeveralSteps(t *testing.T) {
 		got = append(got, s.Do)
 	}
 	if !slices.Equal(got, []Action{LookAgain, CorrectOnward}) || first.Steps(v)[0].Do != LookAgain ||
-		!slices.Equal(first.Further(v), onward.To) {
-		t.Errorf("steps %q, further %q", got, first.Further(v))
+		!slices.Equal(first.further(v), onward.To) {
+		t.Errorf("steps %q, further %q", got, first.further(v))
 	}
 }

@@ -10,78 +10,118 @@ import (
 // Attack is the harmful traffic that two parties write about in a case: the asker and the asked,
 // the warned and the warner, or the addressee and the author of a third state's report.
 //
-// It begins with a warning, a request to stop, such a report, or a victim's word that traffic
-// continues. It goes on until there is evidence for one of the four values of [End]. A reply is no
-// such evidence: it changes only State and who must act. An end no longer counts once the warner or
-// the third state has seen the attack again.
+// Statements become events (events.go), events change this state (table.go), and every list, form,
+// page and count reads the state.
+//
+//	event                                     Traffic becomes     Answer becomes
+//	------------------------------------------------------------------------------------------
+//	the first warning or report               Reported, unless
+//	                                          it is Seen
+//	after an end, its author gives a new      Reported
+//	source, later traffic or a worse state
+//	its author says "ended", or gives a       ReportedEnded, if
+//	final report                              it is Reported
+//	the victim asks to stop                   Seen                Awaited
+//	the victim says "continues", or adds      Seen                Disputed, if there is one
+//	traffic after the last answer and end
+//	before the end, the victim adds a new     Seen                Awaited, if it has asked
+//	source with older times
+//	the victim says "ended"                   Ended               none
+//	a reply to the newest request to stop                         its outcome, while Seen
+//	a correction                              (only the sources change)
+//	any other retraction                      (as if the statement had not been made)
+//
+// A request's confirmations fall with it. Phrases stay while their author is warned, or has another
+// inquiry. The first row that fits says who must act:
+//
+//	it has ended, or was taken back           nobody
+//	only a third state has reported it        the victim: MoveAsk, or MoveStop if it is the origin
+//	Declined, even if Disputed                the victim: MoveDecide
+//	Seen without an answer; Disputed; or      the other state: MoveStop
+//	LeadsOn in an interim reply
+//	any other answer                          the victim: MoveConfirm
+//	Reported by a warner                      the warner: MoveReport
+//
+// So nothing that the other state says ends an attack which the victim sees, fresh traffic brings
+// any attack back, and somebody must act in each one that goes on.
 type Attack struct {
-	// Word names the pair, and holds the victim's last word and its newest request to stop.
-	Word
-	// Origins holds the states from which the traffic is said to come. That is To, unless To has
+	// Other is the party that has warned Victim, was asked by it, or has reported to it.
+	Victim, Other hotline.Party
+	// Origins holds the states from which the traffic is said to come. That is Other, unless it has
 	// only reported it. It is empty if that report cannot be read.
 	Origins []hotline.Party
-	// Began is the first statement that began the attack, even if it is retracted.
-	Began *Statement
-	// Report is To's newest report as a third state. It is nil unless nothing else began the
-	// attack.
-	Report *Statement
-	// Reports holds all that To has reported and that stands, in the order of signing: its reports,
-	// and each information that adds a source. It is nil if Report is.
-	Reports []*Statement
 	// PassedOn is set if Victim only passes on another state's request, and so is no victim itself.
 	PassedOn bool
+	// Urgency is the highest precedence of the warnings, requests and complaints that stand.
+	Urgency hotline.Precedence
 
-	// State says what Last says. Both keep their values after the attack has ended.
-	State AttackState
-	Last  *Statement
+	Began  *Statement // the first statement that began the attack, even if it is retracted
+	Report *Statement // Other's newest as a third state; nil if anything else has begun the attack
+	About  *Statement // the victim's inquiry, if one stands, and otherwise the warning or report
+	// Lists holds the warnings, reports, requests to stop and additions that are not retracted, in
+	// the order of signing.
+	Lists []*Statement
 
-	// End is empty while the attack goes on. EndedBy is its evidence, or nil for [EndNotConfirmed].
-	End     End
-	EndedBy *Statement
-	// MayResume is set if a statement after the end was not read, and could bring the attack back.
-	MayResume bool
+	Traffic Traffic
+	Last    *Statement // the newest that has changed the traffic or the answer
+	Resumed bool       // it was Reported again after an end
+	// MayResume is set after an end if a body that was not read could undo it.
+	MayResume  bool
+	LifeAtRisk *Statement // has said so since the last end; or nil
+
+	// Says is what the victim has last said of the traffic, in Word. It is 0 if the victim has said
+	// nothing, or has asked to stop since it reported the end. That report is then FormerEnd.
+	Says            hotline.Confirmation
+	Word, FormerEnd *Statement
+	Unread          int // the victim's newer statements that may hold a phrase, and were not read
+
+	Stop     *Request // the victim's newest request to stop that stands, or nil
+	Answer   Answer
+	Reply    *Statement // gives Answer; nil while there is none or it is Awaited
+	Disputed bool       // the victim has seen the traffic since Reply
+	Trail    *Statement // the newest reply which says that the trail leads on, or nil
 
 	// Movers must make Move next. Both are zero after the end.
 	Movers []hotline.Party
 	Move   Move
+
+	History // empty if the victim has never asked to stop
+
+	isVictim            bool       // see pairReader.findRole
+	maySee              bool       // a body of the victim was not read, and may name traffic
+	answerable          []*Request // the newest request to stop, and the corrections since
+	answeredAt, endedAt hotline.Time
 }
 
-// AttackState is the last news of an attack.
-type AttackState string
+// Traffic is what is known of the traffic of an attack. It is empty if no attack has begun.
+type Traffic string
 
-// The states of an attack. All from SaidStopped on are replies to a request to stop.
+// An attack goes on with the first three of these.
 const (
-	Warned      AttackState = "warned"
-	Reported    AttackState = "reported" // by a third state
-	Asked       AttackState = "asked"
-	StillSeen   AttackState = "continues" // by the victim's word
-	Resumed     AttackState = "resumed"   // after an end, by the word of whoever reported it
-	SaidStopped AttackState = "stopped"
-	NotFound    AttackState = "not-found"
-	NotOurs     AttackState = "not-ours"
-	LeadsOn     AttackState = "leads-on"
-	Declined    AttackState = "declined"
-	Answered    AttackState = "answered" // a last reply that gives no result
+	Reported Traffic = "reported" // by a warner or a third state
+	Seen     Traffic = "seen"     // by the victim
+	// Unclear replaces an end beside an unread message of the victim, which may be a complaint.
+	Unclear Traffic = "unclear"
+
+	Ended         Traffic = "ended"          // by the victim's word
+	ReportedEnded Traffic = "reported-ended" // by the word of whoever reported it
+	TakenBack     Traffic = "taken-back"     // the authors have retracted all that began it
+	// EndNotConfirmed means that no duty runs, and nobody has written for [Silence].
+	EndNotConfirmed Traffic = "not-confirmed"
 )
 
-var resultStates = map[hotline.Result]AttackState{hotline.ResultDone: SaidStopped, hotline.ResultNotFound: NotFound,
-	hotline.ResultNotOurs: NotOurs, hotline.ResultLeadsOn: LeadsOn, hotline.ResultRefused: Declined}
+// Answer is what a state has said to a request to stop. It is empty if none is awaited.
+type Answer string
 
-// End is a way in which an attack leaves the lists. There is no other.
-type End string
-
-// The ends of an attack.
+// The answers to a request to stop.
 const (
-	// Ended is the victim's word, after which it has not asked or complained.
-	Ended End = "ended"
-	// ReportedEnded is the word of whoever reported the attack, in a final report or as the state
-	// "ended". It counts only if the victim has never asked or spoken, or if it ends what was
-	// [Resumed].
-	ReportedEnded End = "reported-ended"
-	// TakenBack means that the authors have retracted all that began the attack.
-	TakenBack End = "taken-back"
-	// EndNotConfirmed means that no duty runs, and nobody has written for [Silence].
-	EndNotConfirmed End = "not-confirmed"
+	Awaited     Answer = "awaited"
+	SaidStopped Answer = "stopped"
+	NotFound    Answer = "not-found"
+	NotOurs     Answer = "not-ours"
+	LeadsOn     Answer = "leads-on"
+	Declined    Answer = "declined"
+	NoResult    Answer = "answered" // a last reply that gives none
 )
 
 // Move is what an attack needs next.
@@ -98,25 +138,29 @@ const (
 )
 
 // GoesOn reports whether the attack belongs on the lists.
-func (a *Attack) GoesOn() bool { return a.End == "" }
+func (a *Attack) GoesOn() bool {
+	return a.Traffic == Reported || a.Traffic == Seen || a.Traffic == Unclear
+}
 
 // Peer returns the other party of the pair.
 func (a *Attack) Peer(self hotline.Party) hotline.Party {
 	if a.Victim == self {
-		return a.To
+		return a.Other
 	}
 	return a.Victim
 }
 
 // Gravity says how much a reader would miss the attack: 0 after its end, then 1, 2 if a state has
-// declined to stop it, and 3 while its victim says that it continues.
+// declined to stop it, 3 while its victim says that it continues, and 4 if life is at risk.
 func (a *Attack) Gravity() int {
 	switch {
 	case !a.GoesOn():
 		return 0
+	case a.LifeAtRisk != nil:
+		return 4
 	case a.Says == hotline.TrafficContinues:
 		return 3
-	case a.State == Declined:
+	case a.Answer == Declined:
 		return 2
 	}
 	return 1
@@ -125,23 +169,17 @@ func (a *Attack) Gravity() int {
 // IsCalmFor reports whether a party that was asked to stop has done its part, and the asker has not
 // objected since.
 func (a *Attack) IsCalmFor(p hotline.Party) bool {
-	return p == a.To && a.Move == MoveConfirm && (a.State == SaidStopped || a.State == NotOurs || a.State == LeadsOn)
+	return p == a.Other && a.Move == MoveConfirm && a.LifeAtRisk == nil &&
+		(a.Answer == SaidStopped || a.Answer == NotOurs || a.Answer == LeadsOn)
 }
 
 // Attacks returns all attacks of the case, ended ones too, in the order in which they began. It
 // uses only the statements: silence ends none, and other cases play no part.
 func (f *File) Attacks() (list []Attack) {
-	if len(f.Statements) == 0 || f.Opening().Status == hotline.Test {
-		return nil
-	}
-	for _, e := range f.gatherEvidence() {
-		a := f.attackOf(e)
-		a.End, a.EndedBy = f.endOf(&a, e)
-		f.reviewEnd(&a, e)
-		if a.GoesOn() {
-			a.Movers, a.Move = a.nextMove()
+	for _, a := range f.pairs {
+		if a.Began != nil && f.Opening().Status != hotline.Test {
+			list = append(list, *a)
 		}
-		list = append(list, a)
 	}
 	return list
 }
@@ -149,14 +187,14 @@ func (f *File) Attacks() (list []Attack) {
 // AttacksFor returns the attacks of the case as one party's desk has them, ended ones too.
 // dutyRuns says whether that party's ledger has an open duty in the case.
 func (f *File) AttacksFor(v Viewpoint, dutyRuns bool) []Attack {
-	list := slices.DeleteFunc(f.Attacks(), func(a Attack) bool { return a.Victim != v.Self && a.To != v.Self })
+	list := slices.DeleteFunc(f.Attacks(), func(a Attack) bool { return a.Victim != v.Self && a.Other != v.Self })
 	for n := range list {
 		switch a := &list[n]; {
 		case !a.GoesOn():
 		case !dutyRuns && f.isSilent(v.Now):
-			a.End, a.Movers, a.Move = EndNotConfirmed, nil, ""
-		case a.To == v.Self:
-			if further := f.Further(v); further != nil {
+			a.Traffic, a.Movers, a.Move = EndNotConfirmed, nil, ""
+		case a.Other == v.Self:
+			if further := f.further(v); further != nil {
 				a.Movers, a.Move = further, MoveStop
 			}
 		}
@@ -168,261 +206,79 @@ func (f *File) isSilent(now hotline.Time) bool {
 	return now > f.Statements[len(f.Statements)-1].Time+Silence
 }
 
-// evidence is what the statements between a victim and another party say of one attack.
-type evidence struct {
-	victim, other hotline.Party
-	first         *Statement // that began it
-	stands        bool       // something that began it is not retracted
-	retraction    *Statement // the newest of something that began it
-	direct        bool       // something other than a third state's report began it
-
-	// told holds what the other party may have said of the traffic, retracted statements too.
-	told []*Statement
-
-	// The newest statements of the other party that stand.
-	report         *Statement // as a third state
-	stateOfWarning *Statement // a report on its warning that gives the state of the event
-	stateOfReport  *Statement // a third state's report or an information that gives it
+// Between returns the state between a victim and another party, even if no attack has begun. The
+// caller must not change it.
+func (f *File) Between(victim, other hotline.Party) *Attack {
+	if a := f.pairOf[direction{victim, other}]; a != nil {
+		return a
+	}
+	return &Attack{Victim: victim, Other: other}
 }
 
-// gatherEvidence returns the evidence of each pair whose attack has begun, in that order.
-func (f *File) gatherEvidence() (begun []*evidence) {
-	pairs := map[direction]*evidence{}
-	of := func(victim, other hotline.Party) *evidence {
-		d := direction{victim, other}
-		if pairs[d] == nil {
-			pairs[d] = &evidence{victim: victim, other: other}
-		}
-		return pairs[d]
-	}
-	begin := func(e *evidence, x *Statement) {
-		if e.first == nil {
-			e.first = x
-			begun = append(begun, e)
-		}
-		e.direct = e.direct || x.Kind != hotline.KindThirdPartyReport
-		if by := cmp.Or(f.Retraction(x.From, x.ID), f.Retraction(x.From, x.Re)); f.Retracted(x) || !f.Stands(x) {
-			e.retraction = newer(e.retraction, by)
-		} else {
-			e.stands = true
+// Words returns the state of each pair with self in which a victim's word counts against the other
+// party. That needs only a question, but a third state's report is not enough. Those in which the
+// traffic continues come first.
+func (f *File) Words(self hotline.Party) (list []Attack) {
+	for _, a := range f.pairs {
+		if (a.Victim == self || a.Other == self) && (a.isVictim || a.Word != nil && a.Report == nil) {
+			list = append(list, *a)
 		}
 	}
-	for _, x := range f.Statements {
-		givesState := stateIn(x.Body) != 0 && f.Withdrawal(x) == nil
-		for _, to := range x.To {
-			if IsAlert(x.Kind) || x.Kind == hotline.KindThirdPartyReport {
-				begin(of(to, x.From), x)
-			} else if f.complains(x, to) {
-				begin(of(x.From, to), x)
-			}
-			if givesState || x.Kind == hotline.KindThirdPartyReport && !f.Retracted(x) {
-				of(to, x.From).hear(x)
-			}
-			if IsReport(x.Kind) || addsToReport(x) {
-				e := of(to, x.From)
-				e.told = append(e.told, x)
-			}
-		}
-	}
-	return begun
-}
-
-// addsToReport reports whether a statement is one by which a third state can name sources.
-func addsToReport(x *Statement) bool {
-	return x.Kind == hotline.KindThirdPartyReport || x.Kind == hotline.KindInformation && x.Says() == 0
-}
-
-// reportsIn returns the value of [Attack.Reports].
-func (f *File) reportsIn(e *evidence) (list []*Statement) {
-	for _, x := range e.told {
-		if addsToReport(x) && !f.Retracted(x) && (x.Kind == hotline.KindThirdPartyReport || len(Listed(x.Body)) > 0) {
-			list = append(list, x)
-		}
-	}
-	slices.SortStableFunc(list, inIssuedOrder)
+	rank := map[hotline.Confirmation]int{hotline.TrafficContinues: -1}
+	slices.SortFunc(list, func(a, b Attack) int {
+		return cmp.Or(rank[a.Says]-rank[b.Says], cmp.Compare(a.Victim, b.Victim), cmp.Compare(a.Other, b.Other))
+	})
 	return list
 }
 
-// complains reports whether a statement asks a party to stop, or tells it that traffic continues.
-func (f *File) complains(x *Statement, to hotline.Party) bool {
-	return x.Kind == hotline.KindInquiry && slices.Contains(x.Requests, hotline.RequestStop) ||
-		x.Says() == hotline.TrafficContinues && (x.Confirms != 0 || f.isVictim(x.From, to))
+// Known reports whether Says can be shown. That the traffic continues stays the last word that was
+// read, but an end that may be outdated is no all-clear.
+func (a *Attack) Known() bool {
+	return a.Says == hotline.TrafficContinues || a.Says == hotline.TrafficEnded && a.Unread == 0
 }
 
-// hear notes a statement of the other party that stands.
-func (e *evidence) hear(x *Statement) {
-	if x.Kind == hotline.KindThirdPartyReport {
-		e.report = newer(e.report, x)
-	}
-	switch {
-	case stateIn(x.Body) == 0:
-	case IsReport(x.Kind):
-		e.stateOfWarning = newer(e.stateOfWarning, x)
-	default:
-		e.stateOfReport = newer(e.stateOfReport, x)
-	}
+// Sealed reports whether the victim says that the traffic continues, and no auditor can see that it
+// wants anything.
+func (a *Attack) Sealed() bool {
+	return a.Says == hotline.TrafficContinues && a.Word.Confirms == 0 && a.Stop == nil
 }
 
-// attackOf returns an attack with its state, but without its end and its next move.
-func (f *File) attackOf(e *evidence) Attack {
-	a := Attack{Word: f.WordOf(e.victim, e.other), Origins: []hotline.Party{e.other}, Began: e.first,
-		PassedOn: !f.Origin(e.victim).IsZero(), State: Warned, Last: cmp.Or(f.line(e.other, e.victim).alert, e.first)}
-	if !e.direct {
-		a.Report, a.Reports = cmp.Or(e.report, e.first), f.reportsIn(e)
-		a.Word, a.Origins = f.wordToReporter(e.victim, a.Report), originsIn(a.Report, e.victim)
-	}
-	switch {
-	case a.Says == hotline.TrafficContinues:
-		a.State, a.Last = StillSeen, a.Statement
-	case a.Stop != nil:
-		a.State, a.Last = Asked, a.Stop.Statement
-	case a.Last.Kind == hotline.KindThirdPartyReport:
-		a.State, a.Last = Reported, cmp.Or(e.report, a.Last)
-		if n := len(a.Reports); n > 0 {
-			a.Last = a.Reports[n-1]
-		}
-	case !IsAlert(a.Last.Kind):
-		a.State = Asked // and retracted since
-	}
-	if state, reply := a.Reply(); reply.position() > a.Last.position() {
-		a.State, a.Last = state, reply
-	}
-	return a
-}
-
-// Reply returns the reply that counts to the victim's newest request to stop, and what it says. It
-// returns nil while there is neither a result nor a last answer.
-func (a *Attack) Reply() (AttackState, *Statement) {
-	if a.Stop == nil {
-		return "", nil
-	}
-	result, reply := a.Stop.Result(hotline.RequestStop)
-	switch {
-	case reply != nil:
-		return resultStates[result], reply
-	case !a.Stop.Concluded():
-		return "", nil
-	case a.Stop.Answer.Disposition == hotline.Denied:
-		return Declined, a.Stop.Answer
-	}
-	return Answered, a.Stop.Answer
-}
-
-// wordToReporter returns what the addressee of a third state's report has told its author of the
-// traffic. [File.Words] lacks it, because it is no complaint against that author.
-func (f *File) wordToReporter(victim hotline.Party, report *Statement) Word {
-	w := Word{Victim: victim, To: report.From, About: report}
-	written := f.filter(func(x *Statement) bool {
-		return x.From == victim && slices.Contains(x.To, w.To) && MayHoldPhrase(x.Kind) && f.Stands(x)
-	})
-	for _, x := range slices.SortedStableFunc(slices.Values(written), inIssuedOrder) {
-		if x.Says() != 0 {
-			w.Says, w.Statement, w.Unread = x.Says(), x, 0
-		} else if !x.Read {
-			w.Unread++
+// Says returns what a statement says of the traffic as the word of a victim, or 0.
+func (f *File) Says(x *Statement) hotline.Confirmation {
+	for _, to := range x.To {
+		if a := f.Between(x.From, to); a.isVictim && a.Word == x {
+			return a.Says
+		} else if a.isVictim && !f.correcting[x] {
+			return x.Says()
 		}
 	}
-	w.Unknown = w.Unread > 0
-	return w
+	return x.Confirms
 }
 
-// originsIn returns the states that a third state's report concerns. Its addressee is one of them
-// only if it names no other.
-func originsIn(report *Statement, addressee hotline.Party) []hotline.Party {
-	b, ok := report.Body.(*hotline.ThirdPartyReport)
-	if !ok {
-		return nil
-	}
-	if len(b.Concerned) == 1 {
-		return b.Concerned
-	}
-	return slices.DeleteFunc(slices.Clone(b.Concerned), func(p hotline.Party) bool { return p == addressee })
-}
-
-// endOf returns how the statements end an attack, if they do. A message of the victim that could
-// not be read may be a complaint, so nobody's word ends an attack beside one.
-func (f *File) endOf(a *Attack, e *evidence) (End, *Statement) {
-	switch {
-	case !e.stands && a.Says != hotline.TrafficContinues:
-		return TakenBack, e.retraction
-	case a.Unknown:
-		return "", nil
-	case a.Says == hotline.TrafficEnded:
-		return Ended, a.Statement
-	case a.Says != 0 || a.Stop != nil:
-		return "", nil
-	}
-	var by *Statement
-	if l := f.line(a.To, a.Victim); l.alert != nil {
-		if by = cmp.Or(l.final, ifEnded(e.stateOfWarning)); by == nil {
-			return "", nil
+// OutdatedBy returns the first request to stop with which a victim has gone back on x, its word to
+// a party that the traffic has ended. It returns nil if there is none, or x says something else.
+func (f *File) OutdatedBy(x *Statement, to hotline.Party) *Statement {
+	for _, c := range f.Between(x.From, to).Changes {
+		if q := c.Statement; c.Kind == ChangeAsked && f.Stands(q) && x.Says() == hotline.TrafficEnded && inIssuedOrder(x, q) < 0 {
+			return q
 		}
 	}
-	if e.report != nil {
-		by = ifEnded(e.stateOfReport)
-	}
-	if by == nil {
-		return "", nil
-	}
-	return ReportedEnded, by
+	return nil
 }
 
-// The first and the last code for the state of an event. Between them is "contained".
-const stateOngoing, stateEnded = 1, 3
-
-// ifEnded returns a report if it calls its event ended, and otherwise nil.
-func ifEnded(x *Statement) *Statement {
-	if x == nil || stateIn(x.Body) != stateEnded {
-		return nil
+// Confirmable returns the victim's inquiry about which the ledger takes a confirmation, or nil.
+// That needs a reply, even one that was retracted.
+func (f *File) Confirmable(victim, to hotline.Party) *Statement {
+	if q := f.request(f.Between(victim, to).About, to); q != nil && q.Answers != nil {
+		return q.Statement
 	}
-	return x
+	return nil
 }
 
-// stateIn returns the state of the event in a body, or 0.
-func stateIn(b hotline.Body) uint8 {
-	switch b := b.(type) {
-	case *hotline.Progress:
-		return b.State
-	case *hotline.Information:
-		return cmp.Or(b.Facts, new(hotline.Facts)).State
-	}
-	return factsIn(b).State
-}
-
-// nextMove returns who must act in an attack that goes on, and how.
-func (a *Attack) nextMove() ([]hotline.Party, Move) {
-	victim, other := []hotline.Party{a.Victim}, []hotline.Party{a.To}
-	switch {
-	case a.Report != nil && slices.Contains(a.Origins, a.Victim):
-		return victim, MoveStop
-	case a.Report != nil || a.State == Reported:
-		return victim, MoveAsk
-	case a.State == Warned || a.State == Resumed:
-		return other, MoveReport
-	case a.State == Asked || a.State == StillSeen || a.State == LeadsOn && !a.Stop.Concluded():
-		return other, MoveStop
-	case a.State == Declined:
-		return victim, MoveDecide
-	}
-	return victim, MoveConfirm
-}
-
-// Sources returns the addresses and networks that a third state has reported, or else those of the
-// victim's requests to stop that stand, sorted.
+// Sources returns the addresses, networks and indicators in Lists, sorted.
 func (a *Attack) Sources() (values []string) {
-	if a.Report != nil {
-		for _, x := range a.Reports {
-			values = append(values, Listed(x.Body)...)
-		}
-		return sortedSet(values)
-	}
-	if a.Stop == nil {
-		return nil
-	}
-	for _, x := range a.Stop.file.line(a.Victim, a.To).stops {
-		if q, ok := x.Body.(*hotline.Inquiry); ok {
-			values = slices.Concat(values, Listed(q), q.Indicators, q.Networks)
-		}
+	for _, x := range a.Lists {
+		values = append(values, x.listed...)
 	}
 	return sortedSet(values)
 }
@@ -443,7 +299,7 @@ func (a *Attack) IsTakenUpBy(others []Attack) bool {
 			continue
 		}
 		for _, s := range b.Sources() {
-			if b.GoesOn() || b.End == Ended && b.EndedBy.Time > open[s] {
+			if b.GoesOn() || b.Traffic == Ended && b.Last.Time > open[s] {
 				delete(open, s)
 			}
 		}
@@ -455,23 +311,23 @@ func (a *Attack) IsTakenUpBy(others []Attack) bool {
 // complaint, or a last word that names no source, speaks of all.
 func (a *Attack) lastSeen() map[string]hotline.Time {
 	var all hotline.Time
-	if a.State == StillSeen || len(Listed(a.Last.Body)) == 0 {
+	if a.Says == hotline.TrafficContinues || a.GoesOn() && len(a.Last.listed) == 0 {
 		all = a.Last.Time
 	}
 	seen := map[string]hotline.Time{}
-	for _, x := range a.Reports {
-		for _, s := range Listed(x.Body) {
+	for _, x := range a.Lists {
+		for _, s := range x.listed {
 			seen[s] = max(seen[s], x.Time, all)
 		}
 	}
 	return seen
 }
 
-// Further returns the parties to which a party has passed on a request of this case, and whose last
+// further returns the parties to which a party has passed on a request of this case, and whose last
 // answer is still to come.
-func (f *File) Further(v Viewpoint) (parties []hotline.Party) {
+func (f *File) further(v Viewpoint) (parties []hotline.Party) {
 	for _, further := range v.Linked {
-		if received := f.byID[further.Origin(v.Self)]; received == nil || f.Retracted(received) {
+		if received := f.byID[further.Origin(v.Self)]; received == nil || !f.Stands(received) {
 			continue
 		}
 		for _, q := range further.requestsOf[further.ID.ID] {

@@ -19,6 +19,15 @@ func victimSays(id byte, says hotline.Confirmation) Statement {
 	return x
 }
 
+// victimAdds is XB's information about traffic that it has seen at a time.
+func victimAdds(id byte, source string, seen hotline.Time) Statement {
+	x := said(id, "XB", hotline.KindInformation, 0, hotline.Time(id))
+	x.Body, x.Read = &hotline.Information{Traffic: &hotline.Traffic{Rows: []hotline.TrafficRow{{Source: source, First: seen}}}}, true
+	return x
+}
+
+const stateOngoing = 1
+
 // thirdReport is XA's report to XB of an attack from XC.
 func thirdReport(id byte, state uint8, sources ...string) Statement {
 	x := said(id, "XA", hotline.KindThirdPartyReport, 0, hotline.Time(id))
@@ -32,38 +41,66 @@ func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
 	alert, final := said(1, "XA", hotline.KindAlert, 0, 1), said(2, "XA", hotline.KindFinal, 1, 2)
 	over := said(2, "XA", hotline.KindProgress, 1, 2)
 	over.Body = &hotline.Progress{State: stateEnded}
-	stop, report, unread := requestToStop(3), thirdReport(1, 1), said(6, "XB", hotline.KindText, 0, 6)
+	stop, report, unread := requestToStop(3, "a"), thirdReport(1, 1), said(6, "XB", hotline.KindText, 0, 6)
 	reply := func(result hotline.Result) Statement {
 		x := said(4, "XA", hotline.KindReply, 3, 4)
 		x.Disposition, x.Outcomes = hotline.Conclusive, []hotline.Outcome{{Request: hotline.RequestStop, Result: result}}
 		return x
 	}
 	done := reply(hotline.ResultDone)
+	refused, postDated := reply(hotline.ResultRefused), done
+	postDated.Issued = 99
+	goesOn, hasEnded := victimSays(5, continues), victimSays(5, ended)
+	corrected := func(list ...Statement) []Statement {
+		return append(list, requestToStop(8, "b"), said(9, "XB", hotline.KindRetract, 3, 8))
+	}
+	confirmed := said(5, "XB", hotline.KindInformation, 3, 5)
+	confirmed.Confirms = continues
+	dropsStop := corrected(stop) // as a desk of version 0.8 may
+	dropsStop[1].Requests = []hotline.Request{hotline.RequestPreserve}
 	for name, c := range map[string]struct {
-		list  []Statement
-		state AttackState
-		end   End
-		mover hotline.Party
+		list    []Statement
+		traffic Traffic
+		answer  Answer
+		mover   hotline.Party
+		claim   ChangeKind
 	}{
-		"a warning":            {[]Statement{alert}, Warned, "", "XA"},
-		"its final report":     {[]Statement{alert, final}, Warned, ReportedEnded, ""},
-		"the state ended":      {[]Statement{alert, over}, Warned, ReportedEnded, ""},
-		"an unread message":    {[]Statement{alert, final, unread}, Warned, "", "XA"},
-		"the victim's end":     {[]Statement{alert, victimSays(5, ended)}, Warned, Ended, ""},
-		"still seen":           {[]Statement{alert, final, victimSays(5, continues)}, StillSeen, "", "XA"},
-		"warning retracted":    {[]Statement{alert, said(2, "XA", hotline.KindRetract, 1, 2)}, Warned, TakenBack, ""},
-		"asked, and retracted": {[]Statement{alert, stop, said(4, "XA", hotline.KindRetract, 1, 4)}, Asked, "", "XA"},
-		"request retracted":    {[]Statement{stop, said(4, "XB", hotline.KindRetract, 3, 4)}, Asked, TakenBack, ""},
-		"asked after the end":  {[]Statement{alert, victimSays(2, ended), stop}, Asked, "", "XA"},
-		"done":                 {[]Statement{alert, final, stop, done}, SaidStopped, "", "XB"},
-		"done, and objected":   {[]Statement{stop, done, victimSays(5, continues)}, StillSeen, "", "XA"},
-		"done, and confirmed":  {[]Statement{stop, done, victimSays(5, ended)}, SaidStopped, Ended, ""},
-		"declined":             {[]Statement{stop, reply(hotline.ResultRefused)}, Declined, "", "XB"},
-		"not found":            {[]Statement{stop, reply(hotline.ResultNotFound)}, NotFound, "", "XB"},
-		"a third state":        {[]Statement{report}, Reported, "", "XB"},
-		"its end":              {[]Statement{report, thirdReport(2, stateEnded)}, Reported, ReportedEnded, ""},
-		"its end, still seen":  {[]Statement{thirdReport(1, stateEnded), victimSays(5, continues)}, StillSeen, "", "XB"},
-		"the end told to it":   {[]Statement{report, victimSays(5, ended)}, Reported, Ended, ""},
+		"a warning":               {[]Statement{alert}, Reported, "", "XA", 0},
+		"its final report":        {[]Statement{alert, final}, ReportedEnded, "", "", 0},
+		"the state ended":         {[]Statement{alert, over}, ReportedEnded, "", "", 0},
+		"an unread message":       {[]Statement{alert, final, unread}, Unclear, "", "XA", 0},
+		"the victim's end":        {[]Statement{alert, hasEnded}, Ended, "", "", 0},
+		"still seen":              {[]Statement{alert, final, goesOn}, Seen, "", "XA", 0},
+		"warning retracted":       {[]Statement{alert, said(2, "XA", hotline.KindRetract, 1, 2)}, TakenBack, "", "", 0},
+		"asked, and retracted":    {[]Statement{alert, stop, said(4, "XA", hotline.KindRetract, 1, 4)}, Seen, Awaited, "XA", 0},
+		"request retracted":       {[]Statement{stop, said(4, "XB", hotline.KindRetract, 3, 4)}, TakenBack, "", "", 0},
+		"asked after the end":     {[]Statement{alert, victimSays(2, ended), stop}, Seen, Awaited, "XA", ChangeRelapse},
+		"done":                    {[]Statement{alert, final, stop, done}, Seen, SaidStopped, "XB", 0},
+		"done, and objected":      {[]Statement{stop, done, goesOn}, Seen, SaidStopped, "XA", ChangeContradiction},
+		"done, with a false date": {[]Statement{stop, postDated, goesOn}, Seen, SaidStopped, "XA", ChangeContradiction},
+		"done, and retracted":     {[]Statement{stop, done, goesOn, said(6, "XA", hotline.KindRetract, 4, 6)}, Seen, Awaited, "XA", ChangeContradiction},
+		"done, and confirmed":     {[]Statement{stop, done, hasEnded}, Ended, "", "", ChangeEnded},
+		"declined":                {[]Statement{stop, refused}, Seen, Declined, "XB", 0},
+		"declined, and objected":  {[]Statement{stop, refused, goesOn}, Seen, Declined, "XB", 0},
+		"not found":               {[]Statement{stop, reply(hotline.ResultNotFound)}, Seen, NotFound, "XB", 0},
+		"a third state":           {[]Statement{report}, Reported, "", "XB", 0},
+		"its end":                 {[]Statement{report, thirdReport(2, stateEnded)}, ReportedEnded, "", "", 0},
+		"its end, still seen":     {[]Statement{thirdReport(1, stateEnded), goesOn}, Seen, "", "XB", 0},
+		"the end told to it":      {[]Statement{report, hasEnded}, Ended, "", "", 0},
+
+		"a relapse":                                {[]Statement{stop, done, hasEnded, victimSays(6, continues)}, Seen, "", "XA", ChangeRelapse},
+		"a new warning after the end":              {[]Statement{stop, hasEnded, said(6, "XA", hotline.KindAlert, 0, 6)}, Reported, "", "XA", ChangeEnded},
+		"fresh traffic after the end":              {[]Statement{stop, done, hasEnded, victimAdds(7, "a", 6)}, Seen, "", "XA", ChangeRelapse},
+		"old traffic after the end":                {[]Statement{stop, done, hasEnded, victimAdds(7, "b", 2)}, Ended, "", "", ChangeEnded},
+		"fresh traffic after done":                 {[]Statement{stop, postDated, victimAdds(7, "a", 6)}, Seen, SaidStopped, "XA", ChangeContradiction},
+		"a new source with old times after done":   {[]Statement{stop, done, victimAdds(7, "b", 2)}, Seen, Awaited, "XA", 0},
+		"a known source with old times after done": {[]Statement{stop, done, victimAdds(7, "a", 2)}, Seen, SaidStopped, "XB", 0},
+
+		"a correction after continues":     {corrected(stop, done, confirmed), Seen, SaidStopped, "XA", ChangeContradiction},
+		"a correction after a refusal":     {corrected(stop, refused), Seen, Declined, "XB", 0},
+		"a correction after the end":       {corrected(stop, done, hasEnded), Ended, "", "", ChangeEnded},
+		"a correction without the request": {dropsStop, Seen, Awaited, "XA", 0},
+		"a correction is retracted":        {append(corrected(stop), said(10, "XB", hotline.KindRetract, 8, 10)), TakenBack, "", "", 0},
 	} {
 		f := New(hotline.CaseID{}, c.list)
 		for _, self := range []hotline.Party{"XA", "XB"} {
@@ -73,12 +110,13 @@ func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
 				t.Fatalf("%s: %d attacks for %s", name, len(list), self)
 			}
 			a := list[0]
-			if a.Victim != "XB" || a.State != c.state || a.End != c.end || a.GoesOn() != slices.Contains(a.Movers, c.mover) {
-				t.Errorf("%s: %q, end %q, movers %q for %s", name, a.State, a.End, a.Movers, self)
+			if a.Victim != "XB" || a.Traffic != c.traffic || a.Answer != c.answer || a.Claim.Kind != c.claim ||
+				a.GoesOn() != slices.Contains(a.Movers, c.mover) {
+				t.Errorf("%s: %q, answer %q, claim %d, movers %q for %s", name, a.Traffic, a.Answer, a.Claim.Kind, a.Movers, self)
 			}
 			v.Now = 2 * Silence
-			if silent := f.AttacksFor(v, false)[0]; (silent.End == EndNotConfirmed) != a.GoesOn() || f.AttacksFor(v, true)[0].End != a.End {
-				t.Errorf("%s: after a long silence, the end is %q", name, silent.End)
+			if silent := f.AttacksFor(v, false)[0]; (silent.Traffic == EndNotConfirmed) != a.GoesOn() || f.AttacksFor(v, true)[0].Traffic != a.Traffic {
+				t.Errorf("%s: after a long silence, the end is %q", name, silent.Traffic)
 			}
 		}
 	}
@@ -106,33 +144,33 @@ func TestAttackResumesOnNews(t *testing.T) {
 	correction := []Statement{report(8, hotline.KindAlert, stateOngoing), report(9, hotline.KindSupplement, stateEnded, "b"),
 		said(10, "XA", hotline.KindRetract, 1, 9)}
 	for name, c := range map[string]struct {
-		list []Statement
-		end  End
+		list    []Statement
+		traffic Traffic
 	}{
-		"a new source":          {[]Statement{alert, ended(4), more(5, "a", "b")}, ""},
-		"after a request":       {[]Statement{alert, requestToStop(2), ended(4), more(5, "b")}, ""},
+		"a new source":          {[]Statement{alert, ended(4), more(5, "a", "b")}, Reported},
+		"after a request":       {[]Statement{alert, requestToStop(2), ended(4), more(5, "b")}, Reported},
 		"a copy":                {[]Statement{alert, ended(4), more(5, "a")}, Ended},
-		"a copy of the news":    {[]Statement{alert, ended(4), more(5, "b"), more(6, "b")}, ""},
+		"a copy of the news":    {[]Statement{alert, ended(4), more(5, "b"), more(6, "b")}, Reported},
 		"overtaken":             {[]Statement{alert, ended(4), more(3, "b")}, Ended},
 		"seen before the end":   {[]Statement{alert, ended(4), seenAt(3)}, Ended},
-		"seen after the end":    {[]Statement{alert, ended(4), seenAt(5)}, ""},
+		"seen after the end":    {[]Statement{alert, ended(4), seenAt(5)}, Reported},
 		"news retracted":        {[]Statement{alert, ended(4), more(5, "b"), said(6, "XA", hotline.KindRetract, 5, 6)}, Ended},
 		"ended again":           {[]Statement{alert, ended(4), more(5, "b"), ended(6), more(7, "b")}, Ended},
 		"reported ended again":  {[]Statement{alert, ended(4), more(5, "b"), final(6)}, ReportedEnded},
 		"a final after the end": {[]Statement{alert, ended(4), final(6)}, Ended},
-		"ongoing after a final": {[]Statement{alert, final(2), more(5, "a")}, ""},
+		"ongoing after a final": {[]Statement{alert, final(2), more(5, "a")}, Reported},
 		"a correction":          {append([]Statement{alert, ended(4)}, correction...), Ended},
-		"a third state adds":    {[]Statement{thirdReport(1, stateOngoing, "a"), ended(4), added(5, "b")}, ""},
+		"a third state adds":    {[]Statement{thirdReport(1, stateOngoing, "a"), ended(4), added(5, "b")}, Reported},
 	} {
 		a := New(hotline.CaseID{}, c.list).Attacks()[0]
-		if a.End != c.end || a.GoesOn() != (a.State == Resumed) || a.GoesOn() != (a.Movers != nil) {
-			t.Errorf("%s: %q, end %q, movers %q", name, a.State, a.End, a.Movers)
+		if a.Traffic != c.traffic || a.GoesOn() != (a.Traffic == Reported && a.Resumed) || a.GoesOn() != (a.Movers != nil) {
+			t.Errorf("%s: %q, movers %q", name, a.Traffic, a.Movers)
 		}
 		for n := range c.list {
 			c.list[n].Body = nil
 		}
 		if sealed := New(hotline.CaseID{}, c.list).Attacks()[0]; sealed.GoesOn() || a.GoesOn() && !sealed.MayResume {
-			t.Errorf("%s, without bodies: end %q, may resume: %v", name, sealed.End, sealed.MayResume)
+			t.Errorf("%s, without bodies: end %q, may resume: %v", name, sealed.Traffic, sealed.MayResume)
 		}
 	}
 }
@@ -188,6 +226,35 @@ func TestEndIsPassedOn(t *testing.T) {
 		f := New(hotline.CaseID{Party: "XA", ID: onward.ID}, list)
 		if got := slices.ContainsFunc(f.Steps(v), func(s Step) bool { return s.Do == RelayEnd }); got != want || !f.Attacks()[0].PassedOn {
 			t.Errorf("steps %+v, want the end passed on: %v", f.Steps(v), want)
+		}
+	}
+}
+
+// Promise: an attack is as urgent as its gravest standing request. The phrase about human life
+// marks it until that is retracted, or the attack ends.
+func TestUrgencyOfAnAttack(t *testing.T) {
+	first, second := requestToStop(1), requestToStop(2)
+	first.Precedence, second.Precedence = hotline.Flash, hotline.Priority
+	text := func(words string) Statement {
+		x := said(3, "XB", hotline.KindText, 0, 3)
+		x.Body, x.Read = &hotline.Note{Text: words}, true
+		return x
+	}
+	lives := text("A hospital.\n" + phraseLives)
+	for name, c := range map[string]struct {
+		then    []Statement
+		urgency hotline.Precedence
+		atRisk  bool
+	}{
+		"the phrase":        {[]Statement{lives}, hotline.Flash, true},
+		"a quotation":       {[]Statement{text("Did you say: " + phraseLives)}, hotline.Flash, false},
+		"phrase retracted":  {[]Statement{lives, said(4, "XB", hotline.KindRetract, 3, 4)}, hotline.Flash, false},
+		"request retracted": {[]Statement{lives, said(4, "XB", hotline.KindRetract, 1, 4)}, hotline.Priority, true},
+		"ended":             {[]Statement{lives, victimSays(4, hotline.TrafficEnded)}, hotline.Flash, false},
+	} {
+		a := New(hotline.CaseID{}, append([]Statement{first, second}, c.then...)).Attacks()[0]
+		if a.Urgency != c.urgency || (a.LifeAtRisk != nil) != c.atRisk {
+			t.Errorf("%s: %s, life at risk: %v", name, a.Urgency, a.LifeAtRisk != nil)
 		}
 	}
 }

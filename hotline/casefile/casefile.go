@@ -2,7 +2,7 @@
 // into its state: the acts of people and whether they stand, its attacks and their ends, its
 // stage, which statement names it, and what a party should do next. Desks, nodes, the bridge and
 // the auditor all ask it. Only the ledger has rules of its own, because a running log cannot change
-// them. The package is pure.
+// them. The package is pure. [Attack] has the table from which an attack follows.
 //
 // Two orders matter. Duties follow the order of the log, as in the ledger (SPEC §6.9). What an
 // author last said follows the time of signing, because statements overtake each other on the way
@@ -47,7 +47,8 @@ type Statement struct {
 	Phrase hotline.Confirmation
 	Read   bool
 
-	at int // position in the file, from 1
+	at     int      // position in the file, from 1
+	listed []string // the result of Listed
 }
 
 // Of describes a statement that was logged at the given time. body may be nil.
@@ -125,6 +126,10 @@ type File struct {
 	requestsOf  map[hotline.ID][]*Request
 	corrections []*Correction
 	edits       map[hotline.ID]*Correction
+	replacedBy  map[*Statement]*Statement // see Current
+	correcting  map[*Statement]bool       // the main statements of the corrections
+	pairs       []*Attack
+	pairOf      map[direction]*Attack
 }
 
 // authored names a statement with its author, since nobody retracts that of another party.
@@ -137,13 +142,14 @@ type authored struct {
 // times, as from several logs or once for each addressee: the first counts, with all addressees.
 func New(id hotline.CaseID, list []Statement) *File {
 	f := &File{ID: id, byID: map[hotline.ID]*Statement{}, retractions: map[authored]*Statement{},
-		about: map[hotline.ID][]*Statement{}, lines: map[direction]*line{}, requestsOf: map[hotline.ID][]*Request{}}
+		about: map[hotline.ID][]*Statement{}, lines: map[direction]*line{}, requestsOf: map[hotline.ID][]*Request{},
+		pairOf: map[direction]*Attack{}}
 	for _, x := range list {
 		if first := f.byID[x.ID]; first != nil {
 			first.To = sortedSet(slices.Concat(first.To, x.To))
 			continue
 		}
-		x.at = len(f.Statements) + 1
+		x.at, x.listed = len(f.Statements)+1, Listed(x.Body)
 		f.Statements, f.byID[x.ID] = append(f.Statements, &x), &x
 		if !x.Re.IsZero() {
 			f.about[x.Re] = append(f.about[x.Re], &x)
@@ -154,11 +160,10 @@ func New(id hotline.CaseID, list []Statement) *File {
 	}
 	f.indexLines()
 	f.indexRequests()
-	f.indexWords()
 	if len(f.retractions) > 0 {
-		f.corrections = f.findCorrections()
-		f.edits = f.findEdits()
+		f.indexCorrections()
 	}
+	f.indexAttacks()
 	return f
 }
 

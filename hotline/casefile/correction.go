@@ -8,11 +8,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Correction is one act of several statements. The same officers sign a supplement, retractions
-// with the same time, and restatements dated one millisecond apart just before it. Their wording
-// plays no part.
+// Correction is one act of several statements: a main one, and its author's retractions with the
+// same time of signing. Their wording and the order of their arrival play no part.
+//
+// A warner's main statement is a supplement. The same officers sign restatements, dated one
+// millisecond apart just before it. Any other party says its request, report or information anew.
 type Correction struct {
-	Supplement   *Statement // has the officers' own words, and the present list
+	Main         *Statement // has the officers' own words, and the present list
 	Restatements []*Statement
 	Retractions  []*Statement
 
@@ -21,6 +23,23 @@ type Correction struct {
 
 // Corrections returns the corrections of the case. What cannot be grouped belongs to none.
 func (f *File) Corrections() []*Correction { return f.corrections }
+
+// SaidAnew lists the kinds that are corrected without a warning. One statement replaces all that
+// were wrong, and has the first of their kinds.
+var SaidAnew = []hotline.Kind{hotline.KindInquiry, hotline.KindThirdPartyReport, hotline.KindInformation}
+
+// isCorrectedIn reports whether a retraction is a part of the correction in main.
+func (f *File) isCorrectedIn(main, by *Statement) bool {
+	old := f.byID[by.Re]
+	if f.Retraction(by.From, by.Re) != by || old == nil || old == main || old.From != by.From {
+		return false
+	}
+	if rank := slices.Index(SaidAnew, main.Kind); rank >= 0 {
+		return slices.Contains(SaidAnew[rank:], old.Kind) && old.Issued < main.Issued && slices.Equal(old.To, main.To)
+	}
+	return main.Kind == hotline.KindSupplement && IsReport(old.Kind) && slices.Equal(by.Authors, main.Authors) &&
+		!f.EndsWarning(by)
+}
 
 func (f *File) findCorrections() (list []*Correction) {
 	type moment struct {
@@ -33,67 +52,91 @@ func (f *File) findCorrections() (list []*Correction) {
 			signed[at] = append(signed[at], x)
 		}
 	}
-	for _, x := range f.filter(func(x *Statement) bool { return x.Kind == hotline.KindSupplement }) {
+	for _, x := range f.Statements {
 		// take returns the parts that were signed at one moment. No other correction gets them.
 		take := func(issued hotline.Time, isPart func(*Statement) bool) (parts []*Statement) {
 			at := moment{x.From, issued}
 			for _, y := range signed[at] {
-				if slices.Equal(y.Authors, x.Authors) && isPart(y) {
+				if isPart(y) {
 					parts = append(parts, y)
 				}
 			}
-			delete(signed, at)
+			if parts != nil {
+				delete(signed, at)
+			}
 			return parts
 		}
-		retracts := func(y *Statement) bool {
-			old := f.byID[y.Re]
-			return f.Retraction(y.From, y.Re) == y && old != nil && old != x && old.From == y.From && IsReport(old.Kind) &&
-				!f.EndsWarning(y)
-		}
-		if !slices.ContainsFunc(signed[moment{x.From, x.Issued}], retracts) {
+		retractions := take(x.Issued, func(by *Statement) bool { return f.isCorrectedIn(x, by) })
+		if retractions == nil {
 			continue
 		}
-		c := &Correction{Supplement: x, Retractions: take(x.Issued, retracts), file: f}
-		for issued := x.Issued - 1; c.Retractions != nil; issued-- {
+		c := &Correction{Main: x, Retractions: retractions, file: f}
+		for issued := x.Issued - 1; IsReport(x.Kind); issued-- {
 			parts := take(issued, func(y *Statement) bool {
 				by := f.Retraction(y.From, y.ID)
-				return IsReport(y.Kind) && (by == nil || by.Issued > x.Issued)
+				return IsReport(y.Kind) && slices.Equal(y.Authors, x.Authors) && (by == nil || by.Issued > x.Issued)
 			})
-			if c.Restatements = append(parts, c.Restatements...); parts == nil {
-				list = append(list, c)
+			if parts == nil {
 				break
 			}
+			c.Restatements = append(parts, c.Restatements...)
 		}
+		list = append(list, c)
 	}
 	return list
 }
 
-// Edits returns the correction of each report that one has replaced. Such a report is retracted in
-// the log, but stands for its readers except for what was wrong, until the whole warning is taken
-// back.
-func (f *File) Edits() map[hotline.ID]*Correction { return f.edits }
-
-func (f *File) findEdits() map[hotline.ID]*Correction {
-	edits := map[hotline.ID]*Correction{}
-	for _, c := range f.Corrections() {
+func (f *File) indexCorrections() {
+	f.corrections, f.edits = f.findCorrections(), map[hotline.ID]*Correction{}
+	f.replacedBy, f.correcting = map[*Statement]*Statement{}, map[*Statement]bool{}
+	for _, c := range f.corrections {
+		f.correcting[c.Main] = true
 		for _, by := range c.Retractions {
-			if f.endOfWarning(f.byID[by.Re]) == nil {
-				edits[by.Re] = c
+			f.edits[by.Re] = c
+			if !IsReport(c.Main.Kind) {
+				f.replacedBy[f.byID[by.Re]] = c.Main
 			}
 		}
 	}
-	return edits
+}
+
+// CorrectedBy returns the correction that has replaced a statement, or nil. That statement is
+// retracted in the log, but stands for its readers except for what was wrong. The result is nil
+// again once the whole warning, or what was said anew, is taken back.
+func (f *File) CorrectedBy(id hotline.ID) *Correction {
+	if c := f.edits[id]; c != nil && f.Stands(f.byID[id]) {
+		return c
+	}
+	return nil
+}
+
+// Current returns the statement that says x anew after all corrections, or x itself. x may be nil.
+func (f *File) Current(x *Statement) *Statement {
+	for f.replacedBy[x] != nil {
+		x = f.replacedBy[x]
+	}
+	return x
+}
+
+func (f *File) restates(x *Statement) bool {
+	return slices.ContainsFunc(f.corrections, func(c *Correction) bool { return slices.Contains(c.Restatements, x) })
+}
+
+// sharesList reports whether x and y add to the same list of one author, which a correction changes.
+func sharesList(x, y *Statement) bool {
+	return x.From == y.From && overlap(x.To, y.To) &&
+		(IsReport(x.Kind) && IsReport(y.Kind) || slices.Contains(SaidAnew, x.Kind) && slices.Contains(SaidAnew, y.Kind))
 }
 
 // Added returns what a follow-up lists for the first time: values as in [Listed], and "SOURCE →
 // TARGET" for a new target of a known source. It returns nil if an earlier report cannot be read.
 func (f *File) Added(x *Statement) (values []string) {
-	if !IsReport(x.Kind) || IsAlert(x.Kind) {
+	if !IsReport(x.Kind) && !f.correcting[x] || IsAlert(x.Kind) {
 		return nil
 	}
 	known := map[string]bool{}
 	for _, y := range f.Statements {
-		if y.From != x.From || !IsReport(y.Kind) || !overlap(y.To, x.To) || inIssuedOrder(y, x) >= 0 {
+		if !sharesList(x, y) || inIssuedOrder(y, x) >= 0 {
 			continue
 		}
 		if y.Body == nil {
@@ -122,16 +165,16 @@ func (f *File) EndsWarning(retraction *Statement) bool {
 	})
 }
 
-// Parts returns all statements of the correction, the supplement first.
+// Parts returns all statements of the correction, the main one first.
 func (c *Correction) Parts() []*Statement {
-	return slices.Concat([]*Statement{c.Supplement}, c.Restatements, c.Retractions)
+	return slices.Concat([]*Statement{c.Main}, c.Restatements, c.Retractions)
 }
 
-// Stands reports whether the supplement has not been taken back since.
-func (c *Correction) Stands() bool { return c.file.Stands(c.Supplement) }
+// Stands reports whether the main statement has not been taken back since.
+func (c *Correction) Stands() bool { return c.file.Stands(c.Main) }
 
 // Added returns what the correction lists for the first time, as [File.Added] does.
-func (c *Correction) Added() []string { return c.file.Added(c.Supplement) }
+func (c *Correction) Added() []string { return c.file.Added(c.Main) }
 
 // Wrong returns what the retracted reports listed, and no report to the same readers that stands
 // does. known is false if one of their bodies is missing.
@@ -139,14 +182,14 @@ func (c *Correction) Wrong() (values []string, known bool) {
 	f, holds := c.file, map[string]bool{}
 	var retracted []*Statement
 	for _, x := range f.Statements {
-		if x.From != c.Supplement.From || !IsReport(x.Kind) || !overlap(x.To, c.Supplement.To) {
+		if !sharesList(x, c.Main) {
 			continue
 		}
 		switch by := f.Retraction(x.From, x.ID); {
-		case by != nil && by.Signed() < c.Supplement.Issued:
+		case by != nil && by.Signed() < c.Main.Issued:
 		case x.Body == nil:
 			return nil, false
-		case by != nil && by.Issued == c.Supplement.Issued:
+		case by != nil && by.Issued == c.Main.Issued:
 			retracted = append(retracted, x)
 		default: // what a later correction takes back was not wrong in this one
 			for _, v := range Listed(x.Body) {
@@ -173,6 +216,8 @@ func (c *Correction) Wrong() (values []string, known bool) {
 func Listed(b hotline.Body) (values []string) {
 	facts := factsIn(b)
 	switch b := b.(type) {
+	case nil:
+		return nil
 	case *hotline.Inquiry:
 		facts = hotline.Facts{Indicators: b.Indicators, Networks: b.Networks, Typed: b.Typed}
 	case *hotline.Information:

@@ -10,6 +10,7 @@ type direction struct{ from, to hotline.Party }
 
 // line is what one party has sent another in a case.
 type line struct {
+	all    []*Statement
 	alerts []*Statement
 	alert  *Statement // the first that stands
 	// ends holds the retractions that left no alert standing, by the time of signing. since is the
@@ -20,12 +21,6 @@ type line struct {
 	// The newest statements that stand. Reports count only after since.
 	supplement, progress, final *Statement
 	words                       *Statement // anything that officers wrote, except a retraction
-	word                        *Statement // a victim's word on the traffic
-	inquiry                     *Statement // one with requests comes before a mere question
-	stop                        *Request
-
-	stops  []*Statement // all requests to stop that stand, of which stop is the last
-	unread int          // see Word.Unread
 }
 
 func (f *File) line(from, to hotline.Party) *line {
@@ -39,7 +34,9 @@ func (f *File) indexLines() {
 	for _, x := range f.Statements {
 		for _, to := range x.To {
 			l := f.line(x.From, to)
-			if f.lines[direction{x.From, to}] = l; IsAlert(x.Kind) {
+			f.lines[direction{x.From, to}] = l
+			l.all = append(l.all, x)
+			if IsAlert(x.Kind) {
 				l.alerts = append(l.alerts, x)
 			}
 		}

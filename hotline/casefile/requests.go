@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -16,8 +17,9 @@ type Request struct {
 	// Answer is the last answer that stands, or else the newest interim one, or nil.
 	Answer *Statement
 	// Confirmation is the asker's newest word on the traffic that stands, or nil. It may be a
-	// phrase.
+	// phrase, or fresh traffic. Traffic is what it says.
 	Confirmation *Statement
+	Traffic      hotline.Confirmation
 	// Delivered is set if a statement that stands says that the assistance was delivered.
 	Delivered bool
 
@@ -52,7 +54,7 @@ func (q *Request) add(x *Statement) {
 			q.Answer, q.answered = x, max(q.answered, x.at)
 		}
 	case x.Confirms != 0 && stands && x.From == q.From && slices.Contains(x.To, q.Asked):
-		q.Confirmation = x
+		q.Confirmation, q.Traffic = x, x.Confirms
 	case x.Kind == hotline.KindAssistanceDelivered && stands && x.From == q.Asked && slices.Contains(x.To, q.From):
 		q.Delivered = true
 	}
@@ -66,13 +68,22 @@ func (f *File) RequestsOf(id hotline.ID, p hotline.Party) []*Request {
 	return slices.DeleteFunc(slices.Clone(f.requestsOf[id]), func(q *Request) bool { return q.From != p && q.Asked != p })
 }
 
+// request returns what one addressee has answered to x, or nil if x is no request to it.
+func (f *File) request(x *Statement, asked hotline.Party) *Request {
+	if x == nil || f.requestsOf[x.ID] == nil || !slices.Contains(x.To, asked) {
+		return nil
+	}
+	return f.requestsOf[x.ID][slices.Index(x.To, asked)]
+}
+
+// Attack returns the state between the asker and the asked party.
+func (q *Request) Attack() *Attack { return q.file.Between(q.From, q.Asked) }
+
 // Withdrawn reports whether the asker has retracted the request.
 func (q *Request) Withdrawn() bool { return q.file.Retracted(q.Statement) }
 
 // Concluded reports whether a last answer stands.
-func (q *Request) Concluded() bool {
-	return q.Answer != nil && q.Answer.Disposition != 0 && q.Answer.Disposition.Concludes()
-}
+func (q *Request) Concluded() bool { return q.Answer != nil && q.Answer.isLast() }
 
 // Result returns the outcome that counts for one thing asked, and the reply that states it, or
 // zero.
@@ -95,21 +106,15 @@ func (q *Request) Stating(r hotline.Request, result hotline.Result) []*Statement
 }
 
 // LedOn reports whether a reply that stands says that the trail leads on, whatever followed it.
-func (q *Request) LedOn(r hotline.Request) bool { return q.TrailReply(r) != nil }
-
-// TrailReply returns the newest reply that stands and says that the trail leads on, or nil.
-func (q *Request) TrailReply(r hotline.Request) (reply *Statement) {
-	for _, x := range slices.DeleteFunc(q.Stating(r, hotline.ResultLeadsOn), q.file.Retracted) {
-		reply = newer(reply, x)
-	}
-	return reply
+func (q *Request) LedOn(r hotline.Request) bool {
+	return slices.ContainsFunc(q.Stating(r, hotline.ResultLeadsOn), q.file.Stands)
 }
 
 // DoneBeforeConfirmation reports whether a reply called r done before the asker's newest word on
 // the traffic. Retracting that reply changes nothing.
 func (q *Request) DoneBeforeConfirmation(r hotline.Request) bool {
 	done := q.Stating(r, hotline.ResultDone)
-	return len(done) > 0 && q.Confirmation != nil && inIssuedOrder(done[0], q.Confirmation) < 0
+	return len(done) > 0 && q.Confirmation != nil && slices.MinFunc(done, inLogOrder).at < q.Confirmation.at
 }
 
 // Details returns what the newest reply whose result counts says beside it, such as where the trail
@@ -127,33 +132,24 @@ func (q *Request) Details(result hotline.Result) hotline.Reply {
 	return hotline.AsReply(reply.Body)
 }
 
-// Traffic returns what the asker last said about the traffic of this request, or 0.
-func (q *Request) Traffic() hotline.Confirmation {
-	if q.Confirmation == nil {
-		return 0
-	}
-	return q.Confirmation.Says()
-}
-
 // NotEnded reports whether the asker has said that the traffic of this request continues, and its
 // last word to the asked party in the case is still that traffic continues.
 func (q *Request) NotEnded() bool {
-	return q.Traffic() == hotline.TrafficContinues && !q.Withdrawn() &&
-		q.file.line(q.From, q.Asked).word.Says() == hotline.TrafficContinues
+	return q.Traffic == hotline.TrafficContinues && !q.Withdrawn() && q.Attack().Says == hotline.TrafficContinues
 }
 
 // Continues reports whether the asker's last word to the asked party, about any request of the
 // case, is that the traffic of this one continues. Only the asker ends that.
 func (q *Request) Continues() bool {
-	return q.NotEnded() && q.file.line(q.From, q.Asked).word == q.Confirmation
+	return q.NotEnded() && q.Attack().Word == q.Confirmation
 }
 
 // unconfirmed reports whether the asker has had a last answer, and has still to say that the
 // traffic has ended. Its word about a later request speaks for this one too.
 func (q *Request) unconfirmed() bool {
-	last := q.file.line(q.From, q.Asked).word
-	return len(q.Requests) > 0 && q.Concluded() && !q.Withdrawn() && q.file.isVictim(q.From, q.Asked) &&
-		(q.Continues() || q.Confirmation == nil && last.position() < q.Answer.at)
+	a := q.Attack()
+	return len(q.Requests) > 0 && q.Concluded() && !q.Withdrawn() && a.isVictim &&
+		q.Confirmation == nil && cmp.Or(a.Word, a.FormerEnd).position() < q.Answer.at
 }
 
 // heardSince reports whether officers of the asked party have written to the asker after x.

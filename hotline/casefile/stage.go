@@ -11,7 +11,7 @@ type Stage string
 
 // The stages of a case.
 const (
-	Open        Stage = "open"              // something is owed or awaited, or the victim has seen no end
+	Open        Stage = "open"              // something is owed or awaited, or an attack goes on
 	Closed      Stage = "closed"            // each warned party has acknowledged the final report
 	Retracted   Stage = "retracted"         // see [File.TakenBack]
 	Below       Stage = "below-threshold"   // nobody had to be warned
@@ -21,30 +21,28 @@ const (
 
 // Stage returns the stage of a case for one party. running holds the duties in the case whose
 // deadlines run in that party's ledger, which alone knows of rejections, seats and former parties.
-// The stage depends on no other case, and on no body but for [Statement.Phrase], so lists can show
-// it.
+// The stage depends on no other case. Without bodies it lacks fresh traffic, and the end that a
+// third state reports.
 func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 	stage := f.stageOfReports(v.Self)
 	// A retracted case does not open again just for a receipt or an acknowledgement.
 	keepsOpen := func(d hotline.Duty) bool {
 		return stage != Retracted || d != hotline.DutyDeliver && d != hotline.DutyAcknowledge && d != hotline.DutyAwait
 	}
+	// A list cannot tell whether a body has ended what was only reported.
+	isOpen := func(a Attack) bool {
+		return a.Traffic == Seen || a.Traffic == Unclear && a.Stop != nil || a.Traffic == Reported && !f.isSilent(v.Now)
+	}
 	switch {
 	case stage == Open || slices.ContainsFunc(running, keepsOpen):
 		return Open
-	case !slices.ContainsFunc(f.AttacksFor(v, true), awaitsVictim) &&
+	case !slices.ContainsFunc(f.AttacksFor(v, true), isOpen) &&
 		!slices.ContainsFunc(f.Steps(v), func(s Step) bool { return s.Do == Replace }):
 		return stage
 	case f.isSilent(v.Now):
 		return Unconfirmed
 	}
 	return Open
-}
-
-// awaitsVictim reports whether only its victim can end an attack. The end of any other may be in a
-// body.
-func awaitsVictim(a Attack) bool {
-	return a.GoesOn() && a.State != Resumed && (a.Stop != nil || a.Says == hotline.TrafficContinues)
 }
 
 func (f *File) stageOfReports(self hotline.Party) Stage {

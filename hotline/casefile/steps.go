@@ -90,7 +90,8 @@ type Step struct {
 }
 
 func newStep(do Action, p hotline.Party, about, cause *Statement) *Step {
-	return &Step{Do: do, Party: p, Form: forms[do], About: about, Since: cause.Time, Sealed: cause.Confirms == 0 && cause.Phrase != 0}
+	return &Step{Do: do, Party: p, Form: forms[do], About: about, Since: cause.Time,
+		Sealed: cause.Confirms == 0 && (cause.Phrase != 0 || cause.Kind == hotline.KindInformation)}
 }
 
 // Silence is how long after its last statement a case without deadlines ends. The ledger forgets
@@ -188,7 +189,7 @@ func (g *Gap) step(v *Viewpoint) *Step {
 // another. The value may be right there, so a later final report ends the step too.
 func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
 	for _, c := range f.Corrections() {
-		if c.Supplement.From != self {
+		if c.Main.From != self || !IsReport(c.Main.Kind) {
 			continue
 		}
 		wrong, _ := c.Wrong()
@@ -197,8 +198,8 @@ func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
 				continue
 			}
 			for _, to := range x.To {
-				if l := f.line(self, to); l.alert != nil && l.final.position() < c.Supplement.at {
-					steps = append(steps, newStep(Correct, to, l.alert, c.Supplement))
+				if l := f.line(self, to); l.alert != nil && l.final.position() < c.Main.at {
+					steps = append(steps, newStep(Correct, to, l.alert, c.Main))
 				}
 			}
 		}
@@ -261,15 +262,15 @@ func (q *Request) next(v *Viewpoint) (steps []*Step) {
 func (q *Request) trail(v *Viewpoint) (received *Request, further []*Request) {
 	for _, linked := range v.Linked {
 		if q.From != v.Self {
-			if len(q.Requests) > 0 && linked.Origin(v.Self) == q.ID && !linked.Retracted(linked.Opening()) {
+			if len(q.Requests) > 0 && q.file.Current(q.file.byID[linked.Origin(v.Self)]) == q.Statement &&
+				!linked.Retracted(linked.Opening()) {
 				return q, linked.requestsOf[linked.ID.ID]
 			}
 			continue
 		}
-		for _, x := range linked.requestsOf[q.Re] {
-			if q.ID == q.file.ID.ID && !q.Withdrawn() && x.Asked == v.Self && (len(x.Requests) > 0 || x.Withdrawn()) {
-				return x, q.file.requestsOf[q.ID]
-			}
+		x := linked.request(linked.Current(linked.byID[q.Re]), v.Self)
+		if x != nil && q.ID == q.file.ID.ID && !q.Withdrawn() && (len(x.Requests) > 0 || x.Withdrawn()) {
+			return x, q.file.requestsOf[q.ID]
 		}
 	}
 	return nil, nil
@@ -277,7 +278,7 @@ func (q *Request) trail(v *Viewpoint) (received *Request, further []*Request) {
 
 func (q *Request) nextOfAsked(v *Viewpoint) *Step {
 	to := q.Details(hotline.ResultLeadsOn).LeadsTo
-	switch leadsOn := to != "" && to != q.From && v.Convention.Member(to) != nil && q.Traffic() != hotline.TrafficEnded; {
+	switch leadsOn := to != "" && to != q.From && v.Convention.Member(to) != nil && q.Traffic != hotline.TrafficEnded; {
 	case q.Withdrawn():
 		return nil
 	case leadsOn && q.TLP >= hotline.TLPAmber:
@@ -323,7 +324,7 @@ func (q *Request) nextAfterForwarding(further []*Request) (steps []*Step) {
 	}
 	for _, x := range further {
 		if c := q.correctionUntold(x); c != nil {
-			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Supplement))
+			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Main))
 		}
 		if end := q.endUntold(x); end != nil {
 			steps = append(steps, newStep(RelayEnd, x.Asked, x.Statement, end))
@@ -365,19 +366,19 @@ func (q *Request) nextOnTrail(further []*Request) *Step {
 // endUntold returns the asker's word that the traffic has ended, if we have not said so to the
 // further party. The ledger takes that only after a reply.
 func (q *Request) endUntold(further *Request) *Statement {
-	theirs, ours := q.file.WordOf(q.From, q.Asked), further.file.WordOf(further.From, further.Asked)
+	theirs, ours := q.Attack(), further.Attack()
 	if theirs.Says != hotline.TrafficEnded || !theirs.Known() || ours.Says == hotline.TrafficEnded || ours.Stop == nil ||
 		further.Answers == nil {
 		return nil
 	}
-	return theirs.Statement
+	return theirs.Word
 }
 
-// correctionUntold returns a correction of ours whose wrong values the further request lists. Only
-// the retraction of that request takes them out of its addressee's exports.
+// correctionUntold returns a correction whose wrong values the further request lists. Only the
+// retraction of that request takes them out of its addressee's exports.
 func (q *Request) correctionUntold(further *Request) *Correction {
 	for _, c := range q.file.Corrections() {
-		if wrong, _ := c.Wrong(); c.Supplement.From == q.Asked && overlap(wrong, Listed(further.Body)) {
+		if wrong, _ := c.Wrong(); overlap(wrong, Listed(further.Body)) {
 			return c
 		}
 	}
@@ -407,3 +408,20 @@ func (q *Request) restingOn(answer *Statement, further []*Request) *Statement {
 
 // loggedAfter compares statements of different cases in one log. Each may be nil.
 func loggedAfter(a, b *Statement) bool { return a != nil && (b == nil || a.Index > b.Index) }
+
+// stepsWithoutRequest returns the steps where a victim says that the traffic continues, and has
+// asked for nothing.
+func (f *File) stepsWithoutRequest(self hotline.Party) (steps []*Step) {
+	for _, w := range f.Words(self) {
+		switch {
+		case w.Says != hotline.TrafficContinues || w.About.Kind == hotline.KindInquiry:
+		case w.Victim == self:
+			steps = append(steps, newStep(ConfirmEnd, w.Other, w.About, w.Word))
+		case f.line(self, w.Victim).words.position() > w.Word.at:
+			steps = append(steps, newStep(AwaitEnd, w.Victim, w.About, w.Word))
+		default:
+			steps = append(steps, newStep(LookAgain, w.Victim, w.About, w.Word))
+		}
+	}
+	return steps
+}

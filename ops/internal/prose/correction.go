@@ -28,7 +28,7 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 	say("attention.corrected-wrong", "attention.corrected-words", wrong)
 	if c.Stands() {
 		added := c.Added()
-		rest := slices.DeleteFunc(casefile.Listed(c.Supplement.Body), func(v string) bool { return slices.Contains(added, v) })
+		rest := slices.DeleteFunc(casefile.Listed(c.Main.Body), func(v string) bool { return slices.Contains(added, v) })
 		say("attention.corrected-holds", "attention.corrected-stands", rest)
 		lines = append(lines, Added(b, added)...)
 	}

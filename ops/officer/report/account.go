@@ -276,21 +276,23 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	words := slices.Clone(c.Words) // those whose traffic continues come first
 	for _, a := range c.Attacks {
 		if a.Report != nil && a.Says != 0 {
-			words = append(words, a.Word)
+			words = append(words, a)
 		}
 	}
 	for _, w := range words {
 		switch {
 		case slices.Contains(heard, w.Victim):
-		case w.Unknown && !w.Known():
+		case w.Traffic == casefile.Reported && w.Resumed:
+			resumed = append(resumed, p.Text("console.stands-resumed", "party", p.PartyName(w.Other))+".")
+		case w.Unread > 0 && !w.Known():
 			unknown = append(unknown, prose.Word(p.Book, &w, p.PartyName(w.Victim))+".")
 		case w.FormerEnd != nil:
-			resumed = append(resumed, p.tell("report.now-resumed", w.FormerEnd, "to", p.PartyName(w.To), "later", minute(w.Stop.Time)))
+			resumed = append(resumed, p.tell("report.now-resumed", w.FormerEnd, "to", p.PartyName(w.Other), "later", minute(w.Stop.Time)))
 		case w.Says == 0 && !slices.Contains(silent, w.Victim) && (w.Stop != nil || casefile.IsAlert(c.File.Subject().Kind)):
 			silent = append(silent, w.Victim)
 		case w.Says != 0:
 			if heard = append(heard, w.Victim); len(heard) <= mostParties {
-				said = append(said, p.tell(codebook.Key("report.now-"+w.Says.String()), w.Statement))
+				said = append(said, p.tell(codebook.Key("report.now-"+w.Says.String()), w.Word))
 			}
 		}
 	}
@@ -305,29 +307,21 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	if rest = sentences(rest, cmp.Or(unknown...)); said == nil {
 		return p.reportedState(c.File, nil), rest
 	}
-	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(words[0].Statement, words[0].FormerEnd)), rest)
-}
-
-// declinedStops returns each victim's newest request to stop, if that was declined and the victim
-// has not reported an end since.
-func declinedStops(c *view.ReportCase) (list []*casefile.Request) {
-	for _, w := range c.Words {
-		if w.Declined() {
-			list = append(list, w.Stop)
-		}
-	}
-	return list
+	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(words[0].Word, words[0].FormerEnd)), rest)
 }
 
 // refusals says who has declined to stop the traffic of a case and on what ground, or returns "".
 func (p *page) refusals(c *view.ReportCase) string {
 	var list []string
-	for _, q := range declinedStops(c) {
-		to, key := p.PartyName(q.Asked), codebook.Key("report.declined")
-		if q.LedOn(hotline.RequestStop) {
+	for _, a := range c.Attacks {
+		if a.Answer != casefile.Declined {
+			continue
+		}
+		to, key := p.PartyName(a.Other), codebook.Key("report.declined")
+		if a.Trail != nil {
 			key = "report.declined-on-trail"
 		}
-		text := sentences(p.Text(key, "to", to), p.ground(q))
+		text := sentences(p.Text(key, "to", to), prose.Ground(p.Book, &a, to))
 		if !slices.Contains(list, text) {
 			list = append(list, text)
 		}

@@ -3,9 +3,6 @@ package report
 import (
 	"slices"
 
-	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -60,12 +57,8 @@ func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 	if len(c.Rows) == 1 { // or else each victim may have been told its own
 		sectors = p.List(p.TranslateCodes("sector", p.newestFacts(c.File).Sectors))
 	}
-	stands := join(text.Sentence, p.groundOfRefusal(&a.First))
-	for _, x := range a.Further {
-		stands = join(stands, p.groundOfRefusal(&x))
-	}
 	l := attackLine{Lead: join(p.number(&c.ID)+p.statusPrefix(c.Status)+p.Precedence(a.Precedence), text.On, sectors),
-		From: text.From, Stands: join(stands, text.Reported), Grave: a.First.Gravity() > 1,
+		From: text.From, Stands: join(text.Sentence, text.Reported), Grave: a.First.Gravity() > 1,
 		Who: p.PartyNames(a.Movers), What: text.What}
 	if a.First.GoesOn() {
 		l.What = join(l.What, p.owner(c))
@@ -85,26 +78,4 @@ func (t *attackTable) height() float64 {
 			linesOf("", l.Stands, columnWidth(2)), linesOf(l.Who, l.What, columnWidth(3))))
 	}
 	return heading + lines*recordSize*lineHeight
-}
-
-// groundOfRefusal says why a state has declined to stop an attack that goes on, or returns "".
-func (p *page) groundOfRefusal(a *casefile.Attack) string {
-	if !a.GoesOn() || !a.Declined() {
-		return ""
-	}
-	return p.ground(a.Stop)
-}
-
-// ground gives the ground on which a request to stop was declined, or "". It names no state if the
-// refusal may be a further one's.
-func (p *page) ground(q *casefile.Request) string {
-	reply := q.Details(hotline.ResultRefused)
-	if reply.Ground == 0 {
-		return ""
-	}
-	words := p.Fact("ground", int(reply.Ground))
-	if q.LedOn(hotline.RequestStop) || prose.PassesRefusalBack(reply) {
-		return p.Text("report.ground-on-trail", "words", words)
-	}
-	return p.Text("audit.ground", "party", p.PartyName(q.Asked), "words", words)
 }

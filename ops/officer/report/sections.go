@@ -152,11 +152,11 @@ func (p *page) legalLines() (lines []*line) {
 	for i := range p.report.Cases {
 		c := &p.report.Cases[i]
 		earlier := len(lines)
-		for _, q := range declinedStops(c) {
-			if q.From == p.report.Party && c.State == view.CaseOpen && q.Details(hotline.ResultRefused).Ground == legal {
+		for _, a := range c.Attacks {
+			if a.Victim == p.report.Party && a.Move == casefile.MoveDecide && hotline.AsReply(a.Reply.Body).Ground == legal {
 				prefix := p.statusPrefix(c.Status)
 				lines = append(lines, &line{routine: prefix != "", stays: prefix == "" && len(lines)-earlier < mostRequests,
-					Lead: p.number(&c.ID) + prefix + p.Text("report.decide-legal", "to", p.PartyName(q.Asked))})
+					Lead: p.number(&c.ID) + prefix + p.Text("report.decide-legal", "to", p.PartyName(a.Other))})
 			}
 		}
 	}
@@ -204,9 +204,9 @@ func (p *page) owner(c *view.ReportCase) string {
 // standingOrders returns what we must do in a case although no task says so: defend against an
 // attack of which we were warned, and see a request through that we have passed on.
 func (p *page) standingOrders(c *view.ReportCase) (lines []*line) {
-	if c.State == view.CaseOpen && slices.ContainsFunc(c.Words, func(w casefile.Word) bool {
+	if c.State == view.CaseOpen && slices.ContainsFunc(c.Words, func(w casefile.Attack) bool {
 		return w.Victim == p.report.Party && w.Says != hotline.TrafficEnded && !c.File.TakenBack() &&
-			casefile.IsAlert(c.File.Subject().Kind) && c.File.Subject().From == w.To
+			casefile.IsAlert(c.File.Subject().Kind) && c.File.Subject().From == w.Other
 	}) {
 		lines = append(lines, &line{Text: p.Text("console.step-act", "label", p.Label)})
 	}

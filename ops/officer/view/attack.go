@@ -43,7 +43,7 @@ type Attack struct {
 type Standing struct {
 	Sentence string              // the last word; "" if there is no attack
 	Source   *casefile.Statement // the newest statement that Sentence tells, or nil
-	Word     *casefile.Word      // set if Sentence tells a victim's word
+	Word     *casefile.Attack    // set if Sentence tells a victim's word
 	// Who names the parties that must act next, and What their move. Both are "" if nobody must.
 	Who, What string
 	Ours      bool
@@ -78,10 +78,10 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 		t.On = "?" // no statement names the victim
 	}
 	for _, x := range a.Further {
-		if _, reply := x.Reply(); reply != nil {
+		if x.Reply != nil {
 			t.Sentence += " · " + p.replyTo(&x)
-			if reply.Time > t.Source.Time {
-				t.Source = reply
+			if x.Reply.Time > t.Source.Time {
+				t.Source = x.Reply
 			}
 		}
 	}
@@ -110,7 +110,7 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 // they say all of it.
 func (p *Formatter) stepInRow(a *casefile.Attack, s *casefile.Step) string {
 	switch {
-	case s.Party == a.To && (s.Do == casefile.Confirm || s.Do == casefile.ConfirmEnd),
+	case s.Party == a.Other && (s.Do == casefile.Confirm || s.Do == casefile.ConfirmEnd),
 		s.Party == a.Victim && s.Do == casefile.AwaitEnd:
 		return ""
 	case s.Party == a.Victim && s.Do == casefile.LookAgain:
@@ -181,7 +181,7 @@ func (p *Formatter) Standing(c *Case, self hotline.Party) Standing {
 	})
 	var victims []hotline.Party
 	for _, a := range c.Attacks {
-		if a.To == gravest.To && a.State == gravest.State && a.End == gravest.End {
+		if a.Other == gravest.Other && a.Traffic == gravest.Traffic && a.Answer == gravest.Answer {
 			victims = append(victims, a.Victim)
 		}
 	}
@@ -193,9 +193,9 @@ func (p *Formatter) standing(a *casefile.Attack, victims []hotline.Party, self h
 	move CaseAction) Standing {
 	s := Standing{Ours: slices.Contains(movers, self)}
 	if a != nil {
-		s.Sentence, s.Source = p.lastWord(a, p.PartyNames(victims)), cmp.Or(a.EndedBy, a.Last)
-		if a.End == casefile.Ended || a.GoesOn() && a.Says == hotline.TrafficContinues {
-			s.Word = &a.Word
+		s.Sentence, s.Source = p.lastWord(a, p.PartyNames(victims)), a.Last
+		if a.Traffic == casefile.Ended || a.GoesOn() && a.Says == hotline.TrafficContinues {
+			s.Word = a
 		}
 	}
 	switch {
@@ -222,75 +222,80 @@ var moveTexts = map[casefile.Move]codebook.Key{casefile.MoveStop: "console.move-
 	casefile.MoveConfirm: "console.move-confirm", casefile.MoveDecide: "console.move-decide",
 	casefile.MoveTell: "console.move-relay-end"}
 
-var replyTexts = map[casefile.AttackState]codebook.Key{
+var replyTexts = map[casefile.Answer]codebook.Key{
 	casefile.SaidStopped: "console.stands-stopped",
 	casefile.NotFound:    "console.stands-not-found",
 	casefile.NotOurs:     "console.stands-not-ours",
 	casefile.LeadsOn:     "console.stands-leads-on",
 	casefile.Declined:    "console.stands-declined",
-	casefile.Answered:    "console.stands-answered",
+	casefile.NoResult:    "console.stands-answered",
 }
 
 // lastWord says how an attack stands. A later reply does not hide the victim's word that the
 // traffic continues, and that word does not hide a refusal.
 func (p *Formatter) lastWord(a *casefile.Attack, victims string) string {
-	victim, other := p.PartyName(a.Victim), p.PartyName(a.To)
-	word := prose.Word(p.Book, &a.Word, victim)
-	switch {
-	case a.End == casefile.Ended:
-		return word
-	case a.End == casefile.ReportedEnded && a.EndedBy.Kind == hotline.KindFinal:
-		return p.Text("console.stands-final", "party", other, "parties", victims)
-	case a.End == casefile.ReportedEnded:
+	victim, other := p.PartyName(a.Victim), p.PartyName(a.Other)
+	switch a.Traffic {
+	case casefile.Ended:
+		return p.Text("attention.ended", "party", victim)
+	case casefile.ReportedEnded:
+		if a.Last.Kind == hotline.KindFinal {
+			return p.Text("console.stands-final", "party", other, "parties", victims)
+		}
 		return p.Text("console.stands-reported-ended", "party", other)
-	case a.End == casefile.TakenBack:
+	case casefile.TakenBack:
 		return p.Text("console.case-retracted")
-	case a.End == casefile.EndNotConfirmed:
+	case casefile.EndNotConfirmed:
 		return p.Text("console.case-unconfirmed")
 	}
 	var parts []string
-	switch reply, _ := a.Reply(); {
-	case a.State == casefile.Warned:
-		parts = []string{p.Text("console.stands-warned", "party", other, "parties", victims)}
-	case a.State == casefile.Reported:
-		parts = []string{p.Text("console.stands-reported", "party", other, "parties", victims)}
-	case a.State == casefile.Resumed:
-		parts = []string{p.Text("console.stands-resumed", "party", other)}
-	case a.State == casefile.Asked:
-		parts = []string{p.Text("console.stands-asked", "party", victim, "other", other)}
-	case a.State == casefile.StillSeen && reply == casefile.Declined:
-		parts = []string{p.replyTo(a), word}
-	case a.State == casefile.StillSeen:
-		parts = []string{word}
-	case a.Says == hotline.TrafficContinues:
-		parts = []string{word, p.replyTo(a)}
-	default:
-		parts = []string{p.replyTo(a)}
+	if a.LifeAtRisk != nil {
+		parts = append(parts, p.PartyName(a.LifeAtRisk.From)+": "+p.Text("phrase.lives"))
 	}
-	if a.Unknown && !a.Known() {
-		parts = append(parts, word)
+	switch {
+	case a.Traffic == casefile.Unclear:
+	case a.Says == hotline.TrafficContinues:
+		parts = append(parts, p.Text("attention.continues", "party", victim))
+	case a.Answer == casefile.Awaited:
+		parts = append(parts, p.Text("console.stands-asked", "party", victim, "other", other))
+	case a.Reply != nil:
+	case a.Resumed:
+		parts = append(parts, p.Text("console.stands-resumed", "party", other))
+	case a.Report != nil:
+		parts = append(parts, p.Text("console.stands-reported", "party", other, "parties", victims))
+	default:
+		parts = append(parts, p.Text("console.stands-warned", "party", other, "parties", victims))
+	}
+	if a.Reply != nil && (!a.Disputed || a.Answer == casefile.Declined) {
+		parts = append(parts, p.replyTo(a))
+	}
+	if a.Unread > 0 && !a.Known() {
+		parts = append(parts, p.Text("attention.word-unknown", "party", victim))
 	}
 	return strings.Join(parts, " · ")
 }
 
-// replyTo words the reply to the request to stop an attack. The codes of a refusal always say "we
-// decline", even where a state only passes one back.
+// replyTo words the reply to the request to stop an attack, with the ground of a refusal.
 func (p *Formatter) replyTo(a *casefile.Attack) string {
-	state, reply := a.Reply()
-	party, trail := p.PartyName(a.To), a.Stop.TrailReply(hotline.RequestStop)
-	text := p.Text(replyTexts[state], "party", party)
-	switch {
-	case state != casefile.Declined:
-		return text
-	case prose.PassesRefusalBack(hotline.AsReply(reply.Body)):
-		text = p.Text("console.stands-passed-back", "party", party)
-	case trail != nil:
-		text = p.Text("console.stands-declined-on-trail", "party", party)
+	party := p.PartyName(a.Other)
+	parts := []string{p.Text(replyTexts[a.Answer], "party", party)}
+	if a.Answer != casefile.Declined {
+		return parts[0]
 	}
-	if trail == nil || hotline.AsReply(trail.Body).LeadsTo == "" {
-		return text
+	// The codes of a refusal always say "we decline", even where a state only passes one back.
+	if a.Trail != nil {
+		parts[0] = p.Text("console.stands-declined-on-trail", "party", party)
+		if to := hotline.AsReply(a.Trail.Body).LeadsTo; to != "" {
+			parts = append(parts, p.Text("console.stands-trail", "party", p.PartyName(to)))
+		}
 	}
-	return text + " · " + p.Text("console.stands-trail", "party", p.PartyName(hotline.AsReply(trail.Body).LeadsTo))
+	if prose.PassesRefusalBack(hotline.AsReply(a.Reply.Body)) {
+		parts[0] = p.Text("console.stands-passed-back", "party", party)
+	}
+	if ground := prose.Ground(p.Book, a, party); ground != "" {
+		parts = append(parts, ground)
+	}
+	return strings.Join(parts, " · ")
 }
 
 // OwedName names the statement that fulfils a duty of either side, such as "Final report".

@@ -39,7 +39,7 @@ type CaseSummary struct {
 	Marks     []CaseMark
 	Continues []hotline.Party   // who says that the traffic continues
 	Attacks   []casefile.Attack `json:"-"` // by or on our party, ended ones too
-	Words     []casefile.Word   `json:"-"` // what each victim has last said
+	Words     []casefile.Attack `json:"-"` // what each victim has last said
 	File      *casefile.File    `json:"-"` // in a list, without bodies
 }
 

@@ -23,7 +23,7 @@ func ShowSentStatements(s *cli.Session, x *view.Sent, shown ...*officer.SigningR
 	}
 	result["cautions"] = CautionsJSON(shown...)
 	var requests *view.Requests
-	var words []casefile.Word
+	var words []casefile.Attack
 	if x.Place != nil {
 		requests, words = fetchInquiryProgress(s, x.Statement), fetchWordsAfterPhrase(s, x.Statement)
 	}

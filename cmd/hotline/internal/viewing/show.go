@@ -170,7 +170,7 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		result["traffic"] = wordsJSON(stands.words)
 	}
 	if c := stands.correction; c != nil {
-		result["corrected_by"] = c.Supplement.ID.String()
+		result["corrected_by"] = c.Main.ID.String()
 	}
 	if len(addresses) > 0 {
 		result["addresses"] = addressesJSON(addresses)

@@ -19,7 +19,7 @@ import (
 
 // Standing is what the case of a statement says about it. The zero value says nothing.
 type Standing struct {
-	words      []casefile.Word
+	words      []casefile.Attack
 	correction *casefile.Correction // that has replaced the statement, or nil
 	stages     *desk.CaseView       // see CaseStages
 	elsewhere  elsewhere.Result
@@ -32,7 +32,7 @@ func fetchStanding(ctx context.Context, s *cli.Session, st *hotline.Statement) (
 		return x
 	}
 	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
-		x = Standing{words: f.Words(s.Party()), correction: f.Edits()[st.ID]}
+		x = Standing{words: f.Words(s.Party()), correction: f.CorrectedBy(st.ID)}
 	}
 	return x
 }
@@ -48,7 +48,7 @@ func (x *Standing) writeCorrection(p *terminal.Sheet) {
 	}
 	p.Line(p.Text("console.corrected") + ". " + line)
 	p.Line(p.Text("attention.corrected-stands"))
-	fmt.Fprintf(p, "  hotline show %s\n\n", x.correction.Supplement.ID.Short())
+	fmt.Fprintf(p, "  hotline show %s\n\n", x.correction.Main.ID.Short())
 }
 
 // apply returns the record for a screen. The ledger calls a corrected report retracted, and a case
@@ -92,7 +92,7 @@ func CaseStages(ctx context.Context, s *cli.Session, c *desk.CaseView) *desk.Cas
 
 // fetchWordsAfterPhrase returns the victims' words after a statement that may hold our word as a
 // phrase. It only gives a hint, and the statement has been sent, so an error is dropped.
-func fetchWordsAfterPhrase(s *cli.Session, st *hotline.Statement) []casefile.Word {
+func fetchWordsAfterPhrase(s *cli.Session, st *hotline.Statement) []casefile.Attack {
 	if st.Header.Kind != hotline.KindInformation || st.Header.Confirms != 0 {
 		return nil
 	}
@@ -109,11 +109,11 @@ type victimsWord struct {
 	Statement string        `json:"statement,omitempty"`
 }
 
-func wordsJSON(words []casefile.Word) (list []victimsWord) {
+func wordsJSON(words []casefile.Attack) (list []victimsWord) {
 	for _, w := range words {
-		x := victimsWord{Victim: w.Victim, To: w.To, Says: "unknown"}
+		x := victimsWord{Victim: w.Victim, To: w.Other, Says: "unknown"}
 		if w.Known() {
-			x.Says, x.Statement = w.Says.String(), w.Statement.ID.String()
+			x.Says, x.Statement = w.Says.String(), w.Word.ID.String()
 		}
 		list = append(list, x)
 	}
@@ -122,16 +122,16 @@ func wordsJSON(words []casefile.Word) (list []victimsWord) {
 
 // writeVictimsWords prints what victims have said, and offers a request to stop where our word is
 // sealed.
-func writeVictimsWords(s *cli.Session, p *terminal.Sheet, words []casefile.Word) {
+func writeVictimsWords(s *cli.Session, p *terminal.Sheet, words []casefile.Attack) {
 	var lines, commands []string
 	for _, w := range words {
 		if w.Known() {
 			lines = append(lines, p.Text(codebook.Key("attention."+w.Says.String()), "party", string(w.Victim))+
-				" ("+p.Isolate(p.Formatter().Clock(w.Statement.Time))+")")
+				" ("+p.Isolate(p.Formatter().Clock(w.Word.Time))+")")
 		}
 		if w.Victim == s.Party() && w.Sealed() {
 			commands = append(commands, fmt.Sprintf("hotline inquire --case %s --to %s --request stop --question TEXT",
-				w.About.ID.Short(), w.To))
+				w.About.ID.Short(), w.Other))
 		}
 	}
 	if lines == nil {

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 	"sort"
@@ -25,12 +24,12 @@ type Attack struct {
 
 	// Before and Request say how the request to stop stood when the period began and ended.
 	Before, Request Stand
-	Reply           casefile.AttackState // that counts, or ""
+	Reply           casefile.Answer // that counts, or ""
 	// RepliedSince is set if that reply came after the victim's last word.
 	RepliedSince bool
-	LastClaim    casefile.TurnKind // see casefile.LastClaim
-	// Turns counts those of the period.
-	Turns [casefile.TurnContradiction + 1]uint64
+	LastClaim    casefile.ChangeKind // see casefile.History
+	// Changes counts those of the period.
+	Changes [casefile.ChangeContradiction + 1]uint64
 }
 
 // Stand is how a request to stop stands at one time.
@@ -48,7 +47,7 @@ func (s Stand) Open() bool { return s.Stands && s.Ended == 0 }
 
 // Requested reports whether a request to stop was open at some time in the period.
 func (a *Attack) Requested() bool {
-	return a.Before.Open() || a.Request.Open() || a.Turns[casefile.TurnAsked]+a.Turns[casefile.TurnRelapse] > 0
+	return a.Before.Open() || a.Request.Open() || a.Changes[casefile.ChangeAsked]+a.Changes[casefile.ChangeRelapse] > 0
 }
 
 // LeftContinuing reports whether the victim has withdrawn its request after it said that the
@@ -104,8 +103,8 @@ func (rows caseRows) inPeriod(s Selection) *periodFile {
 		f := earlier.accepted()
 		p.openAtStart, p.atStart = map[route]bool{}, map[route]Stand{}
 		for _, a := range f.Attacks() {
-			pair := route{a.Victim, a.To}
-			p.openAtStart[pair], p.atStart[pair] = a.GoesOn(), standOf(&a.Word, f.Turns(a.Victim, a.To))
+			pair := route{a.Victim, a.Other}
+			p.openAtStart[pair], p.atStart[pair] = a.GoesOn(), standOf(&a)
 		}
 	}
 	return p
@@ -117,15 +116,10 @@ func (rows caseRows) before(t hotline.Time) caseRows {
 
 // standOf counts an end beside unread messages. Otherwise to disclose those would grant the
 // all-clear.
-func standOf(w *casefile.Word, turns []casefile.Turn) Stand {
-	s := Stand{Stands: w.Stop != nil}
-	for _, t := range turns {
-		if t.Kind == casefile.TurnRelapse || t.Kind == casefile.TurnAsked && s.Since == 0 {
-			s.Since = t.Statement.Time
-		}
-		if t.Kind == casefile.TurnEnded && w.Says == hotline.TrafficEnded {
-			s.Ended = t.Statement.Time
-		}
+func standOf(a *casefile.Attack) Stand {
+	s := Stand{Stands: a.Stop != nil, Since: a.Since}
+	if a.Says == hotline.TrafficEnded && a.Claim.Kind == casefile.ChangeEnded {
+		s.Ended = a.Claim.Statement.Time
 	}
 	return s
 }
@@ -133,22 +127,15 @@ func standOf(w *casefile.Word, turns []casefile.Turn) Stand {
 func (p *periodFile) attacks(origins origins) (list []Attack) {
 	inPeriod := func(x *casefile.Statement) bool { return x != nil && x.Time >= p.selection.From }
 	for _, x := range p.file.Attacks() {
-		pair, turns := route{x.Victim, x.To}, p.file.Turns(x.Victim, x.To)
-		a := Attack{Word: p.word(&x.Word), Case: p.rows[0].Case, Status: x.Began.Status, Began: x.Began.Time,
-			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: p.atStart[pair], Request: standOf(&x.Word, turns),
-			LastClaim: casefile.LastClaim(turns), RepliedSince: x.State != casefile.StillSeen}
-		a.Warned = inPeriod(p.file.Alert(x.To, x.Victim))
-		for _, t := range turns {
-			if inPeriod(t.Statement) {
-				a.Turns[t.Kind]++
+		pair := route{x.Victim, x.Other}
+		a := Attack{Word: p.word(&x), Case: p.rows[0].Case, Status: x.Began.Status, Began: x.Began.Time,
+			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: p.atStart[pair], Request: standOf(&x),
+			LastClaim: x.Claim.Kind, Reply: x.LastAnswer, RepliedSince: x.Reply != nil && !x.Disputed,
+			Warned: inPeriod(p.file.Alert(x.Other, x.Victim))}
+		for _, c := range x.Changes {
+			if inPeriod(c.Statement) {
+				a.Changes[c.Kind]++
 			}
-			a.Reply = cmp.Or(t.Reply, a.Reply)
-			if t.Kind == casefile.TurnRelapse && t.Statement.Kind == hotline.KindInquiry {
-				a.Reply = "" // the earlier answers were about the traffic that ended
-			}
-		}
-		if reply, _ := x.Reply(); reply != "" {
-			a.Reply = reply
 		}
 		a.Selected = x.GoesOn() || p.openAtStart[pair] || inPeriod(x.Began) || a.Requested()
 		if a.PassedOn {

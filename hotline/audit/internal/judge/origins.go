@@ -74,9 +74,8 @@ func (o origins) read(p *periodFile) {
 		if _, wanted := o[key]; !wanted {
 			continue
 		}
-		word, turns := p.file.WordOf(q.From, q.Asked), p.file.Turns(q.From, q.Asked)
-		o[key] = &origin{before: p.atStart[route{q.From, q.Asked}], request: standOf(&word, turns),
-			asksToStop: turns != nil, passesOn: addressed{p.file.Origin(q.From), q.From}}
+		o[key] = &origin{before: p.atStart[route{q.From, q.Asked}], request: standOf(q.Attack()),
+			asksToStop: q.Attack().Changes != nil, passesOn: addressed{p.file.Origin(q.From), q.From}}
 	}
 }
 

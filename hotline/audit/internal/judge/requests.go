@@ -68,7 +68,7 @@ func requestsOfCase(rows caseRows) (list []RequestState) {
 func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotline.Request,
 	received map[addressed]bool) RequestState {
 	s := RequestState{Case: f.ID.ID, CaseKey: rows[0].Case, Asker: q.From, Asked: q.Asked, Status: q.Status,
-		Issued: q.Issued, Request: request, Confirms: q.Traffic(), Continues: q.NotEnded(),
+		Issued: q.Issued, Request: request, Confirms: q.Traffic, Continues: q.NotEnded(),
 		DoneBefore:       q.DoneBeforeConfirmation(request),
 		RefusalRetracted: slices.ContainsFunc(q.Stating(request, hotline.ResultRefused), f.Retracted),
 		Received:         received[addressed{q.ID, q.Asked}] || len(q.Answers) > 0}
@@ -78,15 +78,15 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 	s.Result, _ = q.Result(request)
 	s.Withdrawn = q.Withdrawn() && s.Result == 0
 	s.Ground = q.Details(hotline.ResultRefused).Ground
-	word := f.WordOf(q.From, q.Asked)
-	if word.Stop == q && isDisclosed(&word) { // even if a newer inquiry asks for something else
+	word := q.Attack()
+	if word.Stop == q && isDisclosed(word) { // even if a newer inquiry asks for something else
 		s.Confirms, s.Continues = word.Says, true
 	}
 	if s.Confirms == hotline.TrafficEnded {
 		s.EndOutdated = word.Says != hotline.TrafficEnded
 	}
 	if s.Confirms == hotline.TrafficContinues {
-		s.Relapsed = casefile.LastClaim(f.Turns(q.From, q.Asked)) == casefile.TurnRelapse
+		s.Relapsed = word.Claim.Kind == casefile.ChangeRelapse
 		s.DoneBefore = s.DoneBefore && !s.Relapsed
 	}
 	return s

@@ -44,7 +44,7 @@ func (r *Report) Stories() iter.Seq2[Story, error] {
 				first = q.Requests[0]
 			}
 			x := &Inquiry{RequestState: rows.stateOf(f, q, first, received), Time: q.Time, Final: q.Concluded(),
-				Word: p.word(new(f.WordOf(q.From, q.Asked)))}
+				Word: p.word(q.Attack())}
 			if x.Withdrawn = q.Withdrawn(); q.Confirmation != nil {
 				x.Confirmed = q.Confirmation.Time
 			}

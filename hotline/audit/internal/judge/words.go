@@ -28,11 +28,11 @@ type Word struct {
 
 type route struct{ from, to hotline.Party }
 
-func isDisclosed(w *casefile.Word) bool { return w.Says != 0 && w.Statement.Confirms == 0 }
+func isDisclosed(w *casefile.Attack) bool { return w.Says != 0 && w.Word.Confirms == 0 }
 
-func (p *periodFile) word(w *casefile.Word) Word {
-	word := Word{Victim: w.Victim, To: w.To, Says: w.Says, Disclosed: isDisclosed(w)}
-	word.ContinuesWithdrawn = w.Says != hotline.TrafficContinues && p.continuesWithdrawn(w.Victim, w.To)
+func (p *periodFile) word(w *casefile.Attack) Word {
+	word := Word{Victim: w.Victim, To: w.Other, Says: w.Says, Disclosed: isDisclosed(w)}
+	word.ContinuesWithdrawn = w.Says != hotline.TrafficContinues && w.ContinuesWithdrawn
 	if w.About == nil { // nobody has warned its author, and it has asked nothing
 		return word
 	}
@@ -41,24 +41,13 @@ func (p *periodFile) word(w *casefile.Word) Word {
 		word.Unread = w.Unread
 	}
 	word.EndDisclosed = w.Says != hotline.TrafficEnded && slices.ContainsFunc(p.rows, func(row *caseRow) bool {
-		if row.Phrase != hotline.TrafficEnded || row.From != w.Victim || row.To != w.To {
+		if row.Phrase != hotline.TrafficEnded || row.From != w.Victim || row.To != w.Other {
 			return false
 		}
 		x := p.file.Find(row.ID)
-		return x != nil && !p.file.Retracted(x) && row.Issued > cmp.Or(w.Statement, w.About).Issued
+		return x != nil && !p.file.Retracted(x) && row.Issued > cmp.Or(w.Word, w.About).Issued
 	})
 	return word
-}
-
-func (p *periodFile) continuesWithdrawn(victim, to hotline.Party) bool {
-	var last *casefile.Request
-	for _, q := range p.file.Requests() {
-		if q.From == victim && q.Asked == to && q.Confirmation != nil &&
-			(last == nil || q.Confirmation.Signed() >= last.Confirmation.Signed()) {
-			last = q
-		}
-	}
-	return last != nil && last.Withdrawn() && last.Traffic() == hotline.TrafficContinues
 }
 
 // LastSaidContinues reports whether the victim's last word is that the traffic continues, whatever

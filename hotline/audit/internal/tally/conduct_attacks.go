@@ -13,7 +13,7 @@ func (c *conductCounter) countAttacks() error {
 			return err
 		}
 		continues, asked := a.Says == hotline.TrafficContinues, a.Request.Stands
-		contradicted := a.LastClaim == casefile.TurnContradiction
+		contradicted := a.LastClaim == casefile.ChangeContradiction
 		for code, holds := range map[FindingCode]bool{
 			Continues:          continues && asked,
 			ContinuesUnasked:   continues && !asked,
@@ -21,7 +21,7 @@ func (c *conductCounter) countAttacks() error {
 			EndUnconfirmed:     !continues && a.Request.Open(),
 			Contradicted:       a.LastSaidContinues() && contradicted,
 			DoneSince:          continues && asked && !contradicted && a.Reply == casefile.SaidStopped && a.RepliedSince,
-			Relapse:            a.Turns[casefile.TurnRelapse] > 0 || a.LastClaim == casefile.TurnRelapse,
+			Relapse:            a.Changes[casefile.ChangeRelapse] > 0 || a.LastClaim == casefile.ChangeRelapse,
 			UnreadMessages:     !continues && a.Unread > 0 && !a.PassedOn,
 		} {
 			if holds {

@@ -116,7 +116,7 @@ func columnsOfRequest(a *judge.Attack) []int {
 	}
 	answer := standingOther
 	switch a.Reply {
-	case "", casefile.Answered:
+	case "", casefile.NoResult:
 		answer = standingOpen
 		if !a.Request.Stands {
 			answer = standingWithdrawn

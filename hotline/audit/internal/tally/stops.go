@@ -41,8 +41,8 @@ type StopCount struct {
 
 	// Continues counts those of which the asker last said that the traffic continues.
 	Continues      uint64 `json:"traffic_continues"`
-	Contradictions uint64 `json:"contradictions"` // see casefile.TurnContradiction
-	Relapses       uint64 `json:"relapses"`       // see casefile.TurnRelapse
+	Contradictions uint64 `json:"contradictions"` // see casefile.ChangeContradiction
+	Relapses       uint64 `json:"relapses"`       // see casefile.ChangeRelapse
 	Interim        uint64 `json:"interim_replies"`
 	// The time from the request to the confirmed end in milliseconds: the median by nearest rank,
 	// and the longest.
@@ -157,7 +157,7 @@ func (c *StopCount) add(a *judge.Attack) {
 	if a.Request.Open() && a.LastSaidContinues() || a.LeftContinuing() {
 		c.Continues++
 	}
-	c.Contradictions += a.Turns[casefile.TurnContradiction]
-	c.Relapses += a.Turns[casefile.TurnRelapse]
-	c.Interim += a.Turns[casefile.TurnInterim]
+	c.Contradictions += a.Changes[casefile.ChangeContradiction]
+	c.Relapses += a.Changes[casefile.ChangeRelapse]
+	c.Interim += a.Changes[casefile.ChangeInterim]
 }

@@ -38,7 +38,7 @@ type liveCase struct {
 	calm       bool          // all such attacks are, or had ended
 	status     hotline.Status
 	precedence hotline.Precedence
-	turn       int // how many cases of the peer come before it
+	place      int // how many cases of the peer come before it
 }
 
 // LiveCases returns the first cases in which an attack may go on, and counts the others.
@@ -69,7 +69,7 @@ func (l *liveCases) update(s *ledger.State, read *cases) {
 		}
 	}
 	l.size, l.filesSize, l.seen = s.Size(), read.size, seen
-	l.chosen = chooseInTurns(live)
+	l.chosen = chooseFairly(live)
 	l.more = uint64(len(live) - len(l.chosen))
 }
 
@@ -89,29 +89,29 @@ func judgeCase(k *ledger.Case, file *casefile.File, self hotline.Party) liveCase
 		if a.GoesOn() || a.MayResume {
 			c.peer = cmp.Or(c.peer, a.Peer(self))
 			c.calm = c.calm && (a.MayResume || a.IsCalmFor(self))
-			c.precedence = min(c.precedence, a.Began.Precedence, a.Last.Precedence)
+			c.precedence = min(c.precedence, a.Urgency, a.Last.Precedence)
 		}
 	}
 	return c
 }
 
-// chooseInTurns returns the most urgent cases of each peer, so that one cannot push out another's.
-func chooseInTurns(live []liveCase) (ids []hotline.CaseID) {
+// chooseFairly returns the most urgent cases of each peer, so that one cannot push out another's.
+func chooseFairly(live []liveCase) (ids []hotline.CaseID) {
 	calmLast := map[bool]int{true: 1}
 	slices.SortFunc(live, func(a, b liveCase) int {
 		return cmp.Or(cmp.Compare(a.status, b.status), calmLast[a.calm]-calmLast[b.calm],
 			cmp.Compare(a.precedence, b.precedence), cmp.Compare(b.newest, a.newest))
 	})
 	var first []liveCase
-	turns := map[hotline.Party]int{}
+	before := map[hotline.Party]int{}
 	for _, c := range live {
-		c.turn = turns[c.peer]
-		turns[c.peer]++
-		if c.turn < maxLiveCasesOfOne || len(live) <= maxLiveCases {
+		c.place = before[c.peer]
+		before[c.peer]++
+		if c.place < maxLiveCasesOfOne || len(live) <= maxLiveCases {
 			first = append(first, c)
 		}
 	}
-	slices.SortStableFunc(first, func(a, b liveCase) int { return cmp.Or(cmp.Compare(a.status, b.status), a.turn-b.turn) })
+	slices.SortStableFunc(first, func(a, b liveCase) int { return cmp.Or(cmp.Compare(a.status, b.status), a.place-b.place) })
 	for _, c := range first[:min(len(first), maxLiveCases)] {
 		ids = append(ids, c.id)
 	}

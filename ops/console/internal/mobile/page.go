@@ -135,7 +135,7 @@ func (s *Site) addStatements(p *page, f *view.Formatter, state *State, x *screen
 	}
 	p.TellThem = isCall && x.task.Item.Cause == desk.CauseDuty && x.statements != nil
 	if x.task != nil && x.task.Correction != nil && isAcknowledgement(x.task) && x.offers != nil {
-		words := x.task.Correction.Supplement
+		words := x.task.Correction.Main
 		reading := Reading{Words: view.TextOf(words.Body), Language: view.LanguageOf(words.Body)}
 		p.Correction = new(s.newShownStatement(f, state, reading, words.TLP, x.background))
 	}

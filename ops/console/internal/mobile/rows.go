@@ -172,8 +172,8 @@ func (w *rowWriter) attack(a *view.Attack) attackRow {
 
 // otherParty returns the state with which a party deals in an attack.
 func otherParty(a *view.Attack, self hotline.Party) hotline.Party {
-	if a.First.To == self {
+	if a.First.Other == self {
 		return a.First.Victim
 	}
-	return a.First.To
+	return a.First.Other
 }

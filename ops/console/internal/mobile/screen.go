@@ -67,7 +67,7 @@ func keyOf(t *view.Task) string {
 }
 
 func keyOfAttack(a *view.Attack) string {
-	return fmt.Sprintf("attack-%s-%s-%s", a.ID.ID, a.First.Victim, a.First.To)
+	return fmt.Sprintf("attack-%s-%s-%s", a.ID.ID, a.First.Victim, a.First.Other)
 }
 
 // findTask returns the task with a key, or nil.
@@ -178,7 +178,7 @@ var attackKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, 
 // newAttackScreen has the numbers of the states in an attack, the call for the director, and the
 // statements that give its addresses, the newest first.
 func (s *Site) newAttackScreen(ctx context.Context, state *State, a *view.Attack) *screen {
-	x := &screen{attack: keyOfAttack(a), call: slices.Concat([]hotline.Party{a.First.To}, a.Victims, a.Movers, a.Reporters)}
+	x := &screen{attack: keyOfAttack(a), call: slices.Concat([]hotline.Party{a.First.Other}, a.Victims, a.Movers, a.Reporters)}
 	other := otherParty(a, state.Party())
 	x.offerDirector(state, offer{peer: other, subject: a.First.Last.ID, in: &a.ID, status: a.Status})
 	if !state.hasGroup() {

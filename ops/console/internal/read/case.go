@@ -179,7 +179,7 @@ func (p *casePage) linkToForm(r *web.Request, a view.CaseAction) web.Link {
 
 // isLastWord reports whether a statement is what a victim has last said about the traffic.
 func (p *casePage) isLastWord(id hotline.ID) bool {
-	return slices.ContainsFunc(p.Words, func(w casefile.Word) bool { return w.Statement != nil && w.Statement.ID == id })
+	return slices.ContainsFunc(p.Words, func(w casefile.Attack) bool { return w.Word != nil && w.Word.ID == id })
 }
 
 func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.CaseAction) nextStep {

@@ -59,8 +59,8 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	told := p.chooseSentence(r, i, s)
 	for n := range p.Words {
 		// Silence matters once the other side calls its part done.
-		if w := &p.Words[n]; (told == nil || w.Victim != told.Victim || w.To != told.To) &&
-			(w.Says != 0 || w.Unknown || p.State == view.CaseClosed || w.AwaitsVictim()) {
+		if w := &p.Words[n]; (told == nil || w.Victim != told.Victim || w.Other != told.Other) &&
+			(w.Says != 0 || w.Unread > 0 || p.State == view.CaseClosed || w.Reply != nil) {
 			s.Victims = append(s.Victims, prose.Word(r.Book, w, r.Formatter().PartyName(w.Victim)))
 		}
 	}
@@ -68,7 +68,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 		s.Victims = append(s.Victims[:maxVictimLines], r.Translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
 	s.Buttons, s.Newest = append(p.victimButtons(i), p.buttonsAfterReports(r, i)...), p.newestMessage(r)
-	if m := s.Newest; m != nil && told != nil && m.ID == told.Statement.ID && m.Text == "" {
+	if m := s.Newest; m != nil && told != nil && m.ID == told.Word.ID && m.Text == "" {
 		s.Newest = nil // the sentence says all of it
 	}
 	picture := timeline.Of(append([]*casefile.File{p.File}, p.Trail...)...)
@@ -96,7 +96,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 
 // chooseSentence puts the end of a case in place of its last word, unless a victim says that the
 // traffic continues. It returns the victim's word if that stays the sentence.
-func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *standing) (told *casefile.Word) {
+func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *standing) (told *casefile.Attack) {
 	switch ending := describeCaseEnding(r, p.Case); {
 	case ending != "":
 		s.Sentence, s.Class = ending, string(p.State)
@@ -138,15 +138,15 @@ func (p threadOfCase) victimButtons(i *session.Session) (list []victimButtons) {
 	rules := hotline.KindInquiry.Rules()
 	for _, w := range p.Words {
 		warned := slices.ContainsFunc(p.File.Warnings(), func(x casefile.Warning) bool {
-			return x.First.From == w.To && x.To == w.Victim
+			return x.First.From == w.Other && x.To == w.Victim
 		})
-		if w.Victim != i.Party() || i.Convention().Member(w.To) == nil || !warned && len(w.About.Requests) == 0 && w.Says == 0 {
+		if w.Victim != i.Party() || i.Convention().Member(w.Other) == nil || !warned && len(w.About.Requests) == 0 && w.Says == 0 {
 			continue
 		}
-		b := victimButtons{To: w.To, Case: w.About.ID}
+		b := victimButtons{To: w.Other, Case: w.About.ID}
 		b.Stop = i.MaySignKind(hotline.KindInquiry) && (w.Stop == nil || w.Stop.Concluded()) &&
 			!slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
-				return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, w.To)
+				return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, w.Other)
 			})
 		b.Sealed = b.Stop && w.Sealed()
 		if b.Stop && (p.Status == hotline.Actual || rules.OneOfficer == nil) {
@@ -167,8 +167,8 @@ func (p threadOfCase) buttonsAfterReports(r *web.Request, i *session.Session) (l
 		if a.Victim != i.Party() || a.Report == nil || slices.Contains(a.Origins, i.Party()) || !i.MaySignKind(hotline.KindText) {
 			continue
 		}
-		b := victimButtons{To: a.To, Case: a.Report.ID}
-		if i.MaySignKind(hotline.KindInquiry) && a.End != casefile.TakenBack {
+		b := victimButtons{To: a.Other, Case: a.Report.ID}
+		if i.MaySignKind(hotline.KindInquiry) && a.Traffic != casefile.TakenBack {
 			b.AskOrigin = web.Link{Path: "/write/" + i.Name + "/inquiry?about=" + a.Report.ID.String(), Label: r.Translate("ask-stop")}
 			if len(a.Origins) == 1 {
 				b.AskOrigin.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))

@@ -135,7 +135,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 				continue
 			}
 			label := hotline.TLPRed // of a word that cannot be fetched
-			if said := i.CachedStatement(r.Context(), a.Statement.ID); said != nil {
+			if said := i.CachedStatement(r.Context(), a.Word.ID); said != nil {
 				label = said.Label()
 			}
 			s.quote(label)

@@ -78,7 +78,7 @@ type correctionCard struct {
 
 // addCorrection moves the statements of a correction from the contents into a card.
 func (p *reviewPage) addCorrection(r *request, i *session.Session, c *casefile.Correction) {
-	card := correctionCard{Words: view.TextOf(c.Supplement.Body), Language: view.LanguageOf(c.Supplement.Body)}
+	card := correctionCard{Words: view.TextOf(c.Main.Body), Language: view.LanguageOf(c.Main.Body)}
 	card.Heading, card.Corrects = r.DescribeCorrection(i, c)
 	var others []view.ContentText
 	for _, content := range p.Contents {

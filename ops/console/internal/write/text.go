@@ -84,11 +84,11 @@ func (r *request) sayAsButtonDoes(i *session.Session, text *officer.Message, a o
 		return nil, err
 	}
 	words := f.Words(i.Party())
-	n := slices.IndexFunc(words, func(w casefile.Word) bool { return w.Victim == i.Party() && slices.Contains(text.To, w.To) })
+	n := slices.IndexFunc(words, func(w casefile.Attack) bool { return w.Victim == i.Party() && slices.Contains(text.To, w.Other) })
 	if n < 0 {
 		return text, nil
 	}
-	word := officer.Answers{schema.To: {string(words[n].To)}, schema.Case: {words[n].About.ID.String()}, schema.Traffic: {says.String()}}
+	word := officer.Answers{schema.To: {string(words[n].Other)}, schema.Case: {words[n].About.ID.String()}, schema.Traffic: {says.String()}}
 	rest := slices.DeleteFunc(strings.Split(a.Text(schema.Text), "\n"), func(line string) bool {
 		return strings.TrimSpace(line) == casefile.Phrase(says)
 	})

@@ -57,17 +57,17 @@ func rankOfRow(a *view.Attack) int {
 // stand alike.
 func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 	type standing struct {
-		by    hotline.Party
-		state casefile.AttackState
-		move  casefile.Move
-		end   casefile.End
+		by      hotline.Party
+		resumed bool
+		move    casefile.Move
+		traffic casefile.Traffic
 	}
 	at := map[standing]int{}
 	for _, a := range attacks {
-		key := standing{a.To, a.State, a.Move, a.End}
+		key := standing{a.Other, a.Resumed, a.Move, a.Traffic}
 		n, known := at[key]
 		switch {
-		case a.Stop != nil || a.Says != 0 || a.Unknown:
+		case a.Stop != nil || a.Says != 0 || a.Unread > 0 || a.Traffic == casefile.Seen || a.LifeAtRisk != nil:
 			groups = append(groups, []casefile.Attack{a})
 		case known:
 			groups[n] = append(groups[n], a)
@@ -114,12 +114,11 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 // labelOf returns the strictest label of the statements from which the state of an attack follows.
 // One that was not fetched counts as RED.
 func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
-	_, reply := a.Reply()
-	told := []*casefile.Statement{a.Began, a.Last, a.Statement, a.Report, a.EndedBy, reply}
-	if a.Stop != nil {
-		told = append(told, a.Stop.TrailReply(hotline.RequestStop))
+	told := []*casefile.Statement{a.Began, a.Last, a.Word, a.Report, a.Reply, a.Trail, a.LifeAtRisk}
+	if a.Report != nil { // its sources decide which other row stands for it
+		told = append(told, a.Lists...)
 	}
-	for _, x := range append(told, a.Reports...) {
+	for _, x := range told {
 		if x != nil {
 			label = hotline.StrictestTLP(label, cmp.Or(c.Find(x.ID).Label(), hotline.TLPRed))
 		}
@@ -142,7 +141,7 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 				into.Further = append(into.Further, x.First)
 			}
 			if x.First.Report != nil {
-				into.Reporters = history.SortedParties(append(into.Reporters, x.First.To))
+				into.Reporters = history.SortedParties(append(into.Reporters, x.First.Other))
 			}
 		}
 	}
@@ -166,7 +165,7 @@ func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*vie
 	}
 	for n := range rows {
 		a, asked := &rows[n].First, rows[n].File.Find(x.File.Origin(self))
-		if asked != nil && a.Victim == asked.From && a.To == self && (a.GoesOn() || a.End == casefile.Ended) {
+		if asked != nil && a.Victim == asked.From && a.Other == self && (a.GoesOn() || a.Traffic == casefile.Ended) {
 			return []*view.Attack{&rows[n]}
 		}
 	}
@@ -181,22 +180,22 @@ func askToTellReporter(report *view.Attack, requests []*view.Attack) {
 		if x.First.GoesOn() {
 			return
 		}
-		if x.First.End == casefile.Ended && (last == nil || x.First.EndedBy.Time > last.First.EndedBy.Time) {
+		if x.First.Traffic == casefile.Ended && (last == nil || x.First.Last.Time > last.First.Last.Time) {
 			last = x
 		}
 	}
 	if last == nil || !report.First.GoesOn() {
 		return
 	}
-	step := casefile.Step{Do: casefile.Confirm, Party: report.First.To, Form: hotline.KindInformation,
-		About: report.First.Report, Since: last.First.EndedBy.Time}
+	step := casefile.Step{Do: casefile.Confirm, Party: report.First.Other, Form: hotline.KindInformation,
+		About: report.First.Report, Since: last.First.Last.Time}
 	last.Steps, last.Untold = append(last.Steps, step), append(last.Untold, report.ID)
 	last.Commands = append(last.Commands, history.Command(&step))
 }
 
 // rowsThatTakeUp returns the rows of our own requests that stand for a third state's report in x.
 func rowsThatTakeUp(rows []view.Attack, x *view.Attack) (list []*view.Attack) {
-	if x.First.Report == nil || !x.First.GoesOn() && x.First.End != casefile.Ended {
+	if x.First.Report == nil || !x.First.GoesOn() && x.First.Traffic != casefile.Ended {
 		return nil
 	}
 	var own []casefile.Attack

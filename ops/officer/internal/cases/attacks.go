@@ -194,6 +194,10 @@ func (s *Reader) readUnlessKept(ctx context.Context, index *Index, ids []hotline
 func (c *Index) kept(id hotline.CaseID) *history.Case {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	return c.keptLocked(id)
+}
+
+func (c *Index) keptLocked(id hotline.CaseID) *history.Case {
 	for _, past := range c.live {
 		if n := len(past.Entries); past.ID == id && n > 0 && c.files[id] != nil && past.Entries[n-1].Index >= c.files[id].lastIndex() {
 			return past

@@ -119,7 +119,7 @@ func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []view.Peer
 	defer c.mu.Unlock()
 	open := map[hotline.Party]int{}
 	for _, f := range c.files {
-		if f.isOpen(v, owed[f.ID]) {
+		if c.isOpen(f, v, owed[f.ID]) {
 			for _, p := range f.parties {
 				open[p]++
 			}

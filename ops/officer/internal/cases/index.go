@@ -345,7 +345,7 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 			f.Status != 0 && file.Entries[0].Status != f.Status {
 			continue
 		}
-		if open := file.isOpen(v, owed[file.ID]); f.Open && !open || f.Ended && open {
+		if open := c.isOpen(file, v, owed[file.ID]); f.Open && !open || f.Ended && open {
 			continue
 		}
 		chosen = append(chosen, file)
@@ -353,7 +353,7 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 	slices.SortFunc(chosen, compareNewestFirst)
 	list := CaseList{Total: len(chosen), Whole: c.begun && c.from == 0}
 	for _, file := range chosen[:min(limit, len(chosen))] {
-		list.Cases = append(list.Cases, summarize(file.Read(), v, owed[file.ID]))
+		list.Cases = append(list.Cases, summarize(c.bestFile(file), v, owed[file.ID]))
 	}
 	return list
 }
@@ -384,11 +384,19 @@ func classesOf(owed []desk.DutyView) (list []hotline.Duty) {
 	return list
 }
 
+// bestFile returns a case with its bodies, if the list of attacks has read them.
+func (c *Index) bestFile(f *CaseFile) *casefile.File {
+	if past := c.keptLocked(f.ID); past != nil {
+		return past.File
+	}
+	return f.Read()
+}
+
 // isOpen reports whether the case is open. Most cases have no duty and do not change, so it
 // remembers their stage. Only silence can end one of those.
-func (f *CaseFile) isOpen(v casefile.Viewpoint, owed []desk.DutyView) bool {
-	if owed != nil {
-		return f.Read().Stage(v, classesOf(owed)) == casefile.Open
+func (c *Index) isOpen(f *CaseFile, v casefile.Viewpoint, owed []desk.DutyView) bool {
+	if owed != nil || c.keptLocked(f.ID) != nil {
+		return c.bestFile(f).Stage(v, classesOf(owed)) == casefile.Open
 	}
 	silent := v.Now > f.Entries[len(f.Entries)-1].Time+casefile.Silence
 	if f.stage == "" || f.stage == casefile.Open && silent {

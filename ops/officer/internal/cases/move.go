@@ -35,7 +35,7 @@ func nextMove(c *view.CaseSummary, v casefile.Viewpoint, attacks []casefile.Atta
 // further states' answers, or nil.
 func replyToPassBack(f *casefile.File, v casefile.Viewpoint, attacks []casefile.Attack) *casefile.Step {
 	for _, a := range attacks {
-		if v.Linked == nil || !a.GoesOn() || a.To != v.Self || a.Stop == nil {
+		if v.Linked == nil || !a.GoesOn() || a.Other != v.Self || a.Stop == nil {
 			continue
 		}
 		if s := f.Next(v, a.Stop.ID); s != nil && s.Do == casefile.PassBack && s.Form == hotline.KindReply {

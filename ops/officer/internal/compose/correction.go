@@ -47,7 +47,7 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 	if len(all) == 0 {
 		return in, inherited, nil
 	}
-	if slices.Contains(plan.SaidAnew, m.Kind) {
+	if slices.Contains(casefile.SaidAnew, m.Kind) {
 		m.planCorrection(wrong)
 		return in, inherited, nil
 	}
@@ -83,7 +83,7 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 
 func (m *Message) planCorrection(wrong plan.Values) {
 	correct := plan.Correct
-	if slices.Contains(plan.SaidAnew, m.Kind) {
+	if slices.Contains(casefile.SaidAnew, m.Kind) {
 		correct = plan.CorrectUnwarned
 	}
 	m.correction = correction{correct(m.known.Case, m.To, wrong), wrong}

@@ -56,12 +56,9 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 	if m.Re != nil {
 		about = f.Find(*m.Re)
 	} else {
-		words := f.Words(s.Party())
-		for _, a := range f.Attacks() {
-			words = append(words, a.Word) // with that to the author of a third state's report
-		}
-		n := slices.IndexFunc(words, func(w casefile.Word) bool {
-			return w.Victim == s.Party() && slices.Equal(m.To, []hotline.Party{w.To})
+		words := append(f.Words(s.Party()), f.Attacks()...) // those also have a third state's report
+		n := slices.IndexFunc(words, func(w casefile.Attack) bool {
+			return w.Victim == s.Party() && slices.Equal(m.To, []hotline.Party{w.Other})
 		})
 		if n < 0 {
 			return failure.WithHint(failure.SayWrong(schema.Re, "not-own-inquiry"),

@@ -147,7 +147,7 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 			owners := cmp.Or(s.From.Owners, new(history.Owners)).Of(history.Addr(row.Source))
 			return len(owners) > 0 && !slices.Contains(owners, m.To[0])
 		})
-	case slices.Contains(plan.SaidAnew, m.Kind) && len(m.correction.wrong) > 0:
+	case slices.Contains(casefile.SaidAnew, m.Kind) && len(m.correction.wrong) > 0:
 		t = m.correction.without(history.SentTo(m.known.Case, m.To[0]))
 	case m.Kind == hotline.KindInformation && m.saysContinues():
 		return m.stillSeen(in.StillSeen)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -121,7 +122,7 @@ func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, fo
 		}
 	}
 	old := slices.MinFunc(plan.CorrectUnwarned(c, readers, wrong).Retract, func(a, b *history.Entry) int {
-		return cmp.Or(slices.Index(plan.SaidAnew, a.Kind)-slices.Index(plan.SaidAnew, b.Kind), cmp.Compare(b.Index, a.Index))
+		return cmp.Or(slices.Index(casefile.SaidAnew, a.Kind)-slices.Index(casefile.SaidAnew, b.Kind), cmp.Compare(b.Index, a.Index))
 	})
 	rest := s.correctable(to).Facts
 	facts := *cmp.Or(view.IncidentFactsOf(old.Body), new(hotline.Facts))

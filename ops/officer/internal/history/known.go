@@ -47,12 +47,12 @@ func (m *Material) Reported() []*Entry {
 	c, list := m.ReportCase, []*Entry{m.Report}
 	concerned := m.Report.Body.(*hotline.ThirdPartyReport).Concerned
 	for _, a := range c.File.Attacks() {
-		if a.Victim != c.Self || a.To != m.Report.From {
+		if a.Victim != c.Self || a.Other != m.Report.From || a.Report == nil {
 			continue
 		}
-		for _, x := range a.Reports {
+		for _, x := range a.Lists {
 			other, isReport := x.Body.(*hotline.ThirdPartyReport)
-			if x.ID != m.Report.ID && x.Body != nil && (!isReport || slices.Equal(other.Concerned, concerned)) {
+			if x.From == a.Other && x.ID != m.Report.ID && x.Body != nil && (!isReport || slices.Equal(other.Concerned, concerned)) {
 				list = append(list, c.Find(x.ID))
 			}
 		}

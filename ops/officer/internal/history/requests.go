@@ -21,7 +21,7 @@ func (c *Case) Progress(inquiry *hotline.Statement) (list []view.ReplyState) {
 		f = casefile.New(c.ID, all)
 	}
 	for _, q := range f.RequestsOf(inquiry.ID, c.Self) {
-		x := view.ReplyState{Party: q.Asked, Final: q.Concluded(), Traffic: q.Traffic(),
+		x := view.ReplyState{Party: q.Asked, Final: q.Concluded(), Traffic: q.Traffic,
 			LeadsTo: q.Details(hotline.ResultLeadsOn).LeadsTo}
 		if q.Answer != nil {
 			x.Reply = &q.Answer.ID

@@ -80,7 +80,7 @@ func FoldCorrection(alarms []view.Task, c *casefile.Correction, waiting []desk.D
 		one := &list[at]
 		one.Correction, one.Parts, one.Count = c, append(one.Parts, t), 1
 		one.Deadline, one.Overdue = min(one.Deadline, t.Deadline), one.Overdue || t.Overdue
-		if t.Subject == c.Supplement.ID {
+		if t.Subject == c.Main.ID {
 			one.Subject, one.Header, one.Body = t.Subject, t.Header, t.Body
 		}
 	}
@@ -99,7 +99,7 @@ func FoldAwaited(waits []view.Task, c *casefile.Correction) (list []view.Task) {
 				parts := append(list[n].Parts, t.Parts...)
 				deadline := min(t.Deadline, list[n].Deadline)
 				overdue := t.Overdue || list[n].Overdue
-				if t.Subject == c.Supplement.ID {
+				if t.Subject == c.Main.ID {
 					list[n] = t
 				}
 				list[n].Parts, list[n].Deadline, list[n].Overdue = parts, deadline, overdue

@@ -146,7 +146,7 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 	for _, e := range wrong.standingIn(c) {
 		passesOn := e.ID == c.ID.ID && c.Origin() != nil
-		if slices.Contains(SaidAnew, e.Kind) && !passesOn && slices.Equal(to, e.To) && len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+		if slices.Contains(casefile.SaidAnew, e.Kind) && !passesOn && slices.Equal(to, e.To) && len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
 			x.Retract = append(x.Retract, e)
 		} else {
 			x.leave(e, to, wrong)
@@ -154,10 +154,6 @@ func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Corre
 	}
 	return x
 }
-
-// SaidAnew lists the kinds that CorrectUnwarned retracts. The first of them that is retracted
-// replaces all.
-var SaidAnew = []hotline.Kind{hotline.KindInquiry, hotline.KindThirdPartyReport, hotline.KindInformation}
 
 // Search adds to Elsewhere our statements in another case that name a wrong value.
 func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
@@ -171,7 +167,7 @@ func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
 func (v Values) standingIn(c *history.Case) []*history.Entry {
 	corrected := map[hotline.ID][]string{}
 	for _, x := range c.File.Corrections() {
-		corrected[x.Supplement.ID], _ = x.Wrong()
+		corrected[x.Main.ID], _ = x.Wrong()
 	}
 	return slices.DeleteFunc(c.Standing(), func(e *history.Entry) bool {
 		return len(v.ListedIn(e.Statement, e.Body)) == 0 &&

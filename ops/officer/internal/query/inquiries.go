@@ -49,10 +49,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 	case e == nil:
 		return nil, nil, nil
 	case e.From != s.Party():
-		var further []desk.InboxItem
-		if further, err = s.findOnwardInquiries(ctx, &e.InboxItem); err == nil && len(further) > 0 {
-			forwarded, err = s.ReadInquiry(ctx, further[0].ID)
-		}
+		forwarded, err = s.readForwarded(ctx, q)
 	case origin != nil && q.Case.ID.ID == q.ID:
 		if received, err = s.ReadInquiry(ctx, *origin); failure.IsSingleStatementError(err) {
 			received, err = q, nil
@@ -66,11 +63,32 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 	if step == nil || step.Form != hotline.KindReply {
 		return step, nil, nil
 	}
+	if current := received.Case.Find(step.About.ID).Statement; current != nil { // it may be a correction
+		received = &Inquiry{current, received.Case}
+	}
 	reply := received.Progress()[0]
 	if step.Do == casefile.PassBack {
 		reply = history.PassBack(&reply, forwarded.Progress())
 	}
 	return step, &reply, nil
+}
+
+// readForwarded returns our newest inquiry that passes on q, or one that q corrects. If there is
+// none, it returns q.
+func (s *Log) readForwarded(ctx context.Context, q *Inquiry) (*Inquiry, error) {
+	for _, e := range slices.Backward(q.Case.Entries) {
+		if f := q.Case.File; e.Kind != hotline.KindInquiry || f.Current(f.Find(e.ID)).ID != q.ID {
+			continue
+		}
+		further, err := s.findOnwardInquiries(ctx, &e.InboxItem)
+		if err != nil {
+			return nil, err
+		}
+		if len(further) > 0 {
+			return s.ReadInquiry(ctx, further[0].ID)
+		}
+	}
+	return q, nil
 }
 
 // findOnwardInquiries returns our standing inquiries that pass a received one on, the newest first.

@@ -71,11 +71,11 @@ func (x *adviser) addSealedWord() {
 	}
 	f := x.Around.Case.File
 	for _, w := range f.Words(x.signer.Party()) {
-		if w.Victim != x.signer.Party() || !slices.Contains(h.To, w.To) {
+		if w.Victim != x.signer.Party() || !slices.Contains(h.To, w.Other) {
 			continue
 		}
 		c := Caution{Code: SealedWord, Text: x.Text("attention.phrase-sealed")}
-		if q := f.Confirmable(w.Victim, w.To); q != nil && x.signer.Convention().Suite >= hotline.Suite3 {
+		if q := f.Confirmable(w.Victim, w.Other); q != nil && x.signer.Convention().Suite >= hotline.Suite3 {
 			c.Next = "auditors see this: hotline confirm " + q.ID.Short() + " --traffic " + says.String()
 		}
 		x.list = append(x.list, c)

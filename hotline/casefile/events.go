@@ -1,0 +1,358 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// This file is the first step: the statements between two parties become events. Only it knows
+// kinds, phrases, order, retractions, corrections, and bodies that cannot be read.
+
+// indexAttacks finds the state of each pair in which one party may be the other's victim.
+func (f *File) indexAttacks() {
+	for _, x := range f.Statements {
+		for _, to := range x.To {
+			switch {
+			case x.isWarning():
+				f.indexAttack(to, x.From)
+			case x.Kind == hotline.KindInquiry || x.Confirms != 0:
+				f.indexAttack(x.From, to)
+			}
+		}
+	}
+	slices.SortStableFunc(f.pairs, func(a, b *Attack) int { return a.Began.position() - b.Began.position() })
+}
+
+func (f *File) indexAttack(victim, other hotline.Party) {
+	if f.pairOf[direction{victim, other}] != nil {
+		return
+	}
+	a := &Attack{Victim: victim, Other: other, Origins: []hotline.Party{other}, Urgency: hotline.Routine,
+		PassedOn: !f.Origin(victim).IsZero()}
+	f.pairs, f.pairOf[direction{victim, other}] = append(f.pairs, a), a
+	r := &pairReader{File: f, attack: a, unended: map[bool]bool{},
+		named: map[source]bool{}, newest: map[hotline.Party]hotline.Time{}}
+	for _, e := range r.read() {
+		a.apply(e)
+	}
+	r.complete()
+	a.conclude()
+}
+
+// pairReader reads the statements between a victim and another party. It gives the attack what
+// does not depend on their order, such as its urgency.
+type pairReader struct {
+	*File
+	attack *Attack
+	events []event
+
+	inquiry    *Statement   // the victim's newest; one with requests comes before a mere question
+	stops      []*Request   // the victim's requests to stop, retracted ones too
+	askedAnew  []*Statement // the corrections of those
+	direct     bool         // something that stands has begun the attack, and is no third state's report
+	retraction *Statement   // the newest of something that began it
+
+	warned  bool          // a warning or report that stands has been read
+	state   uint8         // of the event, as the other party last gave it
+	unended map[bool]bool // by whether it is a warning
+	named   map[source]bool
+	newest  map[hotline.Party]hotline.Time // of the traffic that each has named
+}
+
+// source is an address or indicator, with the party that has named it.
+type source struct {
+	value string
+	by    hotline.Party
+}
+
+// read returns the events in the order of signing, because statements overtake each other. But the
+// log places an answer among the victim's statements, or a "done" with a false date would outrank
+// every complaint.
+func (r *pairReader) read() []event {
+	a := r.attack
+	all := r.between(a.Victim, a.Other)
+	later := all
+	if first := all[0]; first.From == a.Other && first.isWarning() {
+		later = all[1:] // the victim has answered it, whatever the two clocks say
+	}
+	slices.SortStableFunc(later, inIssuedOrder)
+	r.findRole(all)
+	for _, x := range all {
+		if r.Stands(x) && slices.Contains(phrasesIn(x.Kind, x.Body), phraseLives) && !r.correcting[x] {
+			r.add(risksLife, x)
+		}
+		if x.From == a.Victim {
+			r.readVictim(x)
+		} else if IsReport(x.Kind) || x.Kind == hotline.KindThirdPartyReport || r.addsToReport(x) {
+			r.readReport(x)
+		}
+	}
+	for _, q := range r.stops {
+		r.readAnswers(q)
+	}
+	return r.events
+}
+
+// findRole decides whether the victim's phrases are a word against the other party. Retracting a
+// warning changes nothing, or the state from which an attack comes could silence its victim. A
+// warner that asks a question, or for logs, does not become a victim.
+func (r *pairReader) findRole(all []*Statement) {
+	a := r.attack
+	warnings, isWarner := r.line(a.Other, a.Victim), r.line(a.Victim, a.Other).alerts != nil
+	for _, x := range warnings.alerts {
+		a.About, a.isVictim = cmp.Or(warnings.alert, x), true
+	}
+	for _, x := range all {
+		if x.From != a.Victim || x.Kind != hotline.KindInquiry || r.Retracted(x) {
+			continue
+		}
+		a.isVictim = a.isVictim || !isWarner || x.asksToStop()
+		if r.inquiry == nil || len(x.Requests) > 0 || len(r.inquiry.Requests) == 0 {
+			a.About, r.inquiry = x, x
+		}
+	}
+}
+
+// add appends an event. The result is valid until the next call.
+func (r *pairReader) add(what eventKind, x *Statement) *event {
+	r.events = append(r.events, event{Statement: x, what: what, void: !r.Stands(x)})
+	return &r.events[len(r.events)-1]
+}
+
+// begin notes a statement that would begin the attack by itself.
+func (r *pairReader) begin(x *Statement) {
+	a := r.attack
+	if a.Began == nil || x.at < a.Began.at {
+		a.Began = x
+	}
+	if r.Stands(x) {
+		a.Urgency = min(a.Urgency, x.Precedence)
+		r.direct = r.direct || x.Kind != hotline.KindThirdPartyReport
+	} else {
+		r.retraction = newer(r.retraction, cmp.Or(r.Withdrawal(x), r.Retraction(x.From, x.Re)))
+	}
+}
+
+func (r *pairReader) readVictim(x *Statement) {
+	a := r.attack
+	isStop := x.asksToStop() || slices.Contains(r.askedAnew, x)
+	if isStop {
+		r.readRequest(x)
+	}
+	if !MayHoldPhrase(x.Kind) || x.Confirms == 0 && !a.isVictim && a.Report == nil {
+		return
+	}
+	if x.Says() == hotline.TrafficContinues && (a.isVictim || x.Confirms != 0) {
+		r.begin(x)
+	}
+	if r.Retracted(r.Current(x)) {
+		return
+	}
+	if len(x.Requests) > 0 {
+		a.Urgency = min(a.Urgency, x.Precedence)
+	}
+	isAddition := x.Kind == hotline.KindInformation
+	var addition event
+	if (isStop || isAddition) && r.Stands(x) {
+		addition = r.readSources(adds, x)
+	}
+	switch {
+	case r.correcting[x]:
+	case x.Says() == hotline.TrafficContinues:
+		r.add(saysContinues, x)
+	case x.Says() == hotline.TrafficEnded:
+		r.add(saysEnded, x)
+		clear(r.unended)
+	case !x.Read:
+		r.add(maySpeak, x)
+	case isAddition:
+		r.events = append(r.events, addition)
+	}
+}
+
+// readRequest takes a correction for a request to stop if it replaces one, even if it does not say
+// so: a desk of version 0.8 asks only the newest request anew.
+func (r *pairReader) readRequest(x *Statement) {
+	q, what := r.request(x, r.attack.Other), asks
+	if slices.Contains(r.askedAnew, x) {
+		what = corrects
+	}
+	if next := r.replacedBy[x]; next != nil {
+		r.askedAnew = append(r.askedAnew, next)
+	}
+	r.stops = append(r.stops, q)
+	r.begin(x)
+	r.add(what, x).request = q
+}
+
+// addsToReport reports whether a third state may name more sources in x. Beside a warning, an
+// information may be about another attack, in which its author is the victim.
+func (r *pairReader) addsToReport(x *Statement) bool {
+	return x.Kind == hotline.KindInformation && x.Says() == 0 && r.attack.Report != nil && !r.direct
+}
+
+// readReport reads a statement of a warner or a third state. A follow-up copies the state and the
+// rows of the report before it, and its author may not have had the victim's word yet. So only a
+// change is news.
+func (r *pairReader) readReport(x *Statement) {
+	a, begins := r.attack, x.isWarning()
+	if begins {
+		r.begin(x)
+	}
+	if x.Kind == hotline.KindThirdPartyReport && (a.Report == nil || !r.Retracted(x)) {
+		a.Report = x
+	}
+	if !r.Stands(x) {
+		return
+	}
+	e, before := r.readSources(reports, x), r.state
+	if r.restates(x) && r.warned {
+		return
+	}
+	r.state = cmp.Or(stateIn(x.Body), before)
+	ends := x.Kind == hotline.KindFinal || stateIn(x.Body) == stateEnded
+	if r.correcting[x] { // its sources were meant from the beginning
+		e.news, e.seenAt, ends = false, 0, ends && before != stateEnded
+	}
+	e.news = e.news || r.state < before
+	if begins && !r.warned {
+		r.warned = true
+		r.add(warns, x)
+	}
+	// A state that has warned and also reported as a third state must end both.
+	if begins || ends {
+		r.unended[IsReport(x.Kind)] = !ends
+	}
+	if ends && !r.unended[!IsReport(x.Kind)] {
+		e.what = reportsEnd
+	}
+	r.events = append(r.events, e)
+}
+
+// readSources returns an event that says what is new in the lists of a statement.
+func (r *pairReader) readSources(what eventKind, x *Statement) event {
+	a, e := r.attack, event{Statement: x, what: what}
+	if x.Body == nil {
+		e.what = mayAdd
+	}
+	if !r.Retracted(x) && (len(x.listed) > 0 || x.Kind != hotline.KindInformation) {
+		a.Lists = append(a.Lists, x)
+	}
+	for _, value := range x.listed {
+		e.news = e.news || !r.named[source{value, x.From}] && !r.named[source{value, a.Other}]
+		r.named[source{value, x.From}] = true
+	}
+	for _, row := range hotline.TrafficOf(x.Body).Rows {
+		if at := max(row.First, row.Last); at > r.newest[x.From] {
+			e.seenAt, r.newest[x.From] = at, at
+		}
+	}
+	return e
+}
+
+var answerOf = map[hotline.Result]Answer{hotline.ResultDone: SaidStopped, hotline.ResultNotFound: NotFound,
+	hotline.ResultNotOurs: NotOurs, hotline.ResultLeadsOn: LeadsOn, hotline.ResultRefused: Declined}
+
+// readAnswers inserts the replies to a request to stop among the events.
+func (r *pairReader) readAnswers(q *Request) {
+	_, counts := q.Result(hotline.RequestStop)
+	for _, x := range q.Answers {
+		overtaken := counts != nil && counts.at < x.at
+		e := event{Statement: x, what: answers, request: q, void: r.Retracted(x) || overtaken}
+		switch {
+		case !x.isLast():
+			r.insert(event{Statement: x, what: delays, request: q})
+		case counts == nil && x.Disposition == hotline.Denied:
+			e.answer = Declined
+		case counts == nil:
+			e.answer = NoResult
+		}
+		for _, o := range x.Outcomes {
+			if o.Request == hotline.RequestStop {
+				e.answer = answerOf[o.Result]
+			}
+		}
+		if e.answer != "" {
+			r.insert(e)
+		}
+	}
+}
+
+// insert puts a reply after its request, and after the words and replies that were logged before it.
+func (r *pairReader) insert(reply event) {
+	for i, e := range slices.Backward(r.events) {
+		isReport := e.From == reply.From && e.Kind != hotline.KindReply
+		if e.Statement == reply.request.Statement || !isReport && e.at <= reply.at {
+			r.events = slices.Insert(r.events, i+1, reply)
+			return
+		}
+	}
+}
+
+// complete adds to the state what follows from all statements together.
+func (r *pairReader) complete() {
+	a := r.attack
+	if a.Traffic == "" && a.Began != nil {
+		a.Traffic, a.Last, a.Urgency = TakenBack, r.retraction, a.Began.Precedence
+	}
+	if r.stops == nil {
+		a.History = History{ContinuesWithdrawn: a.ContinuesWithdrawn}
+	}
+	if r.direct {
+		a.Report = nil
+	} else if a.Report != nil {
+		a.Origins = originsIn(a.Report, a.Victim)
+	}
+	a.About = cmp.Or(a.About, a.Report, a.Word)
+	// A phrase names no request, so it speaks for the newest. A confirmation follows a correction.
+	about := r.inquiry
+	if a.Word != nil && a.Word.Confirms != 0 {
+		about = r.Current(r.byID[a.Word.Re])
+	} else if about != nil && a.Says == hotline.TrafficEnded && inIssuedOrder(a.Word, about) < 0 && !r.correcting[about] {
+		return
+	}
+	if q := r.request(about, a.Other); q != nil && q.From == a.Victim && a.Word != nil {
+		q.Confirmation, q.Traffic = a.Word, a.Says
+	}
+}
+
+// isWarning reports whether x is an alert, or a third state's report.
+func (x *Statement) isWarning() bool {
+	return IsAlert(x.Kind) || x.Kind == hotline.KindThirdPartyReport
+}
+
+func (x *Statement) asksToStop() bool {
+	return x.Kind == hotline.KindInquiry && slices.Contains(x.Requests, hotline.RequestStop)
+}
+
+// isLast reports whether an answer concludes its request.
+func (x *Statement) isLast() bool { return x.Disposition != 0 && x.Disposition.Concludes() }
+
+// stateEnded is the last code for the state of an event, after "ongoing" and "contained".
+const stateEnded = 3
+
+// stateIn returns the state of the event in a body, or 0.
+func stateIn(b hotline.Body) uint8 {
+	switch b := b.(type) {
+	case *hotline.Progress:
+		return b.State
+	case *hotline.Information:
+		return cmp.Or(b.Facts, new(hotline.Facts)).State
+	}
+	return factsIn(b).State
+}
+
+// originsIn returns the states that a third state's report concerns. Its addressee is one of them
+// only if it names no other.
+func originsIn(report *Statement, addressee hotline.Party) []hotline.Party {
+	b, ok := report.Body.(*hotline.ThirdPartyReport)
+	if !ok {
+		return nil
+	}
+	if len(b.Concerned) == 1 {
+		return b.Concerned
+	}
+	return slices.DeleteFunc(slices.Clone(b.Concerned), func(p hotline.Party) bool { return p == addressee })
+}

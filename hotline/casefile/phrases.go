@@ -1,0 +1,63 @@
+package casefile
+
+import (
+	"cmp"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// The fixed phrases that change an attack. Officers sign them in English, and the desks of all
+// versions know them by this wording.
+const (
+	phraseContinues = "We still see the harmful traffic."
+	phraseEnded     = "We no longer see the harmful traffic."
+	phraseLives     = "Human life may be at risk. Please act at once."
+)
+
+// Phrase returns the signed wording of a word on the traffic.
+func Phrase(says hotline.Confirmation) string {
+	if says == hotline.TrafficEnded {
+		return phraseEnded
+	}
+	return phraseContinues
+}
+
+// MayHoldPhrase reports whether the body of a kind can be a victim's word.
+func MayHoldPhrase(k hotline.Kind) bool {
+	return k == hotline.KindText || k == hotline.KindInformation || k == hotline.KindInquiry
+}
+
+// PhraseIn returns what the last phrase about the traffic in a body says, or 0.
+func PhraseIn(k hotline.Kind, body hotline.Body) (says hotline.Confirmation) {
+	for _, phrase := range phrasesIn(k, body) {
+		says = cmp.Or(phrases[phrase], says)
+	}
+	return says
+}
+
+var phrases = map[string]hotline.Confirmation{phraseContinues: hotline.TrafficContinues,
+	phraseEnded: hotline.TrafficEnded, phraseLives: 0}
+
+// phrasesIn takes a phrase only as a line of its own, so that a quotation or a question is none.
+func phrasesIn(k hotline.Kind, body hotline.Body) (list []string) {
+	var text string
+	switch b := body.(type) {
+	case *hotline.Note:
+		text = b.Text
+	case *hotline.Information:
+		text = b.Text
+	case *hotline.Inquiry:
+		text = strings.Join(b.Questions, "\n")
+	}
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if _, known := phrases[line]; known && MayHoldPhrase(k) {
+			list = append(list, line)
+		}
+	}
+	return list
+}
+
+// Says returns what a statement says of the traffic, whoever its author is, or 0.
+func (x *Statement) Says() hotline.Confirmation { return cmp.Or(x.Confirms, x.Phrase) }

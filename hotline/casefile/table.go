@@ -1,0 +1,242 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// This file is the second step: events change the state of an attack, as the tables at [Attack]
+// say. It knows nothing of kinds, phrases, order or retractions.
+
+// event is one thing that a statement says about an attack.
+type event struct {
+	*Statement
+	what eventKind
+	// void is set if the statement has been taken back. Only the history then notes the event.
+	void bool
+
+	request *Request // of asks, corrects and answers
+	answer  Answer   // of answers
+	// Of reports and adds: whether it names a new source or a worse state, and the time of its
+	// newest traffic if that is later than all that its author has named before.
+	news   bool
+	seenAt hotline.Time
+}
+
+type eventKind uint8
+
+const (
+	// of a warner, or of a third state
+	warns      eventKind = iota + 1 // for the first time
+	reports                         // more about the traffic
+	reportsEnd                      // or gives a final report
+
+	// of the victim
+	asks          // to stop
+	corrects      // a request to stop
+	adds          // sources or traffic
+	saysContinues // in a confirmation or a phrase
+	saysEnded     // likewise
+	maySpeak      // in a message that was not read
+
+	// of the asked state
+	answers // a request to stop
+	delays  // with a reply that is not the last
+
+	// of either
+	mayAdd    // in a body that was not read
+	risksLife // says that human life may be at risk
+)
+
+// apply changes the state by one event.
+func (a *Attack) apply(e event) {
+	// Traffic after an answer or an end says as much as the word "continues".
+	if since := max(a.answeredAt, a.endedAt); e.what == adds && a.Answer != Awaited && 0 < since && since < e.seenAt {
+		e.what = saysContinues
+	}
+	a.record(e)
+	if e.void {
+		return
+	}
+	switch e.what {
+	case warns:
+		a.report(e)
+	case reports:
+		if a.hasEnded() && (e.news || e.seenAt > a.endedAt) {
+			a.report(e)
+		}
+	case reportsEnd:
+		if a.Traffic == Reported {
+			a.end(ReportedEnded, e)
+		}
+	case asks:
+		if a.Says == hotline.TrafficEnded {
+			a.Says, a.Word, a.FormerEnd = 0, nil, a.Word
+		}
+		a.Stop, a.Trail, a.answerable = e.request, nil, []*Request{e.request}
+		a.await(e)
+	case corrects:
+		a.Stop, a.answerable = e.request, append(a.answerable, e.request)
+	case adds:
+		if e.news && a.GoesOn() || e.seenAt > a.endedAt && a.Traffic == Reported {
+			a.await(e)
+		}
+	case saysContinues:
+		a.hear(hotline.TrafficContinues, e)
+		a.Traffic, a.Last, a.Disputed = Seen, e.Statement, a.Reply != nil
+	case saysEnded:
+		a.hear(hotline.TrafficEnded, e)
+		if a.Traffic != "" {
+			a.end(Ended, e)
+		}
+	case maySpeak:
+		a.Unread++
+	case answers:
+		if a.Traffic == Seen && slices.Contains(a.answerable, e.request) {
+			a.setAnswer(e.answer, e.Statement)
+			a.Last, a.answeredAt = e.Statement, e.Time
+		}
+	case mayAdd:
+		a.MayResume = true
+		a.maySee = a.maySee || e.From == a.Victim
+	case risksLife:
+		a.LifeAtRisk = e.Statement
+	}
+}
+
+func (a *Attack) hasEnded() bool { return a.Traffic == Ended || a.Traffic == ReportedEnded }
+
+func (a *Attack) report(e event) {
+	if a.Traffic != Seen {
+		a.Resumed = a.hasEnded()
+		a.Traffic, a.Last = Reported, e.Statement
+	}
+}
+
+func (a *Attack) end(how Traffic, e event) {
+	a.Traffic, a.Last = how, e.Statement
+	a.endedAt = min(e.Signed(), e.Time) // a false date must not hide later traffic
+	a.maySee = a.maySee && how != Ended
+	a.LifeAtRisk, a.MayResume = nil, a.maySee
+	a.setAnswer("", nil)
+}
+
+// await notes that the victim sees traffic about which the other state has not answered.
+func (a *Attack) await(e event) {
+	a.Traffic, a.Last = Seen, e.Statement
+	if a.Stop != nil {
+		a.setAnswer(Awaited, nil)
+	}
+}
+
+func (a *Attack) hear(says hotline.Confirmation, e event) {
+	a.Says, a.Word, a.FormerEnd, a.Unread = says, e.Statement, nil, 0
+}
+
+func (a *Attack) setAnswer(answer Answer, reply *Statement) {
+	a.Answer, a.Reply, a.Disputed = answer, reply, false
+	if answer == LeadsOn {
+		a.Trail = reply
+	}
+}
+
+// conclude completes the state after the last event.
+func (a *Attack) conclude() {
+	if a.hasEnded() && a.Unread > 0 {
+		a.Traffic = Unclear
+	}
+	a.MayResume = a.MayResume && a.hasEnded()
+	if a.GoesOn() {
+		mover, move := a.nextMove()
+		a.Movers, a.Move = []hotline.Party{mover}, move
+	}
+}
+
+func (a *Attack) nextMove() (hotline.Party, Move) {
+	switch {
+	case a.Report != nil && slices.Contains(a.Origins, a.Victim):
+		return a.Victim, MoveStop
+	case a.Report != nil:
+		return a.Victim, MoveAsk
+	case a.Answer == Declined:
+		return a.Victim, MoveDecide
+	case a.Traffic == Seen && (a.Reply == nil || a.Disputed || a.Answer == LeadsOn && !a.Reply.isLast()):
+		return a.Other, MoveStop
+	case a.Reply != nil || a.Traffic == Unclear && a.Says != 0:
+		return a.Victim, MoveConfirm
+	}
+	return a.Other, MoveReport
+}
+
+// History is how an attack came to its state. An auditor counts from it, so it keeps what a party
+// cannot undo: a retracted request with its answers and complaints, and a retracted "done".
+type History struct {
+	Changes []Change
+	// Since is when the victim first asked to stop, or when the traffic last came back.
+	Since hotline.Time
+	// Claim is the newest of ChangeEnded, ChangeRelapse and ChangeContradiction, or zero.
+	Claim Change
+	// LastAnswer is the newest that stands, unless the victim has asked anew after an end.
+	LastAnswer Answer
+	// ContinuesWithdrawn is set if the victim last said that the traffic continues, and has then
+	// retracted the request with which that word fell.
+	ContinuesWithdrawn bool
+
+	saidDone bool // since the last complaint
+}
+
+// Change is a statement that moved a request to stop on, or put it off.
+type Change struct {
+	Kind      ChangeKind
+	Statement *Statement
+}
+
+// ChangeKind says what happened in a Change.
+type ChangeKind uint8
+
+// The kinds of change.
+const (
+	ChangeAsked   ChangeKind = iota + 1
+	ChangeInterim            // a reply that is not the last
+	ChangeEnded              // the victim confirms the end
+	// ChangeRelapse is the victim's new request or complaint after it has confirmed an end. The
+	// asked party may well have stopped the traffic the first time.
+	ChangeRelapse
+	// ChangeContradiction is the victim's complaint after a "done", and without a confirmed end.
+	ChangeContradiction
+)
+
+func (h *History) record(e event) {
+	add := func(kind ChangeKind) Change {
+		h.Changes = append(h.Changes, Change{kind, e.Statement})
+		return Change{kind, e.Statement}
+	}
+	ended := h.Claim.Kind == ChangeEnded
+	switch {
+	case ended && (e.what == saysContinues || e.what == asks && !e.void):
+		h.Claim, h.Since, h.saidDone = add(ChangeRelapse), e.Time, false
+		if e.what == asks {
+			h.LastAnswer = ""
+			add(ChangeAsked)
+		}
+	case e.what == asks && !ended:
+		h.Since = cmp.Or(h.Since, e.Time)
+		add(ChangeAsked)
+	case e.what == saysContinues && h.saidDone:
+		h.Claim, h.saidDone = add(ChangeContradiction), false
+	case e.what == saysEnded && !ended && !e.void:
+		h.Claim = add(ChangeEnded)
+	case e.what == delays:
+		add(ChangeInterim)
+	case e.what == answers:
+		h.saidDone = h.saidDone || e.answer == SaidStopped
+		if !e.void {
+			h.LastAnswer = e.answer
+		}
+	}
+	if e.what == saysContinues || e.what == saysEnded {
+		h.ContinuesWithdrawn = e.void && e.what == saysContinues
+	}
+}
