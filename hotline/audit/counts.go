@@ -44,6 +44,7 @@ type (
 	Stops      = tally.Stops
 	PartyStops = tally.PartyStops
 	StopCount  = tally.StopCount
+	BarPart    = tally.BarPart
 )
 
 // StatusPart holds the rows with one status, such as EXERCISE, in its fields Status and List. The

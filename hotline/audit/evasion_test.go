@@ -292,6 +292,6 @@ func TestReviewKnowsThatNothingWasDueSoFar(t *testing.T) {
 	if err != nil || review.WriteText(&text, Text{}) != nil || review.WritePage(&page, "en") != nil {
 		t.Fatal(err)
 	}
-	wantText(t, text.String(), "nothing was due until the export: XA, XB\n  not shown, or not fully: XC\n")
-	wantText(t, page.String(), "Nothing was due until the export: XA, XB</p>\n<p>Not shown, or not fully: XC</p>")
+	wantText(t, text.String(), "nothing was due until the export: XA, XB; not shown, or not fully: XC\n")
+	wantText(t, page.String(), "Nothing was due until the export: XA, XB. Not shown, or not fully: XC.</p>")
 }

@@ -18,7 +18,9 @@ func stopsOf(t *testing.T, r *Report, from, until hotline.Time, p hotline.Party)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s.Stops.Parties[slices.IndexFunc(s.Stops.Parties, func(x PartyStops) bool { return x.Party == p })]
+	row := s.Stops.Parties[slices.IndexFunc(s.Stops.Parties, func(x PartyStops) bool { return x.Party == p })]
+	row.Period.OldestOpen = 0 // see TestReviewTellsTheEvaderFromTheUnlucky
+	return row
 }
 
 // Promise: an attack that came back after a confirmed end never reads like a false "done".
@@ -63,7 +65,7 @@ func TestOnlyTheVictimEndsARequestThatWasPassedOn(t *testing.T) {
 	if text := conclusionOf(t, view); conductIn(t, r, inCase).AllClear || strings.Contains(text, "The victim confirms") {
 		t.Errorf("the word of XB counts as the victim's:\n%s", text)
 	}
-	if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != (StopCount{New: 1, LeadsOn: 1, Interim: 1}) {
+	if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != (StopCount{New: 1, LeadsOn: 1, Interim: 1, NotEnded: 1}) {
 		t.Errorf("XB has %+v", got)
 	}
 	a.confirm(q, hotline.TrafficEnded)
@@ -88,7 +90,7 @@ func TestRequestAskedAnewKeepsItsAnswers(t *testing.T) {
 	h.Re, h.Requests = nil, q.Header.Requests
 	a.tell(h, &hotline.Inquiry{Questions: []string{"And this?"}}, "O1", "R1")
 	got := stopsOf(t, audited(t, w.exports()...), began, w.now+1, "XB").Period
-	if got != (StopCount{New: 1, Declined: 1, Interim: 1}) {
+	if got != (StopCount{New: 1, Declined: 1, Interim: 1, NotEnded: 1}) {
 		t.Errorf("XB has %+v", got)
 	}
 }
@@ -154,7 +156,7 @@ func TestFreshRequestIsNotYetDue(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, line := range lines[1:] {
-		if (line[3] == "XB") != (line[len(line)-1] == "stale") {
+		if (line[3] == "XB") != (line[slices.Index(lines[0], "export")] == "stale") {
 			t.Errorf("the export in %q", line)
 		}
 	}
@@ -190,8 +192,9 @@ func TestReviewTellsTheEvaderFromTheUnlucky(t *testing.T) {
 	slow, fast := 32*minute+2*second, 7*minute+2*second
 	want := []PartyStops{
 		{Party: "XA", Period: StopCount{Asked: 3}, Before: StopCount{Asked: 2}},
-		{Party: "XB", Period: StopCount{CarriedOver: 1, New: 1, Open: 2, Continues: 2, Contradictions: 1, Interim: 3},
-			Before: StopCount{New: 1, Open: 1, Interim: 1}},
+		{Party: "XB", Period: StopCount{CarriedOver: 1, New: 1, Open: 2, Continues: 2, Contradictions: 1, Interim: 3,
+			NotEnded: 2, OldestOpen: w.now - stalled.Header.Issued},
+			Before: StopCount{New: 1, Open: 1, Interim: 1, NotEnded: 1, OldestOpen: from - stalled.Header.Issued}},
 		{Party: "XC", Period: StopCount{New: 1, Ended: 1, MedianToEnd: slow, LongestToEnd: slow, Warnings: 1},
 			Before: StopCount{New: 1, Ended: 1, MedianToEnd: fast, LongestToEnd: fast}}}
 	if !slices.Equal(s.Stops.Parties, want) {

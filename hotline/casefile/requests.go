@@ -110,11 +110,20 @@ func (q *Request) LedOn(r hotline.Request) bool {
 	return slices.ContainsFunc(q.Stating(r, hotline.ResultLeadsOn), q.file.Stands)
 }
 
-// DoneBeforeConfirmation reports whether a reply called r done before the asker's newest word on
-// the traffic. Retracting that reply changes nothing.
-func (q *Request) DoneBeforeConfirmation(r hotline.Request) bool {
-	done := q.Stating(r, hotline.ResultDone)
-	return len(done) > 0 && q.Confirmation != nil && slices.MinFunc(done, inLogOrder).at < q.Confirmation.at
+// Versions returns the requests that corrections have made into one with q, in the order of signing.
+// The last has replaced the others.
+func (q *Request) Versions() (list []*Request) {
+	current := q.file.Current(q.Statement)
+	if !q.file.correcting[current] {
+		return []*Request{q}
+	}
+	for _, x := range q.file.requests {
+		if x.Asked == q.Asked && q.file.Current(x.Statement) == current {
+			list = append(list, x)
+		}
+	}
+	slices.SortFunc(list, func(a, b *Request) int { return inIssuedOrder(a.Statement, b.Statement) })
+	return list
 }
 
 // Details returns what the newest reply whose result counts says beside it, such as where the trail

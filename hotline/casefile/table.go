@@ -178,19 +178,22 @@ type History struct {
 	Since hotline.Time
 	// Claim is the newest of ChangeEnded, ChangeRelapse and ChangeContradiction, or zero.
 	Claim Change
-	// LastAnswer is the newest that stands, unless the victim has asked anew after an end.
+	// LastAnswer is the newest that stands, unless the victim has asked again. A request in place of
+	// a retracted one keeps it.
 	LastAnswer Answer
 	// ContinuesWithdrawn is set if the victim last said that the traffic continues, and has then
 	// retracted the request with which that word fell.
 	ContinuesWithdrawn bool
 
-	saidDone bool // since the last complaint
+	done  *Statement // the "done" since the last complaint, or nil
+	asked bool       // a request to stop stands
 }
 
 // Change is a statement that moved a request to stop on, or put it off.
 type Change struct {
 	Kind      ChangeKind
 	Statement *Statement
+	Denies    *Statement // of a contradiction: the "done"
 }
 
 // ChangeKind says what happened in a Change.
@@ -198,9 +201,10 @@ type ChangeKind uint8
 
 // The kinds of change.
 const (
-	ChangeAsked   ChangeKind = iota + 1
-	ChangeInterim            // a reply that is not the last
-	ChangeEnded              // the victim confirms the end
+	ChangeAsked     ChangeKind = iota + 1
+	ChangeInterim              // a reply that is not the last
+	ChangeEnded                // the victim confirms the end
+	ChangeComplaint            // it says that the traffic continues, and neither of the next two fits
 	// ChangeRelapse is the victim's new request or complaint after it has confirmed an end. The
 	// asked party may well have stopped the traffic the first time.
 	ChangeRelapse
@@ -208,30 +212,50 @@ const (
 	ChangeContradiction
 )
 
+// Says returns what the victim says of the traffic in a change of this kind, or 0.
+func (k ChangeKind) Says() hotline.Confirmation {
+	switch k {
+	case ChangeEnded:
+		return hotline.TrafficEnded
+	case ChangeComplaint, ChangeRelapse, ChangeContradiction:
+		return hotline.TrafficContinues
+	}
+	return 0
+}
+
 func (h *History) record(e event) {
 	add := func(kind ChangeKind) Change {
-		h.Changes = append(h.Changes, Change{kind, e.Statement})
-		return Change{kind, e.Statement}
+		h.Changes = append(h.Changes, Change{kind, e.Statement, h.done})
+		return h.Changes[len(h.Changes)-1]
 	}
 	ended := h.Claim.Kind == ChangeEnded
+	if e.what == asks && !e.void {
+		if h.asked || ended {
+			h.LastAnswer = ""
+		}
+		h.asked = true
+	}
 	switch {
 	case ended && (e.what == saysContinues || e.what == asks && !e.void):
-		h.Claim, h.Since, h.saidDone = add(ChangeRelapse), e.Time, false
+		h.Claim, h.Since, h.done = add(ChangeRelapse), e.Time, nil
 		if e.what == asks {
-			h.LastAnswer = ""
 			add(ChangeAsked)
 		}
 	case e.what == asks && !ended:
 		h.Since = cmp.Or(h.Since, e.Time)
 		add(ChangeAsked)
-	case e.what == saysContinues && h.saidDone:
-		h.Claim, h.saidDone = add(ChangeContradiction), false
+	case e.what == saysContinues && h.done != nil:
+		h.Claim, h.done = add(ChangeContradiction), nil
+	case e.what == saysContinues:
+		add(ChangeComplaint)
 	case e.what == saysEnded && !ended && !e.void:
 		h.Claim = add(ChangeEnded)
 	case e.what == delays:
 		add(ChangeInterim)
 	case e.what == answers:
-		h.saidDone = h.saidDone || e.answer == SaidStopped
+		if e.answer == SaidStopped {
+			h.done = e.Statement
+		}
 		if !e.void {
 			h.LastAnswer = e.answer
 		}

@@ -65,7 +65,7 @@ func TestLawsHoldInEveryState(t *testing.T) {
 		for _, e := range eventsAt(&before, hotline.Time(n+1)) {
 			a := before
 			a.apply(e)
-			if k := (key{show(a), a.Claim.Kind, a.saidDone, a.Report != nil}); !visited[k] {
+			if k := (key{show(a), a.Claim.Kind, a.done != nil, a.Report != nil}); !visited[k] {
 				visited[k] = true
 				queue = append(queue, a)
 			}

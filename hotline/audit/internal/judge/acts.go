@@ -143,7 +143,7 @@ func actOfStatement(f *casefile.File, x *casefile.Statement) ActKind {
 			return Corrected
 		}
 		return RetractedAlert
-	case retracts:
+	case retracts && f.Current(f.Find(x.Re)) == f.Find(x.Re): // or else it is a part of a correction
 		return RetractedOther
 	case x.Kind == hotline.KindAssessment && x.Verdict == hotline.BelowThreshold:
 		return AssessedBelow

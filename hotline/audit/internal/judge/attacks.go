@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"sort"
@@ -21,6 +22,17 @@ type Attack struct {
 	Warned   bool // To sent its first warning that stands in the period
 	Reported bool // only a third state's report began it
 	PassedOn bool // Victim only passes on another state's request
+
+	// Speaker has given the last word: Victim, or the victim at the beginning of the trail.
+	Speaker hotline.Party
+	// PassedOnTo holds the states to which To has passed the request on, as far as the exports show.
+	PassedOnTo []hotline.Party
+	GotReply   bool         // one of those has given the same answer as Reply
+	LedOn      hotline.Time // when To said that the trail leads on, or 0
+	// PassedBack counts the contradictions of the period whose "done" came from those states.
+	// LastPassedBack says the same of LastClaim.
+	PassedBack     uint64
+	LastPassedBack bool
 
 	// Before and Request say how the request to stop stood when the period began and ended.
 	Before, Request Stand
@@ -53,41 +65,32 @@ func (a *Attack) Requested() bool {
 // LeftContinuing reports whether the victim has withdrawn its request after it said that the
 // traffic continues, and has neither asked anew nor spoken since.
 func (a *Attack) LeftContinuing() bool {
-	return a.ContinuesWithdrawn && !a.Request.Open() && !a.PassedOn
+	return a.ContinuesWithdrawn && !a.Request.Open() && (!a.PassedOn || a.Speaker != a.Victim)
 }
 
 // Attacks yields the selected attacks.
 func (r *Report) Attacks() iter.Seq2[Attack, error] {
-	return withAttacks(r, func(_ *periodFile, all []Attack) []Attack {
-		return slices.DeleteFunc(all, func(a Attack) bool { return !a.Selected })
+	return withOrigins(r, func(rows caseRows, o origins) []Attack {
+		return slices.DeleteFunc(o.attacksIn(rows, r.selection), func(a Attack) bool { return !a.Selected })
 	})
 }
 
-// withAttacks yields what read makes of each case and all its attacks, whatever is selected.
-func withAttacks[T any](r *Report, read func(*periodFile, []Attack) []T) iter.Seq2[T, error] {
+// withOrigins is like fromCases, for readers that follow trails.
+func withOrigins[T any](r *Report, read func(caseRows, origins) []T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		origins, err := r.findOrigins()
+		found, err := r.findOrigins()
 		if err != nil {
 			yield(*new(T), err)
 			return
 		}
-		fromCases(r, func(rows caseRows) []T {
-			p := rows.inPeriod(r.selection)
-			if p == nil {
-				return nil
-			}
-			return read(p, p.attacks(origins))
-		})(yield)
+		fromCases(r, func(rows caseRows) []T { return read(rows, found) })(yield)
 	}
 }
 
 // periodFile is a case at both ends of the selected period.
 type periodFile struct {
-	selection   Selection
-	rows        caseRows // until the period ends
-	file        *casefile.File
-	openAtStart map[route]bool
-	atStart     map[route]Stand
+	rows          caseRows // until the period ends
+	file, atStart *casefile.File
 }
 
 // inPeriod returns nil if the case began after the period.
@@ -98,14 +101,9 @@ func (rows caseRows) inPeriod(s Selection) *periodFile {
 	if len(rows) == 0 {
 		return nil
 	}
-	p := &periodFile{selection: s, rows: rows, file: rows.accepted()}
+	p := &periodFile{rows: rows, file: rows.accepted(), atStart: new(casefile.File)}
 	if earlier := rows.before(s.From); len(earlier) > 0 {
-		f := earlier.accepted()
-		p.openAtStart, p.atStart = map[route]bool{}, map[route]Stand{}
-		for _, a := range f.Attacks() {
-			pair := route{a.Victim, a.Other}
-			p.openAtStart[pair], p.atStart[pair] = a.GoesOn(), standOf(&a)
-		}
+		p.atStart = earlier.accepted()
 	}
 	return p
 }
@@ -124,24 +122,43 @@ func standOf(a *casefile.Attack) Stand {
 	return s
 }
 
-func (p *periodFile) attacks(origins origins) (list []Attack) {
-	inPeriod := func(x *casefile.Statement) bool { return x != nil && x.Time >= p.selection.From }
+// attacksIn returns all attacks of a case, whatever is selected.
+func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
+	p := o.withVictimsWords(rows).inPeriod(s)
+	if p == nil {
+		return nil
+	}
+	inPeriod := func(x *casefile.Statement) bool { return x != nil && x.Time >= s.From }
 	for _, x := range p.file.Attacks() {
-		pair := route{x.Victim, x.Other}
-		a := Attack{Word: p.word(&x), Case: p.rows[0].Case, Status: x.Began.Status, Began: x.Began.Time,
-			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: p.atStart[pair], Request: standOf(&x),
+		before := p.atStart.Between(x.Victim, x.Other)
+		a := Attack{Word: p.word(&x), Case: rows[0].Case, Status: x.Began.Status, Began: x.Began.Time,
+			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: standOf(before), Request: standOf(&x),
 			LastClaim: x.Claim.Kind, Reply: x.LastAnswer, RepliedSince: x.Reply != nil && !x.Disputed,
-			Warned: inPeriod(p.file.Alert(x.Other, x.Victim))}
+			Warned: inPeriod(p.file.Alert(x.Other, x.Victim)), Speaker: o.speaker(p.file, x.Victim, x.Word),
+			LastPassedBack: o.passedBack(p.file, &x, x.Claim)}
+		if x.Trail != nil {
+			a.LedOn = x.Trail.Time
+		}
 		for _, c := range x.Changes {
-			if inPeriod(c.Statement) {
-				a.Changes[c.Kind]++
+			if !inPeriod(c.Statement) {
+				continue
+			}
+			a.Changes[c.Kind]++
+			if o.passedBack(p.file, &x, c) {
+				a.PassedBack++
 			}
 		}
-		a.Selected = x.GoesOn() || p.openAtStart[pair] || inPeriod(x.Began) || a.Requested()
-		if a.PassedOn {
-			origins.follow(&a, addressed{p.file.Origin(x.Victim), x.Victim})
+		for _, further := range o.furtherOf(p.file, &x, cmp.Or(s.Until, hotline.LastTime)) {
+			a.PassedOnTo = append(a.PassedOnTo, further.to)
+			a.GotReply = a.GotReply || further.answer == a.Reply
 		}
-		a.Selected = a.Selected && (p.selection.Case == "" || p.selection.Case == a.Case)
+		slices.Sort(a.PassedOnTo)
+		a.PassedOnTo = slices.Compact(a.PassedOnTo)
+		a.Selected = x.GoesOn() || before.GoesOn() || inPeriod(x.Began) || a.Requested()
+		if a.PassedOn {
+			o.follow(&a, rows.passesOn())
+		}
+		a.Selected = a.Selected && (s.Case == "" || s.Case == a.Case)
 		list = append(list, a)
 	}
 	return list

@@ -35,50 +35,68 @@ type RequestState struct {
 	// Continues is set if that says that the traffic continues, and the asker has not ended it
 	// since.
 	Continues bool
-	// DoneBefore is set if the asked party had called the request done before that confirmation,
+	// DoneBefore is set if the asked party had called a request to stop done before that confirmation,
 	// even if it has retracted that reply since. It is not set after a relapse.
 	DoneBefore bool
 	// Relapsed is set if the asker had confirmed an end before it said that the traffic continues.
 	Relapsed bool
 	// RefusalRetracted is set if a retracted reply refused the request.
 	RefusalRetracted bool
-	Withdrawn        bool // the inquiry was retracted, and the request has no outcome
-	Received         bool // the exports show that the asked party got the inquiry
-	LedOn            bool // see casefile.Request.LedOn
-	// Origin is the inquiry that the asker passes on with this one, or zero.
-	Inquiry, Origin hotline.ID
+	Withdrawn        bool          // the inquiry was retracted, and the request has no outcome
+	Received         bool          // the exports show that the asked party got the inquiry
+	LedOn            bool          // see casefile.Request.LedOn
+	Speaker          hotline.Party // who has said Confirms; see Attack
+	// First is the first version of Inquiry, which differs after a correction. Origin is that of the
+	// inquiry which the asker passes on with this one, or zero.
+	Inquiry, First, Origin hotline.ID
 }
 
-// RequestStates yields each request that the exports show, once, however many logs hold it.
+// RequestStates yields each request that the exports show, once, however many logs hold it, and
+// however often it was corrected.
 func (r *Report) RequestStates() iter.Seq2[RequestState, error] {
-	return selected(r.selection, fromCases(r, requestsOfCase),
+	return selected(r.selection, withOrigins(r, requestsOfCase),
 		func(s *RequestState) (hotline.Time, string) { return s.Issued, s.CaseKey })
 }
 
-func requestsOfCase(rows caseRows) (list []RequestState) {
-	f, received := rows.accepted(), rows.copiesWhere(func(x *caseRow) bool { return x.Received })
+func requestsOfCase(rows caseRows, o origins) (list []RequestState) {
+	if !slices.ContainsFunc(rows, func(x *caseRow) bool { return x.Kind == hotline.KindInquiry }) {
+		return nil
+	}
+	f, received := o.withVictimsWords(rows).accepted(), rows.copiesWhere(func(x *caseRow) bool { return x.Received })
 	for _, q := range f.Requests() {
-		for _, request := range q.Requests {
-			list = append(list, rows.stateOf(f, q, request, received))
+		if f.Current(q.Statement) != q.Statement {
+			continue
+		}
+		for _, request := range askedIn(q) {
+			list = append(list, rows.stateOf(f, q, request, received, o))
 		}
 	}
 	return list
 }
 
+// askedIn returns all that the versions of an inquiry request.
+func askedIn(q *casefile.Request) (list []hotline.Request) {
+	for _, v := range q.Versions() {
+		list = append(list, v.Requests...)
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
 func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotline.Request,
-	received map[addressed]bool) RequestState {
+	received map[addressed]bool, o origins) RequestState {
+	versions, word := q.Versions(), q.Attack()
 	s := RequestState{Case: f.ID.ID, CaseKey: rows[0].Case, Asker: q.From, Asked: q.Asked, Status: q.Status,
-		Issued: q.Issued, Request: request, Confirms: q.Traffic, Continues: q.NotEnded(),
-		DoneBefore:       q.DoneBeforeConfirmation(request),
-		RefusalRetracted: slices.ContainsFunc(q.Stating(request, hotline.ResultRefused), f.Retracted),
-		Received:         received[addressed{q.ID, q.Asked}] || len(q.Answers) > 0}
-	s.Inquiry, s.Origin = q.ID, f.Origin(q.From)
-	s.LedOn = q.LedOn(request)
-	s.Answered = cmp.Or(q.Answer, new(casefile.Statement)).Time
-	s.Result, _ = q.Result(request)
+		Issued: versions[0].Issued, Request: request, Confirms: q.Traffic, Continues: q.NotEnded(),
+		Speaker: o.speaker(f, q.From, q.Confirmation), Inquiry: q.ID, First: versions[0].ID, Origin: f.Origin(q.From)}
+	if x := o[addressed{s.Origin, q.From}]; x != nil {
+		s.Origin = cmp.Or(x.first, s.Origin)
+	}
+	for _, v := range versions {
+		s.addAnswers(f, v)
+		s.Received = s.Received || received[addressed{v.ID, v.Asked}] || len(v.Answers) > 0
+	}
 	s.Withdrawn = q.Withdrawn() && s.Result == 0
-	s.Ground = q.Details(hotline.ResultRefused).Ground
-	word := q.Attack()
 	if word.Stop == q && isDisclosed(word) { // even if a newer inquiry asks for something else
 		s.Confirms, s.Continues = word.Says, true
 	}
@@ -92,6 +110,20 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 	return s
 }
 
+// addAnswers takes in the answers to the next version of the inquiry.
+func (s *RequestState) addAnswers(f *casefile.File, q *casefile.Request) {
+	if result, _ := q.Result(s.Request); result != 0 {
+		s.Result, s.Ground = result, q.Details(hotline.ResultRefused).Ground
+	}
+	if q.Answer != nil {
+		s.Answered = q.Answer.Time
+	}
+	s.LedOn = s.LedOn || q.LedOn(s.Request)
+	s.RefusalRetracted = s.RefusalRetracted || slices.ContainsFunc(q.Stating(s.Request, hotline.ResultRefused), f.Retracted)
+	s.DoneBefore = s.DoneBefore || s.Request == hotline.RequestStop && slices.ContainsFunc(q.Attack().Changes,
+		func(c casefile.Change) bool { return c.Kind == casefile.ChangeContradiction && c.Denies.Re == q.ID })
+}
+
 // Trails calls visit with each selected request, and those by which the asked party passed it on.
 // They are in cases of their own, and count whatever is selected.
 func (r *Report) Trails(visit func(s *RequestState, further []*RequestState)) error {
@@ -101,7 +133,7 @@ func (r *Report) Trails(visit func(s *RequestState, further []*RequestState)) er
 		State   RequestState
 	}
 	rows := spill.NewSorter(r.streams.Dir, "trails", func(a, b *row) int { return strings.Compare(a.Key, b.Key) })
-	for s, err := range fromCases(r, requestsOfCase) {
+	for s, err := range withOrigins(r, requestsOfCase) {
 		if err == nil && !s.Origin.IsZero() && !s.Withdrawn {
 			err = rows.Add(&row{fmt.Sprint(s.Origin, s.Asker, s.Request, s.Status), true, s})
 		}
@@ -110,7 +142,7 @@ func (r *Report) Trails(visit func(s *RequestState, further []*RequestState)) er
 		}
 	}
 	for s, err := range r.RequestStates() {
-		if err := cmp.Or(err, rows.Add(&row{fmt.Sprint(s.Inquiry, s.Asked, s.Request, s.Status), false, s})); err != nil {
+		if err := cmp.Or(err, rows.Add(&row{fmt.Sprint(s.First, s.Asked, s.Request, s.Status), false, s})); err != nil {
 			return err
 		}
 	}

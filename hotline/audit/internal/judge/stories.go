@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -29,21 +30,22 @@ type Inquiry struct {
 // Stories yields the story of each case with an attack, a warning or an inquiry, until the selected
 // period ends. It yields those that are not selected too, since a trail may lead through them.
 func (r *Report) Stories() iter.Seq2[Story, error] {
-	return withAttacks(r, func(p *periodFile, attacks []Attack) []Story {
-		rows, f := p.rows, p.file
+	return withOrigins(r, func(all caseRows, o origins) []Story {
+		p := all.inPeriod(r.selection)
+		if p == nil {
+			return nil
+		}
+		rows, f, attacks := p.rows, p.file, o.attacksIn(all, r.selection)
 		s := Story{Case: rows[0].Case, Attacks: attacks, Warnings: slices.DeleteFunc(actsOfCase(rows), func(a Act) bool {
 			return a.Kind != Warned && a.Kind != WarnedUnreadably && a.Kind != WarningRejected && a.Kind != RetractedAlert
 		})}
 		received := rows.copiesWhere(func(x *caseRow) bool { return x.Received })
 		for _, q := range f.Requests() {
-			if q.Kind != hotline.KindInquiry {
+			if q.Kind != hotline.KindInquiry || f.Current(q.Statement) != q.Statement {
 				continue
 			}
-			var first hotline.Request
-			if len(q.Requests) > 0 {
-				first = q.Requests[0]
-			}
-			x := &Inquiry{RequestState: rows.stateOf(f, q, first, received), Time: q.Time, Final: q.Concluded(),
+			state := rows.stateOf(f, q, cmp.Or(askedIn(q)...), received, o)
+			x := &Inquiry{RequestState: state, Time: q.Versions()[0].Time, Final: q.Concluded(),
 				Word: p.word(q.Attack())}
 			if x.Withdrawn = q.Withdrawn(); q.Confirmation != nil {
 				x.Confirmed = q.Confirmation.Time

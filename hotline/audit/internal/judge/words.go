@@ -26,8 +26,6 @@ type Word struct {
 	ContinuesWithdrawn bool
 }
 
-type route struct{ from, to hotline.Party }
-
 func isDisclosed(w *casefile.Attack) bool { return w.Says != 0 && w.Word.Confirms == 0 }
 
 func (p *periodFile) word(w *casefile.Attack) Word {

@@ -166,6 +166,9 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 		line.Lead = w.about(t, "asked-stop", "")
 	}
 	a.Lines = append(a.Lines, line)
+	if t.First != t.Inquiry.Inquiry {
+		a.say(w, w.about(t, "corrected-request", ""))
+	}
 	w.addAnswers(a, t)
 	if t.Relapsed && t.Continues {
 		a.say(w, w.about(t, "conduct-relapse", ""))
@@ -295,7 +298,7 @@ func (w translator) writeStandings(out io.Writer, c *conclusion) {
 		fmt.Fprintf(out, "\n%s\n", w.underStatus(status, w.book.Text("audit.standing")))
 		for rows := range slices.Chunk(t.Rows, partiesInRow) {
 			for _, row := range rows {
-				fmt.Fprintf(out, "%10s", string(row.Party)+map[bool]string{true: "*"}[row.Partial])
+				fmt.Fprintf(out, "%10s", starred(row.Party, row.Partial))
 			}
 			for i, name := range tally.StandingColumns {
 				fmt.Fprintln(out)

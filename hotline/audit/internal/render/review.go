@@ -26,23 +26,28 @@ func WriteReview(s *tally.Review, w io.Writer, options TextOptions) error {
 	writeTable(b, "Logs", "party\tshown", s.Parties, func(c *tally.Coverage) string {
 		return fmt.Sprintf("%s\t%s", c.Party, DescribeLogCoverage(c))
 	})
+	var idle []string
 	for i := range s.Articles {
 		a := &s.Articles[i]
+		var notes []string
+		note := func(what string, parties []hotline.Party) {
+			if len(parties) > 0 {
+				notes = append(notes, what+": "+joinParties(parties))
+			}
+		}
+		note("nothing was due", a.Idle)
+		note("nothing was due until the export", a.IdleSoFar)
+		note("not shown, or not fully", unknownParties(*a))
 		if len(a.Counts) == 0 {
-			fmt.Fprintf(b, "\n%s\n", articleTitle(a))
-		} else {
-			writeArticleTable(a, b, options)
+			idle = append(idle, articleTitle(a)+": "+strings.Join(notes, "; "))
+			continue
 		}
-		if len(a.Idle) > 0 {
-			fmt.Fprintf(b, "  nothing was due: %s\n", joinParties(a.Idle))
-		}
-		if len(a.IdleSoFar) > 0 {
-			fmt.Fprintf(b, "  nothing was due until the export: %s\n", joinParties(a.IdleSoFar))
-		}
-		if unknown := unknownParties(*a); len(unknown) > 0 {
-			fmt.Fprintf(b, "  not shown, or not fully: %s\n", joinParties(unknown))
+		writeArticleTable(a, b, options)
+		for _, text := range notes {
+			fmt.Fprintf(b, "  %s\n", text)
 		}
 	}
+	writeLines(b, idle)
 	if s.More > 0 {
 		fmt.Fprintf(b, "\n%d more duties are not counted above: a review has at most %d rows\n",
 			s.More, tally.MaxDirections)
@@ -181,9 +186,10 @@ type reviewLine struct {
 // WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. The lines of the requests to
 // stop come first, and those of all requests last; both have columns of their own. A party without
 // a duty has one line for each article, with 0 duties if its log shows so, and with empty cells if
-// the exports do not show its duties. The last column says how much of the party's log was given.
+// the exports do not show its duties. "export" says how much of the party's log was given.
 func WriteReviewCSV(s *tally.Review, w io.Writer) error {
-	head := strings.Join([]string{reviewColumns, requestColumns, stopsCSVColumns, "export"}, ",")
+	head := strings.Join([]string{reviewColumns, requestColumns, stopsCSVColumns}, ",")
+	export := slices.Index(strings.Split(head, ","), "export")
 	exports := map[hotline.Party]string{}
 	for _, c := range s.Parties {
 		exports[c.Party] = exportCell(&c)
@@ -191,7 +197,7 @@ func WriteReviewCSV(s *tally.Review, w io.Writer) error {
 	lines := func(yield func([]string, error) bool) {
 		for party, cells := range reviewCSVLines(s) {
 			empty := make([]string, strings.Count(head, ",")-len(cells))
-			if !yield(slices.Concat(cells, empty, []string{exports[party]}), nil) {
+			if !yield(slices.Insert(append(cells, empty...), export, exports[party]), nil) {
 				return
 			}
 		}

@@ -8,15 +8,16 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/tally"
-	"example.org/hotline/hotline/codebook"
 )
 
 // stopsTable is tally.Stops in the words of one language. Text and HTML only lay it out.
 type stopsTable struct {
-	Groups  []stopsGroup
-	Columns []string
-	Rows    []stopsRow
-	Notes   []string
+	Bars     []bar
+	BarNotes []string
+	Groups   []stopsGroup
+	Columns  []string
+	Rows     []stopsRow
+	Notes    []string
 }
 
 // stopsGroup is the heading over some columns.
@@ -39,8 +40,8 @@ func (c stopsCell) IsZero() bool { return isNothing(c.Period) }
 
 func isNothing(cell string) bool { return cell == "0" || cell == "-" }
 
-// timeColumn is where the time to the end stands among tally.StopColumns: before the two counts
-// that are not about requests to the party.
+// timeColumn is where the time to the end and the newer counts stand among tally.StopColumns:
+// before the two counts that are not about requests to the party.
 const timeColumn = len(tally.StopColumns) - 2
 
 // describeStops returns nil for the review of an earlier release.
@@ -48,13 +49,17 @@ func (w translator) describeStops(s *tally.Review) *stopsTable {
 	if s.Stops == nil {
 		return nil
 	}
-	say := func(name string, slots ...string) string {
-		return w.book.Text(codebook.Key("audit.stops-"+strings.ReplaceAll(name, "_", "-")), slots...)
-	}
+	say := w.sayOfStops
 	t := &stopsTable{
-		Groups: []stopsGroup{{say("received"), 2}, {say("at-end"), 6}, {say("course"), 5}, {say("apart"), 2}},
-		Notes:  []string{say("before", "from", s.Stops.BeforeFrom, "until", s.From), say("note")}}
-	for _, name := range slices.Insert(slices.Clone(tally.StopColumns[:]), timeColumn, "time") {
+		Groups: []stopsGroup{{say("received"), 2}, {say("at-end"), 6}, {say("course"), 7}, {say("apart"), 2}},
+		Notes:  []string{say("before", "from", s.Stops.BeforeFrom, "until", s.From)}}
+	var unasked []string
+	t.Bars, unasked = w.describeBars(s)
+	if unasked != nil {
+		t.BarNotes = []string{say("unasked", "parties", w.book.List(unasked))}
+	}
+	t.BarNotes = append(t.BarNotes, say("note"))
+	for _, name := range slices.Insert(slices.Clone(tally.StopColumns[:]), timeColumn, "passed-back", "not-ended", "time") {
 		t.Columns = append(t.Columns, say(name))
 	}
 	for _, p := range s.Stops.Parties {
@@ -69,7 +74,7 @@ func (w translator) describeStops(s *tally.Review) *stopsTable {
 		t.Rows = append(t.Rows, row)
 	}
 	if slices.ContainsFunc(t.Rows, func(r stopsRow) bool { return r.Partial }) {
-		t.Notes = append(t.Notes, w.book.Text("audit.standing-partial"))
+		t.BarNotes = append(t.BarNotes, w.book.Text("audit.standing-partial"))
 	}
 	return t
 }
@@ -84,33 +89,32 @@ func (w translator) stopCells(c tally.StopCount) (cells []string) {
 	for _, n := range c.Numbers() {
 		cells = append(cells, formatCount(n))
 	}
-	span := string(w.renderDuration(c.MedianToEnd))
-	switch {
-	case c.LongestToEnd == 0:
-		span = "-"
-	case c.LongestToEnd != c.MedianToEnd:
-		span += " / " + string(w.renderDuration(c.LongestToEnd))
-	}
-	return slices.Insert(cells, timeColumn, span)
+	return slices.Insert(cells, timeColumn, formatCount(c.PassedBack), formatCount(c.NotEnded), w.timeToEnd(c))
 }
 
-// writeStops writes one table for each party that has something to count.
+func (w translator) timeToEnd(c tally.StopCount) string {
+	switch {
+	case c.LongestToEnd == 0:
+		return "-"
+	case c.LongestToEnd == c.MedianToEnd:
+		return string(w.renderDuration(c.MedianToEnd))
+	}
+	return string(w.renderDuration(c.MedianToEnd) + " / " + w.renderDuration(c.LongestToEnd))
+}
+
+// writeStops writes the bars, and then one table for each party that has something to count.
 func (w translator) writeStops(out io.Writer, t *stopsTable) {
 	if t == nil {
 		return
 	}
 	fmt.Fprintf(out, "\n%s\n", w.book.Text("audit.stops"))
-	var idle []string
+	writeBars(out, t.Bars)
+	writeLines(out, t.BarNotes)
 	for _, row := range t.Rows {
-		name := string(row.Party)
-		if row.Partial {
-			name += "*"
-		}
 		if !slices.ContainsFunc(row.Cells, func(c stopsCell) bool { return !c.IsZero() || c.Before != "" }) {
-			idle = append(idle, name)
 			continue
 		}
-		fmt.Fprintf(out, "\n  %s\n", name)
+		fmt.Fprintf(out, "\n  %s\n", starred(row.Party, row.Partial))
 		column := 0
 		for _, g := range t.Groups {
 			fmt.Fprintf(out, "    %s\n", g.Title)
@@ -123,27 +127,25 @@ func (w translator) writeStops(out io.Writer, t *stopsTable) {
 			}
 		}
 	}
-	if len(idle) > 0 {
-		fmt.Fprintf(out, "\n  no request to stop, and no warning: %s\n", strings.Join(idle, ", "))
-	}
 	fmt.Fprintf(out, "\n  %s\n", strings.Join(t.Notes, "\n  "))
 }
 
 // stopsTitle stands in the column "article" of the CSV lines that count requests to stop.
 const stopsTitle = "Requests to stop, as the parties claim"
 
-// stopsCSVColumns names the cells of stopsCSVCells. The prefix sets them apart from the columns of
-// all requests.
+// stopsCSVColumns names the cells of stopsCSVCells, with the column "export" in its released place.
+// The prefix sets them apart from the columns of all requests.
 var stopsCSVColumns = "stop_period,stop_" + strings.Join(tally.StopColumns[:], ",stop_") +
-	",stop_median_to_end_ms,stop_longest_to_end_ms"
+	",stop_median_to_end_ms,stop_longest_to_end_ms,export,stop_not_ended,stop_passed_back"
 
 func stopsCSVCells(period string, c tally.StopCount) []string {
 	cells := []string{period}
 	for _, n := range c.Numbers() {
 		cells = append(cells, formatCount(n))
 	}
-	if c.LongestToEnd == 0 {
-		return append(cells, "", "")
+	median, longest := "", ""
+	if c.LongestToEnd != 0 {
+		median, longest = formatCount(uint64(c.MedianToEnd)), formatCount(uint64(c.LongestToEnd))
 	}
-	return append(cells, formatCount(uint64(c.MedianToEnd)), formatCount(uint64(c.LongestToEnd)))
+	return append(cells, median, longest, formatCount(c.NotEnded), formatCount(c.PassedBack))
 }

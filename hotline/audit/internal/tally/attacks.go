@@ -241,8 +241,8 @@ func (l *attackLister) follow(t *Trail, steps int) {
 	if steps == 0 {
 		return
 	}
-	t.Whole = showsWholeTrail(l.report, &t.RequestState)
-	for _, s := range l.take(passedKey{t.Inquiry.Inquiry, t.Asked, t.Status}) {
+	t.Whole = showsWholeTrail(l.report, t.Asked, t.Answered)
+	for _, s := range l.take(passedKey{t.First, t.Asked, t.Status}) {
 		for _, q := range s.Inquiries {
 			next := &Trail{Inquiry: q, Course: Relayed}
 			t.Further = append(t.Further, next)

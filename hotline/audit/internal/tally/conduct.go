@@ -59,7 +59,8 @@ type PartyConduct struct {
 }
 
 // attackFindings lists the codes of PartyConduct.AttackFindings.
-var attackFindings = []FindingCode{ContinuesWithdrawn, EndUnconfirmed, Relapse, UnreadMessages}
+var attackFindings = []FindingCode{ContinuesWithdrawn, EndUnconfirmed, Relapse, UnreadMessages,
+	PassedBack, DoneOnTrail}
 
 // AllFindings returns both lists of findings about a party, in the order of a report.
 func AllFindings(p *PartyConduct) []Finding {
@@ -179,6 +180,8 @@ const (
 	NoLog            FindingCode = "no-log"
 	DoneSince        FindingCode = "done-since"
 	Contradicted     FindingCode = "done-but-continues"
+	PassedBack       FindingCode = "done-passed-back"
+	DoneOnTrail      FindingCode = "done-on-trail"
 	Relapse          FindingCode = "relapse"
 	UnreadMessages   FindingCode = "unread-messages"
 	Refused          FindingCode = "refused"
@@ -221,7 +224,7 @@ var (
 		EndUnconfirmed, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport,
 		NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{OfficersEarlier, InTimeByOther, LateByOther, OwnProgram,
-		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince, Relapse,
+		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, PassedBack, DoneOnTrail, DoneSince, Relapse,
 		UnreadMessages, Refused, RefusalOnTrail, RefusalRetracted, NotOurs, NotFound, LeadsOn, PassedOn, NotPassedOn,
 		RefusedFurther, NoOutcome, Unreceived, OnlyInterim, Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below,
 		WarnedAgain, LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended,

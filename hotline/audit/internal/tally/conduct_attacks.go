@@ -14,22 +14,31 @@ func (c *conductCounter) countAttacks() error {
 		}
 		continues, asked := a.Says == hotline.TrafficContinues, a.Request.Stands
 		contradicted := a.LastClaim == casefile.ChangeContradiction
+		denied := a.LastSaidContinues() && contradicted
 		for code, holds := range map[FindingCode]bool{
 			Continues:          continues && asked,
 			ContinuesUnasked:   continues && !asked,
 			ContinuesWithdrawn: a.LeftContinuing(),
 			EndUnconfirmed:     !continues && a.Request.Open(),
-			Contradicted:       a.LastSaidContinues() && contradicted,
+			Contradicted:       denied,
+			PassedBack:         denied && a.LastPassedBack,
+			DoneOnTrail:        denied && hidesTrail(c.report, &a),
 			DoneSince:          continues && asked && !contradicted && a.Reply == casefile.SaidStopped && a.RepliedSince,
 			Relapse:            a.Changes[casefile.ChangeRelapse] > 0 || a.LastClaim == casefile.ChangeRelapse,
 			UnreadMessages:     !continues && a.Unread > 0 && !a.PassedOn,
 		} {
 			if holds {
-				c.add(a.To, findingKey{code: code, status: a.Status.String()}, a.Victim, a.Case)
+				c.add(a.To, findingKey{code: code, status: a.Status.String()}, a.Speaker, a.Case)
 			}
 		}
 	}
 	return nil
+}
+
+// hidesTrail reports whether a party has said that the trail leads on, and the exports cannot show
+// whether it has asked a further state.
+func hidesTrail(r *judge.Report, a *judge.Attack) bool {
+	return a.LedOn != 0 && a.PassedOnTo == nil && !showsWholeTrail(r, a.To, a.LedOn)
 }
 
 // maxRunningReplies limits the replies that a conclusion can call not yet due.

@@ -353,7 +353,7 @@ func (c *conductCounter) countRequests() error { return c.report.Trails(c.countR
 // countRequest counts a request, and those by which the asked party passed it on.
 func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.RequestState) {
 	// A refusal is the party's own unless it may come from further along the trail.
-	whole := showsWholeTrail(c.report, s)
+	whole := showsWholeTrail(c.report, s.Asked, s.Answered)
 	refused, onTrail := s.Result == hotline.ResultRefused, s.LedOn && !whole
 	for _, x := range further {
 		c.add(s.Asked, findingKey{code: PassedOn, status: s.Status.String()}, x.Asked, x.CaseKey)
@@ -391,9 +391,9 @@ func noteGround(f *Finding, s *judge.RequestState) {
 
 // showsWholeTrail reports whether the exports show all that the asked party did about a request. Only
 // a whole log shows that its party asked nobody, or that nobody refused it.
-func showsWholeTrail(r *judge.Report, s *judge.RequestState) bool {
+func showsWholeTrail(r *judge.Report, asked hotline.Party, answered hotline.Time) bool {
 	return slices.ContainsFunc(r.Logs, func(l judge.Log) bool {
-		return l.Party == s.Asked && l.Kind == export.Full && l.Last >= s.Answered
+		return l.Party == asked && l.Kind == export.Full && l.Last >= answered
 	})
 }
 

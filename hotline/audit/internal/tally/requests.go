@@ -95,7 +95,7 @@ func (g *RequestCount) add(s *judge.RequestState) {
 		g.Ended++
 	case hotline.TrafficContinues:
 		g.Continues++
-		if s.Request == hotline.RequestStop && s.DoneBefore {
+		if s.DoneBefore {
 			g.Disputed++
 		}
 	}

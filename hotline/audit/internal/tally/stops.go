@@ -16,6 +16,8 @@ type Stops struct {
 	// BeforeFrom is the first UTC day of the period before, which ends where the review's begins.
 	BeforeFrom string       `json:"before_from"`
 	Parties    []PartyStops `json:"parties"`
+	// Bars divides the attacks of the period, for each party that was asked to stop one.
+	Bars map[hotline.Party][]BarPart `json:"bars,omitempty"`
 }
 
 // PartyStops holds the counts of one party, for the period and for the one before.
@@ -53,6 +55,13 @@ type StopCount struct {
 	// stop that it had open as a victim. Neither counts against it.
 	Warnings uint64 `json:"warnings_sent"`
 	Asked    uint64 `json:"asked_as_victim"`
+
+	// NotEnded counts those that stand without a confirmed end, whatever was answered. The next
+	// period carries them over. OldestOpen is the age of the oldest, in milliseconds.
+	NotEnded   uint64       `json:"not_ended"`
+	OldestOpen hotline.Time `json:"oldest_open,omitempty"`
+	// PassedBack counts the Contradictions whose "done" each further state had given first.
+	PassedBack uint64 `json:"passed_back"`
 }
 
 // StopColumns names the counts of a StopCount, in the order of Numbers.
@@ -69,16 +78,16 @@ func (c StopCount) Numbers() [len(StopColumns)]uint64 {
 // countStops returns a row for each of the parties, in their order.
 func countStops(r *judge.Report, parties []Coverage, from, until hotline.Time) (*Stops, error) {
 	before := startOfPeriodBefore(from, until)
-	now, err := countStopsIn(r, parties, judge.Selection{From: from, Until: until})
+	now, bars, err := countStopsIn(r, parties, judge.Selection{From: from, Until: until})
 	if err != nil {
 		return nil, err
 	}
 	// An Until of 0 would select everything.
-	earlier, err := countStopsIn(r, parties, judge.Selection{From: before, Until: max(from, 1)})
+	earlier, _, err := countStopsIn(r, parties, judge.Selection{From: before, Until: max(from, 1)})
 	if err != nil {
 		return nil, err
 	}
-	s := &Stops{BeforeFrom: human.Day(before), Parties: []PartyStops{}}
+	s := &Stops{BeforeFrom: human.Day(before), Parties: []PartyStops{}, Bars: bars}
 	for i, p := range parties {
 		s.Parties = append(s.Parties, PartyStops{Party: p.Party, Period: now[i], Before: earlier[i]})
 	}
@@ -95,19 +104,21 @@ func startOfPeriodBefore(from, until hotline.Time) hotline.Time {
 	return from - min(from, until-from)
 }
 
-func countStopsIn(r *judge.Report, parties []Coverage, period judge.Selection) ([]StopCount, error) {
+func countStopsIn(r *judge.Report, parties []Coverage,
+	period judge.Selection) ([]StopCount, map[hotline.Party][]BarPart, error) {
 	view, err := r.Selected(period)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	counts, rowOf := make([]StopCount, len(parties)), map[hotline.Party]int{}
 	for i, p := range parties {
 		rowOf[p.Party] = i
 	}
-	delays := percentile.NewDelays(r.TempDir())
+	delays, bars := percentile.NewDelays(r.TempDir()), map[hotline.Party][]BarPart{}
+	_, last := r.TimeSpan()
 	for a, err := range view.Attacks() {
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if a.Status != hotline.Actual {
 			continue
@@ -122,19 +133,24 @@ func countStopsIn(r *judge.Report, parties []Coverage, period judge.Selection) (
 		if !ok || !a.Requested() {
 			continue
 		}
-		counts[i].add(&a)
+		counts[i].add(&a, min(last, period.Until))
+		bars[a.To] = addToBar(bars[a.To], barPartOf(r, &a))
 		if s := a.Request; s.Stands && s.Ended > s.Since {
 			if err := delays.Add(uint64(i), s.Ended-s.Since); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 		}
 	}
-	return counts, delays.Visit(1, []uint64{50, 100}, func(i uint64, values []hotline.Time) {
+	return counts, bars, delays.Visit(1, []uint64{50, 100}, func(i uint64, values []hotline.Time) {
 		counts[i].MedianToEnd, counts[i].LongestToEnd = values[0], values[1]
 	})
 }
 
-func (c *StopCount) add(a *judge.Attack) {
+func (c *StopCount) add(a *judge.Attack, end hotline.Time) {
+	if a.Request.Open() {
+		c.NotEnded++
+		c.OldestOpen = max(c.OldestOpen, end-a.Request.Since)
+	}
 	if a.Before.Open() {
 		c.CarriedOver++
 	} else {
@@ -154,10 +170,11 @@ func (c *StopCount) add(a *judge.Attack) {
 	default:
 		c.Open++
 	}
-	if a.Request.Open() && a.LastSaidContinues() || a.LeftContinuing() {
+	if isStillSeen(a) {
 		c.Continues++
 	}
 	c.Contradictions += a.Changes[casefile.ChangeContradiction]
+	c.PassedBack += a.PassedBack
 	c.Relapses += a.Changes[casefile.ChangeRelapse]
 	c.Interim += a.Changes[casefile.ChangeInterim]
 }

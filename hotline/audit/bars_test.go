@@ -1,0 +1,105 @@
+package audit
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+)
+
+// askAgain makes another request to stop in the case of q.
+func (p *peer) askAgain(q *hotline.Statement) *hotline.Statement {
+	h := p.about(hotline.KindInquiry, q, q.Header.To[0])
+	h.Re, h.Requests = nil, q.Header.Requests
+	return p.tell(h, &hotline.Inquiry{Questions: []string{"And this?"}}, "O1", "R1")
+}
+
+// correctRequest says q anew, and retracts it with the same time of signing.
+func (p *peer) correctRequest(q *hotline.Statement) *hotline.Statement {
+	anew := p.askAgain(q)
+	h := p.about(hotline.KindRetract, q, q.Header.To[0])
+	h.Issued, h.Reason = anew.Header.Issued, "mistaken"
+	p.tell(h, &hotline.Words{Language: "en", Text: "A typing error."}, "O1", "R1")
+	return anew
+}
+
+func reviewSince(t *testing.T, r *Report, w *world, began hotline.Time) *Review {
+	t.Helper()
+	s, err := r.Review(nil, began, w.now+1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// Promise: the first victim's word counts at the end of a trail, also after a correction. A "done"
+// is passed back only if the further state had given it, and it still stood. Exports of the first
+// case alone say that they cannot tell.
+func TestFalseDoneOnATrail(t *testing.T) {
+	t.Parallel()
+	for further, want := range map[string]string{
+		"done":      "map[XB:[{traffic_continues 1 XC [] denied}] XC:[{traffic_continues 1  [XB] passed-back}]]",
+		"retracted": "map[XB:[{traffic_continues 1 XC [] none}] XC:[{traffic_continues 1  [XB] denied}]]",
+		"later":     "map[XB:[{traffic_continues 1 XC [] stopped}] XC:[{traffic_continues 1  [XB] denied}]]",
+	} {
+		w, a, b, c := newTrio(t, terms())
+		began, q := w.now, a.askToStop("XC")
+		onward := c.say(c.passOn(q, "XB"))
+		b.acknowledge(onward)
+		anew := a.correctRequest(q)
+		if further != "later" {
+			if done := b.replyWith(onward, hotline.ResultDone); further == "retracted" {
+				b.takeBack(done)
+			}
+		}
+		c.replyWith(anew, hotline.ResultDone)
+		a.confirm(anew, hotline.TrafficContinues)
+		if further == "later" {
+			b.replyWith(onward, hotline.ResultDone)
+		}
+		s := reviewSince(t, audited(t, w.exports()...), w, began)
+		if got := fmt.Sprint(s.Stops.Bars); got != want {
+			t.Errorf("%s: got %s", further, got)
+		}
+		if further != "done" {
+			continue
+		}
+		for i, passedBack := range []uint64{0, 1} {
+			row, all := s.Stops.Parties[i+1].Period, s.Requests.Counts[i]
+			if row.Contradictions != 1 || row.PassedBack != passedBack || all.Count != 1 || all.Disputed != 1 {
+				t.Errorf("%+v, and %+v", row, all)
+			}
+		}
+		if got := findingsOf(s.Conduct, "XB") + findingsOf(s.Conduct, "XA"); got != "traffic-continues:1 done-but-continues:1" {
+			t.Errorf("the findings are %q", got)
+		}
+		alone := audited(t, caseOf(t, a.export(), q), caseOf(t, c.export(), q))
+		if got := findingsOf(conductIn(t, alone, Selection{}), "XC"); !strings.Contains(got, "done-on-trail") {
+			t.Errorf("in the first case alone: %q", got)
+		}
+	}
+}
+
+// Promise: no answer shortens a bar, and the next period carries over what has not ended. A new
+// request waits for a new answer, but a corrected one keeps its own, and counts once.
+func TestAnswersShortenNoBar(t *testing.T) {
+	t.Parallel()
+	w, a, b, _ := newTrio(t, terms())
+	began := w.now
+	for _, then := range []func(*hotline.Statement) *hotline.Statement{a.correctRequest, a.askAgain} {
+		q := a.askToStop("XB")
+		b.replyWith(q, hotline.ResultNotOurs)
+		a.confirm(q, hotline.TrafficContinues)
+		then(q)
+	}
+	r := audited(t, w.exports()...)
+	s, next := reviewSince(t, r, w, began), stopsOf(t, r, w.now+1, w.now+2, "XB").Period
+	if got := fmt.Sprint(s.Stops.Bars); got != "map[XB:[{traffic_continues 1  [] none} {traffic_continues 1  [] not-ours}]]" {
+		t.Errorf("the bars are %s", got)
+	}
+	row, all := s.Stops.Parties[1].Period, s.Requests.Counts[0]
+	if row.NotEnded != 2 || next.CarriedOver != 2 || row.Open != 1 || all.Count != 3 || all.NoOutcome != 1 || all.Withdrawn != 0 {
+		t.Errorf("%+v, then %+v; the requests are %+v", row, next, all)
+	}
+}

@@ -1,0 +1,103 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/codebook"
+)
+
+// bar is what a review shows first of a party that was asked to stop attacks.
+type bar struct {
+	Party   hotline.Party
+	Partial bool // its logs were not given whole
+	Parts   []barPart
+	Total   uint64
+	Percent uint64 // its length, beside the longest
+	Notes   []string
+}
+
+type barPart struct {
+	tally.BarPart
+	Says, Why string
+}
+
+// describeBars returns the bars in the order of the parties, and the parties that have none.
+func (w translator) describeBars(s *tally.Review) (bars []bar, unasked []string) {
+	var longest uint64
+	for _, p := range s.Stops.Parties {
+		c := p.Period
+		b := bar{Party: p.Party, Partial: hasGaps(s, p.Party), Total: c.CarriedOver + c.New}
+		if b.Total == 0 {
+			unasked = append(unasked, starred(b.Party, b.Partial))
+			continue
+		}
+		for _, part := range s.Stops.Bars[p.Party] {
+			b.Parts = append(b.Parts, barPart{part, w.sayOfStops(part.Stands), w.explain(string(p.Party), part)})
+		}
+		note := func(name, value string) {
+			if !isNothing(value) {
+				b.Notes = append(b.Notes, w.sayOfStops(name)+": "+value)
+			}
+		}
+		note("time", w.timeToEnd(c))
+		if c.NotEnded > 0 {
+			note("oldest", string(w.renderDuration(c.OldestOpen)))
+		}
+		bars, longest = append(bars, b), max(longest, b.Total)
+	}
+	for i := range bars {
+		bars[i].Percent = 100 * bars[i].Total / longest
+	}
+	return bars, unasked
+}
+
+// explain says what a party did about the attacks in one part of its bar.
+func (w translator) explain(party string, p tally.BarPart) string {
+	var list []string
+	if p.PassedOnBy != "" {
+		list = append(list, w.sayOfStops("passed-by", "party", party, "others", string(p.PassedOnBy)))
+	}
+	if p.PassedOnTo != nil {
+		list = append(list, w.sayOfStops("passed-on", "party", party, "others", w.partyNames(p.PassedOnTo)))
+	}
+	if p.Answer != "" {
+		list = append(list, w.sayOfStops("said-"+p.Answer, "party", party))
+	}
+	return w.joinSentences(list...)
+}
+
+func (w translator) sayOfStops(name string, slots ...string) string {
+	return w.book.Text(codebook.Key("audit.stops-"+strings.ReplaceAll(name, "_", "-")), slots...)
+}
+
+// barWidth is the length of the longest bar on a terminal.
+const barWidth = 40
+
+func writeBars(out io.Writer, bars []bar) {
+	signs := map[string]string{"confirmed_ended": "=", "traffic_continues": "#", "no_word": "?", "withdrawn": "."}
+	for _, b := range bars {
+		var drawn string
+		var lines []string
+		for _, p := range b.Parts {
+			sign := signs[p.Stands]
+			if p.PassedOnTo != nil {
+				sign = ">"
+			}
+			drawn += strings.Repeat(sign, max(1, int(barWidth*b.Percent*p.Count/b.Total/100)))
+			lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s %d %s. %s", sign, p.Count, p.Says, p.Why)))
+		}
+		fmt.Fprintf(out, "\n  %-3s %s\n      %s\n", starred(b.Party, b.Partial), drawn, strings.Join(append(lines, b.Notes...), "\n      "))
+	}
+}
+
+// starred marks a party whose logs were not given whole.
+func starred(p hotline.Party, partial bool) string {
+	if partial {
+		return string(p) + "*"
+	}
+	return string(p)
+}

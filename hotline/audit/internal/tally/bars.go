@@ -1,0 +1,77 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/casefile"
+)
+
+// BarPart counts the attacks that stand alike by the victim's last word, and for which the asked
+// party has done the same. What it has done explains a part, and never moves an attack to another.
+type BarPart struct {
+	Stands string `json:"stands"` // one of barOrder
+	Count  uint64 `json:"count"`
+	// The others are empty for an attack that has ended or was withdrawn.
+	PassedOnBy hotline.Party   `json:"passed_on_by,omitempty"` // the asker, if it is not the victim
+	PassedOnTo []hotline.Party `json:"passed_on_to,omitempty"`
+	// Answer is "none", "stopped", "not-found", "not-ours", "leads-on" or "declined"; or of a "done",
+	// "denied", "passed-back", "on-trail" or "relapse". It is "as-received" if a further state gave
+	// the same answer, and empty if PassedOnTo says it all.
+	Answer string `json:"answer,omitempty"`
+}
+
+var barOrder = []string{"traffic_continues", "no_word", "confirmed_ended", "withdrawn"}
+
+func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
+	p := BarPart{Stands: "no_word", PassedOnTo: a.PassedOnTo, Answer: string(a.Reply)}
+	switch {
+	case isStillSeen(a):
+		p.Stands = "traffic_continues"
+	case !a.Request.Stands:
+		return BarPart{Stands: "withdrawn"}
+	case !a.Request.Open():
+		return BarPart{Stands: "confirmed_ended"}
+	}
+	if a.PassedOn {
+		p.PassedOnBy = a.Victim
+	}
+	switch {
+	case a.Reply == "" || a.Reply == casefile.NoResult:
+		p.Answer = "none"
+	case a.Reply == casefile.LeadsOn && a.PassedOnTo != nil:
+		p.Answer = ""
+	case a.Reply != casefile.SaidStopped && a.GotReply:
+		p.Answer = "as-received"
+	case a.RepliedSince:
+	case a.LastClaim == casefile.ChangeRelapse:
+		p.Answer = "relapse"
+	case a.Reply != casefile.SaidStopped || a.LastClaim != casefile.ChangeContradiction:
+	case a.LastPassedBack:
+		p.Answer = "passed-back"
+	case hidesTrail(r, a):
+		p.Answer = "on-trail"
+	default:
+		p.Answer = "denied"
+	}
+	return p
+}
+
+func isStillSeen(a *judge.Attack) bool {
+	return a.Request.Open() && a.LastSaidContinues() || a.LeftContinuing()
+}
+
+// addToBar counts an attack in its part of a sorted bar.
+func addToBar(bar []BarPart, p BarPart) []BarPart {
+	i, found := slices.BinarySearchFunc(bar, p, func(a, b BarPart) int {
+		return cmp.Or(slices.Index(barOrder, a.Stands)-slices.Index(barOrder, b.Stands),
+			slices.Compare(a.PassedOnTo, b.PassedOnTo), cmp.Compare(a.PassedOnBy, b.PassedOnBy), cmp.Compare(a.Answer, b.Answer))
+	})
+	if !found {
+		bar = slices.Insert(bar, i, p)
+	}
+	bar[i].Count++
+	return bar
+}
