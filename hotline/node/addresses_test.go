@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/quick"
 )
@@ -167,6 +168,30 @@ func TestReturningNameNeedsItsAddressConfirmed(t *testing.T) {
 		}
 		if f := finding(b.nodes[0], "address-unconfirmed"); f != nil {
 			t.Errorf("after the confirmation: %v", f)
+		}
+	})
+}
+
+// Promise: a refused address is no finding once it is replaced and tested on one node.
+func TestReplacedAddressEndsItsFinding(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w, _, _ := preparePaged(t)
+		w.startPagedGroup()
+		nodes := w.parties["XB"].nodes
+		for _, n := range nodes {
+			n.RecordPageTest("phone", "XB-L2", false)
+		}
+		o := config.Officer{Name: "XB-L2", Addresses: map[string]string{"phone": "new"}}
+		if _, err := nodes[0].SetAddresses(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		for _, tested := range []bool{false, true} {
+			time.Sleep(10 * time.Second)
+			if f := finding(nodes[0], ready.ChannelFails); (f == nil) != tested {
+				t.Errorf("tested: %v, but the finding is %+v", tested, f)
+			}
+			nodes[0].RecordPageTest("phone", "XB-L2", true)
 		}
 	})
 }

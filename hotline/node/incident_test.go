@@ -263,3 +263,19 @@ func TestFollowerEndsItsOwnIncidents(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a test that the service answers too late may have opened an incident, which is ended.
+func TestLateTestLeavesNoIncident(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		var answered atomic.Bool
+		service := newWebhook(t, func(receivedPage) int {
+			if !answered.Swap(true) {
+				time.Sleep(3 * time.Second)
+			}
+			return http.StatusOK
+		})
+		startWithChannels(t, 1, service.channel(t, "on-call"))
+		service.ends(t, service.next(t, "channel-test"))
+	})
+}

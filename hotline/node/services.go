@@ -60,7 +60,8 @@ type localServices struct {
 func (n *Node) openServices() (err error) {
 	m := n.metrics
 	n.local.addresses, err = addresses.Open(addresses.Config{Node: n.cfg, Docs: n.docs, Group: n.group,
-		Channels: n.local.channels, Log: n.log})
+		Channels: n.local.channels, Log: n.log,
+		Replaced: func(channel, officer string) { n.local.pager.RecordTest(channel, officer, true) }})
 	if err != nil {
 		return err
 	}

@@ -34,7 +34,8 @@ type Tests struct {
 	// Tried is called after each attempt to tell officers, over another channel, that a channel
 	// failed its test or works again. Several goroutines may call it.
 	Tried func(a Attempt)
-	// Reported, if set, is called before Tried when the attempt reports a failed test.
+	// Reported, if set, is called before Tried when the attempt reports a failed test. It is also
+	// called for a test that has timed out, since that may have left an incident open too.
 	Reported func(n Notice, a Attempt)
 }
 
@@ -119,7 +120,14 @@ func (x *testPlan) noteFailure() {
 func (p *Pager) runTest(ctx context.Context, t Tests, x *testPlan) {
 	isProbe := time.Until(x.test) > firstProbe
 	x.probe, x.tried = time.Time{}, time.Now()
-	attempt := func() Attempt { return p.Try(ctx, t.Notice(Test, x.channel.name), x.channel.name) }
+	attempt := func() Attempt {
+		n := t.Notice(Test, x.channel.name)
+		a := p.Try(ctx, n, x.channel.name)
+		if a.Result == hotline.PageTimedOut && t.Reported != nil {
+			t.Reported(n, a)
+		}
+		return a
+	}
 	var a Attempt
 	if isProbe {
 		a = attempt()

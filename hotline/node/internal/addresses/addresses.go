@@ -47,6 +47,8 @@ type Config struct {
 	Group    *group.Group
 	Channels *page.Pager
 	Log      *slog.Logger
+	// Replaced learns of each address that was set on another node, and has to be tested there.
+	Replaced func(channel, officer string)
 }
 
 // Book is safe for concurrent use.
@@ -188,7 +190,14 @@ func (b *Book) mergeEncoded(raw []byte) error {
 	if err := json.Unmarshal(raw, &other); err != nil {
 		return err
 	}
-	return b.merge(other)
+	before := b.current.Load().settings
+	err := b.merge(other)
+	for _, x := range b.current.Load().settings {
+		if !slices.Contains(before, x) {
+			b.Replaced(x.Channel, x.Officer)
+		}
+	}
+	return err
 }
 
 // Answer takes in the settings of another node, and replies with ours.

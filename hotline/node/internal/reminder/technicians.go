@@ -105,7 +105,11 @@ func (t *Technicians) Update(f *ready.Facts, current []ready.Finding, technician
 		return due
 	}
 	// The call lasts as long as the schedule remembers a finding, so that a flapping one is paged.
-	open := slices.DeleteFunc(slices.Clone(c.findings), func(key string) bool { return t.schedule.known[key] == nil })
+	// But once somebody is awake, it need not outlast a finding that would page again.
+	open := slices.DeleteFunc(slices.Clone(c.findings), func(key string) bool {
+		h := t.schedule.known[key]
+		return h == nil || c.woke && t.sightings[key] != nil && t.now.Sub(h.seen) >= urgentGap
+	})
 	unpaged := func(key string) bool {
 		return !slices.ContainsFunc(f.Nodes, func(n ready.Node) bool {
 			return n.Name != f.Self && t.hasPaged(&n, key)
@@ -131,15 +135,18 @@ func newCall(f *ready.Facts, due []ready.Finding, technicians []string) *call {
 	return c
 }
 
-// nodesAhead counts the nodes whose turn comes before this one's: those with a channel that is not
-// known to fail, by name.
+// nodesAhead counts the nodes whose turn comes before this one's. The turns go by name, first to
+// the nodes with a channel that is not known to fail, and then to the others with a channel.
 func nodesAhead(f *ready.Facts) (n int) {
-	for _, x := range f.Nodes {
-		if len(x.Channels) > len(x.Failing) {
-			if x.Name == f.Self {
-				break
+	for _, works := range []bool{true, false} {
+		for _, x := range f.Nodes {
+			switch {
+			case len(x.Channels) == 0 || works != (len(x.Channels) > len(x.Failing)):
+			case x.Name == f.Self:
+				return n
+			default:
+				n++
 			}
-			n++
 		}
 	}
 	return n

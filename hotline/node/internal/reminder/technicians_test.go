@@ -69,3 +69,34 @@ func TestReturningFindingPagesAgain(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the page about a fault ends soon after the repair, so that its incident stops ringing.
+func TestPageEndsAfterTheRepair(t *testing.T) {
+	var x Technicians
+	f := &ready.Facts{Now: 1_800_000_000_000}
+	for _, current := range [][]ready.Finding{{ready.NoLeader.Finding("")}, nil} {
+		for range 14 {
+			f.Now += 5000
+			x.Update(f, current, nil)
+			for _, c := range x.Calls() {
+				x.Woke(c.Key)
+			}
+		}
+		if len(x.Calls()) != len(current) {
+			t.Errorf("after 70 seconds with %d findings, %d pages are open", len(current), len(x.Calls()))
+		}
+	}
+}
+
+// Promise: no two nodes have the same turn. One refused address makes a channel fail on them all.
+func TestFailingNodesTakeTurnsToo(t *testing.T) {
+	phone := []string{"phone"}
+	f := &ready.Facts{Nodes: []ready.Node{{Name: "a", Channels: phone, Failing: phone}, {Name: "b"},
+		{Name: "c", Channels: phone, Failing: phone}, {Name: "d", Channels: phone}}}
+	for want, name := range []string{"d", "a", "c"} {
+		f.Self = name
+		if got := nodesAhead(f); got != want {
+			t.Errorf("%s waits for %d nodes, want %d", name, got, want)
+		}
+	}
+}
