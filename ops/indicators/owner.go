@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 )
 
 // Desks copy: a request takes the rows of its warning, and a warning those of the inquiry that it
@@ -137,13 +137,7 @@ func (all *claims) drop(x listed, r *Report, at time.Time) {
 
 // canonical spells an indicator or a network in one way. A network of one is its address.
 func canonical(x listed) listed {
-	text := strings.ToLower(defang.Undo(strings.TrimSpace(x.indicator + x.network)))
-	if addr, err := netip.ParseAddr(text); err == nil {
-		text = addr.Unmap().String()
-	} else if network, err := netip.ParsePrefix(text); err == nil && network.IsSingleIP() {
-		text = network.Addr().Unmap().String()
-	}
-	return listed{row: x.row, indicator: text}
+	return listed{row: x.row, indicator: ipvalue.Plain(x.indicator + x.network)}
 }
 
 // withoutTargets returns a value as a desk passes it on to others than the victim.
@@ -162,13 +156,11 @@ func (all *claims) partsOf(x listed) []listed {
 		return slices.Clip(list)
 	}
 	add := func(value string) { list = append(list, canonical(listed{indicator: value})) }
-	ReplaceAddresses(text, "", func(addr netip.Addr) bool {
-		// A colon may join a label to an address, so what is offered may be the end of one.
-		if addr.Is4() || list == nil {
+	for _, addr := range ipvalue.In(text) {
+		if addr.Is4() || list == nil { // a second IPv6 address may be another reading of the first
 			add(addr.String())
 		}
-		return false
-	})
+	}
 	for word := range strings.FieldsSeq(x.indicator) {
 		for _, o := range parseObservables(word) {
 			if o.pattern != "" {

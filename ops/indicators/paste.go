@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -86,28 +84,8 @@ func (p *Paste) Time(cell string) (time.Time, error) {
 	return at.UTC().Truncate(time.Millisecond), nil
 }
 
-// addressLike and address6Like match what may be an address in a text, defanged or not.
-var addressLike = lazy.Regexp(`(?i)\d{1,3}(?:` + defang.AnyDot + `\d{1,3}){3}`)
-
-var address6Like = lazy.Regexp(`(?i)[0-9a-f]{0,4}(?:` + defang.AnyColon + `[0-9a-f]{0,5}){2,}`)
-
-var leadingZeros = lazy.Regexp(`(^|\.)0+(\d)`)
-
 // ReplaceAddresses returns text with each IP address for which hide is true replaced by with. It
 // also finds addresses that are defanged or have a port.
 func ReplaceAddresses(text, with string, hide func(netip.Addr) bool) string {
-	replace := func(match string) string {
-		// A colon may join an IPv6 address to a label before it or a port after it.
-		plain := leadingZeros().ReplaceAllString(defang.Undo(match), "$1$2")
-		_, unlabelled, _ := strings.Cut(plain, ":")
-		for _, s := range []string{plain, unlabelled} {
-			for _, s := range []string{s, s[:max(0, strings.LastIndexByte(s, ':'))]} {
-				if addr, err := netip.ParseAddr(s); err == nil && hide(addr.Unmap()) {
-					return with
-				}
-			}
-		}
-		return match
-	}
-	return address6Like().ReplaceAllStringFunc(addressLike().ReplaceAllStringFunc(text, replace), replace)
+	return ipvalue.Replace(text, with, hide)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -160,7 +160,7 @@ func (c *trafficCollector) addTrafficRecord(k trafficRecord) {
 // parseAddressOrNetwork parses a value that must be an address or a network, and records a problem
 // otherwise.
 func (c *trafficCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
-	net, _ := parseAddress(text)
+	net, _ := ipvalue.Parse(text)
 	if !net.IsValid() {
 		c.noteUnreadablePart("%.80q is not an address", text)
 	}
@@ -223,7 +223,7 @@ func (c *trafficCollector) countFindingsAndOmissions() {
 // traffic record made the source of a finding.
 func (c *trafficCollector) dropRedundantOmissions() {
 	for i := range c.Findings {
-		from, to := singleAddressPrefix(c.Findings[i].From), singleAddressPrefix(c.Findings[i].To)
+		from, to := ipvalue.Single(c.Findings[i].From), ipvalue.Single(c.Findings[i].To)
 		c.note(from, func(a *knownAddress) { a.told = true })
 		c.note(to, func(a *knownAddress) { a.target = true })
 	}
@@ -360,52 +360,6 @@ func (c *trafficCollector) skipAddress(k *trafficRecord, e endpoint, why string)
 	}
 }
 
-func singleAddressPrefix(a netip.Addr) netip.Prefix {
-	a = a.Unmap().WithZone("")
-	return netip.PrefixFrom(a, a.BitLen())
-}
-
-// parseAddress reads an address, an address with a port, or a network, also if it is defanged.
-// Any other text gives an invalid prefix.
-func parseAddress(text string) (net netip.Prefix, port uint16) {
-	text = defang.Undo(strings.TrimSpace(text))
-	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
-		return singleAddressPrefix(a), 0
-	}
-	if a, err := netip.ParseAddrPort(text); err == nil {
-		return singleAddressPrefix(a.Addr()), a.Port()
-	}
-	p, err := netip.ParsePrefix(text)
-	switch {
-	case err != nil:
-		return netip.Prefix{}, 0
-	case p.IsSingleIP():
-		return singleAddressPrefix(p.Addr()), 0
-	}
-	return p.Masked(), 0
-}
-
-// parseHostAddress returns the IP address or network that a host name or URL spells out, or the
-// zero prefix.
-func parseHostAddress(hostOrURL string) netip.Prefix {
-	if net, _ := parseAddress(hostOrURL); net.IsValid() {
-		return net
-	}
-	hostOrURL = defang.Undo(strings.TrimSpace(hostOrURL))
-	if _, rest, ok := strings.Cut(hostOrURL, "://"); ok {
-		hostOrURL = rest
-	}
-	if i := strings.IndexAny(hostOrURL, "/?#"); i >= 0 {
-		hostOrURL = hostOrURL[:i]
-	}
-	u, err := url.Parse("//" + hostOrURL)
-	if err != nil {
-		return netip.Prefix{}
-	}
-	net, _ := parseAddress(u.Hostname())
-	return net
-}
-
 // addressesInText returns the addresses in free text.
 func addressesInText(text string) (addrs []endpoint) {
 	separates := func(r rune) bool {
@@ -416,7 +370,7 @@ func addressesInText(text string) (addrs []endpoint) {
 		if strings.Count(word, ".") < 3 && strings.Count(word, ":") < 7 && !strings.Contains(word, "::") {
 			continue
 		}
-		if net := parseHostAddress(strings.TrimRight(word, ".")); net.Addr().IsGlobalUnicast() {
+		if net := ipvalue.Of(strings.TrimRight(word, ".")); net.Addr().IsGlobalUnicast() {
 			if len(nets) == cap(nets) {
 				// append alone would allocate five times the final size of a long list.
 				nets = slices.Grow(nets, min(3*len(nets), maxFindings-len(nets))+1)

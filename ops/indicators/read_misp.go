@@ -3,6 +3,7 @@ package indicators
 import (
 	"cmp"
 	"encoding/json"
+	"example.org/hotline/ops/internal/ipvalue"
 	"fmt"
 	"iter"
 	"net/netip"
@@ -432,7 +433,7 @@ func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role
 	var port uint16
 	switch kind := a.Type.lower(); kind {
 	case "ip-src", "ip-dst", "ip-src|port", "ip-dst|port":
-		if net, port = parseAddress(first); !net.IsValid() {
+		if net, port = ipvalue.Parse(first); !net.IsValid() {
 			c.parseAddressOrNetwork(value)
 		}
 		if role >= roleDestination && !a.Deleted.isTrue() {
@@ -441,11 +442,11 @@ func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role
 	case "domain|ip":
 		net, _ = c.parseAddressOrNetwork(cmp.Or(second, first))
 	case "domain", "hostname", "hostname|port", "url", "uri":
-		if net = parseHostAddress(first); !net.IsValid() && role != roleSource {
+		if net = ipvalue.Of(first); !net.IsValid() && role != roleSource {
 			return nil
 		}
 	default:
-		if net, _ = parseAddress(value); !net.IsValid() || role == roleListed {
+		if net, _ = ipvalue.Parse(value); !net.IsValid() || role == roleListed {
 			ends, label := addressesInText(value), a.label()
 			for i := range ends {
 				ends[i].tlp = label.tlp

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/indicators/internal/stixpattern"
+	"example.org/hotline/ops/internal/ipvalue"
 )
 
 // Limits on the values in the combinations of one pattern, and of all patterns of a report.
@@ -221,7 +222,7 @@ func (r *stixReader) endpointOfCondition(c condition, value string, role traffic
 		e.void = whyMentioned
 	}
 	numeric := strings.Trim(value, "0123456789.") == "" && strings.Count(value, ".") == 3
-	if e.net = parseHostAddress(value); !e.net.IsValid() && (c.property == propertyAddress || numeric) {
+	if e.net = ipvalue.Of(value); !e.net.IsValid() && (c.property == propertyAddress || numeric) {
 		r.parseAddressOrNetwork(value)
 	}
 	return e

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -593,7 +594,7 @@ func (o *inputObject) lacksIDSFlag(isTrafficBetweenHosts bool) bool {
 // endpointOfObservable returns the address and role of a STIX observable. For a host name the
 // endpoint has no address.
 func (r *stixReader) endpointOfObservable(o *inputObject, role trafficRole) endpoint {
-	e := endpoint{net: parseHostAddress(string(o.Value)), role: role, tlp: o.tlp}
+	e := endpoint{net: ipvalue.Of(string(o.Value)), role: role, tlp: o.tlp}
 	if role == roleListed && strings.HasSuffix(string(o.Type), "-addr") {
 		e.net, _ = r.parseAddressOrNetwork(string(o.Value))
 	}

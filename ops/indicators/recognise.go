@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/ipscope"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/strict"
 )
@@ -121,7 +122,7 @@ func (o observable) network() netip.Prefix {
 	if o.category != networkActivity {
 		return netip.Prefix{}
 	}
-	return parseHostAddress(strings.SplitN(o.value, "|", 2)[0])
+	return ipvalue.Of(o.value)
 }
 
 // isUnsafeToBlock reports whether blocking the value would cut the recipient off from a large part

@@ -2,7 +2,6 @@ package officer
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/hitrules"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -27,10 +27,7 @@ func FilterHits(hits []hotline.Hit, query string) []hotline.Hit {
 
 func hitMatches(h *hotline.Hit, word string) bool {
 	addresses := slices.Concat(h.From, h.To)
-	if end, err := netip.ParseAddrPort(word); err == nil {
-		word = end.Addr().String()
-	}
-	if networks, err := strict.Networks(word); err == nil {
+	if networks, err := strict.Networks(ipvalue.WithoutPort(word)); err == nil {
 		return slices.ContainsFunc(addresses, func(text string) bool {
 			return compose.AnyNetworkContains(networks, history.Addr(text))
 		})

@@ -271,6 +271,7 @@ var layers = []layer{
 	{"ops/internal/handbook/write", []string{"ops/internal/handbook"}},
 	{"ops/internal/defang", nil},
 	{"ops/internal/ipscope", nil},
+	{"ops/internal/ipvalue", []string{"ops/internal/defang"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/schema"}},
 	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/internal/ipscope"}},

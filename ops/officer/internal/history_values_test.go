@@ -14,3 +14,10 @@ func TestAddressIsFoundInAnyDigits(t *testing.T) {
 		}
 	}
 }
+
+// Promise: taking back an IPv6 address leaves another that merely begins like it.
+func TestLastGroupOfAnAddressIsNoPort(t *testing.T) {
+	if history.Names("2001:db8::1:80", "2001:db8::1") || !history.Names("[2001:db8::1]:80", "2001:db8::1") {
+		t.Error("a port and a last group are confused")
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"html/template"
 	"io/fs"
-	"net/netip"
 	"path"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/internal/hitrules"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -136,12 +136,7 @@ func newTrafficTable(bodyOrTraffic any, maxRows int, now hotline.Time) view.Traf
 
 // StrikeWrong marks the rows with an end that a correction has taken back.
 func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
-	isWrong := func(end string) bool {
-		if withPort, err := netip.ParseAddrPort(end); err == nil {
-			end = withPort.Addr().String()
-		}
-		return slices.Contains(wrong, end)
-	}
+	isWrong := func(end string) bool { return slices.Contains(wrong, ipvalue.WithoutPort(end)) }
 	for n, row := range t.Rows {
 		t.Rows[n].Wrong = isWrong(row.Source) || isWrong(row.Target)
 	}

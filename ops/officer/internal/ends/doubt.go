@@ -1,7 +1,6 @@
 package ends
 
 import (
-	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/sensor"
@@ -153,12 +153,11 @@ func (m *mentions) read(words *regexp.Regexp, line string) {
 	if m.addresses == nil {
 		m.addresses = map[string]bool{}
 	}
-	found := false
-	indicators.ReplaceAddresses(line, "", func(addr netip.Addr) bool {
-		m.addresses[addr.String()], found = true, true
-		return false
-	})
-	m.all = m.all || !found
+	found := ipvalue.In(line)
+	for _, addr := range found {
+		m.addresses[addr.String()] = true
+	}
+	m.all = m.all || found == nil
 }
 
 func (m *mentions) about(row hotline.TrafficRow) bool { return m.all || m.addresses[row.Target] }

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -101,9 +102,7 @@ func parseNetworkList(text string) (list []string, err error) {
 			words = strings.Fields(part) // a range or a mask has spaces too, so it is tried first
 		}
 		for _, word := range words {
-			if end, err := netip.ParseAddrPort(word); err == nil {
-				word = end.Addr().String()
-			}
+			word = ipvalue.WithoutPort(word)
 			networks, err := strict.Networks(word)
 			if p, unread := netip.ParsePrefix(word); err != nil && unread == nil && p != p.Masked() {
 				return nil, asMalformedFailure(failure.SayWrong(schema.Network, "network-bits", "text", word, "address", p.Addr(),

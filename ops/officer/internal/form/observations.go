@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -63,10 +64,7 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 func ParseEnds(a Answers) (said ends.Said, err error) {
 	read := func(name string) (list []string) {
 		for _, text := range splitList(defang.Undo(strings.Join(a[name], ","))) {
-			addr, unread := netip.ParseAddr(text)
-			if end, wrong := netip.ParseAddrPort(text); wrong == nil {
-				addr, unread = end.Addr(), nil
-			}
+			addr, unread := netip.ParseAddr(ipvalue.WithoutPort(text))
 			if unread != nil {
 				err = failure.SayWrong(name, "end-unread", "text", view.Cut(view.OneLine(text), 50))
 				continue

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
 )
@@ -50,23 +51,13 @@ var codeFields = []string{"Language", "Protocol", "Key"}
 // joinedAddress matches an IPv4 address as the names of files and hosts write it.
 var joinedAddress = regexp.MustCompile(`(\d{1,3})[-_](\d{1,3})[-_](\d{1,3})[-_](\d{1,3})`)
 
-// assigned holds the public IPv6 addresses.
-var assigned = netip.MustParsePrefix("2000::/3")
-
 // addressesIn returns the IP addresses in a text, however they are spelled or defanged.
-func addressesIn(text string) (list []netip.Addr) {
+func addressesIn(text string) []netip.Addr {
 	text = spelling.Plain(text)
 	if joinedAddress.MatchString(text) {
 		text += "\n" + joinedAddress.ReplaceAllString(text, "$1.$2.$3.$4")
 	}
-	indicators.ReplaceAddresses(text, "", func(addr netip.Addr) bool {
-		// A colon may join a label to an address, so parts of an IPv6 address are offered too.
-		if addr.Is4() || assigned.Contains(addr) || addr.IsPrivate() || addr.IsLinkLocalUnicast() {
-			list = append(list, addr)
-		}
-		return false
-	})
-	return list
+	return ipvalue.In(text)
 }
 
 // Mentions returns the IP addresses in all texts of a body, sorted, and the networks in its lists.
@@ -86,7 +77,7 @@ func Mentions(b hotline.Body) (addresses []netip.Addr, networks []netip.Prefix) 
 func Names(text, typed string) bool {
 	addr, err := netip.ParseAddr(defang.Undo(typed))
 	if network, wrong := netip.ParsePrefix(text); err != nil || wrong == nil && !network.IsSingleIP() {
-		return text != "" && strings.EqualFold(defang.Undo(text), defang.Undo(typed))
+		return text != "" && ipvalue.Plain(text) == ipvalue.Plain(typed)
 	}
 	return slices.Contains(addressesIn(text), addr.Unmap())
 }

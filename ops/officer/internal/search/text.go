@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 )
 
 // variants maps letters that people interchange, and that Unicode does not decompose, to one form.
@@ -114,14 +115,8 @@ func visitNetworks(text string, visit func(network netip.Prefix, spelling string
 // the zeros with which some devices pad IPv4 addresses.
 func parseNetwork(word string) (netip.Prefix, bool) {
 	word = strings.Trim(word, ".")
-	if p, err := netip.ParsePrefix(word); err == nil {
-		return p.Masked(), true
-	}
-	if end, err := netip.ParseAddrPort(word); err == nil {
-		word = end.Addr().String()
-	}
 	// tcpdump prints the port as a fifth part.
-	if parts := strings.Split(word, "."); (len(parts) == 4 || len(parts) == 5) && !strings.Contains(word, ":") {
+	if parts := strings.Split(word, "."); (len(parts) == 4 || len(parts) == 5) && !strings.ContainsAny(word, ":/") {
 		for i, part := range parts {
 			for len(part) > 1 && part[0] == '0' {
 				part = part[1:]
@@ -132,10 +127,6 @@ func parseNetwork(word string) (netip.Prefix, bool) {
 			word = strings.Join(parts[:4], ".")
 		}
 	}
-	addr, err := netip.ParseAddr(strings.Trim(word, "[]"))
-	if err != nil {
-		return netip.Prefix{}, false
-	}
-	addr = addr.Unmap().WithZone("")
-	return netip.PrefixFrom(addr, addr.BitLen()), true
+	p, _ := ipvalue.Parse(word)
+	return p, p.IsValid()
 }
