@@ -236,7 +236,7 @@ func checkExports(t *testing.T, st *hotline.Statement, body hotline.Body, seen s
 	if data, err := indicators.Write(indicators.XARF, r); err == nil {
 		accused = regexp.MustCompile(`"source_identifier":"(.*?)"`).FindStringSubmatch(string(data))[1:]
 	}
-	want := map[string][]string{"": {"ip-src " + near},
+	want := map[string][]string{"": {"ip-src " + near, "[ipv4-addr:value = '" + near + "']"},
 		"control": {"ip-dst " + near, "ip-src " + near, "[ipv4-addr:value = '" + near + "']"}}
 	want["malware"] = want["control"]
 	slices.Sort(blocked)

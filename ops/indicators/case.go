@@ -65,7 +65,7 @@ func encodeCaseSTIX(id string, reports []Report) ([]byte, error) {
 // csvColumns names the columns of a case. Every line has the status and the TLP label, because
 // people copy single lines.
 var csvColumns = strings.Split(
-	"type,first,last,protocol,source,source_port,target,target_port,count,value,status,tlp,from,listing,statement", ",")
+	"type,first,last,protocol,source,source_port,target,target_port,count,value,status,tlp,from,listing,statement,block", ",")
 
 // statementColumns is how many of csvColumns the table of a single report has.
 const statementColumns = 13
@@ -86,9 +86,9 @@ func encodeCSV(reports []Report, columns int) ([]byte, error) {
 			hotline.EscapeSpreadsheetFormulas(t.Protocol), t.Source, numberCell(uint64(t.SourcePort)),
 			t.Target, numberCell(uint64(t.TargetPort)), numberCell(t.Count),
 			hotline.EscapeSpreadsheetFormulas(l.Indicator + l.Network), status, l.TLP.String(), l.Report.Party,
-			listing, l.Report.ID}[:columns])
+			listing, l.Report.ID, hotline.EscapeSpreadsheetFormulas(strings.Join(l.blocked(), " "))}[:columns])
 	}
-	listings := Listings(reports)
+	listings := Listings(withDropped(reports))
 	for _, l := range listings {
 		if l.Indicator+l.Network == "" {
 			add("observation", l)

@@ -248,9 +248,10 @@ func withDropped(reports []Report) []Report {
 		delete(dropped, key)
 	}
 	reports = slices.Clone(reports)
+	targeted := targetedRows(reports)
 	for i := range reports {
 		if reports[i].Retracted.IsZero() {
-			reports[i].dropped = dropped
+			reports[i].dropped, reports[i].targeted = dropped, targeted
 		}
 	}
 	return reports

@@ -115,7 +115,7 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 	}
 	for _, o := range list {
 		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.objectUUID(o.kind + ":" + o.value), Type: o.kind,
-			Category: o.category, ToIDS: o.pattern != "" && marks == nil && !r.dropped.retracted(o.key()),
+			Category: o.category, ToIDS: r.blocks(o),
 			Distribution: mispInherit, Timestamp: unixSeconds, Comment: mispText(o.remark), Value: o.value,
 			Tags: r.dropped.mispTags(o.key(), marks)})
 	}

@@ -129,6 +129,7 @@ type inputObject struct {
 	seen    bool // at is the time of the activity, rather than of the last edit
 
 	revoked, victim, foreignPattern bool
+	repeatsSource                   bool // our own export has made this indicator of a row
 	count                           uint32
 }
 
@@ -232,7 +233,7 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 		Pattern: j.Pattern, Value: j.Value, Refs: j.Refs, misp: r.keepMISPLabels(tags),
 		version: firstValidTime(j.Modified, j.Created), until: firstValidTime(j.ValidUntil),
 		at: firstValidTime(j.Start, j.FirstObserved), void: exclusionReason(string(j.Name), tags),
-		last: latestTime(j.End, j.LastObserved), count: j.Observed.count(),
+		last: latestTime(j.End, j.LastObserved), count: j.Observed.count(), repeatsSource: j.Description == remarkSource,
 		revoked: j.Revoked.isTrue(), victim: hasVictimTag(tags...), foreignPattern: language != "" && language != "stix"}
 	if o.seen = !o.at.IsZero(); !o.seen {
 		o.at = firstValidTime(j.ValidFrom, j.Created)
@@ -357,7 +358,11 @@ func (r *stixReader) buildTrafficRecords() {
 		}
 		switch o.Type {
 		case "indicator":
+			first := len(r.records)
 			r.addIndicator(o)
+			for _, k := range r.records[first:] {
+				k.weak = k.weak || o.repeatsSource // or else each row would give two hits
+			}
 		case "network-traffic":
 			r.addTraffic(o)
 		case "ipv4-addr", "ipv6-addr", "domain-name", "url", "hostname", "x-opencti-hostname":

@@ -72,7 +72,9 @@ type Report struct {
 	// those of linked cases, in the order of the log. If it is nil, the reports at hand are all.
 	Background []Report `json:"-"`
 
-	dropped droppedValues // set by withDropped
+	// withDropped sets these from the other reports of the case.
+	dropped  droppedValues
+	targeted map[string]time.Time // see targetedRows
 }
 
 // Write returns a report in a format. The same report gives the same bytes and ids.

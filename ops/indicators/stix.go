@@ -121,15 +121,16 @@ func (r *Report) stixObjects() []stixObject {
 		report.References = []stixReference{{r.Party, r.Ticket}}
 	}
 	objects := []stixObject{author, marking}
-	for _, o := range append(r.observables(), r.servers()...) {
+	values := append(r.observables(), r.servers()...)
+	if r.exerciseLabel() == "" { // many tools act on an indicator whatever its labels say
+		values = append(values, r.sources()...)
+	}
+	for _, o := range r.oncePerValue(values) {
 		if o.pattern == "" {
 			report.Description = strings.TrimSpace(report.Description + "\n\nIndicator: " + o.value)
 			continue
 		}
 		i := own("indicator", o.value)
-		if o.row != "" && slices.Contains(report.ObjectRefs, i.ID) {
-			continue // the pattern of an address matches it in either direction
-		}
 		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, o.remark, o.pattern, "stix", at
 		i.IndicatorTypes = []string{"malicious-activity"}
 		if word := r.exerciseLabel(); word != "" {
@@ -138,6 +139,7 @@ func (r *Report) stixObjects() []stixObject {
 			i.Name, i.Labels, i.IndicatorTypes = strings.ToUpper(word)+": "+o.value, []string{word}, []string{"benign"}
 		}
 		r.dropped.markSTIX(o.key(), &i)
+		i.Revoked, i.Modified = r.revokes(o), max(i.Modified, r.targeted[o.row].UTC().Format(stixTime))
 		objects = append(objects, i)
 		report.ObjectRefs = append(report.ObjectRefs, i.ID)
 	}

@@ -5,67 +5,10 @@ import (
 	"encoding/json"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
 )
-
-// wouldBlocklistVictim reports whether a firewall rule for the indicator o would also block a
-// target in the report's observed traffic.
-func (r *Report) wouldBlocklistVictim(o observable) bool {
-	network := o.network()
-	return slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool {
-		target, err := netip.ParseAddr(row.Target)
-		return err == nil && network.Contains(target)
-	})
-}
-
-// IndicatorsCoveringVictims returns the indicators and networks that an export holds only as text,
-// because blocking them would block an observed target.
-func (r *Report) IndicatorsCoveringVictims() (list []string) {
-	for _, o := range r.observables() {
-		if o.remark == remarkTarget {
-			list = append(list, o.value)
-		}
-	}
-	return list
-}
-
-const remarkTarget = "covers an observed target: do not block"
-
-// servers returns the sources to block as destinations too: a row does not say who connected, and
-// victims call a control server or a host of malware. If an indicator covers a target, the sender
-// may have left the server there, as older desks do, and no source is certain.
-func (r *Report) servers() (list []observable) {
-	incident := r.valueOfLabel("incident")
-	if incident != "c2-server" && incident != "malware-distribution" || r.namesTarget() {
-		return nil
-	}
-	for _, row := range r.distinctRows() {
-		addr, err := netip.ParseAddr(row.Source)
-		if err != nil {
-			continue
-		}
-		x := newObservable(stixAddressType(addr)+":value", "ip-dst", networkActivity, row.Source)
-		x.remark, x.row = incident, row.String()
-		switch i := slices.IndexFunc(list, func(have observable) bool { return have.value == x.value }); {
-		case x.isUnsafeToBlock() || r.wouldBlocklistVictim(x):
-		case i < 0:
-			list = append(list, x)
-		case r.dropped[x.row] == nil:
-			list[i] = x
-		}
-	}
-	return list
-}
-
-// namesTarget reports whether an indicator is the very address of an observed target.
-func (r *Report) namesTarget() bool {
-	return slices.ContainsFunc(Networks(r.Indicators), func(p netip.Prefix) bool {
-		return p.IsSingleIP() && r.wouldBlocklistVictim(observable{value: p.String(), category: networkActivity})
-	})
-}
 
 // distinctRows returns the rows of observed traffic without duplicates, which would get the same
 // STIX or MISP id.
@@ -82,7 +25,7 @@ func (r *Report) distinctRows() (rows []hotline.TrafficRow) {
 const maxObserved = 999_999_999
 
 // trafficRowToSTIX returns the STIX objects for one row of observed traffic: its addresses, the
-// traffic, the observed data, and a relationship that tells tools which address is the victim's.
+// traffic, the observed data, and a relationship that says which address is the victim's.
 // None of them is an indicator. own makes an object with the report's author, times and marking.
 func (r *Report) trafficRowToSTIX(row hotline.TrafficRow, own func(kind, part string) stixObject) (list []stixObject) {
 	data := own("observed-data", row.String())
@@ -163,18 +106,15 @@ func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mis
 		Description: "Observed traffic", Template: "af16764b-f8e5-4603-9de1-de34d272f80b", TemplateVersion: "5",
 		Distribution: mispInherit, Timestamp: at,
 		FirstSeen: formatTimeMillis(row.First), LastSeen: formatTimeMillis(cmp.Or(row.Last, row.First))}
-	source := observable{value: row.Source, category: networkActivity}
-	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") }
 	for _, a := range []mispAttribute{
 		{Relation: "ip-src", Type: "ip-src", Category: networkActivity, Value: row.Source,
-			ToIDS: marks == nil && !r.dropped.retracted(row.String()) && !source.isUnsafeToBlock() &&
-				!r.wouldBlocklistVictim(source)},
-		{Relation: "src-port", Type: "port", Category: networkActivity, Value: number(uint64(row.SourcePort))},
+			ToIDS: r.blocks(r.sourceOf(row))},
+		{Relation: "src-port", Type: "port", Category: networkActivity, Value: numberCell(uint64(row.SourcePort))},
 		{Relation: "ip-dst", Type: "ip-dst", Category: networkActivity, Value: row.Target, Comment: "victim"},
-		{Relation: "dst-port", Type: "port", Category: networkActivity, Value: number(uint64(row.TargetPort))},
+		{Relation: "dst-port", Type: "port", Category: networkActivity, Value: numberCell(uint64(row.TargetPort))},
 		{Relation: "layer4-protocol", Type: "text", Category: "Other", Value: row.Protocol},
 		{Relation: "first-packet-seen", Type: "datetime", Category: "Other", Value: o.FirstSeen},
-		{Relation: "count", Type: "counter", Category: "Other", Value: number(row.Count)},
+		{Relation: "count", Type: "counter", Category: "Other", Value: numberCell(row.Count)},
 	} {
 		if a.Value != "" {
 			a.UUID, a.Distribution, a.Timestamp, a.Tags = r.objectUUID(row.String()+a.Relation), mispInherit, at,

@@ -59,7 +59,7 @@ func TestTargetsAreNeverBlocked(t *testing.T) {
 		"03:31:09.000Z TCP 203.0.113.60:443 -> 203.0.113.61:22")
 	for _, format := range []string{STIX, MISP} {
 		export, findings := readBack(t, format, r)
-		if len(findings) != 1 || !strings.HasPrefix(findings[0], "198.51.100.77>") || strings.Contains(export, `"pattern"`) ||
+		if len(findings) != 1 || !strings.HasPrefix(findings[0], "198.51.100.77>") || strings.Count(export, `"pattern"`) > 1 ||
 			strings.Count(export, `"to_ids": true`) > 1 {
 			t.Errorf("%s is read as %q:\n%s", format, findings, export)
 		}
