@@ -131,6 +131,8 @@ func (f *File) between(a, b hotline.Party) []*Statement {
 
 // Blamed returns what the statements of an attack list and have not taken back, sorted. A copy
 // falls with its original, unless the victim says that the traffic continues.
+//
+// Deprecated: indicators.Listings says which values stand, as the exports do.
 func (f *File) Blamed(a *Attack) (values []string) {
 	for _, x := range f.between(a.Victim, a.Other) {
 		if f.Withdrawal(x) != nil {

@@ -255,7 +255,7 @@ var layers = []layer{
 		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
 		"ops/internal/hitrules"}},
-	{"ops/officer/elsewhere", []string{"hotline", "ops/indicators", "ops/internal/defang", "ops/officer/view",
+	{"ops/officer/elsewhere", []string{"hotline", "ops/indicators", "ops/internal/ipvalue", "ops/officer/view",
 		"ops/officer/internal/seq"}},
 	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline",
 		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/internal/prose"}},

@@ -6,14 +6,13 @@
 package elsewhere
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -32,23 +31,27 @@ type Attack struct {
 }
 
 // AttacksListing returns those of the open attacks that list some of the values, each case once.
+// Where a network holds an address or a smaller network, the two share the smaller.
 func AttacksListing(open []view.Attack, values []string) (list []Attack) {
+	wanted, compared := blocksOf(values...), map[hotline.CaseID]bool{}
 	for n := range open {
 		a := &open[n]
-		if slices.ContainsFunc(list, func(x Attack) bool { return x.ID == a.ID }) {
+		if len(wanted) == 0 || compared[a.ID] || !a.First.GoesOn() || a.Listings == nil {
 			continue
 		}
-		blamed := map[string]bool{}
-		for _, x := range a.File.Attacks() {
-			if x.GoesOn() {
-				for _, v := range a.File.Blamed(&x) {
-					blamed[plainValue(v)] = true
+		compared[a.ID] = true
+		var shared []string
+		for _, theirs := range standingIn(a.Listings.Addresses()) {
+			for _, ours := range wanted {
+				if theirs.covers(ours) {
+					shared = append(shared, ours.text)
+				} else if ours.covers(theirs) {
+					shared = append(shared, theirs.text)
 				}
 			}
 		}
-		shared := slices.DeleteFunc(seq.Unique(seq.Map(values, plainValue)), func(v string) bool { return !blamed[v] })
-		if len(shared) > 0 {
-			list = append(list, Attack{a, shared})
+		if shared != nil {
+			list = append(list, Attack{a, seq.Unique(shared)})
 		}
 	}
 	return list
@@ -63,38 +66,69 @@ func Of(in hotline.CaseID, status hotline.Status, list []indicators.Listing, ope
 }
 
 // blamedBy returns the value of a listing that a reader would block, or "".
-func blamedBy(l indicators.Listing) string {
-	return plainValue(cmp.Or(l.Row.Source, l.Indicator, l.Network))
+func blamedBy(l indicators.Listing) string { return l.Row.Source + l.Indicator + l.Network }
+
+// block is what a firewall holds for a value: an address without its port, a network, or a name.
+type block struct {
+	text    string
+	network netip.Prefix // invalid for a name
 }
 
-// plainValue spells a value in one way. A network of one is its address.
-func plainValue(text string) string {
-	text = strings.ToLower(defang.Undo(text))
-	if network, err := netip.ParsePrefix(text); err == nil && network.IsSingleIP() {
-		return network.Addr().String()
+func (b block) covers(other block) bool {
+	return b == other || b.network.Overlaps(other.network) && b.network.Bits() <= other.network.Bits()
+}
+
+// blocksOf reads values as the exports do.
+func blocksOf(values ...string) (list []block) {
+	for _, v := range seq.Unique(values) {
+		networks := indicators.Networks([]string{v})
+		for _, network := range networks {
+			list = append(list, block{ipvalue.Text(network), network})
+		}
+		// Words, such as the name of a sensor's rule, tie no two attacks together.
+		if networks == nil && v != "" && (!strings.Contains(v, " ") || len(indicators.FilterUnrecognised([]string{v})) == 0) {
+			list = append(list, block{text: ipvalue.Plain(v)})
+		}
 	}
-	return text
+	return list
+}
+
+func isRetracted(l indicators.Listing) bool { return l.State == indicators.Retracted }
+
+func standingIn(list []indicators.Listing) []block {
+	return blocksOf(seq.Map(slices.DeleteFunc(slices.Clone(list), isRetracted), blamedBy)...)
 }
 
 // Advice is [view.Formatter.ListingAdvice] that advises nobody to unblock what another open attack
 // lists, or may list.
 func (e Result) Advice(p *view.Formatter, list []indicators.Listing) []string {
 	const maxQuoted = 10
-	var held, free, standing []string
+	var held, free []string
 	var rest []indicators.Listing
+	var others []block
+	for _, a := range e.Attacks {
+		others = append(others, blocksOf(a.Values...)...)
+	}
+	standing, someStand := standingIn(list), false
 	for _, l := range list {
-		v := blamedBy(l)
-		switch {
-		case l.State != indicators.Retracted:
-			standing = append(standing, v)
+		if !isRetracted(l) {
 			rest = append(rest, l)
-		case slices.ContainsFunc(e.Attacks, func(a Attack) bool { return slices.Contains(a.Values, v) }):
-			held = append(held, v)
-		default:
-			free = append(free, v)
+			continue
+		}
+		for _, b := range blocksOf(blamedBy(l)) {
+			for _, other := range others {
+				if b.covers(other) {
+					held = append(held, other.text)
+				}
+			}
+			if slices.Contains(standing, b) { // in another row, or with another port
+				someStand = true
+			} else if !slices.Contains(others, b) {
+				free = append(free, b.text)
+			}
 		}
 	}
-	if held == nil && (free == nil || !e.Incomplete) {
+	if held == nil && !someStand && (free == nil || !e.Incomplete) {
 		return p.ListingAdvice(list)
 	}
 	quote := func(values []string) string {
@@ -104,7 +138,6 @@ func (e Result) Advice(p *view.Formatter, list []indicators.Listing) []string {
 	if held != nil {
 		advice = append(advice, p.Text("write.listing-advice-elsewhere", "list", quote(held)))
 	}
-	free = seq.Without(free, append(standing, "")...)
 	switch {
 	case len(free) == 0:
 	case e.Incomplete:

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/prose"
 )
 
@@ -37,6 +38,9 @@ type Attack struct {
 	// Commands the command lines that do so. The node has no task for that.
 	Untold   []hotline.CaseID
 	Commands []string
+	// Listings works out the addresses of the case on demand. It is no function, because desks compare
+	// rows to find out whether anything has changed.
+	Listings interface{ Addresses() []indicators.Listing } `json:"-"`
 }
 
 // Standing says how an attack or a case stands, in the same words on every screen.
