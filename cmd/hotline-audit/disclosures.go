@@ -17,10 +17,10 @@ import (
 // it.
 type disclosures struct {
 	files []string
-	// optional holds the files that were recognized only by their content. Nobody has asked for
-	// them, so one that does not fit is skipped and fails no command.
-	optional map[string]bool
-	skipped  []string // what was not read, each with its reason
+	// unasked counts the first of files, which were recognized only by their content. One of them
+	// that does not fit is skipped, and fails no command.
+	unasked int
+	skipped []string // what was not read, each with its reason
 }
 
 const disclosuresHelp = "file of a disclosed body, or a folder of them; may be given several times"
@@ -55,10 +55,7 @@ func (d *disclosures) addIfDisclosure(name string) {
 		d.skipped = append(d.skipped, fmt.Sprintf("%s: %v", name, err))
 		return
 	}
-	if d.optional == nil {
-		d.optional = map[string]bool{}
-	}
-	d.optional[name] = true
+	d.unasked++
 	// Of two files for one statement the later counts. That must be the one that was asked for,
 	// which may withhold more.
 	d.files = slices.Insert(d.files, 0, name)
@@ -83,12 +80,25 @@ func checkDisclosure(name string) error {
 	return err
 }
 
+// dropOptional leaves out the files that nobody has asked for. A dossier goes to outsiders, and
+// people rename or hide a file to keep it back.
+func (d *disclosures) dropOptional() {
+	asked := d.files[d.unasked:]
+	for _, name := range d.files[:d.unasked] {
+		if !slices.Contains(asked, name) {
+			d.skipped = append(d.skipped, name+": hidden, or not named *.json; to disclose it, give it with a --disclose of its own")
+		}
+	}
+	d.files, d.unasked = asked, 0
+}
+
 // skip implements audit.Options.SkipDisclosure.
 func (d *disclosures) skip(name string, why error) bool {
-	if d.optional[name] {
+	optional := slices.Contains(d.files[:d.unasked], name)
+	if optional {
 		d.skipped = append(d.skipped, why.Error())
 	}
-	return d.optional[name]
+	return optional
 }
 
 // writeSkipped names what the folders hold beside the bodies that were read.
