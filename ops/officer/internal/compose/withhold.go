@@ -49,6 +49,9 @@ func (s *Composer) Withhold(m *Message) error {
 			return err
 		}
 	}
+	if rest := m.keepLabelsOfRows(); rest != nil {
+		return s.setTraffic(m, *rest, m.To, nil)
+	}
 	return nil
 }
 

@@ -265,9 +265,9 @@ var remarkCodes = map[string]Code{
 	"rows-listed": Targets, "rows-other": Targets, "rows-unlisted": Targets, "rows-contested": Targets,
 	"rows-shared": Targets, "targets-hidden": Targets, "targets-cut": Targets, "onward-no-address": Targets,
 	"rows-label": Marking, "rows-label-wider": Marking, "rows-label-unknown": Marking, "rows-status-other": Marking,
-	"adopted-status":    Marking,
+	"adopted-status": Marking, "rows-keep-label": Marking,
 	"stricter-left-out": LeftOut, "removal-unseen": LeftOut, "rows-all-removed": LeftOut, "rows-cut": LeftOut,
-	"onward-wrong":     LeftOut,
+	"onward-wrong": LeftOut, "rows-stricter": LeftOut,
 	"retraction-waits": Retracts,
 }
 
