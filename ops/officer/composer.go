@@ -64,7 +64,11 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answer
 	case err != nil:
 		return nil, err
 	case other != nil:
-		return s.Fill(ctx, other, "", answers)
+		m, err := s.Fill(ctx, other, "", answers)
+		if err == nil {
+			compose.NoteUnusedReleaser(m, in.Releaser)
+		}
+		return m, err
 	}
 	m, err := s.compose(from).Compose(in)
 	if err != nil {

@@ -99,6 +99,13 @@ func (s *Composer) leaveCosignerToRetractions(m *Message) error {
 	return s.RequireSecondOfficer(&Message{Kind: hotline.KindRetract, Status: m.Status, Cosigner: m.retractsWith})
 }
 
+// NoteUnusedReleaser tells an officer who has named a releaser if no part of m waits for one.
+func NoteUnusedReleaser(m *Message, name string) {
+	if name != "" && m.Cosigner == nil && m.retractsWith == nil {
+		m.addRemark("releaser-unused", "releaser", name)
+	}
+}
+
 // A correction is one act of several statements: the officer's supplement, the restatements, and
 // the retractions. The program writes the last two from what their readers have already, so they
 // keep the labels of what they replace. The officer's own words stay in the supplement. Under a
