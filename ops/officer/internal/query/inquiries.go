@@ -49,7 +49,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 	case e == nil:
 		return nil, nil, nil
 	case e.From != s.Party():
-		forwarded, err = s.readForwarded(ctx, q)
+		forwarded, err = readForwarded(ctx, s, q)
 	case origin != nil && q.Case.ID.ID == q.ID:
 		if received, err = s.ReadInquiry(ctx, *origin); failure.IsSingleStatementError(err) {
 			received, err = q, nil
@@ -75,7 +75,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 
 // readForwarded returns our newest inquiry that passes on q, or one that q corrects. If there is
 // none, it returns q.
-func (s *Log) readForwarded(ctx context.Context, q *Inquiry) (*Inquiry, error) {
+func readForwarded(ctx context.Context, s *Log, q *Inquiry) (*Inquiry, error) {
 	for _, e := range slices.Backward(q.Case.Entries) {
 		if f := q.Case.File; e.Kind != hotline.KindInquiry || f.Current(f.Find(e.ID)).ID != q.ID {
 			continue
