@@ -103,3 +103,30 @@ func TestAnswersShortenNoBar(t *testing.T) {
 		t.Errorf("%+v, then %+v; the requests are %+v", row, next, all)
 	}
 }
+
+// Promise: after the end, a new request is about other traffic, and the trail of the first is not
+// charged with it. A state in the middle that still sees traffic has confirmed no end.
+func TestTrailAfterTheVictimsEnd(t *testing.T) {
+	t.Parallel()
+	for asksAgain, want := range map[bool]string{
+		true:  "map[XB:[{confirmed_ended 1  [] }] XC:[{traffic_continues 1  [] declined}]]",
+		false: "map[XB:[{traffic_continues 1 XC [] denied}] XC:[{confirmed_ended 1  [] }]]",
+	} {
+		w, a, b, c := newTrio(t, terms())
+		began, q := w.now, a.askToStop("XC")
+		onward := c.say(c.passOn(q, "XB"))
+		b.acknowledge(onward)
+		b.replyWith(onward, hotline.ResultDone)
+		a.confirm(q, hotline.TrafficEnded)
+		if asksAgain {
+			q = a.askAgain(q)
+			c.replyWith(q, hotline.ResultRefused)
+			a.confirm(q, hotline.TrafficContinues)
+		} else {
+			c.confirm(onward, hotline.TrafficContinues)
+		}
+		if got := fmt.Sprint(reviewSince(t, audited(t, w.exports()...), w, began).Stops.Bars); got != want {
+			t.Errorf("asks again: %v; got %s", asksAgain, got)
+		}
+	}
+}

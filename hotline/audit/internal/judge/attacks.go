@@ -39,7 +39,9 @@ type Attack struct {
 	Reply           casefile.Answer // that counts, or ""
 	// RepliedSince is set if that reply came after the victim's last word.
 	RepliedSince bool
-	LastClaim    casefile.ChangeKind // see casefile.History
+	// ReplyOutdated is set if that reply is about traffic that has ended since.
+	ReplyOutdated bool
+	LastClaim     casefile.ChangeKind // see casefile.History
 	// Changes counts those of the period.
 	Changes [casefile.ChangeContradiction + 1]uint64
 }
@@ -135,7 +137,7 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: standOf(before), Request: standOf(&x),
 			LastClaim: x.Claim.Kind, Reply: x.LastAnswer, RepliedSince: x.Reply != nil && !x.Disputed,
 			Warned: inPeriod(p.file.Alert(x.Other, x.Victim)), Speaker: o.speaker(p.file, x.Victim, x.Word),
-			LastPassedBack: o.passedBack(p.file, &x, x.Claim)}
+			LastPassedBack: o.passedBack(p.file, &x, x.Claim), ReplyOutdated: x.Answer == ""}
 		if x.Trail != nil {
 			a.LedOn = x.Trail.Time
 		}

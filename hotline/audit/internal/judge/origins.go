@@ -116,12 +116,21 @@ func (o origins) read(rows caseRows, s Selection) {
 			x.before, x.request = standOf(p.atStart.Between(q.From, q.Asked)), standOf(p.file.Between(q.From, q.Asked))
 		}
 		for _, c := range q.Attack().Changes {
+			if replaces(c, q) {
+				break
+			}
 			if says := c.Kind.Says(); says != 0 {
 				x.words = append(x.words, spoken{c.Statement.ID, c.Statement.Time, says})
 			}
 		}
 		x.words = x.words[max(0, len(x.words)-maxTrailItems):]
 	}
+}
+
+// replaces reports whether a change is a new request after the traffic of q has ended. The trail of
+// q has no part in that one.
+func replaces(c casefile.Change, q *casefile.Request) bool {
+	return c.Kind == casefile.ChangeRelapse && c.Statement.Kind == hotline.KindInquiry && c.Statement.Issued > q.Issued
 }
 
 // beginning returns the victim's request at the beginning of a trail, or nil if no export shows it.
@@ -156,7 +165,11 @@ func (o origins) withVictimsWords(rows caseRows) caseRows {
 	for _, a := range rows.accepted().Attacks() {
 		for i, w := range first.words {
 			// Of the words before the request, only the last is about the same traffic.
-			if !a.PassedOn || a.Stop == nil || i+1 < len(first.words) && first.words[i+1].at < a.Began.Time {
+			isOld := i+1 < len(first.words) && first.words[i+1].at < a.Began.Time
+			// The state in the middle may have shielded the victim, and still be attacked itself.
+			isDenied := i+1 == len(first.words) && w.says == hotline.TrafficEnded &&
+				a.Says == hotline.TrafficContinues && a.Word.Time > w.at
+			if !a.PassedOn || a.Stop == nil || isOld || isDenied {
 				continue
 			}
 			all = append(all, &caseRow{Key: rows[0].Key, Case: rows[0].Case, ID: w.id, Re: a.Stop.ID,
@@ -200,7 +213,9 @@ func (o origins) follow(a *Attack, from addressed) {
 // furtherOf returns the requests by which the asked state had passed on an attack before a time.
 func (o origins) furtherOf(f *casefile.File, a *casefile.Attack, before hotline.Time) (list []furtherRequest) {
 	for _, q := range f.Requests() {
-		if x := o[addressed{q.ID, q.Asked}]; x != nil && q.From == a.Victim && q.Asked == a.Other {
+		x := o[addressed{q.ID, q.Asked}]
+		if x != nil && q.From == a.Victim && q.Asked == a.Other &&
+			!slices.ContainsFunc(a.Changes, func(c casefile.Change) bool { return replaces(c, q) && c.Statement.Time < before }) {
 			list = append(list, x.further...)
 		}
 	}

@@ -46,7 +46,7 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	case a.Reply != casefile.SaidStopped && a.GotReply:
 		p.Answer = "as-received"
 	case a.RepliedSince:
-	case a.LastClaim == casefile.ChangeRelapse:
+	case a.LastClaim == casefile.ChangeRelapse && a.ReplyOutdated:
 		p.Answer = "relapse"
 	case a.Reply != casefile.SaidStopped || a.LastClaim != casefile.ChangeContradiction:
 	case a.LastPassedBack:
