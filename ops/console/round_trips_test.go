@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/http/httptest"
@@ -23,11 +24,23 @@ import (
 type farBrowser struct {
 	*testing.T
 	console *Console
+	handler http.Handler
 	page    string // the last response
 	next    string // where it redirects to
 }
 
 func openFarConsole(t *testing.T, w *far.Network, party int, post string) *farBrowser {
+	b := openIdleConsole(t, w, party, post)
+	ctx, cancel := context.WithCancel(t.Context())
+	var wg sync.WaitGroup
+	wg.Go(func() { b.session().Follow(ctx, b.console.forget) })
+	t.Cleanup(func() { cancel(); wg.Wait() })
+	time.Sleep(5 * time.Second)
+	return b
+}
+
+// openIdleConsole returns a console that learns of news only when the test refreshes it.
+func openIdleConsole(t *testing.T, w *far.Network, party int, post string) *farBrowser {
 	home := w.Parties[party].Officer(post).Home
 	s, err := officer.Open(t.Context(), officer.Options{Home: home, Dialer: w.Dialer})
 	if err != nil {
@@ -42,31 +55,36 @@ func openFarConsole(t *testing.T, w *far.Network, party int, post string) *farBr
 	for _, l := range c.listeners {
 		l.Close()
 	}
-	ctx, cancel := context.WithCancel(t.Context())
-	var wg sync.WaitGroup
-	wg.Go(func() { c.site.Sessions.Current()[0].Follow(ctx, c.forget) })
-	t.Cleanup(func() { cancel(); wg.Wait() })
-	time.Sleep(5 * time.Second)
-	return &farBrowser{T: t, console: c}
+	return &farBrowser{T: t, console: c, handler: c.handler()}
 }
 
 // do gets a path, or posts pairs of names and values to it, in at most so many round trips.
 func (b *farBrowser) do(name string, most int, path string, pairs ...string) *farBrowser {
 	b.Helper()
-	method, form := http.MethodGet, url.Values{}
+	form := url.Values{}
 	for n := 0; n < len(pairs); n += 2 {
-		method = http.MethodPost
 		form.Add(pairs[n], pairs[n+1])
+	}
+	far.Expect(b.T, name, most, func() { b.fetch(path, form) })
+	return b
+}
+
+// fetch gets a path, or posts a form to it if that has any value.
+func (b *farBrowser) fetch(path string, form url.Values) {
+	b.Helper()
+	method := http.MethodGet
+	if len(form) > 0 {
+		method = http.MethodPost
 	}
 	r := httptest.NewRequest(method, "http://"+b.console.auth.Host+path, strings.NewReader(form.Encode()))
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	r.SetBasicAuth(auth.LoginUser, b.console.auth.Password)
 	got := httptest.NewRecorder()
-	far.Expect(b.T, name, most, func() { b.console.handler().ServeHTTP(got, r) })
-	if b.page, b.next = got.Body.String(), got.Header().Get("Location"); got.Code >= http.StatusBadRequest {
-		b.Fatalf("%s: status %d:\n%s", name, got.Code, b.page)
+	b.handler.ServeHTTP(got, r)
+	b.page, b.next = got.Body.String(), got.Header().Get("Location")
+	if got.Code >= http.StatusBadRequest {
+		b.Fatalf("%s: status %d: %s", path, got.Code, cmp.Or(wordsOf(b.page, `class="(trouble|error)".*?</div>`), b.page))
 	}
-	return b
 }
 
 // find returns the group of the pattern in the last page.
