@@ -440,3 +440,18 @@ func TestRefusalIsSeen(t *testing.T) {
 		t.Errorf("after the end: %s", got)
 	}
 }
+
+// Promise: a full page drops the sentence that a desk has proposed before any officer's own words.
+func TestStockSentencesGoFirst(t *testing.T) {
+	stock := codebook.Open(codebook.English).Text("write.onward-question")
+	for messages, want := range map[int]bool{1: true, 100: false} {
+		r := warnedCase(messages, 0, hotline.Flash)
+		e := entry(messages+1, hotline.KindInquiry, "")
+		e.Header.Requests = []hotline.Request{hotline.RequestStop}
+		e.Body = &hotline.Inquiry{Questions: []string{stock}, Language: "en"}
+		r.Cases[0].Entries = append(r.Cases[0].Entries, e)
+		if got := strings.Contains(pageOf(t, r), stock[:20]); got != want {
+			t.Errorf("beside %d messages the sentence is printed: %v", messages, got)
+		}
+	}
+}
