@@ -338,3 +338,23 @@ func (f *File) further(v Viewpoint) (parties []hotline.Party) {
 	}
 	return sortedSet(parties)
 }
+
+// Urgency returns that of the most urgent attack in which a party takes part, or ROUTINE. Ended
+// ones count, because a complaint brings them back.
+func (f *File) Urgency(p hotline.Party) hotline.Precedence {
+	urgency := hotline.Routine
+	for _, a := range f.Attacks() {
+		if a.Victim == p || a.Other == p {
+			urgency = min(urgency, a.Urgency)
+		}
+	}
+	return urgency
+}
+
+// IsOver reports whether a statement is a warning or a report on it, and the attack has ended for
+// all its addressees.
+func (f *File) IsOver(id hotline.ID) bool {
+	x := f.byID[id]
+	return x != nil && IsReport(x.Kind) &&
+		!slices.ContainsFunc(x.To, func(p hotline.Party) bool { return !f.Between(p, x.From).hasEnded() })
+}

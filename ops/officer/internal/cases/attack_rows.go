@@ -141,6 +141,9 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 				into.Further = append(into.Further, x.First)
 			}
 			if x.First.Report != nil {
+				if view.TitleOf(into.Body) == "" && view.TitleOf(x.Body) != "" {
+					into.Header, into.Body = x.Header, x.Body // our request must not send that title on
+				}
 				into.Reporters = history.SortedParties(append(into.Reporters, x.First.Other))
 			}
 		}
