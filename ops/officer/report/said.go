@@ -70,6 +70,9 @@ func (p *page) actsOf(c *view.ReportCase) (list []act) {
 		acts[a.ID] = a
 	}
 	for _, e := range c.Entries {
+		if x := f.Find(e.ID); f.Current(x) != x {
+			continue // its correction says all of it anew
+		}
 		if a, ok := acts[e.ID]; ok {
 			list = append(list, act{e, a.Correction, f.CorrectedBy(e.ID) != nil, !a.Stands})
 		} else if f.Find(e.ID) == nil || slices.Contains(p.report.Unproven, e.ID) {
@@ -162,7 +165,7 @@ func (p *page) saying(a act) *saying {
 		what = append(what, p.Text("console.talk-unproven"))
 	}
 	for _, row := range p.Fields().AddSaid(h, e.Body).Rows {
-		if slices.Contains(decisions, row.Label) && corrects == nil {
+		if slices.Contains(decisions, row.Label) && (corrects == nil || row.Label == "requests") {
 			what = append(what, strings.NewReplacer(".\n", ". ", "\n", "; ").Replace(row.Value))
 		} else if row.Label == "proposed" {
 			what = append(what, row.Name+" "+row.Value)

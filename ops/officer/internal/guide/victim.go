@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -76,7 +77,7 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 	if to == "" {
 		return nil, nil, nil
 	}
-	kind, usual := hotline.KindInformation, form.Answers{}
+	kind, usual := hotline.KindInformation, form.Answers{schema.Precedence: {about.Precedence.String()}}
 	a := maps.Clone(given)
 	maps.DeleteFunc(a, func(name string, _ []string) bool { return given.Text(name) == "" && len(given[name]) < 2 })
 	words := codebook.Key("write.adds-traffic")
@@ -100,7 +101,6 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 		b := form.CodebookFor(a.Text(schema.Language))
 		a[schema.Text], a[schema.Language] = []string{b.Text(words)}, []string{string(b.Language())}
 	}
-	usual[schema.Precedence] = []string{about.Precedence.String()}
 	for _, name := range []string{schema.Indicator, schema.Network} {
 		if a[name] != nil {
 			a[name] = seq.Union(usual[name], a[name])
@@ -111,8 +111,8 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 	return instead, usual, nil
 }
 
-// sayAnew returns the statement that a correction replaces, and its answers without the wrong
-// values. Compose adds the rows.
+// sayAnew returns the first statement that a correction replaces, and the answers that say all of
+// them anew without the wrong values. Compose adds the rows.
 func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, form.Answers, error) {
 	c, readers := s.From.Case, []hotline.Party{to}
 	for _, value := range wrong {
@@ -121,28 +121,58 @@ func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, fo
 				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract ID takes back a whole statement")
 		}
 	}
-	old := slices.MinFunc(plan.CorrectUnwarned(c, readers, wrong).Retract, func(a, b *history.Entry) int {
-		return cmp.Or(slices.Index(casefile.SaidAnew, a.Kind)-slices.Index(casefile.SaidAnew, b.Kind), cmp.Compare(b.Index, a.Index))
+	retracted := plan.CorrectUnwarned(c, readers, wrong).Retract
+	first := slices.MinFunc(retracted, func(a, b *history.Entry) int {
+		return slices.Index(casefile.SaidAnew, a.Kind) - slices.Index(casefile.SaidAnew, b.Kind)
 	})
-	rest := s.correctable(to).Facts
-	facts := *cmp.Or(view.IncidentFactsOf(old.Body), new(hotline.Facts))
-	a := form.Answers{}
-	facts.Indicators, facts.Networks = rest.Indicators, rest.Networks
-	if view.IncidentFactsOf(old.Body) != nil {
-		a = form.AnswersFromFacts(&wrong.TakeBack(history.Told{Facts: facts}).Facts)
-	}
-	switch b := old.Body.(type) {
-	case *hotline.Inquiry:
-		a[schema.Request] = seq.Map(old.Statement.Header.Requests, hotline.Request.String)
-		a[schema.Question] = seq.Map(b.Questions, func(q string) string { return wrong.Mark(q, hotline.MaxText) })
-		setUnlessEmpty(a, schema.Language, b.Language)
-		if b.PassOn {
-			a[schema.PassOn] = []string{"yes"}
+	rest, urgency := s.correctable(to).Facts, first.Precedence
+	a := form.Answers{schema.PassOn: {"yes"}} // only if each retracted request has allowed it
+	var questions []string
+	for _, old := range slices.DeleteFunc(retracted, func(e *history.Entry) bool { return e.Kind != first.Kind }) {
+		urgency = min(urgency, old.Precedence)
+		if told := view.IncidentFactsOf(old.Body); told != nil {
+			facts := *told
+			facts.Indicators, facts.Networks = rest.Indicators, rest.Networks
+			for name, values := range form.AnswersFromFacts(&wrong.TakeBack(history.Told{Facts: facts}).Facts) {
+				if cmp.Or(values...) != "" {
+					a[name] = values
+				}
+			}
 		}
-	case *hotline.ThirdPartyReport:
-		a[schema.Concerned] = hotline.Strings(b.Concerned)
+		switch b := old.Body.(type) {
+		case *hotline.Inquiry:
+			a[schema.Request] = append(a[schema.Request], seq.Map(old.Statement.Header.Requests, hotline.Request.String)...)
+			questions = seq.Union(questions, seq.Map(b.Questions, func(q string) string { return wrong.Mark(q, hotline.MaxText) }))
+			setUnlessEmpty(a, schema.Language, b.Language)
+			if !b.PassOn {
+				delete(a, schema.PassOn)
+			}
+		case *hotline.ThirdPartyReport:
+			a[schema.Concerned] = hotline.Strings(b.Concerned)
+		}
 	}
-	return old, a, nil
+	a[schema.Precedence] = []string{urgency.String()}
+	if first.Kind == hotline.KindInquiry {
+		a[schema.Question] = questionsAnew(questions, c.File.Between(s.Party(), to))
+	}
+	return first, a, nil
+}
+
+// questionsAnew returns the questions of a request that replaces others. They say whether the attack
+// has ended, because a desk of version 0.8 takes any other new request for a relapse.
+func questionsAnew(questions []string, a *casefile.Attack) []string {
+	const most = 14 // an inquiry holds 16, with that phrase and the officer's own words
+	ended := casefile.Phrase(hotline.TrafficEnded)
+	if len(questions) > 1 {
+		questions = seq.Without(questions, ended)
+	}
+	if len(questions) > most {
+		questions = append(questions[:most-1], strings.Join(questions[most-1:], "\n"))
+	}
+	if a.Traffic == casefile.Ended {
+		return append(questions, ended)
+	}
+	return questions
 }
 
 // replacedChoices returns the addresses that the addressee has taken back, of which we may say that
