@@ -127,6 +127,9 @@ func (f *reportForm) addAddressChanges(r *web.Request, g *officer.Guide, change 
 		if q.Name == schema.Observation {
 			f.Rows, f.RowsText = r.Text(q.Label), stored.Text(q.Name)
 		}
+		if q.Name == schema.Traffic {
+			f.Fields = append(f.Fields, newShortFormField(r, &q, stored[q.Name]...))
+		}
 		if change == "correct" && (q.Name == schema.Wrong || q.Name == schema.Remove) {
 			x := newShortFormField(r, &q, stored[q.Name]...)
 			x.Several, x.Values = true, true

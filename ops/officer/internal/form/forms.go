@@ -286,12 +286,13 @@ const Everybody = "all"
 // IsFollowUp reports whether a kind is one of the reports that follow an alert.
 func IsFollowUp(k hotline.Kind) bool { return casefile.IsReport(k) && !casefile.IsAlert(k) }
 
-// followUpFields returns the form fields that take values out of a report.
+// followUpFields returns the form fields that take values out of a report, or add to a request.
 func followUpFields(k hotline.Kind) (list []Field) {
 	if k == hotline.KindSupplement {
 		list = append(list, Field{Name: schema.Wrong, Many: true,
 			Help: "address or indicator that was wrong, may be given again: retracts each report that lists it, " +
-				"and sends the rest again"})
+				"and sends the rest again"},
+			Field{Name: schema.Traffic, Help: "as a victim that adds something, what we see now: " + strings.Join(TrafficWords, " or ")})
 	}
 	if k == hotline.KindSupplement || k == hotline.KindFinal {
 		list = append(list, Field{Name: schema.Remove, Many: true,

@@ -445,7 +445,7 @@ func (g *Guide) fitQuestionsToCase() {
 		}
 	}
 	g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool {
-		return (q.Name == schema.Wrong || q.Name == schema.Remove) && len(q.Choices) == 0
+		return (q.Name == schema.Wrong || q.Name == schema.Remove || q.Name == schema.Traffic) && len(q.Choices) == 0
 	})
 }
 

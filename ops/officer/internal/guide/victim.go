@@ -44,6 +44,11 @@ func (s *Asker) fitQuestionsToUnwarned(g *Guide, to hotline.Party, answers form.
 			if len(q.Choices) == 0 {
 				continue
 			}
+		case schema.Traffic:
+			if corrects || !s.isVictimOf(to) {
+				continue
+			}
+			q.Choices = []form.Choice{{Answer: "continues", Text: "console.step-continues"}, {Answer: "ended", Text: "console.step-ended"}}
 		case schema.Releaser:
 			q.Must = q.Must && corrects
 		case schema.TLP:
@@ -56,6 +61,10 @@ func (s *Asker) fitQuestionsToUnwarned(g *Guide, to hotline.Party, answers form.
 		list = append(list, q)
 	}
 	g.Questions = list
+}
+
+func (s *Asker) isVictimOf(p hotline.Party) bool {
+	return p != "" && s.From.Case.File.Between(s.Party(), p).Began != nil
 }
 
 // correctable returns what our statements to a party list.
@@ -74,6 +83,9 @@ func (s *Asker) correctable(to hotline.Party) *history.Told {
 // have not warned. The form is nil if f needs no other.
 func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.Answers, error) {
 	to, about := s.unwarnedAddressee(f), s.From.Subject
+	if f.Kind == hotline.KindSupplement && given.Text(schema.Traffic) != "" && (!s.isVictimOf(to) || given.Text(schema.Wrong) != "") {
+		return nil, nil, failure.SayWrong(schema.Traffic, "only-victim-adds")
+	}
 	if to == "" {
 		return nil, nil, nil
 	}
@@ -100,6 +112,17 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 	if a[schema.Text] == nil && kind != hotline.KindInquiry && len(a[schema.Observation])+len(a[schema.Wrong]) > 0 {
 		b := form.CodebookFor(a.Text(schema.Language))
 		a[schema.Text], a[schema.Language] = []string{b.Text(words)}, []string{string(b.Language())}
+	}
+	var says hotline.Confirmation
+	if err := form.ParseCodeInto(a, schema.Traffic, form.TrafficWords, &says); err != nil {
+		return nil, nil, err
+	}
+	if says == hotline.TrafficContinues {
+		usual[schema.Precedence] = []string{s.From.Case.File.Urgency(to).String()}
+	}
+	if says != 0 && s.Convention().Suite < hotline.Suite3 { // which has no confirmations
+		a[schema.Text] = []string{a.Text(schema.Text) + "\n" + casefile.Phrase(says)}
+		delete(a, schema.Traffic)
 	}
 	for _, name := range []string{schema.Indicator, schema.Network} {
 		if a[name] != nil {
