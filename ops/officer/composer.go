@@ -254,6 +254,7 @@ func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, subjectID s
 	for _, q := range g.Questions {
 		all[q.Name] = q.Usual
 	}
+	all[schema.Precedence] = []string{g.Message.Precedence.String()} // a desk may propose a higher one
 	maps.Copy(all, answers)
 	return all, nil
 }

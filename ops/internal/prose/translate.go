@@ -21,6 +21,18 @@ var Phrases = []codebook.Key{
 	"phrase.disagree", "phrase.thanks",
 }
 
+// AsksForAction reports whether a line of a text is a phrase on which its reader must act at once.
+func AsksForAction(text string) bool {
+	for line := range strings.Lines(text) {
+		for _, k := range []codebook.Key{"phrase.continues", "phrase.lives", "phrase.ask-logs", "phrase.no-countermeasures"} {
+			if strings.TrimSpace(line) == English(k) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // English returns the signed wording of a phrase, or of another text that is always signed in
 // English. args are those of [codebook.Book.Text].
 func English(k codebook.Key, args ...string) string {
@@ -29,7 +41,8 @@ func English(k codebook.Key, args ...string) string {
 
 // written lists the texts that the program puts into statements in the language of its desk.
 var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
-	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question"}
+	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question",
+	"write.adds-traffic", "write.passes-sources"}
 
 // pattern matches a text of the codebook with any values in its slots.
 type pattern struct {

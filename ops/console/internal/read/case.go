@@ -208,7 +208,13 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 		x.Who = r.Translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 	default:
 		x.Text, x.Button = explainSuggestedForm(r, &a), p.linkToForm(r, a)
-		switch x.Button.Label = r.Translate("step-write"); casefile.Action(a.Do) {
+		x.Button.Label, x.Word = r.Translate("step-write"), passedWords[casefile.Action(a.Do)]
+		for _, f := range append([]*casefile.File{p.File}, p.Trail...) {
+			if f.ID.ID == a.About {
+				x.Onward = f.Origin(i.Party())
+			}
+		}
+		switch casefile.Action(a.Do) {
 		case casefile.Confirm, casefile.ConfirmEnd: // the victim's buttons follow the steps
 			x.Button = web.Link{}
 		case casefile.LookAgain, casefile.AwaitEnd:

@@ -1,6 +1,7 @@
 package read
 
 import (
+	"cmp"
 	"html/template"
 	"slices"
 	"strconv"
@@ -31,8 +32,10 @@ type victimButtons struct {
 	To        hotline.Party
 	Case      hotline.ID
 	Stop      bool     // no request to stop waits for its answer or its release
+	Again     bool     // we have asked before
 	Releasers []string // of the request; nil if it needs none
-	// AskOrigin leads to the request, if To is a third state that has only reported the traffic.
+	// AskOrigin leads to a request to another state, if To has only reported the traffic, or says
+	// that it is not from its networks.
 	AskOrigin web.Link
 	Sealed    bool // we have said that it continues, and no auditor can see that
 }
@@ -67,7 +70,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	if s.Victims = slices.Compact(s.Victims); len(s.Victims) > maxVictimLines {
 		s.Victims = append(s.Victims[:maxVictimLines], r.Translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
-	s.Buttons, s.Newest = append(p.victimButtons(i), p.buttonsAfterReports(r, i)...), p.newestMessage(r)
+	s.Buttons, s.Newest = p.victimButtons(r, i), p.newestMessage(r)
 	if m := s.Newest; m != nil && told != nil && m.ID == told.Word.ID && m.Text == "" {
 		s.Newest = nil // the sentence says all of it
 	}
@@ -129,54 +132,47 @@ func describeCaseEnding(r *web.Request, c *view.Case) string {
 		view.CaseState(casefile.Unconfirmed): r.Translate("case-unconfirmed-means")}[c.State]
 }
 
-// victimButtons offers our words to each party that has warned us, or that we have asked to act.
-// They stay after the case has closed, because the warner's report does not end an attack.
-func (p threadOfCase) victimButtons(i *session.Session) (list []victimButtons) {
+// victimButtons offers our words to each party that has warned us or reported to us, or that we have
+// asked to act. They stay after the case has closed, because a report does not end an attack.
+func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []victimButtons) {
 	if p.Status == hotline.Test || !i.MaySignKind(hotline.KindText) {
 		return nil
 	}
-	rules := hotline.KindInquiry.Rules()
-	for _, w := range p.Words {
-		warned := slices.ContainsFunc(p.File.Warnings(), func(x casefile.Warning) bool {
-			return x.First.From == w.Other && x.To == w.Victim
-		})
-		if w.Victim != i.Party() || i.Convention().Member(w.Other) == nil || !warned && len(w.About.Requests) == 0 && w.Says == 0 {
+	for _, other := range p.Parties {
+		a := p.File.Between(i.Party(), other)
+		about := cmp.Or(a.Report, a.About)
+		if about == nil || i.Convention().Member(other) == nil || slices.Contains(a.Origins, i.Party()) ||
+			a.Began == nil && a.Says == 0 && (len(about.Requests) == 0 || p.File.Alert(i.Party(), other) != nil) {
 			continue
 		}
-		b := victimButtons{To: w.Other, Case: w.About.ID}
-		b.Stop = i.MaySignKind(hotline.KindInquiry) && (w.Stop == nil || w.Stop.Concluded()) &&
-			!slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
-				return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, w.Other)
-			})
-		b.Sealed = b.Stop && w.Sealed()
-		if b.Stop && (p.Status == hotline.Actual || rules.OneOfficer == nil) {
-			for _, role := range rules.Authors[1] {
-				b.Releasers = append(b.Releasers, i.OfficersWith(role)...)
-			}
-			b.Releasers = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(b.Releasers))),
-				func(name string) bool { return name == i.Self.Name })
+		b := victimButtons{To: other, Case: about.ID}
+		if i.MaySignKind(hotline.KindInquiry) {
+			p.offerRequest(r, i, a, &b)
 		}
 		list = append(list, b)
 	}
 	return list
 }
 
-// buttonsAfterReports offers the same acts for each attack that only a third state has reported.
-func (p threadOfCase) buttonsAfterReports(r *web.Request, i *session.Session) (list []victimButtons) {
-	for _, a := range p.File.Attacks() {
-		if a.Victim != i.Party() || a.Report == nil || slices.Contains(a.Origins, i.Party()) || !i.MaySignKind(hotline.KindText) {
-			continue
+// offerRequest adds the buttons that ask to stop an attack.
+func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefile.Attack, b *victimButtons) {
+	form := "/write/" + i.Name + "/inquiry?about="
+	switch {
+	case a.Answer == casefile.NotOurs && !a.PassedOn:
+		b.AskOrigin = web.Link{ID: "ask-other", Path: form + a.Reply.ID.String(), Label: r.Translate("ask-other")}
+	case a.Report != nil && a.Traffic != casefile.TakenBack:
+		b.AskOrigin = web.Link{ID: "ask-origin", Path: form + a.Report.ID.String(), Label: r.Translate("ask-stop")}
+		if len(a.Origins) == 1 {
+			b.AskOrigin.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))
 		}
-		b := victimButtons{To: a.Other, Case: a.Report.ID}
-		if i.MaySignKind(hotline.KindInquiry) && a.Traffic != casefile.TakenBack {
-			b.AskOrigin = web.Link{Path: "/write/" + i.Name + "/inquiry?about=" + a.Report.ID.String(), Label: r.Translate("ask-stop")}
-			if len(a.Origins) == 1 {
-				b.AskOrigin.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))
-			}
-		}
-		list = append(list, b)
 	}
-	return list
+	b.Stop = a.Report == nil && (a.Stop == nil || a.Stop.Concluded()) && !slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
+		return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, a.Other)
+	})
+	b.Again, b.Sealed = a.Stop != nil, b.Stop && a.Sealed()
+	if b.Stop && p.Status == hotline.Actual {
+		b.Releasers = i.Releasers()
+	}
 }
 
 // newestMessage returns nil on a page of older messages, and if the thread has no other.

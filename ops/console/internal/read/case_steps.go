@@ -17,7 +17,13 @@ type nextStep struct {
 	Words  string   // first words of the statement to acknowledge, or ""
 	Button web.Link // has no path if this officer cannot take the step
 	Who    string   // says who must take the step instead
+	// Word is what the button passes on to a further state, or "". Onward is the request that we
+	// have passed on to it.
+	Word   string
+	Onward hotline.ID
 }
+
+var passedWords = map[casefile.Action]string{casefile.Relay: "continues", casefile.RelayEnd: "ended", "pass-sources": "sources"}
 
 // receivedWarning is another party's warning about an attack against which we may still have to
 // defend.

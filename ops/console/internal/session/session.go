@@ -242,7 +242,7 @@ func (i *Session) IsOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
 	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
 		return false
 	}
-	return !slices.ContainsFunc(i.OfficersWith(hotline.Releaser), func(name string) bool { return name != i.Self.Name })
+	return len(i.Releasers()) == 0
 }
 
 // Standing says whether a statement is retracted or corrected, without asking the group.
@@ -316,3 +316,8 @@ func (i *Session) FindCases(f officer.CaseFilter, limit int) officer.CaseList {
 
 // SharesState reports whether two sessions differ at most in their documents.
 func (i *Session) SharesState(other *Session) bool { return i.state == other.state }
+
+// Releasers returns the colleagues who can release this officer's drafts.
+func (i *Session) Releasers() []string {
+	return slices.DeleteFunc(i.OfficersWith(hotline.Releaser), func(name string) bool { return name == i.Self.Name })
+}

@@ -57,6 +57,9 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 			shown[q.Name] = answer
 		}
 		x := r.newField(i, &q, answer)
+		if q.Name == outcomePrefix+hotline.RequestStop.String() {
+			x.Hint = r.sourcesToStop(i, g.Message.Case, g.Subject.Header.From)
+		}
 		x.Pasted = r.newPastedTable(i, f.Kind, x.Name, u.Answers)
 		if slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Indicator }) {
 			x.Pasted.offerIndicators(u.Answers)

@@ -4,8 +4,11 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // A reply to requests is one choice for each. Every other field about them belongs to a choice, and
@@ -43,4 +46,24 @@ func dropAnswersOfOtherChoices(a officer.Answers) {
 			delete(a, name)
 		}
 	}
+}
+
+// sourcesToStop names all sources of the attack that a reply to a victim speaks of, under their own
+// label. The request lacks those that were added since. It returns "" if there are none.
+func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim hotline.Party) string {
+	f, err := i.Reader().FileOfCase(r.Context(), *in)
+	if err != nil {
+		return r.Translate("seen-cut")
+	}
+	a := f.Between(victim, i.Party())
+	sources, label := f.Blamed(a), hotline.TLPClear
+	if len(sources) == 0 {
+		return ""
+	}
+	for _, x := range f.Statements {
+		if len(casefile.Listed(x.Body)) > 0 {
+			label = hotline.StrictestTLP(label, x.TLP)
+		}
+	}
+	return r.Translate("seen-sources") + ": " + r.Isolate(view.OneLine(strings.Join(sources, ", "))+" ("+label.String()+")")
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -19,6 +20,7 @@ type confirmationPage struct {
 	Letter   *web.StatementLayout
 	InCase   *web.Link // nil for an alert, and outside a case
 	Answers  string    // first words of the other party's statement that this one answers
+	Sources  string    // of the attack that a reply speaks of, or ""
 	Readers  []string  // who may come to read the content, and when
 	Cautions cautions
 
@@ -45,6 +47,9 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 	d.Status, d.Act = h.Status, r.Translate("sign-and-send")
 	if s.draft == nil && len(h.Authors) > 1 {
 		d.Act = r.Translate("sign-as-draft")
+	}
+	if slices.Contains(h.Answered(), hotline.RequestStop) {
+		d.Sources = r.sourcesToStop(s.in, h.Case, h.To[0])
 	}
 	// The readers are folded away, except for what the officer would not expect.
 	if len(h.Notify) > 0 {

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 )
 
@@ -59,7 +60,11 @@ func (r *request) prepareText(i *session.Session, a officer.Answers) (*confirmat
 	if err != nil {
 		return nil, err
 	}
-	if m, err = r.sayAsButtonDoes(i, m, a); err != nil {
+	m, err = r.sayAsButtonDoes(i, m, a)
+	if err == nil && prose.AsksForAction(a.Text(schema.Text)) {
+		err = r.makeAsUrgentAsAttack(i, m)
+	}
+	if err != nil {
 		return nil, err
 	}
 	// The box showed the strictest label of the whole case, which the officer relies on.

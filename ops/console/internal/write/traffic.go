@@ -10,11 +10,11 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// handleVictimsWord prepares what a victim's buttons say: "stop", "continues" or "ended". It keeps
-// no unsent form, and so overwrites none.
+// handleVictimsWord prepares what a victim's buttons say: "stop", "continues" or "ended". Along a
+// trail it also passes on new "sources". It keeps no unsent form, and so overwrites none.
 func handleVictimsWord(r *request, i *session.Session) (*web.Response, error) {
 	a := officer.Answers{schema.Language: {string(r.Language())}}
-	for _, name := range []string{schema.To, schema.Case, schema.Releaser} {
+	for _, name := range []string{schema.To, schema.Case, schema.Releaser, schema.Onward} {
 		if value := r.PostFormValue(name); value != "" {
 			a[name] = []string{value}
 		}
@@ -27,6 +27,8 @@ func handleVictimsWord(r *request, i *session.Session) (*web.Response, error) {
 		if hasCodes {
 			a[schema.Request] = []string{hotline.RequestStop.String()}
 		}
+	case word == "sources":
+		a[schema.Text] = []string{r.TranslateFormText("passes-sources")}
 	case says[word] == 0:
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	case hasCodes && i.MaySignKind(kind):
@@ -50,10 +52,26 @@ func handleVictimsWord(r *request, i *session.Session) (*web.Response, error) {
 		}
 	}
 	m, err := i.Composer().Fill(r.Context(), f, "", a)
+	if err == nil && says[r.PostFormValue(schema.Traffic)] != hotline.TrafficEnded {
+		err = r.makeAsUrgentAsAttack(i, m)
+	}
 	if err != nil {
 		return nil, err
 	}
 	return r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
+}
+
+// makeAsUrgentAsAttack raises the precedence of a message that asks one state for action, and has no
+// form in which the guide could propose that.
+func (r *request) makeAsUrgentAsAttack(i *session.Session, m *officer.Message) error {
+	if m.Case == nil || len(m.To) != 1 {
+		return nil
+	}
+	f, err := i.Reader().FileOfCase(r.Context(), *m.Case)
+	if err == nil {
+		m.Precedence = min(m.Precedence, f.Urgency(m.To[0]))
+	}
+	return err
 }
 
 // stillSeenPage is the data of still-seen.html.

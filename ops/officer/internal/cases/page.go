@@ -248,6 +248,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party})
 		}
 	}
+	s.suggestPassingSourcesOn(c)
 	for _, q := range c.Questions {
 		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {
 			return e.Ours && !e.Retracted && e.Header.Kind.IsPosition()
@@ -265,6 +266,29 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 				action.About = policy.ToAnswer(action.Form, e.ID, &e.Statement.Header)
 			}
 			s.suggestNextStatement(c, action)
+		}
+	}
+}
+
+// suggestPassingSourcesOn adds an action for each further state that lacks a source which the victim
+// has added since we passed its request on, unless the label keeps that source with us.
+func (s *Reader) suggestPassingSourcesOn(c *view.Case) {
+	for _, f := range c.Trail {
+		asked := c.File.Find(f.Origin(s.Party()))
+		if asked == nil {
+			continue
+		}
+		a := c.File.Between(asked.From, s.Party())
+		for _, further := range f.Attacks() {
+			told := append(further.Sources(), "")
+			isNews := func(x *casefile.Statement) bool {
+				sources := seq.Map(hotline.TrafficOf(x.Body).Rows, func(r hotline.TrafficRow) string { return r.Source })
+				return x.From == a.Victim && x.Index > further.Began.Index && x.TLP >= hotline.TLPAmber && !seq.Covers(told, sources)
+			}
+			if a.GoesOn() && further.PassedOn && slices.ContainsFunc(a.Lists, isNews) {
+				s.suggestNextStatement(c, view.CaseAction{Do: "pass-sources", Form: hotline.KindInformation, About: f.ID.ID,
+					Party: further.Other})
+			}
 		}
 	}
 }
@@ -321,9 +345,11 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	// Inquiries, assistance requests and consultations take their addressees and case from the
 	// statement that they refer to.
 	shared := newest(func(e *view.Entry) bool { return e.Header.Kind.Rules().OpensAck })
-	for _, k := range []hotline.Kind{hotline.KindInquiry, hotline.KindAssistanceRequest, hotline.KindConsult} {
-		add(k, shared)
-	}
+	add(hotline.KindInquiry, newest(func(e *view.Entry) bool { // one about such a reply goes to another state
+		return e.Header.Kind.Rules().OpensAck && !query.Disowns(&e.Header)
+	}))
+	add(hotline.KindAssistanceRequest, shared)
+	add(hotline.KindConsult, shared)
 	addAboutSubject(hotline.KindEvidence, hotline.KindAssistanceDelivered, hotline.KindAdmission, hotline.KindFinding,
 		hotline.KindPosition, hotline.KindTally)
 	// Most objections are to the warning, however much was said since.

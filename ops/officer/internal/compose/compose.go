@@ -134,10 +134,10 @@ func (s *Composer) CopyHeaderFromSubject(f *form.Form, chosen hotline.TLP) (m *M
 	case s.From.Report != nil:
 		// The link keeps the report's values its author's, although the request has a case of its
 		// own.
-		m.known.LinkTrail(s.From.ReportCase)
+		m.known.LinkTrail(s.From.Earlier)
 		m.Status, m.TLP = s.From.Report.Status, s.From.Report.Label()
 		m.Precedence = hotline.Immediate
-		for _, e := range s.From.Reported() {
+		for _, e := range s.From.Copied() {
 			m.TLP, m.Precedence = hotline.StrictestTLP(m.TLP, e.Label()), min(m.Precedence, e.Precedence)
 		}
 	case f.Kind == hotline.KindAssessment:

@@ -25,6 +25,14 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 	case *hotline.Inquiry:
 		b.PassOn = b.PassOn || in.PassOn
 		return s.fillOnwardInquiry(m, b, in)
+	case *hotline.Information:
+		// News for a further state brings the sources that were added since we asked it.
+		if asked := m.known.Case.File.Opening(); s.From.Onward != nil && asked != nil && m.Confirms != hotline.TrafficEnded {
+			m.Precedence = min(m.Precedence, s.From.Earlier.File.Urgency(s.From.Onward.From))
+			if err := s.passRowsOn(m, asked.Index); err != nil {
+				return err
+			}
+		}
 	case *hotline.Words:
 		if m.Kind != hotline.KindReply {
 			return nil
@@ -186,28 +194,53 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 		m.setDefaultTLP(hotline.StrictestTLP(st.Header.TLP, hotline.TLPAmber))
 	}
 	q.Incident, q.Severity = cmp.Or(q.Incident, asked.Incident), cmp.Or(q.Severity, asked.Severity)
-	theirs, all := hotline.TrafficOf(asked), hotline.TrafficOf(q)
-	if len(all.Rows) == 0 {
+	if len(hotline.TrafficOf(q).Rows) == 0 {
 		m.addRemark("onward-no-address", "parties", view.JoinParties(m.To))
 	}
-	wrong := s.From.OnwardWrong
-	theirs.Rows = slices.DeleteFunc(slices.Clone(theirs.Rows), func(r hotline.TrafficRow) bool {
-		return slices.Contains(wrong, r.Source)
-	})
-	passed := theirs
-	if !asked.PassOn {
-		passed = theirs.WithoutTargets()
-	} else if len(q.Typed) == 0 {
+	if asked.PassOn && len(q.Typed) == 0 {
+		wrong := s.takenBackIn(s.From.Onward)
 		q.Typed = slices.DeleteFunc(slices.Clone(asked.Typed), func(x hotline.Indicator) bool {
 			return slices.Contains(wrong, x.Value)
 		})
 	}
-	if !in.ReplaceObservations {
-		m.addListRemark("onward-wrong", wrong)
-		all.Rows, all.Omitted = slices.Concat(all.Rows, passed.Rows), all.Omitted+passed.Omitted
+	if in.ReplaceObservations {
+		return nil
 	}
-	history.ReadUndated(&m.undated, asked)
+	return s.passRowsOn(m, 0)
+}
+
+// passRowsOn adds the rows that the state which asked us has listed since an index of our log. A
+// row keeps its target only if its own statement allows that. Withhold sees to the labels.
+func (s *Composer) passRowsOn(m *Message, since uint64) error {
+	all := hotline.TrafficOf(m.Body)
+	var wrong []string
+	for _, e := range s.From.Copied() {
+		if e.Index < since {
+			continue
+		}
+		theirs := hotline.TrafficOf(e.Body)
+		if q, ok := e.Body.(*hotline.Inquiry); !ok || !q.PassOn {
+			theirs = theirs.WithoutTargets()
+			theirs.Rows = seq.Without(theirs.Rows, all.WithoutTargets().Rows...)
+		}
+		wrong = seq.Union(wrong, s.takenBackIn(e))
+		theirs.Rows = slices.DeleteFunc(slices.Clone(theirs.Rows), func(r hotline.TrafficRow) bool {
+			return slices.Contains(wrong, r.Source)
+		})
+		all = plan.Merge(all, theirs)
+		history.ReadUndated(&m.undated, e.Body)
+	}
+	m.addListRemark("onward-wrong", wrong)
 	return s.setTraffic(m, all, m.To, nil)
+}
+
+// takenBackIn returns the values in a statement of the earlier case that are no longer blamed.
+func (s *Composer) takenBackIn(e *history.Entry) []string {
+	f := s.From.Earlier.File
+	if x := f.Find(e.ID); x != nil {
+		return f.WrongIn(x)
+	}
+	return nil
 }
 
 // withTrail adds the rows that were withheld from t for their targets, without those. Their sources

@@ -139,12 +139,15 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 		return m.stillSeen(in.StillSeen)
 	case len(m.To) != 1:
 	case s.From.Report != nil && !given:
-		for _, e := range s.From.Reported() {
+		for _, e := range s.From.Copied() {
 			history.ReadUndated(&m.undated, e.Body)
 			t = plan.Merge(t, view.TrafficOf(e.Body))
 		}
 		t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool {
 			owners := cmp.Or(s.From.Owners, new(history.Owners)).Of(history.Addr(row.Source))
+			if e := s.From.Report; e.Kind == hotline.KindReply { // it denies what its own list may say
+				owners = seq.Without(owners, e.From)
+			}
 			return len(owners) > 0 && !slices.Contains(owners, m.To[0])
 		})
 	case slices.Contains(casefile.SaidAnew, m.Kind) && len(m.correction.wrong) > 0:

@@ -90,12 +90,8 @@ func (s *Composer) noteTyped(m *Message, in *form.Input, inherited hotline.Body)
 		proposed = slices.Concat(proposed, plan.RuleTexts(h), plan.HostPrefixes(h.From),
 			[]string{history.Code(schema.Incident, incident), history.Code(schema.Severity, severity)})
 	}
-	if e := s.From.Onward; e != nil {
+	for _, e := range s.From.Copied() {
 		proposed = append(proposed, history.Texts(e.Body)...)
-	} else if s.From.Report != nil {
-		for _, e := range s.From.Reported() {
-			proposed = append(proposed, history.Texts(e.Body)...)
-		}
 	}
 	proposed = seq.Map(strings.Split(strings.Join(proposed, "\n"), "\n"), strings.TrimSpace)
 	own := history.Own{Allowed: in.Allowed}

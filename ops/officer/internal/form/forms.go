@@ -96,7 +96,8 @@ var Forms = []Form{
 	{hotline.KindInquiry, "", "Ask another party to explain or to confirm; it owes a reply",
 		"KEY is that of a hit that hotline triage shows as seen from a party. The inquiry then goes to this party, with the addresses, the rules that\n" +
 			"matched and a question; your answers replace these. KEY may also be the id of a third state's report. The request then goes to the\n" +
-			"state that it names, with its addresses and its label, and does not name the reporter.\n\nUse it when we are attacked. If the attack comes from our networks, use hotline warn.", Chosen},
+			"state that it names, with its addresses and its label, and does not name the reporter. With the id of a reply that says\n" +
+			"not-our-network, it takes our addresses to the state in --to.\n\nUse it when we are attacked. If the attack comes from our networks, use hotline warn.", Chosen},
 	{hotline.KindReply, "REQUEST", "Reply to an inquiry or a consult",
 		"The disposition is interim or final; after interim another term begins. A final reply has an outcome for each\n" +
 			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.",

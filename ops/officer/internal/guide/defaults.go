@@ -1,6 +1,7 @@
 package guide
 
 import (
+	"cmp"
 	"maps"
 	"strconv"
 	"strings"
@@ -21,7 +22,7 @@ import (
 // defaultAnswers returns the proposed answers of a form, by name.
 func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answers) form.Answers {
 	m, a := g.Message, form.Answers{}
-	a[schema.Status], a[schema.Precedence] = []string{m.Status.String()}, []string{m.Precedence.String()}
+	a[schema.Status], a[schema.Precedence] = []string{m.Status.String()}, []string{s.proposedPrecedence(g, answers).String()}
 	if m.TLP != 0 {
 		a[schema.TLP] = tlpAsFormAnswer(m.TLP)
 	}
@@ -61,6 +62,20 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	}
 	s.dropRestrictedCodes(a, readers)
 	return a
+}
+
+// proposedPrecedence makes whatever asks for action as urgent as the attack, and a reply as urgent
+// as its request. Scripts keep the lower default in g.Message.
+func (s *Asker) proposedPrecedence(g *Guide, answers form.Answers) hotline.Precedence {
+	asks := g.Kind == hotline.KindInquiry || g.Kind == hotline.KindAssistanceRequest ||
+		answers.Text(schema.Traffic) == hotline.TrafficContinues.String()
+	switch c := cmp.Or(s.From.Earlier, s.From.Case); {
+	case g.Kind == hotline.KindReply && g.Subject != nil:
+		return g.Subject.Header.Precedence
+	case asks && c != nil:
+		return min(g.Message.Precedence, c.File.Urgency(s.Party()))
+	}
+	return g.Message.Precedence
 }
 
 // dropRestrictedCodes removes the proposed codes whose source some of the readers may not see.
@@ -140,7 +155,7 @@ func AddInquiryDefaults(a form.Answers, h *hotline.Hit, language string) {
 func (s *Asker) onwardInquiryDefaults(language string) form.Answers {
 	st, asked := s.From.Onward.Statement, s.From.Onward.Body.(*hotline.Inquiry)
 	h, b := &st.Header, form.CodebookFor(language)
-	a := form.Answers{schema.Onward: {st.ID.String()}, schema.Status: {h.Status.String()}, schema.Precedence: {h.Precedence.String()},
+	a := form.Answers{schema.Onward: {st.ID.String()},
 		schema.Question: {codebook.WithoutIsolates(b.Text("write.onward-question"))}, schema.Language: {string(b.Language())}}
 	a[schema.Request] = seq.Map(h.Requests, hotline.Request.String)
 	if asked.PassOn {

@@ -62,10 +62,11 @@ func (s *Asker) Guide(f *form.Form, answers form.Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: m}
 	// The default status and TLP label come from the statement that is being answered.
 	if e := s.From.Subject; f.About == "" && e != nil {
-		m.Re, m.Case = &e.ID, e.Statement.InCase()
+		m.Re, m.Case, m.Status = &e.ID, e.Statement.InCase(), e.Status
 	}
 	if e := s.From.Onward; e != nil {
-		m.Re, m.Status, g.onward = &e.ID, e.Statement.Header.Status, s.onwardInquiryDefaults(answers.Text(schema.Language))
+		m.Re, m.Status, m.Precedence = &e.ID, e.Status, e.Precedence
+		g.onward = s.onwardInquiryDefaults(answers.Text(schema.Language))
 	} else if m.Re != nil {
 		e := cmp.Or(s.From.Find(*m.Re), s.From.Subject)
 		g.Subject, g.Body = e.Statement, e.Body
@@ -439,9 +440,6 @@ func (g *Guide) fitQuestionsToCase() {
 			q.Label, q.Prominent = "write.ask-onward-observation", true
 		case q.Name == schema.Observation && form.IsFollowUp(g.Kind):
 			q.Label = "write.ask-further-observation"
-		case q.Name == schema.Precedence && g.Kind == hotline.KindReply && g.Subject != nil:
-			// Whoever asked in a hurry waits for the answer. Scripts keep their lower default.
-			q.Usual = []string{g.Subject.Header.Precedence.String()}
 		}
 	}
 	g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool {

@@ -214,21 +214,24 @@ func (s *Asker) replacedChoices(answers form.Answers) []form.Choice {
 	return list
 }
 
-// requestDefaults returns the answers of a request to stop what a third state has reported. Free
-// text may name the reporter, so none is copied. Compose adds the rows.
+// requestDefaults returns the answers of a request to stop what a third state has reported, or
+// another state has disowned. Free text may name that state, so none is copied. Compose adds the rows.
 func (s *Asker) requestDefaults(language string) form.Answers {
 	e, b := s.From.Report, form.CodebookFor(language)
-	report := e.Body.(*hotline.ThirdPartyReport)
 	a := form.Answers{schema.Question: {codebook.WithoutIsolates(b.Text("write.stop-question"))},
 		schema.Language: {string(b.Language())}}
-	for _, x := range s.From.Reported() {
-		facts := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts))
+	for _, x := range s.From.Copied() {
+		facts := cmp.Or(view.IncidentFactsOf(x.Body), new(hotline.Facts))
 		values := seq.Map(facts.Typed, func(x hotline.Indicator) string { return x.Value })
 		a[schema.Network] = seq.Union(a[schema.Network], facts.Networks)
 		a[schema.Indicator] = seq.Union(a[schema.Indicator], values)
 	}
 	if s.Convention().Suite >= hotline.Suite3 {
 		a[schema.Request] = []string{hotline.RequestStop.String()}
+	}
+	report, ok := e.Body.(*hotline.ThirdPartyReport)
+	if !ok {
+		return a // "not our network" names no other state
 	}
 	if e.Label() >= hotline.TLPAmber { // the check before signing cannot trace a code
 		codes := form.AnswersFromFacts(&report.Facts)

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 
@@ -20,15 +21,14 @@ type Material struct {
 	Re      *Entry             // the statement that the officer has chosen to answer
 	InCase  *hotline.Statement // the statement by which the officer has chosen a case
 
-	// Report is a third state's report that a request follows, and ReportCase its case. The request
-	// belongs to neither.
-	Report     *Entry
-	ReportCase *Case
+	// A request that opens a case of its own can follow a statement in the case Earlier. Report is
+	// a third state's report, or a reply that says "not our network". Onward is a received inquiry
+	// that is passed on.
+	Report, Onward *Entry
+	Earlier        *Case
 
-	Onward      *Entry           // a received inquiry that is passed on
-	OnwardWrong []string         // what Onward repeats, and we have taken back
-	LeadsTo     hotline.Party    // where we have said that its trail leads
-	PassBack    *view.ReplyState // a further party's result, for the party that asked us
+	LeadsTo  hotline.Party    // where we have said that its trail leads
+	PassBack *view.ReplyState // a further party's result, for the party that asked us
 
 	// OwnersErr says why Owners is nil. It stops only a statement whose rows depend on them.
 	Owners    *Owners
@@ -41,20 +41,28 @@ type Material struct {
 	Own Own // what the officer has typed for earlier statements of the same act
 }
 
-// Reported returns Report, and all else that its author has reported to us of the same states. Each
-// has a body.
-func (m *Material) Reported() []*Entry {
-	c, list := m.ReportCase, []*Entry{m.Report}
-	concerned := m.Report.Body.(*hotline.ThirdPartyReport).Concerned
-	for _, a := range c.File.Attacks() {
-		if a.Victim != c.Self || a.Other != m.Report.From || a.Report == nil {
-			continue
-		}
-		for _, x := range a.Lists {
-			other, isReport := x.Body.(*hotline.ThirdPartyReport)
-			if x.From == a.Other && x.ID != m.Report.ID && x.Body != nil && (!isReport || slices.Equal(other.Concerned, concerned)) {
-				list = append(list, c.Find(x.ID))
-			}
+// Copied returns the statements whose sources a request takes from the earlier case: all that one
+// party has listed in that attack, and of the same states. Each has a body.
+func (m *Material) Copied() (list []*Entry) {
+	e, c := cmp.Or(m.Onward, m.Report), m.Earlier
+	if e == nil {
+		return nil
+	}
+	a, author := c.File.Between(c.Self, e.From), e.From
+	if e == m.Onward {
+		a = c.File.Between(e.From, c.Self)
+	}
+	if e.Kind == hotline.KindReply {
+		author = c.Self
+	} else if x := c.File.Find(e.ID); c.File.Current(x) == x {
+		list = append(list, e)
+	}
+	report, _ := e.Body.(*hotline.ThirdPartyReport)
+	for _, x := range a.Lists {
+		other, _ := x.Body.(*hotline.ThirdPartyReport)
+		if x.From == author && x.ID != e.ID && x.Body != nil &&
+			(report == nil || other == nil || slices.Equal(other.Concerned, report.Concerned)) {
+			list = append(list, c.Find(x.ID))
 		}
 	}
 	return list

@@ -43,10 +43,8 @@ func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.M
 	switch {
 	case len(in.Wrong) > 0:
 		from.Linked, err = s.LinkedHistories(ctx, from.Case)
-	case in.Kind == hotline.KindInquiry && in.Refers.Onward != "":
-		if from.Onward, err = s.readInquiryToForward(ctx, in.Refers.Onward); err == nil {
-			from.OnwardWrong, err = s.takenBackIn(ctx, from.Onward.Statement)
-		}
+	case in.Refers.Onward != "":
+		err = s.addOnward(ctx, &from, in.Refers.Onward)
 	case form.HasOutcomeWithResult(in.Outcomes, hotline.ResultRefused):
 		from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
 	case in.Kind == hotline.KindTally:
@@ -127,8 +125,8 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 	return in, err
 }
 
-// addReport fetches the subject of an inquiry, if that is a third state's report and the officer
-// has not put the inquiry into a case.
+// addReport fetches the subject of an inquiry, if that is a third state's report or a reply that
+// disowns the sources, and the officer has not put the inquiry into a case.
 func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form.References) error {
 	if r.Re+r.Case+r.Onward != "" || needs.CheckID(r.Subject) != nil {
 		return nil
@@ -137,13 +135,18 @@ func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form
 	if failure.IsSingleStatementError(err) || failure.IsNotFound(err) {
 		return nil
 	}
-	if err != nil || e.Kind != hotline.KindThirdPartyReport || e.From == s.Party() || e.Body == nil {
+	if err != nil || e.Kind != hotline.KindThirdPartyReport && !Disowns(&e.Statement.Header) || e.From == s.Party() || e.Body == nil {
 		return err
 	}
 	from.Report = e
 	from.Owners, from.OwnersErr = s.ReadAddressOwners(ctx)
-	from.ReportCase, err = s.CaseOf(ctx, e.Statement.InCase(), nil)
+	from.Earlier, err = s.CaseOf(ctx, e.Statement.InCase(), nil)
 	return err
+}
+
+// Disowns reports whether a statement answers a request to stop with "not our network".
+func Disowns(h *hotline.Header) bool {
+	return slices.Contains(h.Outcomes, hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultNotOurs})
 }
 
 // readSubject reads the statement that one of kind k refers to, if the officer has given name.
@@ -208,7 +211,7 @@ func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id str
 	}
 	q, err := s.ReadInquiry(ctx, from.Onward.ID)
 	if err == nil {
-		from.LeadsTo = q.Progress()[0].LeadsTo
+		from.Earlier, from.LeadsTo = q.Case, q.Progress()[0].LeadsTo
 	}
 	return err
 }
@@ -259,18 +262,6 @@ func alertToFollow(c *history.Case) (*history.Entry, error) {
 	}
 	return nil, failure.Say(hotline.CodeReference, "hotline case lists the alerts: give the id of one",
 		"several-alerts", "list", strings.Join(choices, ", "))
-}
-
-// takenBackIn returns the values that a received inquiry repeats, and that we have taken back.
-func (s *Gatherer) takenBackIn(ctx context.Context, st *hotline.Statement) ([]string, error) {
-	if st.Header.Case == nil { // It opens its case, so it repeats nothing.
-		return nil, nil
-	}
-	c, err := s.History(ctx, *st.Header.Case)
-	if err != nil || c.File.Find(st.ID) == nil {
-		return nil, err
-	}
-	return c.File.WrongIn(c.File.Find(st.ID)), nil
 }
 
 // readInquiryToForward reads a received inquiry, and refuses it if its TLP label forbids
