@@ -84,7 +84,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	if change == "correct" {
 		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
 	}
-	g, err := i.Composer().Guide(r.Context(), officer.FormOf(kind), about.ID.String(), asked)
+	g, err := i.GuideTo(r.Context(), officer.FormOf(kind), about.ID.String(), asked)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,10 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		for _, q := range g.Questions {
 			f.Required = f.Required || q.Name == schema.Text && q.Must
 			if q.Name == name && (q.Must || name == schema.State) {
-				answer := cmp.Or(stored.Text(name), preselectedChoice(i, kind, about, &q))
+				if name == schema.State && kind == hotline.KindFinal {
+					q.Usual = []string{"ended"}
+				}
+				answer := cmp.Or(stored.Text(name), cmp.Or(q.Usual...))
 				f.Fields = append(f.Fields, newShortFormField(r, &q, answer))
 			}
 		}
@@ -151,25 +154,6 @@ func newCarriedOverField(r *web.Request, kind hotline.Kind, q officer.Question, 
 		return !c.Chosen && !slices.Contains(q.Usual, c.Value)
 	})
 	return f
-}
-
-// preselectedChoice returns the choice that a short form shows as chosen, or "".
-func preselectedChoice(i *session.Session, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
-	switch {
-	case q.Name == schema.State && kind == hotline.KindFinal:
-		return "ended"
-	case len(q.Usual) > 0:
-		return q.Usual[0]
-	case q.Name != schema.Releaser:
-		return ""
-	}
-	// As releaser, preselect the last signer of the statement that the form refers to, who already
-	// knows the case.
-	o := i.Directory().Officer(about.Header.Authors[len(about.Header.Authors)-1])
-	if o == nil {
-		return ""
-	}
-	return o.Name
 }
 
 func newShortFormField(r *web.Request, q *officer.Question, chosen ...string) shortField {

@@ -83,7 +83,7 @@ func shiftView(r *web.Request) (*web.Response, error) {
 }
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
-	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
+	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.WithoutSuspended(i.Profile().Successors()),
 		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: newAttackRows(r, i, &p), UnreadCases: p.UnreadCases,
 		unknown: p.IsUnknown(r.Site.Now())}
 	s.addCasesAndConversations(r, i, p.Status)

@@ -284,7 +284,7 @@ func (s StatementStanding) Changes(b *codebook.Book) []string {
 // OfficersWith returns the names of our officers who have a role now.
 func (i *Session) OfficersWith(role hotline.Role) (names []string) {
 	for _, o := range i.Directory().Officers {
-		if o.Has(role) && o.InForce(i.Time()) {
+		if o.Has(role) && o.InForce(i.Time()) && !i.isSuspended(o.Name) {
 			names = append(names, o.Name)
 		}
 	}
@@ -316,8 +316,3 @@ func (i *Session) FindCases(f officer.CaseFilter, limit int) officer.CaseList {
 
 // SharesState reports whether two sessions differ at most in their documents.
 func (i *Session) SharesState(other *Session) bool { return i.state == other.state }
-
-// Releasers returns the colleagues who can release this officer's drafts.
-func (i *Session) Releasers() []string {
-	return slices.DeleteFunc(i.OfficersWith(hotline.Releaser), func(name string) bool { return name == i.Self.Name })
-}

@@ -42,12 +42,13 @@ func (r *Request) DescribeCorrection(i *session.Session, c *casefile.Correction)
 type SharedAttack struct {
 	Path, Title, Values string
 	Status              hotline.Status
+	TLP                 hotline.TLP // of the attack, which may be stricter than that of the page
 }
 
 // NewSharedAttack lays out an attack with its first values.
 func (r *Request) NewSharedAttack(i *session.Session, a elsewhere.Attack) SharedAttack {
 	const shown = 5
-	x := SharedAttack{Path: i.CaseURL(a.ID), Title: r.Translate("case-untitled"), Status: a.Status,
+	x := SharedAttack{Path: i.CaseURL(a.ID), Title: r.Translate("case-untitled"), Status: a.Status, TLP: a.TLP,
 		Values: view.OneLine(strings.Join(a.Values[:min(len(a.Values), shown)], ", "))}
 	if len(a.Values) > shown {
 		x.Values += " …"

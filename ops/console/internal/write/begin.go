@@ -29,8 +29,6 @@ func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response
 	}
 	if act == hotline.KindAlert {
 		to.Kind = unsent.WarningForm
-	} else if name := releaserOnDuty(i); name != "" && name != i.Self.Name && act == hotline.KindInquiry {
-		answers[schema.Releaser] = []string{name}
 	}
 	to.Answers = answers
 	// Without news, the door leads back to the words that the officer has already written.

@@ -40,7 +40,7 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 			given[name] = values
 		}
 	}
-	g, err := i.Composer().Guide(r.Context(), f, u.About, given)
+	g, err := i.GuideTo(r.Context(), f, u.About, given)
 	if err != nil {
 		return web.ErrorView(r.Request, err, u.TypedText()), nil
 	}

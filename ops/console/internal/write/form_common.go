@@ -98,16 +98,6 @@ func (r *request) formOfDesk(kind string) (*session.Session, *unsent.Form, error
 	return i, u, err
 }
 
-// releaserOnDuty returns the releaser who took over the desk last, or "".
-func releaserOnDuty(i *session.Session) string {
-	for _, post := range i.KnownStatus().Posts {
-		if post.Role == hotline.Releaser {
-			return post.Officer
-		}
-	}
-	return ""
-}
-
 // maxFormRows limits the observations that the form shows. The review shows all that are sent.
 const maxFormRows = 8
 

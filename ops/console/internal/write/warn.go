@@ -112,7 +112,12 @@ func (r *request) planWarning(i *session.Session, u *unsent.Form,
 		}
 	}
 	w, err := i.Composer().WithFallbackHit(u.Dismissed).PlanWarningWithDefaults(r.Context(), u.HitOrStatementID(), given,
-		releaserOnDuty(i))
+		i.ProposedReleaser(nil))
+	for n := range w.Questions {
+		if q := &w.Questions[n]; q.Name == schema.Releaser {
+			q.Choices = i.WithoutSuspended(q.Choices)
+		}
+	}
 	if err == nil {
 		return w, nil
 	}

@@ -1,0 +1,66 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
+)
+
+// isSuspended reports whether an authority has suspended an officer. The directory does not say so.
+func (i *Session) isSuspended(name string) bool {
+	return slices.ContainsFunc(i.CurrentStatus().Findings, func(f ready.Finding) bool {
+		return f.Code == ready.KeySuspended && slices.Contains(f.About, name)
+	})
+}
+
+// WithoutSuspended returns those of some officers who can still sign.
+func (i *Session) WithoutSuspended(officers []officer.Choice) []officer.Choice {
+	return slices.DeleteFunc(slices.Clone(officers), func(c officer.Choice) bool { return i.isSuspended(c.Answer) })
+}
+
+// Releasers returns the colleagues who can release this officer's drafts.
+func (i *Session) Releasers() []string {
+	return slices.DeleteFunc(i.OfficersWith(hotline.Releaser), func(name string) bool { return name == i.Self.Name })
+}
+
+// ProposedReleaser returns the first of these who can release: the one who has released a statement
+// and so knows its case, the one on duty, and the only one. about may be nil, and the result "".
+func (i *Session) ProposedReleaser(about *hotline.Statement) string {
+	able := i.Releasers()
+	if about != nil {
+		authors := about.Header.Authors
+		if name := i.Profile().OfficerName(i.Party(), authors[len(authors)-1]); slices.Contains(able, name) {
+			return name
+		}
+	}
+	for _, post := range i.KnownStatus().Posts {
+		if post.Role == hotline.Releaser && slices.Contains(able, post.Officer) {
+			return post.Officer
+		}
+	}
+	if len(able) == 1 {
+		return able[0]
+	}
+	return ""
+}
+
+// GuideTo returns the questions of a form, with the releasers who can sign now.
+func (i *Session) GuideTo(ctx context.Context, f *officer.Form, about string, a officer.Answers) (*officer.Guide, error) {
+	g, err := i.Composer().Guide(ctx, f, about, a)
+	if err != nil {
+		return nil, err
+	}
+	for n := range g.Questions {
+		if q := &g.Questions[n]; q.Name == schema.Releaser {
+			q.Choices, q.Usual = i.WithoutSuspended(q.Choices), slices.DeleteFunc(q.Usual, i.isSuspended)
+			if name := i.ProposedReleaser(g.Subject); q.Must && slices.Contains(q.Choices, officer.Choice{Answer: name}) {
+				q.Usual = []string{name}
+			}
+		}
+	}
+	return g, nil
+}
