@@ -3,6 +3,7 @@ package prose
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -42,7 +43,7 @@ func English(k codebook.Key, args ...string) string {
 // written lists the texts that the program puts into statements in the language of its desk.
 var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
 	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question",
-	"write.adds-traffic", "write.passes-sources"}
+	"write.adds-traffic", "write.passes-sources", "write.final-words"}
 
 // pattern matches a text of the codebook with any values in its slots.
 type pattern struct {
@@ -136,3 +137,29 @@ func translatePort(reader *codebook.Book, from codebook.Language, value string) 
 }
 
 var digits = regexp.MustCompile(`\d+`)
+
+// OutcomesAsText returns outcomes and a confirmation in words. It is the text of a statement to
+// which the officer added no words.
+func OutcomesAsText(b *codebook.Book, outcomes []hotline.Outcome, confirmationCode hotline.Confirmation) string {
+	var lines []string
+	for _, o := range outcomes {
+		lines = append(lines, b.Say("outcome", "request", b.Fact("request", int(o.Request)),
+			"result", b.Fact("result", int(o.Result))))
+	}
+	if confirmationCode != 0 {
+		lines = append(lines, b.Fact("confirmation", int(confirmationCode)))
+	}
+	return codebook.WithoutIsolates(strings.Join(lines, "\n"))
+}
+
+// RepeatsCodes reports whether a text only says what the codes of its header say, in the words that
+// the author's desk has proposed.
+func RepeatsCodes(h *hotline.Header, text, language string) bool {
+	l, ok := codebook.ParseLanguage(language)
+	if !ok {
+		return false
+	}
+	b := codebook.Open(l)
+	return slices.Contains(h.Requests, hotline.RequestStop) && text == codebook.WithoutIsolates(b.Text("write.stop-question")) ||
+		(len(h.Outcomes) > 0 || h.Confirms != 0) && text == OutcomesAsText(b, h.Outcomes, h.Confirms)
+}

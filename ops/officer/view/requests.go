@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/seq"
 )
 
@@ -148,13 +149,5 @@ func (p *Formatter) NextActionText(s *Step) string {
 // OutcomesAsText returns outcomes and a confirmation in words. It is the text of a statement to
 // which the officer added no words.
 func OutcomesAsText(b *codebook.Book, outcomes []hotline.Outcome, confirmationCode hotline.Confirmation) string {
-	var lines []string
-	for _, o := range outcomes {
-		lines = append(lines, b.Say("outcome", "request", b.Fact("request", int(o.Request)),
-			"result", b.Fact("result", int(o.Result))))
-	}
-	if confirmationCode != 0 {
-		lines = append(lines, b.Fact("confirmation", int(confirmationCode)))
-	}
-	return codebook.WithoutIsolates(strings.Join(lines, "\n"))
+	return prose.OutcomesAsText(b, outcomes, confirmationCode)
 }

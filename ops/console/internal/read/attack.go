@@ -16,6 +16,7 @@ type attackRow struct {
 	Instrument string
 	Path       string
 	Button     web.Link  // on Now, takes our next step; zero if this officer has none
+	Other      web.Link  // a second way to take that step, or zero
 	Line       *caseLine // on Shift, has the marks, the notes and all duties of its case
 }
 

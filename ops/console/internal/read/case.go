@@ -136,7 +136,7 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 	})
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
-		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Duty.Overdue) {
+		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Duty.Overdue || p.File.IsOver(a.About)) {
 			p.NextSteps = append(p.NextSteps, p.nextStepForAction(r, i, a))
 		}
 	}
@@ -213,6 +213,16 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 			if f.ID.ID == a.About {
 				x.Onward = f.Origin(i.Party())
 			}
+		}
+		switch {
+		case a.Form == hotline.KindFinal && p.File.IsOver(a.About):
+			x.Text += " · " + words.PartyNames(p.File.Find(a.About).To)
+			x.Button = web.Link{Path: i.ProposalURL(a.Form, a.About), Label: codebook.Sentence(r.KindName(a.Form))}
+		case a.Form == hotline.KindReply && a.Do == string(casefile.PassBack):
+			x.Other = web.Link{Path: x.Button.Path, Label: r.Translate("report-full")}
+			x.Button = web.Link{Path: i.ProposalURL(a.Form, a.About), Label: r.Translate("step-pass")}
+		case a.Form == hotline.KindReply:
+			x.Other = stoppedButton(r, i, p.File.Between(a.Party, i.Party()), a.About)
 		}
 		switch casefile.Action(a.Do) {
 		case casefile.Confirm, casefile.ConfirmEnd: // the victim's buttons follow the steps

@@ -156,12 +156,11 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 
 // offerRequest adds the buttons that ask to stop an attack.
 func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefile.Attack, b *victimButtons) {
-	form := "/write/" + i.Name + "/inquiry?about="
 	switch {
 	case a.Answer == casefile.NotOurs && !a.PassedOn:
-		b.AskOrigin = web.Link{ID: "ask-other", Path: form + a.Reply.ID.String(), Label: r.Translate("ask-other")}
+		b.AskOrigin = web.Link{ID: "ask-other", Path: i.FormURL(hotline.KindInquiry, a.Reply.ID), Label: r.Translate("ask-other")}
 	case a.Report != nil && a.Traffic != casefile.TakenBack:
-		b.AskOrigin = web.Link{ID: "ask-origin", Path: form + a.Report.ID.String(), Label: r.Translate("ask-stop")}
+		b.AskOrigin = web.Link{ID: "ask-origin", Path: i.FormURL(hotline.KindInquiry, a.Report.ID), Label: r.Translate("ask-stop")}
 		if len(a.Origins) == 1 {
 			b.AskOrigin.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))
 		}

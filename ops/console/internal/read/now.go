@@ -144,6 +144,9 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	}
 	for _, a := range newAttackRows(r, i, p) {
 		a.Button = buttonOfAttack(r, i, &a, slices.Concat(soon, later))
+		if q := a.First.Stop; q != nil && a.Button.Path == i.FormURL(hotline.KindReply, q.ID) {
+			a.Other = stoppedButton(r, i, &a.First, q.ID)
+		}
 		n.Attacks = append(n.Attacks, a)
 	}
 	n.UnreadCases += p.UnreadCases

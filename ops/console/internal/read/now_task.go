@@ -108,7 +108,12 @@ func addButton(r *web.Request, i *session.Session, t *task) {
 			t.Act = t.Link
 			break
 		}
-		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.FormSubject().String()
+		if slices.Contains(casefile.ReportDuties, of.Class) && new(i.Cases.File(*of.Case)).Read().IsOver(of.Subject) {
+			t.Act, t.Label = i.ProposalURL(hotline.KindFinal, of.Subject), codebook.Sentence(r.KindName(hotline.KindFinal))
+			t.Report = r.Translate("owe-final")
+			break
+		}
+		t.Act = i.FormURL(of.Form, of.FormSubject())
 		if t.Label = r.Translate("take-position"); of.Form == hotline.KindAlert {
 			t.Label = r.Translate("write-warning")
 		} else if of.Class != 0 {
@@ -168,6 +173,12 @@ func addTrouble(r *web.Request, i *session.Session, t *task) {
 	if t.Party, t.Numbers = p.PartyName(t.Peer), i.CurrentStatus().Numbers[t.Peer]; i.Profile().MayTake() {
 		t.Take = i.TakeURL(t.Peer)
 	}
+}
+
+// SignsAtOnce reports whether the row of a task shows all of the statement to acknowledge, so that
+// its button needs no review.
+func (t task) SignsAtOnce() bool {
+	return t.Action == view.Acknowledge && t.Count == 1 && t.Header != nil && web.SaysOnlyEnded(t.Header, t.Body)
 }
 
 // IsHandover reports whether the task is about a handover of the desk.

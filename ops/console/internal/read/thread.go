@@ -281,13 +281,7 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 // omitIfGeneratedText returns text, or "" if the author's desk generated it from the codes in the
 // header, which the message shows anyway.
 func omitIfGeneratedText(text, language string, h *hotline.Header) string {
-	l, ok := codebook.ParseLanguage(language)
-	if !ok {
-		return text
-	}
-	b := codebook.Open(l)
-	if slices.Contains(h.Requests, hotline.RequestStop) && text == codebook.WithoutIsolates(b.Text("write.stop-question")) ||
-		(len(h.Outcomes) > 0 || h.Confirms != 0) && text == view.OutcomesAsText(b, h.Outcomes, h.Confirms) {
+	if prose.RepeatsCodes(h, text, language) {
 		return ""
 	}
 	return text

@@ -27,3 +27,13 @@ func (i *Session) TakeURL(peer hotline.Party) string {
 	return "/telephoned/" + i.Name + "/" + string(peer) + "?seen=" +
 		strconv.FormatInt(int64(i.CurrentStatus().Status.Clock), 10)
 }
+
+// FormURL returns the path of the form of a kind, about a statement.
+func (i *Session) FormURL(k hotline.Kind, about hotline.ID) string {
+	return "/write/" + i.Name + "/" + k.String() + "?about=" + about.String()
+}
+
+// ProposalURL is like FormURL, but leads on to the review if the proposed answers suffice.
+func (i *Session) ProposalURL(k hotline.Kind, about hotline.ID) string {
+	return i.FormURL(k, about) + "&proposed"
+}

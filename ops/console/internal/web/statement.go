@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -68,4 +69,10 @@ func (r *Request) TakenBackIn(i *session.Session, st *hotline.Statement) []strin
 		return i.Standing(h.Case, st.ID).Wrong
 	}
 	return f.WrongIn(f.Find(st.ID))
+}
+
+// SaysOnlyEnded reports whether a statement confirms the end of an attack, and holds nothing else.
+func SaysOnlyEnded(h *hotline.Header, body hotline.Body) bool {
+	b, ok := body.(*hotline.Information)
+	return ok && h.Confirms == hotline.TrafficEnded && b.Facts == nil && b.Traffic == nil && prose.RepeatsCodes(h, b.Text, b.Language)
 }

@@ -201,5 +201,34 @@ func formView(r *request) (*web.Response, error) {
 	if f.About != "" && u.About == "" && (f.Kind != hotline.KindDetection || !r.URL.Query().Has("about")) {
 		return subjectPickerView(r, i, f)
 	}
-	return r.renderForm(i, f, cmp.Or(r.Site.Unsent.FindSavedVersion(u), u), nil)
+	saved := r.Site.Unsent.FindSavedVersion(u)
+	if saved == nil && r.URL.Query().Has("proposed") {
+		if r.FormValue("proposed") == "stopped" {
+			u.Answers = officer.Answers{outcomePrefix + hotline.RequestStop.String(): {hotline.ResultDone.String()}}
+		}
+		if review, err := r.reviewProposal(i, f, u); err == nil { // or else the form asks for the rest
+			return review, nil
+		}
+	}
+	return r.renderForm(i, f, cmp.Or(saved, u), nil)
+}
+
+// reviewProposal leads to the review of a form that the officer has not changed.
+func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.Form) (*web.Response, error) {
+	a := copyAnswers(u.Answers)
+	a[schema.Language] = []string{string(r.Language())}
+	g, err := i.GuideTo(r.Context(), f, u.About, a)
+	if err != nil {
+		return nil, err
+	}
+	for _, q := range g.Questions {
+		if a[q.Name] == nil {
+			a[q.Name] = append([]string{}, q.Usual...)
+		}
+	}
+	m, err := i.Composer().Fill(r.Context(), f, u.About, a)
+	if err != nil {
+		return nil, err
+	}
+	return r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
 }

@@ -17,7 +17,8 @@
 // signs only the plan that it has shown. The door signs nothing: it stores the first answers of the
 // right form, and goes there. Each form asks the door's questions too, because its rows can change.
 //
-// There is one way to sign, and only a text or such a warning is signed where it is typed:
+// There is one way to sign, and only a text, such a warning, or the acknowledgement of a bare
+// "It has ended" is signed without a page of its own:
 //
 //	confirm.go        redirectToConfirmation prepares a statement, and leads to its review
 //	confirmations.go  keeps the content of a review until its button is pressed
@@ -35,6 +36,7 @@ func (s *Signing) Routes() map[string]web.View {
 		"POST /picture/{instrument}":            web.WithSession(handleSendWeeklyCounts),
 		"POST /shift/{instrument}":              web.WithSession(handleHandover),
 		"GET /acknowledge/{instrument}/{id}":    web.WithSession(prepareAcknowledgement),
+		"POST /acknowledge/{instrument}/{id}":   web.WithSession(prepareAcknowledgement),
 		"GET /review/{instrument}/{party}":      web.WithSession(prepareBulkAcknowledgement),
 		"GET /review/{instrument}/{party}/{id}": web.WithSession(prepareCaseAcknowledgement),
 		"GET /sheet/{sheet}":                    confirmationView,

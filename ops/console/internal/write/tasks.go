@@ -1,6 +1,7 @@
 package write
 
 import (
+	"net/http"
 	"strconv"
 
 	"example.org/hotline/hotline"
@@ -11,7 +12,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// prepareAcknowledgement prepares the acknowledgement of a statement.
+// prepareAcknowledgement prepares the acknowledgement of a statement. A post signs it at once, if
+// Now has shown all of the statement.
 func prepareAcknowledgement(r *request, i *session.Session) (*web.Response, error) {
 	v, st, body, err := i.Reader().Read(r.Context(), r.PathValue("id"))
 	if st == nil { // an unreadable body does not prevent an acknowledgement
@@ -28,6 +30,10 @@ func prepareAcknowledgement(r *request, i *session.Session) (*web.Response, erro
 	}
 	if body != nil {
 		s.subject = &session.DecryptedStatement{Statement: st, Body: body}
+	}
+	if r.Method == http.MethodPost && web.SaysOnlyEnded(&st.Header, body) {
+		s.form = r.URL.Path
+		return r.sendText(s), nil
 	}
 	return r.storeConfirmationAndRedirect(s), nil
 }

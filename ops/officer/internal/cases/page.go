@@ -265,6 +265,9 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 			if e := past.Find(d.Subject); e != nil && e.Statement != nil {
 				action.About = policy.ToAnswer(action.Form, e.ID, &e.Statement.Header)
 			}
+			if form.IsFollowUp(action.Form) && c.File.IsOver(d.Subject) {
+				action.Form = hotline.KindFinal // which also does for the other reports
+			}
 			s.suggestNextStatement(c, action)
 		}
 	}
@@ -334,7 +337,14 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 			add(k, newest(func(e *view.Entry) bool { return form.CanReferTo(form.Of(k), &e.Record.Item, e.Ours) }))
 		}
 	}
-	addAboutSubject(hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal)
+	addAboutSubject(hotline.KindSupplement, hotline.KindProgress)
+	isOurAlert := func(e *view.Entry) bool { return slices.Contains(c.Alerts, e) }
+	lacksFinal := func(e *view.Entry) bool {
+		return isOurAlert(e) && slices.ContainsFunc(c.Owed, func(d desk.DutyView) bool {
+			return d.Class == hotline.DutyFinal && slices.Contains(e.Header.To, d.Peer)
+		})
+	}
+	add(hotline.KindFinal, cmp.Or(newest(lacksFinal), newest(isOurAlert)))
 	if len(c.Retractable) > 0 {
 		add(hotline.KindRetract, c.Retractable[0])
 	}

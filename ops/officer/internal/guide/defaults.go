@@ -43,6 +43,11 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	}
 	if g.Kind == hotline.KindFinal {
 		adjustFinalReportDefaults(a, answers)
+		if g.Subject != nil && s.From.Case.File.IsOver(g.Subject.ID) {
+			b := form.CodebookFor(answers.Text(schema.Language))
+			a[schema.Text], a[schema.Language] = []string{b.Text("write.final-words")}, []string{string(b.Language())}
+			a[schema.State], a[schema.Advice] = []string{"ended"}, nil
+		}
 	}
 	if note, ok := subject.(*hotline.Assessment); ok {
 		// The assessment's note was written for the parties to notify, so it is the default text.
