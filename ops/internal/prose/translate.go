@@ -45,6 +45,15 @@ var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.on
 	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question",
 	"write.adds-traffic", "write.passes-sources", "write.final-words"}
 
+// IsStock reports whether a text is one of the sentences that a desk proposes, and that say nothing
+// of their own.
+func IsStock(text, tag string) bool {
+	b := codebook.Open(cmp.Or(deskLanguage(tag), codebook.English))
+	stock := []codebook.Key{"write.stop-question", "write.onward-question", "write.adds-traffic", "write.passes-sources",
+		"write.replaces-ours", "write.final-words"}
+	return slices.ContainsFunc(stock, func(k codebook.Key) bool { return text == codebook.WithoutIsolates(b.Text(k)) })
+}
+
 // pattern matches a text of the codebook with any values in its slots.
 type pattern struct {
 	key codebook.Key

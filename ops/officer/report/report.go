@@ -6,9 +6,9 @@
 // has no script, so that it can be kept as a file; fit.go estimates the lines from the widths of a
 // wide font, and counts what it leaves out.
 //
-// A full page first loses routine deadlines and old messages, and texts and the timeline are
-// shortened. The text of the warning always stays. If warnings, requests or objections still do not
-// fit, the type shrinks to 10 points, and then the timeline is dropped.
+// A full page first loses stock sentences, then routine deadlines and old messages, and texts and
+// the timeline are shortened. The text of the warning always stays. If warnings, requests or
+// objections still do not fit, the type shrinks to 10 points, and then the timeline is dropped.
 //
 // The report of 24 hours chooses among up to 64 cases that have changed, are disputed or late, or
 // have an ongoing attack. Of equally important cases it prefers the more urgent. The most urgent
@@ -84,6 +84,7 @@ type page struct {
 	left   leftOut
 	// crowded is set if the sheet has no room for a line of a list, or for a grave statement.
 	crowded bool
+	terse   bool // see format
 	yields  bool // see fit
 	// squeezed is set if the list of cases leaves too little room for the other lists.
 	squeezed bool
@@ -100,12 +101,13 @@ type format struct {
 	points  int  // the size of the lead's type
 	columns int  // the most in the timeline
 	repeats bool // the table of statements has each side's last words again
+	terse   bool // it has no stock sentences
 }
 
-// formats lists the layouts, the best first. A page that must leave something out gives up old
-// messages rather than large type, and the timeline last.
-var formats = []format{{12, 2 * row, true}, {12, row, true}, {12, row, false}, {11, row, false},
-	{10, row, false}, {10, 0, false}}
+// formats lists the layouts, the best first. A page that must leave something out gives up stock
+// sentences first, old messages rather than large type, and the timeline last.
+var formats = []format{{12, 2 * row, true, false}, {12, 2 * row, true, true}, {12, row, true, true},
+	{12, row, false, true}, {11, row, false, true}, {10, row, false, true}, {10, 0, false, true}}
 
 // row is the columns of a timeline that fit side by side.
 const row = 6
@@ -184,7 +186,7 @@ func bestPage(r *view.Report, b *codebook.Book) (best *page, err error) {
 
 func newPage(r *view.Report, b *codebook.Book, f format) (*page, error) {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
-		Points: f.points, report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
+		Points: f.points, terse: f.terse, report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
 	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
 	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)

@@ -164,12 +164,17 @@ func (p *page) saying(a act) *saying {
 	if slices.Contains(p.report.Unproven, e.ID) {
 		what = append(what, p.Text("console.talk-unproven"))
 	}
+	text, language := view.TextOf(e.Body), view.LanguageOf(e.Body)
+	if q, ok := e.Body.(*hotline.Inquiry); ok {
+		text = strings.Join(q.Questions, "\n")
+	}
+	stock := prose.RepeatsCodes(h, text, language) || p.terse && prose.IsStock(text, language)
 	for _, row := range p.Fields().AddSaid(h, e.Body).Rows {
 		if slices.Contains(decisions, row.Label) && (corrects == nil || row.Label == "requests") {
 			what = append(what, strings.NewReplacer(".\n", ". ", "\n", "; ").Replace(row.Value))
 		} else if row.Label == "proposed" {
 			what = append(what, row.Name+" "+row.Value)
-		} else if row.Label == "translation" {
+		} else if row.Label == "translation" && !stock {
 			what = append(what, "("+row.Name+": "+strings.ReplaceAll(row.Value, "\n", " ")+")")
 			x.translated = true
 		}
@@ -181,7 +186,7 @@ func (p *page) saying(a act) *saying {
 	}
 	if x.Words = view.TextOf(e.Body); e.Body == nil {
 		what = append(what, p.Text("console.talk-unreadable"))
-	} else if repeatsCodes(e) {
+	} else if stock {
 		x.Words = ""
 	} else if x.Words == "" {
 		x.Words = codebook.WithoutIsolates(p.FirstWords(e.Body))
@@ -218,15 +223,6 @@ func (p *page) replyDetails(b hotline.Body) (list []string) {
 		list = append(list, p.Fact("ground", int(r.Ground)))
 	}
 	return list
-}
-
-// repeatsCodes reports whether the text of a statement is only its outcomes or its confirmation,
-// which the author's desk has put into words.
-func repeatsCodes(e *view.Entry) bool {
-	h := &e.Header
-	language, known := codebook.ParseLanguage(view.LanguageOf(e.Body))
-	return known && (len(h.Outcomes) > 0 || h.Confirms != 0) &&
-		view.TextOf(e.Body) == view.OutcomesAsText(codebook.Open(language), h.Outcomes, h.Confirms)
 }
 
 func (p *page) weigh(e *view.Entry) weight {

@@ -208,7 +208,7 @@ func (p *page) standingOrders(c *view.ReportCase) (lines []*line) {
 		return w.Victim == p.report.Party && w.Says != hotline.TrafficEnded && !c.File.TakenBack() &&
 			casefile.IsAlert(c.File.Subject().Kind) && c.File.Subject().From == w.Other
 	}) {
-		lines = append(lines, &line{Text: p.Text("console.step-act", "label", p.Label)})
+		lines = append(lines, &line{Text: p.Text("console.step-act", "label", p.Label), routine: true})
 	}
 	if c.Move.Do == "stop" && p.passedOn(c) != "" && !slices.Contains(c.Movers, p.report.Party) {
 		lines = append(lines, &line{Text: p.Text("report.pass-back", "parties", p.PartyNames(c.Movers))})
