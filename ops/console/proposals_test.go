@@ -90,6 +90,7 @@ func TestAddedSourcesArePassedOn(t *testing.T) {
 		xa, q := p.desks["XA"], p.newest("XB", hotline.KindInquiry)
 		add := func(label, host string) {
 			p.desks["XB"].send(hotline.KindSupplement, q.Statement, "tlp="+label, "observation="+rowFrom(host))
+			p.acknowledge()
 		}
 		add("RED", firstHost)
 		_, controls := p.buttons("XA")
@@ -98,7 +99,6 @@ func TestAddedSourcesArePassedOn(t *testing.T) {
 		p.do("XA onward")
 		add("RED", secondHost)
 		add("AMBER", thirdHost)
-		p.acknowledge()
 		p.do("XA pass-sources")
 		p.desks["XC"].shows(p.cases["XC"], thirdHost, "!"+firstHost, "!"+secondHost, "!203.0.113.60")
 		xa.shows(p.cases["XA"], "!step-pass-sources")
@@ -199,7 +199,7 @@ func TestOriginClosesAnAttackInFewSteps(t *testing.T) {
 		}
 
 		press(element{now("XA-O1").Parent.Parent}.first("id=nav-warn"), nil)
-		press(page.first("id=begin-alert"), url.Values{"observation": {rowFrom(firstHost)}})
+		press(page.first("id=begin-alert"), url.Values{"observation": {time.Now().UTC().Format(time.RFC3339) + " " + rowFrom(firstHost)}})
 		typed := url.Values{"title": {playTitle}, "text": {"A server of ours attacks you."}, "precedence": {"FLASH"}}
 		for n := range testnet.DemoQuestions() {
 			typed.Set("answer-"+strconv.Itoa(n), "yes")
