@@ -59,6 +59,9 @@ func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party,
 	// Nobody has to move for an acknowledgement that is on its way.
 	owed := slices.DeleteFunc(slices.Clone(c.Owed), func(d desk.DutyView) bool {
 		x := c.File.Find(d.Subject)
+		if (d.Class == hotline.DutySupplement || d.Class == hotline.DutyProgress) && v.Convention.Terms.Final != 0 {
+			return c.File.IsOver(d.Subject) // the final report does for these
+		}
 		return d.Class == hotline.DutyDeliver && x != nil && x.Kind == hotline.KindAcknowledgement
 	})
 	notOursToRead := func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge }
