@@ -2,6 +2,7 @@ package console
 
 import (
 	"maps"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strconv"
@@ -78,6 +79,8 @@ func TestAdditionSaysWhatTheVictimSees(t *testing.T) {
 		want(0, hotline.TrafficContinues)
 		p.doAll("XA reply=done", "XB add=continues")
 		want(hotline.TrafficContinues, 0)
+		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "wrong="+p.lastHost())
+		want(hotline.TrafficContinues, 0) // again, since the correction has retracted it
 		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "observation="+p.freshRow())
 		want(0, 0)
 	})
@@ -173,6 +176,9 @@ func TestOriginClosesAnAttackInFewSteps(t *testing.T) {
 				desks[state+"-"+post] = openIdleConsole(t, w, n, post)
 			}
 		}
+		_, err := desks["XB-O1"].session().Signer().SendNetworks(t.Context(), []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")},
+			[]hotline.Party{"XA"})
+		desks["XB-O1"].must(err)
 		var page element
 		var at *farBrowser
 		spent := 0

@@ -204,9 +204,8 @@ func (p *page) owner(c *view.ReportCase) string {
 // standingOrders returns what we must do in a case although no task says so: defend against an
 // attack of which we were warned, and see a request through that we have passed on.
 func (p *page) standingOrders(c *view.ReportCase) (lines []*line) {
-	if c.State == view.CaseOpen && slices.ContainsFunc(c.Words, func(w casefile.Attack) bool {
-		return w.Victim == p.report.Party && w.Says != hotline.TrafficEnded && !c.File.TakenBack() &&
-			casefile.IsAlert(c.File.Subject().Kind) && c.File.Subject().From == w.Other
+	if slices.ContainsFunc(c.Attacks, func(a casefile.Attack) bool {
+		return a.Victim == p.report.Party && a.GoesOn() && c.File.Alert(a.Other, a.Victim) != nil
 	}) {
 		lines = append(lines, &line{Text: p.Text("console.step-act", "label", p.Label), routine: true})
 	}

@@ -71,7 +71,7 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	}
 	p.Thread.addDrafts(r, i, c)
 	p.addActions(r, i)
-	p.Received = newReceivedWarning(r, c)
+	p.Received = newReceivedWarning(r, c, i.Party())
 	p.WeOwe, p.TheyOwe = owedStatements(r, &c.CaseSummary)
 	p.addMarks(r)
 	p.Late = missedDeadlines(r, i, c)

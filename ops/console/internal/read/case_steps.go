@@ -33,22 +33,13 @@ type receivedWarning struct {
 	Advice []string // the advice of the newest report, as sentences
 }
 
-// newReceivedWarning returns nil unless the case is open and the newest report on the event is
-// another party's warning or an update of it.
-func newReceivedWarning(r *web.Request, c *view.Case) *receivedWarning {
-	if c.State != view.CaseOpen {
-		return nil
-	}
-	for _, e := range slices.Backward(c.Entries) {
-		facts := view.FactsOf(e.Body)
-		if facts == nil || e.Ours || e.Retracted {
-			continue
-		}
-		switch e.Header.Kind {
-		case hotline.KindFinal:
-			return nil
-		case hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindSupplement, hotline.KindProgress:
-			return &receivedWarning{r.Formatter().TranslateCodes("advice", facts.Advice)}
+// newReceivedWarning returns nil unless an attack on us goes on, of which we were warned.
+func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *receivedWarning {
+	for _, a := range c.Attacks {
+		for _, x := range slices.Backward(a.Lists) {
+			if facts := view.FactsOf(x.Body); facts != nil && casefile.IsReport(x.Kind) && a.Victim == self && a.GoesOn() {
+				return &receivedWarning{r.Formatter().TranslateCodes("advice", facts.Advice)}
+			}
 		}
 	}
 	return nil

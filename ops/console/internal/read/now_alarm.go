@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -43,7 +44,9 @@ func newAlarmCard(r *web.Request, i *session.Session, t task) alarmCard {
 	c.Title, c.Text, c.Language, c.TitleLeads = w.Title, w.Words, w.Language, w.TitleLeads && t.Correction == nil
 	c.Corrects = slices.Concat(c.Corrects, w.Notes)
 	if t.Outcomes != nil || t.Header.Requests != nil {
-		c.Text = omitIfGeneratedText(c.Text, c.Language, t.Header)
+		if prose.RepeatsCodes(t.Header, c.Text, c.Language) {
+			c.Text = ""
+		}
 	}
 	if c.Author = r.Formatter().PartyName(t.Header.From); t.Header.From == i.Party() && len(t.Header.Authors) > 0 {
 		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])

@@ -148,7 +148,8 @@ func addOutcomes(r *web.Request, t *task) {
 	if h.Disposition == 0 && h.Confirms == 0 || t.Class != hotline.DutyAcknowledge && t.Signer == "" {
 		return
 	}
-	if t.Outcomes = headerBulletPoints(r, h); omitIfGeneratedText(view.TextOf(t.Body), view.LanguageOf(t.Body), h) == "" {
+	t.Outcomes = headerBulletPoints(r, h)
+	if text := view.TextOf(t.Body); text == "" || prose.RepeatsCodes(h, text, view.LanguageOf(t.Body)) {
 		t.Words = ""
 	}
 }

@@ -263,7 +263,9 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	if h.Kind == hotline.KindAutomaticAlert {
 		card.Meaning = append(card.Meaning, r.Fixed("automatic"))
 	}
-	card.Words = omitIfGeneratedText(card.Words, card.Language, h)
+	if prose.RepeatsCodes(h, card.Words, card.Language) {
+		card.Words = ""
+	}
 	if (len(h.Outcomes) > 0 || h.Confirms != 0) && !m.Ours {
 		card.Meaning = append(card.Meaning, r.Say("claims"))
 	}
@@ -276,15 +278,6 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	})
 	m.Described = len(m.Details) > 0
 	return m
-}
-
-// omitIfGeneratedText returns text, or "" if the author's desk generated it from the codes in the
-// header, which the message shows anyway.
-func omitIfGeneratedText(text, language string, h *hotline.Header) string {
-	if prose.RepeatsCodes(h, text, language) {
-		return ""
-	}
-	return text
 }
 
 // requestsBeyondHeadline returns the requests that the headline of a statement does not state.

@@ -283,8 +283,8 @@ func (s *Reader) suggestPassingSourcesOn(c *view.Case) {
 		}
 		a := c.File.Between(asked.From, s.Party())
 		for _, further := range f.Attacks() {
-			told := append(further.Sources(), "")
 			isNews := func(x *casefile.Statement) bool {
+				told := slices.Concat(further.Sources(), c.File.WrongIn(x), []string{""})
 				sources := seq.Map(hotline.TrafficOf(x.Body).Rows, func(r hotline.TrafficRow) string { return r.Source })
 				return x.From == a.Victim && x.Index > further.Began.Index && x.TLP >= hotline.TLPAmber && !seq.Covers(told, sources)
 			}

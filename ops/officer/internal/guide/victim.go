@@ -113,23 +113,23 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 		b := form.CodebookFor(a.Text(schema.Language))
 		a[schema.Text], a[schema.Language] = []string{b.Text(words)}, []string{string(b.Language())}
 	}
-	var says hotline.Confirmation
-	if err := form.ParseCodeInto(a, schema.Traffic, form.TrafficWords, &says); err != nil {
-		return nil, nil, err
-	}
-	if says == hotline.TrafficContinues {
-		usual[schema.Precedence] = []string{s.From.Case.File.Urgency(to).String()}
-	}
-	if says != 0 && s.Convention().Suite < hotline.Suite3 { // which has no confirmations
-		a[schema.Text] = []string{a.Text(schema.Text) + "\n" + casefile.Phrase(says)}
-		delete(a, schema.Traffic)
-	}
 	for _, name := range []string{schema.Indicator, schema.Network} {
 		if a[name] != nil {
 			a[name] = seq.Union(usual[name], a[name])
 		}
 	}
 	maps.Copy(usual, a)
+	var says hotline.Confirmation
+	if err := form.ParseCodeInto(usual, schema.Traffic, form.TrafficWords, &says); err != nil {
+		return nil, nil, err
+	}
+	if says == hotline.TrafficContinues && a[schema.Precedence] == nil {
+		usual[schema.Precedence] = []string{s.From.Case.File.Urgency(to).String()}
+	}
+	if says != 0 && s.Convention().Suite < hotline.Suite3 { // which has no confirmations
+		usual[schema.Text] = []string{usual.Text(schema.Text) + "\n" + casefile.Phrase(says)}
+		delete(usual, schema.Traffic)
+	}
 	usual[schema.To], usual[schema.Case] = []string{string(to)}, []string{about.ID.String()}
 	return instead, usual, nil
 }
@@ -150,6 +150,7 @@ func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, fo
 	})
 	rest, urgency := s.correctable(to).Facts, first.Precedence
 	a := form.Answers{schema.PassOn: {"yes"}} // only if each retracted request has allowed it
+	attack := c.File.Between(s.Party(), to)
 	var questions []string
 	for _, old := range slices.DeleteFunc(retracted, func(e *history.Entry) bool { return e.Kind != first.Kind }) {
 		urgency = min(urgency, old.Precedence)
@@ -170,13 +171,18 @@ func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, fo
 			if !b.PassOn {
 				delete(a, schema.PassOn)
 			}
+		case *hotline.Information:
+			// At a desk of version 0.8, our last word falls with the addition that has said it.
+			if c.File.Current(attack.Last) == c.File.Find(old.ID) && attack.Last.Says() != 0 {
+				a[schema.Traffic] = []string{attack.Last.Says().String()}
+			}
 		case *hotline.ThirdPartyReport:
 			a[schema.Concerned] = hotline.Strings(b.Concerned)
 		}
 	}
 	a[schema.Precedence] = []string{urgency.String()}
 	if first.Kind == hotline.KindInquiry {
-		a[schema.Question] = questionsAnew(questions, c.File.Between(s.Party(), to))
+		a[schema.Question] = questionsAnew(questions, attack)
 	}
 	return first, a, nil
 }
