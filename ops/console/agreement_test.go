@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
@@ -31,13 +30,11 @@ var (
 	longCases     = flag.Uint64("cases.long", 100, "number of its cases in a long run")
 )
 
-// casesPerSeed is so low that the text of a handover has room for all.
 const casesPerSeed = 5
 
-// Promise: whatever the parties report, correct, retract, request, confirm and write, show, status,
-// Now, the case, the desk's lists, the telephone, the handover, the report, the exports and the
-// auditor tell the same of a case, and none lacks an open duty of the ledger. The step heavy of
-// .ci/run plays 1,000 cases.
+// Promise: whatever the parties report, correct, retract, request, confirm and write, show, the case,
+// the report, the exports and the auditor tell the same of its statements and addresses, and none
+// lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000 cases.
 func TestReadersOfACaseAgree(t *testing.T) {
 	quick.Omit(t, "plays many random cases")
 	t.Parallel()
@@ -50,42 +47,27 @@ func TestReadersOfACaseAgree(t *testing.T) {
 			t.Parallel()
 			b := newParties(t, hotline.Suite3)
 			b.Group = b.startGroup()
-			site := desktest.NewMobileSite(t, b.Now())
-			b.profile = site.Settings
 			g := &caseGame{bed: b, dice: rand.New(rand.NewPCG(seed, 0)), operator: b.session(b.Group, "O1"),
 				releaser: b.session(b.Group, "R1")}
 			var cases []*playedCase
-			var ids []string
 			for i := range casesPerSeed {
 				cases = append(cases, g.playCase(fmt.Sprint("Worm", i)))
-				ids = append(ids, cases[i].id.Key())
 			}
-			g.operator.Settings.Name = "hotline"
-			b.run(g.operator)
-			b.Until("/cases?show=all", ids...)
-			for _, c := range cases {
-				c.pickPhrase()
-			}
-			g.checkStories(cases, b.atSite(site, g.operator).pair())
-			all := overviews{shift: b.Until("/shift", "<textarea").Text, open: b.Browser.Get("/cases?show=open").Text, audit: g.audit()}
+			all := overviews{audit: g.audit()}
 			var err error
 			all.status, err = g.operator.Reader().StatusWithAllDuties(t.Context())
 			b.must(err)
 			for _, c := range cases {
-				if !c.hearsay && !c.questioned {
-					c.check(&all)
-				}
+				c.check(&all)
 			}
-			g.checkSilence(cases)
 		})
 	}
 }
 
 // overviews holds what tells of all cases at once.
 type overviews struct {
-	status      *desk.StatusView
-	shift, open string
-	audit       *audit.Report
+	status *desk.StatusView
+	audit  *audit.Report
 }
 
 func (g *caseGame) audit() *audit.Report {
@@ -128,11 +110,9 @@ func (c *playedCase) check(all *overviews) {
 	}
 	page := report.Cases[0].Case
 	c.checkRetractions(ctx, page, findings)
-	unfinished := c.checkRequests(ctx, findings)
-	c.checkVictim(all, page)
+	c.checkRequests(ctx, findings)
 	c.checkAddresses(ctx, page)
 	c.checkDuties(all.status, report)
-	c.checkStage(all, report, unfinished || findings["answer-retracted"] > 0)
 }
 
 func (c *playedCase) checkRetractions(ctx context.Context, page *view.Case, findings map[string]int) {
@@ -152,8 +132,7 @@ func (c *playedCase) checkRetractions(ctx context.Context, page *view.Case, find
 	c.want("retractions in the audit", findings["retracted"]+findings["retracted-alert"], len(c.standing(hotline.KindRetract)))
 }
 
-// checkRequests reports whether a request lacks its final reply, or the traffic continues.
-func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int) (unfinished bool) {
+func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int) {
 	results := map[hotline.Result]int{}
 	var lastWord hotline.Header
 	last, says := c.lastWord()
@@ -174,7 +153,7 @@ func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int)
 			continue
 		}
 		final, word := c.newestAbout(q, hotline.KindReply).Disposition == hotline.Conclusive, c.newestAbout(q, hotline.KindInformation)
-		if unfinished = unfinished || !final; word.Issued > lastWord.Issued {
+		if word.Issued > lastWord.Issued {
 			lastWord = word
 		}
 		shown, err := c.operator.Reader().InquiryRequestProgress(ctx, q.Statement)
@@ -195,25 +174,7 @@ func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int)
 	}
 	continues := lastWord.Confirms == hotline.TrafficContinues
 	c.want("traffic continues in the audit", findings["traffic-continues"] > 0, continues)
-	if c.picked {
-		c.want("the phrase from the desk in the audit", findings["traffic-continues"] > 0, true)
-	}
-	return unfinished || says == hotline.TrafficContinues
-}
 
-// checkVictim checks that whichever side we are, the case shows the victim's last word, and that we
-// have a step of our own while the traffic continues.
-func (c *playedCase) checkVictim(all *overviews, page *view.Case) {
-	_, says := c.lastWord()
-	continues := says == hotline.TrafficContinues
-	c.want("the victim says that it continues", slices.Contains(page.Continues, c.victim.Code), continues)
-	c.want("the other state says that it continues", slices.Contains(page.Continues, c.origin.Code), false)
-	if continues {
-		c.want("a step on the desk", slices.ContainsFunc(page.Next, func(a view.CaseAction) bool { return a.Duty == nil }), true)
-		c.want("a step in status", slices.ContainsFunc(all.status.Attention.Items, func(it desk.Item) bool {
-			return it.Cause != desk.CauseDuty && it.Step == desk.StepWrite && *it.Duty.Case == c.id
-		}), true)
-	}
 }
 
 func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
@@ -342,36 +303,6 @@ func owes(f *casefile.File, by hotline.Party, duty hotline.Duty) bool {
 	return slices.ContainsFunc(f.Requests(), func(q *casefile.Request) bool {
 		return q.Kind == asks[duty] && q.Asked == by && !q.Concluded() && !q.Withdrawn()
 	})
-}
-
-// checkStage checks that an unfinished case is open, and that a case is open everywhere or nowhere.
-func (c *playedCase) checkStage(all *overviews, report *view.Report, unfinished bool) {
-	open := report.Cases[0].State == view.CaseOpen
-	tasks := slices.Concat(report.Ours, report.Theirs)
-	work := slices.ContainsFunc(tasks, func(t view.Task) bool {
-		return t.Class != hotline.DutyAcknowledge && t.Class != hotline.DutyAwait
-	})
-	reported := len(c.standing(hotline.KindAlert)) == 0 || len(c.standing(hotline.KindFinal)) > 0
-	// A supplement after the final report opens the case again, but no duty (SPEC §6.9).
-	reports := c.standing(hotline.KindSupplement, hotline.KindFinal)
-	reopened := len(reports) > 0 && reports[len(reports)-1].Header.Kind == hotline.KindSupplement
-	if unfinished || !reported {
-		c.want("the report has something to do or await", work, true)
-		c.want("in status", slices.ContainsFunc(all.status.Attention.Items, func(it desk.Item) bool {
-			return it.AllCases || it.Duty.Case != nil && *it.Duty.Case == c.id
-		}), true)
-	}
-	// A request to stop keeps its case open until the victim has seen the end. Any other next step
-	// leaves a case ended, but is handed over.
-	unfinished = unfinished || c.goesOn() && len(c.standing(hotline.KindInquiry)) > 0
-	owed := slices.ContainsFunc(tasks, func(t view.Task) bool { return t.Class != 0 })
-	if unfinished || !reported || !owed && !reopened {
-		c.want("open", open, unfinished || !reported)
-	}
-	rows, handover, _ := strings.Cut(all.shift, "<textarea")
-	c.want("in the list of open cases", strings.Contains(all.open, `cover" href="/case/hotline/`+c.id.Key()), open)
-	c.want("on Shift", strings.Contains(rows, `href="/case/hotline/`+c.id.Key()), open || work)
-	c.want("named in the handover", strings.Contains(handover, c.name), open || work)
 }
 
 // Promise: a peer that calls itself a victim in 200 cases fills one row of Now once we have

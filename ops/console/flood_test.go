@@ -3,13 +3,18 @@ package console
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -113,4 +118,22 @@ func BenchmarkListsOfAttacks(b *testing.B) {
 			})
 		})
 	}
+}
+
+// printStatus returns what the command "status" prints.
+func (b *bed) printStatus(s *officer.Session) string {
+	var out strings.Builder
+	ctx, act := desk.BeginAct(b.Context())
+	defer act.End()
+	v, err := s.Reader().StatusWithAllDuties(ctx)
+	b.must(err)
+	o := s.Reader().Overview(ctx, v, nil)
+	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(officer.Cases), v)
+	b.must(err)
+	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*view.Task) string { return "" })
+	return codebook.WithoutIsolates(out.String())
+}
+
+func attacksInStatus(text string) string {
+	return regexp.MustCompile(`Attacks that go on\n( .*\n)*(More attacks.*)?`).FindString(text)
 }

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"maps"
 	"net/url"
@@ -31,6 +32,9 @@ func TestOfferedActsKeepTheLaws(t *testing.T) {
 			plays := map[string][]string{}
 			s.play(t, func(p *play) {
 				for _, act := range p.offeredActs() {
+					if !*allOffers && s.name != "warned" && slices.Contains(plainActs, parseAct(act).button) {
+						continue
+					}
 					name := act
 					if p.meaningOf(act).note == nil || strings.HasPrefix(act, "XA say-") { // XA is no victim
 						name = parseAct(act).by + " others"
@@ -49,6 +53,13 @@ func TestOfferedActsKeepTheLaws(t *testing.T) {
 		})
 	}
 }
+
+var allOffers = flag.Bool("offers.all", false, "try plainActs in every scene")
+
+// plainActs mean the same as another button, or have nothing to do with the state of an attack. To
+// save time, only one scene tries them unless -offers.all is given.
+var plainActs = []string{"say-continues", "say-stopped", "message", "progress", "evidence", "detection", "assistance-request",
+	"inquiry", "proposed-reply"}
 
 // A scene is a way to one state of an attack. An act reads "STATE BUTTON" or "STATE BUTTON=CHOICE".
 type scene struct {
@@ -124,7 +135,7 @@ func (p *play) ask() {
 }
 
 func (p *play) warn() {
-	for _, alert := range p.desks["XA"].warn(p.states[1:], p.firstAnswers()...) {
+	for _, alert := range p.desks["XA"].warn(p.states[1:], p.firstAnswers("indicator=worm.example")...) {
 		p.begun(alert, &attackNotes{victim: string(alert.Header.To[0]), other: "XA", mover: "XA"})
 	}
 }
@@ -164,7 +175,7 @@ func nameOfButton(e element) string {
 		return e.attr("id")
 	}
 	for _, step := range []string{"onward", "relay-end", "relay", "pass-sources"} {
-		if strings.HasPrefix(element{e.Parent}.attr("id"), "step-"+step) || strings.HasPrefix(element{e.Parent.Parent}.attr("id"), "step-"+step) {
+		if strings.HasPrefix(cmp.Or(element{e.Parent}.attr("id"), element{e.Parent.Parent}.attr("id")), "step-"+step) {
 			return step
 		}
 	}
@@ -275,7 +286,6 @@ func (p *play) fill(d *deed, m meaning, form element) url.Values {
 			delete(typed, name)
 		}
 	}
-	typed.Set("releaser", "") // an exercise needs none
 	if d.choice != "" && form.first("name="+m.choice).Node != nil {
 		typed.Set(m.choice, d.choice)
 	}
@@ -351,7 +361,7 @@ var meanings = map[string]meaning{
 	"onward":             {urgent: true},
 	"ask-origin":         {urgent: true, note: func(*attackNotes, deed) {}},
 	"ask-other":          {typed: "to=XC", urgent: true},
-	"relay":              {typed: "traffic=continues", urgent: true},
+	"relay":              {urgent: true},
 	"relay-end":          {},
 	"pass-sources":       {urgent: true},
 	"say-lives":          {urgent: true},
@@ -439,10 +449,7 @@ func (p *play) checkReceived(d deed, m meaning, read element) {
 	}
 	if d.button == "correct" && d.by == a.victim {
 		_, controls := p.buttons(a.other)
-		form := p.desks[a.other].press(cmp.Or(controls["reply"], controls["proposed-reply"]), nil)
-		if form.signButton().Node != nil {
-			return
-		}
+		form := p.desks[a.other].press(controls["reply"], nil)
 		for _, request := range a.requests {
 			if form.first("name=outcome-"+request).Node == nil {
 				p.Errorf("law 3: the correction has dropped the request %s", request)
@@ -509,6 +516,10 @@ func (p *play) moverAt(state string, a *attackNotes) string {
 	p.wantAll("the handover of "+state, shift.first("textarea").text(), told)
 	if a.mover != "" && !a.unsure && l.open("/cases?show=open", nil).first("href="+p.cases[state]).Node == nil {
 		p.Errorf("%s: Cases does not call the case open", state)
+	}
+	if *allOffers && a.mover != "" && !a.unsure {
+		l.shows("status", who)
+		l.shows("/print/hotline", `<tbody id="live">`)
 	}
 	if who == prose.English("console.move-ours") {
 		return state

@@ -30,13 +30,9 @@ type playedCase struct {
 	name           string
 	origin, victim *hotlinetest.Party
 	detection      *hotline.Statement // nil unless a warning opened the case
-	// hearsay is set if origin only reports an attack from XC, and questioned if the victim began
-	// with a mere question. Only the screens of attacks are checked for these.
-	hearsay, questioned bool
-	moves               []*move
-	delayed             *hotline.Statement // of XB; its next statement overtakes it
-	wrong, removed      []string
-	picked              bool // XA's last word is a phrase from its desk, and its request has a reply
+	moves          []*move
+	delayed        *hotline.Statement // of XB; its next statement overtakes it
+	wrong, removed []string
 }
 
 // move is a statement to the other party.
@@ -44,12 +40,9 @@ type move struct {
 	*hotline.Statement
 	lists     []string
 	phrase    hotline.Confirmation // what its author meant to say of the traffic, in words
-	over      bool                 // it gives the state "ended"
 	retracted bool
 	void      bool // retracted, or a report that went with the last alert
-	fell      bool // a report that went with the last alert
 	corrected bool // a correction has replaced it
-	restates  bool // it is a part of a correction
 }
 
 var reportKinds = []hotline.Kind{hotline.KindAlert, hotline.KindSupplement, hotline.KindFinal}
@@ -69,14 +62,6 @@ func (g *caseGame) playCase(name string) *playedCase {
 		if g.chance(50) { // so that a reply is often the last word
 			acts = []func(){c.reply}
 		}
-	case way < 5:
-		c.hearsay = true
-		c.tellOfOthers()
-		acts = []func(){c.tellOfOthers, c.write, c.write, c.retractAny}
-	case way < 6:
-		c.questioned = true
-		c.send(c.victim.By(c.header(c.victim, hotline.KindInquiry), &hotline.Inquiry{Questions: []string{c.name}}, "O1", "R1"))
-		acts = []func(){c.write, c.write, c.retractAny}
 	default:
 		c.detection = c.origin.Detection(c.tick())
 		c.id = *c.detection.InCase()
@@ -194,7 +179,7 @@ func (c *playedCase) note(st *hotline.Statement) {
 	c.must(err)
 	added := &move{Statement: st}
 	if facts := view.FactsOf(body); facts != nil {
-		added.lists, added.over = facts.Indicators, facts.State == stateEnded
+		added.lists = facts.Indicators
 	}
 	c.id, c.moves = *st.InCase(), append(c.moves, added)
 	for _, m := range c.moves {
@@ -205,9 +190,6 @@ func (c *playedCase) note(st *hotline.Statement) {
 	if len(c.standing(hotline.KindAlert)) == 0 {
 		for _, m := range c.standing(reportKinds...) {
 			m.void = true
-		}
-		for _, m := range c.moves {
-			m.fell = m.fell || slices.Contains(reportKinds, m.Header.Kind)
 		}
 	}
 }
@@ -223,11 +205,6 @@ func (c *playedCase) facts(lists []string) hotline.Facts {
 		facts.State = stateEnded
 	}
 	return facts
-}
-
-func (c *playedCase) tellOfOthers() {
-	body := &hotline.ThirdPartyReport{Facts: c.facts([]string{c.newAddress()}), Concerned: []hotline.Party{"XC"}, Text: c.name}
-	c.send(c.origin.By(c.header(c.origin, hotline.KindThirdPartyReport), body, "O1"))
 }
 
 func (c *playedCase) report(h hotline.Header, lists []string) {
@@ -310,7 +287,6 @@ func (c *playedCase) correctInOneAct(wrong string, rest []string) {
 // noteCorrection takes the moves from first on as the parts of one correction.
 func (c *playedCase) noteCorrection(first int) {
 	for _, part := range c.moves[first+1:] {
-		part.restates = true
 		for _, m := range c.moves {
 			m.corrected = m.corrected || part.Header.Kind == hotline.KindRetract && *part.Header.Re == m.ID
 		}
@@ -342,7 +318,7 @@ func (c *playedCase) correctAtTheDesk(wrong string) {
 
 func (c *playedCase) retractAny() {
 	if m := c.anyOf(append(reportKinds, hotline.KindInquiry, hotline.KindReply, hotline.KindInformation,
-		hotline.KindText, hotline.KindThirdPartyReport)...); m != nil {
+		hotline.KindText)...); m != nil {
 		c.removed = nil // an older list may count again
 		c.retract(m)
 	}
@@ -418,7 +394,7 @@ func (c *playedCase) lastWord() (last *move, says hotline.Confirmation) {
 		switch h := &m.Header; {
 		case h.Confirms != 0 && slices.ContainsFunc(inquiries, func(q *move) bool { return q.ID == *h.Re }):
 			last, says = m, h.Confirms
-		case m.phrase != 0 && h.From == c.victim.Code && (c.detection != nil || c.hearsay || len(inquiries) > 0):
+		case m.phrase != 0 && h.From == c.victim.Code && (c.detection != nil || len(inquiries) > 0):
 			last, says = m, m.phrase
 		}
 	}

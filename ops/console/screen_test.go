@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -136,4 +137,12 @@ func (b *farBrowser) refreshed() *farBrowser {
 	b.must(err)
 	i.RefreshBackgroundData(b.Context())
 	return b
+}
+
+var markup = regexp.MustCompile(`<[^>]*>`)
+
+// wordsOf returns the text of the first part of a page that matches a pattern, or "".
+func wordsOf(page, pattern string) string {
+	part := markup.ReplaceAllString(regexp.MustCompile("(?s)"+pattern).FindString(page), " ")
+	return strings.Join(strings.Fields(codebook.WithoutIsolates(html.UnescapeString(part))), " ")
 }
