@@ -137,6 +137,7 @@ func (p *play) ask() {
 func (p *play) warn() {
 	for _, alert := range p.desks["XA"].warn(p.states[1:], p.firstAnswers("indicator=worm.example")...) {
 		p.begun(alert, &attackNotes{victim: string(alert.Header.To[0]), other: "XA", mover: "XA"})
+		p.notes[len(p.notes)-1].sources = []string{"worm.example"} // only one victim gets the row
 	}
 }
 
@@ -370,7 +371,7 @@ var meanings = map[string]meaning{
 	"progress":           {typed: "text=News."},
 	"evidence":           {typed: "text=See this.&obtained=sensors"},
 	"detection":          {typed: "text=Ours."},
-	"assistance-request": {typed: "text=Help us.&form=technical", urgent: true},
+	"assistance-request": {typed: "text=Help us.&form=technical", urgent: true, note: (*attackNotes).askVictim},
 }
 
 func (a *attackNotes) ask(deed) {
@@ -378,7 +379,15 @@ func (a *attackNotes) ask(deed) {
 	a.requests = []string{"stop"}
 }
 
+// askVictim notes that a warner, which has only reports to send, now waits for an answer.
+func (a *attackNotes) askVictim(d deed) {
+	if d.by == a.other && a.mover == a.other && !a.seen {
+		a.mover = a.victim
+	}
+}
+
 func (a *attackNotes) askForLogs(d deed) {
+	a.askVictim(d)
 	if d.by == a.victim {
 		a.requests = append(a.requests, "preserve-logs")
 	}

@@ -136,7 +136,7 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 	})
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
-		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Duty.Overdue || p.File.IsOver(a.About)) {
+		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Form == hotline.KindReply || a.Duty.Overdue || p.File.IsOver(a.About)) {
 			p.NextSteps = append(p.NextSteps, p.nextStepForAction(r, i, a))
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
 )
@@ -43,15 +42,6 @@ func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *recei
 		}
 	}
 	return nil
-}
-
-// stoppedButton leads to the review of the reply "We stopped it". It is zero unless that answers all
-// of a request, and we have given no other answer.
-func stoppedButton(r *web.Request, i *session.Session, a *casefile.Attack, request hotline.ID) web.Link {
-	if a.Answer != casefile.Awaited || a.Trail != nil || a.Stop.ID != request || len(a.Stop.Requests) > 1 {
-		return web.Link{}
-	}
-	return web.Link{Path: i.ProposalURL(hotline.KindReply, request) + "=stopped", Label: r.TranslateFormText("reply-done-stop")}
 }
 
 // maxNextSteps limits the next steps at the top of a case. Now has the others.

@@ -176,10 +176,11 @@ func addTrouble(r *web.Request, i *session.Session, t *task) {
 	}
 }
 
-// SignsAtOnce reports whether the row of a task shows all of the statement to acknowledge, so that
-// its button needs no review.
+// SignsAtOnce reports whether the card of a task shows all of the statement to acknowledge, so that
+// the signature needs no review.
 func (t task) SignsAtOnce() bool {
-	return t.Action == view.Acknowledge && t.Count == 1 && t.Header != nil && web.SaysOnlyEnded(t.Header, t.Body)
+	return t.Action == view.Acknowledge && t.Count == 1 && t.Correction == nil && t.Header != nil &&
+		web.SaysOnlyEnded(t.Header, t.Body)
 }
 
 // IsHandover reports whether the task is about a handover of the desk.

@@ -64,3 +64,23 @@ func (i *Session) GuideTo(ctx context.Context, f *officer.Form, about string, a 
 	}
 	return g, nil
 }
+
+// IsOnlyReleaser reports whether a colleague must write a report, because it needs two officers and
+// no one but this officer can release it.
+func (i *Session) IsOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
+	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
+	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
+		return false
+	}
+	return len(i.Releasers()) == 0
+}
+
+// OfficersWith returns the names of our officers who have a role now.
+func (i *Session) OfficersWith(role hotline.Role) (names []string) {
+	for _, o := range i.Directory().Officers {
+		if o.Has(role) && o.InForce(i.Time()) && !i.isSuspended(o.Name) {
+			names = append(names, o.Name)
+		}
+	}
+	return names
+}

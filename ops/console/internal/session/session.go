@@ -235,16 +235,6 @@ type access string
 
 const keyRefused access = "refused"
 
-// IsOnlyReleaser reports whether a colleague must write a report, because it needs two officers and
-// no one but this officer can release it.
-func (i *Session) IsOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
-	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
-	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
-		return false
-	}
-	return len(i.Releasers()) == 0
-}
-
 // Standing says whether a statement is retracted or corrected, without asking the group.
 func (i *Session) Standing(in *hotline.CaseID, id hotline.ID) (s StatementStanding) {
 	if in == nil {
@@ -279,16 +269,6 @@ func (s StatementStanding) Changes(b *codebook.Book) []string {
 		return prose.Corrected(b, s.Wrong)
 	}
 	return prose.TakenBack(b, s.Wrong)
-}
-
-// OfficersWith returns the names of our officers who have a role now.
-func (i *Session) OfficersWith(role hotline.Role) (names []string) {
-	for _, o := range i.Directory().Officers {
-		if o.Has(role) && o.InForce(i.Time()) && !i.isSuspended(o.Name) {
-			names = append(names, o.Name)
-		}
-	}
-	return names
 }
 
 // ReadinessFindings returns the readiness findings of a group, the worst first. Until the readiness
