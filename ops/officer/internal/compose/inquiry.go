@@ -42,7 +42,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 			return failure.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
 		}
 		// The codes say "we decline". Unless the officer has written words, these say whose it is.
-		if book := form.CodebookFor(b.Language); s.passesRefusalBack(m) && b.Text == view.OutcomesAsText(book, m.Outcomes, 0) {
+		if book := form.CodebookFor(b.Language); m.passesRefusalBack(s.From.PassBack) && b.Text == view.OutcomesAsText(book, m.Outcomes, 0) {
 			b.Text = book.Text("write.refused-further")
 		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
@@ -145,8 +145,7 @@ func (m *Message) sayAsPhrase() {
 }
 
 // passesRefusalBack reports whether a reply has a refusal, and only those of a further party.
-func (s *Composer) passesRefusalBack(m *Message) bool {
-	back := s.From.PassBack // fetched only for a reply that refuses
+func (m *Message) passesRefusalBack(back *view.ReplyState) bool {
 	return back != nil && !back.OwnRefusal && !slices.ContainsFunc(m.Outcomes, func(o hotline.Outcome) bool {
 		return o.Result == hotline.ResultRefused && !slices.Contains(back.Outcomes, view.Outcome{Request: o.Request, Result: o.Result})
 	})
@@ -198,7 +197,7 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 		m.addRemark("onward-no-address", "parties", view.JoinParties(m.To))
 	}
 	if asked.PassOn && len(q.Typed) == 0 {
-		wrong := s.takenBackIn(s.From.Onward)
+		wrong := takenBackIn(s.From.Earlier.File, s.From.Onward)
 		q.Typed = slices.DeleteFunc(slices.Clone(asked.Typed), func(x hotline.Indicator) bool {
 			return slices.Contains(wrong, x.Value)
 		})
@@ -223,7 +222,7 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 			theirs = theirs.WithoutTargets()
 			theirs.Rows = seq.Without(theirs.Rows, all.WithoutTargets().Rows...)
 		}
-		wrong = seq.Union(wrong, s.takenBackIn(e))
+		wrong = seq.Union(wrong, takenBackIn(s.From.Earlier.File, e))
 		theirs.Rows = slices.DeleteFunc(slices.Clone(theirs.Rows), func(r hotline.TrafficRow) bool {
 			return slices.Contains(wrong, r.Source)
 		})
@@ -234,9 +233,8 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 	return s.setTraffic(m, all, m.To, nil)
 }
 
-// takenBackIn returns the values in a statement of the earlier case that are no longer blamed.
-func (s *Composer) takenBackIn(e *history.Entry) []string {
-	f := s.From.Earlier.File
+// takenBackIn returns the values in a statement that are no longer blamed.
+func takenBackIn(f *casefile.File, e *history.Entry) []string {
 	if x := f.Find(e.ID); x != nil {
 		return f.WrongIn(x)
 	}
