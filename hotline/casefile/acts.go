@@ -129,24 +129,6 @@ func (f *File) between(a, b hotline.Party) []*Statement {
 	return list
 }
 
-// Blamed returns what the statements of an attack list and have not taken back, sorted. A copy
-// falls with its original, unless the victim says that the traffic continues.
-//
-// Deprecated: indicators.Listings says which values stand, as the exports do.
-func (f *File) Blamed(a *Attack) (values []string) {
-	for _, x := range f.between(a.Victim, a.Other) {
-		if f.Withdrawal(x) != nil {
-			continue
-		}
-		var gone []string
-		if a.Says != hotline.TrafficContinues {
-			gone = f.takenBackIn(x)
-		}
-		values = append(values, slices.DeleteFunc(Listed(x.Body), func(v string) bool { return slices.Contains(gone, v) })...)
-	}
-	return sortedSet(values)
-}
-
 // Beginnings returns what began each attack to which a party can add without having warned: as its
 // victim, or as the third state that reported it.
 func (f *File) Beginnings(p hotline.Party) (list []*Statement) {

@@ -25,7 +25,7 @@ var Phrases = []codebook.Key{
 // AsksForAction reports whether a line of a text is a phrase on which its reader must act at once.
 func AsksForAction(text string) bool {
 	for line := range strings.Lines(text) {
-		for _, k := range []codebook.Key{"phrase.continues", "phrase.lives", "phrase.ask-logs", "phrase.no-countermeasures"} {
+		for _, k := range []codebook.Key{"phrase.continues", "phrase.lives", "phrase.ask-logs"} {
 			if strings.TrimSpace(line) == English(k) {
 				return true
 			}

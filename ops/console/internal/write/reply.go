@@ -1,6 +1,7 @@
 package write
 
 import (
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -55,15 +56,15 @@ func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim h
 	if err != nil {
 		return r.Translate("seen-cut")
 	}
-	a := f.Between(victim, i.Party())
-	sources, label := f.Blamed(a), hotline.TLPClear
+	var sources []string
+	label := hotline.TLPClear
+	for _, x := range f.Between(victim, i.Party()).Lists {
+		label = hotline.StrictestTLP(label, x.TLP)
+		known := append(f.WrongIn(x), sources...)
+		sources = append(sources, slices.DeleteFunc(casefile.Listed(x.Body), func(v string) bool { return slices.Contains(known, v) })...)
+	}
 	if len(sources) == 0 {
 		return ""
-	}
-	for _, x := range f.Statements {
-		if len(casefile.Listed(x.Body)) > 0 {
-			label = hotline.StrictestTLP(label, x.TLP)
-		}
 	}
 	return r.Translate("seen-sources") + ": " + r.Isolate(view.OneLine(strings.Join(sources, ", "))+" ("+label.String()+")")
 }
