@@ -1,6 +1,7 @@
 package indicators
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -101,13 +102,54 @@ func targetedRows(reports []Report) map[string]time.Time {
 	return rows
 }
 
+// markRelays gives each report the sources that stay blocked even if it shows traffic to them:
+// those of the rows that an earlier report has blocked. Later reports and retractions do not count,
+// because a STIX indicator that vanished could not be revoked.
+func markRelays(reports []Report) {
+	blocked, first := map[hotline.TrafficRow]bool{}, map[hotline.TrafficRow]*Report{}
+	for i := range reports {
+		r := &reports[i]
+		r.relays = map[string]bool{}
+		for _, row := range r.Traffic.Rows {
+			first[row] = cmp.Or(first[row], r)
+			if blocked[row] {
+				r.relays[row.Source] = true
+			}
+		}
+		for _, row := range r.Traffic.Rows {
+			if r.suggestsVictim(row, first) {
+				delete(r.relays, row.Source)
+			}
+		}
+		for _, row := range r.Traffic.Rows {
+			blocked[row] = r.sourceOf(row).pattern != ""
+		}
+	}
+}
+
+// suggestsVictim reports whether traffic to the source of a row makes it look like a victim rather
+// than a relay. first holds the first report with each row.
+func (r *Report) suggestsVictim(row hotline.TrafficRow, first map[hotline.TrafficRow]*Report) bool {
+	return slices.ContainsFunc(r.Traffic.Rows, func(in hotline.TrafficRow) bool {
+		if in.Target != row.Source {
+			return false
+		}
+		turned := in.Source == row.Target || in.Source == ""
+		answered := in.TargetPort != 0 && in.TargetPort == row.SourcePort
+		claimed := !first[in].holdsPresentList() && first[in].Party != first[row].Party
+		alone := Report{Indicators: slices.Concat(first[row].Indicators, r.Indicators),
+			Traffic: hotline.Traffic{Rows: []hotline.TrafficRow{row}}}
+		return turned || answered || claimed || alone.namesTarget()
+	})
+}
+
 // wouldBlocklistVictim reports whether a firewall rule for the indicator o would also block a
-// target in the report's observed traffic.
+// target in the report's observed traffic, other than a relay.
 func (r *Report) wouldBlocklistVictim(o observable) bool {
 	network := o.network()
 	return slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool {
 		target, err := netip.ParseAddr(row.Target)
-		return err == nil && network.Contains(target)
+		return err == nil && network.Contains(target) && !r.relays[row.Target]
 	})
 }
 
@@ -135,7 +177,7 @@ func (r *Report) namesTarget() bool {
 // withDropped.
 func (l *Listing) blocked() (values []string) {
 	r, text := l.Report, l.Indicator+l.Network
-	alone := Report{Traffic: r.Traffic, Indicators: []string{text},
+	alone := Report{Traffic: r.Traffic, relays: r.relays, Indicators: []string{text},
 		Typed: slices.DeleteFunc(slices.Clone(r.Typed), func(x hotline.Indicator) bool { return x.Value != text })}
 	for _, o := range append(alone.observables(), r.sourceOf(l.Row)) {
 		if r.blocks(o) {

@@ -111,3 +111,42 @@ func TestRetractionRevokesTheSourcesOfACopy(t *testing.T) {
 		t.Errorf("%d of 2 sources are revoked", revoked)
 	}
 }
+
+// Promise: a blocked source stays blocked when a supplement shows who controls it, but not when the
+// supplement suggests that it is a victim.
+func TestRelayStaysBlocked(t *testing.T) {
+	const relay, victim, controller = "198.51.100.10", "203.0.113.1", "192.0.2.2"
+	attack := hotline.TrafficRow{Source: relay, SourcePort: 5000, Target: victim, TargetPort: 443}
+	for _, x := range []struct {
+		name, source    string
+		port            uint16
+		indicator, want string
+	}{
+		{"relay", controller, 443, "", controller + " " + relay},
+		{"relay as indicator", controller, 443, relay, controller + " " + relay},
+		{"turned ends", victim, 443, "", ""},
+		{"logged answer", controller, 5000, "", controller},
+		{"server left as target", controller, 443, victim, controller},
+		{"victim of nobody named", "", 443, "", ""},
+	} {
+		alert, request := copiedCase()[0], copiedCase()[1]
+		alert.Indicators, alert.Traffic.Rows = strings.Fields(x.indicator), []hotline.TrafficRow{attack}
+		supplement := alert
+		supplement.ID, supplement.Kind, supplement.Time = "03", hotline.KindSupplement, alert.Time.Add(time.Second)
+		supplement.Traffic.Rows = []hotline.TrafficRow{attack, {Source: x.source, Target: relay, TargetPort: x.port}}
+		request.Indicators, request.Traffic = nil, supplement.Traffic
+		for _, format := range []string{MISP, STIX, CSV} {
+			reports := []Report{alert, supplement, request}
+			for _, n := range []int{2, 3} {
+				if got := blockedIn(t, format, reports[:n]); got != x.want {
+					t.Errorf("%s: %s of %d reports blocks %q, want %q", x.name, format, n, got, x.want)
+				}
+			}
+			reports[0].Retracted = request.Time.Add(time.Minute)
+			RetractWithAlerts(reports)
+			if got := blockedIn(t, format, reports); got != "" {
+				t.Errorf("%s: %s blocks %q after the retraction", x.name, format, got)
+			}
+		}
+	}
+}

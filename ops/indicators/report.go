@@ -75,6 +75,7 @@ type Report struct {
 	// withDropped sets these from the other reports of the case.
 	dropped  droppedValues
 	targeted map[string]time.Time // see targetedRows
+	relays   map[string]bool      // see markRelays
 }
 
 // Write returns a report in a format. The same report gives the same bytes and ids.

@@ -102,8 +102,7 @@ func standingIn(list []indicators.Listing) []block {
 // Advice is [view.Formatter.ListingAdvice] that advises nobody to unblock what another open attack
 // lists, or may list.
 func (e Result) Advice(p *view.Formatter, list []indicators.Listing) []string {
-	const maxQuoted = 10
-	var held, free []string
+	var free []string
 	var rest []indicators.Listing
 	var others []block
 	for _, a := range e.Attacks {
@@ -116,11 +115,6 @@ func (e Result) Advice(p *view.Formatter, list []indicators.Listing) []string {
 			continue
 		}
 		for _, b := range blocksOf(blamedBy(l)) {
-			for _, other := range others {
-				if b.covers(other) {
-					held = append(held, other.text)
-				}
-			}
 			if slices.Contains(standing, b) { // in another row, or with another port
 				someStand = true
 			} else if !slices.Contains(others, b) {
@@ -128,16 +122,11 @@ func (e Result) Advice(p *view.Formatter, list []indicators.Listing) []string {
 			}
 		}
 	}
+	held := e.adviceToKeep(p, list)
 	if held == nil && !someStand && (free == nil || !e.Incomplete) {
 		return p.ListingAdvice(list)
 	}
-	quote := func(values []string) string {
-		return view.OneLine(strings.Join(seq.Abridge(seq.Unique(values), maxQuoted), ", "))
-	}
-	advice := p.ListingAdvice(rest)
-	if held != nil {
-		advice = append(advice, p.Text("write.listing-advice-elsewhere", "list", quote(held)))
-	}
+	advice := append(p.ListingAdvice(rest), held...)
 	switch {
 	case len(free) == 0:
 	case e.Incomplete:
@@ -146,4 +135,55 @@ func (e Result) Advice(p *view.Formatter, list []indicators.Listing) []string {
 		advice = append(advice, p.Text("write.listing-advice-only", "list", quote(free)))
 	}
 	return advice
+}
+
+// adviceToKeep names the retracted values that other attacks list. Our own request is no proof of
+// another attack, because it may only repeat what the other party has now taken back.
+func (e Result) adviceToKeep(p *view.Formatter, list []indicators.Listing) (advice []string) {
+	var held []string
+	for _, a := range e.Attacks {
+		var repeated []string
+		for _, l := range list {
+			if !isRetracted(l) {
+				continue
+			}
+			if a.isOurRequest() && l.Owner != string(a.First.Victim) {
+				repeated = append(repeated, a.valuesIn(l)...)
+			} else {
+				held = append(held, a.valuesIn(l)...)
+			}
+		}
+		if repeated != nil {
+			advice = append(advice, p.Text("write.listing-advice-ours", "list", quote(repeated),
+				"command", "hotline send supplement "+a.First.About.ID.Short()+" --wrong ADDRESS"))
+		}
+	}
+	if held != nil {
+		advice = append(advice, p.Text("write.listing-advice-elsewhere", "list", quote(held)))
+	}
+	return advice
+}
+
+// isOurRequest reports whether the attack began with a request that we made as its victim.
+func (a Attack) isOurRequest() bool {
+	x := &a.First
+	return x.Began != nil && x.Began.Kind == hotline.KindInquiry && x.About != nil && !x.PassedOn &&
+		!slices.Contains(a.Parties, x.Victim)
+}
+
+// valuesIn returns those of the attack's values that a listing covers.
+func (a Attack) valuesIn(l indicators.Listing) (values []string) {
+	for _, b := range blocksOf(blamedBy(l)) {
+		for _, other := range blocksOf(a.Values...) {
+			if b.covers(other) {
+				values = append(values, other.text)
+			}
+		}
+	}
+	return values
+}
+
+func quote(values []string) string {
+	const maxQuoted = 10
+	return view.OneLine(strings.Join(seq.Abridge(seq.Unique(values), maxQuoted), ", "))
 }

@@ -47,8 +47,8 @@ func ListingText(l *indicators.Listing) string {
 	return strings.TrimPrefix(l.Row.String(), "observed ")
 }
 
-// ListingAdvice says what to do about the blocks for addresses that are no longer listed or
-// retracted.
+// ListingAdvice says what to do about the blocks for addresses that are no longer listed,
+// retracted, or both a source and a target.
 func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 	for _, state := range []indicators.ListingState{indicators.NoLongerListed, indicators.Retracted} {
 		if slices.ContainsFunc(list, func(l indicators.Listing) bool { return l.State == state && l.RetractedBy == "" }) {
@@ -66,7 +66,27 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 		advice = append(advice, p.Text(text, "party", same[0].RetractedBy,
 			"list", strings.Join(seq.Abridge(values, maxAdvised), "; "), "other", same[0].Report.Party))
 	}
+	if both := atBothEnds(list); both != nil {
+		advice = append(advice, p.Text("write.listing-advice-both-ends",
+			"list", strings.Join(seq.Abridge(both, maxAdvised), ", ")))
+	}
 	return advice
+}
+
+// atBothEnds returns the addresses that are a source and a target in rows that are not retracted.
+func atBothEnds(list []indicators.Listing) (both []string) {
+	targets := map[string]bool{}
+	for _, l := range list {
+		if l.State != indicators.Retracted && l.Row.Target != "" {
+			targets[l.Row.Target] = true
+		}
+	}
+	for _, l := range list {
+		if l.State != indicators.Retracted && targets[l.Row.Source] && !slices.Contains(both, l.Row.Source) {
+			both = append(both, l.Row.Source)
+		}
+	}
+	return both
 }
 
 // These limit the values that one piece of advice quotes.

@@ -47,9 +47,12 @@ func addressesJSON(list []indicators.Listing) (result []map[string]any) {
 	return result
 }
 
+func isRetracted(l indicators.Listing) bool { return l.State == indicators.Retracted }
+
 // writeAddresses prints the addresses of a case, unless the statement above has said it all.
 func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing, others elsewhere.Result) {
-	if len(others.Attacks) > 0 || slices.ContainsFunc(list, func(l indicators.Listing) bool {
+	doubtful := !slices.ContainsFunc(list, isRetracted) && len(p.Formatter().ListingAdvice(list)) > 0
+	if doubtful || len(others.Attacks) > 0 || slices.ContainsFunc(list, func(l indicators.Listing) bool {
 		return l.Report.ID != shown.String() || l.State == indicators.NoLongerListed || l.RetractedBy != ""
 	}) {
 		fmt.Fprintln(p)
@@ -67,7 +70,7 @@ func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listi
 // fetchElsewhere returns the other open attacks that list a value of a statement's case. Reading
 // them all is slow, so it does that only where the officer would be advised to unblock something.
 func fetchElsewhere(ctx context.Context, s *cli.Session, st *hotline.Statement, list []indicators.Listing) elsewhere.Result {
-	if !slices.ContainsFunc(list, func(l indicators.Listing) bool { return l.State == indicators.Retracted }) {
+	if !slices.ContainsFunc(list, isRetracted) {
 		return elsewhere.Result{}
 	}
 	status, err := s.Reader().StatusWithAllDuties(ctx)
@@ -87,6 +90,8 @@ func writeCaseExport(ctx context.Context, s *cli.Session, st *hotline.Statement,
 	if err != nil {
 		return err
 	}
+	p, standing := s.NewPrinter(s.Err), slices.DeleteFunc(fetchAddresses(ctx, s, st), isRetracted)
+	cli.WriteWrappedText(p, p.Formatter().ListingAdvice(standing)...)
 	data, err := s.Reader().ExportCase(ctx, *in, format)
 	if err == nil {
 		_, err = s.Out.Write(data)

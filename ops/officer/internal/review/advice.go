@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/draft"
@@ -102,15 +103,19 @@ func (x *adviser) addWrongAct() {
 }
 
 // addNotBlocked names the indicators that the reader's exports keep from blocking, because they
-// cover a victim.
+// cover a victim, and the sources that may be victims.
 func (x *adviser) addNotBlocked() {
 	if view.IncidentFactsOf(x.Body) == nil {
 		return
 	}
-	var list []string
+	var list, advice []string
 	for _, part := range compose.SplitByAddressees(x.Message) {
 		report := history.ReportOf(&hotline.Statement{Header: x.Header}, part.Body)
 		list = append(list, report.IndicatorsCoveringVictims()...)
+		advice = append(advice, x.format.ListingAdvice(indicators.Listings([]indicators.Report{*report}))...)
+	}
+	for _, text := range seq.Unique(advice) {
+		x.add(BothEnds, text)
 	}
 	if list != nil {
 		x.say(NotBlocked, "write.check-not-blocked", "list", quoteSome(seq.Unique(list)))

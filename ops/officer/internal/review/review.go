@@ -62,6 +62,7 @@ const (
 	SourcesMissing Code = "sources-missing"
 	HitMarking     Code = "hit-marking"
 	OnlyText       Code = "only-text"
+	BothEnds       Code = "both-ends"
 	SealedWord     Code = "sealed-word"
 	Targets        Code = "targets"
 	Marking        Code = "marking"
@@ -71,7 +72,7 @@ const (
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
-	LeftOut, Input, SealedWord}
+	BothEnds, LeftOut, Input, SealedWord}
 
 // Caution is one thing that a signer must read.
 type Caution struct {
