@@ -2,18 +2,15 @@ package console
 
 import (
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/casefile"
@@ -53,7 +50,7 @@ func TestReadersOfACaseAgree(t *testing.T) {
 			for i := range casesPerSeed {
 				cases = append(cases, g.playCase(fmt.Sprint("Worm", i)))
 			}
-			all := overviews{audit: g.audit()}
+			all := overviews{audit: auditExport(t, b.Group.Ask(&desk.Request{Export: &desk.ExportRequest{}}))}
 			var err error
 			all.status, err = g.operator.Reader().StatusWithAllDuties(t.Context())
 			b.must(err)
@@ -68,22 +65,6 @@ func TestReadersOfACaseAgree(t *testing.T) {
 type overviews struct {
 	status *desk.StatusView
 	audit  *audit.Report
-}
-
-func (g *caseGame) audit() *audit.Report {
-	log, err := tlog.Open(filepath.Join(g.TempDir(), "log"))
-	g.must(err)
-	defer log.Close()
-	replies := g.Group.Ask(&desk.Request{Export: &desk.ExportRequest{}})
-	for _, r := range replies {
-		g.must(log.Append(r.Export.Entries...))
-	}
-	dir, last := filepath.Join(g.TempDir(), "export"), replies[len(replies)-1].Export
-	g.must(audit.WriteFull(dir, log, last.Checkpoint, last.Cosigned))
-	r, err := audit.Replay(g.Context(), []string{dir}, audit.Options{TempDir: g.TempDir()})
-	g.must(err)
-	g.Cleanup(func() { g.must(r.Close()) })
-	return r
 }
 
 func (c *playedCase) want(what string, got, want any) {
@@ -189,12 +170,8 @@ func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
 	}
 	reports, err := c.operator.Reader().CaseReports(ctx, c.id)
 	c.must(err)
-	export := func(format string) []byte {
-		data, err := indicators.WriteCase(format, c.id.Key(), reports)
-		c.must(err)
-		return data
-	}
-	detected, table := c.detectedBy(export(indicators.STIX), export(indicators.MISP)), export(indicators.CSV)
+	table, err := indicators.WriteCase(indicators.CSV, c.id.Key(), reports)
+	c.must(err)
 	states := map[string]indicators.ListingState{}
 	for _, l := range page.Addresses {
 		states[l.Indicator] = l.State
@@ -204,7 +181,7 @@ func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
 		c.want(a+" holds on the desk", states[a] != indicators.Retracted, holds[a])
 		c.want(a+" is the same in CSV", regexp.MustCompile(a+",.*,"+string(states[a])+",").Match(table), true)
 		for _, format := range []string{indicators.STIX, indicators.MISP} {
-			c.want(a+" detects in "+format, strings.Contains(detected[format], a), holds[a])
+			c.want(a+" detects in "+format, slices.Contains(blockedByExport(c, format, c.id, reports), a), holds[a])
 		}
 	}
 	for _, a := range c.listed() {
@@ -216,36 +193,6 @@ func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
 	for _, a := range c.removed {
 		c.want(a+" was removed, and is listed again", states[a] == indicators.Added, false)
 	}
-}
-
-// detectedBy returns, by format, the patterns and values that a sensor would look for.
-func (g *caseGame) detectedBy(stix, misp []byte) map[string]string {
-	var both struct {
-		Objects []struct {
-			Pattern string
-			Revoked bool
-		}
-		Event struct {
-			Attribute []struct {
-				Value string
-				IDS   bool `json:"to_ids"`
-			}
-		}
-	}
-	g.must(json.Unmarshal(stix, &both))
-	g.must(json.Unmarshal(misp, &both))
-	values := map[string]string{}
-	for _, o := range both.Objects {
-		if !o.Revoked {
-			values[indicators.STIX] += " " + o.Pattern
-		}
-	}
-	for _, a := range both.Event.Attribute {
-		if a.IDS {
-			values[indicators.MISP] += " " + a.Value
-		}
-	}
-	return values
 }
 
 // checkDuties looks for each open duty of the ledger in the case file, on the desk and in the

@@ -20,8 +20,8 @@ import (
 )
 
 // Promise: whichever button an officer presses in a case, with the answers that its form proposes,
-// the laws of package casefile hold at each desk. The buttons come from the pages, so a new one
-// fails this test until it has a row in meanings.
+// the laws of package casefile hold at each desk, and the audit and the exports agree with it. The
+// buttons come from the pages, so a new one fails this test until it has a row in meanings.
 func TestOfferedActsKeepTheLaws(t *testing.T) {
 	long.Test(t, "plays a case for each button")
 	t.Parallel()
@@ -47,6 +47,7 @@ func TestOfferedActsKeepTheLaws(t *testing.T) {
 					s.play(t, func(p *play) {
 						p.doAll(plays[name]...)
 						p.checkLaws()
+						p.checkOutputs()
 					})
 				})
 			}
@@ -91,6 +92,7 @@ type play struct {
 	states  []string
 	desks   map[string]*watch
 	cases   map[string]string // the page on which each state works
+	id      hotline.CaseID    // of the first case
 	notes   []*attackNotes
 	hosts   int // how many addresses were made up
 }
@@ -124,6 +126,7 @@ func (p *play) firstAnswers(more ...string) []string {
 }
 
 func (p *play) begun(st *hotline.Statement, a *attackNotes) {
+	p.id, a.opener = *st.InCase(), string(st.Header.From)
 	a.sources = []string{p.lastHost()}
 	p.cases[a.victim], p.cases[a.other] = casePathOf(st), casePathOf(st)
 	p.notes = append(p.notes, a)
@@ -323,6 +326,7 @@ func (p *play) acknowledge() map[string]element {
 // attackNotes is what the players know of the attack between two states.
 type attackNotes struct {
 	victim, other string
+	opener        string // has named the first source
 	further       string // to which other has passed the request on, or ""
 	hearsay       bool   // other is a third state
 	mover         string // who must act; "" after the end
@@ -330,6 +334,7 @@ type attackNotes struct {
 	declined      bool
 	unsure        bool // a retraction may have changed the attack, so the desks need only agree
 	sources       []string
+	wrong         string // the source that its first reporter has taken back
 	requests      []string
 }
 
@@ -423,6 +428,9 @@ func (a *attackNotes) add(d deed) {
 
 func (a *attackNotes) correct(d deed) {
 	a.sources = slices.DeleteFunc(a.sources, func(s string) bool { return s == d.wrong })
+	if d.by == a.opener {
+		a.wrong = d.wrong
+	}
 	if d.by == a.victim {
 		a.sources = append(a.sources, d.host)
 	}
