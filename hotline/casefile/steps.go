@@ -277,14 +277,20 @@ func (q *Request) trail(v *Viewpoint) (received *Request, further []*Request) {
 }
 
 func (q *Request) nextOfAsked(v *Viewpoint) *Step {
-	to := q.Details(hotline.ResultLeadsOn).LeadsTo
+	answered := q // a correction has the answer of what it replaces, until it gets its own
+	for _, x := range q.Versions() {
+		if x.Answer != nil {
+			answered = x
+		}
+	}
+	to := answered.Details(hotline.ResultLeadsOn).LeadsTo
 	switch leadsOn := to != "" && to != q.From && v.Convention.Member(to) != nil && q.Traffic != hotline.TrafficEnded; {
 	case q.Withdrawn():
 		return nil
 	case leadsOn && q.TLP >= hotline.TLPAmber:
-		return newStep(Onward, to, q.Answer, q.Answer)
-	case leadsOn && !q.heardSince(q.Answer):
-		return newStep(AskPermission, q.From, q.Statement, q.Answer)
+		return newStep(Onward, to, answered.Answer, answered.Answer)
+	case leadsOn && !q.heardSince(answered.Answer):
+		return newStep(AskPermission, q.From, q.Statement, answered.Answer)
 	case q.Concluded():
 		return q.lookAgain()
 	}

@@ -2,7 +2,10 @@ package console
 
 import (
 	"context"
+	"net/url"
+	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -155,7 +158,7 @@ func TestEndReachesEveryList(t *testing.T) {
 func TestCorrectionReachesTheTrail(t *testing.T) {
 	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 3, func(xa, xb *watch) {
-		const step = "still lists what we have corrected"
+		const step = "still lists what has been corrected"
 		alert := xa.warn([]string{"XB"}, "observation=192.0.2.90:4000->*:443", "observation=192.0.2.91:4000->*:443")[0]
 		xb.acknowledge(alert)
 		q := xb.send(hotline.KindInquiry, nil, "case="+alert.ID.String(), "to=XA", "request=stop", "question=Stop it.")
@@ -172,6 +175,39 @@ func TestCorrectionReachesTheTrail(t *testing.T) {
 		xa.send(hotline.KindRetract, onward, "reason=mistaken", "text=One address was wrong.")
 		xa.shows("/statement/hotline/"+passOn().ID.String(), "192.0.2.90", "!192.0.2.91")
 		xa.shows("status", "!"+step)
+	})
+}
+
+// Promise: when the victim corrects a request that we have passed on, the buttons of its case retract
+// that copy and nothing else, and then pass the corrected request on.
+func TestVictimsCorrectionReachesTheTrail(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.",
+			"observation=192.0.2.90:4000->*:443", "observation=192.0.2.91:4000->*:443")
+		xa.acknowledge(q)
+		xa.send(hotline.KindReply, q, "outcome=stop=leads-on", "leads-to=XC", "disposition=interim")
+		onward := xa.send(hotline.KindInquiry, nil, "onward="+q.ID.String(), "to=XC", "question=Is it yours?")
+		corrected := xb.send(hotline.KindSupplement, q, "wrong=192.0.2.91", "text=A typing error.")
+		xa.acknowledge(q)
+		xc.send(hotline.KindReply, onward, "outcome=stop=done")
+		if page := xa.open(xa.session().ProposalURL(hotline.KindReply, corrected.ID), nil); page.signButton().Node == nil {
+			xa.Errorf("the result cannot be passed back: %s", page.text())
+		}
+		xa.acknowledge(onward)
+		take := func(step string, typed url.Values) string {
+			page := xa.refreshed().open(casePathOf(q), nil)
+			form := xa.press(page.first("id=step-"+step).first("href=/"), nil)
+			sheet := xa.press(form.reviewButton(), typed)
+			xa.press(sheet.signButton(), nil)
+			time.Sleep(5 * time.Second)
+			return sheet.text()
+		}
+		take("correct-onward", url.Values{"reason": {"mistaken"}, "text": {"One address was wrong."}})
+		xc.shows("status", "!Attacks that go on")
+		if sheet := take("onward", nil); !strings.Contains(sheet, "192.0.2.90") || strings.Contains(sheet, "192.0.2.91") {
+			xa.Errorf("the request is passed on again as: %s", sheet)
+		}
+		xc.shows("status", "Attacks that go on")
 	})
 }
 

@@ -146,20 +146,26 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 			continue
 		}
 		if p.State == view.CaseOpen && a.Form != hotline.KindProgress && slices.Contains(web.ShortForms, a.Form) {
-			p.Reports = append(p.Reports, p.linkToForm(r, a))
+			p.Reports = append(p.Reports, p.linkToForm(r, i, a))
 		} else {
-			p.Further = append(p.Further, p.linkToForm(r, a))
+			p.Further = append(p.Further, p.linkToForm(r, i, a))
 		}
 	}
 }
 
 // linkToForm returns the link to the form of an action.
-func (p *casePage) linkToForm(r *web.Request, a view.CaseAction) web.Link {
+func (p *casePage) linkToForm(r *web.Request, i *session.Session, a view.CaseAction) web.Link {
 	kind := a.Form.String()
 	x := web.Link{ID: "do-" + kind, Path: "/write/" + p.Instrument + "/" + kind + "?about=" + a.About.String(),
 		Label: r.TranslateFormText("does-" + kind)}
 	if slices.Contains(web.ShortForms, a.Form) {
-		x.Path = p.Path + "?write=" + kind + "&about=" + a.About.String()
+		page := p.Path
+		for _, f := range p.Trail { // a short form knows only the statements of its own case
+			if f.Find(a.About) != nil {
+				page = i.CaseURL(f.ID)
+			}
+		}
+		x.Path = page + "?write=" + kind + "&about=" + a.About.String()
 	}
 	if a.Do == string(casefile.Correct) {
 		x.Path += "&change=correct"
@@ -207,7 +213,7 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 		x.Button = web.Link{Path: "/release/" + i.Name + "/" + a.About.String(), Label: r.Translate("release")}
 		x.Who = r.Translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 	default:
-		x.Text, x.Button = explainSuggestedForm(r, &a), p.linkToForm(r, a)
+		x.Text, x.Button = explainSuggestedForm(r, &a), p.linkToForm(r, i, a)
 		x.Button.Label, x.Word = r.Translate("step-write"), passedWords[casefile.Action(a.Do)]
 		for _, f := range append([]*casefile.File{p.File}, p.Trail...) {
 			if f.ID.ID == a.About {

@@ -62,9 +62,11 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	if !slices.Contains(web.ShortForms, kind) || len(subjects) == 0 || !i.MaySignKind(kind) {
 		return nil, nil
 	}
-	chosen := max(0, slices.IndexFunc(subjects, func(e *view.Entry) bool {
-		return e.ID.String() == r.FormValue("about")
-	}))
+	chosen := slices.IndexFunc(subjects, func(e *view.Entry) bool { return e.ID.String() == r.FormValue("about") })
+	if chosen < 0 && kind == hotline.KindRetract && r.FormValue("about") != "" {
+		return nil, nil // an old link must not retract another statement
+	}
+	chosen = max(0, chosen)
 	about := subjects[chosen]
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
 		Title: codebook.Sentence(r.KindName(kind))}

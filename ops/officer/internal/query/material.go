@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -197,10 +198,12 @@ func (s *Gatherer) addReferences(ctx context.Context, from *history.Material, r 
 }
 
 // addOnward fetches the received inquiry, if any, that a form forwards. That is id, or else the one
-// to which our reply, the form's subject, gave the result "leads on".
+// to which our reply, the form's subject, gave the result "leads on", as its author has corrected it.
 func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id string) (err error) {
-	if e := from.Subject; id == "" && e != nil && e.Statement.Header.From == s.Party() &&
-		form.HasOutcomeWithResult(e.Statement.Header.Outcomes, hotline.ResultLeadsOn) {
+	e := from.Subject
+	followsReply := id == "" && e != nil && e.Statement.Header.From == s.Party() &&
+		form.HasOutcomeWithResult(e.Statement.Header.Outcomes, hotline.ResultLeadsOn)
+	if followsReply {
 		id = e.Statement.Header.Re.String()
 	}
 	if id == "" {
@@ -210,24 +213,38 @@ func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id str
 		return err
 	}
 	q, err := s.ReadInquiry(ctx, from.Onward.ID)
-	if err == nil {
-		from.Earlier, from.LeadsTo = q.Case, q.Progress()[0].LeadsTo
+	if err != nil {
+		return err
+	}
+	from.Earlier, from.LeadsTo = q.Case, q.Progress()[0].LeadsTo
+	if current := q.Case.File.Current(q.Case.File.Find(q.ID)); followsReply && current != nil && current.ID != q.ID {
+		from.Onward, err = s.readInquiryToForward(ctx, current.ID.String())
 	}
 	return err
 }
 
 // resultToPassBack returns the reply to a received inquiry that passes a further party's result
-// back, or nil if that is not the next step or a statement on the way cannot be read.
-func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (r *view.ReplyState, err error) {
-	var step *casefile.Step
+// back, or nil if that is none of our steps or a statement on the way cannot be read.
+func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (*view.ReplyState, error) {
+	var forwarded *Inquiry
 	received, err := s.ReadInquiry(ctx, id)
 	if err == nil {
-		step, r, err = s.NextStep(ctx, received)
+		forwarded, err = readForwarded(ctx, s.Log, received)
 	}
-	if failure.IsSingleStatementError(err) || r != nil && step.Do != casefile.PassBack {
+	if failure.IsSingleStatementError(err) {
 		return nil, nil
+	} else if err != nil {
+		return nil, err
 	}
-	return r, err
+	v := profile.Viewpoint(&s.Profile)
+	v.Linked = []*casefile.File{forwarded.Case.File}
+	for _, step := range received.Case.File.AllSteps(v) {
+		if step.Do == casefile.PassBack && step.Form == hotline.KindReply && step.About.ID == id {
+			reply := history.PassBack(&received.Progress()[0], forwarded.Progress())
+			return &reply, nil
+		}
+	}
+	return nil, nil
 }
 
 // LinkedHistories returns the cases that an inquiry ties to c. What cannot be read is marked

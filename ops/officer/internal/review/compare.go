@@ -139,7 +139,7 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 	}
 	for _, c := range k.Trail()[1:] {
 		onward := c.Find(c.ID.ID)
-		if c.Origin() == nil || *c.Origin() != *h.Re || onward.Statement == nil || c.Retracted(onward) {
+		if c.Origin() == nil || !isVersionOf(k.Case, *c.Origin(), *h.Re) || onward.Statement == nil || c.Retracted(onward) {
 			continue
 		}
 		for _, theirs := range c.Progress(onward.Statement) {
@@ -158,4 +158,10 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 		}
 	}
 	return list
+}
+
+// isVersionOf reports whether two ids are equal, or name one statement before and after a correction.
+func isVersionOf(c *history.Case, a, b hotline.ID) bool {
+	current := c.File.Current(c.File.Find(a))
+	return a == b || current != nil && current == c.File.Current(c.File.Find(b))
 }
