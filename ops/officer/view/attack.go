@@ -20,7 +20,7 @@ type Attack struct {
 	First   casefile.Attack
 	Victims []hotline.Party
 	// Cases holds ID, the cases in which we pass the request on, and those in which Reporters have
-	// told us of the same addresses.
+	// told us of the same addresses, or another state has disowned them.
 	Cases     []hotline.CaseID
 	Reporters []hotline.Party
 	// Further holds the attacks as they stand with the states whose answers we must pass back.
@@ -34,8 +34,8 @@ type Attack struct {
 	Steps  []casefile.Step // those without a deadline, and passing an answer back
 	Calm   bool            // we have done our part, and the asker has not objected
 	Count  int             // always 1; kept for programs written when a row could stand for several attacks
-	// Untold holds the cases of the Reporters whom we have still to tell of the end, and
-	// Commands the command lines that do so. The node has no task for that.
+	// Untold holds those of Cases whose state we have still to tell of the end, and
+	// Commands the command lines that do so where the node has no task for it.
 	Untold   []hotline.CaseID
 	Commands []string
 	// Listings works out the addresses of the case on demand. It is no function, because desks compare

@@ -1,7 +1,10 @@
 package write
 
 import (
+	"slices"
+
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -33,6 +36,7 @@ func submitForm(r *request) (*web.Response, error) {
 	}
 	m, err := i.Composer().Fill(r.Context(), f, u.About, r.withLanguage(f.Kind, u.Answers))
 	if err == nil {
+		r.joinEarlierRequest(i, m, u.About)
 		var v *web.Response
 		if v, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m),
 			func() { r.deleteForm(u) }); err == nil {
@@ -40,6 +44,27 @@ func submitForm(r *request) (*web.Response, error) {
 		}
 	}
 	return r.renderForm(i, f, u, officer.Explain(err))
+}
+
+// joinEarlierRequest puts a request that was made from a third state's report into the case in
+// which we already ask its addressee to stop one of the sources. In a second case, the answer to
+// the first request would stay on the lists of both states, and in the audit.
+func (r *request) joinEarlierRequest(i *session.Session, m *officer.Message, about string) {
+	if about == "" || m.Case != nil || m.Re != nil || m.Hit != nil || len(m.To) != 1 ||
+		!slices.Contains(m.Requests, hotline.RequestStop) {
+		return
+	}
+	if _, st, _, _ := i.Reader().Read(r.Context(), about); st == nil || st.Header.Kind != hotline.KindThirdPartyReport {
+		return
+	}
+	listed := casefile.Listed(m.Body)
+	for _, row := range i.CurrentStatus().Attacks {
+		if a := &row.First; a.GoesOn() && a.Stop != nil && !a.PassedOn && a.Other == m.To[0] && row.Status == m.Status &&
+			slices.ContainsFunc(a.Sources(), func(s string) bool { return slices.Contains(listed, s) }) {
+			m.Case = &row.ID
+			return
+		}
+	}
 }
 
 // handleHandover prepares the handover of the desk. The other officer signs the same text.

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -26,10 +27,15 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 		}
 	}
 	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsOfOrigin(rows, x, v.Self) })
-	for n := range rows {
-		askToTellReporter(&rows[n], rowsThatTakeUp(rows, &rows[n]))
+	for _, standFor := range []func(*view.Attack) []*view.Attack{
+		func(x *view.Attack) []*view.Attack { return rowsAskedInstead(rows, x, v.Self) },
+		func(x *view.Attack) []*view.Attack { return rowsThatTakeUp(rows, x) },
+	} {
+		for n := range rows {
+			askToTellOfEnd(&rows[n], standFor(&rows[n]))
+		}
+		rows = joinRows(rows, standFor)
 	}
-	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsThatTakeUp(rows, x) })
 	for n := range rows {
 		if a := &rows[n]; !a.First.GoesOn() && (a.Untold != nil || hasStep(a, casefile.RelayEnd)) {
 			a.Movers, a.Move = []hotline.Party{v.Self}, view.CaseAction{Do: string(casefile.MoveTell)}
@@ -140,10 +146,10 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 			if x.First.PassedOn && hasStep(into, casefile.PassBack) {
 				into.Further = append(into.Further, x.First)
 			}
+			if !x.First.PassedOn && view.TitleOf(into.Body) == "" && view.TitleOf(x.Body) != "" {
+				into.Header, into.Body = x.Header, x.Body // our request must not send that title on
+			}
 			if x.First.Report != nil {
-				if view.TitleOf(into.Body) == "" && view.TitleOf(x.Body) != "" {
-					into.Header, into.Body = x.Header, x.Body // our request must not send that title on
-				}
 				into.Reporters = history.SortedParties(append(into.Reporters, x.First.Other))
 			}
 		}
@@ -175,9 +181,36 @@ func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*vie
 	return nil
 }
 
-// askToTellReporter adds a step to the last of our requests that stand for a third state's report,
-// once we have seen them all end. Until we tell that state, the attack stays on its lists.
-func askToTellReporter(report *view.Attack, requests []*view.Attack) {
+// rowsAskedInstead returns the row of our newest request for all the sources that a state
+// has disowned in x. What we have told that state since keeps x a row of its own.
+func rowsAskedInstead(rows []view.Attack, x *view.Attack, self hotline.Party) (newest []*view.Attack) {
+	old, sources := &x.First, x.First.Sources()
+	if old.Victim != self || old.Stop == nil || old.PassedOn || len(sources) == 0 ||
+		old.GoesOn() && old.Answer != casefile.NotOurs {
+		return nil
+	}
+	result, since := old.Stop.Result(hotline.RequestStop)
+	if result != hotline.ResultNotOurs {
+		return nil
+	}
+	for n := range rows {
+		switch a := &rows[n].First; {
+		case a.Stop == nil || a.PassedOn || a.Victim != old.Victim || rows[n].Status != x.Status:
+		case rows[n].ID == x.ID || a.Stop.Index < since.Index:
+		case old.GoesOn() && a.Stop.Index < old.Last.Index:
+		case !old.GoesOn() && a.Stop.Index > old.Last.Index: // a later attack
+		case !a.GoesOn() && a.Traffic != casefile.Ended:
+		case old.LifeAtRisk != nil && a.LifeAtRisk == nil:
+		case len(seq.Without(sources, a.Sources()...)) == 0:
+			newest, since = []*view.Attack{&rows[n]}, a.Stop.Statement
+		}
+	}
+	return newest
+}
+
+// askToTellOfEnd adds a step to the last of our requests that stand for an earlier row, once we
+// have seen them all end. Until we tell the state of that row, the attack stays on its lists.
+func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
 	var last *view.Attack
 	for _, x := range requests {
 		if x.First.GoesOn() {
@@ -187,12 +220,16 @@ func askToTellReporter(report *view.Attack, requests []*view.Attack) {
 			last = x
 		}
 	}
-	if last == nil || !report.First.GoesOn() {
+	if last == nil || !earlier.First.GoesOn() {
 		return
 	}
-	step := casefile.Step{Do: casefile.Confirm, Party: report.First.Other, Form: hotline.KindInformation,
-		About: report.First.Report, Since: last.First.Last.Time}
-	last.Steps, last.Untold = append(last.Steps, step), append(last.Untold, report.ID)
+	last.Untold = append(last.Untold, earlier.ID)
+	if earlier.First.Stop != nil && (hasStep(earlier, casefile.Confirm) || hasStep(earlier, casefile.ConfirmEnd)) {
+		return // joinRows brings that step along
+	}
+	step := casefile.Step{Do: casefile.Confirm, Party: earlier.First.Other, Form: hotline.KindInformation,
+		About: cmp.Or(earlier.First.Report, earlier.First.About), Since: last.First.Last.Time}
+	last.Steps = append(last.Steps, step)
 	last.Commands = append(last.Commands, history.Command(&step))
 }
 

@@ -106,7 +106,7 @@ func (f *CaseFile) isOver(v casefile.Viewpoint) bool {
 }
 
 // readWithRelatives returns the histories of some cases, of those whose requests they pass on, and
-// of our requests that may take up a third state's report in them.
+// of our requests that may take up a third state's report, or a disowned attack, in them.
 func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotline.CaseID) ([]*history.Case, error) {
 	read, err := s.readUnlessKept(ctx, index, ids)
 	if err != nil {
@@ -139,13 +139,19 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 }
 
 // requestsSinceReports returns the first cases that we have opened with an inquiry since a third
-// state reported an attack on us. Such a case is no longer live once we have confirmed the end.
+// state reported an attack on us, or an asked state disowned one. Such a case is no longer live
+// once we have confirmed the end.
 func (s *Reader) requestsSinceReports(ctx context.Context, read []*history.Case) (ids []hotline.CaseID, err error) {
 	var reported []hotline.Time
 	for _, c := range read {
 		for _, x := range c.File.Standing(hotline.KindThirdPartyReport) {
 			if x.From != s.Party() {
 				reported = append(reported, x.Time)
+			}
+		}
+		for _, a := range c.File.Attacks() {
+			if a.Victim == s.Party() && a.Answer == casefile.NotOurs && !a.PassedOn {
+				reported = append(reported, a.Reply.Time)
 			}
 		}
 	}

@@ -99,8 +99,17 @@ func KnownOf(m *Message) *history.Known {
 	return m.known
 }
 
-// SetCase gives a message the history of its case, and forgets what else was known.
-func SetCase(m *Message, c *history.Case) { m.known = &history.Known{Case: c} }
+// SetCase gives a message the history of its case, and forgets what else was known, except
+// the cases from which it may have copied values: their labels still bind it.
+func SetCase(m *Message, c *history.Case) {
+	known := &history.Known{Case: c}
+	if m.known != nil {
+		for _, from := range m.known.Trail()[1:] {
+			known.LinkTrail(from)
+		}
+	}
+	m.known = known
+}
 
 // QuotedLabel returns the label of the text that the desk proposed for a message, or zero.
 func QuotedLabel(m *Message) hotline.TLP { return m.quoted }
