@@ -347,7 +347,7 @@ func (p *page) reportedState(f *casefile.File, word *casefile.Statement) string 
 		return p.Fact("state", int(code))
 	}
 	var list []string
-	each := newestTo(f, p.report.Party, state)
+	each := newestTo(f, p.report.Party, unlessRepeated(f, state))
 	for _, t := range each {
 		key := codebook.Key("report.now-state")
 		if word != nil && t.Signed() < word.Signed() {
@@ -358,6 +358,24 @@ func (p *page) reportedState(f *casefile.File, word *casefile.Statement) string 
 		}
 	}
 	return sentences(list...)
+}
+
+// unlessRepeated returns fact, but with "" for a correction that only repeats what its readers were
+// last told. Its time is that of the corrected address, and says nothing of the event.
+func unlessRepeated(f *casefile.File, fact func(*casefile.Statement) string) func(*casefile.Statement) string {
+	said, last := map[*casefile.Statement]string{}, map[[2]hotline.Party]string{}
+	for _, a := range f.Acts() {
+		what := fact(a.Statement)
+		if !casefile.IsReport(a.Kind) || !a.Stands || what == "" {
+			continue
+		}
+		for _, to := range a.To {
+			if pair := [2]hotline.Party{a.From, to}; a.Correction == nil || last[pair] != what {
+				said[a.Statement], last[pair] = what, what
+			}
+		}
+	}
+	return func(x *casefile.Statement) string { return said[x] }
 }
 
 // passedOn names the states to which we have passed on a request of the case, with their answer.

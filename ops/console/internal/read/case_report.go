@@ -100,11 +100,12 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
 	f.addAddressChanges(r, g, change, stored)
+	seesTraffic := func(p hotline.Party) bool { return c.File.Between(p, about.Header.From).Traffic == casefile.Seen }
 	for _, name := range []string{schema.State, schema.Reason, schema.Releaser} {
 		for _, q := range g.Questions {
 			f.Required = f.Required || q.Name == schema.Text && q.Must
 			if q.Name == name && (q.Must || name == schema.State) {
-				if name == schema.State && kind == hotline.KindFinal {
+				if name == schema.State && kind == hotline.KindFinal && !slices.ContainsFunc(g.Message.To, seesTraffic) {
 					q.Usual = []string{"ended"}
 				}
 				answer := cmp.Or(stored.Text(name), cmp.Or(q.Usual...))

@@ -3,10 +3,12 @@ package guide
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/compose"
@@ -41,6 +43,9 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	if f := view.FactsOf(subject); f != nil {
 		maps.Copy(a, form.AnswersFromFacts(f))
 	}
+	if form.IsFollowUp(g.Kind) && a.Text(schema.State) == "ended" && slices.ContainsFunc(m.To, s.seesTraffic) {
+		a[schema.State] = []string{"ongoing"} // to repeat our last report would contradict the victim
+	}
 	if g.Kind == hotline.KindFinal {
 		adjustFinalReportDefaults(a, answers)
 		if g.Subject != nil && s.From.Case.File.IsOver(g.Subject.ID) {
@@ -67,6 +72,10 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	}
 	s.dropRestrictedCodes(a, readers)
 	return a
+}
+
+func (s *Asker) seesTraffic(victim hotline.Party) bool {
+	return s.From.Case.File.Between(victim, s.Party()).Traffic == casefile.Seen
 }
 
 // proposedPrecedence makes whatever asks for action as urgent as the attack, and a reply as urgent

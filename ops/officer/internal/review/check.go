@@ -31,6 +31,7 @@ type Check struct {
 	missing   []compose.Withholding // withheld, as far as a releaser can tell
 	refusal   error                 // why a draft cannot be released
 	relisted  []string              // values that we have taken back as wrong
+	news      []news                // from victims, since a draft was written
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -69,6 +70,9 @@ func (c *Check) addTo(all *cautions) {
 	}
 	if c.refusal != nil {
 		all.addFailure(NotReleasable, c.refusal)
+	}
+	for _, n := range c.news {
+		all.addNews(n)
 	}
 	for _, id := range c.waiting {
 		all.say(DraftWaits, "write.check-waiting", "id", id.Short())
@@ -228,7 +232,8 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 	if err := s.VerifyCorrection(m, d); err != nil {
 		return nil, err
 	}
-	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m)}
+	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m),
+		news: newsSince(known.Case.File, d)}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if !draft.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)

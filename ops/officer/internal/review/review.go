@@ -49,6 +49,7 @@ const (
 	Retracts       Code = "retracts"
 	WrongElsewhere Code = "wrong-elsewhere"
 	Relisted       Code = "relisted"
+	VictimNews     Code = "victim-news"
 	DraftWaits     Code = "draft-waits"
 	Unchecked      Code = "unchecked"
 	Unassessed     Code = "unassessed"

@@ -1,0 +1,74 @@
+package console
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// Promise: the releaser of "We stopped it" learns what the victim has said since it was written,
+// and nothing that its author knew.
+func TestReleaserLearnsTheVictimsNews(t *testing.T) {
+	for act, want := range map[string]struct{ source, continues bool }{
+		"XB add=continues": {true, true},
+		"XB correct":       {source: true},
+		"XB say-continues": {continues: true},
+		"XB say-stopped":   {},
+	} {
+		t.Run(act, func(t *testing.T) {
+			after(t, (*play).ask, []string{"XB add=continues"}, func(p *play) {
+				known, releaser := p.lastHost(), openIdleConsole(p.T, p.network, 0, "R1")
+				draft := p.desks["XA"].send(hotline.KindReply, p.newest("XA", hotline.KindInquiry).Statement,
+					"outcome=stop=done", "releaser=XA-R1")
+				path := "/release/hotline/" + draft.ID.String()
+				if page := releaser.open(path, nil); page.signButton().Node == nil || page.all("data-code=victim-news") != nil {
+					p.Fatalf("before any news: %s", page.text())
+				}
+				if act == "XB correct" { // do would look for the form of a reply, which the draft hides
+					p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement,
+						"wrong=198.51.100.101", "observation="+p.freshRow())
+				} else {
+					p.do(act)
+				}
+				got := releaser.open(path, nil).first("data-code=victim-news").text()
+				if strings.Contains(got, p.lastHost()) != want.source || strings.Contains(got, known) ||
+					strings.Contains(got, "continues") != want.continues ||
+					strings.Contains(got, "withdraw") != (want.source || want.continues) {
+					p.Errorf("the caution is %q, want %+v", got, want)
+				}
+			})
+		})
+	}
+}
+
+// Promise: no form proposes "ended" to a victim that sees the traffic. A script's correction keeps
+// the state, but the printed case does not take that for a new end.
+func TestRelapseIsNotReportedAsEnded(t *testing.T) {
+	after(t, (*play).warn, nil, func(p *play) {
+		xa, alert := p.desks["XA"], p.newest("XB", hotline.KindAlert).Statement
+		proposes := func(kind, want string) {
+			p.Helper()
+			about := "about=" + alert.ID.String()
+			for _, path := range []string{p.cases["XA"] + "?write=" + kind + "&" + about, "/write/hotline/" + kind + "?" + about} {
+				if got := xa.open(path, nil).reviewButton().form().answers().Get("state"); got != want {
+					p.Errorf("%s proposes %q, want %q", path, got, want)
+				}
+			}
+		}
+		p.do("XB ended")
+		xa.send(hotline.KindFinal, alert, "state=ended", "text=Over.")
+		p.acknowledge()
+		proposes("supplement", "ended")
+		p.do("XB say-continues")
+		proposes("supplement", "ongoing")
+		proposes("progress", "ongoing")
+		proposes("final", "")
+
+		time.Sleep(time.Minute)
+		xa.send(hotline.KindSupplement, alert, "wrong=worm.example", "text=A typo.")
+		p.desks["XB"].shows("/print/hotline/"+alert.InCase().Key(), "XA had reported the event as ended",
+			"!XA reported the event as")
+	})
+}
