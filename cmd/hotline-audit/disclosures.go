@@ -80,16 +80,22 @@ func checkDisclosure(name string) error {
 	return err
 }
 
-// dropOptional leaves out the files that nobody has asked for. A dossier goes to outsiders, and
-// people rename or hide a file to keep it back.
-func (d *disclosures) dropOptional() {
+// dropKeptBack leaves out the files of a folder that are hidden, or have something after ".json". A
+// dossier goes to outsiders, and people rename a file like that to keep it back.
+func (d *disclosures) dropKeptBack() {
+	var taken []string
 	asked := d.files[d.unasked:]
 	for _, name := range d.files[:d.unasked] {
-		if !slices.Contains(asked, name) {
-			d.skipped = append(d.skipped, name+": hidden, or not named *.json; to disclose it, give it with a --disclose of its own")
+		base := strings.ToLower(filepath.Base(name))
+		_, suffix, _ := strings.Cut(base, ".json")
+		switch {
+		case suffix == "" && !strings.HasPrefix(base, "."):
+			taken = append(taken, name)
+		case !slices.Contains(asked, name):
+			d.skipped = append(d.skipped, name+": hidden or renamed; to disclose it, give it with a --disclose of its own")
 		}
 	}
-	d.files, d.unasked = asked, 0
+	d.files, d.unasked = append(taken, asked...), len(taken)
 }
 
 // skip implements audit.Options.SkipDisclosure.

@@ -14,8 +14,8 @@ import (
 )
 
 // Promise: --disclose reads each disclosed body in a folder, whatever its name, and names all that
-// it skips. Only a file that is called .json, or is given by name, can make it refuse, or gets
-// into a dossier.
+// it skips. Only a file that is called .json, or is given by name, can make it refuse. A dossier
+// takes none that was hidden or renamed.
 func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 	var id string
 	files := map[string][]byte{"notes.txt": []byte("For the auditor.")}
@@ -59,19 +59,25 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 	if readFolder("report", "--html", "-") != byName {
 		t.Error("the folder gives another report than its file")
 	}
+	var sum audit.Dossier
+	if err := json.Unmarshal([]byte(readFolder("dossier", id, "--out", "d", "--json")), &sum); err != nil || sum.Disclosed != 1 {
+		t.Errorf("%+v, %v", sum, err)
+	}
+	if err := os.Remove(filepath.Join("given", "body.txt")); err != nil {
+		t.Fatal(err)
+	}
 	for _, name := range []string{"Q.json.off", ".R.json"} {
 		if err := os.WriteFile(filepath.Join("given", name), files["body.txt"], 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for want, more := range [][]string{{"--out", "none"}, {"--out", "one", "--disclose", filepath.Join("given", "body.txt")}} {
+	for want, more := range [][]string{{"--out", "none"}, {"--out", "one", "--disclose", filepath.Join("given", "Q.json.off")}} {
 		var sum audit.Dossier
 		_, stdout, stderr := runCommand(append([]string{"dossier", id, dir, "--json", "--disclose", "given"}, more...)...)
 		if err := json.Unmarshal([]byte(stdout), &sum); err != nil || sum.Disclosed != want {
 			t.Errorf("%v: %d bodies are disclosed: %v", more, sum.Disclosed, err)
 		}
-		if !strings.Contains(stderr, "Q.json.off") || !strings.Contains(stderr, ".R.json") ||
-			strings.Contains(stderr, "body.txt") != (want == 0) {
+		if !strings.Contains(stderr, ".R.json") || strings.Contains(stderr, "Q.json.off") != (want == 0) {
 			t.Errorf("%v names other files than it leaves out: %s", more, stderr)
 		}
 	}

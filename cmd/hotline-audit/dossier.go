@@ -135,8 +135,8 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 	if opt.Withhold, err = r.withheldParts(); err != nil {
 		return nil, err
 	}
-	opt.DespiteAddresses = r.despite
-	r.disclosed.dropOptional()
+	opt.DespiteAddresses, opt.SkipDisclosure = r.despite, r.disclosed.skip
+	r.disclosed.dropKeptBack()
 	var sum *audit.Dossier
 	err = r.withExports(cmd, args[1:], func(exports *audit.Gathered) error {
 		defer hideProgress() // before the skipped disclosures are named
