@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
@@ -70,6 +71,12 @@ func (d *atDesk) lookAtCase(id hotline.CaseID) (*caseLook, error) {
 			err = errNothingToDo
 		}
 		return nil, err
+	}
+	// Only a body says that a third state's report has ended. A desk's list has it from the attacks.
+	if slices.ContainsFunc(look.desk.Attacks, func(a casefile.Attack) bool { return a.Report != nil }) {
+		if _, _, err := r.Attacks(d.ctx, index, look.status); err != nil {
+			return nil, err
+		}
 	}
 	for _, row := range d.Profile().ListCases(index, officer.CaseFilter{}, look.status.Duties, 1000).Cases {
 		if row.ID == id {
