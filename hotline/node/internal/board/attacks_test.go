@@ -9,7 +9,7 @@ import (
 // share.
 func TestOnePeerGetsItsShareOfTheCases(t *testing.T) {
 	for cases, want := range map[int]int{maxLiveCases: maxLiveCases, maxLiveCases + 1: maxLiveCasesOfOne} {
-		if got := len(chooseInTurns(slices.Repeat([]liveCase{{peer: "XB"}}, cases))); got != want {
+		if got := len(chooseFairly(slices.Repeat([]liveCase{{peer: "XB"}}, cases))); got != want {
 			t.Errorf("%d of %d cases are shown, want %d", got, cases, want)
 		}
 	}
