@@ -4,8 +4,6 @@ package tty
 import (
 	"io"
 	"os"
-	"os/signal"
-	"syscall"
 
 	"golang.org/x/term"
 )
@@ -26,11 +24,3 @@ func OpenKeyboard() (*os.File, error) { return os.OpenFile(keyboardName, os.O_RD
 
 // OpenScreen opens the output of that terminal.
 func OpenScreen() (*os.File, error) { return os.OpenFile(screenName, os.O_RDWR, 0) }
-
-// brokenPipes is never read: package signal drops what does not fit.
-var brokenPipes = make(chan os.Signal, 1)
-
-// OutliveReader keeps the program running when the reader of its standard output or error ends.
-// Writes then fail with an error. It catches SIGPIPE instead of ignoring it, because child programs
-// would inherit an ignored signal, and their pipelines might never end.
-func OutliveReader() { signal.Notify(brokenPipes, syscall.SIGPIPE) }
