@@ -166,7 +166,8 @@ func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 	otherVerifier(t, r)
 	checkStatements(t, r)
 	checkReading(t, r)
-	if want := []requestCount{{"XA", "XB", "stop", 1, 1}, {"XC", "XA", "stop", 1, 0}}; !slices.Equal(r.Requests.Counts, want) {
+	// The victim's word on the end counts for the request that was passed on, too.
+	if want := []requestCount{{"XA", "XB", "stop", 1, 1}, {"XC", "XA", "stop", 1, 1}}; !slices.Equal(r.Requests.Counts, want) {
 		t.Errorf("the auditor counts %+v, want %+v", r.Requests.Counts, want)
 	}
 	t.Run("abuse report", func(t *testing.T) { checkAbuseReport(t, w, r, "XC") })

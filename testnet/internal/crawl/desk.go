@@ -224,7 +224,11 @@ func (b *browser) acknowledge(id string) {
 	_, st, err := s.Connection().Find(b.c.Context(), id)
 	b.c.must(err)
 	in := s.Settings.Instrument() + "/"
-	for _, path := range []string{"/acknowledge/" + in + st.ID.String(), "/review/" + in + st.InCase().Key()} {
+	one := "/acknowledge/" + in + st.ID.String()
+	if p := b.open(one, url.Values{}); !strings.HasPrefix(p.path, "/sheet/") {
+		b.c.Errorf("a post to %s leads to %s, without showing the words", one, p.path)
+	}
+	for _, path := range []string{one, "/review/" + in + st.InCase().Key()} {
 		b.open(b.open(path, nil).path, url.Values{})
 	}
 }
