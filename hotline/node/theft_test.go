@@ -306,7 +306,7 @@ func tryGroup(t *testing.T, c *diskCopy, socket *quic.Transport, a *party) {
 		group.Request{Keys: &group.Keys{}},
 		group.Request{Addresses: []byte("{}")},
 		group.Request{Carry: &group.Carry{To: "XB"}},
-		group.Request{TakeOver: true},
+		group.Request{TakeOver: true}, group.Request{QuickDisk: true},
 		group.Request{CallBack: true},
 	)
 	for _, to := range a.page.Nodes {
