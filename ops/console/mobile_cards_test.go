@@ -80,6 +80,8 @@ func TestCorrectionIsOneCardOnTheTelephone(t *testing.T) {
 	p.press(p.open(), "acknowledge").Is(http.StatusOK)
 	listed := c.listed()
 	c.correctInOneAct(listed[0], listed[1:])
+	// The desk may know the correction before it has the duty for its last part.
+	m.Console.site.Sessions.Current()[0].Refresh(t.Context())
 	m.Until("/", "Correction from XB")
 
 	read := p.open().Is(http.StatusOK)
