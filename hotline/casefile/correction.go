@@ -122,7 +122,8 @@ func (f *File) restates(x *Statement) bool {
 	return slices.ContainsFunc(f.corrections, func(c *Correction) bool { return slices.Contains(c.Restatements, x) })
 }
 
-// sharesList reports whether x and y add to the same list of one author, which a correction changes.
+// sharesList reports whether x and y add to the same list of one author, which a correction
+// changes.
 func sharesList(x, y *Statement) bool {
 	return x.From == y.From && overlap(x.To, y.To) &&
 		(IsReport(x.Kind) && IsReport(y.Kind) || slices.Contains(SaidAnew, x.Kind) && slices.Contains(SaidAnew, y.Kind))

@@ -280,7 +280,8 @@ func (r *pairReader) readAnswers(q *Request) {
 	}
 }
 
-// insert puts a reply after its request, and after the words and replies that were logged before it.
+// insert puts a reply after its request, and after the words and replies that were logged before
+// it.
 func (r *pairReader) insert(reply event) {
 	for i, e := range slices.Backward(r.events) {
 		isReport := e.From == reply.From && e.Kind != hotline.KindReply

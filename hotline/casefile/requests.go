@@ -110,8 +110,8 @@ func (q *Request) LedOn(r hotline.Request) bool {
 	return slices.ContainsFunc(q.Stating(r, hotline.ResultLeadsOn), q.file.Stands)
 }
 
-// Versions returns the requests that corrections have made into one with q, in the order of signing.
-// The last has replaced the others.
+// Versions returns the requests that corrections have made into one with q, in the order of
+// signing. The last has replaced the others.
 func (q *Request) Versions() (list []*Request) {
 	current := q.file.Current(q.Statement)
 	if !q.file.correcting[current] {

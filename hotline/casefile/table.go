@@ -178,8 +178,8 @@ type History struct {
 	Since hotline.Time
 	// Claim is the newest of ChangeEnded, ChangeRelapse and ChangeContradiction, or zero.
 	Claim Change
-	// LastAnswer is the newest that stands, unless the victim has asked again. A request in place of
-	// a retracted one keeps it.
+	// LastAnswer is the newest that stands, unless the victim has asked again. A request in place
+	// of a retracted one keeps it.
 	LastAnswer Answer
 	// ContinuesWithdrawn is set if the victim last said that the traffic continues, and has then
 	// retracted the request with which that word fell.

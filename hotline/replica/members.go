@@ -203,8 +203,8 @@ func (m *Member) TransferLeadershipTo(ctx context.Context, ids []string) error {
 	if err != nil {
 		return err
 	}
-	// Raft gives the successor only Timing.Election to confirm our last entry, and that answer waits
-	// for our own disk. So a busy leader with a slow disk must first stop writing.
+	// Raft gives the successor only Timing.Election to confirm our last entry, and that answer
+	// waits for our own disk. So a busy leader with a slow disk must first stop writing.
 	m.draining.Add(1)
 	resume := sync.OnceFunc(func() { m.draining.Add(-1) })
 	defer resume()
@@ -237,7 +237,8 @@ func (m *Member) awaitIdleDisk(ctx context.Context) error {
 	return nil
 }
 
-// refusedEntry is the future of an entry that Raft did not get, because a transfer is about to begin.
+// refusedEntry is the future of an entry that Raft did not get, because a transfer is about to
+// begin.
 type refusedEntry struct{}
 
 func (refusedEntry) Error() error  { return raft.ErrNotLeader }

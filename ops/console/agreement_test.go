@@ -29,9 +29,9 @@ var (
 
 const casesPerSeed = 5
 
-// Promise: whatever the parties report, correct, retract, request, confirm and write, show, the case,
-// the report, the exports and the auditor tell the same of its statements and addresses, and none
-// lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000 cases.
+// Promise: whatever the parties report, correct, retract, request, confirm and write, show, the
+// case, the report, the exports and the auditor tell the same of its statements and addresses, and
+// none lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000 cases.
 func TestReadersOfACaseAgree(t *testing.T) {
 	quick.Omit(t, "plays many random cases")
 	t.Parallel()

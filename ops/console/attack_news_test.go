@@ -178,8 +178,8 @@ func TestCorrectionReachesTheTrail(t *testing.T) {
 	})
 }
 
-// Promise: when the victim corrects a request that we have passed on, the buttons of its case retract
-// that copy and nothing else, and then pass the corrected request on.
+// Promise: when the victim corrects a request that we have passed on, the buttons of its case
+// retract that copy and nothing else, and then pass the corrected request on.
 func TestVictimsCorrectionReachesTheTrail(t *testing.T) {
 	playAmongThree(t, func(xa, xb, xc *watch) {
 		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.",

@@ -65,8 +65,8 @@ func TestCorrectedRequestIsOneAct(t *testing.T) {
 	})
 }
 
-// Promise: Add signs the victim's answer as a confirmation where the ledger takes one, and otherwise
-// as the phrase. A script's addition says nothing of the traffic.
+// Promise: Add signs the victim's answer as a confirmation where the ledger takes one, and
+// otherwise as the phrase. A script's addition says nothing of the traffic.
 func TestAdditionSaysWhatTheVictimSees(t *testing.T) {
 	after(t, (*play).ask, []string{"XB add=continues"}, func(p *play) {
 		want := func(confirms, phrase hotline.Confirmation) {
@@ -112,12 +112,14 @@ func TestAddedSourcesArePassedOn(t *testing.T) {
 	})
 }
 
-// Promise: after "not our network" the victim can take all its sources to another state, or ask again.
+// Promise: after "not our network" the victim can take all its sources to another state, or ask
+// again.
 func TestDisownedAttackGoesToAnotherState(t *testing.T) {
 	after(t, (*play).ask, []string{"XB add=continues", "XA reply=not-our-network", "XB ask-other", "XB stop"}, (*play).checkLaws)
 }
 
-// Promise: a third state's title names our row after we have asked the origin, which does not get it.
+// Promise: a third state's title names our row after we have asked the origin, which does not get
+// it.
 func TestReportersTitleStaysWithUs(t *testing.T) {
 	after(t, (*play).report, []string{"XB ask-origin"}, func(p *play) {
 		for state, want := range map[string]bool{"XB": true, "XA": false} {

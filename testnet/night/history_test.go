@@ -72,7 +72,8 @@ func (d *atDesk) lookAtCase(id hotline.CaseID) (*caseLook, error) {
 		}
 		return nil, err
 	}
-	// Only a body says that a third state's report has ended. A desk's list has it from the attacks.
+	// Only a body says that a third state's report has ended. A desk's list has it from the
+	// attacks.
 	if slices.ContainsFunc(look.desk.Attacks, func(a casefile.Attack) bool { return a.Report != nil }) {
 		if _, _, err := r.Attacks(d.ctx, index, look.status); err != nil {
 			return nil, err

@@ -36,8 +36,8 @@ func Parse(text string) (net netip.Prefix, port uint16) {
 	return p.Masked(), 0
 }
 
-// Of returns the address or network that a value stands for, or the zero prefix. It takes what Parse
-// takes, a URL, and MISP's form address|port.
+// Of returns the address or network that a value stands for, or the zero prefix. It takes what
+// Parse takes, a URL, and MISP's form address|port.
 func Of(hostOrURL string) netip.Prefix {
 	hostOrURL, _, _ = strings.Cut(hostOrURL, "|")
 	if net, _ := Parse(hostOrURL); net.IsValid() {

@@ -38,8 +38,8 @@ type Attack struct {
 	// Commands the command lines that do so where the node has no task for it.
 	Untold   []hotline.CaseID
 	Commands []string
-	// Listings works out the addresses of the case on demand. It is no function, because desks compare
-	// rows to find out whether anything has changed.
+	// Listings works out the addresses of the case on demand. It is no function, because desks
+	// compare rows to find out whether anything has changed.
 	Listings interface{ Addresses() []indicators.Listing } `json:"-"`
 }
 

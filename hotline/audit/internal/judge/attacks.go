@@ -25,7 +25,8 @@ type Attack struct {
 
 	// Speaker has given the last word: Victim, or the victim at the beginning of the trail.
 	Speaker hotline.Party
-	// PassedOnTo holds the states to which To has passed the request on, as far as the exports show.
+	// PassedOnTo holds the states to which To has passed the request on, as far as the exports
+	// show.
 	PassedOnTo []hotline.Party
 	GotReply   bool         // one of those has given the same answer as Reply
 	LedOn      hotline.Time // when To said that the trail leads on, or 0

@@ -35,8 +35,8 @@ type RequestState struct {
 	// Continues is set if that says that the traffic continues, and the asker has not ended it
 	// since.
 	Continues bool
-	// DoneBefore is set if the asked party had called a request to stop done before that confirmation,
-	// even if it has retracted that reply since. It is not set after a relapse.
+	// DoneBefore is set if the asked party had called a request to stop done before that
+	// confirmation, even if it has retracted that reply since. It is not set after a relapse.
 	DoneBefore bool
 	// Relapsed is set if the asker had confirmed an end before it said that the traffic continues.
 	Relapsed bool
@@ -46,8 +46,8 @@ type RequestState struct {
 	Received         bool          // the exports show that the asked party got the inquiry
 	LedOn            bool          // see casefile.Request.LedOn
 	Speaker          hotline.Party // who has said Confirms; see Attack
-	// First is the first version of Inquiry, which differs after a correction. Origin is that of the
-	// inquiry which the asker passes on with this one, or zero.
+	// First is the first version of Inquiry, which differs after a correction. Origin is that of
+	// the inquiry which the asker passes on with this one, or zero.
 	Inquiry, First, Origin hotline.ID
 }
 

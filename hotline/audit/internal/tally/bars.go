@@ -17,9 +17,9 @@ type BarPart struct {
 	// The others are empty for an attack that has ended or was withdrawn.
 	PassedOnBy hotline.Party   `json:"passed_on_by,omitempty"` // the asker, if it is not the victim
 	PassedOnTo []hotline.Party `json:"passed_on_to,omitempty"`
-	// Answer is "none", "stopped", "not-found", "not-ours", "leads-on" or "declined"; or of a "done",
-	// "denied", "passed-back", "on-trail" or "relapse". It is "as-received" if a further state gave
-	// the same answer, and empty if PassedOnTo says it all.
+	// Answer is "none", "stopped", "not-found", "not-ours", "leads-on" or "declined"; or of a
+	// "done", "denied", "passed-back", "on-trail" or "relapse". It is "as-received" if a further
+	// state gave the same answer, and empty if PassedOnTo says it all.
 	Answer string `json:"answer,omitempty"`
 }
 

@@ -78,8 +78,9 @@ func (h *HandOver) RunWhileStuck(ctx context.Context) {
 	}
 }
 
-// RunWhileDiskIsSlow gives the lead to a voter with a quick disk whenever this node has the lead and
-// a slow disk, until ctx ends. Every commit waits for the leader's disk, but not for each follower's.
+// RunWhileDiskIsSlow gives the lead to a voter with a quick disk whenever this node has the lead
+// and a slow disk, until ctx ends. Every commit waits for the leader's disk, but not for each
+// follower's.
 func (h *HandOver) RunWhileDiskIsSlow(ctx context.Context) {
 	for sleep.Second(ctx) {
 		if !h.Disk.Slow() || !h.Group.IsLeader() {

@@ -38,8 +38,8 @@ func TestOnlyALoopThatStandsStillIsStuck(t *testing.T) {
 	})
 }
 
-// Promise: a disk is slow from a slow write until a quick write or test. A loop that stands still is
-// excused only during that write.
+// Promise: a disk is slow from a slow write until a quick write or test. A loop that stands still
+// is excused only during that write.
 func TestSlowWriteIsNotStuck(t *testing.T) {
 	const s = time.Second
 	type state struct{ slow, quick, stuck bool }

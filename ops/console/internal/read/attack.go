@@ -52,8 +52,8 @@ func (a *attackRow) addLine(c caseLine) {
 	a.Line, a.Duties = &c, nil
 }
 
-// stoppedButton leads to the review of the reply "We stopped it". It is zero unless that answers all
-// of a request, and we have given no other answer.
+// stoppedButton leads to the review of the reply "We stopped it". It is zero unless that answers
+// all of a request, and we have given no other answer.
 func stoppedButton(r *web.Request, i *session.Session, a *casefile.Attack, request hotline.ID) web.Link {
 	if a.Answer != casefile.Awaited || a.Trail != nil || a.Stop.ID != request || len(a.Stop.Requests) > 1 {
 		return web.Link{}

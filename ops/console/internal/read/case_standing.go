@@ -132,8 +132,8 @@ func describeCaseEnding(r *web.Request, c *view.Case) string {
 		view.CaseState(casefile.Unconfirmed): r.Translate("case-unconfirmed-means")}[c.State]
 }
 
-// victimButtons offers our words to each party that has warned us or reported to us, or that we have
-// asked to act. They stay after the case has closed, because a report does not end an attack.
+// victimButtons offers our words to each party that has warned us or reported to us, or that we
+// have asked to act. They stay after the case has closed, because a report does not end an attack.
 func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []victimButtons) {
 	if p.Status == hotline.Test || !i.MaySignKind(hotline.KindText) {
 		return nil

@@ -61,8 +61,8 @@ func handleVictimsWord(r *request, i *session.Session) (*web.Response, error) {
 	return r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
 }
 
-// makeAsUrgentAsAttack raises the precedence of a message that asks one state for action, and has no
-// form in which the guide could propose that.
+// makeAsUrgentAsAttack raises the precedence of a message that asks one state for action, and has
+// no form in which the guide could propose that.
 func (r *request) makeAsUrgentAsAttack(i *session.Session, m *officer.Message) error {
 	if m.Case == nil || len(m.To) != 1 {
 		return nil

@@ -273,8 +273,8 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 	}
 }
 
-// suggestPassingSourcesOn adds an action for each further state that lacks a source which the victim
-// has added since we passed its request on, unless the label keeps that source with us.
+// suggestPassingSourcesOn adds an action for each further state that lacks a source which the
+// victim has added since we passed its request on, unless the label keeps that source with us.
 func (s *Reader) suggestPassingSourcesOn(c *view.Case) {
 	for _, f := range c.Trail {
 		asked := c.File.Find(f.Origin(s.Party()))

@@ -192,8 +192,8 @@ func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, fo
 	return first, a, nil
 }
 
-// questionsAnew returns the questions of a request that replaces others. They say whether the attack
-// has ended, because a desk of version 0.8 takes any other new request for a relapse.
+// questionsAnew returns the questions of a request that replaces others. They say whether the
+// attack has ended, because a desk of version 0.8 takes any other new request for a relapse.
 func questionsAnew(questions []string, a *casefile.Attack) []string {
 	const most = 14 // an inquiry holds 16, with that phrase and the officer's own words
 	ended := casefile.Phrase(hotline.TrafficEnded)
@@ -226,7 +226,8 @@ func (s *Asker) replacedChoices(answers form.Answers) []form.Choice {
 }
 
 // requestDefaults returns the answers of a request to stop what a third state has reported, or
-// another state has disowned. Free text may name that state, so none is copied. Compose adds the rows.
+// another state has disowned. Free text may name that state, so none is copied. Compose adds the
+// rows.
 func (s *Asker) requestDefaults(language string) form.Answers {
 	e, b := s.From.Report, form.CodebookFor(language)
 	a := form.Answers{schema.Question: {codebook.WithoutIsolates(b.Text("write.stop-question"))},

@@ -198,7 +198,8 @@ func (s *Gatherer) addReferences(ctx context.Context, from *history.Material, r 
 }
 
 // addOnward fetches the received inquiry, if any, that a form forwards. That is id, or else the one
-// to which our reply, the form's subject, gave the result "leads on", as its author has corrected it.
+// to which our reply, the form's subject, gave the result "leads on", as its author has corrected
+// it.
 func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id string) (err error) {
 	e := from.Subject
 	followsReply := id == "" && e != nil && e.Statement.Header.From == s.Party() &&

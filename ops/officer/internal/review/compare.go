@@ -160,7 +160,8 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 	return list
 }
 
-// isVersionOf reports whether two ids are equal, or name one statement before and after a correction.
+// isVersionOf reports whether two ids are equal, or name one statement before and after a
+// correction.
 func isVersionOf(c *history.Case, a, b hotline.ID) bool {
 	current := c.File.Current(c.File.Find(a))
 	return a == b || current != nil && current == c.File.Current(c.File.Find(b))
