@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/rand"
 	"errors"
@@ -11,41 +10,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 )
-
-// terminalPeople is implemented by People who may sit at a terminal. Those who do are asked less,
-// and shown proposals. All others get every question, because scripts answer by position.
-type terminalPeople interface{ AtTerminal() bool }
-
-// asksBriefly reports whether this run proposes what it can, and asks for the rest.
-func (c *Ceremony) asksBriefly() bool {
-	p, ok := c.People.(terminalPeople)
-	return ok && p.AtTerminal()
-}
-
-// askSecret asks for a passphrase or PIN, unless this run remembers it. The caller may clear the
-// result.
-func (c *Ceremony) askSecret(label string, fresh bool) ([]byte, error) {
-	if known := c.passphrases[label]; known != nil && !fresh {
-		return bytes.Clone(known), nil
-	}
-	pass, err := c.People.Secret(label, fresh)
-	if err == nil && c.passphrases != nil {
-		c.passphrases[label] = bytes.Clone(pass)
-	}
-	return pass, err
-}
-
-func (c *Ceremony) forgetSecret(label string) {
-	clear(c.passphrases[label])
-	delete(c.passphrases, label)
-}
-
-func (c *Ceremony) forgetSecrets() {
-	for label := range c.passphrases {
-		c.forgetSecret(label)
-	}
-	c.passphrases = nil
-}
 
 var changeStart = lazy.Regexp(`(^|\s)[\w.-]+=`)
 
@@ -60,42 +24,42 @@ func splitChanges(line string) (answer string, changes []string) {
 
 // proposeOfficersAndAskNodes settles the first officers and nodes with one question, or with two
 // for a party without nodes. It fills c.Given with the answers.
-func (c *Ceremony) proposeOfficersAndAskNodes() error {
-	g := &c.Given
+func (k *keyMaker) proposeOfficersAndAskNodes() error {
+	g := &k.Given
 	if len(g.Nodes) > 0 || g.Post != "" {
 		return nil
 	}
 	text := nodesQuestion + ". A party without nodes writes " + none
 	proposed := len(g.Officers) == 0
 	if proposed {
-		c.People.Tell("    Proposed officers (%s):\n        %s\n    For other officers or roles, write the whole list in this form "+
-			"after your next answer.", twoPeople, strings.Join(parseOfficerList(c.defaultOfficers()), "\n        "))
+		k.People.Tell("    Proposed officers (%s):\n        %s\n    For other officers or roles, write the whole list in this form "+
+			"after your next answer.", twoPeople, strings.Join(parseOfficerList(k.defaultOfficers()), "\n        "))
 	}
-	line, err := c.People.Answer(Question{Flag: "node", Usual: localNodeAddress(), Text: text, Check: func(line string) error {
+	line, err := k.People.Answer(Question{Flag: "node", Usual: localNodeAddress(), Text: text, Check: func(line string) error {
 		nodes, officers := splitChanges(line)
 		if len(officers) > 0 && !proposed {
 			return errors.New("--officer has named the officers: write only the addresses")
 		}
 		if equalOrBothNone(nodes, "") {
-			return c.checkOfficers(strings.Join(officers, " "))
+			return k.checkOfficers(strings.Join(officers, " "))
 		}
-		return cmp.Or(checkNodeAddressList(nodes), c.checkOfficers(strings.Join(officers, " ")))
+		return cmp.Or(checkNodeAddressList(nodes), k.checkOfficers(strings.Join(officers, " ")))
 	}})
 	if err != nil {
 		return err
 	}
 	nodes, officers := splitChanges(line)
 	if proposed {
-		g.Officers = parseOfficerList(cmp.Or(strings.Join(officers, " "), c.defaultOfficers()))
+		g.Officers = parseOfficerList(cmp.Or(strings.Join(officers, " "), k.defaultOfficers()))
 	}
 	switch {
 	case nodes == "": // the line held only officers
-		return c.proposeOfficersAndAskNodes()
+		return k.proposeOfficersAndAskNodes()
 	case !strings.EqualFold(nodes, none):
 		g.Nodes = splitList(nodes)
 		return nil
 	}
-	g.Post, err = c.People.Answer(Question{Flag: "post",
+	g.Post, err = k.People.Answer(Question{Flag: "post",
 		Text: "Address for envelopes, at which other parties reach your officers, like desk@example.org",
 		Check: func(answer string) error {
 			if strings.EqualFold(answer, none) || rejectNodeAddress(answer) != nil {

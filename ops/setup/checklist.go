@@ -12,41 +12,41 @@ import (
 
 // writeChecklist writes the recovery kit, and the record of the ceremony, which both people sign on
 // paper. Both are derived from the files in the party's folder.
-func (c *Ceremony) writeChecklist() error {
-	if err := c.writeKit(); err != nil {
+func (h *handout) writeChecklist() error {
+	if err := h.writeKit(); err != nil {
 		return err
 	}
-	text := c.checklistText()
-	path := c.pathInFolder(ChecklistFile)
+	text := h.checklistText()
+	path := h.pathInFolder(ChecklistFile)
 	if old, err := os.ReadFile(path); err == nil && string(old) == text {
-		c.People.Tell("    %s is as before", path)
+		h.People.Tell("    %s is as before", path)
 		return nil
 	}
 	if err := ceremony.ReplaceDraft(path, []byte(text)); err != nil {
 		return err
 	}
-	c.People.Tell("\n%s\n    Print this page (%s). Compare each line, tick it, and sign it both.", text, path)
+	h.People.Tell("\n%s\n    Print this page (%s). Compare each line, tick it, and sign it both.", text, path)
 	return nil
 }
 
-func (c *Ceremony) checklistText() string {
+func (h *handout) checklistText() string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	convention, directory := c.docs.Convention(), c.ourDirectory()
-	line("RECORD OF THE KEY CEREMONY OF %s\n", c.party)
+	convention, directory := h.docs.Convention(), h.ourDirectory()
+	line("RECORD OF THE KEY CEREMONY OF %s\n", h.party)
 	line("Place ______________________   Date ______________   Begin ________   End ________\n")
 	line("[ ] The machine that made the keys had no network.")
-	line("[ ] Root key of %s, read by one person and compared by the other:", c.party)
-	line("      %s", fingerprintOnOneLine(convention.Member(c.party).Root))
+	line("[ ] Root key of %s, read by one person and compared by the other:", h.party)
+	line("      %s", fingerprintOnOneLine(convention.Member(h.party).Root))
 	for _, m := range convention.Parties {
-		if m.Party != c.party {
+		if m.Party != h.party {
 			line("[ ] Root key of %s, read to us by %s over ______________________ :", m.Party, m.Party)
 			line("      %s", fingerprintOnOneLine(m.Root))
 		}
 	}
 	line("[ ] Convention \"%s\", version %d. Every party reads the same id:", convention.Name, convention.Version)
 	line("      %s", convention.ID)
-	line("[ ] Directory %d of %s lists these keys and no other:", directory.Number, c.party)
+	line("[ ] Directory %d of %s lists these keys and no other:", directory.Number, h.party)
 	for _, n := range directory.Nodes {
 		line("      node %s at %s\n        %s", n.Name, n.Addr, fingerprintOnOneLine(n.Key))
 	}
@@ -75,7 +75,7 @@ func (c *Ceremony) checklistText() string {
 	}
 	if !directory.KeepsLog() {
 		line("[ ] The disk of the officers' machine is encrypted: it holds the key that opens envelopes to %s.",
-			c.party)
+			h.party)
 	}
 	line("\nKeeper of the root key ______________________   Keeper of its passphrase ______________________")
 	return b.String()

@@ -16,48 +16,53 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
+type exchange struct {
+	*folder
+	signer *signer
+}
+
 // maxPublic limits the number of files in another party's public folder.
 const maxPublic = 4096
 
 // importPeerPublicFolders imports root keys, documents and drafts from other parties' public
 // folders. All documents are verified before any is stored.
-func (c *Ceremony) importPeerPublicFolders() error {
-	for _, from := range c.Given.From {
+func (x *exchange) importPeerPublicFolders() error {
+	for _, from := range x.Given.From {
 		from = publicFolderOf(from)
-		if isSameFile(c.pathInFolder(PublicDir), from) {
+		if isSameFile(x.pathInFolder(PublicDir), from) {
 			return hotline.Refuse(hotline.CodeDocument,
-				"%s is the public folder of %s itself: name that of another party", from, c.party)
+				"%s is the public folder of %s itself: name that of another party", from, x.party)
 		}
-		if _, err := ceremony.LoadChain([]string{c.pathInFolder(PublicDir), from}, hotline.ID{}); err != nil {
+		if _, err := ceremony.LoadChain([]string{x.pathInFolder(PublicDir), from}, hotline.ID{}); err != nil {
 			return err
 		}
 		taken := 0
 		for _, kind := range []struct {
 			pattern string
 			take    func(path string) (int, error)
-		}{{"*" + ceremony.PublicExt, c.importRootKey}, {"*" + ceremony.DocumentExt, c.importDocument},
-			{"*.toml", c.importDraft}} {
+		}{{"*" + ceremony.PublicExt, x.importRootKey}, {"*" + ceremony.DocumentExt, x.importDocument},
+			{"*.toml", x.importDraft}} {
 			n, err := importMatchingFiles(from, kind.pattern, kind.take)
 			if err != nil {
 				return err
 			}
 			taken += n
 		}
-		if err := c.importPeerBuildInfo(from); err != nil {
+		if err := x.importPeerBuildInfo(from); err != nil {
 			return err
 		}
-		c.People.Tell("    %s: %d new or changed file(s)", from, taken)
+		x.People.Tell("    %s: %d new or changed file(s)", from, taken)
 	}
-	if err := c.loadDocuments(); err != nil {
+	if err := x.loadDocuments(); err != nil {
 		return err
 	}
-	roots, err := c.otherRootKeys()
+	roots, err := x.otherRootKeys()
 	if err != nil {
 		return err
 	}
 	for _, r := range roots {
-		c.People.Tell("    root key of %s: %s", r.Name, r.Fingerprint())
-		c.printPeerBuildInfo(r.Name)
+		x.People.Tell("    root key of %s: %s", r.Name, r.Fingerprint())
+		x.printPeerBuildInfo(r.Name)
 	}
 	return nil
 }
@@ -68,18 +73,6 @@ func publicFolderOf(dir string) string {
 		return filepath.Join(dir, PublicDir)
 	}
 	return dir
-}
-
-// isSameFile reports whether two paths lead to one file or folder.
-func isSameFile(a, b string) bool {
-	first, errFirst := os.Stat(a)
-	second, err := os.Stat(b)
-	return errFirst == nil && err == nil && os.SameFile(first, second)
-}
-
-func (c *Ceremony) loadDocuments() (err error) {
-	c.docs, err = ceremony.LoadChain([]string{c.pathInFolder(PublicDir)}, hotline.ID{})
-	return err
 }
 
 // importMatchingFiles calls importFile for each file in dir that matches pattern, and returns the
@@ -108,7 +101,7 @@ func importMatchingFiles(dir, pattern string,
 	return filesImported, nil
 }
 
-func (c *Ceremony) importDocument(path string) (filesImported int, err error) {
+func (x *exchange) importDocument(path string) (filesImported int, err error) {
 	raw, err := ceremony.ReadFile(path, hotline.MaxDocument)
 	if err != nil {
 		return 0, err
@@ -117,7 +110,7 @@ func (c *Ceremony) importDocument(path string) (filesImported int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	to := c.pathInFolder(PublicDir, name)
+	to := x.pathInFolder(PublicDir, name)
 	there, err := exists(to)
 	if err != nil {
 		return 0, err
@@ -130,7 +123,7 @@ func (c *Ceremony) importDocument(path string) (filesImported int, err error) {
 
 // importRootKey stores the root key of another party after two people have compared the
 // fingerprint.
-func (c *Ceremony) importRootKey(path string) (filesImported int, err error) {
+func (x *exchange) importRootKey(path string) (filesImported int, err error) {
 	k, err := ceremony.LoadPublicKey(path, keys.PurposeRoot)
 	if errors.Is(err, keys.ErrPurpose) { // Skip public key files that hold no root key.
 		return 0, nil
@@ -139,37 +132,37 @@ func (c *Ceremony) importRootKey(path string) (filesImported int, err error) {
 		return 0, err
 	}
 	name := k.Name + ceremony.PublicExt
-	there, err := exists(c.pathInFolder(PublicDir, name))
+	there, err := exists(x.pathInFolder(PublicDir, name))
 	if err != nil {
 		return 0, err
 	}
 	if there {
-		return 0, c.writePublicKeyFile(name, k)
+		return 0, x.writePublicKeyFile(name, k)
 	}
-	c.People.Tell("\n    %s says that this is the root key of %s:\n\n        %s\n\n    Call %s at a number that you had before, and let them read theirs to you.", path, k.Name, k.Fingerprint(), k.Name)
-	if err := c.requireConsent("Are all groups the same?"); err != nil {
+	x.People.Tell("\n    %s says that this is the root key of %s:\n\n        %s\n\n    Call %s at a number that you had before, and let them read theirs to you.", path, k.Name, k.Fingerprint(), k.Name)
+	if err := x.requireConsent("Are all groups the same?"); err != nil {
 		return 0, err
 	}
-	return 1, c.writePublicKeyFile(name, k)
+	return 1, x.writePublicKeyFile(name, k)
 }
 
 // importDraft imports a draft of the convention's next version, or the signatures that our copy
 // lacks. A draft may have any name, but only DraftFile must be one.
-func (c *Ceremony) importDraft(path string) (filesImported int, err error) {
+func (x *exchange) importDraft(path string) (filesImported int, err error) {
 	theirs, err := loadDraft(path)
 	if err != nil && filepath.Base(path) != DraftFile {
-		c.People.Tell("    WARNING: not read as a draft of the convention: %s", hotline.Printable(err.Error()))
+		x.People.Tell("    WARNING: not read as a draft of the convention: %s", hotline.Printable(err.Error()))
 		return 0, nil
 	}
 	if err != nil {
 		return 0, err
 	}
-	if err := c.loadDocuments(); err != nil {
+	if err := x.loadDocuments(); err != nil {
 		return 0, err
 	}
-	ours, err := c.openDraft()
-	switch own := c.pathInFolder(PublicDir, DraftFile); {
-	case err != nil || c.holdsSignedConvention(theirs):
+	ours, err := x.openDraft()
+	switch own := x.pathInFolder(PublicDir, DraftFile); {
+	case err != nil || x.holdsSignedConvention(theirs):
 		return 0, err
 	case ours == nil:
 		return 1, theirs.Save(own, ceremony.WriteDraft)
@@ -180,21 +173,21 @@ func (c *Ceremony) importDraft(path string) (filesImported int, err error) {
 
 // openDraft returns the draft in our public folder, or nil. It removes the draft of a version that
 // every party has signed.
-func (c *Ceremony) openDraft() (*ceremony.ConventionDraft, error) {
-	path := c.pathInFolder(PublicDir, DraftFile)
+func (x *exchange) openDraft() (*ceremony.ConventionDraft, error) {
+	path := x.pathInFolder(PublicDir, DraftFile)
 	there, err := exists(path)
 	if err != nil || !there {
 		return nil, err
 	}
 	d, err := loadDraft(path)
-	if err == nil && c.holdsSignedConvention(d) {
+	if err == nil && x.holdsSignedConvention(d) {
 		return nil, os.Remove(path)
 	}
 	return d, err
 }
 
-func (c *Ceremony) holdsSignedConvention(d *ceremony.ConventionDraft) bool {
-	held := c.docs.Convention()
+func (x *exchange) holdsSignedConvention(d *ceremony.ConventionDraft) bool {
+	held := x.docs.Convention()
 	return held != nil && d.Convention.Version <= held.Version
 }
 
@@ -259,17 +252,17 @@ func loadDraft(path string) (*ceremony.ConventionDraft, error) {
 }
 
 // otherRootKeys returns the root keys of other parties in the public folder.
-func (c *Ceremony) otherRootKeys() (list []*ceremony.PublicKey, err error) {
-	files, err := fs.Glob(os.DirFS(c.pathInFolder(PublicDir)), "*"+ceremony.PublicExt)
+func (x *exchange) otherRootKeys() (list []*ceremony.PublicKey, err error) {
+	files, err := fs.Glob(os.DirFS(x.pathInFolder(PublicDir)), "*"+ceremony.PublicExt)
 	if err != nil {
 		return nil, err
 	}
 	for _, file := range files {
-		k, err := ceremony.LoadPublicKey(c.pathInFolder(PublicDir, file), keys.PurposeRoot)
+		k, err := ceremony.LoadPublicKey(x.pathInFolder(PublicDir, file), keys.PurposeRoot)
 		if err != nil {
 			return nil, err
 		}
-		if k.Name != string(c.party) {
+		if k.Name != string(x.party) {
 			list = append(list, k)
 		}
 	}
@@ -278,29 +271,29 @@ func (c *Ceremony) otherRootKeys() (list []*ceremony.PublicKey, err error) {
 
 // awaitingPartiesError ends the run with instructions for exchanging the public folder with other
 // parties.
-func (c *Ceremony) awaitingPartiesError(reason string, parties ...string) error {
+func (x *exchange) awaitingPartiesError(reason string, parties ...string) error {
 	to := "the other party"
 	if len(parties) > 0 {
 		to = strings.Join(parties, ", ")
 	}
 	return waiting{reason, fmt.Sprintf("Give the folder %s to %s: on a USB stick or by mail; it holds no secret.\nWhen you have their public folder, go on with:\n\n    %s",
-		c.pathInFolder(PublicDir), to, c.commandToGoOn())}
+		x.pathInFolder(PublicDir), to, x.commandToGoOn())}
 }
 
 // commandToGoOn returns the command that imports another party's public folder.
-func (c *Ceremony) commandToGoOn() string {
-	return "hotline setup " + strict.Shell(c.Dir) + " --from FOLDER" + c.flagsToRepeat()
+func (x *exchange) commandToGoOn() string {
+	return "hotline setup " + strict.Shell(x.Dir) + " --from FOLDER" + x.flagsToRepeat()
 }
 
 // stepsToHandOver names the parties that may still lack our first directory, or returns "". Their
 // nodes accept nothing from us without it. For a party that joins later, see stepsToJoin.
-func (c *Ceremony) stepsToHandOver(tested []string) string {
-	d, v := c.ourDirectory(), c.docs.Convention()
+func (x *exchange) stepsToHandOver(tested []string) string {
+	d, v := x.ourDirectory(), x.docs.Convention()
 	if d.Number > 1 || v.Version > 1 {
 		return ""
 	}
-	served := append([]string{string(c.party)}, tested...)
-	for _, from := range c.Given.From {
+	served := append([]string{string(x.party)}, tested...)
+	for _, from := range x.Given.From {
 		from = publicFolderOf(from)
 		owner, _, err := readBuildInfo(filepath.Join(from, versionFile))
 		if holds, _ := exists(filepath.Join(from, documentName(d.Raw))); err == nil && holds {
@@ -317,17 +310,5 @@ func (c *Ceremony) stepsToHandOver(tested []string) string {
 		return ""
 	}
 	return fmt.Sprintf("Give the folder %s to %s once more, unless you have done so since you signed the directory.\n"+
-		"Their setup needs that directory, and takes it with --from.\n", c.pathInFolder(PublicDir), strings.Join(lacking, ", "))
-}
-
-// storeDocument writes a signed document to the public folder and adds it to c.docs.
-func (c *Ceremony) storeDocument(raw []byte) error {
-	if slices.ContainsFunc(c.docs.Raw(), func(held []byte) bool { return bytes.Equal(held, raw) }) {
-		return nil
-	}
-	if err := c.docs.Add(raw); err != nil {
-		return err
-	}
-	_, err := ceremony.StoreDocument(c.pathInFolder(PublicDir), raw)
-	return err
+		"Their setup needs that directory, and takes it with --from.\n", x.pathInFolder(PublicDir), strings.Join(lacking, ", "))
 }

@@ -28,10 +28,10 @@ func optionConflictError(option, file, hint string) error {
 }
 
 // checkFlagsMatchParty refuses nodes, officers and an address for envelopes that party.toml lacks.
-func (c *Ceremony) checkFlagsMatchParty() error {
-	page, path := c.directoryFile, c.pathInFolder(PageFile)
+func (k *keyMaker) checkFlagsMatchParty() error {
+	page, path := k.directoryFile, k.pathInFolder(PageFile)
 	const edit = "to change the party, edit that file, raise its number if it is signed, and run setup again"
-	if post := c.Given.Post; post != "" && !equalOrBothNone(post, page.Post) {
+	if post := k.Given.Post; post != "" && !equalOrBothNone(post, page.Post) {
 		return optionConflictError("--post "+post, path, edit)
 	}
 	var held []netip.AddrPort
@@ -44,12 +44,12 @@ func (c *Ceremony) checkFlagsMatchParty() error {
 			held = append(held, addr)
 		}
 	}
-	for _, text := range splitList(strings.Join(c.Given.Nodes, " ")) {
+	for _, text := range splitList(strings.Join(k.Given.Nodes, " ")) {
 		if addr, err := netip.ParseAddrPort(withDefaultPort(text)); err != nil || !slices.Contains(held, addr) {
 			return optionConflictError("--node "+text, path, "another address needs a new node (MACHINES.md, Replace a machine)")
 		}
 	}
-	for _, text := range parseOfficerList(strings.Join(c.Given.Officers, " ")) {
+	for _, text := range parseOfficerList(strings.Join(k.Given.Officers, " ")) {
 		name, duties, _ := strings.Cut(text, "=")
 		roles, seat, err := ceremony.ParseDuties(duties)
 		if err != nil {
@@ -63,11 +63,11 @@ func (c *Ceremony) checkFlagsMatchParty() error {
 			return optionConflictError("--officer "+text, path, edit+", or use hotline officer add")
 		}
 	}
-	if len(page.Nodes) == 0 && c.hasPagingFlags() {
-		return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
+	if len(page.Nodes) == 0 && k.hasPagingFlags() {
+		return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", k.party)
 	}
-	if len(page.Nodes) > 0 && len(c.Given.SendTo) > 0 {
-		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", c.party)
+	if len(page.Nodes) > 0 && len(k.Given.SendTo) > 0 {
+		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", k.party)
 	}
 	return nil
 }
@@ -79,16 +79,16 @@ func equalOrBothNone(answer, stored string) bool {
 
 // checkNetworkFlags returns an error if --network names a network outside the party's saved list.
 // Setup does not rewrite that list, so the flag would have no effect.
-func (c *Ceremony) checkNetworkFlags() error {
-	if len(c.Given.Networks) == 0 {
+func (k *keyMaker) checkNetworkFlags() error {
+	if len(k.Given.Networks) == 0 {
 		return nil
 	}
-	held, err := c.readPartyNetworks()
+	held, err := k.readPartyNetworks()
 	if err != nil {
 		return err
 	}
-	answer := strings.Join(c.Given.Networks, " ")
-	refusal := optionConflictError("--network "+answer, c.pathInFolder(NetworksFile),
+	answer := strings.Join(k.Given.Networks, " ")
+	refusal := optionConflictError("--network "+answer, k.pathInFolder(NetworksFile),
 		"to change the networks, edit that file, and prefixes in the existing settings of nodes and officers")
 	given := parseNetworkList(answer)
 	if len(given) == 0 && len(held) > 0 {
@@ -113,14 +113,14 @@ func (c *Ceremony) checkNetworkFlags() error {
 
 // checkConventionFlags returns an error if a flag for a new convention, such as --name, contradicts
 // v, which is already drafted or signed.
-func (c *Ceremony) checkConventionFlags(v *hotline.Convention) error {
+func (x *exchange) checkConventionFlags(v *hotline.Convention) error {
 	refuse := func(option, has string) error {
 		return officer.Refuse(hotline.CodeDocument,
 			"leave the option out, or agree on another draft or an amendment (CONVENTION.md)",
 			"%s is for a new convention, but version %d is drafted or signed already, with %s", option, v.Version, has)
 	}
-	given := c.Given
-	raised := given.Suite == hotline.Suite1 && c.directoryFile.Post != "" // see chooseProtocolSuite
+	given := x.Given
+	raised := given.Suite == hotline.Suite1 && x.directoryFile.Post != "" // see chooseProtocolSuite
 	switch {
 	case given.Name != "" && strings.TrimSpace(given.Name) != strings.TrimSpace(v.Name):
 		return refuse("--name", fmt.Sprintf("the name %q", v.Name))
@@ -139,10 +139,10 @@ func (c *Ceremony) checkConventionFlags(v *hotline.Convention) error {
 
 // checkEnvelopeAddressFlags returns an error if a --send-to address differs from the officers'
 // existing settings. Setup does not rewrite those, so the flag would have no effect.
-func (c *Ceremony) checkEnvelopeAddressFlags(addressByParty map[string]string) error {
+func (h *handout) checkEnvelopeAddressFlags(addressByParty map[string]string) error {
 	for party, address := range addressByParty {
-		for _, o := range c.directoryFile.Officers {
-			home := c.pathInFolder(roleNameFromPath(o.Key))
+		for _, o := range h.directoryFile.Officers {
+			home := h.pathInFolder(roleNameFromPath(o.Key))
 			if settings, _, err := officer.Load(home); err != nil || !equalOrBothNone(address, settings.SendTo[party]) {
 				return optionConflictError("--send-to "+party, filepath.Join(home, officer.SettingsFile),
 					"write the address under [send_to] in that file of each officer")
@@ -152,18 +152,18 @@ func (c *Ceremony) checkEnvelopeAddressFlags(addressByParty map[string]string) e
 	return nil
 }
 
-func (c *Ceremony) hasPagingFlags() bool { return len(c.Given.Wake)+len(c.Given.WakeSet) > 0 }
+func (d *dialogue) hasPagingFlags() bool { return len(d.Given.Wake)+len(d.Given.WakeSet) > 0 }
 
 // checkPagingFlags refuses answers on waking people that would not reach the nodes, because
 // pagingFile, with the given tables, or a node's configuration already has other channels.
-func (c *Ceremony) checkPagingFlags(pagingTOML table) error {
+func (p *paging) checkPagingFlags(pagingTOML table) error {
 	const edit = "change an officer with hotlined address, or [[page]] or [heartbeat] in " + ConfigFile +
 		" of each node, and restart the nodes (PAGING.md, Wake people)"
 	var away []string
-	for _, file := range c.directoryFile.Nodes {
+	for _, file := range p.directoryFile.Nodes {
 		node := roleNameFromPath(file)
-		path := c.pathInFolder(node, ConfigFile)
-		if c.away[node] {
+		path := p.pathInFolder(node, ConfigFile)
+		if p.away[node] {
 			away = append(away, node)
 		}
 		if there, _ := exists(path); !there {
@@ -173,31 +173,31 @@ func (c *Ceremony) checkPagingFlags(pagingTOML table) error {
 		if err != nil {
 			return err
 		}
-		if node != roleNameFromPath(c.directoryFile.Nodes[0]) {
+		if node != roleNameFromPath(p.directoryFile.Nodes[0]) {
 			// Only the first node has a maildir for envelopes, so skip that comparison on the
 			// others.
-			cfg.Envelopes.Maildir = c.pagingFlagValue("mail.maildir")
+			cfg.Envelopes.Maildir = p.pagingFlagValue("mail.maildir")
 		}
-		if option := c.conflictingPagingFlag(cfg, filepath.Dir(path)); len(cfg.Pages) > 0 && option != "" {
+		if option := p.conflictingPagingFlag(cfg, filepath.Dir(path)); len(cfg.Pages) > 0 && option != "" {
 			return optionConflictError(option, path, edit)
 		}
 	}
-	if len(away) == len(c.directoryFile.Nodes) {
+	if len(away) == len(p.directoryFile.Nodes) {
 		return officer.Refuse(hotline.CodeDocument, "leave the option out; "+edit,
 			"--wake cannot reach %s: no node's folder is on this machine", strings.Join(away, ", "))
 	}
 	if len(away) > 0 {
-		c.People.Tell("    WARNING: --wake does not reach %s, on other machines: %s", strings.Join(away, ", "), edit)
+		p.People.Tell("    WARNING: --wake does not reach %s, on other machines: %s", strings.Join(away, ", "), edit)
 	}
 	if pagingTOML["page"] == nil {
 		return nil
 	}
-	cfg, err := c.parsePagingTables(pagingTOML)
+	cfg, err := p.parsePagingTables(pagingTOML)
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.pathInFolder(pagingFile), err)
+		return fmt.Errorf("%s: %w", p.pathInFolder(pagingFile), err)
 	}
-	if option := c.conflictingPagingFlag(cfg, c.Dir); option != "" {
-		return optionConflictError(option, c.pathInFolder(pagingFile), "edit that file, or remove it and give all answers again")
+	if option := p.conflictingPagingFlag(cfg, p.Dir); option != "" {
+		return optionConflictError(option, p.pathInFolder(pagingFile), "edit that file, or remove it and give all answers again")
 	}
 	return nil
 }
@@ -209,8 +209,8 @@ func splitPagingSetting(keyEqualsValue string) (key, value string, ok bool) {
 }
 
 // pagingFlagValue returns the value of the last flag --wake-set KEY=VALUE with this key, or "".
-func (c *Ceremony) pagingFlagValue(key string) (value string) {
-	for _, pair := range c.Given.WakeSet {
+func (p *paging) pagingFlagValue(key string) (value string) {
+	for _, pair := range p.Given.WakeSet {
 		if k, v, _ := splitPagingSetting(pair); k == key {
 			value = v
 		}
@@ -220,13 +220,13 @@ func (c *Ceremony) pagingFlagValue(key string) (value string) {
 
 // conflictingPagingFlag returns the first option on waking people that cfg, a configuration in
 // configDir, contradicts, or "". It leaves out the value, which may be a secret.
-func (c *Ceremony) conflictingPagingFlag(cfg *config.Config, configDir string) (flagName string) {
-	names, withHeartbeat, err := parsePagingServiceNames(strings.Join(c.Given.Wake, " "))
-	if len(c.Given.Wake) > 0 && (err != nil || withHeartbeat && cfg.Heartbeat.URL == "" ||
-		!slices.EqualFunc(names, cfg.Pages, func(name string, p config.Page) bool { return name == p.Name })) {
+func (p *paging) conflictingPagingFlag(cfg *config.Config, configDir string) (flagName string) {
+	names, withHeartbeat, err := parsePagingServiceNames(strings.Join(p.Given.Wake, " "))
+	if len(p.Given.Wake) > 0 && (err != nil || withHeartbeat && cfg.Heartbeat.URL == "" ||
+		!slices.EqualFunc(names, cfg.Pages, func(name string, c config.Page) bool { return name == c.Name })) {
 		return "--wake"
 	}
-	for _, pair := range c.Given.WakeSet {
+	for _, pair := range p.Given.WakeSet {
 		key, value, ok := splitPagingSetting(pair)
 		if !ok {
 			return "--wake-set without KEY=VALUE"
@@ -278,7 +278,7 @@ func hasPagingSetting(cfg *config.Config, configDir, key, value string) bool {
 
 // flagsToRepeat returns the options of this run that the next one must repeat, quoted for a
 // shell, each after a blank.
-func (c *Ceremony) flagsToRepeat() (shellArgs string) {
+func (f *folder) flagsToRepeat() (shellArgs string) {
 	var b strings.Builder
 	add := func(flag string, values ...string) {
 		for _, v := range values {
@@ -287,19 +287,19 @@ func (c *Ceremony) flagsToRepeat() (shellArgs string) {
 			}
 		}
 	}
-	add("root-key", c.Given.RootKey)
-	if drafted, _ := exists(c.pathInFolder(PublicDir, DraftFile)); !drafted && c.docs.Convention() == nil {
-		add("name", c.Given.Name)
-		add("profile", c.Given.Profile)
-		add("adviser", c.Given.Advisers...)
-		if c.Given.Suite != 0 {
-			add("suite", strconv.FormatUint(c.Given.Suite, 10))
+	add("root-key", f.Given.RootKey)
+	if drafted, _ := exists(f.pathInFolder(PublicDir, DraftFile)); !drafted && f.docs.Convention() == nil {
+		add("name", f.Given.Name)
+		add("profile", f.Given.Profile)
+		add("adviser", f.Given.Advisers...)
+		if f.Given.Suite != 0 {
+			add("suite", strconv.FormatUint(f.Given.Suite, 10))
 		}
 	}
-	if c.ourDirectory() == nil {
-		add("send-to", c.Given.SendTo...)
+	if f.ourDirectory() == nil {
+		add("send-to", f.Given.SendTo...)
 	}
-	if c.Given.NoStart {
+	if f.Given.NoStart {
 		b.WriteString(" --no-start")
 	}
 	return b.String()

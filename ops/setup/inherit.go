@@ -36,29 +36,29 @@ type table = map[string]any
 // chooseConfigToCopy selects the configuration that a new node copies. Technicians add paging
 // channels on the nodes' machines, so the copy in the party's folder is suggested only if it has
 // some.
-func (c *Ceremony) chooseConfigToCopy(r Replacement) (*nodeTemplate, error) {
+func (j *nodeJobs) chooseConfigToCopy(r Replacement) (*nodeTemplate, error) {
 	names := []string{r.Node}
-	for _, n := range c.ourDirectory().Nodes {
+	for _, n := range j.ourDirectory().Nodes {
 		names = append(names, n.Name)
 	}
 	usual := ""
 	for _, name := range names {
-		if m, err := c.readNodeTemplate(c.pathInFolder(name)); err == nil &&
+		if m, err := j.readNodeTemplate(j.pathInFolder(name)); err == nil &&
 			(len(m.cfg.Pages) > 0 || r.WithoutChannels) {
-			usual = c.pathInFolder(name)
+			usual = j.pathInFolder(name)
 			break
 		}
 	}
 	var m *nodeTemplate
 	read := func(place string) (err error) {
-		if m, err = c.readNodeTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !r.WithoutChannels {
+		if m, err = j.readNodeTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !r.WithoutChannels {
 			err = officer.Refuse(hotline.CodeNeed, "bring "+packaged.folders+"/NAME from the machine of a node "+
 				"that has channels, or accept this with --without-channels",
 				"%s has no page channel, so the new node would wake no one", m.file)
 		}
 		return err
 	}
-	place, err := c.givenAnswerOrAsk(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
+	place, err := j.givenAnswerOrAsk(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
 		Text: "Copy of " + packaged.folders +
 			"/NAME from the machine of this or another node, for its settings and page channels"})
 	if err == nil {
@@ -68,7 +68,7 @@ func (c *Ceremony) chooseConfigToCopy(r Replacement) (*nodeTemplate, error) {
 }
 
 // readNodeTemplate reads a node's folder or configuration file.
-func (c *Ceremony) readNodeTemplate(folderOrConfigPath string) (*nodeTemplate, error) {
+func (j *nodeJobs) readNodeTemplate(folderOrConfigPath string) (*nodeTemplate, error) {
 	m := &nodeTemplate{file: folderOrConfigPath}
 	if info, err := os.Stat(folderOrConfigPath); err == nil && info.IsDir() {
 		m.file = filepath.Join(folderOrConfigPath, ConfigFile)
@@ -81,18 +81,18 @@ func (c *Ceremony) readNodeTemplate(folderOrConfigPath string) (*nodeTemplate, e
 	if _, err := strict.Read(text, maxCopied, &m.tree); err != nil {
 		return nil, fmt.Errorf("%s: %w", m.file, err)
 	}
-	if pin := m.cfg.Pin(); m.cfg.Party != string(c.party) || !pin.IsZero() && pin != c.docs.Convention().ID {
+	if pin := m.cfg.Pin(); m.cfg.Party != string(j.party) || !pin.IsZero() && pin != j.docs.Convention().ID {
 		return nil, fmt.Errorf("%s belongs to another party or convention: bring the settings of a node of %s",
-			m.file, c.party)
+			m.file, j.party)
 	}
 	return m, nil
 }
 
 // inheritConfig writes the configuration of a new node from a template, and copies the files that
 // it names from the template's folder.
-func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPort) error {
-	own := c.newNodeConfig(name, addr)
-	c.keepValidTemplateAddresses(m, &own, addr)
+func (j *nodeJobs) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPort) error {
+	own := j.handout.newNodeConfig(name, addr)
+	j.keepValidTemplateAddresses(m, &own, addr)
 	t := m.tree
 	t["party"], t["node"], t["data"], t["listen"] = own.Party, own.Node, own.Data, own.Listen
 	t["documents"], t["convention"], t["keys"], t["metrics"] = own.Documents, own.Convention, own.Keys, own.Metrics
@@ -100,7 +100,7 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 		t["listen_tcp"] = own.ListenTCP
 	}
 	ensureSubtable(t, "group")["join"] = true
-	if err := m.copyFiles(c.pathInFolder(name), name); err != nil {
+	if err := m.copyFiles(j.pathInFolder(name), name); err != nil {
 		return err
 	}
 	body, err := toml.Marshal(t)
@@ -119,16 +119,16 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 	for _, p := range cfg.Pages {
 		channels = append(channels, p.Name)
 	}
-	c.People.Tell("    %s takes the settings of %s from %s\n    page channels: %s; sensors: %d", name,
+	j.People.Tell("    %s takes the settings of %s from %s\n    page channels: %s; sensors: %d", name,
 		m.cfg.Node, m.file,
 		cmp.Or(strings.Join(channels, ", "), none), len(cfg.Sensors))
-	return keys.Replace(c.pathInFolder(name, ConfigFile), text, 0o600)
+	return keys.Replace(j.pathInFolder(name, ConfigFile), text, 0o600)
 }
 
 // keepValidTemplateAddresses keeps those of the template's addresses that are still valid on the
 // new machine.
-func (c *Ceremony) keepValidTemplateAddresses(m *nodeTemplate, own *nodeConfigTOML, addr netip.AddrPort) {
-	listed := c.ourDirectory().Node(m.cfg.Node)
+func (j *nodeJobs) keepValidTemplateAddresses(m *nodeTemplate, own *nodeConfigTOML, addr netip.AddrPort) {
+	listed := j.ourDirectory().Node(m.cfg.Node)
 	if listed != nil && listed.Addr == addr.String() {
 		own.Listen, own.Metrics.Listen = m.cfg.Listen, cmp.Or(m.cfg.Metrics.Listen, own.Metrics.Listen)
 		own.ListenTCP = m.cfg.ListenTCP
@@ -145,7 +145,7 @@ func (c *Ceremony) keepValidTemplateAddresses(m *nodeTemplate, own *nodeConfigTO
 	if ip := record.Addr(); ip.IsValid() && !ip.IsLoopback() && !ip.IsUnspecified() {
 		record = netip.AddrPortFrom(addr.Addr(), record.Port())
 		ensureSubtable(m.tree, "record")["listen"] = record.String()
-		c.People.Tell("    the public record moves from %s to %s", m.cfg.Record.Listen, record)
+		j.People.Tell("    the public record moves from %s to %s", m.cfg.Record.Listen, record)
 	}
 }
 

@@ -1,32 +1,33 @@
 package setup
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // jobFile names the job that was confirmed but has not finished, and the number of its directory.
 const jobFile = "unfinished.txt"
+
+// editor carries out guided changes of the party's directory.
+type editor struct{ tools }
+
+func newEditor(c *Ceremony) *editor { return &editor{newTools(c)} }
 
 // job is a guided change of the party's directory.
 type job struct {
 	// name is the command with the arguments that tell this job from another one, such as "hotline
 	// officer add XA-L3". An interrupted job continues when the same name is run again.
 	name string
-	// edit changes c.directoryFile in memory, and may make keys. c.directoryFile.Number is already
+	// edit changes directoryFile in memory, and may make keys. directoryFile.Number is already
 	// the new number. Until the people confirm, nothing else is saved and every run calls edit
 	// again, so it must reuse the files of an earlier run and destroy none. errNoChange ends the
 	// job without a new directory.
@@ -54,53 +55,27 @@ type Step struct {
 	Command string `json:"command,omitempty"`
 }
 
-// openPartyFolder reads the folder of a party that setup has completed.
-func (c *Ceremony) openPartyFolder() error {
-	c.Dir = cmp.Or(c.Dir, ".")
-	there, err := exists(c.pathInFolder(PageFile))
-	if err != nil {
-		return err
-	}
-	if !there {
-		return officer.Refuse(hotline.CodeNeed, "name the folder that hotline setup made with --dir",
-			"%s is not the folder of a party: it has no %s", c.Dir, PageFile)
-	}
-	if c.directoryFile, err = ceremony.LoadPage(c.pathInFolder(PageFile)); err != nil {
-		return err
-	}
-	c.party = hotline.Party(c.directoryFile.Party)
-	if err := c.restorePublicFiles(); err != nil {
-		return err
-	}
-	if c.ourDirectory() == nil {
-		return officer.Refuse(hotline.CodeNeed, "finish hotline setup "+strict.Shell(c.Dir)+" first",
-			"%s has no signed directory yet", c.party)
-	}
-	c.useCopiedGroupKeys()
-	return nil
-}
-
 // runDirectoryChange carries out a guided change of the directory: it edits, previews, confirms and
 // signs the directory, then refreshes the folders. The result's Next says how to import the
 // directory; callers add their own steps.
-func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
-	unlock, err := c.lock()
+func (e *editor) runDirectoryChange(j job) (*Changed, error) {
+	unlock, err := e.lock()
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
-	if err := c.openPartyFolder(); err != nil {
+	if err := e.openPartyFolder(); err != nil {
 		return nil, err
 	}
-	resumed, err := c.isJobEditSaved(j)
+	resumed, err := e.isJobEditSaved(j)
 	if err != nil {
 		return nil, err
 	}
 	if resumed {
-		c.People.Tell("Going on with directory %d.", c.directoryFile.Number)
-		err = c.signDirectory()
+		e.People.Tell("Going on with directory %d.", e.directoryFile.Number)
+		err = e.signer.signDirectory()
 	} else {
-		err = c.editAndSignDirectory(j)
+		err = e.editAndSignDirectory(j)
 	}
 	if err == nil && j.signed != nil {
 		err = j.signed()
@@ -109,19 +84,19 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err != nil && !unchanged {
 		return nil, err
 	}
-	if err := errors.Join(c.writeBuildInfo(), c.writeFolders()); err != nil {
+	if err := errors.Join(e.writeBuildInfo(), e.handout.writeFolders()); err != nil {
 		return nil, err
 	}
-	if err := c.writeKit(); err != nil {
+	if err := e.handout.writeKit(); err != nil {
 		return nil, err
 	}
-	if err := ceremony.ReplaceDraft(c.pathInFolder(ChecklistFile), []byte(c.checklistText())); err != nil {
+	if err := ceremony.ReplaceDraft(e.pathInFolder(ChecklistFile), []byte(e.handout.checklistText())); err != nil {
 		return nil, err
 	}
-	if err := os.Remove(c.pathInFolder(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(e.pathInFolder(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	r := c.summarizeSignedDirectory()
+	r := e.summarizeSignedDirectory()
 	if unchanged {
 		r.Next[0].Text = fmt.Sprintf("Nothing new was signed, so there is nothing to do unless directory %d has not "+
 			"been imported yet. If it has not: %s", r.Number, r.Next[0].Text)
@@ -130,8 +105,8 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 }
 
 // isJobEditSaved reports whether an earlier run of j has saved its edit.
-func (c *Ceremony) isJobEditSaved(j job) (bool, error) {
-	text, err := os.ReadFile(c.pathInFolder(jobFile))
+func (e *editor) isJobEditSaved(j job) (bool, error) {
+	text, err := os.ReadFile(e.pathInFolder(jobFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
@@ -140,7 +115,7 @@ func (c *Ceremony) isJobEditSaved(j job) (bool, error) {
 	}
 	number, name, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
 	switch {
-	case number != fmt.Sprint(c.directoryFile.Number):
+	case number != fmt.Sprint(e.directoryFile.Number):
 		return false, nil
 	case name != j.name:
 		return false, officer.Refuse(officer.CodeStopped, "run it again first: "+name,
@@ -151,42 +126,42 @@ func (c *Ceremony) isJobEditSaved(j job) (bool, error) {
 
 // editAndSignDirectory saves nothing before the root key has signed, so that a "no" leaves no
 // trace.
-func (c *Ceremony) editAndSignDirectory(j job) error {
-	c.directoryFile.Number = max(c.directoryFile.Number, c.ourDirectory().Number+1)
+func (e *editor) editAndSignDirectory(j job) error {
+	e.directoryFile.Number = max(e.directoryFile.Number, e.ourDirectory().Number+1)
 	if err := j.edit(); err != nil {
 		return err
 	}
-	if err := c.checkRolesStaffed(); err != nil {
+	if err := e.checkRolesStaffed(); err != nil {
 		return err
 	}
-	signed, err := c.confirmAndSign()
+	signed, err := e.signer.confirmAndSign()
 	if err != nil {
 		return err
 	}
-	if err := ceremony.ReplaceDraft(c.pathInFolder(jobFile),
-		fmt.Appendf(nil, "%d %s\n", c.directoryFile.Number, j.name)); err != nil {
+	if err := ceremony.ReplaceDraft(e.pathInFolder(jobFile),
+		fmt.Appendf(nil, "%d %s\n", e.directoryFile.Number, j.name)); err != nil {
 		return err
 	}
-	if err := c.backUpAndWritePartyFile(); err != nil {
+	if err := e.backUpAndWritePartyFile(); err != nil {
 		return err
 	}
-	return c.storeDocument(signed.Raw)
+	return e.storeDocument(signed.Raw)
 }
 
 // checkRolesStaffed refuses an edit that removes the last officer able to perform some step of a
 // warning. Gaps that the signed directory already has are allowed, so that they can be closed one
 // at a time.
-func (c *Ceremony) checkRolesStaffed() error {
-	d, err := c.draftDirectory(c.currentTime())
+func (e *editor) checkRolesStaffed() error {
+	d, err := e.signer.draftDirectory(e.currentTime())
 	if err != nil {
 		return err
 	}
-	preview := c.docs.Preview(d, c.currentTime())
-	if c.Given.LockOut || preview.LocksOut {
+	preview := e.docs.Preview(d, e.currentTime())
+	if e.Given.LockOut || preview.LocksOut {
 		// a directory that locks the officers out is refused at signing
 		return nil
 	}
-	before := describeMissingRoles(c.docs.Preview(&c.ourDirectory().Directory, c.currentTime()))
+	before := describeMissingRoles(e.docs.Preview(&e.ourDirectory().Directory, e.currentTime()))
 	gaps := slices.DeleteFunc(describeMissingRoles(preview),
 		func(gap string) bool { return slices.Contains(before, gap) })
 	if len(gaps) == 0 {
@@ -211,17 +186,17 @@ func describeMissingRoles(directoryChange ready.Preview) (gaps []string) {
 
 // summarizeSignedDirectory describes the party's newest directory, with the instructions for
 // importing it into the group.
-func (c *Ceremony) summarizeSignedDirectory() *Changed {
-	d := c.ourDirectory()
+func (e *editor) summarizeSignedDirectory() *Changed {
+	d := e.ourDirectory()
 	name := documentName(d.Raw)
-	preview := c.docs.Preview(&d.Directory, c.currentTime())
-	r := &Changed{Party: string(c.party), Number: d.Number, File: c.pathInFolder(PublicDir, name),
+	preview := e.docs.Preview(&d.Directory, e.currentTime())
+	r := &Changed{Party: string(e.party), Number: d.Number, File: e.pathInFolder(PublicDir, name),
 		Changes: preview.Changes}
 	file := name
 	if preview.LocksOut {
 		file += " --lock-out"
 	}
-	if d.KeepsLog() && len(ceremony.ReturningKeys(c.docs.Of(c.party), &d.Directory)) > 0 {
+	if d.KeepsLog() && len(ceremony.ReturningKeys(e.docs.Of(e.party), &d.Directory)) > 0 {
 		file += " --reinstate"
 	}
 	if !d.KeepsLog() {
@@ -234,64 +209,4 @@ func (c *Ceremony) summarizeSignedDirectory() *Changed {
 		"which is the only way in a network of testnet. On the node, run:",
 		Command: "sudo hotlined import " + file}}
 	return r
-}
-
-// backUpAndWritePartyFile writes c.directoryFile to party.toml. The previous file, with any
-// hand-written comments, is kept as party.toml.old.
-func (c *Ceremony) backUpAndWritePartyFile() error {
-	old, err := os.ReadFile(c.pathInFolder(PageFile))
-	if err != nil {
-		return err
-	}
-	if err := ceremony.ReplaceDraft(c.pathInFolder(PageFile+".old"), old); err != nil {
-		return err
-	}
-	return c.writePartyFile()
-}
-
-func (c *Ceremony) writePartyFile() error {
-	p := c.directoryFile
-	text := partyText{Party: p.Party, Number: p.Number, Generation: p.Generation, Closed: p.Closed,
-		Issued: nilIfZero(p.Issued), Group: c.relativePath(p.Group), Post: p.Post,
-		Confirmed: nilIfZero(p.Confirmed), Prefixes: p.Prefixes}
-	if p.UTCOffset != 0 {
-		text.UTCOffset = (time.Duration(p.UTCOffset) * time.Millisecond).String()
-	}
-	for _, file := range p.Nodes {
-		text.Nodes = append(text.Nodes, c.keyPathForTOML(file, nodePublicKeyPath))
-	}
-	for _, o := range p.Officers {
-		text.Officers = append(text.Officers,
-			officerText{Key: c.keyPathForTOML(o.Key, officerPublicKeyPath), Roles: o.Roles,
-				Seat: o.Seat, From: nilIfZero(o.From), Until: nilIfZero(o.Until), Revoked: nilIfZero(o.Revoked),
-				Person: o.Person})
-	}
-	return writeTOML(c.pathInFolder(PageFile), pageHead, text, ceremony.ReplaceDraft)
-}
-
-// keyPathForTOML returns the path of a public key file as party.toml should name it. For a copy
-// that restorePublicFiles made, that is the original path.
-func (c *Ceremony) keyPathForTOML(publicKeyPath string, originalPathOf func(name string) string) string {
-	name := roleNameFromPath(publicKeyPath)
-	if c.away[name] && filepath.Dir(publicKeyPath) == c.pathInFolder(listedDir) {
-		return filepath.ToSlash(originalPathOf(name))
-	}
-	return c.relativePath(publicKeyPath)
-}
-
-// relativePath returns a path from the party's folder, so that the folder can move. An absolute
-// path that leads out of the folder stays as it is.
-func (c *Ceremony) relativePath(path string) string {
-	rel, err := filepath.Rel(c.Dir, path)
-	if err != nil || filepath.IsAbs(path) && !filepath.IsLocal(rel) {
-		return path
-	}
-	return filepath.ToSlash(rel)
-}
-
-func nilIfZero(t time.Time) *time.Time {
-	if t.IsZero() {
-		return nil
-	}
-	return &t
 }

@@ -37,10 +37,11 @@ func TestJobSignsOnceAndKeepsDates(t *testing.T) {
 	}
 	confirmed, failures := time.Now().Add(-time.Hour).Truncate(time.Second), 1
 	r := doJob(t, a, time.Now().Add(24*time.Hour), func(c *Ceremony) (*Changed, error) {
-		return c.runDirectoryChange(job{name: "test",
+		e := newEditor(c)
+		return e.runDirectoryChange(job{name: "test",
 			edit: func() error {
-				c.directoryFile.Confirmed = confirmed
-				return c.directoryFile.SetUTCOffset("-5h30m")
+				e.directoryFile.Confirmed = confirmed
+				return e.directoryFile.SetUTCOffset("-5h30m")
 			},
 			signed: func() error {
 				if failures--; failures == 0 {
@@ -62,4 +63,14 @@ func TestJobSignsOnceAndKeepsDates(t *testing.T) {
 	}) {
 		t.Errorf("the officer whose folder has left is not in %+v", page.Officers)
 	}
+}
+
+// opened reads the folder of a party that setup has completed.
+func opened(t *testing.T, dir string) *folder {
+	t.Helper()
+	f := newFolder(staying(t, dir, Answers{}))
+	if err := f.openPartyFolder(); err != nil {
+		t.Fatal(err)
+	}
+	return f
 }

@@ -2,7 +2,6 @@ package setup
 
 import (
 	"bytes"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,19 +21,25 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
+// keyMaker makes the keys of the party, its officers and its nodes.
+type keyMaker struct {
+	*folder
+	signer *signer
+}
+
 // makeRootAndGroupKeys makes the root key and the keys of the group.
-func (c *Ceremony) makeRootAndGroupKeys() error {
-	public := c.pathInFolder("root" + ceremony.PublicExt)
+func (k *keyMaker) makeRootAndGroupKeys() error {
+	public := k.pathInFolder("root" + ceremony.PublicExt)
 	there, err := exists(public)
 	if err != nil {
 		return err
 	}
 	if !there {
-		err = c.initParty()
-	} else if c.Given.Spare != "" {
-		err = c.ensureRootKeyBackup()
+		err = k.initParty()
+	} else if k.Given.Spare != "" {
+		err = k.ensureRootKeyBackup()
 	} else {
-		c.warnOfMissingSpare()
+		k.warnOfMissingSpare()
 	}
 	if err != nil {
 		return err
@@ -43,72 +48,72 @@ func (c *Ceremony) makeRootAndGroupKeys() error {
 	if err != nil {
 		return err
 	}
-	c.party = hotline.Party(root.Name)
-	if given := strict.Party(c.Given.Party); given != "" && given != root.Name {
+	k.party = hotline.Party(root.Name)
+	if given := strict.Party(k.Given.Party); given != "" && given != root.Name {
 		return hotline.Refuse(hotline.CodeDocument, "%s is the folder of %s, not of %s: name another folder",
-			c.Dir, root.Name, given)
+			k.Dir, root.Name, given)
 	}
-	c.People.Tell("    root key of %s: %s", c.party, root.Fingerprint())
-	if err := c.writePublicKeyFile(string(c.party)+ceremony.PublicExt, root); err != nil {
+	k.People.Tell("    root key of %s: %s", k.party, root.Fingerprint())
+	if err := k.writePublicKeyFile(string(k.party)+ceremony.PublicExt, root); err != nil {
 		return err
 	}
-	return c.writeBuildInfo()
+	return k.writeBuildInfo()
 }
 
-func (c *Ceremony) initParty() error {
-	code, err := c.givenAnswerOrAsk(c.Given.Party, partyQuestion)
+func (k *keyMaker) initParty() error {
+	code, err := k.givenAnswerOrAsk(k.Given.Party, partyQuestion)
 	if err != nil {
 		return err
 	}
-	groupPass, err := c.groupPassphrase()
+	groupPass, err := k.groupPassphrase()
 	if err != nil {
 		return err
 	}
 	party := hotline.Party(strict.Party(code))
-	if token.IsAddress(c.Given.RootKey) {
-		if c.Given.Spare != "" {
+	if token.IsAddress(k.Given.RootKey) {
+		if k.Given.Spare != "" {
 			return errNoSpare
 		}
-		return c.initTokenAndGroupKeys(party, groupPass)
+		return k.initTokenAndGroupKeys(party, groupPass)
 	}
-	if made := c.pathInFolder(ceremony.RootKeyFile); c.rootKeyPath() != made {
-		c.People.Tell("    WARNING: a new root key is made in %s. Move it to %s before the next run.", made,
-			c.Given.RootKey)
+	if made := k.pathInFolder(ceremony.RootKeyFile); k.signer.rootKeyPath() != made {
+		k.People.Tell("    WARNING: a new root key is made in %s. Move it to %s before the next run.", made,
+			k.Given.RootKey)
 	}
-	c.People.Tell("    The root key signs the convention and every directory. One of you keeps its medium, the other its passphrase.")
-	pass, err := c.People.Secret("passphrase of the root key", true)
+	k.People.Tell("    The root key signs the convention and every directory. One of you keeps its medium, the other its passphrase.")
+	pass, err := k.People.Secret("passphrase of the root key", true)
 	if err != nil {
 		return err
 	}
 	defer clear(pass)
-	if _, _, err := ceremony.InitParty(c.Dir, party, pass, groupPass, c.Cost); err != nil {
+	if _, _, err := ceremony.InitParty(k.Dir, party, pass, groupPass, k.Cost); err != nil {
 		return err
 	}
-	if c.root, err = keys.Load(c.pathInFolder(ceremony.RootKeyFile), keys.PurposeRoot, pass); err != nil {
+	if k.signer.root, err = keys.Load(k.pathInFolder(ceremony.RootKeyFile), keys.PurposeRoot, pass); err != nil {
 		return err
 	}
-	return c.backUpRootKey(c.pathInFolder(ceremony.RootKeyFile), pass)
+	return k.backUpRootKey(k.pathInFolder(ceremony.RootKeyFile), pass)
 }
 
 // initTokenAndGroupKeys makes the root key in a token, or takes the key that is there, and writes
 // the group's key files.
-func (c *Ceremony) initTokenAndGroupKeys(party hotline.Party, groupKeysPassphrase []byte) error {
-	c.People.Tell("    The root key is in the token %s. One of you keeps the token, the other its PIN. If it is lost, an amendment of the convention names a new root key.", c.Given.RootKey)
-	pin, err := c.People.Secret("PIN of the token", false)
+func (k *keyMaker) initTokenAndGroupKeys(party hotline.Party, groupKeysPassphrase []byte) error {
+	k.People.Tell("    The root key is in the token %s. One of you keeps the token, the other its PIN. If it is lost, an amendment of the convention names a new root key.", k.Given.RootKey)
+	pin, err := k.People.Secret("PIN of the token", false)
 	if err != nil {
 		return err
 	}
 	defer clear(pin)
-	c.root, err = ceremony.CreateInToken(c.Given.RootKey, 0, pin)
+	k.signer.root, err = ceremony.CreateInToken(k.Given.RootKey, 0, pin)
 	if errors.Is(err, token.ErrExists) {
-		c.People.Tell("    WARNING: the token has this key already. If it has served another convention, " +
+		k.People.Tell("    WARNING: the token has this key already. If it has served another convention, " +
 			"begin again in a new folder, with another key.")
-		c.root, err = ceremony.OpenExistingTokenKey(c.Given.RootKey, pin)
+		k.signer.root, err = ceremony.OpenExistingTokenKey(k.Given.RootKey, pin)
 	}
 	if err != nil {
 		return err
 	}
-	_, _, err = ceremony.InitGroup(c.Dir, party, c.root.Public(), groupKeysPassphrase, c.Cost)
+	_, _, err = ceremony.InitGroup(k.Dir, party, k.signer.root.Public(), groupKeysPassphrase, k.Cost)
 	return err
 }
 
@@ -120,28 +125,6 @@ func checkPartyCode(code string) error {
 		return fmt.Errorf("%q is no code of a party: write 2 to 8 letters and digits, beginning with a letter, like XA", code)
 	}
 	return nil
-}
-
-// groupPassphrase returns the passphrase of the group's keys, generating a random one on first use.
-// It is stored next to the keys, because nodes start unattended.
-func (c *Ceremony) groupPassphrase() ([]byte, error) {
-	path := c.pathInFolder(ceremony.GroupDir, passphraseFile)
-	if there, err := exists(path); err != nil {
-		return nil, err
-	} else if there {
-		return keys.Passphrase("file:"+path, nil)
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, err
-	}
-	pass := []byte(rand.Text())
-	return pass, keys.Create(path, append(bytes.Clone(pass), '\n'), 0o600)
-}
-
-// writePublicKeyFile puts a public key into the public folder.
-func (c *Ceremony) writePublicKeyFile(name string, k *ceremony.PublicKey) error {
-	return savePublicKey(k, c.pathInFolder(PublicDir, name), 0o755,
-		func(path string, text []byte) error { return writeNewOrIdentical(path, text, 0o644) })
 }
 
 // savePublicKey stores a public key file with write, and makes its folder if necessary.
@@ -205,49 +188,49 @@ const pageHead = `# Nodes and officers of the party. hotline officer add, remove
 
 // makeOfficersAndNodes generates the keys of officers and nodes, and the party.toml that lists
 // them.
-func (c *Ceremony) makeOfficersAndNodes() error {
-	path := c.pathInFolder(PageFile)
+func (k *keyMaker) makeOfficersAndNodes() error {
+	path := k.pathInFolder(PageFile)
 	there, err := exists(path)
 	if err != nil {
 		return err
 	}
 	if !there {
-		if err := c.makePartyFile(path); err != nil {
+		if err := k.makePartyFile(path); err != nil {
 			return err
 		}
 	}
-	if c.directoryFile, err = ceremony.LoadPage(path); err != nil {
+	if k.directoryFile, err = ceremony.LoadPage(path); err != nil {
 		return err
 	}
-	if err := c.ensureNetworksFile(); err != nil {
+	if err := k.ensureNetworksFile(); err != nil {
 		return err
 	}
-	if err := c.restorePublicFiles(); err != nil {
+	if err := k.restorePublicFiles(); err != nil {
 		return err
 	}
-	if err := c.makeKeysForNewEntries(); err != nil {
+	if err := k.makeKeysForNewEntries(); err != nil {
 		return err
 	}
-	if err := c.checkFlagsMatchParty(); err != nil {
+	if err := k.checkFlagsMatchParty(); err != nil {
 		return err
 	}
-	return c.printOfficersAndNodes()
+	return k.printOfficersAndNodes()
 }
 
 // makePartyFile generates the keys of the first officers and nodes, and writes party.toml.
-func (c *Ceremony) makePartyFile(path string) error {
-	page := partyText{Party: string(c.party), Number: 1, Group: ceremony.GroupDir}
-	if c.asksBriefly() {
-		if err := c.proposeOfficersAndAskNodes(); err != nil {
+func (k *keyMaker) makePartyFile(path string) error {
+	page := partyText{Party: string(k.party), Number: 1, Group: ceremony.GroupDir}
+	if k.asksBriefly() {
+		if err := k.proposeOfficersAndAskNodes(); err != nil {
 			return err
 		}
 	}
 	var err error
-	if page.Officers, err = c.makeOfficers(); err != nil {
+	if page.Officers, err = k.makeOfficers(); err != nil {
 		return err
 	}
-	if page.Post, err = c.askEnvelopeAddress(); err == nil && page.Post == "" {
-		page.Nodes, err = c.generateNodeKeys()
+	if page.Post, err = k.askEnvelopeAddress(); err == nil && page.Post == "" {
+		page.Nodes, err = k.generateNodeKeys()
 	}
 	if err != nil {
 		return err
@@ -256,46 +239,46 @@ func (c *Ceremony) makePartyFile(path string) error {
 }
 
 // printOfficersAndNodes prints the officers and nodes in party.toml.
-func (c *Ceremony) printOfficersAndNodes() error {
-	for _, o := range c.directoryFile.Officers {
-		c.People.Tell("    officer %s: %s", roleNameFromPath(o.Key), strings.Join(o.Roles, ", "))
+func (k *keyMaker) printOfficersAndNodes() error {
+	for _, o := range k.directoryFile.Officers {
+		k.People.Tell("    officer %s: %s", roleNameFromPath(o.Key), strings.Join(o.Roles, ", "))
 	}
-	for _, file := range c.directoryFile.Nodes {
+	for _, file := range k.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
 		if err != nil {
 			return err
 		}
-		c.People.Tell("    node %s at %s", node.Name, node.Address)
+		k.People.Tell("    node %s at %s", node.Name, node.Address)
 	}
-	if c.directoryFile.Post != "" {
-		c.People.Tell("    no nodes: envelopes go to %s, and the officers open them on their own machines",
-			c.directoryFile.Post)
+	if k.directoryFile.Post != "" {
+		k.People.Tell("    no nodes: envelopes go to %s, and the officers open them on their own machines",
+			k.directoryFile.Post)
 	}
 	return nil
 }
 
 // makeKeysForNewEntries generates keys for the nodes and officers that were added to party.toml. An
 // entry that points outside its own folder names a key made elsewhere.
-func (c *Ceremony) makeKeysForNewEntries() error {
-	for _, o := range c.directoryFile.Officers {
-		if name := roleNameFromPath(o.Key); o.Key == c.pathInFolder(officerPublicKeyPath(name)) {
-			if err := c.makeOfficerKey(c.pathInFolder(name), name); err != nil {
+func (k *keyMaker) makeKeysForNewEntries() error {
+	for _, o := range k.directoryFile.Officers {
+		if name := roleNameFromPath(o.Key); o.Key == k.pathInFolder(officerPublicKeyPath(name)) {
+			if err := k.makeOfficerKey(k.pathInFolder(name), name); err != nil {
 				return err
 			}
 		}
 	}
-	for _, file := range c.directoryFile.Nodes {
+	for _, file := range k.directoryFile.Nodes {
 		name := roleNameFromPath(file)
 		if there, err := exists(file); err != nil {
 			return err
-		} else if there || file != c.pathInFolder(nodePublicKeyPath(name)) {
+		} else if there || file != k.pathInFolder(nodePublicKeyPath(name)) {
 			continue
 		}
-		addr, err := c.askNodeAddresses("Address of the new node " + name + ", as other parties reach it")
+		addr, err := k.askNodeAddresses("Address of the new node " + name + ", as other parties reach it")
 		if err != nil {
 			return err
 		}
-		if err := c.makeNode(name, addr); err != nil {
+		if err := k.makeNode(name, addr); err != nil {
 			return err
 		}
 	}
@@ -317,8 +300,8 @@ func roleNameFromPath(public string) string {
 
 // defaultOfficers returns the default staff: the fewest officers who can do everything, given that
 // an alert needs two.
-func (c *Ceremony) defaultOfficers() (namesAndRoles string) {
-	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=releaser,authority,auditor", c.party)
+func (k *keyMaker) defaultOfficers() (namesAndRoles string) {
+	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=releaser,authority,auditor", k.party)
 }
 
 const (
@@ -326,9 +309,9 @@ const (
 	nodesQuestion = "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"
 )
 
-func (c *Ceremony) makeOfficers() (list []officerText, err error) {
-	given, err := c.givenAnswerOrAsk(strings.Join(c.Given.Officers, " "),
-		Question{Flag: "officer", Usual: c.defaultOfficers(), Check: c.checkOfficers,
+func (k *keyMaker) makeOfficers() (list []officerText, err error) {
+	given, err := k.givenAnswerOrAsk(strings.Join(k.Given.Officers, " "),
+		Question{Flag: "officer", Usual: k.defaultOfficers(), Check: k.checkOfficers,
 			Text: "Officers with their roles, parted by blanks (" + twoPeople + ")"})
 	if err != nil {
 		return nil, err
@@ -341,7 +324,7 @@ func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 			return nil, err
 		}
 		list = append(list, officerText{Key: officerPublicKeyPath(name), Roles: roles, Seat: seat})
-		if err := c.makeOfficerKey(c.pathInFolder(name), name); err != nil {
+		if err := k.makeOfficerKey(k.pathInFolder(name), name); err != nil {
 			return nil, err
 		}
 	}
@@ -350,16 +333,16 @@ func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 
 // makeOfficerKey makes the key of an officer in dir, unless its public file is there: from an
 // earlier run, or because the officer has brought it.
-func (c *Ceremony) makeOfficerKey(dir, name string) error {
+func (k *keyMaker) makeOfficerKey(dir, name string) error {
 	if there, err := exists(filepath.Join(dir, name+ceremony.PublicExt)); err != nil || there {
 		return err
 	}
-	pass, err := c.askSecret("passphrase of officer "+name, true)
+	pass, err := k.askSecret("passphrase of officer "+name, true)
 	if err != nil {
 		return err
 	}
 	defer clear(pass)
-	_, err = ceremony.NewOfficer(dir, name, keys.Ed25519, pass, c.Cost)
+	_, err = ceremony.NewOfficer(dir, name, keys.Ed25519, pass, k.Cost)
 	return err
 }
 
@@ -370,11 +353,11 @@ func parseOfficerList(answer string) []string {
 }
 
 // checkOfficers refuses a list with an officer of another party or with an unknown role.
-func (c *Ceremony) checkOfficers(list string) error {
+func (k *keyMaker) checkOfficers(list string) error {
 	for _, text := range parseOfficerList(list) {
 		name, roles, ok := strings.Cut(text, "=")
-		if !ok || !strings.HasPrefix(strict.Party(name), string(c.party)+"-") {
-			return fmt.Errorf("%q is no officer with roles: write it like %s-L3=liaison", text, c.party)
+		if !ok || !strings.HasPrefix(strict.Party(name), string(k.party)+"-") {
+			return fmt.Errorf("%q is no officer with roles: write it like %s-L3=liaison", text, k.party)
 		}
 		list, _, err := ceremony.ParseDuties(roles)
 		if err != nil {
@@ -419,20 +402,20 @@ func withDefaultPort(addr string) string {
 // defaultPort is the default port of a node.
 const defaultPort = 4870
 
-func (c *Ceremony) askNodeAddresses(question string) (string, error) {
-	return c.givenAnswerOrAsk(strings.Join(c.Given.Nodes, " "),
+func (k *keyMaker) askNodeAddresses(question string) (string, error) {
+	return k.givenAnswerOrAsk(strings.Join(k.Given.Nodes, " "),
 		Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodeAddressList, Text: question})
 }
 
-func (c *Ceremony) generateNodeKeys() (publicKeyPaths []string, err error) {
-	given, err := c.askNodeAddresses(nodesQuestion)
+func (k *keyMaker) generateNodeKeys() (publicKeyPaths []string, err error) {
+	given, err := k.askNodeAddresses(nodesQuestion)
 	if err != nil {
 		return nil, err
 	}
 	for i, addr := range splitList(given) {
-		name := fmt.Sprintf("%s-%d", c.party, i+1)
+		name := fmt.Sprintf("%s-%d", k.party, i+1)
 		publicKeyPaths = append(publicKeyPaths, nodePublicKeyPath(name))
-		if err := c.makeNode(name, addr); err != nil {
+		if err := k.makeNode(name, addr); err != nil {
 			return nil, err
 		}
 	}
@@ -440,16 +423,16 @@ func (c *Ceremony) generateNodeKeys() (publicKeyPaths []string, err error) {
 }
 
 // makeNode makes the keys of a node, unless they exist.
-func (c *Ceremony) makeNode(name, addr string) error {
-	if there, err := exists(c.pathInFolder(nodePublicKeyPath(name))); err != nil || there {
+func (k *keyMaker) makeNode(name, addr string) error {
+	if there, err := exists(k.pathInFolder(nodePublicKeyPath(name))); err != nil || there {
 		return err
 	}
-	pass, err := c.groupPassphrase()
+	pass, err := k.groupPassphrase()
 	if err != nil {
 		return err
 	}
-	_, err = ceremony.NewNode(c.pathInFolder(name, keysDir), name, withDefaultPort(addr), c.currentKeysDir(),
-		pass, c.Cost)
+	_, err = ceremony.NewNode(k.pathInFolder(name, keysDir), name, withDefaultPort(addr), k.currentKeysDir(),
+		pass, k.Cost)
 	return err
 }
 

@@ -41,17 +41,17 @@ If entries are lost, one step needs the root key. Take the kit to the key, not t
 
 // writeKit brings the recovery kit up to date. It copies by a list of names, so that no private key
 // of a person gets there, wherever it lies.
-func (c *Ceremony) writeKit() error {
-	kit := c.pathInFolder(kitDir)
-	err := copyChosen(c.Dir, kit, func(e fs.DirEntry) bool {
+func (h *handout) writeKit() error {
+	kit := h.pathInFolder(kitDir)
+	err := copyChosen(h.Dir, kit, func(e fs.DirEntry) bool {
 		return strings.HasPrefix(e.Name(), "page-") && !e.IsDir() || slices.Contains([]string{PageFile, NetworksFile,
 			pagingFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir}, e.Name())
 	})
-	if err := errors.Join(err, c.writeKitNodes(kit)); err != nil {
+	if err := errors.Join(err, h.writeKitNodes(kit)); err != nil {
 		return fmt.Errorf("recovery kit: %w", err)
 	}
-	d := c.ourDirectory()
-	readme := fmt.Appendf(nil, kitReadme, c.party, d.Number)
+	d := h.ourDirectory()
+	readme := fmt.Appendf(nil, kitReadme, h.party, d.Number)
 	if len(d.Nodes) > 0 {
 		readme = fmt.Appendf(readme, kitRecovery, d.Nodes[0].Name)
 	}
@@ -62,13 +62,13 @@ func (c *Ceremony) writeKit() error {
 		there, _ := exists(filepath.Join(kit, n.Name, ConfigFile))
 		return !there
 	}
-	if !hasPrivateKeys(c.currentKeysDir()) || slices.ContainsFunc(d.Nodes, lacks) {
-		c.People.Tell("    WARNING: %s: the recovery kit lacks a node or the group's private keys. "+
+	if !hasPrivateKeys(h.currentKeysDir()) || slices.ContainsFunc(d.Nodes, lacks) {
+		h.People.Tell("    WARNING: %s: the recovery kit lacks a node or the group's private keys. "+
 			"Keep the earlier one in the safe until this one is complete.", kit)
 		return nil
 	}
 	for _, n := range d.Nodes {
-		for _, dir := range []string{c.pathInFolder(n.Name), filepath.Join(kit, n.Name)} {
+		for _, dir := range []string{h.pathInFolder(n.Name), filepath.Join(kit, n.Name)} {
 			if here, _ := exists(filepath.Join(dir, ConfigFile)); !here {
 				continue
 			}
@@ -77,18 +77,18 @@ func (c *Ceremony) writeKit() error {
 			}
 		}
 	}
-	c.People.Tell("    %s: the recovery kit. Put a copy in its safe, in place of any earlier one.", kit)
+	h.People.Tell("    %s: the recovery kit. Put a copy in its safe, in place of any earlier one.", kit)
 	return nil
 }
 
-func (c *Ceremony) writeKitNodes(kit string) error {
-	d := c.ourDirectory()
+func (h *handout) writeKitNodes(kit string) error {
+	d := h.ourDirectory()
 	for _, n := range d.Nodes {
-		if err := c.writeKitNode(filepath.Join(kit, n.Name), n.Name); err != nil {
+		if err := h.writeKitNode(filepath.Join(kit, n.Name), n.Name); err != nil {
 			return err
 		}
 	}
-	for _, old := range c.docs.Of(c.party) {
+	for _, old := range h.docs.Of(h.party) {
 		for _, n := range old.Nodes {
 			dir := filepath.Join(kit, n.Name)
 			if ran, _ := exists(filepath.Join(dir, folderData)); d.Node(n.Name) != nil || ran {
@@ -104,9 +104,9 @@ func (c *Ceremony) writeKitNodes(kit string) error {
 
 // writeKitNode copies a node's folder. Once that has left for its machine, the kit's copy is the
 // only one here, and gets the new keys and documents.
-func (c *Ceremony) writeKitNode(dir, name string) error {
-	if here, _ := exists(c.pathInFolder(name, ConfigFile)); here && !c.away[name] {
-		return copyChosen(c.pathInFolder(name), dir, func(e fs.DirEntry) bool {
+func (h *handout) writeKitNode(dir, name string) error {
+	if here, _ := exists(h.pathInFolder(name, ConfigFile)); here && !h.away[name] {
+		return copyChosen(h.pathInFolder(name), dir, func(e fs.DirEntry) bool {
 			if e.IsDir() {
 				return e.Name() == keysDir || e.Name() == documentsDir
 			}
@@ -114,21 +114,21 @@ func (c *Ceremony) writeKitNode(dir, name string) error {
 		})
 	}
 	if kept, err := exists(filepath.Join(dir, ConfigFile)); err != nil || !kept {
-		c.People.Tell("    WARNING: the recovery kit lacks node %s. Copy its folder (%s on its machine) to %s.",
+		h.People.Tell("    WARNING: the recovery kit lacks node %s. Copy its folder (%s on its machine) to %s.",
 			name, packaged.folders+"/"+name, dir)
 		return err
 	}
-	if err := c.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
+	if err := h.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
 		return err
 	}
-	return c.docs.Store(filepath.Join(dir, documentsDir))
+	return h.docs.Store(filepath.Join(dir, documentsDir))
 }
 
 // kitKeyDirs returns the folders of the kit that may hold keys of the group.
-func (c *Ceremony) kitKeyDirs() []string {
-	dirs := []string{c.pathInFolder(kitDir, ceremony.GroupDir)}
-	for _, n := range c.ourDirectory().Nodes {
-		dirs = append(dirs, c.pathInFolder(kitDir, n.Name, keysDir))
+func (h *handout) kitKeyDirs() []string {
+	dirs := []string{h.pathInFolder(kitDir, ceremony.GroupDir)}
+	for _, n := range h.ourDirectory().Nodes {
+		dirs = append(dirs, h.pathInFolder(kitDir, n.Name, keysDir))
 	}
 	return dirs
 }

@@ -61,14 +61,14 @@ func TestHalfAKitIsNotComplete(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now}
+	c := newTools(&Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now})
 	if err := c.openPartyFolder(); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.writeKit(); !errors.Is(err, fs.ErrNotExist) {
+	if err := c.handout.writeKit(); !errors.Is(err, fs.ErrNotExist) {
 		t.Fatalf("the copy ended with %v", err)
 	}
-	if err := errors.Join(os.RemoveAll(node), c.openPartyFolder(), c.writeKit()); err != nil {
+	if err := errors.Join(os.RemoveAll(node), c.openPartyFolder(), c.handout.writeKit()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(copied, kitMark)); err == nil {
@@ -98,8 +98,8 @@ func TestMissingSpareIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	people := &listeningPeople{fakePeople: fakePeople{t: t}}
-	c := &Ceremony{Dir: dir, People: people, Now: time.Now}
-	if err := c.makeRootAndGroupKeys(); err != nil {
+	c := newTools(&Ceremony{Dir: dir, People: people, Now: time.Now})
+	if err := c.maker.makeRootAndGroupKeys(); err != nil {
 		t.Fatal(err)
 	}
 	if !slices.ContainsFunc(people.told, func(text string) bool { return strings.Contains(text, "--spare") }) {

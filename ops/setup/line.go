@@ -16,54 +16,54 @@ import (
 const lineTimeout = 10 * time.Second
 
 // testLines sends a TEST from an operator to each other party.
-func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
-	if c.directoryFile.Post != "" {
-		c.People.Tell("    %s has no nodes, and so no line.", c.party)
+func (l *launch) testLines(ctx context.Context, r *Result) error {
+	if l.directoryFile.Post != "" {
+		l.People.Tell("    %s has no nodes, and so no line.", l.party)
 		r.Next = "Carry the folders of the officers to their machine, side by side: together they release alerts. An envelope is opened there with:\n\n    hotline --home HOME envelope read FILE"
 		return nil
 	}
-	if c.docs.Convention().IsAdviser(c.party) {
-		c.People.Tell("    %s is an adviser: its lines are not tested.", c.party)
+	if l.docs.Convention().IsAdviser(l.party) {
+		l.People.Tell("    %s is an adviser: its lines are not tested.", l.party)
 		r.Next = "When a party admits you to a case, an officer finds the admission with:\n\n    hotline --home HOME inbox"
 		return nil
 	}
-	lines := c.testableParties()
-	if missing := strings.Join(c.partiesWithoutDirectory(), ", "); missing != "" {
-		c.People.Tell("    No signed directory of %s is here yet, so no line to them is tested.", missing)
+	lines := l.testableParties()
+	if missing := strings.Join(l.partiesWithoutDirectory(), ", "); missing != "" {
+		l.People.Tell("    No signed directory of %s is here yet, so no line to them is tested.", missing)
 		if len(lines) == 0 {
 			r.Next = fmt.Sprintf("Give the folder %s to %s. When they have run setup with it, fetch their public "+
-				"folders again, and go on with:\n\n    %s", c.pathInFolder(PublicDir), missing, c.commandToGoOn())
+				"folders again, and go on with:\n\n    %s", l.pathInFolder(PublicDir), missing, l.exchange.commandToGoOn())
 			return nil
 		}
 	}
 	if len(lines) == 0 {
-		c.People.Tell("    No other party has nodes, and so there is no line.")
+		l.People.Tell("    No other party has nodes, and so there is no line.")
 		r.Next = "Statements travel as files. An officer writes those for another party with:\n\n    hotline --home HOME envelope write PARTY DIR"
 		return nil
 	}
 	if len(r.Started) == 0 {
-		c.People.Tell("    No node was started here.")
+		l.People.Tell("    No node was started here.")
 		r.Next = fmt.Sprintf("When the nodes of %s run, any officer tests the line:\n\n    hotline --home HOME line %s --test",
-			c.party, lines[0])
+			l.party, lines[0])
 		return nil
 	}
-	home, err := c.homeOf(hotline.Operator) // who may send a TEST, and begin a case
+	home, err := l.homeOf(hotline.Operator) // who may send a TEST, and begin a case
 	if err != nil {
 		return err
 	}
 	if home == "" {
-		c.People.Tell("    No operator's key is here. Any officer tests the line: hotline --home HOME line PARTY --test")
+		l.People.Tell("    No operator's key is here. Any officer tests the line: hotline --home HOME line PARTY --test")
 		return nil
 	}
-	s, err := c.openDesk(ctx, home)
+	s, err := l.openDesk(ctx, home)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
 	for _, p := range lines {
-		err := c.testLine(ctx, s, p, r)
+		err := l.testLine(ctx, s, p, r)
 		if hotline.CodeOf(err) == hotline.CodeConvention { // we do not take part yet
-			c.People.Tell("    No line is tested: %s.", officer.Explain(err).Text)
+			l.People.Tell("    No line is tested: %s.", officer.Explain(err).Text)
 			r.Next = fmt.Sprintf("From that day on, test the line:\n\n    hotline --home %s line %s --test", home, p)
 			return nil
 		}
@@ -79,18 +79,18 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 }
 
 // partiesWithoutDirectory returns the other members whose signed directory has not arrived.
-func (c *Ceremony) partiesWithoutDirectory() []string {
-	members := slices.Clone(c.docs.Convention().Parties)
+func (l *launch) partiesWithoutDirectory() []string {
+	members := slices.Clone(l.docs.Convention().Parties)
 	return memberCodes(slices.DeleteFunc(members, func(m hotline.Member) bool {
-		return m.Party == c.party || c.docs.Directory(m.Party) != nil
+		return m.Party == l.party || l.docs.Directory(m.Party) != nil
 	}))
 }
 
 // testableParties returns the parties to which a TEST can be sent.
-func (c *Ceremony) testableParties() []hotline.Party {
-	v := c.docs.Convention()
-	return slices.DeleteFunc(c.docs.Parties(), func(p hotline.Party) bool {
-		return p == c.party || !c.docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil ||
+func (l *launch) testableParties() []hotline.Party {
+	v := l.docs.Convention()
+	return slices.DeleteFunc(l.docs.Parties(), func(p hotline.Party) bool {
+		return p == l.party || !l.docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil ||
 			v.IsAdviser(p)
 	})
 }
@@ -106,8 +106,8 @@ Or try one in this terminal:
     hotline --home %s warn --status EXERCISE --to %s --text 'This is an exercise.'`, home, home, to)
 }
 
-func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.Party, r *Result) error {
-	c.People.Tell("    waiting for %s, %v at most", p, lineTimeout)
+func (l *launch) testLine(ctx context.Context, s *officer.Session, p hotline.Party, r *Result) error {
+	l.People.Tell("    waiting for %s, %v at most", p, lineTimeout)
 	ctx, cancel := context.WithTimeout(ctx, lineTimeout)
 	defer cancel()
 	t, err := s.Signer().TryLine(ctx, p)
@@ -115,29 +115,29 @@ func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.P
 		return err
 	}
 	r.Tested = append(r.Tested, string(p))
-	c.People.Tell("    The line to %s works: a TEST became entry %d of its log, and the receipt was here after %v.",
+	l.People.Tell("    The line to %s works: a TEST became entry %d of its log, and the receipt was here after %v.",
 		p, t.Receipt, t.Took.Round(time.Millisecond))
 	return nil
 }
 
-func (c *Ceremony) openDesk(ctx context.Context, home string) (*officer.Session, error) {
+func (l *launch) openDesk(ctx context.Context, home string) (*officer.Session, error) {
 	var last string
-	return officer.Open(ctx, officer.Options{Home: home, Now: c.Now, Ask: func(label string) ([]byte, error) {
+	return officer.Open(ctx, officer.Options{Home: home, Now: l.Now, Ask: func(label string) ([]byte, error) {
 		if label += " of officer " + roleNameFromPath(home); label == last {
-			c.forgetSecret(label) // it was wrong
+			l.forgetSecret(label) // it was wrong
 		}
 		last = label
-		return c.askSecret(label, false)
+		return l.askSecret(label, false)
 	}})
 }
 
 // homeOf returns the home of the first officer with this role whose key is here, or "".
-func (c *Ceremony) homeOf(role hotline.Role) (string, error) {
-	for _, o := range c.directoryFile.Officers {
-		if !slices.Contains(o.Roles, string(role)) || c.away[roleNameFromPath(o.Key)] {
+func (l *launch) homeOf(role hotline.Role) (string, error) {
+	for _, o := range l.directoryFile.Officers {
+		if !slices.Contains(o.Roles, string(role)) || l.away[roleNameFromPath(o.Key)] {
 			continue
 		}
-		home := c.pathInFolder(roleNameFromPath(o.Key))
+		home := l.pathInFolder(roleNameFromPath(o.Key))
 		if held, err := homeHasKey(home); err != nil || held {
 			return home, err
 		}

@@ -24,21 +24,21 @@ Other parties need our telephone numbers and networks. When the lines work, a li
     hotline --home HOME networks send`
 
 // saveTelephone writes the party's file of numbers, unless the answer is empty or "none".
-func (c *Ceremony) saveTelephone(number string) error {
+func (l *launch) saveTelephone(number string) error {
 	if equalOrBothNone(number, "") {
 		return nil
 	}
 	text := fmt.Appendf(nil, "# hotline card --help explains this file.\n[[contact]]\nparty = %q\noffice = \"duty desk\"\nnumber = %q\n",
-		c.party, number)
+		l.party, number)
 	given, err := card.ParseContacts(text)
 	if err != nil {
 		return fmt.Errorf("telephone number: %w", err)
 	}
-	path := c.pathInFolder(card.ContactsFile)
+	path := l.pathInFolder(card.ContactsFile)
 	if err := createIfMissing(path, text); err != nil {
 		return err
 	}
-	saved, err := card.OwnPoints(c.Dir, c.party)
+	saved, err := card.OwnPoints(l.Dir, l.party)
 	if err == nil && !slices.ContainsFunc(saved, func(p hotline.ContactPoint) bool { return p.Number == given[0].Number }) {
 		return fmt.Errorf("--telephone: %s has other numbers: edit it, and its copies in the officers' homes", path)
 	}
@@ -47,23 +47,23 @@ func (c *Ceremony) saveTelephone(number string) error {
 
 // handOutNumbers asks for the party's number if none is saved, and copies the file to the officers'
 // homes that have none. It reports whether there is a number.
-func (c *Ceremony) handOutNumbers() (bool, error) {
-	path := c.pathInFolder(card.ContactsFile)
+func (l *launch) handOutNumbers() (bool, error) {
+	path := l.pathInFolder(card.ContactsFile)
 	if there, _ := exists(path); !there {
-		number, err := c.givenAnswerOrAsk(c.Given.Telephone, Question{Flag: "telephone", Usual: none, Optional: true,
+		number, err := l.givenAnswerOrAsk(l.Given.Telephone, Question{Flag: "telephone", Usual: none, Optional: true,
 			Text: "Telephone number at which other parties reach your duty desk, day and night. " +
 				"It is sent to all of them, with your networks"})
 		if err != nil || equalOrBothNone(number, "") {
 			return false, err
 		}
-		if err := c.saveTelephone(number); err != nil {
+		if err := l.saveTelephone(number); err != nil {
 			return false, err
 		}
 	}
 	text, err := os.ReadFile(path)
-	for _, o := range c.directoryFile.Officers {
-		if name := roleNameFromPath(o.Key); err == nil && !c.away[name] {
-			err = createIfMissing(c.pathInFolder(name, card.ContactsFile), text)
+	for _, o := range l.directoryFile.Officers {
+		if name := roleNameFromPath(o.Key); err == nil && !l.away[name] {
+			err = createIfMissing(l.pathInFolder(name, card.ContactsFile), text)
 		}
 	}
 	return true, err
@@ -71,40 +71,40 @@ func (c *Ceremony) handOutNumbers() (bool, error) {
 
 // sendLists sends the party's numbers and networks if every line works, and otherwise says how.
 // Without a number it sends nothing, since nobody has agreed to that.
-func (c *Ceremony) sendLists(ctx context.Context, r *Result) error {
-	v := c.docs.Convention()
-	sent, err := exists(c.pathInFolder(listsSentFile))
-	if err != nil || sent || v.Suite < hotline.Suite2 || v.IsAdviser(c.party) || v.Observes(c.party) {
-		c.People.Tell("    There is nothing to send.")
+func (l *launch) sendLists(ctx context.Context, r *Result) error {
+	v := l.docs.Convention()
+	sent, err := exists(l.pathInFolder(listsSentFile))
+	if err != nil || sent || v.Suite < hotline.Suite2 || v.IsAdviser(l.party) || v.Observes(l.party) {
+		l.People.Tell("    There is nothing to send.")
 		return err
 	}
-	hasNumber, err := c.handOutNumbers()
+	hasNumber, err := l.handOutNumbers()
 	if err != nil {
 		return err
 	}
-	if len(c.partiesWithoutDirectory()) > 0 {
-		c.People.Tell("    Nothing is sent until every party's directory is here.")
+	if len(l.partiesWithoutDirectory()) > 0 {
+		l.People.Tell("    Nothing is sent until every party's directory is here.")
 		return nil
 	}
-	home, _ := c.homeOf(hotline.Liaison) // a home that cannot be read is as good as absent
+	home, _ := l.homeOf(hotline.Liaison) // a home that cannot be read is as good as absent
 	if !hasNumber || home == "" || r.Waits != "" || len(r.Tested) == 0 {
-		c.People.Tell("    Nothing is sent from here: that takes a number, working lines and a liaison's key.")
+		l.People.Tell("    Nothing is sent from here: that takes a number, working lines and a liaison's key.")
 		r.Next += sendListsLater
 		return nil
 	}
-	return c.sendListsFrom(ctx, home)
+	return l.sendListsFrom(ctx, home)
 }
 
-func (c *Ceremony) sendListsFrom(ctx context.Context, home string) error {
-	points, err := card.OwnPoints(home, c.party)
+func (l *launch) sendListsFrom(ctx context.Context, home string) error {
+	points, err := card.OwnPoints(home, l.party)
 	if err != nil {
 		return err
 	}
-	networks, err := sensor.ReadNetworksOf(c.pathInFolder(NetworksFile), c.party)
+	networks, err := sensor.ReadNetworksOf(l.pathInFolder(NetworksFile), l.party)
 	if err != nil {
 		return err
 	}
-	s, err := c.openDesk(ctx, home)
+	s, err := l.openDesk(ctx, home)
 	if err != nil {
 		return err
 	}
@@ -118,6 +118,6 @@ func (c *Ceremony) sendListsFrom(ctx context.Context, home string) error {
 			return err
 		}
 	}
-	c.People.Tell("    Sent to all parties. Telephone numbers: %d; networks: %d.", len(points), len(networks))
-	return createIfMissing(c.pathInFolder(listsSentFile), nil)
+	l.People.Tell("    Sent to all parties. Telephone numbers: %d; networks: %d.", len(points), len(networks))
+	return createIfMissing(l.pathInFolder(listsSentFile), nil)
 }

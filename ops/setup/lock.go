@@ -30,14 +30,14 @@ func lockFolder(dir string, tell func(format string, args ...any)) (unlock func(
 
 // lock locks the party's folder. A job calls it before it reads the folder, because it writes back
 // what it has read, after questions that may take hours. Calls may be nested.
-func (c *Ceremony) lock() (unlock func(), err error) {
-	if c.locked {
+func (f *folder) lock() (unlock func(), err error) {
+	if f.locked {
 		return func() {}, nil
 	}
-	release, err := lockFolder(cmp.Or(c.Dir, "."), c.People.Tell)
+	release, err := lockFolder(cmp.Or(f.Dir, "."), f.People.Tell)
 	if err != nil {
 		return nil, err
 	}
-	c.locked = true
-	return func() { c.locked = false; release() }, nil
+	f.locked = true
+	return func() { f.locked = false; release() }, nil
 }

@@ -17,22 +17,22 @@ import (
 
 // moveNodes signs a directory in which nodes have new addresses, and keep their names, keys and
 // data. Each move is NODE=IP:PORT.
-func (c *Ceremony) moveNodes(moves []string) (*Changed, error) {
+func (j *nodeJobs) moveNodes(moves []string) (*Changed, error) {
 	addresses, err := parseMoves(moves)
 	if err != nil {
 		return nil, err
 	}
-	c.newAddresses = addresses
-	defer func() { c.newAddresses = nil }()
+	j.signer.newAddresses = addresses
+	defer func() { j.signer.newAddresses = nil }()
 	name := "hotline node replace"
 	for _, node := range slices.Sorted(maps.Keys(addresses)) {
 		name += " --move " + strict.Shell(node+"="+addresses[node].String())
 	}
-	changed, err := c.runDirectoryChange(job{name: name, edit: c.checkMoves, signed: c.saveNewAddresses})
+	changed, err := j.runDirectoryChange(job{name: name, edit: j.checkMoves, signed: j.saveNewAddresses})
 	if err != nil {
 		return nil, err
 	}
-	changed.Next = c.moveInstructions(changed.File)
+	changed.Next = j.moveInstructions(changed.File)
 	return changed, nil
 }
 
@@ -68,25 +68,15 @@ func parseNodeAddress(text string) (netip.AddrPort, error) {
 	return a, nil
 }
 
-// applyNewAddresses gives the nodes of a draft their new addresses. The public files get them only
-// after signing, so that a "no" leaves nothing that another job would sign.
-func (c *Ceremony) applyNewAddresses(d *hotline.Directory) {
-	for i, n := range d.Nodes {
-		if addr, moves := c.newAddresses[n.Name]; moves {
-			d.Nodes[i].Addr = addr.String()
-		}
-	}
-}
-
-func (c *Ceremony) checkMoves() error {
-	held := c.ourDirectory()
-	for _, node := range slices.Sorted(maps.Keys(c.newAddresses)) {
+func (j *nodeJobs) checkMoves() error {
+	held := j.ourDirectory()
+	for _, node := range slices.Sorted(maps.Keys(j.signer.newAddresses)) {
 		if held.Node(node) == nil {
-			return c.unknownNodeError(node)
+			return j.unknownNodeError(node)
 		}
 	}
 	next := &hotline.Directory{Nodes: slices.Clone(held.Nodes)}
-	c.applyNewAddresses(next)
+	j.signer.applyNewAddresses(next)
 	holders := map[string]string{}
 	for _, n := range next.Nodes {
 		if other := holders[n.Addr]; other != "" {
@@ -95,19 +85,19 @@ func (c *Ceremony) checkMoves() error {
 		holders[n.Addr] = n.Name
 	}
 	if slices.Equal(next.Nodes, held.Nodes) {
-		c.People.Tell("    Directory %d of %s has these addresses already.", held.Number, c.party)
+		j.People.Tell("    Directory %d of %s has these addresses already.", held.Number, j.party)
 		return errNoChange
 	}
 	return nil
 }
 
-func (c *Ceremony) saveNewAddresses() error {
-	for _, file := range c.directoryFile.Nodes {
+func (j *nodeJobs) saveNewAddresses() error {
+	for _, file := range j.directoryFile.Nodes {
 		public, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
 		if err != nil {
 			return err
 		}
-		if addr, moves := c.newAddresses[public.Name]; moves {
+		if addr, moves := j.signer.newAddresses[public.Name]; moves {
 			public.Address = addr.String()
 			if err := savePublicKey(public, file, 0o700, ceremony.ReplaceDraft); err != nil {
 				return err
@@ -119,12 +109,12 @@ func (c *Ceremony) saveNewAddresses() error {
 
 // moveInstructions returns the steps on the machines. A group imports a directory only while a
 // majority of its nodes find each other. Otherwise each node must read it from its own folder.
-func (c *Ceremony) moveInstructions(path string) []Step {
+func (j *nodeJobs) moveInstructions(path string) []Step {
 	var addresses, staying []string
 	var restarts []Step
-	nodes := c.ourDirectory().Nodes
+	nodes := j.ourDirectory().Nodes
 	for _, n := range nodes {
-		addr, moves := c.newAddresses[n.Name]
+		addr, moves := j.signer.newAddresses[n.Name]
 		if !moves {
 			staying = append(staying, n.Name)
 			continue

@@ -15,7 +15,7 @@ import (
 func TestNodesMove(t *testing.T) {
 	a, b := setUp(t, false)
 	left := Ceremony{Dir: b, People: &fakePeople{t: t, leave: 1}, Now: time.Now, Cost: keys.TestnetCost()}
-	if _, err := left.moveNodes([]string{"XB-2=192.0.2.99"}); err == nil {
+	if _, err := left.ReplaceNode(Replacement{Moves: "XB-2=192.0.2.99"}); err == nil {
 		t.Fatal("signed without a yes")
 	}
 	for _, c := range []struct {
@@ -30,7 +30,7 @@ func TestNodesMove(t *testing.T) {
 		{b, "XB-1=192.0.2.8 XB-2=[2001:db8::2]:4870 XB-3=192.0.2.9", 4, 3, false},
 		{a, "XA-1=192.0.2.7", 2, 1, false},
 	} {
-		r := doJob(t, c.dir, time.Now(), func(x *Ceremony) (*Changed, error) { return x.moveNodes(strings.Fields(c.moves)) })
+		r := doJob(t, c.dir, time.Now(), func(x *Ceremony) (*Changed, error) { return x.ReplaceNode(Replacement{Moves: c.moves}) })
 		imports := strings.Contains(fmt.Sprint(r.Next), "sudo hotlined import")
 		if r.Number != c.number || len(r.Changes) != c.changes || imports != c.imports {
 			t.Errorf("%s: %+v", c.moves, r)
@@ -39,7 +39,7 @@ func TestNodesMove(t *testing.T) {
 	for moves, want := range map[string]string{"XB-1": "NODE=IP:PORT", "XB-1=node.example.org:4870": "no DNS name",
 		"XB-7=192.0.2.1": "has no node XB-7", "XB-1=192.0.2.9": "would both have", "XB-1=192.0.2.1 XB-1=192.0.2.2": "twice"} {
 		c := Ceremony{Dir: b, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
-		if _, err := c.moveNodes(strings.Fields(moves)); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := c.ReplaceNode(Replacement{Moves: moves}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %q", moves, err, want)
 		}
 	}

@@ -13,11 +13,11 @@ import (
 const none = "none"
 
 // askEnvelopeAddress returns the address for envelopes of a party without nodes, or "".
-func (c *Ceremony) askEnvelopeAddress() (string, error) {
-	if len(c.Given.Nodes) > 0 && c.Given.Post == "" {
+func (k *keyMaker) askEnvelopeAddress() (string, error) {
+	if len(k.Given.Nodes) > 0 && k.Given.Post == "" {
 		return "", nil
 	}
-	post, err := c.givenAnswerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: rejectNodeAddress,
+	post, err := k.givenAnswerOrAsk(k.Given.Post, Question{Flag: "post", Usual: none, Check: rejectNodeAddress,
 		Text: "Address for envelopes, only if the party has officers and no nodes. A party with nodes has none"})
 	if strings.EqualFold(post, none) {
 		post = ""
@@ -39,13 +39,13 @@ const networksHead = `# Networks of the party, one network or range a line. The 
 `
 
 // ensureNetworksFile writes the file of the party's own networks unless one exists.
-func (c *Ceremony) ensureNetworksFile() error {
-	if there, err := exists(c.pathInFolder(NetworksFile)); err != nil {
+func (k *keyMaker) ensureNetworksFile() error {
+	if there, err := exists(k.pathInFolder(NetworksFile)); err != nil {
 		return err
 	} else if there {
-		return c.checkNetworkFlags()
+		return k.checkNetworkFlags()
 	}
-	list, err := c.givenAnswerOrAsk(strings.Join(c.Given.Networks, " "),
+	list, err := k.givenAnswerOrAsk(strings.Join(k.Given.Networks, " "),
 		Question{Flag: "network", Usual: none, Check: checkNetworks,
 			Text: "Networks of the party, parted by blanks, like 198.51.100.0/24. They tell whether an attack comes from your own territory"})
 	if err != nil {
@@ -55,7 +55,7 @@ func (c *Ceremony) ensureNetworksFile() error {
 	for _, network := range parseNetworkList(list) {
 		text += network + "\n"
 	}
-	return ceremony.WriteDraft(c.pathInFolder(NetworksFile), []byte(text))
+	return ceremony.WriteDraft(k.pathInFolder(NetworksFile), []byte(text))
 }
 
 // parseNetworkList splits an answer into networks. The answer "none" gives nil.
@@ -76,8 +76,8 @@ func checkNetworks(answer string) error {
 }
 
 // readPartyNetworks returns the party's own networks for the settings of its machines.
-func (c *Ceremony) readPartyNetworks() ([]string, error) {
-	list, err := sensor.ReadNetworksOf(c.pathInFolder(NetworksFile), c.party)
+func (f *folder) readPartyNetworks() ([]string, error) {
+	list, err := sensor.ReadNetworksOf(f.pathInFolder(NetworksFile), f.party)
 	texts := []string{}
 	for _, p := range list {
 		texts = append(texts, p.String())

@@ -16,37 +16,37 @@ import (
 // because the other parties take the new directory only from a key that they know.
 
 // makeNextKeysWithNodeKey is makeNextKeys, and lists a new TLS key that lies beside those keys.
-func (c *Ceremony) makeNextKeysWithNodeKey() error {
-	nodes := c.ourDirectory().Nodes
+func (j *keyJobs) makeNextKeysWithNodeKey() error {
+	nodes := j.ourDirectory().Nodes
 	switch {
 	case len(nodes) == 0:
-		return officer.Refuse(hotline.CodeNeed, "leave out --node-key", "%s has no nodes", c.party)
-	case len(nodes) > 1 || len(c.directoryFile.Nodes) != 1:
+		return officer.Refuse(hotline.CodeNeed, "leave out --node-key", "%s has no nodes", j.party)
+	case len(nodes) > 1 || len(j.directoryFile.Nodes) != 1:
 		return officer.Refuse(hotline.CodeNeed,
 			"run hotline node replace for each exposed node, one at a time, then this command without --node-key",
-			"%s has several nodes, which would lose each other if their keys changed at once", c.party)
+			"%s has several nodes, which would lose each other if their keys changed at once", j.party)
 	}
-	node, err := ceremony.LoadPublicKey(c.directoryFile.Nodes[0], keys.PurposeTLS)
+	node, err := ceremony.LoadPublicKey(j.directoryFile.Nodes[0], keys.PurposeTLS)
 	if err != nil {
 		return err
 	}
-	if err := c.makeNextKeys(); err != nil {
+	if err := j.makeNextKeys(); err != nil {
 		return err
 	}
-	key, err := c.loadOrMakeNodeKey(filepath.Join(c.directoryFile.Group, ceremony.TLSKeyFile))
+	key, err := j.loadOrMakeNodeKey(filepath.Join(j.directoryFile.Group, ceremony.TLSKeyFile))
 	if err != nil {
 		return err
 	}
 	node.Signing = key.Public()
-	if node.Possession, err = hotline.ProvePossession(c.party, key); err != nil {
+	if node.Possession, err = hotline.ProvePossession(j.party, key); err != nil {
 		return err
 	}
-	c.directoryFile.Nodes[0] = filepath.Join(c.directoryFile.Group, node.Name+ceremony.PublicExt)
-	return savePublicKey(node, c.directoryFile.Nodes[0], 0o700, ceremony.ReplaceDraft)
+	j.directoryFile.Nodes[0] = filepath.Join(j.directoryFile.Group, node.Name+ceremony.PublicExt)
+	return savePublicKey(node, j.directoryFile.Nodes[0], 0o700, ceremony.ReplaceDraft)
 }
 
-func (c *Ceremony) loadOrMakeNodeKey(path string) (*keys.Private, error) {
-	pass, err := c.groupPassphrase()
+func (j *keyJobs) loadOrMakeNodeKey(path string) (*keys.Private, error) {
+	pass, err := j.groupPassphrase()
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (c *Ceremony) loadOrMakeNodeKey(path string) (*keys.Private, error) {
 	if key, err = keys.Generate(keys.Ed25519); err != nil {
 		return nil, err
 	}
-	file, err := key.Encrypt(keys.PurposeTLS, pass, c.Cost)
+	file, err := key.Encrypt(keys.PurposeTLS, pass, j.Cost)
 	if err != nil {
 		return nil, err
 	}
@@ -67,14 +67,14 @@ func (c *Ceremony) loadOrMakeNodeKey(path string) (*keys.Private, error) {
 // installNodeKey gives the signed key to the node's folder, here and in the recovery kit, and makes
 // party.toml name the usual place again. A public file that stayed behind would bring the old key
 // back with the next job.
-func (c *Ceremony) installNodeKey() error {
-	d := c.ourDirectory()
+func (j *keyJobs) installNodeKey() error {
+	d := j.ourDirectory()
 	name := d.Nodes[0].Name
-	pass, err := c.groupPassphrase()
+	pass, err := j.groupPassphrase()
 	if err != nil {
 		return err
 	}
-	for _, folder := range []string{c.Dir, c.pathInFolder(kitDir)} {
+	for _, folder := range []string{j.Dir, j.pathInFolder(kitDir)} {
 		public := filepath.Join(folder, nodePublicKeyPath(name))
 		there, err := exists(filepath.Dir(public))
 		if err != nil {
@@ -83,7 +83,7 @@ func (c *Ceremony) installNodeKey() error {
 		if !there {
 			continue
 		}
-		next := ceremony.OpenKeyring(c.directoryFile.Group, pass)
+		next := ceremony.OpenKeyring(j.directoryFile.Group, pass)
 		if _, err := ceremony.OpenKeyring(filepath.Dir(public), pass).AddNodeKeys(next, name); err != nil {
 			return err
 		}
@@ -91,21 +91,21 @@ func (c *Ceremony) installNodeKey() error {
 			return err
 		}
 	}
-	c.directoryFile.Nodes[0] = c.pathInFolder(nodePublicKeyPath(name))
-	if err := c.restorePublicFiles(); err != nil {
+	j.directoryFile.Nodes[0] = j.pathInFolder(nodePublicKeyPath(name))
+	if err := j.restorePublicFiles(); err != nil {
 		return err
 	}
-	return c.writePartyFile()
+	return j.writePartyFile()
 }
 
 // stepsForNodeKey returns what follows the import of a directory with a new TLS key.
-func (c *Ceremony) stepsForNodeKey(directoryFile string) []Step {
+func (j *keyJobs) stepsForNodeKey(directoryFile string) []Step {
 	name := filepath.Base(directoryFile)
 	return []Step{
 		{Text: "No warning passes from the import until the restart. As soon as node-key-replaced no longer says " +
 			"to wait, go on:", Command: "sudo hotlined ready"},
 		{Text: "Restart the node, which takes its new key:",
-			Command: "sudo systemctl restart hotlined@" + c.ourDirectory().Nodes[0].Name},
+			Command: "sudo systemctl restart hotlined@" + j.ourDirectory().Nodes[0].Name},
 		{Text: "Each party that line-down names after a minute lacks the directory. Send it " + name +
 			", for hotlined import:", Command: "sudo hotlined ready"},
 		{Text: "Bring " + name + " to each desk that no longer reaches the node. Run there:",

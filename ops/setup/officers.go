@@ -27,53 +27,57 @@ const (
 	renewal = 5 * 365 * 24 * time.Hour
 )
 
+// officerJobs add, remove and renew officers.
+type officerJobs struct{ *editor }
+
 // AddOfficer adds an officer, given as NAME=ROLE,ROLE[@SEAT], or sets the roles of one who is
 // listed. publicKeyFile is the public file of a key that the officer has made; without it, one is
 // made.
 func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, error) {
+	j := &officerJobs{newEditor(c)}
 	nameAndRoles = strings.Join(strings.Fields(nameAndRoles), "")
 	name, duties, _ := strings.Cut(nameAndRoles, "=")
 	name = strict.Party(name)
 	edit := func() error {
-		if err := c.checkOfficers(nameAndRoles); err != nil {
+		if err := j.maker.checkOfficers(nameAndRoles); err != nil {
 			return officer.Wrong("", "%v", err)
 		}
 		roles, seat, err := ceremony.ParseDuties(duties)
 		if err != nil {
 			return err
 		}
-		o := c.findOfficer(name)
+		o := j.findOfficer(name)
 		if o == nil {
-			if err := c.refuseKeyOverwrite(name, publicKeyFile); err != nil {
+			if err := j.refuseKeyOverwrite(name, publicKeyFile); err != nil {
 				return err
 			}
-			c.directoryFile.Officers = append(c.directoryFile.Officers, ceremony.PageOfficer{Roles: roles, Seat: seat})
-			return c.assignNewKey(&c.directoryFile.Officers[len(c.directoryFile.Officers)-1], name, publicKeyFile)
+			j.directoryFile.Officers = append(j.directoryFile.Officers, ceremony.PageOfficer{Roles: roles, Seat: seat})
+			return j.assignNewKey(&j.directoryFile.Officers[len(j.directoryFile.Officers)-1], name, publicKeyFile)
 		}
 		if o.Roles, o.Seat = roles, seat; publicKeyFile != "" {
 			k, err := ceremony.LoadPublicKey(publicKeyFile, keys.PurposeOfficer)
 			if err != nil {
 				return err
 			}
-			if c.ourDirectory().Officer(k.Signing.ID()) == nil {
+			if j.ourDirectory().Officer(k.Signing.ID()) == nil {
 				return officer.Refuse(hotline.CodeDuplicate, "run hotline officer renew "+name+" --public FILE",
 					"%s is listed already, with another key", name)
 			}
 		}
-		return c.rejectUnchangedDirectory()
+		return j.rejectUnchangedDirectory()
 	}
-	r, err := c.runDirectoryChange(job{name: "hotline officer add " + name + "=" + duties, edit: edit,
-		signed: c.installPendingOfficerKeys})
+	r, err := j.runDirectoryChange(job{name: "hotline officer add " + name + "=" + duties, edit: edit,
+		signed: j.installPendingOfficerKeys})
 	if err != nil {
 		return nil, err
 	}
-	if c.directoryFile.Post == "" && !c.cannotAnswerPages(name) {
+	if j.directoryFile.Post == "" && !j.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "On the same node, say how " + name + " is woken, unless that stays as it " +
 			"is. Name a page channel, such as phone. Every node takes it over, without a restart:",
 			Command: "sudo hotlined address " + name + " CHANNEL=ADDRESS --language en"})
 	}
-	r.Next = append(r.Next, c.officerFolderHandoverSteps(name)...)
-	if c.directoryFile.Post == "" && !c.cannotAnswerPages(name) {
+	r.Next = append(r.Next, j.officerFolderHandoverSteps(name)...)
+	if j.directoryFile.Post == "" && !j.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
 			Command: "hotline ladder submit FILE"})
@@ -83,36 +87,37 @@ func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, err
 
 // refuseKeyOverwrite refuses to generate a key in an officer's home that already has one: only a
 // person knows whether the same officer is returning, or the name passes to someone else.
-func (c *Ceremony) refuseKeyOverwrite(officerName, publicKeyPath string) error {
-	file := c.pathInFolder(officerPublicKeyPath(officerName))
+func (j *officerJobs) refuseKeyOverwrite(officerName, publicKeyPath string) error {
+	file := j.pathInFolder(officerPublicKeyPath(officerName))
 	if there, err := exists(file); err != nil || !there || publicKeyPath != "" {
 		return err
 	}
 	return officer.Refuse(hotline.CodeDuplicate, "to list that key again, add --public "+strict.Shell(file)+
 		"; for a new key, move the folder away first", "%s holds a key of %s already",
-		c.pathInFolder(officerName), officerName)
+		j.pathInFolder(officerName), officerName)
 }
 
 // RemoveOfficers takes officers out of the directory.
 func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
+	j := &officerJobs{newEditor(c)}
 	names = normalizeRoleNames(names)
 	edit := func() error {
 		for _, name := range names {
 			listed := func(d *hotline.SignedDirectory) bool { return d.OfficerByName(name) != nil }
-			if c.findOfficer(name) == nil && !slices.ContainsFunc(c.docs.Of(c.party), listed) {
-				return c.unknownOfficerError(name)
+			if j.findOfficer(name) == nil && !slices.ContainsFunc(j.docs.Of(j.party), listed) {
+				return j.unknownOfficerError(name)
 			}
 		}
-		c.directoryFile.Officers = slices.DeleteFunc(c.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
+		j.directoryFile.Officers = slices.DeleteFunc(j.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
 			return slices.Contains(names, roleNameFromPath(o.Key))
 		})
-		return c.rejectUnchangedDirectory()
+		return j.rejectUnchangedDirectory()
 	}
-	r, err := c.runDirectoryChange(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
+	r, err := j.runDirectoryChange(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
 	if err != nil {
 		return nil, err
 	}
-	if c.directoryFile.Post == "" {
+	if j.directoryFile.Post == "" {
 		r.Next = append(r.Next, Step{Text: "The import says if the ladder still names " + strings.Join(names, ", ") +
 			". Until it is corrected, a rung without anybody pages all who can act. " +
 			"An authority takes the name out of the ladder's file, and runs:", Command: "hotline ladder submit FILE"})
@@ -130,20 +135,21 @@ type Renewal struct {
 
 // RenewOfficers extends officers' keys, or replaces them.
 func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
+	j := &officerJobs{newEditor(c)}
 	given.Names = normalizeRoleNames(given.Names)
 	given.NewKey = given.NewKey || given.Public != ""
 	name := strings.Join(append([]string{"hotline officer renew"}, given.Names...), " ")
 	if given.NewKey {
 		name += " --new-key"
 	}
-	r, err := c.runDirectoryChange(job{name: name, edit: func() error { return c.renewOfficerKeys(given) },
-		signed: c.installPendingOfficerKeys})
+	r, err := j.runDirectoryChange(job{name: name, edit: func() error { return j.renewOfficerKeys(given) },
+		signed: j.installPendingOfficerKeys})
 	if err != nil || !given.NewKey {
 		return r, err
 	}
-	for _, o := range c.directoryFile.Officers {
+	for _, o := range j.directoryFile.Officers {
 		if name := roleNameFromPath(o.Key); given.includesOfficer(&o) {
-			r.Next = append(r.Next, c.officerFolderHandoverSteps(name)...)
+			r.Next = append(r.Next, j.officerFolderHandoverSteps(name)...)
 		}
 	}
 	return r, nil
@@ -153,31 +159,31 @@ func (r *Renewal) includesOfficer(o *ceremony.PageOfficer) bool {
 	return slices.Contains(r.Names, roleNameFromPath(o.Key)) || len(r.Names) == 0 && o.Revoked.IsZero()
 }
 
-func (c *Ceremony) renewOfficerKeys(request Renewal) error {
-	until := c.Now().Add(renewal).Truncate(time.Minute).UTC()
+func (j *officerJobs) renewOfficerKeys(request Renewal) error {
+	until := j.Now().Add(renewal).Truncate(time.Minute).UTC()
 	if request.Until != "" {
 		t, err := ceremony.ParseTime(request.Until)
 		if err != nil {
 			return officer.Wrong("until", "%v", err)
 		}
-		if until = time.UnixMilli(int64(t)).UTC(); !until.After(c.Now()) {
+		if until = time.UnixMilli(int64(t)).UTC(); !until.After(j.Now()) {
 			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", formatTime(t),
-				formatTime(c.currentTime()))
+				formatTime(j.currentTime()))
 		}
 	}
 	for _, name := range request.Names {
-		if c.findOfficer(name) == nil {
-			return c.unknownOfficerError(name)
+		if j.findOfficer(name) == nil {
+			return j.unknownOfficerError(name)
 		}
 	}
-	for i := range c.directoryFile.Officers {
-		o := &c.directoryFile.Officers[i]
+	for i := range j.directoryFile.Officers {
+		o := &j.directoryFile.Officers[i]
 		name := roleNameFromPath(o.Key)
-		switch was := c.ourDirectory().OfficerByName(name); {
+		switch was := j.ourDirectory().OfficerByName(name); {
 		case !request.includesOfficer(o):
 		case request.NewKey:
 			o.From, o.Until, o.Revoked = time.Time{}, until, time.Time{}
-			if err := c.assignNewKey(o, name, request.Public); err != nil {
+			if err := j.assignNewKey(o, name, request.Public); err != nil {
 				return err
 			}
 		case !o.Revoked.IsZero():
@@ -189,12 +195,12 @@ func (c *Ceremony) renewOfficerKeys(request Renewal) error {
 			}
 			// An earlier release took the start date from this machine's clock, even if it was
 			// ahead.
-			if early := c.Now().AddDate(0, 0, -2); o.From.IsZero() && int64(was.From) > early.UnixMilli() {
-				o.From = c.Now().AddDate(0, 0, -7).Truncate(time.Minute).UTC()
+			if early := j.Now().AddDate(0, 0, -2); o.From.IsZero() && int64(was.From) > early.UnixMilli() {
+				o.From = j.Now().AddDate(0, 0, -7).Truncate(time.Minute).UTC()
 			}
 		}
 	}
-	return c.rejectUnchangedDirectory()
+	return j.rejectUnchangedDirectory()
 }
 
 // normalizeRoleNames returns names as a directory writes them, sorted and without doubles.
@@ -206,50 +212,50 @@ func normalizeRoleNames(given []string) (names []string) {
 	return slices.Compact(names)
 }
 
-func (c *Ceremony) findOfficer(name string) *ceremony.PageOfficer {
-	i := slices.IndexFunc(c.directoryFile.Officers,
+func (j *officerJobs) findOfficer(name string) *ceremony.PageOfficer {
+	i := slices.IndexFunc(j.directoryFile.Officers,
 		func(o ceremony.PageOfficer) bool { return roleNameFromPath(o.Key) == name })
 	if i < 0 {
 		return nil
 	}
-	return &c.directoryFile.Officers[i]
+	return &j.directoryFile.Officers[i]
 }
 
-func (c *Ceremony) unknownOfficerError(name string) error {
+func (j *officerJobs) unknownOfficerError(name string) error {
 	var names []string
-	for _, o := range c.directoryFile.Officers {
+	for _, o := range j.directoryFile.Officers {
 		names = append(names, roleNameFromPath(o.Key))
 	}
 	return officer.Refuse(hotline.CodeNotFound, "name one of "+strings.Join(names, ", "),
-		"%s has no officer %s", c.party, name)
+		"%s has no officer %s", j.party, name)
 }
 
-// rejectUnchangedDirectory returns errNoChange if c.directoryFile lists the nodes and officers of
+// rejectUnchangedDirectory returns errNoChange if j.directoryFile lists the nodes and officers of
 // the signed directory.
-func (c *Ceremony) rejectUnchangedDirectory() error {
-	held := c.ourDirectory()
-	d, err := ceremony.DraftNextDirectory(held, c.directoryFile, c.currentTime())
+func (j *officerJobs) rejectUnchangedDirectory() error {
+	held := j.ourDirectory()
+	d, err := ceremony.DraftNextDirectory(held, j.directoryFile, j.currentTime())
 	if err != nil || !slices.Equal(describeNodesAndOfficers(d), describeNodesAndOfficers(&held.Directory)) {
 		return err
 	}
-	c.People.Tell("    Directory %d of %s says so already. This machine's clock says %s.", held.Number,
-		c.party, formatTime(c.currentTime()))
+	j.People.Tell("    Directory %d of %s says so already. This machine's clock says %s.", held.Number,
+		j.party, formatTime(j.currentTime()))
 	return errNoChange
 }
 
-// assignNewKey gives an officer in c.directoryFile a new key, from the given public file or freshly
+// assignNewKey gives an officer in j.directoryFile a new key, from the given public file or freshly
 // generated.
-func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, publicKeyPath string) error {
-	dir := c.pathInFolder(pendingDir, fmt.Sprint(c.directoryFile.Number))
+func (j *officerJobs) assignNewKey(o *ceremony.PageOfficer, name, publicKeyPath string) error {
+	dir := j.pathInFolder(pendingDir, fmt.Sprint(j.directoryFile.Number))
 	if publicKeyPath != "" {
 		o.Key = filepath.Join(dir, "brought", name+ceremony.PublicExt)
-		return c.importOfficerKey(publicKeyPath, name, o.Key)
+		return j.importOfficerKey(publicKeyPath, name, o.Key)
 	}
 	o.Key = filepath.Join(dir, name+ceremony.PublicExt)
-	return c.makeOfficerKey(dir, name)
+	return j.maker.makeOfficerKey(dir, name)
 }
 
-func (c *Ceremony) importOfficerKey(sourcePath, officerName, destPath string) error {
+func (j *officerJobs) importOfficerKey(sourcePath, officerName, destPath string) error {
 	k, err := ceremony.LoadPublicKey(sourcePath, keys.PurposeOfficer)
 	if err != nil {
 		return err
@@ -261,32 +267,32 @@ func (c *Ceremony) importOfficerKey(sourcePath, officerName, destPath string) er
 }
 
 // installPendingOfficerKeys moves the new keys of the signed directory to their officers' homes.
-func (c *Ceremony) installPendingOfficerKeys() error {
+func (j *officerJobs) installPendingOfficerKeys() error {
 	moved := false
-	for i := range c.directoryFile.Officers {
-		o := &c.directoryFile.Officers[i]
-		if !strings.HasPrefix(o.Key, c.pathInFolder(pendingDir)+string(filepath.Separator)) {
+	for i := range j.directoryFile.Officers {
+		o := &j.directoryFile.Officers[i]
+		if !strings.HasPrefix(o.Key, j.pathInFolder(pendingDir)+string(filepath.Separator)) {
 			continue
 		}
 		name := roleNameFromPath(o.Key)
-		if err := c.copyKeyToHome(filepath.Dir(o.Key), name); err != nil {
+		if err := j.copyKeyToHome(filepath.Dir(o.Key), name); err != nil {
 			return err
 		}
-		o.Key, moved = c.pathInFolder(officerPublicKeyPath(name)), true
-		delete(c.away, name)
+		o.Key, moved = j.pathInFolder(officerPublicKeyPath(name)), true
+		delete(j.away, name)
 	}
 	if moved {
-		if err := c.writePartyFile(); err != nil {
+		if err := j.writePartyFile(); err != nil {
 			return err
 		}
 	}
-	return os.RemoveAll(c.pathInFolder(pendingDir))
+	return os.RemoveAll(j.pathInFolder(pendingDir))
 }
 
 // copyKeyToHome copies an officer's key files to their home. A key that the officer has made has
 // only its public file here.
-func (c *Ceremony) copyKeyToHome(sourceDir, name string) error {
-	home := c.pathInFolder(name)
+func (j *officerJobs) copyKeyToHome(sourceDir, name string) error {
+	home := j.pathInFolder(name)
 	if err := os.MkdirAll(home, 0o700); err != nil {
 		return err
 	}
@@ -302,8 +308,8 @@ func (c *Ceremony) copyKeyToHome(sourceDir, name string) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := errors.Join(c.archiveKeyIfDifferent(keyFile, private),
-		c.archiveKeyIfDifferent(publicFile, public)); err != nil {
+	if err := errors.Join(j.archiveKeyIfDifferent(keyFile, private),
+		j.archiveKeyIfDifferent(publicFile, public)); err != nil {
 		return err
 	}
 	if private != nil {
@@ -317,48 +323,48 @@ func (c *Ceremony) copyKeyToHome(sourceDir, name string) error {
 // archiveKeyIfDifferent moves a key file to replacedDir, unless its content already equals
 // newContent. The old key is kept because it is in force until the new directory is imported, which
 // may never happen.
-func (c *Ceremony) archiveKeyIfDifferent(keyPath string, newContent []byte) error {
+func (j *officerJobs) archiveKeyIfDifferent(keyPath string, newContent []byte) error {
 	old, err := os.ReadFile(keyPath)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && string(old) == string(newContent) {
 		return nil
 	}
-	dir := c.pathInFolder(replacedDir, fmt.Sprint(c.directoryFile.Number))
+	dir := j.pathInFolder(replacedDir, fmt.Sprint(j.directoryFile.Number))
 	if err := errors.Join(err, os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
-	c.People.Tell("    The earlier %s is kept in %s. Delete it after the import.", filepath.Base(keyPath), dir)
+	j.People.Tell("    The earlier %s is kept in %s. Delete it after the import.", filepath.Base(keyPath), dir)
 	return os.Rename(keyPath, filepath.Join(dir, filepath.Base(keyPath)))
 }
 
 // officerFolderHandoverSteps returns the instruction to hand an officer their home folder, if it is
 // on this machine.
-func (c *Ceremony) officerFolderHandoverSteps(officerName string) []Step {
-	if c.away[officerName] {
+func (j *officerJobs) officerFolderHandoverSteps(officerName string) []Step {
+	if j.away[officerName] {
 		return nil
 	}
-	text := "After the import, give the folder " + c.pathInFolder(officerName) + " to that officer, and keep no copy."
-	if held, err := homeHasKey(c.pathInFolder(officerName)); err != nil || !held {
+	text := "After the import, give the folder " + j.pathInFolder(officerName) + " to that officer, and keep no copy."
+	if held, err := homeHasKey(j.pathInFolder(officerName)); err != nil || !held {
 		text += " The officer puts their own key into it as " + officerName + ceremony.KeyExt +
 			", or names its location in " + officer.SettingsFile + "."
 	}
 	verb := "status"
-	if c.hasOnlyReaderRole(officerName) {
+	if j.hasOnlyReaderRole(officerName) {
 		verb = "events"
 	}
 	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + officerName + " " + verb}}
 }
 
-// cannotAnswerPages reports whether an officer in c.directoryFile has only the roles of a
+// cannotAnswerPages reports whether an officer in j.directoryFile has only the roles of a
 // reader or a reporter, and so cannot answer a page.
-func (c *Ceremony) cannotAnswerPages(officerName string) bool {
-	o := c.findOfficer(officerName)
+func (j *officerJobs) cannotAnswerPages(officerName string) bool {
+	o := j.findOfficer(officerName)
 	return o != nil && !slices.ContainsFunc(o.Roles, func(role string) bool {
 		return hotline.Role(role) != hotline.Reporter && hotline.Role(role).Ceiling() == 0
 	})
 }
 
-// hasOnlyReaderRole reports whether an officer in c.directoryFile is a program that only reads.
-func (c *Ceremony) hasOnlyReaderRole(name string) bool {
-	o := c.findOfficer(name)
+// hasOnlyReaderRole reports whether an officer in j.directoryFile is a program that only reads.
+func (j *officerJobs) hasOnlyReaderRole(name string) bool {
+	o := j.findOfficer(name)
 	return o != nil && len(o.Roles) == 1 && hotline.Role(o.Roles[0]).Ceiling() != 0
 }

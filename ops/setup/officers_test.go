@@ -124,7 +124,7 @@ func TestSpareRootKey(t *testing.T) {
 // Promise: the public folder says which program its party uses, and the other party keeps that.
 func TestPublicFolderNamesTheProgram(t *testing.T) {
 	a, _ := setUp(t, false)
-	v, _, err := readBuildInfo(staying(t, a, Answers{}).peerBuildInfoPath("XB"))
+	v, _, err := readBuildInfo(newFolder(staying(t, a, Answers{})).peerBuildInfoPath("XB"))
 	if err != nil || *v != (buildInfo{"XB", hotline.ThisBuild(), hotline.MaxSuite}) {
 		t.Errorf("%+v, %v", v, err)
 	}

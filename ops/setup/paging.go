@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/internal/request"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
 
@@ -33,34 +32,37 @@ const pagingHead = `# How people are woken. Setup copies these tables to the set
 // folderEnvelopes is the gateway's directory in a node's folder.
 const folderEnvelopes = folderData + "/envelopes"
 
+// paging settles how officers are woken.
+type paging struct{ *folder }
+
 // planPaging asks which channels page the officers, unless that is already configured. The party's
 // first run asks; later runs ask only if Answers.Wake is set.
-func (c *Ceremony) planPaging() error {
-	if len(c.directoryFile.Nodes) == 0 {
-		c.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night",
-			c.party)
-		return c.askEnvelopeDestinations()
+func (p *paging) planPaging() error {
+	if len(p.directoryFile.Nodes) == 0 {
+		p.People.Tell("    %s has no nodes, so no page wakes its officers: have the mailbox watched day and night",
+			p.party)
+		return nil
 	}
-	tree, err := c.readPagingFile()
-	if err == nil && c.hasPagingFlags() {
-		err = c.checkPagingFlags(tree)
+	tree, err := p.readPagingFile()
+	if err == nil && p.hasPagingFlags() {
+		err = p.checkPagingFlags(tree)
 	}
 	if err != nil {
 		return err
 	}
 	if tree["page"] != nil {
-		c.People.Tell("    as in %s", c.pathInFolder(pagingFile))
+		p.People.Tell("    as in %s", p.pathInFolder(pagingFile))
 		return nil
 	}
-	settled := tree != nil || slices.ContainsFunc(c.directoryFile.Nodes, func(file string) bool {
-		there, _ := exists(c.pathInFolder(roleNameFromPath(file), ConfigFile))
-		return there || c.away[roleNameFromPath(file)]
+	settled := tree != nil || slices.ContainsFunc(p.directoryFile.Nodes, func(file string) bool {
+		there, _ := exists(p.pathInFolder(roleNameFromPath(file), ConfigFile))
+		return there || p.away[roleNameFromPath(file)]
 	})
-	if settled && !c.hasPagingFlags() {
-		c.People.Tell("    as in the settings of the nodes; if they have no channel, --wake adds one")
+	if settled && !p.hasPagingFlags() {
+		p.People.Tell("    as in the settings of the nodes; if they have no channel, --wake adds one")
 		return nil
 	}
-	plan := pagingPlan{Ceremony: c, given: map[string]string{}, proposed: map[string]string{}, tree: table{},
+	plan := pagingPlan{paging: p, given: map[string]string{}, proposed: map[string]string{}, tree: table{},
 		secrets: map[string][]byte{}}
 	if err := plan.askAllQuestions(); err != nil {
 		return err
@@ -69,60 +71,20 @@ func (c *Ceremony) planPaging() error {
 }
 
 // savePagingFlags saves the answers on waking people of a run that ends before their step.
-func (c *Ceremony) savePagingFlags() error {
-	if !c.hasPagingFlags() {
+func (p *paging) savePagingFlags() error {
+	if !p.hasPagingFlags() {
 		return nil
 	}
-	if err := c.planPaging(); err != nil {
+	if err := p.planPaging(); err != nil {
 		return err
 	}
-	c.People.Tell("    How people are woken is saved in %s, for the next run.", c.pathInFolder(pagingFile))
-	return nil
-}
-
-// askEnvelopeDestinations asks a party without nodes for the address of each other party's
-// envelopes. The answers go only into officers' settings files that do not exist yet.
-func (c *Ceremony) askEnvelopeDestinations() error {
-	given := map[string]string{}
-	for _, pair := range c.Given.SendTo {
-		code, address, _ := strings.Cut(pair, "=")
-		if code = strict.Party(code); address == "" || c.docs.Convention().Member(hotline.Party(code)) == nil {
-			return fmt.Errorf("--send-to %s: write a party of the convention and its address, like XA=hotline@example.org", pair)
-		}
-		given[code] = address
-	}
-	if !slices.ContainsFunc(c.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
-		there, _ := exists(c.pathInFolder(roleNameFromPath(o.Key), officer.SettingsFile))
-		return !there && !c.away[roleNameFromPath(o.Key)]
-	}) {
-		c.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
-			officer.SettingsFile)
-		return c.checkEnvelopeAddressFlags(given)
-	}
-	c.sendTo = map[string]string{}
-	for _, m := range c.docs.Convention().Parties {
-		if d := c.docs.Directory(m.Party); m.Party == c.party || m.Observer || d != nil && !d.KeepsLog() {
-			if given[string(m.Party)] != "" {
-				return fmt.Errorf("--send-to %s: only another party with nodes needs an address here: leave it out", m.Party)
-			}
-			continue
-		}
-		address, err := c.givenAnswerOrAsk(given[string(m.Party)],
-			Question{Flag: "send-to", Usual: none, Optional: true,
-				Text: "Address to which envelopes for " + string(m.Party) + " go"})
-		if err != nil {
-			return err
-		}
-		if !strings.EqualFold(address, none) {
-			c.sendTo[string(m.Party)] = address
-		}
-	}
+	p.People.Tell("    How people are woken is saved in %s, for the next run.", p.pathInFolder(pagingFile))
 	return nil
 }
 
 // readPagingFile returns the tables of pagingFile, or nil if there is no such file.
-func (c *Ceremony) readPagingFile() (table, error) {
-	text, err := ceremony.ReadFile(c.pathInFolder(pagingFile), maxCopied)
+func (p *paging) readPagingFile() (table, error) {
+	text, err := ceremony.ReadFile(p.pathInFolder(pagingFile), maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -131,27 +93,27 @@ func (c *Ceremony) readPagingFile() (table, error) {
 		_, err = strict.Read(text, maxCopied, &tree)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.pathInFolder(pagingFile), err)
+		return nil, fmt.Errorf("%s: %w", p.pathInFolder(pagingFile), err)
 	}
 	return tree, nil
 }
 
 // addPagingToNodeConfig appends the tables of pagingFile to a node's configuration, unless that has
 // a channel. Only the first node mails envelopes, or each party would get them several times.
-func (c *Ceremony) addPagingToNodeConfig(node string) error {
-	tree, err := c.readPagingFile()
+func (p *paging) addPagingToNodeConfig(node string) error {
+	tree, err := p.readPagingFile()
 	if err != nil || tree["page"] == nil {
 		return err
 	}
-	path := c.pathInFolder(node, ConfigFile)
+	path := p.pathInFolder(node, ConfigFile)
 	cfg, text, err := readNodeConfig(path)
 	if err != nil || len(cfg.Pages) > 0 {
 		return err
 	}
-	if node != roleNameFromPath(c.directoryFile.Nodes[0]) {
+	if node != roleNameFromPath(p.directoryFile.Nodes[0]) {
 		delete(tree, "envelopes")
 	}
-	if err := (&nodeTemplate{file: c.pathInFolder(pagingFile), cfg: cfg, tree: tree}).copyFiles(c.pathInFolder(node),
+	if err := (&nodeTemplate{file: p.pathInFolder(pagingFile), cfg: cfg, tree: tree}).copyFiles(p.pathInFolder(node),
 		node); err != nil {
 		return err
 	}
@@ -161,16 +123,16 @@ func (c *Ceremony) addPagingToNodeConfig(node string) error {
 	}
 	text = slices.Concat(text, []byte("\n"), tables)
 	if _, err := config.Parse(text); err != nil {
-		return fmt.Errorf("%s does not fit into %s: %w", c.pathInFolder(pagingFile), path, err)
+		return fmt.Errorf("%s does not fit into %s: %w", p.pathInFolder(pagingFile), path, err)
 	}
-	c.People.Tell("    %s has the page channels; a node that runs already needs a restart. On its machine, this sends a test:\n"+
+	p.People.Tell("    %s has the page channels; a node that runs already needs a restart. On its machine, this sends a test:\n"+
 		"        hotlined test-page --config %s", node, strict.Shell(path))
 	return replacePrivate(path, text)
 }
 
 // pagingPlan collects the answers on how people are woken.
 type pagingPlan struct {
-	*Ceremony
+	*paging
 	given    map[string]string // the settings of Answers.WakeSet that no question has used yet
 	proposed map[string]string // settings that need no question of their own, unless they are wrong
 	tree     table
@@ -525,8 +487,8 @@ func (p *pagingPlan) validate(tree table) error {
 
 // parsePagingTables validates TOML tables such as [[page]] and [[officer]] by parsing them inside a
 // minimal node configuration, which it returns.
-func (c *Ceremony) parsePagingTables(tree table) (*config.Config, error) {
-	whole := table{"party": c.party, "node": c.party + "-1", "documents": documentsDir, "keys": table{"dir": keysDir}}
+func (p *paging) parsePagingTables(tree table) (*config.Config, error) {
+	whole := table{"party": p.party, "node": p.party + "-1", "documents": documentsDir, "keys": table{"dir": keysDir}}
 	maps.Copy(whole, tree)
 	text, err := toml.Marshal(whole)
 	if err != nil {

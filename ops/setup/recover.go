@@ -23,11 +23,15 @@ import (
 // directories that were lost here, cannot say so, and never take a number twice.
 const recoveryGap = 100
 
+// recoveryJobs repair a lost log, or an old copy of the party's folder.
+type recoveryJobs struct{ *editor }
+
 // CloseLog signs the directory that closes a lost log and opens the next generation.
 // recoveryRecordFile comes from hotlined recover. absent must name each party that has not said
 // which head it holds.
 func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (*Changed, error) {
-	unlock, err := c.lock()
+	j := &recoveryJobs{newEditor(c)}
+	unlock, err := j.lock()
 	if err != nil {
 		return nil, err
 	}
@@ -36,109 +40,109 @@ func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (
 	if err != nil {
 		return nil, err
 	}
-	if err := c.catchUpWithRecovery(r, recoveryRecordFile); err != nil {
+	if err := j.catchUpWithRecovery(r, recoveryRecordFile); err != nil {
 		return nil, err
 	}
-	changed, err := c.runDirectoryChange(job{name: "hotline recover sign",
-		edit: func() error { return c.closeLostGeneration(r, absent) }})
+	changed, err := j.runDirectoryChange(job{name: "hotline recover sign",
+		edit: func() error { return j.closeLostGeneration(r, absent) }})
 	if err != nil {
 		return nil, err
 	}
-	changed.Next = []Step{{Text: "Carry the folder " + c.pathInFolder(PublicDir) +
+	changed.Next = []Step{{Text: "Carry the folder " + j.pathInFolder(PublicDir) +
 		" to the node on which the recovery began, and run there:",
 		Command: "hotlined recover --documents " + PublicDir}}
-	changed.Next = append(changed.Next, c.stepsForMissingGroupKeys()...)
+	changed.Next = append(changed.Next, j.stepsForMissingGroupKeys()...)
 	return changed, nil
 }
 
 // catchUpWithRecovery brings the folder up to date if the node knows a document that it lacks.
-func (c *Ceremony) catchUpWithRecovery(r *recovery.Record, file string) error {
-	if err := c.openPartyFolder(); err != nil {
+func (j *recoveryJobs) catchUpWithRecovery(r *recovery.Record, file string) error {
+	if err := j.openPartyFolder(); err != nil {
 		return err
 	}
-	if r.Party != c.party {
+	if r.Party != j.party {
 		return officer.Refuse(hotline.CodeDocument, "name the folder of that party with --dir",
-			"the file is about %s, not %s", r.Party, c.party)
+			"the file is about %s, not %s", r.Party, j.party)
 	}
 	known := new(ceremony.Documents)
-	err := known.Pin(c.docs.Convention().ID)
+	err := known.Pin(j.docs.Convention().ID)
 	for _, raw := range r.Documents {
 		err = cmp.Or(err, known.Add(raw))
 	}
 	if err != nil {
 		return officer.Refuse(hotline.CodeDocument, "carry the file here again", "a document in %s: %v", file, err)
 	}
-	newest := known.Directory(c.party)
-	if newest == nil || len(known.Conventions) <= len(c.docs.Conventions) &&
-		slices.ContainsFunc(c.docs.Of(c.party), func(d *hotline.SignedDirectory) bool { return bytes.Equal(d.Raw, newest.Raw) }) {
+	newest := known.Directory(j.party)
+	if newest == nil || len(known.Conventions) <= len(j.docs.Conventions) &&
+		slices.ContainsFunc(j.docs.Of(j.party), func(d *hotline.SignedDirectory) bool { return bytes.Equal(d.Raw, newest.Raw) }) {
 		return nil
 	}
-	_, err = c.followGroup(known, "This is an old copy of the party's folder. Shall "+PageFile+" follow "+file+"?")
+	_, err = j.followGroup(known, "This is an old copy of the party's folder. Shall "+PageFile+" follow "+file+"?")
 	return err
 }
 
-func (c *Ceremony) closeLostGeneration(r *recovery.Record, confirmedAbsent []hotline.Party) error {
-	last, err := c.largestVerifiedHead(r)
+func (j *recoveryJobs) closeLostGeneration(r *recovery.Record, confirmedAbsent []hotline.Party) error {
+	last, err := j.largestVerifiedHead(r)
 	if err != nil {
 		return err
 	}
-	for _, m := range c.docs.Convention().Parties {
+	for _, m := range j.docs.Convention().Parties {
 		// Add members that the record does not mention, because the node may have had an older
 		// convention.
-		if _, answered := r.Heads[m.Party]; !answered && m.Party != c.party && !slices.Contains(r.Absent, m.Party) {
+		if _, answered := r.Heads[m.Party]; !answered && m.Party != j.party && !slices.Contains(r.Absent, m.Party) {
 			r.Absent = append(r.Absent, m.Party)
 		}
 	}
-	held := c.ourDirectory()
+	held := j.ourDirectory()
 	switch r.NextStage(&held.Directory) {
 	case recovery.Opened:
 		return errNoChange
 	case recovery.Resumed:
 		return officer.Refuse(hotline.CodeNotOwed, "run hotlined recover on the node again", "nothing is lost")
 	}
-	c.People.Tell("    %s: %v.", c.party, r)
-	if err := c.confirmAbsentParties(r.Absent, confirmedAbsent); err != nil {
+	j.People.Tell("    %s: %v.", j.party, r)
+	if err := j.confirmAbsentParties(r.Absent, confirmedAbsent); err != nil {
 		return err
 	}
-	c.directoryFile.Generation, c.directoryFile.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
-	c.directoryFile.Number = max(c.directoryFile.Number, held.Number+recoveryGap)
-	return c.confirmKeysThatWillWork(r)
+	j.directoryFile.Generation, j.directoryFile.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
+	j.directoryFile.Number = max(j.directoryFile.Number, held.Number+recoveryGap)
+	return j.confirmKeysThatWillWork(r)
 }
 
 // confirmKeysThatWillWork asks people about a job that neither the folder nor the node knows of.
 // Nobody else can tell that it is missing.
-func (c *Ceremony) confirmKeysThatWillWork(r *recovery.Record) error {
-	held := c.ourDirectory()
-	d, err := c.draftDirectory(c.currentTime())
+func (j *recoveryJobs) confirmKeysThatWillWork(r *recovery.Record) error {
+	held := j.ourDirectory()
+	d, err := j.signer.draftDirectory(j.currentTime())
 	if err != nil {
 		return err
 	}
-	c.People.Tell("    The newest directory known here is %d, of %s. These keys will work:", held.Number,
+	j.People.Tell("    The newest directory known here is %d, of %s. These keys will work:", held.Number,
 		formatTime(held.Issued))
 	for _, n := range d.Nodes {
-		c.People.Tell("    node %s at %s", n.Name, n.Addr)
+		j.People.Tell("    node %s at %s", n.Name, n.Addr)
 	}
 	for _, o := range d.Officers {
-		if o.Revoked != 0 && o.Revoked <= c.currentTime() || o.Until <= c.currentTime() {
+		if o.Revoked != 0 && o.Revoked <= j.currentTime() || o.Until <= j.currentTime() {
 			continue
 		}
 		note := ""
 		if slices.Contains(r.Suspended, o.Name) {
 			note = "; WAS SUSPENDED"
 		}
-		c.People.Tell("    officer %s (%s%s)\n        %s", o.Name, strings.Join(hotline.Strings(o.Roles), ", "), note,
+		j.People.Tell("    officer %s (%s%s)\n        %s", o.Name, strings.Join(hotline.Strings(o.Roles), ", "), note,
 			fingerprintOnOneLine(o.Key))
 	}
-	c.People.Tell("    If hotline documents shows a later directory of %s at one of our desks or at another party, "+
-		"answer no.\n    Bring the folder documents of that desk, and run first: hotline directory update documents", c.party)
-	return c.requireConsent(fmt.Sprintf("Is directory %d the last that %s has signed, and may all these keys work?",
-		held.Number, c.party))
+	j.People.Tell("    If hotline documents shows a later directory of %s at one of our desks or at another party, "+
+		"answer no.\n    Bring the folder documents of that desk, and run first: hotline directory update documents", j.party)
+	return j.requireConsent(fmt.Sprintf("Is directory %d the last that %s has signed, and may all these keys work?",
+		held.Number, j.party))
 }
 
 // largestVerifiedHead verifies the log heads in a recovery record, and returns the largest. The
 // record is not trusted, because it came from a networked machine.
-func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, error) {
-	held := c.ourDirectory()
+func (j *recoveryJobs) largestVerifiedHead(r *recovery.Record) (*recovery.Head, error) {
+	held := j.ourDirectory()
 	switch {
 	case r.Generation != held.Generation && r.Generation+1 != held.Generation:
 		return nil, officer.Refuse(hotline.CodeOldNumber,
@@ -150,17 +154,17 @@ func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, erro
 			"no head of generation %d is proven, so there is none to close it at", r.Generation)
 	}
 	var log []keys.Public
-	for _, d := range c.docs.Of(c.party) {
+	for _, d := range j.docs.Of(j.party) {
 		log = append(log, d.Log)
 	}
 	log = slices.Compact(log)
 	for _, h := range r.SignedHeads() {
-		if err := h.Verify(c.party, c.docs.Convention().ID, log); err != nil {
+		if err := h.Verify(j.party, j.docs.Convention().ID, log); err != nil {
 			return nil, officer.Refuse(hotline.CodeBadSignature,
 				"use the newest folder, or run hotline directory update with the folder documents of the node; "+
 					"if no key was rotated, carry the file here again",
 				"no log key in this folder has signed the head of %d entries: the keys of %s may have been rotated "+
-					"after its directory %d", h.Size, c.party, held.Number)
+					"after its directory %d", h.Size, j.party, held.Number)
 		}
 	}
 	return r.LargestHead(), nil
@@ -168,7 +172,7 @@ func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, erro
 
 // confirmAbsentParties requires the user to name each party that has not answered, so that --yes
 // alone cannot skip one.
-func (c *Ceremony) confirmAbsentParties(absent, confirmed []hotline.Party) error {
+func (j *recoveryJobs) confirmAbsentParties(absent, confirmed []hotline.Party) error {
 	for _, p := range confirmed {
 		if !slices.Contains(absent, p) {
 			return officer.Refuse(hotline.CodeNotFound, "leave out this --absent",
@@ -181,7 +185,7 @@ func (c *Ceremony) confirmAbsentParties(absent, confirmed []hotline.Party) error
 				fmt.Sprintf("run hotlined recover again when it is back, or confirm its absence with --absent %s", p),
 				"%s has not said which head of the log it holds", p)
 		}
-		c.People.Tell("    WARNING: if %s holds a larger head, it will refuse the new generation, and audits will show it.", p)
+		j.People.Tell("    WARNING: if %s holds a larger head, it will refuse the new generation, and audits will show it.", p)
 	}
 	return nil
 }

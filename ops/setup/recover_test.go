@@ -18,7 +18,7 @@ import (
 // signedHead returns a head of XA's first log, signed with the log key in a folder of group keys.
 func signedHead(t *testing.T, dir, group string, size uint64) *recovery.Head {
 	t.Helper()
-	pass, err := (&Ceremony{Dir: dir}).groupPassphrase()
+	pass, err := newFolder(&Ceremony{Dir: dir}).groupPassphrase()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +67,7 @@ func TestCloseLog(t *testing.T) {
 		if err != nil && officer.Explain(err).Code != string(step.code) || err == nil && step.code != "" {
 			t.Errorf("%s: %v, want %q", step.name, err, step.code)
 		}
-		d := c.docs.Directory("XA")
+		d := opened(t, a).ourDirectory()
 		if d.Number != step.number || step.size > 0 && (d.Generation != 2 || d.Closed.Size != step.size) {
 			t.Errorf("%s: directory %d of generation %d closes at %+v", step.name, d.Number, d.Generation, d.Closed)
 		}

@@ -16,6 +16,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
+// nodeJobs replace and move nodes.
+type nodeJobs struct{ *editor }
+
 // Replacement describes the machine that replaces a node.
 type Replacement struct {
 	Node    string // the node that leaves
@@ -31,50 +34,51 @@ type Replacement struct {
 // folder. The new node gets a name that no node has had: Raft must not mistake it for a voter that
 // has forgotten its votes.
 func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
+	j := &nodeJobs{newEditor(c)}
 	if r.Moves != "" {
-		return c.moveNodes(strings.Fields(r.Moves))
+		return j.moveNodes(strings.Fields(r.Moves))
 	}
 	r.Node = strict.Party(r.Node)
-	changed, err := c.runDirectoryChange(job{name: "hotline node replace " + r.Node,
-		edit: func() error { return c.replaceNodeInDraft(r) }})
+	changed, err := j.runDirectoryChange(job{name: "hotline node replace " + r.Node,
+		edit: func() error { return j.replaceNodeInDraft(r) }})
 	if err != nil {
 		return nil, err
 	}
-	changed.Next, err = c.replacementInstructions(r.Node, changed.File)
+	changed.Next, err = j.replacementInstructions(r.Node, changed.File)
 	return changed, err
 }
 
-func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
-	held := c.ourDirectory()
+func (j *nodeJobs) replaceNodeInDraft(r Replacement) error {
+	held := j.ourDirectory()
 	old := held.Node(r.Node)
 	if old == nil {
-		return c.alreadyReplacedError(r)
+		return j.alreadyReplacedError(r)
 	}
 	if len(held.Nodes) == 1 {
 		return officer.Refuse(hotline.CodeNeed,
 			"move its folder and data to the new machine, or restore a backup there (MACHINES.md, Replace a machine); "+
 				"if its disk is in other hands, run hotline key rotate --node-key",
-			"%s is the only node of %s, so a new node has no group to copy the log from", r.Node, c.party)
+			"%s is the only node of %s, so a new node has no group to copy the log from", r.Node, j.party)
 	}
-	addr, err := c.askNewNodeAddress(r.Address, old)
+	addr, err := j.askNewNodeAddress(r.Address, old)
 	if err != nil {
 		return err
 	}
-	model, err := c.chooseConfigToCopy(r)
+	model, err := j.chooseConfigToCopy(r)
 	if err != nil {
 		return err
 	}
-	name := c.unusedNodeName()
-	if err := c.ensureNewNodeKeys(name, addr); err != nil {
+	name := j.unusedNodeName()
+	if err := j.ensureNewNodeKeys(name, addr); err != nil {
 		return err
 	}
-	if err := c.inheritConfig(model, name, addr); err != nil {
+	if err := j.inheritConfig(model, name, addr); err != nil {
 		return err
 	}
 	// Identify the old node by each file's content, because a public key file made elsewhere may
 	// have any name.
 	var kept []string
-	for _, file := range c.directoryFile.Nodes {
+	for _, file := range j.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
 		if err != nil {
 			return err
@@ -83,39 +87,39 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 			kept = append(kept, file)
 		}
 	}
-	c.directoryFile.Nodes = append(kept, c.pathInFolder(nodePublicKeyPath(name)))
+	j.directoryFile.Nodes = append(kept, j.pathInFolder(nodePublicKeyPath(name)))
 	return nil
 }
 
 // alreadyReplacedError returns errNoChange if an earlier run has replaced the node as requested,
 // and a refusal otherwise.
-func (c *Ceremony) alreadyReplacedError(r Replacement) error {
-	_, next := c.findReplacedNode(r.Node)
+func (j *nodeJobs) alreadyReplacedError(r Replacement) error {
+	_, next := j.findReplacedNode(r.Node)
 	if next == nil {
-		return c.unknownNodeError(r.Node)
+		return j.unknownNodeError(r.Node)
 	}
 	if given, _ := netip.ParseAddrPort(withDefaultPort(r.Address)); r.Address != "" && given.String() != next.Addr {
 		return officer.Refuse(hotline.CodeNotFound, "for another address run hotline node replace "+next.Name,
 			"%s was already replaced by %s at %s", r.Node, next.Name, next.Addr)
 	}
-	c.People.Tell("%s was already replaced by %s, whose settings stay as they are.", r.Node, next.Name)
+	j.People.Tell("%s was already replaced by %s, whose settings stay as they are.", r.Node, next.Name)
 	return errNoChange
 }
 
-func (c *Ceremony) unknownNodeError(name string) error {
-	held := c.ourDirectory()
+func (j *nodeJobs) unknownNodeError(name string) error {
+	held := j.ourDirectory()
 	var names []string
 	for _, n := range held.Nodes {
 		names = append(names, n.Name)
 	}
 	return officer.Refuse(hotline.CodeNotFound, "name one of its nodes: "+cmp.Or(strings.Join(names, ", "), none),
-		"directory %d of %s has no node %s", held.Number, c.party, name)
+		"directory %d of %s has no node %s", held.Number, j.party, name)
 }
 
 // findReplacedNode returns the named node from an earlier directory, and the current node that
 // replaced it, or nil.
-func (c *Ceremony) findReplacedNode(name string) (old, next *hotline.Node) {
-	list := c.docs.Of(c.party)
+func (j *nodeJobs) findReplacedNode(name string) (old, next *hotline.Node) {
+	list := j.docs.Of(j.party)
 	for i := len(list) - 1; i > 0; i-- {
 		if old = list[i-1].Node(name); old == nil {
 			continue
@@ -130,20 +134,20 @@ func (c *Ceremony) findReplacedNode(name string) (old, next *hotline.Node) {
 	return nil, nil
 }
 
-func (c *Ceremony) askNewNodeAddress(given string, old *hotline.Node) (netip.AddrPort, error) {
+func (j *nodeJobs) askNewNodeAddress(given string, old *hotline.Node) (netip.AddrPort, error) {
 	check := func(text string) error {
 		a, err := parseNodeAddress(text)
 		if err != nil {
 			return err
 		}
-		for _, n := range c.ourDirectory().Nodes {
+		for _, n := range j.ourDirectory().Nodes {
 			if n.Addr == a.String() && n.Name != old.Name {
 				return fmt.Errorf("%s is the address of %s, which stays: give another one", a, n.Name)
 			}
 		}
 		return nil
 	}
-	text, err := c.givenAnswerOrAsk(given, Question{Flag: "addr", Usual: old.Addr, Check: check,
+	text, err := j.givenAnswerOrAsk(given, Question{Flag: "addr", Usual: old.Addr, Check: check,
 		Text: "Address of the new machine, as other parties reach it"})
 	if err != nil {
 		return netip.AddrPort{}, err
@@ -152,9 +156,9 @@ func (c *Ceremony) askNewNodeAddress(given string, old *hotline.Node) (netip.Add
 }
 
 // unusedNodeName returns the name after the highest numbered one in any directory of the party.
-func (c *Ceremony) unusedNodeName() string {
+func (j *nodeJobs) unusedNodeName() string {
 	var names []string
-	for _, d := range c.docs.Of(c.party) {
+	for _, d := range j.docs.Of(j.party) {
 		for _, n := range d.Nodes {
 			names = append(names, n.Name)
 		}
@@ -162,25 +166,25 @@ func (c *Ceremony) unusedNodeName() string {
 			names = append(names, o.Name)
 		}
 	}
-	for _, file := range c.directoryFile.Nodes {
+	for _, file := range j.directoryFile.Nodes {
 		names = append(names, roleNameFromPath(file))
 	}
 	highest := 0
 	for _, name := range names {
-		if n, err := strconv.Atoi(strings.TrimPrefix(name, string(c.party)+"-")); err == nil {
+		if n, err := strconv.Atoi(strings.TrimPrefix(name, string(j.party)+"-")); err == nil {
 			highest = max(highest, n)
 		}
 	}
-	return fmt.Sprintf("%s-%d", c.party, highest+1)
+	return fmt.Sprintf("%s-%d", j.party, highest+1)
 }
 
 // ensureNewNodeKeys is makeNode for a node that no directory lists yet. An earlier run may have
 // made its keys with another address.
-func (c *Ceremony) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
-	if err := c.makeNode(name, addr.String()); err != nil {
+func (j *nodeJobs) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
+	if err := j.maker.makeNode(name, addr.String()); err != nil {
 		return err
 	}
-	path := c.pathInFolder(nodePublicKeyPath(name))
+	path := j.pathInFolder(nodePublicKeyPath(name))
 	public, err := ceremony.LoadPublicKey(path, keys.PurposeTLS)
 	if err != nil || public.Address == addr.String() {
 		return err
@@ -191,13 +195,13 @@ func (c *Ceremony) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
 
 // replacementInstructions returns the instructions to follow on the machines. They are derived from
 // the party's folder, so a repeated run prints them again.
-func (c *Ceremony) replacementInstructions(name, path string) ([]Step, error) {
-	old, next := c.findReplacedNode(name)
+func (j *nodeJobs) replacementInstructions(name, path string) ([]Step, error) {
+	old, next := j.findReplacedNode(name)
 	if next == nil {
 		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s",
-			c.pathInFolder(PublicDir), name)
+			j.pathInFolder(PublicDir), name)
 	}
-	nodes := c.ourDirectory().Nodes
+	nodes := j.ourDirectory().Nodes
 	survivor := nodes[slices.IndexFunc(nodes, func(n hotline.Node) bool {
 		return n.Name != next.Name || len(nodes) == 1
 	})].Name
@@ -216,9 +220,9 @@ func (c *Ceremony) replacementInstructions(name, path string) ([]Step, error) {
 		steps = append(steps, stop)
 	}
 	steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the new machine, at %s. It holds secret keys.",
-		c.pathInFolder(next.Name), next.Addr)})
-	if !c.away[next.Name] {
-		needs, err := instructionsForMissingFiles(c.pathInFolder(next.Name))
+		j.pathInFolder(next.Name), next.Addr)})
+	if !j.away[next.Name] {
+		needs, err := instructionsForMissingFiles(j.pathInFolder(next.Name))
 		if err != nil {
 			return nil, err
 		}

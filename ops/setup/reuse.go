@@ -16,9 +16,9 @@ import (
 const servesFile = "serves.toml"
 
 // markKeysUsed writes servesFile, unless the group's keys have left this machine.
-func (c *Ceremony) markKeysUsed() error {
-	err := writeTOML(c.pathInFolder(ceremony.GroupDir, servesFile), "# These keys serve only this convention.\n",
-		table{"convention": c.docs.Convention().ID.String()}, createIfMissing)
+func (f *folder) markKeysUsed() error {
+	err := writeTOML(f.pathInFolder(ceremony.GroupDir, servesFile), "# These keys serve only this convention.\n",
+		table{"convention": f.docs.Convention().ID.String()}, createIfMissing)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -27,12 +27,12 @@ func (c *Ceremony) markKeysUsed() error {
 
 // refuseUsedKeys refuses keys of the group, a node or an officer that have served another
 // convention. A checkpoint names no convention, so a peer could replay one and stop the node.
-func (c *Ceremony) refuseUsedKeys() error {
+func (f *folder) refuseUsedKeys() error {
 	for _, pattern := range []string{"*/" + servesFile, "*/" + ConfigFile, "*/" + officer.SettingsFile,
 		kitDir + "/*/" + ConfigFile} {
-		files, _ := fs.Glob(os.DirFS(c.Dir), pattern) // the pattern is valid
+		files, _ := fs.Glob(os.DirFS(f.Dir), pattern) // the pattern is valid
 		for _, file := range files {
-			path, settings := c.pathInFolder(file), table{}
+			path, settings := f.pathInFolder(file), table{}
 			text, err := ceremony.ReadFile(path, maxCopied)
 			if err == nil {
 				_, err = strict.Read(text, maxCopied, &settings)
@@ -41,10 +41,10 @@ func (c *Ceremony) refuseUsedKeys() error {
 				return fmt.Errorf("%s: %w", path, err)
 			}
 			id, err := ceremony.ParseID(fmt.Sprint(settings["convention"])) // settings need not name one
-			if held := c.docs.Convention(); err == nil && (held == nil || held.ID != id) {
+			if held := f.docs.Convention(); err == nil && (held == nil || held.ID != id) {
 				return hotline.Refuse(hotline.CodeConvention, "%s: these keys have served the convention %s: "+
 					"put its documents back into %s, or set up another convention in a new, empty folder",
-					path, id.Short(), c.pathInFolder(PublicDir))
+					path, id.Short(), f.pathInFolder(PublicDir))
 			}
 		}
 	}

@@ -21,10 +21,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	for range 2 {
 		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
 	}
-	c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
-	if err := c.openPartyFolder(); err != nil {
-		t.Fatal(err)
-	}
+	c := opened(t, a)
 	own := c.docs.Of("XA")
 	holds := func(dir string, want ...*hotline.SignedDirectory) {
 		t.Helper()
@@ -38,10 +35,10 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 		t.Fatalf("%d directories after two rotations", len(own))
 	}
 	holds("XA-1/keys", own...)
-	if _, err := c.OrderSealingKeyDestroyed(3); err == nil {
+	if _, err := staying(t, a, Answers{}).OrderSealingKeyDestroyed(3); err == nil {
 		t.Error("the key in force is ordered destroyed")
 	}
-	if _, err := c.DeleteSealingKeyCopies(1); err == nil {
+	if _, err := staying(t, a, Answers{}).DeleteSealingKeyCopies(1); err == nil {
 		t.Error("a key is removed without an order")
 	}
 	for range 2 {
@@ -61,9 +58,10 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	holds("XA-1/keys", own[1:]...)
 
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
-		return c.runDirectoryChange(job{name: "test", edit: func() error {
-			c.directoryFile.Nodes = []string{c.pathInFolder(nodePublicKeyPath("XA-2"))}
-			return c.makeNode("XA-2", "192.0.2.9")
+		e := newEditor(c)
+		return e.runDirectoryChange(job{name: "test", edit: func() error {
+			e.directoryFile.Nodes = []string{e.pathInFolder(nodePublicKeyPath("XA-2"))}
+			return e.maker.makeNode("XA-2", "192.0.2.9")
 		}})
 	})
 	holds("XA-2/keys", own[1:]...)
@@ -90,10 +88,7 @@ func TestRotationReplacesTheOnlyNodesKey(t *testing.T) {
 		}
 		doJob(t, a, time.Now(), rotate)
 		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
-		c, _ := heard(t, a, Answers{})
-		if err := c.openPartyFolder(); err != nil {
-			t.Fatal(err)
-		}
+		c := opened(t, a)
 		own := c.docs.Of("XA")
 		key := own[1].Nodes[0].Key
 		if len(own) != 3 || key == own[0].Nodes[0].Key || key != own[2].Nodes[0].Key {

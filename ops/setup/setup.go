@@ -5,14 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
@@ -91,18 +88,34 @@ type Ceremony struct {
 	Now     func() time.Time
 	Cost    keys.Cost
 	Program string // path of hotlined
+}
 
-	party         hotline.Party
-	root          keys.Signer // the root key, opened once per run
-	directoryFile *ceremony.Page
-	docs          *ceremony.Documents
-	away          map[string]bool           // nodes and officers whose folders were moved off this machine
-	newAddresses  map[string]netip.AddrPort // of the nodes that this run moves
-	// for a party without nodes, the address to which each party's envelopes go
-	sendTo map[string]string
-	locked bool // this run holds the folder's lock
-	// the passphrases that this run has had, by label; nil if it asks each time
-	passphrases map[string][]byte
+// tools are the parts of a run that setup and the later jobs both use.
+type tools struct {
+	*folder
+	signer  *signer
+	maker   *keyMaker
+	paging  *paging
+	handout *handout
+}
+
+func newTools(c *Ceremony) tools {
+	f := newFolder(c)
+	s, p := &signer{folder: f}, &paging{f}
+	return tools{folder: f, signer: s, maker: &keyMaker{f, s}, paging: p, handout: &handout{folder: f, paging: p}}
+}
+
+// wizard leads through the steps of hotline setup.
+type wizard struct {
+	tools
+	exchange *exchange
+	launch   *launch
+}
+
+func newWizard(c *Ceremony) *wizard {
+	t := newTools(c)
+	x := &exchange{folder: t.folder, signer: t.signer}
+	return &wizard{tools: t, exchange: x, launch: &launch{t.folder, x}}
 }
 
 // Result is the state of a party after a run.
@@ -126,170 +139,113 @@ You may leave at any question with Ctrl-C. The same command goes on from there. 
 // Run does every step that can be done now. A step that needs other people ends the run without an
 // error.
 func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
-	if c.asksBriefly() {
-		c.passphrases = map[string][]byte{}
-		defer c.forgetSecrets()
+	w := newWizard(c)
+	if w.asksBriefly() {
+		w.passphrases = map[string][]byte{}
+		defer w.forgetSecrets()
 	}
-	return c.runSteps(ctx)
+	return w.runSteps(ctx)
 }
 
-func (c *Ceremony) runSteps(ctx context.Context) (*Result, error) {
+func (w *wizard) runSteps(ctx context.Context) (*Result, error) {
 	r := &Result{Started: []string{}, Tested: []string{}}
-	if there, err := exists(c.Dir); err == nil && !there {
-		c.People.Tell("%s", welcome)
+	if there, err := exists(w.Dir); err == nil && !there {
+		w.People.Tell("%s", welcome)
 	}
-	if len(c.Given.Nodes) > 0 && !equalOrBothNone(c.Given.Post, "") {
+	if len(w.Given.Nodes) > 0 && !equalOrBothNone(w.Given.Post, "") {
 		return r, errors.New("--post is for a party without nodes: leave out --post or --node")
 	}
-	if c.Dir == "" {
+	if w.Dir == "" {
 		var err error
-		if c.Given.Party, err = c.givenAnswerOrAsk(c.Given.Party, partyQuestion); err != nil {
+		if w.Given.Party, err = w.givenAnswerOrAsk(w.Given.Party, partyQuestion); err != nil {
 			return r, err
 		}
-		c.Dir = strict.Party(c.Given.Party)
+		w.Dir = strict.Party(w.Given.Party)
 	}
-	if there, err := exists(c.Dir); err == nil && !there {
-		if err := c.checkNotInsideAParty(); err != nil {
+	if there, err := exists(w.Dir); err == nil && !there {
+		if err := w.checkNotInsideAParty(); err != nil {
 			return r, err
 		}
-		if err := os.MkdirAll(c.Dir, 0o700); err != nil { // only a folder that exists can be locked
+		if err := os.MkdirAll(w.Dir, 0o700); err != nil { // only a folder that exists can be locked
 			return r, err
 		}
-		defer os.Remove(c.Dir) // succeeds only if the run has written nothing
+		defer os.Remove(w.Dir) // succeeds only if the run has written nothing
 	}
-	unlock, err := c.lock()
+	unlock, err := w.lock()
 	if err != nil {
 		return r, err
 	}
 	defer unlock()
-	if party := c.partyAwaitingKeyBackup(); party != "" {
+	if party := w.maker.partyAwaitingKeyBackup(); party != "" {
 		r.Party, r.Next = string(party), "Return each copy of the root key to its safe."
-		return r, c.ensureRootKeyBackup()
+		return r, w.maker.ensureRootKeyBackup()
 	}
 	steps := []struct {
 		title string
 		do    func() error
 	}{
-		{"Keys of the party", c.makeRootAndGroupKeys},
+		{"Keys of the party", w.maker.makeRootAndGroupKeys},
 		{"Officers and nodes", func() error {
-			if err := c.makeOfficersAndNodes(); err != nil {
+			if err := w.maker.makeOfficersAndNodes(); err != nil {
 				return err
 			}
-			return c.saveTelephone(c.Given.Telephone)
+			return w.launch.saveTelephone(w.Given.Telephone)
 		}},
-		{"Other parties", c.importPeerPublicFolders},
+		{"Other parties", w.exchange.importPeerPublicFolders},
 		{"Convention", func() error {
-			err := c.agreeOnConvention()
+			err := w.exchange.agreeOnConvention()
 			if errors.As(err, new(waiting)) {
-				return cmp.Or(c.savePagingFlags(), err)
+				return cmp.Or(w.paging.savePagingFlags(), err)
 			}
 			return err
 		}},
-		{"Directory", c.signDirectory},
-		{"Waking people", c.planPaging},
-		{"Folders of nodes and officers", c.writeFolders},
-		{"Checklist", c.writeChecklist},
-		{"Start", func() error { return c.startSingleNode(ctx, r) }},
-		{"Line test", func() error { return c.testLines(ctx, r) }},
-		{"Numbers and networks", func() error { return c.sendLists(ctx, r) }},
+		{"Directory", w.signer.signDirectory},
+		{"Waking people", func() error {
+			if err := w.paging.planPaging(); err != nil || len(w.directoryFile.Nodes) > 0 {
+				return err
+			}
+			return w.handout.askEnvelopeDestinations()
+		}},
+		{"Folders of nodes and officers", w.handout.writeFolders},
+		{"Checklist", w.handout.writeChecklist},
+		{"Start", func() error { return w.launch.startSingleNode(ctx, r) }},
+		{"Line test", func() error { return w.launch.testLines(ctx, r) }},
+		{"Numbers and networks", func() error { return w.launch.sendLists(ctx, r) }},
 	}
 	for i, step := range steps {
-		c.People.Tell("\n%d/%d %s", i+1, len(steps), step.title)
+		w.People.Tell("\n%d/%d %s", i+1, len(steps), step.title)
 		err := step.do()
-		r.Party = string(c.party)
-		var w waiting
-		if errors.As(err, &w) {
-			r.Waits, r.Next = w.reason, w.next
+		r.Party = string(w.party)
+		if wait, ok := errors.AsType[waiting](err); ok {
+			r.Waits, r.Next = wait.reason, wait.next
 			return r, nil
 		}
 		if err != nil {
 			return r, err
 		}
 	}
-	joining, err := c.stepsToJoin()
-	r.Next = joining + c.stepsToHandOver(r.Tested) + r.Next
+	joining, err := w.exchange.stepsToJoin()
+	r.Next = joining + w.exchange.stepsToHandOver(r.Tested) + r.Next
 	return r, err
 }
 
 // checkNotInsideAParty stops people who mean to go on with a party, but run setup inside its
 // folder, from making a second root key. A script is only warned, because it may rely on such a
 // folder.
-func (c *Ceremony) checkNotInsideAParty() error {
-	dir, err := filepath.Abs(c.Dir)
+func (w *wizard) checkNotInsideAParty() error {
+	dir, err := filepath.Abs(w.Dir)
 	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		root, noKey := ceremony.LoadPublicKey(filepath.Join(dir, "root"+ceremony.PublicExt), keys.PurposeRoot)
 		if public, _ := exists(filepath.Join(dir, PublicDir)); noKey != nil || !public {
 			continue
 		}
-		fault := fmt.Sprintf("%s would be a new party inside the folder of %s", c.Dir, root.Name)
+		fault := fmt.Sprintf("%s would be a new party inside the folder of %s", w.Dir, root.Name)
 		next := "to go on with " + root.Name + ", run hotline setup " + strict.Shell(dir)
-		if c.asksBriefly() {
+		if w.asksBriefly() {
 			return officer.Refuse(hotline.CodeDuplicate, next+"; a new party needs a folder outside it", "%s", fault)
 		}
-		c.People.Tell("    WARNING: %s: %s", fault, next)
+		w.People.Tell("    WARNING: %s: %s", fault, next)
 		break
 	}
 	return err
-}
-
-func (c *Ceremony) pathInFolder(names ...string) string {
-	return filepath.Join(append([]string{c.Dir}, names...)...)
-}
-
-func (c *Ceremony) currentTime() hotline.Time { return hotline.Time(c.Now().UnixMilli()) }
-
-// ourDirectory returns the party's newest signed directory, or nil.
-func (c *Ceremony) ourDirectory() *hotline.SignedDirectory { return c.docs.Directory(c.party) }
-
-func exists(path string) (bool, error) {
-	_, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	return err == nil, err
-}
-
-// givenAnswerOrAsk returns the given answer, or asks.
-func (c *Ceremony) givenAnswerOrAsk(given string, q Question) (string, error) {
-	if given == "" {
-		return c.People.Answer(q)
-	}
-	if q.Check != nil {
-		if err := q.Check(given); err != nil {
-			return "", fmt.Errorf("--%s: %w", q.Flag, err)
-		}
-	}
-	return given, nil
-}
-
-// requireConsent asks a yes-or-no question, and returns an error unless the answer is yes.
-func (c *Ceremony) requireConsent(text string) error {
-	yes, err := c.People.Agree(text)
-	if err == nil && !yes {
-		err = officer.Refuse(officer.CodeStopped, "run the same command again to go on from here", "not confirmed")
-	}
-	return err
-}
-
-func (c *Ceremony) rootKeyPath() string {
-	return cmp.Or(c.Given.RootKey, c.pathInFolder(ceremony.RootKeyFile))
-}
-
-// openRootKey returns the root key. It is opened once a run.
-func (c *Ceremony) openRootKey() (keys.Signer, error) {
-	if c.root != nil {
-		return c.root, nil
-	}
-	path := c.rootKeyPath()
-	if there, err := exists(path); !token.IsAddress(path) && (err != nil || !there) {
-		return nil, errors.Join(err,
-			fmt.Errorf("%s is not here, and the next step needs a signature of the root key: bring its medium, and name the file or token with --root-key", path))
-	}
-	pass, err := c.askSecret("passphrase of the root key", false)
-	if err != nil {
-		return nil, err
-	}
-	defer clear(pass)
-	c.root, err = ceremony.OpenKey(path, keys.PurposeRoot, pass)
-	return c.root, err
 }

@@ -148,7 +148,7 @@ func TestSetupPreparesTheLists(t *testing.T) {
 	if cfg, err := config.Load(filepath.Join(a, "XA-1", ConfigFile)); err != nil || len(cfg.MustSend) != 2 {
 		t.Errorf("%+v, %v", cfg, err)
 	}
-	if err := (&Ceremony{Dir: a, party: "XA"}).saveTelephone("+00 0 0199"); err == nil {
+	if _, err := staying(t, a, Answers{Telephone: "+00 0 0199", NoStart: true}).Run(t.Context()); err == nil {
 		t.Error("another number is taken, and not used")
 	}
 }
@@ -260,7 +260,7 @@ func TestNextDirectoryFollowsThePageFile(t *testing.T) {
 // Promise: lists are read as people type them, and the address of a node is no address for
 // envelopes.
 func TestAnswersAreReadAsPeopleTypeThem(t *testing.T) {
-	c := Ceremony{party: "XA"}
+	c := keyMaker{folder: &folder{party: "XA"}}
 	for name, err := range map[string]error{
 		"nodes":    checkNodeAddressList("192.0.2.1, 192.0.2.2;192.0.2.3:4000"),
 		"networks": checkNetworks("198.51.100.0/24, 2001:DB8:a::/48"),
@@ -360,10 +360,10 @@ func TestPartyJoinsAConvention(t *testing.T) {
 // Promise: setup asks for an adviser's directory only until it has arrived.
 func TestAdviserWithDirectoryIsNotMissing(t *testing.T) {
 	members := []hotline.Member{{Party: "XA"}, {Party: "XB", Adviser: true}, {Party: "XC", Adviser: true}}
-	c := Ceremony{party: "XA", docs: &ceremony.Documents{
+	c := launch{folder: &folder{party: "XA", docs: &ceremony.Documents{
 		Conventions: []*hotline.SignedConvention{{Convention: hotline.Convention{Parties: members}}},
 		Directories: map[hotline.Party][]*hotline.SignedDirectory{"XB": {{}}},
-	}}
+	}}}
 	if got, want := c.partiesWithoutDirectory(), []string{"XC (adviser)"}; !slices.Equal(got, want) {
 		t.Errorf("parties without a directory: %q, want %q", got, want)
 	}

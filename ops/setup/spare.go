@@ -21,14 +21,14 @@ var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see KEY
 
 // partyAwaitingKeyBackup returns the party if its setup is complete, and the spare copy is all
 // that this run has to do. Otherwise it returns "", and the steps of the run report any fault.
-func (c *Ceremony) partyAwaitingKeyBackup() hotline.Party {
-	g := c.Given
+func (k *keyMaker) partyAwaitingKeyBackup() hotline.Party {
+	g := k.Given
 	others := slices.Concat(g.From, g.Nodes, g.Networks, g.Officers, g.Advisers, g.Wake, g.WakeSet, g.SendTo)
 	if g.Spare == "" || !g.NoStart || len(others) > 0 || g.Party+g.Post+g.Name+g.Profile != "" || g.Suite != 0 {
 		return ""
 	}
-	probe := *c
-	if done, _ := exists(c.pathInFolder(ChecklistFile)); !done || probe.openPartyFolder() != nil {
+	probe := &signer{folder: &folder{dialogue: k.dialogue}}
+	if done, _ := exists(k.pathInFolder(ChecklistFile)); !done || probe.openPartyFolder() != nil {
 		return ""
 	}
 	if held := probe.docs.Directory(probe.party); held.Number != probe.directoryFile.Number ||
@@ -39,42 +39,42 @@ func (c *Ceremony) partyAwaitingKeyBackup() hotline.Party {
 }
 
 // ensureRootKeyBackup tests a root key that an earlier run made, and makes or tests its spare copy.
-func (c *Ceremony) ensureRootKeyBackup() error {
-	if token.IsAddress(c.Given.RootKey) {
+func (k *keyMaker) ensureRootKeyBackup() error {
+	if token.IsAddress(k.Given.RootKey) {
 		return errNoSpare
 	}
-	pass, err := c.askSecret("passphrase of the root key", false)
+	pass, err := k.askSecret("passphrase of the root key", false)
 	if err != nil {
 		return err
 	}
 	defer clear(pass)
-	if there, _ := exists(c.rootKeyPath()); there || c.Given.RootKey != "" {
-		if err := c.testRootKeyBackup(c.rootKeyPath(), pass); err != nil {
+	if there, _ := exists(k.signer.rootKeyPath()); there || k.Given.RootKey != "" {
+		if err := k.testRootKeyBackup(k.signer.rootKeyPath(), pass); err != nil {
 			return fmt.Errorf("the root key fails its test: %w; check the passphrase, or name a good copy with "+
 				"--root-key and make a new spare", err)
 		}
-		c.People.Tell("    root key, tested: %s", c.rootKeyPath())
+		k.People.Tell("    root key, tested: %s", k.signer.rootKeyPath())
 	}
-	return c.backUpRootKey(c.rootKeyPath(), pass)
+	return k.backUpRootKey(k.signer.rootKeyPath(), pass)
 }
 
 // warnOfMissingSpare covers a first run that ended between the root key and its spare copy. Once
 // party.toml exists, a missing copy has usually gone to its safe.
-func (c *Ceremony) warnOfMissingSpare() {
+func (k *keyMaker) warnOfMissingSpare() {
 	here := func(names ...string) bool {
-		there, _ := exists(c.pathInFolder(names...))
+		there, _ := exists(k.pathInFolder(names...))
 		return there
 	}
 	if here(ceremony.RootKeyFile) && !here(spareDir, ceremony.RootKeyFile) && !here(PageFile) {
-		c.People.Tell("    WARNING: this folder has no spare copy of the root key. If you have none elsewhere, " +
+		k.People.Tell("    WARNING: this folder has no spare copy of the root key. If you have none elsewhere, " +
 			"run this command again with --spare FOLDER.")
 	}
 }
 
 // backUpRootKey copies the root key to the spare folder unless it is already there, then tests the
 // copy by reading, decrypting and signing with it.
-func (c *Ceremony) backUpRootKey(rootKeyPath string, pass []byte) error {
-	dir := cmp.Or(c.Given.Spare, c.pathInFolder(spareDir))
+func (k *keyMaker) backUpRootKey(rootKeyPath string, pass []byte) error {
+	dir := cmp.Or(k.Given.Spare, k.pathInFolder(spareDir))
 	spare := filepath.Join(dir, ceremony.RootKeyFile)
 	if isSameFile(spare, rootKeyPath) {
 		return fmt.Errorf("--spare: %s is the root key itself: name a folder on another medium", spare)
@@ -88,19 +88,19 @@ func (c *Ceremony) backUpRootKey(rootKeyPath string, pass []byte) error {
 			return fmt.Errorf("the spare copy cannot be written: %w; name another folder with --spare", err)
 		}
 	}
-	if err := c.testRootKeyBackup(spare, pass); err != nil {
+	if err := k.testRootKeyBackup(spare, pass); err != nil {
 		return fmt.Errorf("the spare copy fails its test: %w; check the passphrase, or make a new copy "+
 			"in an empty folder with --spare", err)
 	}
-	c.People.Tell("    spare copy of the root key, tested: %s", spare)
-	if c.Given.Spare == "" {
-		c.People.Tell("    Move it to a second medium, for a safe in another building.")
+	k.People.Tell("    spare copy of the root key, tested: %s", spare)
+	if k.Given.Spare == "" {
+		k.People.Tell("    Move it to a second medium, for a safe in another building.")
 	}
 	return nil
 }
 
-func (c *Ceremony) testRootKeyBackup(path string, pass []byte) error {
-	root, err := ceremony.LoadPublicKey(c.pathInFolder("root"+ceremony.PublicExt), keys.PurposeRoot)
+func (k *keyMaker) testRootKeyBackup(path string, pass []byte) error {
+	root, err := ceremony.LoadPublicKey(k.pathInFolder("root"+ceremony.PublicExt), keys.PurposeRoot)
 	if err != nil {
 		return err
 	}

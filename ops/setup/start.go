@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,58 +16,12 @@ import (
 	"syscall"
 	"time"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
-
-// startSingleNode runs the node of a party with a single node, if its address belongs to this
-// machine. Other nodes are started by hand on their machines.
-func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
-	if !slices.ContainsFunc(c.docs.Parties(), func(p hotline.Party) bool { return p != c.party }) {
-		return c.awaitingPartiesError("The directory of another party is not here yet.")
-	}
-	c.printImportSteps()
-	if c.Given.NoStart {
-		return nil
-	}
-	for _, public := range c.directoryFile.Nodes {
-		node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)
-		if err != nil {
-			return err
-		}
-		addr, err := netip.ParseAddrPort(node.Address)
-		if err != nil {
-			return err
-		}
-		if c.away[node.Name] || c.ourDirectory().Number > 1 && !c.isNodeAddedLater(node.Name) &&
-			len(c.directoryFile.Nodes) > 1 {
-			continue
-		}
-		dir := c.pathInFolder(node.Name)
-		if len(c.directoryFile.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
-			c.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s",
-				dir, addr.Addr(), c.nodeStartCommandLine(node.Name))
-			continue
-		}
-		n := Node{Dir: dir, Program: c.Program, Tell: c.People.Tell}
-		if err := n.Start(ctx); err != nil {
-			return err
-		}
-		r.Started = append(r.Started, node.Name)
-		for _, path := range []string{c.pathInFolder(ceremony.RootKeyFile),
-			c.pathInFolder(spareDir, ceremony.RootKeyFile)} {
-			if there, err := exists(path); err == nil && there {
-				c.People.Tell("    %s lies on this machine, which has a network: move it to its medium now", path)
-			}
-		}
-	}
-	return nil
-}
 
 // Node is the folder of a node on the machine on which the node runs.
 type Node struct {

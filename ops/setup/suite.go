@@ -19,11 +19,11 @@ var suiteAdds = map[uint64]string{
 
 // chooseProtocolSuite returns the suite for a new convention: the one requested, or else the newest
 // that all parties support. It prints the reason, and what an older suite lacks.
-func (c *Ceremony) chooseProtocolSuite(otherPartyRoots []*ceremony.PublicKey) uint64 {
+func (x *exchange) chooseProtocolSuite(otherPartyRoots []*ceremony.PublicKey) uint64 {
 	common := uint64(hotline.MaxSuite)
 	var limits []string
 	for _, other := range otherPartyRoots {
-		v, _, err := readBuildInfo(c.peerBuildInfoPath(other.Name))
+		v, _, err := readBuildInfo(x.peerBuildInfoPath(other.Name))
 		switch {
 		case err != nil:
 			common = min(common, unstatedSuite)
@@ -35,23 +35,23 @@ func (c *Ceremony) chooseProtocolSuite(otherPartyRoots []*ceremony.PublicKey) ui
 	}
 	suite, why := common, strings.Join(limits, "; ")
 	switch {
-	case c.directoryFile.Post != "" &&
-		(c.Given.Suite == hotline.Suite1 || common == hotline.Suite1 && c.Given.Suite == 0):
+	case x.directoryFile.Post != "" &&
+		(x.Given.Suite == hotline.Suite1 || common == hotline.Suite1 && x.Given.Suite == 0):
 		suite, why = hotline.Suite2, "a party without nodes needs it"
-	case c.Given.Suite != 0:
-		suite, why = c.Given.Suite, "you asked for it"
+	case x.Given.Suite != 0:
+		suite, why = x.Given.Suite, "you asked for it"
 	case why == "":
 		why = "it is the newest, and every party's program speaks it"
 	}
-	c.People.Tell("    The convention gets suite %d: %s.", suite, why)
+	x.People.Tell("    The convention gets suite %d: %s.", suite, why)
 	if suite > common && len(limits) > 0 {
-		c.People.Tell("    WARNING: %s. A program refuses a suite that it does not speak.", strings.Join(limits, "; "))
+		x.People.Tell("    WARNING: %s. A program refuses a suite that it does not speak.", strings.Join(limits, "; "))
 	}
 	for later := suite + 1; later <= hotline.MaxSuite; later++ {
-		c.People.Tell("    It lacks what suite %d adds: %s.", later, suiteAdds[later])
+		x.People.Tell("    It lacks what suite %d adds: %s.", later, suiteAdds[later])
 	}
 	if suite < hotline.MaxSuite {
-		c.People.Tell("    Once every party runs a program that speaks suite %d, an amendment brings it "+
+		x.People.Tell("    Once every party runs a program that speaks suite %d, an amendment brings it "+
 			"(CONVENTION.md, Suites).", hotline.MaxSuite)
 	}
 	return suite

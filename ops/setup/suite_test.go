@@ -43,7 +43,7 @@ func TestNewConventionHasTheNewestCommonSuite(t *testing.T) {
 			if _, err := ceremony.Run(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			draft, err := ceremony.openDraft()
+			draft, err := loadDraft(filepath.Join(ceremony.Dir, PublicDir, DraftFile))
 			if err != nil || draft == nil || draft.Convention.Suite != c.suite {
 				t.Fatalf("draft %+v, %v; want suite %d", draft, err, c.suite)
 			}

@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -24,37 +23,38 @@ const refusedExt = ".refused"
 // UpdateFolder brings an old copy of the party's folder up to date. from is a folder with the
 // documents that the group has accepted. It signs nothing, and destroys no key.
 func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
-	unlock, err := c.lock()
+	j := &recoveryJobs{newEditor(c)}
+	unlock, err := j.lock()
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
-	if err := c.openPartyFolder(); err != nil {
+	if err := j.openPartyFolder(); err != nil {
 		return nil, err
 	}
-	accepted, err := ceremony.LoadDocuments(from, c.docs.Convention().ID)
-	if err == nil && accepted.Directory(c.party) == nil {
-		err = fmt.Errorf("%s holds no directory of %s", from, c.party)
+	accepted, err := ceremony.LoadDocuments(from, j.docs.Convention().ID)
+	if err == nil && accepted.Directory(j.party) == nil {
+		err = fmt.Errorf("%s holds no directory of %s", from, j.party)
 	}
 	if err != nil {
 		return nil, officer.Refuse(hotline.CodeDocument, "name a copy of the folder accepted from a node's data directory",
 			"%v", err)
 	}
-	changes, err := c.followGroup(accepted, "Is "+from+" a copy of today, and shall "+PageFile+" follow it?")
+	changes, err := j.followGroup(accepted, "Is "+from+" a copy of today, and shall "+PageFile+" follow it?")
 	if err != nil {
 		return nil, err
 	}
-	r := c.summarizeSignedDirectory()
-	if r.Changes = changes; r.Number == accepted.Newest(c.party) {
+	r := j.summarizeSignedDirectory()
+	if r.Changes = changes; r.Number == accepted.Newest(j.party) {
 		r.Next = nil // there is nothing to import
 	}
-	if ours, groups := c.ourDirectory().Generation, accepted.Directory(c.party).Generation; ours > groups {
+	if ours, groups := j.ourDirectory().Generation, accepted.Directory(j.party).Generation; ours > groups {
 		r.Next = []Step{{Text: fmt.Sprintf("This folder has closed generation %d of the log, but the group has not. "+
 			"If a recovery is under way, finish it. Only if the recovery ended with \"Nothing is lost\", run:", groups),
-			Command: "hotline directory update " + strict.Shell(from) + " --keep-generation --dir " + strict.Shell(c.Dir)}}
+			Command: "hotline directory update " + strict.Shell(from) + " --keep-generation --dir " + strict.Shell(j.Dir)}}
 	}
-	r.Next = append(r.Next, c.stepsForMissingGroupKeys()...)
-	r.Next = append(r.Next, c.stepsForDestroyedKeys()...)
+	r.Next = append(r.Next, j.stepsForMissingGroupKeys()...)
+	r.Next = append(r.Next, j.stepsForDestroyedKeys()...)
 	r.Next = append(r.Next, Step{Text: "Repeat each command that the group has refused. Erase the other old copies " +
 		"of this folder."})
 	return r, nil
@@ -62,14 +62,14 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 
 // followGroup shows how the group's documents differ from the folder's, asks the question, and makes
 // the folder agree with them.
-func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (changes []string, err error) {
-	merged, dropped := c.docs.Reconcile(c.party, accepted.Raw())
+func (j *recoveryJobs) followGroup(accepted *ceremony.Documents, question string) (changes []string, err error) {
+	merged, dropped := j.docs.Reconcile(j.party, accepted.Raw())
 	if len(merged.Refused) > 0 {
 		return nil, merged.Refused[0]
 	}
-	if c.Given.KeepGeneration {
-		inForce := accepted.Directory(c.party).Generation
-		merged = merged.WithoutDirectories(c.party, func(d *hotline.SignedDirectory) error {
+	if j.Given.KeepGeneration {
+		inForce := accepted.Directory(j.party).Generation
+		merged = merged.WithoutDirectories(j.party, func(d *hotline.SignedDirectory) error {
 			if d.Generation <= inForce {
 				return nil
 			}
@@ -77,71 +77,71 @@ func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (c
 			return fmt.Errorf("generation %d never began", d.Generation)
 		})
 	}
-	held, newest := c.ourDirectory(), merged.Directory(c.party)
-	changes = c.docs.Facts(c.party, c.currentTime()).Preview(&newest.Directory).Changes
-	c.People.Tell("    The group has directory %d. This folder has directory %d, and goes on from directory %d:",
-		accepted.Newest(c.party), held.Number, newest.Number)
+	held, newest := j.ourDirectory(), merged.Directory(j.party)
+	changes = j.docs.Facts(j.party, j.currentTime()).Preview(&newest.Directory).Changes
+	j.People.Tell("    The group has directory %d. This folder has directory %d, and goes on from directory %d:",
+		accepted.Newest(j.party), held.Number, newest.Number)
 	for _, line := range changes {
-		c.People.Tell("    %s", line)
+		j.People.Tell("    %s", line)
 	}
 	for _, raw := range dropped {
-		c.People.Tell("    %s is not the group's, and is dropped", documentName(raw))
+		j.People.Tell("    %s is not the group's, and is dropped", documentName(raw))
 	}
-	if err := c.requireConsent(question); err != nil {
+	if err := j.requireConsent(question); err != nil {
 		return nil, err
 	}
 	// Desks and other parties may have seen a dropped directory, and take only a higher number.
-	number := max(newest.Number, c.directoryFile.Number)
+	number := max(newest.Number, j.directoryFile.Number)
 	if held.Number > newest.Number {
 		number = max(number, held.Number+1)
 	}
-	c.docs = merged
-	return changes, c.adoptNewestDirectory(number, dropped)
+	j.docs = merged
+	return changes, j.adoptNewestDirectory(number, dropped)
 }
 
-// adoptNewestDirectory makes the folder agree with c.docs. It can be repeated after an
+// adoptNewestDirectory makes the folder agree with j.docs. It can be repeated after an
 // interruption.
-func (c *Ceremony) adoptNewestDirectory(number uint64, dropped [][]byte) error {
-	if err := os.MkdirAll(c.pathInFolder(replacedDir), 0o700); err != nil {
+func (j *recoveryJobs) adoptNewestDirectory(number uint64, dropped [][]byte) error {
+	if err := os.MkdirAll(j.pathInFolder(replacedDir), 0o700); err != nil {
 		return err
 	}
-	attic, err := os.MkdirTemp(c.pathInFolder(replacedDir), "update-")
+	attic, err := os.MkdirTemp(j.pathInFolder(replacedDir), "update-")
 	if err != nil {
 		return err
 	}
 	defer os.Remove(attic) // succeeds only if nothing was moved there
-	page, err := c.pageOfNewestDirectory(attic)
+	page, err := j.pageOfNewestDirectory(attic)
 	if err != nil {
 		return err
 	}
-	page.Number, c.directoryFile = number, page
-	if err := c.backUpAndWritePartyFile(); err != nil {
+	page.Number, j.directoryFile = number, page
+	if err := j.backUpAndWritePartyFile(); err != nil {
 		return err
 	}
 	// What an unfinished job has left belongs to the old state.
-	if err := errors.Join(c.moveAside(jobFile, attic), c.moveAside(pendingDir, attic),
-		c.moveAside(listedDir, attic), c.dropDocuments(dropped, attic)); err != nil {
+	if err := errors.Join(j.moveAside(jobFile, attic), j.moveAside(pendingDir, attic),
+		j.moveAside(listedDir, attic), j.dropDocuments(dropped, attic)); err != nil {
 		return err
 	}
-	if err := c.docs.Store(c.pathInFolder(PublicDir)); err != nil {
+	if err := j.docs.Store(j.pathInFolder(PublicDir)); err != nil {
 		return err
 	}
-	if err := c.openPartyFolder(); err != nil {
+	if err := j.openPartyFolder(); err != nil {
 		return err
 	}
-	if err := c.writeFolders(); err != nil {
+	if err := j.handout.writeFolders(); err != nil {
 		return err
 	}
-	return c.writeKit()
+	return j.handout.writeKit()
 }
 
 // pageOfNewestDirectory returns the party.toml that describes the newest directory. It moves the
 // folders of nodes and officers whose keys that does not list to attic.
-func (c *Ceremony) pageOfNewestDirectory(attic string) (*ceremony.Page, error) {
-	d := c.ourDirectory()
+func (j *recoveryJobs) pageOfNewestDirectory(attic string) (*ceremony.Page, error) {
+	d := j.ourDirectory()
 	page := ceremony.PageWithoutKeys(&d.Directory)
-	files := slices.Clone(c.directoryFile.Nodes)
-	for _, o := range c.directoryFile.Officers {
+	files := slices.Clone(j.directoryFile.Nodes)
+	for _, o := range j.directoryFile.Officers {
 		files = append(files, o.Key)
 	}
 	current := map[string]string{} // the public files that are still right, by holder
@@ -153,8 +153,8 @@ func (c *Ceremony) pageOfNewestDirectory(attic string) (*ceremony.Page, error) {
 			return nil, err
 		}
 		if listed := ceremony.ListedIn(&d.Directory, k.Name); listed == nil || listed.Signing != k.Signing {
-			err = c.moveAside(k.Name, attic)
-		} else if filepath.Dir(file) != c.pathInFolder(listedDir) {
+			err = j.moveAside(k.Name, attic)
+		} else if filepath.Dir(file) != j.pathInFolder(listedDir) {
 			current[k.Name], err = file, savePublicKey(listed, file, 0o700, ceremony.ReplaceDraft) // its address may be new
 		}
 		if err != nil {
@@ -167,12 +167,12 @@ func (c *Ceremony) pageOfNewestDirectory(attic string) (*ceremony.Page, error) {
 			return file
 		}
 		// Without a file in the usual place, openPartyFolder rebuilds it from the directory.
-		k, _, err := ceremony.InspectKey(c.pathInFolder(usual))
+		k, _, err := ceremony.InspectKey(j.pathInFolder(usual))
 		if listed := ceremony.ListedIn(&d.Directory, name); err == nil &&
 			(listed.Signing != k.Signing || listed.Address != k.Address) {
-			errs = append(errs, c.moveAside(name, attic))
+			errs = append(errs, j.moveAside(name, attic))
 		}
-		return c.pathInFolder(usual)
+		return j.pathInFolder(usual)
 	}
 	for _, n := range d.Nodes {
 		page.Nodes = append(page.Nodes, fileOf(n.Name, nodePublicKeyPath(n.Name)))
@@ -181,93 +181,45 @@ func (c *Ceremony) pageOfNewestDirectory(attic string) (*ceremony.Page, error) {
 		page.Officers[i].Key = fileOf(o.Name, officerPublicKeyPath(o.Name))
 	}
 	var err error
-	page.Group, err = c.findOrRebuildGroupFolder(attic)
+	page.Group, err = j.findOrRebuildGroupFolder(attic)
 	return page, errors.Join(append(errs, err)...)
 }
 
 // findOrRebuildGroupFolder returns the folder with the group's keys of the newest directory. If
 // they were made in another copy of the party's folder, it writes their public files.
-func (c *Ceremony) findOrRebuildGroupFolder(attic string) (string, error) {
-	d, own := c.ourDirectory(), c.docs.Of(c.party)
+func (j *recoveryJobs) findOrRebuildGroupFolder(attic string) (string, error) {
+	d, own := j.ourDirectory(), j.docs.Of(j.party)
 	first := own[slices.IndexFunc(own, func(x *hotline.SignedDirectory) bool { return x.Sealing == d.Sealing })]
 	set := filepath.Join(ceremony.GroupDir, strconv.FormatUint(first.Number, 10))
-	if dir := c.findGroupFolder(ceremony.GroupKeysIn(&d.Directory)); dir != "" {
+	if dir := j.findGroupFolder(ceremony.GroupKeysIn(&d.Directory)); dir != "" {
 		return dir, nil
 	}
 	if !d.KeepsLog() {
 		return "", officer.Refuse(hotline.CodeNeed, "copy "+set+" from the folder in which the key was rotated",
 			"the sealing key of directory %d is not in this folder", d.Number)
 	}
-	if err := c.moveAside(set, attic); err != nil {
+	if err := j.moveAside(set, attic); err != nil {
 		return "", err
 	}
 	for _, k := range ceremony.GroupKeysIn(&d.Directory) {
-		if err := savePublicKey(&k, c.pathInFolder(set, k.Purpose+ceremony.PublicExt), 0o700,
+		if err := savePublicKey(&k, j.pathInFolder(set, k.Purpose+ceremony.PublicExt), 0o700,
 			ceremony.ReplaceDraft); err != nil {
 			return "", err
 		}
 	}
-	return c.pathInFolder(set), nil
-}
-
-// findGroupFolder returns the folder of these keys of the group, or "". It prefers one that has the
-// private keys. A folder's number says nothing: two copies of the party's folder may give the same
-// keys different ones.
-func (c *Ceremony) findGroupFolder(want []ceremony.PublicKey) (found string) {
-	dirs := []string{c.directoryFile.Group, c.pathInFolder(ceremony.GroupDir)}
-	others, _ := fs.Glob(os.DirFS(c.Dir), ceremony.GroupDir+"/[0-9]*") // the pattern is valid
-	for _, name := range others {
-		dirs = append(dirs, c.pathInFolder(name))
-	}
-	for _, dir := range dirs {
-		group, err := ceremony.LoadGroup(dir)
-		if err != nil || slices.ContainsFunc(want, func(k ceremony.PublicKey) bool {
-			return group[k.Purpose].Signing != k.Signing || group[k.Purpose].Sealing != k.Sealing
-		}) {
-			continue
-		}
-		if hasPrivateKeys(dir) {
-			return dir
-		}
-		found = cmp.Or(found, dir)
-	}
-	return found
-}
-
-// useCopiedGroupKeys makes the jobs use private keys that were brought from another copy of the
-// party's folder after an update.
-func (c *Ceremony) useCopiedGroupKeys() {
-	if hasPrivateKeys(c.directoryFile.Group) {
-		return
-	}
-	group, err := ceremony.LoadGroup(c.directoryFile.Group)
-	if err != nil {
-		return // the job that needs the keys reports it
-	}
-	var want []ceremony.PublicKey
-	for _, k := range group {
-		want = append(want, *k)
-	}
-	c.directoryFile.Group = cmp.Or(c.findGroupFolder(want), c.directoryFile.Group)
-}
-
-func hasPrivateKeys(groupDir string) bool {
-	return !slices.ContainsFunc(ceremony.GroupPurposes, func(purpose string) bool {
-		there, err := exists(filepath.Join(groupDir, purpose+ceremony.KeyExt))
-		return err != nil || !there
-	})
+	return j.pathInFolder(set), nil
 }
 
 // moveAside moves a file or folder of the party's folder to attic, if it exists, and its copy in
 // the recovery kit too.
-func (c *Ceremony) moveAside(name, attic string) error {
+func (j *recoveryJobs) moveAside(name, attic string) error {
 	for _, name := range []string{filepath.Join(kitDir, name), name} {
-		err := os.Rename(c.pathInFolder(name), filepath.Join(attic, strings.ReplaceAll(filepath.ToSlash(name), "/", "-")))
+		err := os.Rename(j.pathInFolder(name), filepath.Join(attic, strings.ReplaceAll(filepath.ToSlash(name), "/", "-")))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		if err == nil && name != listedDir && name != jobFile {
-			c.People.Tell("    %s is out of date, and is now in %s", name, attic)
+			j.People.Tell("    %s is out of date, and is now in %s", name, attic)
 		}
 	}
 	return nil
@@ -275,7 +227,7 @@ func (c *Ceremony) moveAside(name, attic string) error {
 
 // dropDocuments takes documents out of the public folder, the recovery kit and the folders of nodes
 // and officers, from where they would spread. attic keeps a record of what was signed.
-func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
+func (j *recoveryJobs) dropDocuments(dropped [][]byte, attic string) error {
 	for _, raw := range dropped {
 		if err := ceremony.WriteDocument(filepath.Join(attic, documentName(raw)+refusedExt), raw); err != nil {
 			return err
@@ -283,9 +235,9 @@ func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
 	}
 	// The public folder comes last: while it has the documents, a repeated run drops them again.
 	for _, pattern := range []string{"*/" + documentsDir, kitDir + "/*/" + documentsDir, kitDir + "/" + PublicDir, PublicDir} {
-		dirs, err := fs.Glob(os.DirFS(c.Dir), pattern)
+		dirs, err := fs.Glob(os.DirFS(j.Dir), pattern)
 		for _, dir := range dirs {
-			err = errors.Join(err, ceremony.RemoveDocuments(c.pathInFolder(dir), dropped))
+			err = errors.Join(err, ceremony.RemoveDocuments(j.pathInFolder(dir), dropped))
 		}
 		if err != nil {
 			return err
@@ -294,23 +246,23 @@ func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
 	return nil
 }
 
-func (c *Ceremony) stepsForMissingGroupKeys() []Step {
-	if hasPrivateKeys(c.directoryFile.Group) {
+func (j *recoveryJobs) stepsForMissingGroupKeys() []Step {
+	if hasPrivateKeys(j.directoryFile.Group) {
 		return nil
 	}
 	return []Step{{Text: "The group's private keys were made in another copy of this folder. " +
 		"Jobs on officers work without them, but a new node needs them. Copy the numbered folders in that copy's " +
-		ceremony.GroupDir + " to " + c.pathInFolder(ceremony.GroupDir) + ", and run this command again. " +
+		ceremony.GroupDir + " to " + j.pathInFolder(ceremony.GroupDir) + ", and run this command again. " +
 		"If that copy is lost, make new keys once the group runs:", Command: "hotline key rotate"}}
 }
 
 // stepsForDestroyedKeys names each key that this folder still holds against an order to destroy it.
-func (c *Ceremony) stepsForDestroyedKeys() (steps []Step) {
-	held := ceremony.OpenKeyring(c.pathInFolder(ceremony.GroupDir), nil).IDs(keys.PurposeSealing, false)
-	for _, k := range c.retiredKeys() {
-		if c.ourDirectory().Destroys(k.id) && slices.Contains(held, k.id) {
+func (j *recoveryJobs) stepsForDestroyedKeys() (steps []Step) {
+	held := ceremony.OpenKeyring(j.pathInFolder(ceremony.GroupDir), nil).IDs(keys.PurposeSealing, false)
+	for _, k := range j.retiredKeys() {
+		if j.ourDirectory().Destroys(k.id) && slices.Contains(held, k.id) {
 			steps = append(steps, Step{Text: "This folder still holds a sealing key that is ordered destroyed. Remove it:",
-				Command: fmt.Sprintf("hotline key destroy %d --finish --dir %s", k.first, strict.Shell(c.Dir))})
+				Command: fmt.Sprintf("hotline key destroy %d --finish --dir %s", k.first, strict.Shell(j.Dir))})
 		}
 	}
 	return steps

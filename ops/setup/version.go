@@ -28,12 +28,12 @@ type buildInfo struct {
 	Suite uint64 `json:"suite"` // the newest suite that the program supports
 }
 
-func (c *Ceremony) writeBuildInfo() error {
-	text, err := json.MarshalIndent(buildInfo{c.party, hotline.ThisBuild(), hotline.MaxSuite}, "", "  ")
+func (f *folder) writeBuildInfo() error {
+	text, err := json.MarshalIndent(buildInfo{f.party, hotline.ThisBuild(), hotline.MaxSuite}, "", "  ")
 	if err != nil {
 		return err
 	}
-	path, text := c.pathInFolder(PublicDir, versionFile), append(text, '\n')
+	path, text := f.pathInFolder(PublicDir, versionFile), append(text, '\n')
 	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, text) {
 		return nil
 	}
@@ -52,32 +52,32 @@ func readBuildInfo(jsonPath string) (info *buildInfo, fileContent []byte, err er
 	return v, text, nil
 }
 
-func (c *Ceremony) peerBuildInfoPath(party string) string {
-	return c.pathInFolder(listedDir, party+"-"+versionFile)
+func (f *folder) peerBuildInfoPath(party string) string {
+	return f.pathInFolder(listedDir, party+"-"+versionFile)
 }
 
 // importPeerBuildInfo copies the version file from another party's public folder. A bad one does
 // not stop the ceremony.
-func (c *Ceremony) importPeerBuildInfo(peerPublicDir string) error {
+func (f *folder) importPeerBuildInfo(peerPublicDir string) error {
 	v, text, err := readBuildInfo(filepath.Join(peerPublicDir, versionFile))
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) {
-			c.People.Tell("    WARNING: %s: skipped", hotline.Printable(err.Error()))
+			f.People.Tell("    WARNING: %s: skipped", hotline.Printable(err.Error()))
 		}
 		return nil
 	}
-	if err := os.MkdirAll(c.pathInFolder(listedDir), 0o755); err != nil {
+	if err := os.MkdirAll(f.pathInFolder(listedDir), 0o755); err != nil {
 		return err
 	}
-	return ceremony.ReplaceDraft(c.peerBuildInfoPath(string(v.Party)), text)
+	return ceremony.ReplaceDraft(f.peerBuildInfoPath(string(v.Party)), text)
 }
 
 // printPeerBuildInfo shows which program another party uses.
-func (c *Ceremony) printPeerBuildInfo(party string) {
-	v, _, err := readBuildInfo(c.peerBuildInfoPath(party))
+func (f *folder) printPeerBuildInfo(party string) {
+	v, _, err := readBuildInfo(f.peerBuildInfoPath(party))
 	if err != nil {
-		c.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)
+		f.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)
 		return
 	}
-	c.People.Tell("    program of %s: %s, %s", party, view.OneLine(v.Build.String()), hotline.FormatSuiteList(v.Suite))
+	f.People.Tell("    program of %s: %s, %s", party, view.OneLine(v.Build.String()), hotline.FormatSuiteList(v.Suite))
 }

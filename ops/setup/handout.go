@@ -16,10 +16,12 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/sensor"
+	"example.org/hotline/ops/strict"
 )
 
 // ConfigFile is the name of a node's configuration in its folder.
@@ -62,32 +64,41 @@ const (
 	folderPassphrase = "file:" + passphraseFile
 )
 
+// handout writes what leaves the party's folder: the folders of nodes and officers, the recovery
+// kit and the checklist.
+type handout struct {
+	*folder
+	paging *paging
+	// for a party without nodes, the address to which each party's envelopes go
+	sendTo map[string]string
+}
+
 // writeFolders writes the settings and documents of each node and officer. Settings that exist stay
 // as they are: people may have changed them.
-func (c *Ceremony) writeFolders() error {
-	for _, file := range c.directoryFile.Nodes {
-		if c.away[roleNameFromPath(file)] {
+func (h *handout) writeFolders() error {
+	for _, file := range h.directoryFile.Nodes {
+		if h.away[roleNameFromPath(file)] {
 			continue
 		}
-		if err := c.writeNodeFolder(file); err != nil {
+		if err := h.writeNodeFolder(file); err != nil {
 			return err
 		}
 	}
-	for _, o := range c.directoryFile.Officers {
-		if c.away[roleNameFromPath(o.Key)] {
+	for _, o := range h.directoryFile.Officers {
+		if h.away[roleNameFromPath(o.Key)] {
 			continue
 		}
-		if err := c.writeOfficerHome(o.Key); err != nil {
+		if err := h.writeOfficerHome(o.Key); err != nil {
 			return err
 		}
 	}
-	if names := slices.Sorted(maps.Keys(c.away)); len(names) > 0 {
-		c.People.Tell("    The folders of %s have left this machine, and stay as they are", strings.Join(names, ", "))
+	if names := slices.Sorted(maps.Keys(h.away)); len(names) > 0 {
+		h.People.Tell("    The folders of %s have left this machine, and stay as they are", strings.Join(names, ", "))
 	}
 	return nil
 }
 
-func (c *Ceremony) writeNodeFolder(publicKeyPath string) error {
+func (h *handout) writeNodeFolder(publicKeyPath string) error {
 	node, err := ceremony.LoadPublicKey(publicKeyPath, keys.PurposeTLS)
 	if err != nil {
 		return err
@@ -96,43 +107,43 @@ func (c *Ceremony) writeNodeFolder(publicKeyPath string) error {
 	if err != nil {
 		return err
 	}
-	dir := c.pathInFolder(node.Name)
-	pass, err := c.groupPassphrase()
+	dir := h.pathInFolder(node.Name)
+	pass, err := h.groupPassphrase()
 	if err != nil {
 		return err
 	}
 	if err := createIfMissing(filepath.Join(dir, passphraseFile), append(pass, '\n')); err != nil {
 		return err
 	}
-	settings := c.newNodeConfig(node.Name, addr)
-	if c.isNodeAddedLater(node.Name) {
+	settings := h.newNodeConfig(node.Name, addr)
+	if h.isNodeAddedLater(node.Name) {
 		settings.Group = &groupText{Join: true}
 	}
-	if settings.Territory.Prefixes, err = c.readPartyNetworks(); err != nil {
+	if settings.Territory.Prefixes, err = h.readPartyNetworks(); err != nil {
 		return err
 	}
 	if settings.Group == nil {
 		settings.MustSend = []string{"contacts"}
 		// Networks for local use are never sent. The file was read without an error just now.
-		if own, _ := sensor.ReadNetworksOf(c.pathInFolder(NetworksFile), c.party); len(sensor.Summarise(own)) > 0 {
+		if own, _ := sensor.ReadNetworksOf(h.pathInFolder(NetworksFile), h.party); len(sensor.Summarise(own)) > 0 {
 			settings.MustSend = append(settings.MustSend, "networks")
 		}
 	}
 	if err := writeTOML(filepath.Join(dir, ConfigFile), nodeHead, settings, createIfMissing); err != nil {
 		return err
 	}
-	if err := c.addPagingToNodeConfig(node.Name); err != nil {
+	if err := h.paging.addPagingToNodeConfig(node.Name); err != nil {
 		return err
 	}
 	// Copy the keys before the documents: a node does not start with a directory whose keys it
 	// lacks.
-	if err := c.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
+	if err := h.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
 		return err
 	}
-	if err := c.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
+	if err := h.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
 		return err
 	}
-	c.People.Tell("    %s: all that the machine of node %s needs", dir, node.Name)
+	h.People.Tell("    %s: all that the machine of node %s needs", dir, node.Name)
 	return nil
 }
 
@@ -149,10 +160,10 @@ func readNodeConfig(path string) (*config.Config, []byte, error) {
 	return cfg, text, nil
 }
 
-func (c *Ceremony) newNodeConfig(name string, addr netip.AddrPort) nodeConfigTOML {
-	return nodeConfigTOML{Party: string(c.party), Node: name, Data: folderData, Listen: listenAddress(addr),
+func (h *handout) newNodeConfig(name string, addr netip.AddrPort) nodeConfigTOML {
+	return nodeConfigTOML{Party: string(h.party), Node: name, Data: folderData, Listen: listenAddress(addr),
 		ListenTCP: listenAddress(addr), Documents: documentsDir,
-		Convention: c.docs.Convention().ID.String(), Keys: config.Keys{Dir: keysDir, Passphrase: folderPassphrase},
+		Convention: h.docs.Convention().ID.String(), Keys: config.Keys{Dir: keysDir, Passphrase: folderPassphrase},
 		Metrics: config.Metrics{Listen: fmt.Sprintf("127.0.0.1:%d", metricsPort(addr.Port()))}}
 }
 
@@ -197,25 +208,25 @@ type profileText struct {
 	SendTo map[string]string `toml:"send_to,omitempty" comment:"Where envelopes for parties with nodes go."`
 }
 
-func (c *Ceremony) writeOfficerHome(publicKeyPath string) error {
+func (h *handout) writeOfficerHome(publicKeyPath string) error {
 	name := roleNameFromPath(publicKeyPath)
-	dir := c.pathInFolder(name)
-	settings := profileText{Party: string(c.party), Officer: name, Passphrase: cmp.Or(c.Given.Source, "prompt"),
-		Documents: documentsDir, Convention: c.docs.Convention().ID.String()}
+	dir := h.pathInFolder(name)
+	settings := profileText{Party: string(h.party), Officer: name, Passphrase: cmp.Or(h.Given.Source, "prompt"),
+		Documents: documentsDir, Convention: h.docs.Convention().ID.String()}
 	var err error
 	if settings.Key, err = keyFileOrTokenAddress(publicKeyPath); err != nil {
 		return err
 	}
-	if settings.Prefixes, err = c.readPartyNetworks(); err != nil {
+	if settings.Prefixes, err = h.readPartyNetworks(); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	if c.directoryFile.Post != "" {
-		settings.Archive, settings.SendTo = "../archive", c.sendTo
+	if h.directoryFile.Post != "" {
+		settings.Archive, settings.SendTo = "../archive", h.sendTo
 		settings.Sealing, settings.SealingPassphrase = keys.PurposeSealing+ceremony.KeyExt, folderPassphrase
-		if err := c.copySealingKey(dir); err != nil {
+		if err := h.copySealingKey(dir); err != nil {
 			return err
 		}
 	}
@@ -223,7 +234,7 @@ func (c *Ceremony) writeOfficerHome(publicKeyPath string) error {
 		"# Settings of an officer's machine: hotline help profile explains them.\n\n", settings, createIfMissing); err != nil {
 		return err
 	}
-	if err := c.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
+	if err := h.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
 		return err
 	}
 	held, err := homeHasKey(dir)
@@ -231,11 +242,11 @@ func (c *Ceremony) writeOfficerHome(publicKeyPath string) error {
 		return err
 	}
 	if !held {
-		c.People.Tell("    %s: the home of officer %s, who holds the key elsewhere: write its location in %s",
+		h.People.Tell("    %s: the home of officer %s, who holds the key elsewhere: write its location in %s",
 			dir, name, filepath.Join(dir, officer.SettingsFile))
 		return nil
 	}
-	c.People.Tell("    %s: the home of officer %s", dir, name)
+	h.People.Tell("    %s: the home of officer %s", dir, name)
 	return nil
 }
 
@@ -266,9 +277,9 @@ func keyFileOrTokenAddress(publicKeyPath string) (string, error) {
 
 // copySealingKey copies the sealing key of a party without a log, and its passphrase, to the home
 // of an officer.
-func (c *Ceremony) copySealingKey(officerHome string) error {
+func (h *handout) copySealingKey(officerHome string) error {
 	for _, name := range []string{keys.PurposeSealing + ceremony.KeyExt, passphraseFile} {
-		data, err := os.ReadFile(c.pathInFolder(ceremony.GroupDir, name))
+		data, err := os.ReadFile(h.pathInFolder(ceremony.GroupDir, name))
 		if err != nil {
 			return err
 		}
@@ -276,7 +287,7 @@ func (c *Ceremony) copySealingKey(officerHome string) error {
 			return err
 		}
 	}
-	return c.copyKeys(officerHome, keys.PurposeSealing)
+	return h.copyKeys(officerHome, keys.PurposeSealing)
 }
 
 // homeHasKey reports whether the settings in an officer's home lead to a key: a file that is there,
@@ -305,6 +316,46 @@ func writeTOML(path, head string, v any, write func(path string, text []byte) er
 func createIfMissing(path string, data []byte) error {
 	if err := keys.Create(path, data, 0o600); !errors.Is(err, fs.ErrExist) {
 		return err
+	}
+	return nil
+}
+
+// askEnvelopeDestinations asks a party without nodes for the address of each other party's
+// envelopes. The answers go only into officers' settings files that do not exist yet.
+func (h *handout) askEnvelopeDestinations() error {
+	given := map[string]string{}
+	for _, pair := range h.Given.SendTo {
+		code, address, _ := strings.Cut(pair, "=")
+		if code = strict.Party(code); address == "" || h.docs.Convention().Member(hotline.Party(code)) == nil {
+			return fmt.Errorf("--send-to %s: write a party of the convention and its address, like XA=hotline@example.org", pair)
+		}
+		given[code] = address
+	}
+	if !slices.ContainsFunc(h.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
+		there, _ := exists(h.pathInFolder(roleNameFromPath(o.Key), officer.SettingsFile))
+		return !there && !h.away[roleNameFromPath(o.Key)]
+	}) {
+		h.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
+			officer.SettingsFile)
+		return h.checkEnvelopeAddressFlags(given)
+	}
+	h.sendTo = map[string]string{}
+	for _, m := range h.docs.Convention().Parties {
+		if d := h.docs.Directory(m.Party); m.Party == h.party || m.Observer || d != nil && !d.KeepsLog() {
+			if given[string(m.Party)] != "" {
+				return fmt.Errorf("--send-to %s: only another party with nodes needs an address here: leave it out", m.Party)
+			}
+			continue
+		}
+		address, err := h.givenAnswerOrAsk(given[string(m.Party)],
+			Question{Flag: "send-to", Usual: none, Optional: true,
+				Text: "Address to which envelopes for " + string(m.Party) + " go"})
+		if err != nil {
+			return err
+		}
+		if !strings.EqualFold(address, none) {
+			h.sendTo[string(m.Party)] = address
+		}
 	}
 	return nil
 }

@@ -1,0 +1,84 @@
+package setup
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/strict"
+)
+
+// launch takes a party from its finished folders to working lines.
+type launch struct {
+	*folder
+	exchange *exchange
+}
+
+// startSingleNode runs the node of a party with a single node, if its address belongs to this
+// machine. Other nodes are started by hand on their machines.
+func (l *launch) startSingleNode(ctx context.Context, r *Result) error {
+	if !slices.ContainsFunc(l.docs.Parties(), func(p hotline.Party) bool { return p != l.party }) {
+		return l.exchange.awaitingPartiesError("The directory of another party is not here yet.")
+	}
+	l.printImportSteps()
+	if l.Given.NoStart {
+		return nil
+	}
+	for _, public := range l.directoryFile.Nodes {
+		node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)
+		if err != nil {
+			return err
+		}
+		addr, err := netip.ParseAddrPort(node.Address)
+		if err != nil {
+			return err
+		}
+		if l.away[node.Name] || l.ourDirectory().Number > 1 && !l.isNodeAddedLater(node.Name) &&
+			len(l.directoryFile.Nodes) > 1 {
+			continue
+		}
+		dir := l.pathInFolder(node.Name)
+		if len(l.directoryFile.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
+			l.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s",
+				dir, addr.Addr(), l.nodeStartCommandLine(node.Name))
+			continue
+		}
+		n := Node{Dir: dir, Program: l.Program, Tell: l.People.Tell}
+		if err := n.Start(ctx); err != nil {
+			return err
+		}
+		r.Started = append(r.Started, node.Name)
+		for _, path := range []string{l.pathInFolder(ceremony.RootKeyFile),
+			l.pathInFolder(spareDir, ceremony.RootKeyFile)} {
+			if there, err := exists(path); err == nil && there {
+				l.People.Tell("    %s lies on this machine, which has a network: move it to its medium now", path)
+			}
+		}
+	}
+	return nil
+}
+
+// printImportSteps prints how to import the new directory into the running group.
+func (l *launch) printImportSteps() {
+	d := l.ourDirectory()
+	if d.Number == 1 {
+		return
+	}
+	l.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n",
+		d.Number, strict.Shell(l.pathInFolder(PublicDir, documentName(d.Raw))))
+	if len(l.directoryFile.Nodes) > 1 {
+		l.People.Tell("    A group that has never run needs no import. Start each of its nodes once with: hotline node start NODE --new-group")
+	}
+}
+
+// nodeStartCommandLine returns the command that starts a node on its machine for the first time.
+func (l *launch) nodeStartCommandLine(node string) string {
+	command := "hotline node start " + node
+	if len(l.directoryFile.Nodes) > 1 && !l.isNodeAddedLater(node) {
+		command += " --new-group"
+	}
+	return command
+}

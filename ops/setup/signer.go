@@ -1,0 +1,162 @@
+package setup
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/token"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+)
+
+// signer holds the root key, and signs the party's directories.
+type signer struct {
+	*folder
+	root         keys.Signer               // opened once per run
+	newAddresses map[string]netip.AddrPort // of the nodes that this run moves
+}
+
+func (s *signer) rootKeyPath() string {
+	return cmp.Or(s.Given.RootKey, s.pathInFolder(ceremony.RootKeyFile))
+}
+
+// openRootKey returns the root key. It is opened once a run.
+func (s *signer) openRootKey() (keys.Signer, error) {
+	if s.root != nil {
+		return s.root, nil
+	}
+	path := s.rootKeyPath()
+	if there, err := exists(path); !token.IsAddress(path) && (err != nil || !there) {
+		return nil, errors.Join(err,
+			fmt.Errorf("%s is not here, and the next step needs a signature of the root key: bring its medium, and name the file or token with --root-key", path))
+	}
+	pass, err := s.askSecret("passphrase of the root key", false)
+	if err != nil {
+		return nil, err
+	}
+	defer clear(pass)
+	s.root, err = ceremony.OpenKey(path, keys.PurposeRoot, pass)
+	return s.root, err
+}
+
+// signDirectory signs the directory that party.toml describes, if its number is above the newest
+// signed one.
+func (s *signer) signDirectory() error {
+	held := s.ourDirectory()
+	if held != nil && held.Number == s.directoryFile.Number {
+		if err := s.rejectEditWithOldNumber(held); err != nil {
+			return err
+		}
+	}
+	if held == nil || held.Number < s.directoryFile.Number {
+		signed, err := s.confirmAndSign()
+		if err != nil {
+			return err
+		}
+		if err := s.storeDocument(signed.Raw); err != nil {
+			return err
+		}
+	}
+	s.People.Tell("    directory %d of %s is signed", s.ourDirectory().Number, s.party)
+	return s.markKeysUsed()
+}
+
+// draftDirectory returns the directory that s.directoryFile describes at a time.
+func (s *signer) draftDirectory(now hotline.Time) (*hotline.Directory, error) {
+	d, err := ceremony.DraftNextDirectory(s.ourDirectory(), s.directoryFile, now)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", s.pathInFolder(PageFile), err)
+	}
+	s.applyNewAddresses(d)
+	return d, nil
+}
+
+// applyNewAddresses gives the nodes of a draft their new addresses. The public files get them only
+// after signing, so that a "no" leaves nothing that another job would sign.
+func (s *signer) applyNewAddresses(d *hotline.Directory) {
+	for i, n := range d.Nodes {
+		if addr, moves := s.newAddresses[n.Name]; moves {
+			d.Nodes[i].Addr = addr.String()
+		}
+	}
+}
+
+// confirmAndSign drafts the directory of s.directoryFile, shows what it changes, and signs it.
+func (s *signer) confirmAndSign() (*hotline.SignedDirectory, error) {
+	held := s.ourDirectory()
+	d, err := s.draftDirectory(s.currentTime())
+	if err != nil {
+		return nil, err
+	}
+	preview := s.docs.Preview(d, s.currentTime())
+	s.People.Tell("    Directory %d of %s. This machine's clock says %s.\n%s", d.Number, s.party,
+		formatTime(s.currentTime()), preview)
+	if err := preview.Err(); err != nil && !s.Given.LockOut {
+		return nil, err
+	}
+	if held != nil && held.Issued > s.currentTime() {
+		s.People.Tell("    WARNING: directory %d was issued later, on %s: check this clock.",
+			held.Number, formatTime(held.Issued))
+	}
+	for _, k := range d.ListedKeys() {
+		if held == nil || len(held.Uses()[k.Key.ID()]) == 0 {
+			s.People.Tell("    %s\n        %s", k.Place, fingerprintOnOneLine(k.Key))
+		}
+	}
+	for _, holder := range ceremony.ReturningKeys(s.docs.Of(s.party), d) {
+		s.People.Tell("    WARNING: this brings back a key that was taken out of use: %s.", holder)
+	}
+	if fault := ceremony.Warning(d); fault != "" {
+		s.People.Tell("    WARNING: %s.", fault)
+	}
+	if err := s.requireConsent(fmt.Sprintf("These are the keys of directory %d. Does %s sign it?", d.Number,
+		s.party)); err != nil {
+		return nil, err
+	}
+	root, err := s.openRootKey()
+	if err != nil {
+		return nil, err
+	}
+	signed, err := ceremony.SignDirectory(d, s.docs, root)
+	if r, ok := errors.AsType[*hotline.Refusal](err); ok && r.Code == hotline.CodeExtraAuthor {
+		return nil, officer.Refuse(r.Code, "name the right key with --root-key", "%s: %s", s.rootKeyPath(), r.Text)
+	}
+	return signed, err
+}
+
+// rejectEditWithOldNumber refuses a party.toml that was edited without raising its number, since
+// the edit would never take effect.
+func (s *signer) rejectEditWithOldNumber(held *hotline.SignedDirectory) error {
+	page, err := s.draftDirectory(held.Issued)
+	if err != nil {
+		return err
+	}
+	if slices.Equal(describeNodesAndOfficers(page), describeNodesAndOfficers(&held.Directory)) {
+		return nil
+	}
+	return officer.Refuse(hotline.CodeOldNumber,
+		fmt.Sprintf("write number = %d in the file, and run the same command again", held.Number+1),
+		"%s was changed, but directory %d is signed already", s.pathInFolder(PageFile), held.Number)
+}
+
+// describeNodesAndOfficers returns a line for each node and officer of a directory, with the fields
+// that people edit in party.toml.
+func describeNodesAndOfficers(d *hotline.Directory) (list []string) {
+	for _, n := range d.Nodes {
+		list = append(list, fmt.Sprint(n.Name, n.Addr, n.Key.ID()))
+	}
+	for _, o := range d.Officers {
+		list = append(list, fmt.Sprint(o.Name, o.Key.ID(), o.Roles, o.Seat, o.From, o.Until, o.Revoked))
+	}
+	return append(list, d.Post)
+}
+
+func formatTime(t hotline.Time) string {
+	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
+}
