@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/endpoint"
+	"example.org/hotline/hotline/packed"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
@@ -231,7 +232,7 @@ func (b *openedBackup) loadAndVerifyState(dir string, open func([]byte) ([]byte,
 
 // loadAndVerifyEntries reads each entry and compares the root of the tree with the manifest.
 func (b *openedBackup) loadAndVerifyEntries(dir string) (err error) {
-	if b.archive, err = tlog.OpenArchive(os.DirFS(dir), b.manifest.Size); err != nil {
+	if b.archive, err = tlog.OpenArchive(packed.WithoutLitter(os.DirFS(dir)), b.manifest.Size); err != nil {
 		return err
 	}
 	root, err := b.archive.Root()

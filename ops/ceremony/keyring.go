@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
 )
 
 // KeyringDir is the folder, inside a key directory, to which a Keyring adds keys.
@@ -74,7 +75,7 @@ func keyPaths(dir string, depth int) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
-		if !e.IsDir() && strings.HasSuffix(path, KeyExt) {
+		if !e.IsDir() && strings.HasSuffix(path, KeyExt) && !packed.IsLitter(path) {
 			paths = append(paths, path)
 		} else if e.IsDir() && depth > 0 {
 			below, bad := keyPaths(path, depth-1)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"path"
-	"strings"
 
 	"example.org/hotline/hotline/packed"
 )
@@ -164,13 +163,13 @@ func (u *unpacker) readTar(_ string, data []byte, depth int) error {
 	}
 }
 
-// readEntry reads a file of an archive, unless it is an index of a MISP feed or metadata of macOS.
+// readEntry reads a file of an archive, unless it is an index of a MISP feed or litter.
 func (u *unpacker) readEntry(name string, in io.Reader, depth int) error {
 	if u.entries++; u.entries > maxPackedFiles {
 		return errTooManyFiles
 	}
 	base := path.Base(name)
-	if base == "manifest.json" || base == "hashes.csv" || base == ".DS_Store" || strings.HasPrefix(base, "._") {
+	if base == "manifest.json" || base == "hashes.csv" || packed.IsLitter(name) {
 		return nil
 	}
 	return u.readOrUnpack(name, in, depth)

@@ -268,13 +268,13 @@ func (u *unpacker) countEntry() error {
 	return nil
 }
 
-// openEntry reads one file of an archive, unless it only holds metadata of macOS.
+// openEntry reads one file of an archive, unless a file manager has added it.
 func (u *unpacker) openEntry(name string, in io.Reader, depth int) error {
 	if err := u.countEntry(); err != nil {
 		return err
 	}
 	name = path.Base(strings.ReplaceAll(name, `\`, "/"))
-	if name == ".DS_Store" || strings.HasPrefix(name, "._") {
+	if packed.IsLitter(name) {
 		return nil
 	}
 	if err := u.openByMagic(name, in, depth); err != nil {

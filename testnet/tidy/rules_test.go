@@ -246,7 +246,7 @@ var layers = []layer{
 	{"hotline/node", []string{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
-		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/internal/",
+		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/packed", "hotline/internal/",
 		"ops/ceremony", "ops/config", "ops/enclosed", "ops/page", "ops/recovery", "ops/sensor",
 	}},
 	{"ops/chain", []string{"hotline", "crypto/keys"}},
@@ -270,6 +270,7 @@ var layers = []layer{
 	{"ops/internal/handbook", []string{"ops/docs"}},
 	{"ops/internal/handbook/write", []string{"ops/internal/handbook"}},
 	{"ops/internal/defang", nil},
+	{"ops/internal/docfs", []string{"hotline", "hotline/packed", "ops/chain"}},
 	{"ops/internal/ipscope", nil},
 	{"ops/internal/ipvalue", []string{"ops/internal/defang"}},
 	{"ops/internal/hitrules", []string{"hotline"}},

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
 )
 
 // WriteExportFromBackup writes a full export of the log in backupDir to the new directory dir. The
@@ -18,7 +19,7 @@ func WriteExportFromBackup(dir, backupDir string, signedCheckpoint []byte) (c tl
 	if c, err = tlog.ClaimedCheckpoint(signedCheckpoint); err != nil {
 		return c, fmt.Errorf("%s: %w", backupDir, err)
 	}
-	archive, err := tlog.OpenArchive(os.DirFS(backupDir), c.Size)
+	archive, err := tlog.OpenArchive(packed.WithoutLitter(os.DirFS(backupDir)), c.Size)
 	if err != nil {
 		return c, fmt.Errorf("%s: %w", backupDir, err)
 	}

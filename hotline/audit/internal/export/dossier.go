@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
 )
 
 // The parts of a dossier (SPEC §7.12).
@@ -113,13 +114,6 @@ func hashFile(h hash.Hash, root *os.Root, name string) error {
 	return err
 }
 
-// isAddedByFileManager reports whether a file is one that macOS or Windows leaves in a folder that
-// somebody has opened, copied or packed.
-func isAddedByFileManager(name string) bool {
-	base := strings.ToLower(path.Base(name))
-	return strings.HasPrefix(base, "._") || base == ".ds_store" || base == "desktop.ini" || base == "thumbs.db"
-}
-
 // ListFiles returns the paths of a dossier's files, sorted, without the manifest, and apart from
 // them those that a file manager has added. Anything but a regular file is refused.
 func ListFiles(root *os.Root) (list, ignored []string, err error) {
@@ -129,7 +123,7 @@ func ListFiles(root *os.Root) (list, ignored []string, err error) {
 			return err
 		case !e.Type().IsRegular():
 			return fmt.Errorf("%s is not a regular file", name)
-		case isAddedByFileManager(name):
+		case packed.IsLitter(name):
 			ignored = append(ignored, name)
 		case name != FileManifest:
 			list = append(list, name)
@@ -177,7 +171,7 @@ func manifestEntries(manifest string) iter.Seq2[string, string] {
 // it can be made again.
 func ReadDossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []string, err error) {
 	list, err := fs.ReadDir(root.FS(), DirExports)
-	list = slices.DeleteFunc(list, func(e fs.DirEntry) bool { return isAddedByFileManager(e.Name()) })
+	list = slices.DeleteFunc(list, func(e fs.DirEntry) bool { return packed.IsLitter(e.Name()) })
 	if err != nil || len(list) == 0 || len(list) > MaxLogs {
 		return id, nil, nil, UnusableErrorf(dir, DirExports, "holds no exports, or more than %d", MaxLogs)
 	}
@@ -193,7 +187,7 @@ func ReadDossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, b
 		return id, nil, nil, UnusableErrorf(x.Path, FileHead, "a dossier holds case exports alone")
 	}
 	given, err := fs.Glob(root.FS(), DirBodies+"/*.json")
-	for _, name := range slices.DeleteFunc(given, isAddedByFileManager) {
+	for _, name := range slices.DeleteFunc(given, packed.IsLitter) {
 		bodies = append(bodies, filepath.Join(dir, filepath.FromSlash(name)))
 	}
 	return id, exports, bodies, err

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
 )
 
 // MaxLogs limits the exports of one audit.
@@ -361,7 +362,7 @@ func (x *Dir) checkFileNames() error {
 	data := LeavesFileName(&x.Head)
 	for _, e := range list {
 		if n := e.Name(); n != FileHead && n != FileCheckpoint && n != FileCosigned && n != data &&
-			!isAddedByFileManager(n) {
+			!packed.IsLitter(n) {
 			if path.Ext(n) == ".proof" {
 				return UnusableErrorf(x.Path, n, "does not belong to a %s export; move it beside the folder", x.Head.Kind)
 			}

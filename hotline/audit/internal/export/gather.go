@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/hotline/packed"
 )
 
 // Limits on the search for exports in what an auditor was sent.
@@ -171,7 +172,7 @@ func (s *search) addFolder(dir string, at place) error {
 		return UnusableErrorf(dir, "", "%v", errors.Unwrap(err))
 	}
 	for _, e := range list {
-		if isAddedByFileManager(e.Name()) {
+		if packed.IsLitter(e.Name()) {
 			continue
 		}
 		if err := s.add(filepath.Join(dir, e.Name()), e.Type(), at); err != nil {

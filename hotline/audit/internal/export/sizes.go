@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/hotline/packed"
 )
 
 // Every file has a limit that follows from its format, and one beyond it is refused unread
@@ -50,7 +51,7 @@ func errTooLong(size, limit int64) error {
 // eachSize calls visit with the size of each regular file in or below name.
 func (x *Dir) eachSize(name string, visit func(name string, size int64) error) error {
 	return fs.WalkDir(x.Root.FS(), name, func(name string, e fs.DirEntry, err error) error {
-		if err == nil && e.Type().IsRegular() && !isAddedByFileManager(name) {
+		if err == nil && e.Type().IsRegular() && !packed.IsLitter(name) {
 			var info fs.FileInfo
 			if info, err = e.Info(); err == nil {
 				err = visit(name, info.Size())

@@ -3,11 +3,10 @@ package export
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"slices"
 	"sync"
 
 	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline/packed"
 )
 
 // LeafReader yields the entries of an export, in order and by index.
@@ -62,42 +61,13 @@ type tileReader struct {
 	some *tlog.Archive
 }
 
-// withoutLitter hides the files that a file manager adds.
-type withoutLitter struct{ fs.FS }
-
-func (f withoutLitter) Open(name string) (fs.File, error) {
-	file, err := f.FS.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	if info, err := file.Stat(); err == nil && info.IsDir() {
-		return dirWithoutLitter{file.(fs.ReadDirFile)}, nil
-	}
-	return file, nil
-}
-
-type dirWithoutLitter struct{ fs.ReadDirFile }
-
-func (d dirWithoutLitter) ReadDir(n int) ([]fs.DirEntry, error) {
-	for {
-		list, err := d.ReadDirFile.ReadDir(n)
-		list = slices.DeleteFunc(list, func(e fs.DirEntry) bool { return isAddedByFileManager(e.Name()) })
-		if len(list) > 0 || err != nil || n <= 0 {
-			return list, err
-		}
-	}
-}
-
-// Stat does not open the file, which would block if it were a pipe.
-func (f withoutLitter) Stat(name string) (fs.FileInfo, error) { return fs.Stat(f.FS, name) }
-
 func openTiles(x *Dir) (LeafReader, error) {
 	t := &tileReader{x: x}
 	var err error
-	if t.all, err = tlog.OpenArchive(withoutLitter{x.Root.FS()}, x.Head.Size); err != nil {
+	if t.all, err = tlog.OpenArchive(packed.WithoutLitter(x.Root.FS()), x.Head.Size); err != nil {
 		return nil, UnusableErrorf(x.Path, "", "%v", err)
 	}
-	if t.some, err = tlog.OpenArchive(withoutLitter{x.Root.FS()}, x.Head.Size); err != nil {
+	if t.some, err = tlog.OpenArchive(packed.WithoutLitter(x.Root.FS()), x.Head.Size); err != nil {
 		return nil, UnusableErrorf(x.Path, "", "%v", err)
 	}
 	return t, nil

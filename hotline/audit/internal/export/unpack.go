@@ -164,7 +164,7 @@ func (u *unpacker) write(name string, kind fs.FileMode, size int64, content io.R
 	name = strings.ReplaceAll(name, `\`, "/") // as some programs of Windows write it
 	isDir := kind.IsDir() || strings.HasSuffix(name, "/")
 	switch name = path.Clean(name); {
-	case isDir || isAddedByFileManager(name):
+	case isDir || packed.IsLitter(name):
 		return nil
 	case !filepath.IsLocal(name):
 		return fmt.Errorf("holds %.200q, which leads out of it: ask for it again", name)

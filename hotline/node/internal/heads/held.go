@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/recovery"
 )
@@ -76,7 +77,7 @@ func (g *Guard) newestHeadInExport(of hotline.Party, dir string) (newest *recove
 	if err := theirs.Verify(of, g.Docs.Folder.Conventions[0].ID, logKeys); err != nil {
 		return nil, err
 	}
-	archive, err := tlog.OpenArchive(os.DirFS(dir), theirs.Size)
+	archive, err := tlog.OpenArchive(packed.WithoutLitter(os.DirFS(dir)), theirs.Size)
 	if err != nil {
 		return nil, err
 	}
