@@ -200,6 +200,39 @@ func (c *readinessChecker) checkLadders() {
 	}
 }
 
+// adviseOnLiaisons advises if acknowledging depends on one person, or if a ladder wakes officers
+// whose acknowledgement would be refused.
+func (c *readinessChecker) adviseOnLiaisons() {
+	d, one := c.Directory, hotline.KindAcknowledgement.Rules().Authors
+	if !c.Convention.May(d.Party, hotline.ActSpeak) || c.Convention.IsAdviser(d.Party) ||
+		!hasEnoughSigners(d.Officers, one, c.Now) { // that is a finding
+		return
+	}
+	alone := !hasEnoughSigners(d.Officers, slices.Repeat(one, 2), c.Now)
+	if alone {
+		c.advice = append(c.advice, "only one person can acknowledge a warning: "+
+			"give a second officer the role liaison (KEYS.md, Change the directory)")
+	}
+	var refused []string
+	for _, l := range c.Ladders {
+		for _, r := range l.Receiving {
+			// From the deadline on, a ladder wakes directors, whose job is to find another liaison.
+			if r.Permille >= hotline.Deadline && !alone {
+				break
+			}
+			for _, name := range l.People(r.Targets) {
+				if o := d.OfficerByName(name); o != nil && isOfficerActive(o, c.Now) && !o.Has(one[0]...) {
+					refused = append(refused, name)
+				}
+			}
+		}
+	}
+	if len(refused) > 0 {
+		c.advice = append(c.advice, "for a warning the ladder wakes "+joinNames(uniqueNames(refused))+
+			", who cannot acknowledge it: give them the role liaison, or change the ladder")
+	}
+}
+
 // checkOtherPartiesStaffing checks the staffing of the other parties, as far as their directories
 // show it.
 func (c *readinessChecker) checkOtherPartiesStaffing() {

@@ -247,6 +247,7 @@ func Check(f *Facts) Report {
 		c.checkSuspensions()
 		c.checkOfficers()
 		c.checkLadders()
+		c.adviseOnLiaisons()
 		c.checkOtherPartiesStaffing()
 		c.checkSealingKeys()
 		c.checkList(hotline.KindContacts, f.NoContacts, "telephone numbers", "to call after an unanswered FLASH")

@@ -340,7 +340,7 @@ func TestDeadChannelIsCoveredOnlyOnEvidence(t *testing.T) {
 		{[3]*bool{new(false), nil, nil}, ready.Broken, true},
 		{[3]*bool{nil, new(true), new(true)}, ready.Broken, true},
 	} {
-		f := sound()
+		f := withSecondLiaison(sound())
 		f.Leader, f.Nodes[0].Failing = f.Nodes[0].Name, f.Nodes[0].Channels
 		for i := range f.Nodes {
 			f.Nodes[i].Wakes = test.wakes[i]
@@ -351,9 +351,42 @@ func TestDeadChannelIsCoveredOnlyOnEvidence(t *testing.T) {
 	}
 }
 
+// withSecondLiaison lets XA-R1 acknowledge too, which leaves nothing to advise.
+func withSecondLiaison(f *ready.Facts) *ready.Facts {
+	o := f.Directory.OfficerByName("XA-R1")
+	o.Roles = append(o.Roles, hotline.Liaison)
+	return f
+}
+
+// Promise: a party learns that it depends on one liaison, or wakes people in vain, and stays ready.
+func TestAdviceOnLiaisons(t *testing.T) {
+	onePerson, revoked := withSecondLiaison(sound()), withSecondLiaison(sound())
+	onePerson.Directory.OfficerByName("XA-L1").Person[0] = 1
+	onePerson.Directory.OfficerByName("XA-R1").Person[0] = 1
+	revoked.Directory.OfficerByName("XA-L1").Revoked = now
+	for name, test := range map[string]struct {
+		facts    *ready.Facts
+		woken    string
+		permille uint64
+		advice   int
+	}{
+		"one liaison":                   {sound(), "XA-L1", 0, 1},
+		"one liaison, and a director":   {sound(), "XA-A1", hotline.Deadline, 2},
+		"two keys of one person":        {onePerson, "XA-L1", 0, 1},
+		"one of two is revoked":         {revoked, "XA-R1", 0, 1},
+		"two liaisons, and a director":  {withSecondLiaison(sound()), "XA-A1", hotline.Deadline, 0},
+		"two liaisons, and an operator": {withSecondLiaison(sound()), "XA-O1", 300, 1},
+	} {
+		test.facts.Ladders = []*hotline.Ladder{{Receiving: []hotline.Rung{{Permille: test.permille, Targets: []string{test.woken}}}}}
+		if r := ready.Check(test.facts); !r.Ready || len(r.Advice) != test.advice {
+			t.Errorf("%s: want ready, with %d lines of advice:\n%s", name, test.advice, r)
+		}
+	}
+}
+
 // Promise: a node without listen_tcp gets advice, but an update does not make its party unready.
 func TestTCPIsAdvisedAndNotDemanded(t *testing.T) {
-	f := sound()
+	f := withSecondLiaison(sound())
 	if r := ready.Check(f); r.Advice != nil {
 		t.Errorf("advice without a reason: %q", r.Advice)
 	}
