@@ -8,12 +8,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/announce"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
-
-// lineTimeout is the timeout for connecting to one party and getting its receipt.
-const lineTimeout = 10 * time.Second
 
 // testLines sends a TEST from an operator to each other party.
 func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
@@ -27,7 +25,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		r.Next = "When a party admits you to a case, an officer finds the admission with:\n\n    hotline --home HOME inbox"
 		return nil
 	}
-	lines := c.testableParties()
+	lines := announce.Lines(c.docs, c.party)
 	if missing := strings.Join(c.partiesWithoutDirectory(), ", "); missing != "" {
 		c.People.Tell("    No signed directory of %s is here yet, so no line to them is tested.", missing)
 		if len(lines) == 0 {
@@ -80,19 +78,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 
 // partiesWithoutDirectory returns the other members whose signed directory has not arrived.
 func (c *Ceremony) partiesWithoutDirectory() []string {
-	members := slices.Clone(c.docs.Convention().Parties)
-	return memberCodes(slices.DeleteFunc(members, func(m hotline.Member) bool {
-		return m.Party == c.party || c.docs.Directory(m.Party) != nil
-	}))
-}
-
-// testableParties returns the parties to which a TEST can be sent.
-func (c *Ceremony) testableParties() []hotline.Party {
-	v := c.docs.Convention()
-	return slices.DeleteFunc(c.docs.Parties(), func(p hotline.Party) bool {
-		return p == c.party || !c.docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil ||
-			v.IsAdviser(p)
-	})
+	return memberCodes(announce.Awaited(c.docs, c.party))
 }
 
 // firstExercise tells a new party's operator how to begin.
@@ -107,10 +93,8 @@ Or try one in this terminal:
 }
 
 func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.Party, r *Result) error {
-	c.People.Tell("    waiting for %s, %v at most", p, lineTimeout)
-	ctx, cancel := context.WithTimeout(ctx, lineTimeout)
-	defer cancel()
-	t, err := s.Signer().TryLine(ctx, p)
+	c.People.Tell("    waiting for %s, %v at most", p, announce.LineTimeout)
+	t, err := announce.TestLine(ctx, s, p)
 	if err != nil {
 		return err
 	}

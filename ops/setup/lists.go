@@ -2,17 +2,20 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/announce"
 	"example.org/hotline/ops/card"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/sensor"
 )
 
-// listsSentFile keeps a later run from replacing the lists that officers have sent since.
+// listsSentFile saves a later run from opening a liaison's key only to find the lists sent.
 const listsSentFile = "lists-sent"
 
 const sendListsLater = `
@@ -60,13 +63,26 @@ func (c *Ceremony) handOutNumbers() (bool, error) {
 			return false, err
 		}
 	}
-	text, err := os.ReadFile(path)
 	for _, o := range c.directoryFile.Officers {
-		if name := roleNameFromPath(o.Key); err == nil && !c.away[name] {
-			err = createIfMissing(c.pathInFolder(name, card.ContactsFile), text)
+		if name := roleNameFromPath(o.Key); !c.away[name] {
+			if err := c.copyNumbers(c.pathInFolder(name)); err != nil {
+				return false, err
+			}
 		}
 	}
-	return true, err
+	return true, nil
+}
+
+// copyNumbers copies the party's file of numbers, if there is one, to a home that has none.
+func (c *Ceremony) copyNumbers(home string) error {
+	text, err := os.ReadFile(c.pathInFolder(card.ContactsFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return createIfMissing(filepath.Join(home, card.ContactsFile), text)
 }
 
 // sendLists sends the party's numbers and networks if every line works, and otherwise says how.
@@ -109,15 +125,17 @@ func (c *Ceremony) sendListsFrom(ctx context.Context, home string) error {
 		return err
 	}
 	defer s.Close()
-	all := []hotline.Party{officer.Everybody}
-	if _, err := s.Signer().SendContacts(ctx, points, all); err != nil {
+	lists, err := announce.Lists{Contacts: points, Networks: networks}.Unsent(ctx, s)
+	if err != nil {
 		return err
 	}
-	if networks = sensor.Summarise(networks); len(networks) > 0 {
-		if _, err := s.Signer().SendNetworks(ctx, networks, all); err != nil {
-			return err
-		}
+	if err := lists.Send(ctx, s); err != nil {
+		return err
 	}
-	c.People.Tell("    Sent to all parties. Telephone numbers: %d; networks: %d.", len(points), len(networks))
+	if len(lists.Contacts)+len(lists.Networks) == 0 {
+		c.People.Tell("    There is nothing left to send.")
+	} else {
+		c.People.Tell("    Sent to all parties. Telephone numbers: %d; networks: %d.", len(lists.Contacts), len(lists.Networks))
+	}
 	return createIfMissing(c.pathInFolder(listsSentFile), nil)
 }

@@ -264,6 +264,7 @@ var layers = []layer{
 	{"ops/officer", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/announce", []string{"hotline", "hotline/desk", "ops/"}},
 	{"ops/client", []string{"hotline", "hotline/schema", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile", "hotline/timeline",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},

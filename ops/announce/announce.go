@@ -1,0 +1,120 @@
+// Package announce (public only for this module; use ops/client) decides what a new party still has
+// to send to the others: its telephone numbers, its networks, and a TEST on each line. Setup and
+// any desk may send these, so only the party's log can say what was sent.
+package announce
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/sensor"
+)
+
+// LineTimeout is the timeout for connecting to one party and getting its receipt.
+const LineTimeout = 10 * time.Second
+
+// maxSearched limits the statements of one kind that Sent looks at.
+const maxSearched = 10_000
+
+// Sent returns our party's statements of a kind, newest first. all is false if there may be older
+// ones.
+func Sent(ctx context.Context, s *officer.Session, kind hotline.Kind) (ours []desk.InboxItem, all bool, err error) {
+	v, err := s.Connection().List(ctx, &officer.Filter{Kinds: []hotline.Kind{kind}}, maxSearched, 0)
+	if err != nil {
+		return nil, false, err
+	}
+	return slices.DeleteFunc(v.Items, func(it desk.InboxItem) bool { return it.From != s.Party() }), !v.More, nil
+}
+
+// MaySend reports whether the convention and the officer's roles allow a kind of statement.
+func MaySend(s *officer.Session, kind hotline.Kind) bool {
+	return s.Profile().MaySign(&officer.Form{Kind: kind}) && !s.Convention().IsAdviser(s.Party())
+}
+
+// Lists holds a party's own lists. An empty one is not sent.
+type Lists struct {
+	Contacts []hotline.ContactPoint
+	Networks []netip.Prefix
+}
+
+// OwnNetworks returns the party's networks by an officer's settings.
+func OwnNetworks(s *officer.Settings) (list []netip.Prefix) {
+	for _, text := range s.Prefixes {
+		p, _ := sensor.ParsePrefix(text) // checked when the settings were read
+		list = append(list, p)
+	}
+	return list
+}
+
+// Unsent returns those of the lists that this officer may send, and that nobody has sent yet.
+func (l Lists) Unsent(ctx context.Context, s *officer.Session) (unsent Lists, err error) {
+	for _, kind := range []hotline.Kind{hotline.KindContacts, hotline.KindNetworks} {
+		if !MaySend(s, kind) {
+			continue
+		}
+		switch sent, all, err := Sent(ctx, s, kind); {
+		case err != nil:
+			return Lists{}, err
+		case len(sent) > 0 || !all:
+		case kind == hotline.KindContacts:
+			unsent.Contacts = l.Contacts
+		default:
+			unsent.Networks = sensor.Summarise(l.Networks)
+		}
+	}
+	return unsent, nil
+}
+
+// Send sends the lists to all parties.
+func (l Lists) Send(ctx context.Context, s *officer.Session) (err error) {
+	all := []hotline.Party{officer.Everybody}
+	if len(l.Contacts) > 0 {
+		_, err = s.Signer().SendContacts(ctx, l.Contacts, all)
+	}
+	if err == nil && len(l.Networks) > 0 {
+		_, err = s.Signer().SendNetworks(ctx, l.Networks, all)
+	}
+	return err
+}
+
+// Awaited returns the other members whose signed directory has not arrived. Lists wait for them,
+// because nothing can be sealed to such a member.
+func Awaited(docs *ceremony.Documents, self hotline.Party) []hotline.Member {
+	return slices.DeleteFunc(slices.Clone(docs.Convention().Parties), func(m hotline.Member) bool {
+		return m.Party == self || docs.Directory(m.Party) != nil
+	})
+}
+
+// Lines returns the parties to which a TEST can be sent.
+func Lines(docs *ceremony.Documents, self hotline.Party) []hotline.Party {
+	v := docs.Convention()
+	return slices.DeleteFunc(docs.Parties(), func(p hotline.Party) bool {
+		return p == self || !docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil ||
+			v.IsAdviser(p)
+	})
+}
+
+// TestLine sends a TEST to a party, and waits for its receipt until LineTimeout.
+func TestLine(ctx context.Context, s *officer.Session, to hotline.Party) (*officer.Trial, error) {
+	ctx, cancel := context.WithTimeout(ctx, LineTimeout)
+	defer cancel()
+	return s.Signer().TryLine(ctx, to)
+}
+
+// Untested returns those of the Lines on which none of our officers has sent a text, be it a TEST
+// or not.
+func Untested(ctx context.Context, s *officer.Session) ([]hotline.Party, error) {
+	sent, all, err := Sent(ctx, s, hotline.KindText)
+	if err != nil || !all {
+		return nil, err
+	}
+	return slices.DeleteFunc(Lines(s.Documents, s.Party()), func(p hotline.Party) bool {
+		return slices.ContainsFunc(sent, func(it desk.InboxItem) bool { return slices.Contains(it.To, p) })
+	}), nil
+}
