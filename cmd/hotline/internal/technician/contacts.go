@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -24,13 +25,16 @@ func newContactsSendCmd(a *cli.App) *cobra.Command {
 		Use:   "send",
 		Short: "Send the numbers of your own party, sealed to other parties",
 		Long: "Sends the entries of your own party in contacts.toml. hotline card --help shows the form of the file. They replace the numbers that your\n" +
-			"party sent before.",
+			"party sent before.\n\n" + replacementHelp,
 		Args: cobra.NoArgs,
 	}
 	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 		points, err := card.OwnPoints(a.Home, s.Party())
 		if err != nil {
+			return err
+		}
+		if err := confirmReplacement(ctx, s, hotline.KindContacts, contactLines(points)); err != nil {
 			return err
 		}
 		sent, err := s.Signer().SendContacts(ctx, points, cli.PartyCodes(*to))

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/announce"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -31,13 +32,20 @@ func newNetworksSendCmd(a *cli.App) *cobra.Command {
 		Short: "Send the networks of your own party, sealed to other parties",
 		Long: "Sends the networks in FILE, one network, range or row of a registry a line, or else the prefixes in profile.toml. Neighbouring networks are merged, and\n" +
 			"networks for local use are left out. The list replaces the one that your party sent before. One statement has room for about 900\n" +
-			"networks; a longer list takes several.",
+			"networks; a longer list takes several.\n\n" + replacementHelp,
 		Args: cobra.MaximumNArgs(1),
 	}
 	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		list, err := loadOurNetworks(s, args)
 		if err != nil {
+			return err
+		}
+		var entries []string
+		for _, p := range sensor.Summarise(list) {
+			entries = append(entries, p.String())
+		}
+		if err := confirmReplacement(ctx, s, hotline.KindNetworks, entries); err != nil {
 			return err
 		}
 		sent, err := s.Signer().SendNetworks(ctx, list, cli.PartyCodes(*to))
@@ -64,14 +72,7 @@ func loadOurNetworks(s *cli.Session, args []string) (list []netip.Prefix, err er
 			"add them as prefixes, or name a file: hotline networks send --help",
 			"%s lists no networks of %s", officer.SettingsFile, s.Party())
 	}
-	for _, text := range s.Settings.Prefixes {
-		p, err := sensor.ParsePrefix(text)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, p)
-	}
-	return list, nil
+	return announce.OwnNetworks(s.Settings), nil
 }
 
 func newNetworksFetchCmd(a *cli.App) *cobra.Command {
