@@ -13,7 +13,7 @@ Hotline attributes nothing, and makes no legal determination.`
 
 // examples has the command lines that the help of each daily command shows.
 var examples = map[string][]string{
-	"console": {"hotline console", "hotline console --no-browser"},
+	"console": {"hotline console", "hotline console /media/stick/XA-O1", "hotline console --no-browser"},
 	"warn": {"hotline warn", "hotline warn 3fa9c2d1",
 		"hotline warn --observation '198.51.100.77:51877 -> 203.0.113.60:443' --precedence FLASH"},
 	"release": {"hotline release", "hotline release 3fa9c2d1"},

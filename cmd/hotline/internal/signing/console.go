@@ -1,13 +1,16 @@
 package signing
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/firstday"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console"
@@ -19,16 +22,19 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 	var lock time.Duration
 	var noBrowser, byAddress bool
 	cmd := &cobra.Command{
-		Use:   "console",
+		Use:   "console [FOLDER]",
 		Short: "Open the desk in a browser: alarms, cases, warnings and the shift",
 		Long: "Serves the desk on this machine alone, until it is interrupted, and opens it in your browser. No other user of the machine can open it: the\n" +
 			"way in is a file in your home directory that only you can read, and the command prints its path.\n\n" +
+			"On your first day, name the FOLDER that your technician gave you. The command installs it in --home, which must be empty, and you\n" +
+			"choose a passphrase. It offers to delete the key in FOLDER, to open the desk at each login, and to send your party's numbers, networks\n" +
+			"and a TEST if nobody has yet.\n\n" +
 			"Safari and browsers installed as a snap may not open that file, or the name it leads to. With --by-address the command prints\n" +
 			"an address and a password instead.\n\n" +
 			"While something waits and no window with sound is open, this terminal rings.\n\n" +
 			"One console serves every convention of your party: the settings in --home, and those in each directory below.\n\n" +
 			"The passphrase is asked for once. After --lock without a signature the next signature asks again; alarms ring all the time.",
-		Args: cobra.NoArgs,
+		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.Flags().IntVar(&port, "port", 0, "port on 127.0.0.1 and [::1]; 0: any free one")
 	cmd.Flags().DurationVar(&lock, "lock", 8*time.Hour, "time without a signature after which signing is locked")
@@ -40,7 +46,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		}
 		return nil
 	}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, stop := cli.InterruptibleContext(cmd)
 		defer stop()
 		warn := func(err error) { fmt.Fprint(a.Err, hotline.ErrorLine("hotline", officer.Explain(err).Error())) }
@@ -49,7 +55,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		if cmd.Flags().Changed("passphrase") {
 			o.Passphrase = a.Passphrase
 		}
-		open, failed, err := officer.OpenAll(ctx, o)
+		open, failed, err := openSessions(ctx, a, o, args, cmd.LocalFlags())
 		if err != nil {
 			return officer.Explain(err)
 		}
@@ -77,6 +83,27 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		return c.Run(ctx)
 	}
 	return cmd
+}
+
+// openSessions is [officer.OpenAll], within the steps of a first day if args names a folder.
+func openSessions(ctx context.Context, a *cli.App, o officer.Options, args []string,
+	flags *pflag.FlagSet) (open []*officer.Session, failed []error, err error) {
+	if len(args) == 0 {
+		return officer.OpenAll(ctx, o)
+	}
+	day, err := firstday.Install(a, args[0], &o)
+	if err != nil {
+		return nil, nil, err
+	}
+	var given []string
+	flags.VisitAll(func(f *pflag.Flag) {
+		if f.Changed {
+			given = append(given, "--"+f.Name+"="+f.Value.String())
+		}
+	})
+	open, failed, err = officer.OpenAll(ctx, o)
+	day.Finish(ctx, open, given)
+	return open, failed, err
 }
 
 // printConsoleAccess prints how to open the console, and returns the file or address for the

@@ -1,0 +1,199 @@
+package main
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/firstday"
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/quick"
+)
+
+const chosenPassphrase = "five words of my own"
+
+// appAtTerminal returns an App at a terminal on which answers are typed already. Every further
+// question meets the end of the input.
+func appAtTerminal(t *testing.T, answers string, secrets ...string) *cli.App {
+	typist, tty := openTerminal(t)
+	_, err := typist.WriteString(answers + strings.Repeat("\x04", 8))
+	must(t, err)
+	a := cli.NewApp(tty, tty, tty)
+	a.Passphrase, a.Lang = "prompt", "en"
+	a.AskSecret = func(string) ([]byte, error) {
+		if len(secrets) == 0 {
+			return nil, errors.New("the officer has left")
+		}
+		next := secrets[0]
+		secrets = secrets[1:]
+		return []byte(next), nil
+	}
+	return a
+}
+
+// playFirstDay does what console FOLDER does before it serves the desk.
+func playFirstDay(t *testing.T, folder, home, answers string, secrets ...string) error {
+	a := appAtTerminal(t, answers, secrets...)
+	o := officer.Options{Home: home, Ask: a.AskSecret, Later: true}
+	day, err := firstday.Install(a, folder, &o)
+	if err != nil {
+		return err
+	}
+	open, _, err := officer.OpenAll(t.Context(), o)
+	day.Finish(t.Context(), open, nil)
+	for _, s := range open {
+		s.Close()
+	}
+	return err
+}
+
+func writeNumber(t *testing.T, home, number string) {
+	must(t, os.WriteFile(filepath.Join(home, "contacts.toml"),
+		[]byte("[[contact]]\nparty = 'XA'\noffice = 'duty desk'\nnumber = '"+number+"'\n"), 0o600))
+}
+
+// onStick returns a copy of an officer's folder as a Mac leaves it on a stick, with a shared
+// archive beside it.
+func onStick(t *testing.T, o *testnet.Officer) (folder string) {
+	s, _, err := officer.Load(o.Home)
+	must(t, err)
+	key, err := os.ReadFile(s.Key)
+	must(t, err)
+	folder = filepath.Join(t.TempDir(), s.Officer)
+	must(t, os.CopyFS(filepath.Join(folder, "documents"), os.DirFS(s.Documents)))
+	profile := "party = 'XA'\r\nofficer = '" + s.Officer + "'\r\nconvention = '" + s.Convention + "'\r\n" +
+		"key = '" + folder + "/own.key'\r\npassphrase = 'file:/elsewhere'\r\narchive = '../archive' # shared\r\n" +
+		"prefixes = ['198.51.100.0/24']\r\n"
+	for name, text := range map[string]string{"profile.toml": profile, "own.key": string(key), "._own.key": "litter"} {
+		must(t, os.WriteFile(filepath.Join(folder, name), []byte(text), 0o777))
+	}
+	writeNumber(t, folder, "+00 0 0100")
+	return folder
+}
+
+func wantLogged(t *testing.T, s *officer.Session, want int, kinds ...hotline.Kind) {
+	t.Helper()
+	v, err := s.Connection().List(t.Context(), &officer.Filter{Kinds: kinds}, 100, 0)
+	must(t, err)
+	if len(v.Items) != want {
+		t.Errorf("the log has %d of %v, want %d", len(v.Items), kinds, want)
+	}
+}
+
+// Promise: a first day can be left at any question and run again. It loses no key, overwrites no
+// home, and sends the party's lists and TEST once.
+func TestFirstDay(t *testing.T) {
+	quick.Omit(t, "passphrases at their full cost")
+	config := t.TempDir()
+	t.Setenv("XDG_CONFIG_HOME", config)
+	xa := startParties(t, 2).Party("XA")
+	log := openSession(t, xa.Officer("O1"))
+	announced := []hotline.Kind{hotline.KindContacts, hotline.KindNetworks, hotline.KindText}
+	folder, home := onStick(t, xa.Officer("L1")), filepath.Join(config, "hotline")
+	wantFile := func(want bool, dir, name string) {
+		t.Helper()
+		if _, err := os.Stat(filepath.Join(dir, name)); errors.Is(err, fs.ErrNotExist) == want {
+			t.Fatalf("%s in %s: exists is not %t", name, dir, want)
+		}
+	}
+	secrets := []string{"a typo", testnet.Passphrase, chosenPassphrase, chosenPassphrase}
+
+	if playFirstDay(t, folder, home, "", secrets[:3]...) == nil {
+		t.Error("installed without a new passphrase")
+	}
+	wantFile(false, home, "")
+
+	must(t, playFirstDay(t, filepath.Dir(folder), home, "", secrets...))
+	wantFile(false, home, "._own.key")
+	wantLogged(t, log, 0, announced...)
+	s, _, err := officer.Load(home)
+	must(t, err)
+	if _, err := keys.Load(s.Key, keys.PurposeOfficer, []byte(testnet.Passphrase)); !errors.Is(err, keys.ErrDecrypt) {
+		t.Errorf("with the old passphrase: %v", err)
+	}
+	if info, err := os.Stat(home); err != nil || info.Mode().Perm() != 0o700 || s.Archive != filepath.Join(folder, "../archive") {
+		t.Errorf("home %v, %v, with the archive %s", info, err, s.Archive)
+	}
+
+	if playFirstDay(t, folder, home, "y\n", "forgotten") == nil {
+		t.Error("opened without the passphrase")
+	}
+	wantFile(true, folder, "own.key")
+	must(t, playFirstDay(t, home, home, "y\n", chosenPassphrase)) // the only key is not offered
+	wantFile(true, home, "own.key")
+	wantFile(true, config, "autostart/hotline-XA-L1.desktop")
+
+	must(t, playFirstDay(t, folder, home, "y\ny\n", chosenPassphrase))
+	wantFile(false, folder, "own.key")
+	wantLogged(t, log, 3, announced...)
+
+	must(t, os.RemoveAll(filepath.Join(config, "autostart")))
+	must(t, playFirstDay(t, folder, home, "y\n", chosenPassphrase))
+	wantFile(false, config, "autostart")
+
+	colleague := onStick(t, xa.Officer("A1"))
+	if err := playFirstDay(t, colleague, home, "", secrets...); err == nil || officer.Explain(err).Code != string(hotline.CodeDuplicate) {
+		t.Errorf("into another officer's home: %v", err)
+	}
+	must(t, playFirstDay(t, colleague, t.TempDir(), "n\nn\ny\n", secrets...))
+	wantFile(true, colleague, "own.key")
+	wantLogged(t, log, 3, announced...)
+}
+
+// Promise: at login, a path stays one word, whatever characters it has.
+func TestLoginFilesQuotePaths(t *testing.T) {
+	for system, want := range map[string]string{
+		"linux":   `Exec="hotline" "a \\$b\\\\ 5%%&"`,
+		"darwin":  `exec "hotline" "a \$b\\ 5%&"`,
+		"windows": `"hotline" "a $b\ 5%%&"` + "\r",
+	} {
+		text := firstday.LoginFiles(system, "config", "name", []string{"hotline", `a $b\ 5%&`})[0].Text
+		if !slices.Contains(strings.Split(text, "\n"), want) {
+			t.Errorf("%s: no line %s in:\n%s", system, want, text)
+		}
+	}
+}
+
+// Promise: an old copy of a list does not undo a colleague's change in silence. A person is asked,
+// even one who may not read the list, and a script is told.
+func TestOldCopyOfAListIsNoticed(t *testing.T) {
+	xa := startParties(t, 2).Party("XA")
+	log := openSession(t, xa.Officer("O1"))
+	const old, current = "198.51.100.0/24", "192.0.2.0/24" // they serve as numbers too
+	for _, kind := range []hotline.Kind{hotline.KindContacts, hotline.KindNetworks} {
+		send := func(a *cli.App, name, entry string, wantExit int) {
+			t.Helper()
+			home := xa.Officer(name).Home
+			writeNumber(t, home, entry)
+			args := []string{"--home", home, kind.String(), "send"}
+			if kind == hotline.KindNetworks {
+				file := filepath.Join(home, "list.txt")
+				must(t, os.WriteFile(file, []byte(entry), 0o600))
+				args = append(args, file)
+			}
+			if exit := execute(a, newRootCmdOf(a), args); exit != wantExit {
+				t.Errorf("%s of %s: exit code %d, want %d", kind, name, exit, wantExit)
+			}
+		}
+		send(appAtTerminal(t, ""), "L1", old, 0)
+		send(appAtTerminal(t, ""), "A1", old, 0)
+		send(appAtTerminal(t, ""), "A1", current, 0)
+		send(appAtTerminal(t, "\n"), "L1", old, 1)
+		send(appAtTerminal(t, "\n"), "T1", old, 1)
+		wantLogged(t, log, 3, kind)
+		var out, told strings.Builder
+		send(cli.NewApp(strings.NewReader(""), &out, &told), "L1", old, 0)
+		if !strings.Contains(told.String(), current) || !strings.Contains(told.String(), "XA-A1") {
+			t.Errorf("%s: a script is told %q", kind, &told)
+		}
+		send(appAtTerminal(t, "y\n"), "A1", current, 0)
+	}
+}

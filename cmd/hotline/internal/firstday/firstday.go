@@ -1,0 +1,198 @@
+// Package firstday installs an officer's folder on their machine, and asks the questions of their
+// first day. Only hotline console FOLDER uses it: a desk that waits for an answer does not ring, so
+// the daily command must ask none of them.
+package firstday
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+)
+
+// unfinishedFile is in an installed home until every offer has been answered, so that a run after
+// an interrupt or a failure makes the offers again.
+const unfinishedFile = "first-day"
+
+// attempts is how often an officer may mistype a passphrase.
+const attempts = 3
+
+// Day is an officer's first day, after the folder has been installed.
+type Day struct {
+	app    *cli.App
+	source *folder
+	home   string // absolute
+}
+
+// Install copies the officer's folder at path to o.Home, unless it is there already. If the officer
+// chooses a passphrase, it changes o so that opening the key does not ask for it again.
+func Install(a *cli.App, path string, o *officer.Options) (*Day, error) {
+	path, pathErr := filepath.Abs(path)
+	home, homeErr := filepath.Abs(o.Home)
+	if err := errors.Join(pathErr, homeErr); err != nil {
+		return nil, err
+	}
+	source, err := findFolder(path)
+	if err != nil {
+		return nil, err
+	}
+	d := &Day{a, source, home}
+	if installed, err := source.isInstalledIn(home); err != nil || installed {
+		return d, err
+	}
+	return d, d.install(o)
+}
+
+// install writes only after the last question, because an interrupt there ends the program at once.
+func (d *Day) install(o *officer.Options) error {
+	f := d.source
+	if !f.isKeyAt(f.Key) {
+		return officer.Refuse(officer.CodeKey, "put your key there, or ask your technician",
+			"the key of %s is not in %s", f.Officer, f.Key)
+	}
+	files, err := f.read()
+	if err != nil {
+		return err
+	}
+	if !d.app.IsInteractive() {
+		return officer.Refuse(officer.CodeStopped, "run it at a terminal, or "+f.openInPlace(),
+			"installing a folder asks questions")
+	}
+	files[unfinishedFile] = nil
+	if files[officer.SettingsFile], err = f.movedSettings(files[officer.SettingsFile]); err != nil {
+		return err
+	}
+	if name, inside := f.nameOf(f.Key); inside { // a token keeps its PIN
+		if files[name], err = d.relock(o); err != nil {
+			return err
+		}
+	}
+	if err := writeHome(d.home, files); err != nil {
+		return err
+	}
+	d.say("terminal.first-installed", "folder", d.home)
+	if _, inside := f.nameOf(f.Archive); !inside {
+		d.say("terminal.first-archive", "folder", f.Archive)
+	}
+	return nil
+}
+
+// relock returns the key file under a passphrase that the officer chooses, and hands that to o.
+func (d *Day) relock(o *officer.Options) ([]byte, error) {
+	d.say("terminal.first-passphrase", "officer", d.source.Officer)
+	key, err := d.openKey()
+	if err != nil {
+		return nil, err
+	}
+	var chosen []byte
+	err = d.retryTypos(func() (err error) {
+		chosen, err = d.app.ReadNewPassphrase("prompt", "passphrase")
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	o.Passphrase = ""
+	o.Ask = func(label string) ([]byte, error) {
+		if chosen == nil || label != "passphrase" { // a token must not get it as a PIN
+			return d.app.AskSecret(label)
+		}
+		once := chosen
+		chosen = nil
+		return once, nil
+	}
+	return key.Encrypt(keys.PurposeOfficer, chosen, keys.DefaultCost())
+}
+
+// openKey opens the delivered key. It asks even if the settings name a passphrase file, since that
+// file usually stayed on the machine that made the folder.
+func (d *Day) openKey() (key *keys.Private, err error) {
+	err = d.retryTypos(func() error {
+		pass, err := d.app.ReadExistingPassphrase()
+		if err != nil {
+			return err
+		}
+		defer clear(pass)
+		key, err = keys.Load(d.source.Key, keys.PurposeOfficer, pass)
+		return err
+	})
+	return key, err
+}
+
+func (d *Day) retryTypos(ask func() error) error {
+	for try := 1; ; try++ {
+		err := ask()
+		typo := errors.Is(err, cli.ErrDiffer) || errors.Is(err, cli.ErrEmpty) ||
+			errors.Is(err, keys.ErrDecrypt) && d.app.Passphrase == "prompt"
+		if !typo || try == attempts {
+			return err
+		}
+		d.app.PrintWarning(err)
+	}
+}
+
+// Finish makes the first day's offers, if the installed key is among those that have opened. flags
+// are for the desk at each login. A failure only warns, because the desk must open all the same.
+func (d *Day) Finish(ctx context.Context, open []*officer.Session, flags []string) {
+	unfinished := filepath.Join(d.home, unfinishedFile)
+	i := slices.IndexFunc(open, func(s *officer.Session) bool { return s.Key.Public() == d.source.public })
+	if _, err := os.Stat(unfinished); err != nil || i < 0 || ctx.Err() != nil || !d.app.IsInteractive() {
+		return
+	}
+	finished := true
+	check := func(err error) {
+		if err != nil {
+			d.app.PrintWarning(officer.Explain(err))
+			finished = false
+		}
+	}
+	check(d.offerToDeleteKey(open[i].Settings.Key))
+	check(d.offerLogin(flags))
+	check(d.offerToAnnounce(ctx, open[i]))
+	if finished {
+		check(os.Remove(unfinished))
+	} else {
+		d.say("terminal.first-unfinished")
+	}
+}
+
+func (d *Day) offerToDeleteKey(installed string) error {
+	path := d.source.Key
+	delivered, deliveredErr := os.Stat(path)
+	kept, keptErr := os.Stat(installed)
+	if deliveredErr != nil || keptErr != nil || os.SameFile(delivered, kept) || !d.source.isKeyAt(path) {
+		return nil // there is no second copy
+	}
+	if yes, err := d.agree("terminal.first-delete", "file", path); !yes {
+		return err
+	}
+	if err := os.Remove(path); err != nil {
+		return err
+	}
+	return keys.SyncDir(filepath.Dir(path)) // the stick may be pulled out next
+}
+
+func (d *Day) say(text codebook.Key, args ...string) {
+	p := d.app.NewPrinter(d.app.Err)
+	cli.WriteWrappedText(p, p.Text(text, args...))
+}
+
+// agree asks until the answer is yes or no.
+func (d *Day) agree(question codebook.Key, args ...string) (bool, error) {
+	d.say(question, args...)
+	defer fmt.Fprintln(d.app.Err)
+	for {
+		line, err := d.app.PromptLine(d.app.ReaderCodebook().Text("terminal.yes-no") + " ")
+		if answer := cli.YesOrNo[strings.ToLower(line)]; err != nil || answer != "" {
+			return answer == "yes", err
+		}
+	}
+}
