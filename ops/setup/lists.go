@@ -27,21 +27,21 @@ Other parties need our telephone numbers and networks. When the lines work, a li
     hotline --home HOME networks send`
 
 // saveTelephone writes the party's file of numbers, unless the answer is empty or "none".
-func (c *Ceremony) saveTelephone(number string) error {
+func (l *launch) saveTelephone(number string) error {
 	if equalOrBothNone(number, "") {
 		return nil
 	}
 	text := fmt.Appendf(nil, "# hotline card --help explains this file.\n[[contact]]\nparty = %q\noffice = \"duty desk\"\nnumber = %q\n",
-		c.party, number)
+		l.party, number)
 	given, err := card.ParseContacts(text)
 	if err != nil {
 		return fmt.Errorf("telephone number: %w", err)
 	}
-	path := c.pathInFolder(card.ContactsFile)
+	path := l.pathInFolder(card.ContactsFile)
 	if err := createIfMissing(path, text); err != nil {
 		return err
 	}
-	saved, err := card.OwnPoints(c.Dir, c.party)
+	saved, err := card.OwnPoints(l.Dir, l.party)
 	if err == nil && !slices.ContainsFunc(saved, func(p hotline.ContactPoint) bool { return p.Number == given[0].Number }) {
 		return fmt.Errorf("--telephone: %s has other numbers: edit it, and its copies in the officers' homes", path)
 	}
@@ -50,22 +50,22 @@ func (c *Ceremony) saveTelephone(number string) error {
 
 // handOutNumbers asks for the party's number if none is saved, and copies the file to the officers'
 // homes that have none. It reports whether there is a number.
-func (c *Ceremony) handOutNumbers() (bool, error) {
-	path := c.pathInFolder(card.ContactsFile)
+func (l *launch) handOutNumbers() (bool, error) {
+	path := l.pathInFolder(card.ContactsFile)
 	if there, _ := exists(path); !there {
-		number, err := c.givenAnswerOrAsk(c.Given.Telephone, Question{Flag: "telephone", Usual: none, Optional: true,
+		number, err := l.givenAnswerOrAsk(l.Given.Telephone, Question{Flag: "telephone", Usual: none, Optional: true,
 			Text: "Telephone number at which other parties reach your duty desk, day and night. " +
 				"It is sent to all of them, with your networks"})
 		if err != nil || equalOrBothNone(number, "") {
 			return false, err
 		}
-		if err := c.saveTelephone(number); err != nil {
+		if err := l.saveTelephone(number); err != nil {
 			return false, err
 		}
 	}
-	for _, o := range c.directoryFile.Officers {
-		if name := roleNameFromPath(o.Key); !c.away[name] {
-			if err := c.copyNumbers(c.pathInFolder(name)); err != nil {
+	for _, o := range l.directoryFile.Officers {
+		if name := roleNameFromPath(o.Key); !l.away[name] {
+			if err := l.copyNumbers(l.pathInFolder(name)); err != nil {
 				return false, err
 			}
 		}
@@ -74,8 +74,8 @@ func (c *Ceremony) handOutNumbers() (bool, error) {
 }
 
 // copyNumbers copies the party's file of numbers, if there is one, to a home that has none.
-func (c *Ceremony) copyNumbers(home string) error {
-	text, err := os.ReadFile(c.pathInFolder(card.ContactsFile))
+func (f *folder) copyNumbers(home string) error {
+	text, err := os.ReadFile(f.pathInFolder(card.ContactsFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -87,40 +87,40 @@ func (c *Ceremony) copyNumbers(home string) error {
 
 // sendLists sends the party's numbers and networks if every line works, and otherwise says how.
 // Without a number it sends nothing, since nobody has agreed to that.
-func (c *Ceremony) sendLists(ctx context.Context, r *Result) error {
-	v := c.docs.Convention()
-	sent, err := exists(c.pathInFolder(listsSentFile))
-	if err != nil || sent || v.Suite < hotline.Suite2 || v.IsAdviser(c.party) || v.Observes(c.party) {
-		c.People.Tell("    There is nothing to send.")
+func (l *launch) sendLists(ctx context.Context, r *Result) error {
+	v := l.docs.Convention()
+	sent, err := exists(l.pathInFolder(listsSentFile))
+	if err != nil || sent || v.Suite < hotline.Suite2 || v.IsAdviser(l.party) || v.Observes(l.party) {
+		l.People.Tell("    There is nothing to send.")
 		return err
 	}
-	hasNumber, err := c.handOutNumbers()
+	hasNumber, err := l.handOutNumbers()
 	if err != nil {
 		return err
 	}
-	if len(c.partiesWithoutDirectory()) > 0 {
-		c.People.Tell("    Nothing is sent until every party's directory is here.")
+	if len(l.partiesWithoutDirectory()) > 0 {
+		l.People.Tell("    Nothing is sent until every party's directory is here.")
 		return nil
 	}
-	home, _ := c.homeOf(hotline.Liaison) // a home that cannot be read is as good as absent
+	home, _ := l.homeOf(hotline.Liaison) // a home that cannot be read is as good as absent
 	if !hasNumber || home == "" || r.Waits != "" || len(r.Tested) == 0 {
-		c.People.Tell("    Nothing is sent from here: that takes a number, working lines and a liaison's key.")
+		l.People.Tell("    Nothing is sent from here: that takes a number, working lines and a liaison's key.")
 		r.Next += sendListsLater
 		return nil
 	}
-	return c.sendListsFrom(ctx, home)
+	return l.sendListsFrom(ctx, home)
 }
 
-func (c *Ceremony) sendListsFrom(ctx context.Context, home string) error {
-	points, err := card.OwnPoints(home, c.party)
+func (l *launch) sendListsFrom(ctx context.Context, home string) error {
+	points, err := card.OwnPoints(home, l.party)
 	if err != nil {
 		return err
 	}
-	networks, err := sensor.ReadNetworksOf(c.pathInFolder(NetworksFile), c.party)
+	networks, err := sensor.ReadNetworksOf(l.pathInFolder(NetworksFile), l.party)
 	if err != nil {
 		return err
 	}
-	s, err := c.openDesk(ctx, home)
+	s, err := l.openDesk(ctx, home)
 	if err != nil {
 		return err
 	}
@@ -133,9 +133,9 @@ func (c *Ceremony) sendListsFrom(ctx context.Context, home string) error {
 		return err
 	}
 	if len(lists.Contacts)+len(lists.Networks) == 0 {
-		c.People.Tell("    There is nothing left to send.")
+		l.People.Tell("    There is nothing left to send.")
 	} else {
-		c.People.Tell("    Sent to all parties. Telephone numbers: %d; networks: %d.", len(lists.Contacts), len(lists.Networks))
+		l.People.Tell("    Sent to all parties. Telephone numbers: %d; networks: %d.", len(lists.Contacts), len(lists.Networks))
 	}
-	return createIfMissing(c.pathInFolder(listsSentFile), nil)
+	return createIfMissing(l.pathInFolder(listsSentFile), nil)
 }
