@@ -42,7 +42,7 @@ type ConventionSigner struct {
 
 // DraftConvention returns an unsigned draft with sorted parties, a version number, a link to the
 // previous version (before is nil for version 1) and the required signers. It checks every rule
-// that a single version can break.
+// that these two versions can break.
 //
 // All parties sign version 1, and signers must be empty. A later version is signed by the given
 // parties of the previous one (default: all) with their old root keys, and by every new root key.
@@ -64,9 +64,8 @@ func DraftConvention(c hotline.Convention, before *hotline.SignedConvention, sig
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	if before != nil && c.ValidFrom < before.ValidFrom {
-		return nil, hotline.Refuse(hotline.CodeDocument, "version %d would be valid before version %d",
-			c.Version, before.Version)
+	if _, err := d.asSuccessorOf(before); err != nil {
+		return nil, err
 	}
 	var err error
 	d.Signers, err = conventionSigners(&c, before, signers)

@@ -212,11 +212,7 @@ func (s *Set) addConvention(st *hotline.Statement) error {
 	if !s.Pin.IsZero() && c.ID != s.Pin {
 		return hotline.Refuse(hotline.CodeConvention, "the convention is %s, but %s is pinned", c.ID, s.Pin)
 	}
-	uses := map[keys.ID]hotline.KeyUse{}
-	for _, m := range c.Parties {
-		uses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
-	}
-	if err := s.registerKeyUses(uses); err != nil {
+	if err := s.RegisterRoots(&c.Convention); err != nil {
 		return err
 	}
 	s.Conventions = append(s.Conventions, c)
@@ -325,12 +321,21 @@ func Verify(found []File, pin hotline.ID) *Set {
 	return s
 }
 
+// RegisterRoots notes the root keys of c, and refuses one that has had another owner or use.
+func (b *Bounds) RegisterRoots(c *hotline.Convention) error {
+	uses := map[keys.ID]hotline.KeyUse{}
+	for _, m := range c.Parties {
+		uses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
+	}
+	return b.registerKeyUses(uses)
+}
+
 // registerKeyUses enforces SPEC §5.3 rule 3 across all documents: a key has one owner and one
 // use, for ever.
-func (s *Set) registerKeyUses(uses map[keys.ID]hotline.KeyUse) error {
+func (b *Bounds) registerKeyUses(uses map[keys.ID]hotline.KeyUse) error {
 	var clashes []string
 	for id, use := range uses {
-		if other, ok := s.keyof[id]; ok && other != use {
+		if other, ok := b.keyof[id]; ok && other != use {
 			clashes = append(clashes,
 				fmt.Sprintf("the %s of %s is also the %s of %s", use.Place, use.Party, other.Place, other.Party))
 		}
@@ -339,9 +344,9 @@ func (s *Set) registerKeyUses(uses map[keys.ID]hotline.KeyUse) error {
 		slices.Sort(clashes)
 		return hotline.Refuse(hotline.CodeDocument, "one key is listed twice: %s", clashes[0])
 	}
-	if s.keyof == nil {
-		s.keyof = map[keys.ID]hotline.KeyUse{}
+	if b.keyof == nil {
+		b.keyof = map[keys.ID]hotline.KeyUse{}
 	}
-	maps.Copy(s.keyof, uses)
+	maps.Copy(b.keyof, uses)
 	return nil
 }

@@ -29,7 +29,7 @@ var releasedNames = map[string]int{
 	"hotline/sleep":          3,
 	"hotline/store":          42,
 	"ops/card":               15,
-	"ops/ceremony":           134,
+	"ops/ceremony":           135,
 	"ops/config":             57,
 	"ops/console":            6,
 	"ops/deploy":             1,

@@ -321,10 +321,16 @@ func newConventionSignCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		earlier := findEarlierVersions(&d.Convention, f.before, args[0], *key)
+		if d.Convention.Version == uint64(len(earlier.Conventions))+1 {
+			if _, err := earlier.IfSigned(d); err != nil {
+				return err
+			}
+		}
 		showTerms := sync.OnceFunc(func() { // on standard error, since scripts read the output
 			if !a.JSON {
 				writeTerms(a.Err, a.ReaderCodebook(), &d.Convention,
-					findAmendment(&d.Convention, d.SigningKeys(), f.before, args[0], *key), false)
+					ceremony.UnverifiedAmendment(earlier.Conventions, &d.Convention, d.SigningKeys()), false)
 			}
 		})
 		// A person can still stop at the question for the passphrase. For a script, a refusal

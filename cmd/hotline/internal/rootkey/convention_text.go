@@ -7,15 +7,14 @@ import (
 	"path/filepath"
 	"strings"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
 )
 
-// findAmendment returns c as an amendment, or nil if its predecessor is neither among the documents
-// in before nor near one of the files. c names its predecessor by hash, so any place will do.
-func findAmendment(c *hotline.Convention, signers []keys.ID, before []string, files ...string) *ceremony.Amendment {
+// findEarlierVersions returns documents with the predecessor of c, from before or from near one of
+// the files, or else none. c names its predecessor by hash, so any place will do.
+func findEarlierVersions(c *hotline.Convention, before []string, files ...string) *ceremony.Documents {
 	places := [][]string{before}
 	for _, file := range files {
 		for _, below := range []string{".", "documents", "public"} {
@@ -32,13 +31,12 @@ func findAmendment(c *hotline.Convention, signers []keys.ID, before []string, fi
 		}
 	}
 	for _, paths := range places {
-		if found, err := ceremony.LoadChain(paths, hotline.ID{}); err == nil {
-			if a := ceremony.UnverifiedAmendment(found.Conventions, c, signers); a != nil {
-				return a
-			}
+		found, err := ceremony.LoadChain(paths, hotline.ID{})
+		if err == nil && ceremony.UnverifiedAmendment(found.Conventions, c, nil) != nil {
+			return found
 		}
 	}
-	return nil
+	return new(ceremony.Documents)
 }
 
 // writeChanges prints the heading of an amendment, and what it changes.

@@ -65,7 +65,8 @@ func newConventionShowCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
-		book, amendment := a.ReaderCodebook(), findAmendment(c, signers, *before, args[0])
+		book := a.ReaderCodebook()
+		amendment := ceremony.UnverifiedAmendment(findEarlierVersions(c, *before, args[0]).Conventions, c, signers)
 		if v.Articles = ceremony.Articles(book, c); amendment != nil {
 			v.Changes = amendment.Changes(book)
 		}
