@@ -124,6 +124,12 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 		os.RemoveAll("XA")); err != nil {
 		t.Fatal(err)
 	}
+	for _, pattern := range []string{"backups/XA-1/*/tile/*", "kit/XA-1/keys/*", "kit/public/*"} { // a Mac has carried them
+		files, _ := filepath.Glob(pattern)
+		for _, file := range files {
+			writeFile(t, filepath.Join(filepath.Dir(file), "._"+filepath.Base(file)), "\x00")
+		}
+	}
 	dated := fmt.Sprintf("as of %d-", time.Now().UTC().Year())
 	wantOutput(t, "restore --config kit/XA-1/hotlined.toml --from backups/XA-1", exitOK, dated, "suspended later",
 		"changed later", "sms=4711")

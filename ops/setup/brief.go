@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/strict"
 )
 
 var changeStart = lazy.Regexp(`(^|\s)[\w.-]+=`)
@@ -23,7 +24,7 @@ func splitChanges(line string) (answer string, changes []string) {
 }
 
 // proposeOfficersAndAskNodes settles the first officers and nodes with one question, or with two
-// for a party without nodes. It fills c.Given with the answers.
+// for a party without nodes. It fills Given with the answers.
 func (k *keyMaker) proposeOfficersAndAskNodes() error {
 	g := &k.Given
 	if len(g.Nodes) > 0 || g.Post != "" {
@@ -69,6 +70,39 @@ func (k *keyMaker) proposeOfficersAndAskNodes() error {
 			return nil
 		}})
 	return err
+}
+
+// proposePassphrases makes up a passphrase for each new officer, given as NAME=ROLES. It protects
+// the key on its way to the officer, who then chooses another. It is stored nowhere.
+func (k *keyMaker) proposePassphrases(officers []string) error {
+	proposed := map[string]string{}
+	var lines []string
+	for _, text := range officers {
+		name, _, _ := strings.Cut(text, "=")
+		name = strict.Party(name)
+		if made, _ := exists(k.pathInFolder(officerPublicKeyPath(name))); !made {
+			r := strings.ToLower(rand.Text()) // five bits a character, and neither 0 nor 1
+			proposed[name] = r[:4] + "-" + r[4:8] + "-" + r[8:12] + "-" + r[12:16]
+			lines = append(lines, name+"  "+proposed[name])
+		}
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	k.People.Tell("    Each officer needs a first passphrase, and changes it on the first day. Write each on its own sheet of "+
+		"paper, with the hyphens. They are shown only now.\n\n        %s\n", strings.Join(lines, "\n        "))
+	written, err := k.People.Agree("Have you written them down? With no, you type passphrases of your own")
+	if written {
+		k.firstPassphrases = proposed
+	}
+	return err
+}
+
+func (k *keyMaker) newOfficerPassphrase(name string) ([]byte, error) {
+	if proposed := k.firstPassphrases[name]; proposed != "" {
+		return []byte(proposed), nil
+	}
+	return k.askSecret("passphrase of officer "+name, true)
 }
 
 // askWithChanges asks a question whose answer may be followed by the settings with these keys. It

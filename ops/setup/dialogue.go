@@ -27,6 +27,12 @@ func (d *dialogue) asksBriefly() bool {
 	return ok && p.AtTerminal()
 }
 
+// asksNothing reports whether every question gets a yes unseen, as with --yes.
+func (d *dialogue) asksNothing() bool {
+	p, ok := d.People.(interface{ AgreesToAll() bool })
+	return ok && p.AgreesToAll()
+}
+
 // givenAnswerOrAsk returns the given answer, or asks.
 func (d *dialogue) givenAnswerOrAsk(given string, q Question) (string, error) {
 	if given == "" {

@@ -75,10 +75,10 @@ func TestLastWordsNameTheFolderThatIsStillNeeded(t *testing.T) {
 	a, b, _ := beginTwo(t)
 	run(t, b, from(a), false)
 	run(t, a, from(b), false)
-	if r := run(t, b, from(a), false); !strings.Contains(r.Next, filepath.Join(b, PublicDir)+" to XA") {
+	if r := run(t, b, from(a), false); !strings.Contains(r.Next, ".zip to XA") {
 		t.Errorf("XA lacks the directory of XB, but XB goes on with %q", r.Next)
 	}
-	if r := run(t, a, from(b), false); strings.Contains(r.Next, filepath.Join(a, PublicDir)) {
+	if r := run(t, a, from(b), false); strings.Contains(r.Next, ".zip") {
 		t.Errorf("XB has the directory of XA, but XA goes on with %q", r.Next)
 	}
 }

@@ -22,8 +22,10 @@ type folder struct {
 	party         hotline.Party
 	directoryFile *ceremony.Page
 	docs          *ceremony.Documents
+	notes         notes
 	away          map[string]bool // nodes and officers whose folders were moved off this machine
 	locked        bool            // this run holds the folder's lock
+	warnedOfStick bool
 }
 
 func newFolder(c *Ceremony) *folder { return &folder{dialogue: dialogue{options: (*options)(c)}} }

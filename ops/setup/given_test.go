@@ -16,7 +16,7 @@ func TestOptionsAreUsedOrRefused(t *testing.T) {
 		Officers: []string{"xa-o1=Operator, liaison,technician", "XA-R1=releaser,authority,auditor"},
 		Name:     "Early warning", Profile: "crisis", Suite: 3, Wake: []string{"ntfy"},
 		WakeSet: []string{"ntfy.url=https://ntfy.xa.test/", "XA-O1.ntfy=old", "xa-o1.language=fr-CH", "XA-R1.ntfy=none"}}
-	const next = "--from FOLDER --name 'Early warning' --profile crisis --suite 3 --no-start"
+	const next = "--from FILE --name 'Early warning' --profile crisis --suite 3 --no-start"
 	if r := run(t, a, first, false); !strings.HasSuffix(r.Next, next) {
 		t.Errorf("the next command lacks options: %s", r.Next)
 	}

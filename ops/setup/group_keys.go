@@ -8,11 +8,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/strict"
 )
 
 // groupPassphrase returns the passphrase of the group's keys, generating a random one on first use.
@@ -22,13 +24,33 @@ func (f *folder) groupPassphrase() ([]byte, error) {
 	if there, err := exists(path); err != nil {
 		return nil, err
 	} else if there {
-		return keys.Passphrase("file:"+path, nil)
+		return f.readGroupPassphrase(path)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
 	pass := []byte(rand.Text())
 	return pass, keys.Create(path, append(bytes.Clone(pass), '\n'), 0o600)
+}
+
+// readGroupPassphrase also reads a file whose permissions a stick has lost. Refusing it would
+// protect nothing, and would stop a job such as the removal of a stolen key.
+func (f *folder) readGroupPassphrase(path string) ([]byte, error) {
+	if runtime.GOOS == "windows" || !isOpenToOthers(path) {
+		return keys.Passphrase("file:"+path, nil)
+	}
+	_ = os.Chmod(path, 0o600) // a stick with FAT refuses or ignores this
+	if !f.warnedOfStick {
+		f.People.Tell("    WARNING: other users of this machine could read the secrets in %s, as on a stick with FAT or "+
+			"exFAT. If there are any, copy the folder to an encrypted disk, and run hotline key rotate.", f.Dir)
+		f.warnedOfStick = true
+	}
+	data, err := ceremony.ReadFile(path, keys.MaxFile)
+	if err != nil {
+		return nil, err
+	}
+	text, err := strict.Text(data)
+	return bytes.TrimRight(text, "\r\n"), err
 }
 
 // currentKeysDir returns the folder that holds the group keys which party.toml names, and which the

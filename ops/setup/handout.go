@@ -237,6 +237,9 @@ func (h *handout) writeOfficerHome(publicKeyPath string) error {
 	if err := h.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
 		return err
 	}
+	if err := h.copyNumbers(dir); err != nil {
+		return err
+	}
 	held, err := homeHasKey(dir)
 	if err != nil {
 		return err

@@ -25,6 +25,8 @@ import (
 type keyMaker struct {
 	*folder
 	signer *signer
+	// the passphrases that setup has made up for new officers, by name
+	firstPassphrases map[string]string
 }
 
 // makeRootAndGroupKeys makes the root key and the keys of the group.
@@ -299,9 +301,14 @@ func roleNameFromPath(public string) string {
 }
 
 // defaultOfficers returns the default staff: the fewest officers who can do everything, given that
-// an alert needs two.
+// an alert needs two. At a terminal both can acknowledge, because the ladder wakes both. Scripts
+// keep the roles that they have always got.
 func (k *keyMaker) defaultOfficers() (namesAndRoles string) {
-	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=releaser,authority,auditor", k.party)
+	second := "releaser,authority,auditor"
+	if k.asksBriefly() {
+		second = "releaser,liaison,authority,auditor"
+	}
+	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=%[2]s", k.party, second)
 }
 
 const (
@@ -315,6 +322,11 @@ func (k *keyMaker) makeOfficers() (list []officerText, err error) {
 			Text: "Officers with their roles, parted by blanks (" + twoPeople + ")"})
 	if err != nil {
 		return nil, err
+	}
+	if k.asksBriefly() && k.Given.Source == "" {
+		if err := k.proposePassphrases(parseOfficerList(given)); err != nil {
+			return nil, err
+		}
 	}
 	for _, text := range parseOfficerList(given) {
 		name, duties, _ := strings.Cut(text, "=")
@@ -337,7 +349,7 @@ func (k *keyMaker) makeOfficerKey(dir, name string) error {
 	if there, err := exists(filepath.Join(dir, name+ceremony.PublicExt)); err != nil || there {
 		return err
 	}
-	pass, err := k.askSecret("passphrase of officer "+name, true)
+	pass, err := k.newOfficerPassphrase(name)
 	if err != nil {
 		return err
 	}

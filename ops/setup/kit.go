@@ -12,7 +12,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/setup/internal/parcel"
 )
 
 // kitDir is the subfolder with what a recovery from total loss needs besides a backup and the root
@@ -45,7 +47,7 @@ func (h *handout) writeKit() error {
 	kit := h.pathInFolder(kitDir)
 	err := copyChosen(h.Dir, kit, func(e fs.DirEntry) bool {
 		return strings.HasPrefix(e.Name(), "page-") && !e.IsDir() || slices.Contains([]string{PageFile, NetworksFile,
-			pagingFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir}, e.Name())
+			pagingFile, notesFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir}, e.Name())
 	})
 	if err := errors.Join(err, h.writeKitNodes(kit)); err != nil {
 		return fmt.Errorf("recovery kit: %w", err)
@@ -134,7 +136,7 @@ func (h *handout) kitKeyDirs() []string {
 }
 
 // copyChosen copies the chosen entries of a directory, with all that is below them. It leaves out
-// a draft of a convention, which would outlive its signing in the copy.
+// a draft of a convention and its early directories, which would outlive its signing in the copy.
 func copyChosen(from, to string, chosen func(fs.DirEntry) bool) error {
 	entries, err := os.ReadDir(from)
 	if err != nil {
@@ -149,14 +151,14 @@ func copyChosen(from, to string, chosen func(fs.DirEntry) bool) error {
 	}
 	for _, e := range entries {
 		source, target := filepath.Join(from, e.Name()), filepath.Join(to, e.Name())
-		if !chosen(e) {
+		if !chosen(e) || packed.IsLitter(e.Name()) {
 			continue
 		}
 		info, err := os.Stat(source)
 		switch {
 		case err != nil:
 		case info.IsDir():
-			err = copyChosen(source, target, func(e fs.DirEntry) bool { return e.Name() != DraftFile })
+			err = copyChosen(source, target, func(e fs.DirEntry) bool { return e.Name() != DraftFile && e.Name() != parcel.PendingDir })
 		case info.Mode().IsRegular():
 			var text []byte
 			if text, err = ceremony.ReadFile(source, maxCopied); err == nil {

@@ -2,8 +2,10 @@ package setup
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -14,19 +16,19 @@ import (
 // launch takes a party from its finished folders to working lines.
 type launch struct {
 	*folder
-	exchange *exchange
+	next           []Step // what people do after the run
+	desksSendLists bool   // next says that the first desk sends the party's lists
 }
+
+func (l *launch) advise(text, command string) { l.next = append(l.next, Step{text, command}) }
 
 // startSingleNode runs the node of a party with a single node, if its address belongs to this
 // machine. Other nodes are started by hand on their machines.
 func (l *launch) startSingleNode(ctx context.Context, r *Result) error {
 	if !slices.ContainsFunc(l.docs.Parties(), func(p hotline.Party) bool { return p != l.party }) {
-		return l.exchange.awaitingPartiesError("The directory of another party is not here yet.")
+		return waiting("The directory of another party is not here yet.")
 	}
 	l.printImportSteps()
-	if l.Given.NoStart {
-		return nil
-	}
 	for _, public := range l.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)
 		if err != nil {
@@ -36,14 +38,14 @@ func (l *launch) startSingleNode(ctx context.Context, r *Result) error {
 		if err != nil {
 			return err
 		}
-		if l.away[node.Name] || l.ourDirectory().Number > 1 && !l.isNodeAddedLater(node.Name) &&
+		if l.away[node.Name] || l.hasLaterDirectory() && !l.isNodeAddedLater(node.Name) &&
 			len(l.directoryFile.Nodes) > 1 {
 			continue
 		}
 		dir := l.pathInFolder(node.Name)
-		if len(l.directoryFile.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
-			l.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s",
-				dir, addr.Addr(), l.nodeStartCommandLine(node.Name))
+		if l.Given.NoStart || len(l.directoryFile.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
+			l.advise(fmt.Sprintf("Unless node %s has run before, copy %s to the disk of the machine at %s. "+
+				"It holds secret keys. Run there, once:", node.Name, dir, addr.Addr()), l.nodeStartCommandLine(node.Name))
 			continue
 		}
 		n := Node{Dir: dir, Program: l.Program, Tell: l.People.Tell}
@@ -64,7 +66,7 @@ func (l *launch) startSingleNode(ctx context.Context, r *Result) error {
 // printImportSteps prints how to import the new directory into the running group.
 func (l *launch) printImportSteps() {
 	d := l.ourDirectory()
-	if d.Number == 1 {
+	if !l.hasLaterDirectory() {
 		return
 	}
 	l.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n",
@@ -76,9 +78,26 @@ func (l *launch) printImportSteps() {
 
 // nodeStartCommandLine returns the command that starts a node on its machine for the first time.
 func (l *launch) nodeStartCommandLine(node string) string {
-	command := "hotline node start " + node
+	command := "sudo hotline node start " + node
 	if len(l.directoryFile.Nodes) > 1 && !l.isNodeAddedLater(node) {
 		command += " --new-group"
 	}
 	return command
+}
+
+// adviseFirstDesks says how a party whose nodes start elsewhere gets to its first TEST.
+func (l *launch) adviseFirstDesks() {
+	var homes []string
+	for _, o := range l.directoryFile.Officers {
+		if name := roleNameFromPath(o.Key); !l.away[name] {
+			homes = append(homes, l.pathInFolder(name))
+		}
+	}
+	if len(homes) > 0 {
+		l.desksSendLists = true
+		l.advise("When the nodes run, give each officer their folder ("+strings.Join(homes, ", ")+"), and keep no copy. "+
+			"Hand over its passphrase separately. The first desk offers to send your number, your networks and a TEST. "+
+			"Each officer runs:", "hotline console FOLDER")
+	}
+	l.advise("At a desk, check that nothing is missing:", "hotline ready")
 }

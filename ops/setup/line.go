@@ -17,32 +17,32 @@ import (
 func (l *launch) testLines(ctx context.Context, r *Result) error {
 	if l.directoryFile.Post != "" {
 		l.People.Tell("    %s has no nodes, and so no line.", l.party)
-		r.Next = "Carry the folders of the officers to their machine, side by side: together they release alerts. An envelope is opened there with:\n\n    hotline --home HOME envelope read FILE"
+		l.advise("Carry the folders of the officers to their machine, side by side: together they release alerts. An envelope is opened there with:",
+			"hotline --home HOME envelope read FILE")
 		return nil
 	}
 	if l.docs.Convention().IsAdviser(l.party) {
 		l.People.Tell("    %s is an adviser: its lines are not tested.", l.party)
-		r.Next = "When a party admits you to a case, an officer finds the admission with:\n\n    hotline --home HOME inbox"
+		l.advise("When a party admits you to a case, an officer finds the admission with:",
+			"hotline --home HOME inbox")
 		return nil
 	}
 	lines := announce.Lines(l.docs, l.party)
 	if missing := strings.Join(l.partiesWithoutDirectory(), ", "); missing != "" {
 		l.People.Tell("    No signed directory of %s is here yet, so no line to them is tested.", missing)
 		if len(lines) == 0 {
-			r.Next = fmt.Sprintf("Give the folder %s to %s. When they have run setup with it, fetch their public "+
-				"folders again, and go on with:\n\n    %s", l.pathInFolder(PublicDir), missing, l.exchange.commandToGoOn())
 			return nil
 		}
 	}
 	if len(lines) == 0 {
 		l.People.Tell("    No other party has nodes, and so there is no line.")
-		r.Next = "Statements travel as files. An officer writes those for another party with:\n\n    hotline --home HOME envelope write PARTY DIR"
+		l.advise("Statements travel as files. An officer writes those for another party with:",
+			"hotline --home HOME envelope write PARTY DIR")
 		return nil
 	}
 	if len(r.Started) == 0 {
 		l.People.Tell("    No node was started here.")
-		r.Next = fmt.Sprintf("When the nodes of %s run, any officer tests the line:\n\n    hotline --home HOME line %s --test",
-			l.party, lines[0])
+		l.adviseFirstDesks()
 		return nil
 	}
 	home, err := l.homeOf(hotline.Operator) // who may send a TEST, and begin a case
@@ -59,19 +59,22 @@ func (l *launch) testLines(ctx context.Context, r *Result) error {
 	}
 	defer s.Close()
 	for _, p := range lines {
+		command := fmt.Sprintf("hotline --home %s line %s --test", strict.Shell(home), p)
 		err := l.testLine(ctx, s, p, r)
 		if hotline.CodeOf(err) == hotline.CodeConvention { // we do not take part yet
 			l.People.Tell("    No line is tested: %s.", officer.Explain(err).Text)
-			r.Next = fmt.Sprintf("From that day on, test the line:\n\n    hotline --home %s line %s --test", home, p)
+			l.advise("From that day on, test the line:", command)
 			return nil
 		}
 		if err != nil {
 			r.Waits = officer.Explain(err).Text + "."
-			r.Next = fmt.Sprintf("When %s runs, test the line:\n\n    hotline --home %s line %s --test", p, home, p)
+			l.advise(fmt.Sprintf("When %s runs, test the line:", p), command)
 		}
 	}
 	if r.Waits == "" && len(r.Tested) > 0 {
-		r.Next = firstExercise(strict.Shell(home), r.Tested[0])
+		desk := "hotline --home " + strict.Shell(home)
+		l.advise("Open the desk in a browser, and try a warning there as an EXERCISE:", desk+" console")
+		l.advise("Or try one in this terminal:", desk+" warn --status EXERCISE --to "+r.Tested[0]+" --text 'This is an exercise.'")
 	}
 	return nil
 }
@@ -79,17 +82,6 @@ func (l *launch) testLines(ctx context.Context, r *Result) error {
 // partiesWithoutDirectory returns the other members whose signed directory has not arrived.
 func (l *launch) partiesWithoutDirectory() []string {
 	return memberCodes(announce.Awaited(l.docs, l.party))
-}
-
-// firstExercise tells a new party's operator how to begin.
-func firstExercise(home, to string) string {
-	return fmt.Sprintf(`Open the desk in a browser, and try a warning there as an EXERCISE:
-
-    hotline --home %s console
-
-Or try one in this terminal:
-
-    hotline --home %s warn --status EXERCISE --to %s --text 'This is an exercise.'`, home, home, to)
 }
 
 func (l *launch) testLine(ctx context.Context, s *officer.Session, p hotline.Party, r *Result) error {

@@ -18,14 +18,6 @@ import (
 // listsSentFile saves a later run from opening a liaison's key only to find the lists sent.
 const listsSentFile = "lists-sent"
 
-const sendListsLater = `
-
-Other parties need our telephone numbers and networks. When the lines work, a liaison sends them
-(INSTALL.md, Numbers and networks):
-
-    hotline --home HOME contacts send
-    hotline --home HOME networks send`
-
 // saveTelephone writes the party's file of numbers, unless the answer is empty or "none".
 func (l *launch) saveTelephone(number string) error {
 	if equalOrBothNone(number, "") {
@@ -105,7 +97,10 @@ func (l *launch) sendLists(ctx context.Context, r *Result) error {
 	home, _ := l.homeOf(hotline.Liaison) // a home that cannot be read is as good as absent
 	if !hasNumber || home == "" || r.Waits != "" || len(r.Tested) == 0 {
 		l.People.Tell("    Nothing is sent from here: that takes a number, working lines and a liaison's key.")
-		r.Next += sendListsLater
+		if !hasNumber || !l.desksSendLists {
+			l.advise("Other parties need our telephone numbers and networks. When the lines work, a liaison sends them "+
+				"(INSTALL.md, Numbers and networks):", "hotline --home HOME contacts send\nhotline --home HOME networks send")
+		}
 		return nil
 	}
 	return l.sendListsFrom(ctx, home)

@@ -347,11 +347,14 @@ func (j *officerJobs) officerFolderHandoverSteps(officerName string) []Step {
 		text += " The officer puts their own key into it as " + officerName + ceremony.KeyExt +
 			", or names its location in " + officer.SettingsFile + "."
 	}
+	if !j.cannotAnswerPages(officerName) {
+		text += " On the first day, the officer installs it with hotline console " + officerName + "."
+	}
 	verb := "status"
 	if j.hasOnlyReaderRole(officerName) {
 		verb = "events"
 	}
-	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + officerName + " " + verb}}
+	return []Step{{Text: text + " This tries it where it lies:", Command: "hotline --home " + officerName + " " + verb}}
 }
 
 // cannotAnswerPages reports whether an officer in j.directoryFile has only the roles of a

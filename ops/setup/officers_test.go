@@ -124,8 +124,8 @@ func TestSpareRootKey(t *testing.T) {
 // Promise: the public folder says which program its party uses, and the other party keeps that.
 func TestPublicFolderNamesTheProgram(t *testing.T) {
 	a, _ := setUp(t, false)
-	v, _, err := readBuildInfo(newFolder(staying(t, a, Answers{})).peerBuildInfoPath("XB"))
-	if err != nil || *v != (buildInfo{"XB", hotline.ThisBuild(), hotline.MaxSuite}) {
+	v, err := opened(t, a).peerProgram("XB")
+	if err != nil || v.Party != "XB" || v.Build != hotline.ThisBuild() || v.Suite != hotline.MaxSuite {
 		t.Errorf("%+v, %v", v, err)
 	}
 }

@@ -1,6 +1,8 @@
 package setup
 
 import (
+	"cmp"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 )
@@ -13,7 +15,7 @@ const listedDir = "listed"
 // machine or to an officer. It rebuilds them from the newest signed directory and points
 // f.directoryFile at the copies.
 func (f *folder) restorePublicFiles() error {
-	if err := f.loadDocuments(); err != nil {
+	if err := cmp.Or(f.loadDocuments(), f.loadNotes()); err != nil {
 		return err
 	}
 	f.away = map[string]bool{}
@@ -52,7 +54,7 @@ func (f *folder) rebuildPublicKeyFile(d *hotline.Directory, pathToUpdate *string
 func (f *folder) isNodeAddedLater(node string) bool {
 	newest := f.ourDirectory()
 	for _, d := range f.docs.Directories[f.party] {
-		if d.Generation == newest.Generation {
+		if d.Generation == newest.Generation && d.Number >= f.notes.FirstDirectory {
 			return d.Node(node) == nil
 		}
 	}

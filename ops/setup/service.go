@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/recovery"
@@ -145,7 +146,7 @@ func installNodeFolder(srcDir, destDir, dataDir string) error {
 			}
 			return os.MkdirAll(target, 0o700)
 		}
-		if slices.Contains(own, name) || name == ConfigFile {
+		if slices.Contains(own, name) || name == ConfigFile || packed.IsLitter(name) {
 			return nil
 		}
 		text, err := ceremony.ReadFile(path, maxCopied)

@@ -1,19 +1,11 @@
 package setup
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/setup/internal/parcel"
 )
 
 // Names of files and subfolders in a party's folder.
@@ -21,7 +13,7 @@ const (
 	PageFile       = "party.toml"
 	NetworksFile   = "networks.txt"
 	PublicDir      = "public"
-	DraftFile      = "convention.toml"
+	DraftFile      = parcel.DraftFile
 	ChecklistFile  = "checklist.txt"
 	keysDir        = "keys"
 	documentsDir   = "documents"
@@ -58,7 +50,7 @@ type Answers struct {
 	Post     string
 	Networks []string // the party's networks, in CIDR notation
 	Officers []string // the officers, each as NAME=ROLE,ROLE
-	From     []string // public folders of other parties
+	From     []string // what other parties have sent: files, ZIP archives or folders
 	Name     string   // name of the convention, if a new one is made
 	Profile  string   // profile of the convention, if a new one is made
 	Advisers []string // members that only advise, if a new convention is made
@@ -78,6 +70,9 @@ type Answers struct {
 	Telephone string // the number at which other parties reach the duty desk
 	// KeepGeneration makes UpdateFolder drop the directories of a generation that never began.
 	KeepGeneration bool
+
+	Admit     []string // parties for which to draft an amendment; From brings their keys
+	ValidFrom string   // their first day; defaults to 14 days from now
 }
 
 // Ceremony is the setup of one party.
@@ -102,20 +97,7 @@ type tools struct {
 func newTools(c *Ceremony) tools {
 	f := newFolder(c)
 	s, p := &signer{folder: f}, &paging{f}
-	return tools{folder: f, signer: s, maker: &keyMaker{f, s}, paging: p, handout: &handout{folder: f, paging: p}}
-}
-
-// wizard leads through the steps of hotline setup.
-type wizard struct {
-	tools
-	exchange *exchange
-	launch   *launch
-}
-
-func newWizard(c *Ceremony) *wizard {
-	t := newTools(c)
-	x := &exchange{folder: t.folder, signer: t.signer}
-	return &wizard{tools: t, exchange: x, launch: &launch{t.folder, x}}
+	return tools{folder: f, signer: s, maker: &keyMaker{folder: f, signer: s}, paging: p, handout: &handout{folder: f, paging: p}}
 }
 
 // Result is the state of a party after a run.
@@ -128,14 +110,6 @@ type Result struct {
 	Tested  []string `json:"tested"`         // parties that gave a receipt for a test
 }
 
-// waiting is the error that ends a run early because other people must act first.
-type waiting struct{ reason, next string }
-
-func (w waiting) Error() string { return w.reason }
-
-const welcome = `This sets up a party, in steps. Two people do it together: one types, the other reads along and compares.
-You may leave at any question with Ctrl-C. The same command goes on from there. An empty line takes the answer in brackets.`
-
 // Run does every step that can be done now. A step that needs other people ends the run without an
 // error.
 func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
@@ -144,108 +118,5 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		w.passphrases = map[string][]byte{}
 		defer w.forgetSecrets()
 	}
-	return w.runSteps(ctx)
-}
-
-func (w *wizard) runSteps(ctx context.Context) (*Result, error) {
-	r := &Result{Started: []string{}, Tested: []string{}}
-	if there, err := exists(w.Dir); err == nil && !there {
-		w.People.Tell("%s", welcome)
-	}
-	if len(w.Given.Nodes) > 0 && !equalOrBothNone(w.Given.Post, "") {
-		return r, errors.New("--post is for a party without nodes: leave out --post or --node")
-	}
-	if w.Dir == "" {
-		var err error
-		if w.Given.Party, err = w.givenAnswerOrAsk(w.Given.Party, partyQuestion); err != nil {
-			return r, err
-		}
-		w.Dir = strict.Party(w.Given.Party)
-	}
-	if there, err := exists(w.Dir); err == nil && !there {
-		if err := w.checkNotInsideAParty(); err != nil {
-			return r, err
-		}
-		if err := os.MkdirAll(w.Dir, 0o700); err != nil { // only a folder that exists can be locked
-			return r, err
-		}
-		defer os.Remove(w.Dir) // succeeds only if the run has written nothing
-	}
-	unlock, err := w.lock()
-	if err != nil {
-		return r, err
-	}
-	defer unlock()
-	if party := w.maker.partyAwaitingKeyBackup(); party != "" {
-		r.Party, r.Next = string(party), "Return each copy of the root key to its safe."
-		return r, w.maker.ensureRootKeyBackup()
-	}
-	steps := []struct {
-		title string
-		do    func() error
-	}{
-		{"Keys of the party", w.maker.makeRootAndGroupKeys},
-		{"Officers and nodes", func() error {
-			if err := w.maker.makeOfficersAndNodes(); err != nil {
-				return err
-			}
-			return w.launch.saveTelephone(w.Given.Telephone)
-		}},
-		{"Other parties", w.exchange.importPeerPublicFolders},
-		{"Convention", func() error {
-			err := w.exchange.agreeOnConvention()
-			if errors.As(err, new(waiting)) {
-				return cmp.Or(w.paging.savePagingFlags(), err)
-			}
-			return err
-		}},
-		{"Directory", w.signer.signDirectory},
-		{"Waking people", func() error {
-			if err := w.paging.planPaging(); err != nil || len(w.directoryFile.Nodes) > 0 {
-				return err
-			}
-			return w.handout.askEnvelopeDestinations()
-		}},
-		{"Folders of nodes and officers", w.handout.writeFolders},
-		{"Checklist", w.handout.writeChecklist},
-		{"Start", func() error { return w.launch.startSingleNode(ctx, r) }},
-		{"Line test", func() error { return w.launch.testLines(ctx, r) }},
-		{"Numbers and networks", func() error { return w.launch.sendLists(ctx, r) }},
-	}
-	for i, step := range steps {
-		w.People.Tell("\n%d/%d %s", i+1, len(steps), step.title)
-		err := step.do()
-		r.Party = string(w.party)
-		if wait, ok := errors.AsType[waiting](err); ok {
-			r.Waits, r.Next = wait.reason, wait.next
-			return r, nil
-		}
-		if err != nil {
-			return r, err
-		}
-	}
-	joining, err := w.exchange.stepsToJoin()
-	r.Next = joining + w.exchange.stepsToHandOver(r.Tested) + r.Next
-	return r, err
-}
-
-// checkNotInsideAParty stops people who mean to go on with a party, but run setup inside its
-// folder, from making a second root key. A script is only warned, because it may rely on such a
-// folder.
-func (w *wizard) checkNotInsideAParty() error {
-	dir, err := filepath.Abs(w.Dir)
-	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		root, noKey := ceremony.LoadPublicKey(filepath.Join(dir, "root"+ceremony.PublicExt), keys.PurposeRoot)
-		if public, _ := exists(filepath.Join(dir, PublicDir)); noKey != nil || !public {
-			continue
-		}
-		fault := fmt.Sprintf("%s would be a new party inside the folder of %s", w.Dir, root.Name)
-		next := "to go on with " + root.Name + ", run hotline setup " + strict.Shell(dir)
-		if w.asksBriefly() {
-			return officer.Refuse(hotline.CodeDuplicate, next+"; a new party needs a folder outside it", "%s", fault)
-		}
-		w.People.Tell("    WARNING: %s: %s", fault, next)
-		break
-	}
-	return err
+	return w.run(ctx)
 }

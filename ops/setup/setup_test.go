@@ -83,11 +83,11 @@ func setUp(t *testing.T, leaves bool) (a, b string) {
 	a, b = filepath.Join(dir, "XA"), filepath.Join(dir, "XB")
 	publicA, publicB := []string{filepath.Join(a, PublicDir)}, []string{filepath.Join(b, PublicDir)}
 	r := run(t, a, Answers{Party: "xa", Nodes: []string{"192.0.2.1"}, Networks: []string{"198.51.100.0/24"}}, leaves)
-	if r.Waits == "" || !strings.Contains(r.Next, "\n    hotline setup '"+a+"' --from FOLDER") {
+	if r.Waits == "" || !strings.Contains(r.Next, "\n    hotline setup '"+a+"' --from FILE") {
 		t.Errorf("one party alone waits for %q, and goes on with %q", r.Waits, r.Next)
 	}
 	run(t, b, Answers{Party: "XB", Nodes: []string{"192.0.2.2:4000", "192.0.2.3:4000", "192.0.2.4:4000"}, From: publicA}, leaves)
-	if r := run(t, a, Answers{From: publicB}, leaves); !strings.Contains(r.Next, "--from FOLDER") {
+	if r := run(t, a, Answers{From: publicB}, leaves); !strings.Contains(r.Next, "--from FILE") {
 		t.Errorf("before XB has signed its directory, XA goes on with %q", r.Next)
 	}
 	for _, r := range []*Result{run(t, b, Answers{From: publicA}, leaves), run(t, a, Answers{From: publicB}, leaves)} {
@@ -139,11 +139,15 @@ func TestEachStepCanBeLeftAndTakenUp(t *testing.T) {
 // lists, and is not ready until then. A second number is not silently dropped.
 func TestSetupPreparesTheLists(t *testing.T) {
 	a, _ := setUp(t, false)
-	if r := run(t, a, Answers{Telephone: "+00 0 0100"}, false); !strings.Contains(r.Next, "contacts send") {
+	if r := run(t, a, Answers{Telephone: "+00 0 0100"}, false); !strings.Contains(r.Next, "hotline console FOLDER") {
 		t.Errorf("setup goes on with %q", r.Next)
 	}
 	if points, err := card.OwnPoints(filepath.Join(a, "XA-O1"), "XA"); err != nil || points[0].Number != "+00 0 0100" {
 		t.Errorf("%v, %v", points, err)
+	}
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-L2=liaison", "") })
+	if points, err := card.OwnPoints(filepath.Join(a, "XA-L2"), "XA"); err != nil || len(points) != 1 {
+		t.Errorf("a later officer has the numbers %v, %v", points, err)
 	}
 	if cfg, err := config.Load(filepath.Join(a, "XA-1", ConfigFile)); err != nil || len(cfg.MustSend) != 2 {
 		t.Errorf("%+v, %v", cfg, err)

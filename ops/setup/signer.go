@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -49,6 +50,11 @@ func (s *signer) openRootKey() (keys.Signer, error) {
 // signed one.
 func (s *signer) signDirectory() error {
 	held := s.ourDirectory()
+	if s.notes.SignedEarly {
+		if err := s.catchUpWithEdits(held); err != nil {
+			return err
+		}
+	}
 	if held != nil && held.Number == s.directoryFile.Number {
 		if err := s.rejectEditWithOldNumber(held); err != nil {
 			return err
@@ -65,6 +71,32 @@ func (s *signer) signDirectory() error {
 	}
 	s.People.Tell("    directory %d of %s is signed", s.ourDirectory().Number, s.party)
 	return s.markKeysUsed()
+}
+
+// catchUpWithEdits raises the number in party.toml if people have changed that file since they
+// signed an early directory. No node has run yet, so the nodes will begin with that number.
+func (s *signer) catchUpWithEdits(early *hotline.SignedDirectory) error {
+	if early != nil && early.Number == s.directoryFile.Number {
+		wanted, err := s.draftDirectory(early.Issued)
+		if err != nil {
+			return err
+		}
+		a, errA := hotline.Marshal(wanted)
+		b, errB := hotline.Marshal(&early.Directory)
+		if err := cmp.Or(errA, errB); err != nil {
+			return err
+		}
+		if !bytes.Equal(a, b) {
+			s.People.Tell("    %s has changed since directory %d was signed.", s.pathInFolder(PageFile), early.Number)
+			s.directoryFile.Number++
+			if err := s.backUpAndWritePartyFile(); err != nil {
+				return err
+			}
+		}
+	}
+	s.notes.SignedEarly = false
+	s.notes.FirstDirectory = s.directoryFile.Number
+	return s.saveNotes()
 }
 
 // draftDirectory returns the directory that s.directoryFile describes at a time.
@@ -89,12 +121,25 @@ func (s *signer) applyNewAddresses(d *hotline.Directory) {
 
 // confirmAndSign drafts the directory of s.directoryFile, shows what it changes, and signs it.
 func (s *signer) confirmAndSign() (*hotline.SignedDirectory, error) {
+	d, err := s.previewDirectory(s.docs)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.requireConsent(fmt.Sprintf("These are the keys of directory %d. Does %s sign it?", d.Number,
+		s.party)); err != nil {
+		return nil, err
+	}
+	return s.sign(d, s.docs)
+}
+
+// previewDirectory drafts the next directory, and shows what it would change in docs.
+func (s *signer) previewDirectory(docs *ceremony.Documents) (*hotline.Directory, error) {
 	held := s.ourDirectory()
 	d, err := s.draftDirectory(s.currentTime())
 	if err != nil {
 		return nil, err
 	}
-	preview := s.docs.Preview(d, s.currentTime())
+	preview := docs.Preview(d, s.currentTime())
 	s.People.Tell("    Directory %d of %s. This machine's clock says %s.\n%s", d.Number, s.party,
 		formatTime(s.currentTime()), preview)
 	if err := preview.Err(); err != nil && !s.Given.LockOut {
@@ -109,21 +154,21 @@ func (s *signer) confirmAndSign() (*hotline.SignedDirectory, error) {
 			s.People.Tell("    %s\n        %s", k.Place, fingerprintOnOneLine(k.Key))
 		}
 	}
-	for _, holder := range ceremony.ReturningKeys(s.docs.Of(s.party), d) {
+	for _, holder := range ceremony.ReturningKeys(docs.Of(s.party), d) {
 		s.People.Tell("    WARNING: this brings back a key that was taken out of use: %s.", holder)
 	}
 	if fault := ceremony.Warning(d); fault != "" {
 		s.People.Tell("    WARNING: %s.", fault)
 	}
-	if err := s.requireConsent(fmt.Sprintf("These are the keys of directory %d. Does %s sign it?", d.Number,
-		s.party)); err != nil {
-		return nil, err
-	}
+	return d, nil
+}
+
+func (s *signer) sign(d *hotline.Directory, docs *ceremony.Documents) (*hotline.SignedDirectory, error) {
 	root, err := s.openRootKey()
 	if err != nil {
 		return nil, err
 	}
-	signed, err := ceremony.SignDirectory(d, s.docs, root)
+	signed, err := ceremony.SignDirectory(d, docs, root)
 	if r, ok := errors.AsType[*hotline.Refusal](err); ok && r.Code == hotline.CodeExtraAuthor {
 		return nil, officer.Refuse(r.Code, "name the right key with --root-key", "%s: %s", s.rootKeyPath(), r.Text)
 	}

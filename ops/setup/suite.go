@@ -23,7 +23,7 @@ func (x *exchange) chooseProtocolSuite(otherPartyRoots []*ceremony.PublicKey) ui
 	common := uint64(hotline.MaxSuite)
 	var limits []string
 	for _, other := range otherPartyRoots {
-		v, _, err := readBuildInfo(x.peerBuildInfoPath(other.Name))
+		v, err := x.peerProgram(hotline.Party(other.Name))
 		switch {
 		case err != nil:
 			common = min(common, unstatedSuite)

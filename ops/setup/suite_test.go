@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"example.org/hotline/ops/setup/internal/parcel"
 )
 
 // Promise: a new convention gets the newest suite that all parties speak, and setup says why it is
@@ -12,7 +14,7 @@ import (
 func TestNewConventionHasTheNewestCommonSuite(t *testing.T) {
 	other := filepath.Join(t.TempDir(), "XA")
 	run(t, other, Answers{Party: "XA", Nodes: []string{"192.0.2.1"}}, false)
-	file := filepath.Join(other, PublicDir, versionFile)
+	file := filepath.Join(other, PublicDir, parcel.ProgramFile)
 	for _, c := range []struct {
 		name, version string
 		given         Answers
@@ -31,7 +33,7 @@ func TestNewConventionHasTheNewestCommonSuite(t *testing.T) {
 			if c.version == "none" {
 				os.Remove(file)
 			} else if c.version != "" {
-				writeFiles(t, filepath.Dir(file), map[string]string{versionFile: c.version})
+				writeFiles(t, filepath.Dir(file), map[string]string{parcel.ProgramFile: c.version})
 			}
 			given := c.given
 			given.Party, given.From, given.NoStart = "XB", []string{other}, true

@@ -258,7 +258,7 @@ func (l *scenario) installParties() {
 		l.failOnError(err)
 		l.writeFile(filepath.Join(nodeFolder(node), "page-secret"), l.pager.secret+"\n")
 		l.writeFile(nodeConfigPath(node), string(settings)+fmt.Sprintf(addedSettings, l.pager.url))
-		l.runbookCommand(node, "hotline node start XA-1 --new-group", "XA-1", nodeFolder(node)).expectSuccess()
+		l.runbookCommand(node, "sudo hotline node start XA-1 --new-group", "XA-1", nodeFolder(node)).expectSuccess()
 	}
 	l.awaitLeaderAndVoters()
 	l.awaitFinding("XA-1", "no-lists", "telephone numbers")

@@ -28,7 +28,7 @@ import (
 type Partner struct {
 	// Dir is an existing folder in which the partner creates its keys, configuration and data.
 	Dir string
-	// Public is the folder with the new party's public keys, which hotline setup says to hand over.
+	// Public is the folder with the new party's public keys.
 	Public string
 	// Tell receives the progress messages for the people who practise.
 	Tell func(format string, args ...any)
@@ -68,7 +68,7 @@ func (p *Partner) choosePartyCode() (string, error) {
 		return "", err
 	}
 	if len(files) == 0 {
-		return "", fmt.Errorf("%s holds no root key of a party: name the folder that hotline setup has told you to hand over",
+		return "", fmt.Errorf("%s holds no root key of a party: name the folder public in your party's folder",
 			p.Public)
 	}
 	if files[0] == "XZ"+ceremony.PublicExt {
@@ -89,12 +89,12 @@ func (p *Partner) completeSetup(ctx context.Context, party setup.Ceremony) error
 			return err
 		}
 		if r.Waits == "" {
-			p.Tell("%s is ready. Go on once more with the same command.", r.Party)
+			p.Tell("%s is ready, and starts its node.", r.Party)
 			return nil
 		}
 		if !told {
-			p.Tell("%s is your partner for practice. Its root key, to compare: %s\nGo on in your terminal with:\n\n    hotline setup %s --from %s\n", r.Party,
-				p.rootKeyFingerprint(&party), strict.Shell(filepath.Dir(p.Public)),
+			p.Tell("%s is your partner for practice. It reads out the hash of its draft:\n\n    %s\n\nGo on in your terminal with:\n\n    hotline setup %s --from %s\n", r.Party,
+				hashOfDraft(party.Dir), strict.Shell(filepath.Dir(p.Public)),
 				strict.Shell(filepath.Join(party.Dir, setup.PublicDir)))
 		}
 		if !sleep.For(ctx, partnerPause) {
@@ -103,12 +103,18 @@ func (p *Partner) completeSetup(ctx context.Context, party setup.Ceremony) error
 	}
 }
 
-func (p *Partner) rootKeyFingerprint(party *setup.Ceremony) string {
-	k, err := ceremony.LoadPublicKey(filepath.Join(party.Dir, "root"+ceremony.PublicExt), keys.PurposeRoot)
+// hashOfDraft returns the hash of a party's draft, or why there is none.
+func hashOfDraft(partyDir string) string {
+	text, err := os.ReadFile(filepath.Join(partyDir, setup.PublicDir, setup.DraftFile))
 	if err != nil {
 		return err.Error()
 	}
-	return k.Fingerprint()
+	d, err := ceremony.ParseConventionDraft(text)
+	if err != nil {
+		return err.Error()
+	}
+	hash, _ := d.Hash() // a valid draft has one
+	return hash.String()
 }
 
 // runNode runs the node and the officer of the partner.
@@ -186,4 +192,5 @@ type autoPrompter struct{}
 func (autoPrompter) Answer(q setup.Question) (string, error) { return q.Usual, nil }
 func (autoPrompter) Agree(string) (bool, error)              { return true, nil }
 func (autoPrompter) Secret(string, bool) ([]byte, error)     { return []byte(network.Passphrase), nil }
+func (autoPrompter) AgreesToAll() bool                       { return true }
 func (autoPrompter) Tell(string, ...any)                     {}

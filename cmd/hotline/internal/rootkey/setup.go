@@ -22,14 +22,14 @@ convention with other parties, the signed directory, how people are woken, the s
 start of a node with a test page to each officer, a test of the line, and the sending of your telephone number and networks.
 
 DIR is the folder of the party, by default named like its code. It holds the whole state: leave at any question, and run the same command again to go on. The root key is
-made there, so begin on a machine without a network. DIR/public holds no secret: it is all that other parties need, and their public
-folder comes in with --from.
+made there, so begin on a machine without a network. Each run ends with the file to send, and the next command.
 
-Only one party drafts the convention: the one that first runs setup with --from. If two have drafted, setup says which draft to keep.
+All files go through one party, the drafter: the one that runs setup with the keys of the others. --from takes a ZIP file, a folder, or
+a folder of these. A party of a complete convention gives it the keys of a newcomer, and so drafts the amendment that admits it.
 
-For scripts, --yes asks nothing: it takes the flags, the usual answer of each question that has no flag, and says yes to every signature
-and fingerprint. Compare the fingerprints elsewhere then. At a terminal, setup proposes the officers and ntfy's topics. Answers that
-come through a pipe get a question for each.
+For scripts, --yes asks nothing: it takes the flags, the usual answer of each question that has no flag, and says yes to every signature.
+The checklist then says that no key was compared. At a terminal, setup proposes the officers, their first passphrases and ntfy's topics.
+Answers that come through a pipe get a question for each.
 
 --wake-set answers the questions that follow --wake. Its keys are SERVICE.url, .user, .from, .password, .secret and .ca (the last three
 name files); phone.server and phone.transport; mail.server, mail.to and mail.maildir; heartbeat.url and heartbeat.ca (files);
@@ -45,7 +45,7 @@ func newSetupCmd(a *cli.App) *cobra.Command {
 		Short: "Set up a party: keys, convention, directory, nodes, and a test of the line",
 		Long:  setupHelp,
 		Example: "  hotline setup\n" +
-			"  hotline setup XA --from /media/stick/public\n" +
+			"  hotline setup XA --from /media/stick/XB-keys.zip\n" +
 			"  hotline setup --yes --party XA --node 192.0.2.1:4870 --passphrase file:pass\n" +
 			"  hotline setup XA --wake ntfy --wake-set ntfy.url=https://ntfy.example.org --wake-set XA-O1.ntfy=TOPIC",
 		Args: cobra.MaximumNArgs(1),
@@ -58,7 +58,9 @@ func newSetupCmd(a *cli.App) *cobra.Command {
 	flags.StringVar(&given.Telephone, "telephone", "",
 		"number of the duty desk; setup sends it to the other parties, with the networks")
 	flags.StringArrayVar(&given.Officers, "officer", nil, "NAME=ROLE,ROLE: an officer with their roles (repeat)")
-	flags.StringArrayVar(&given.From, "from", nil, "public folder of another party (repeat)")
+	flags.StringArrayVar(&given.From, "from", nil, "file or folder that another party has sent (repeat)")
+	flags.StringArrayVar(&given.Admit, "admit", nil, "CODE: draft the amendment that admits this party (repeat)")
+	flags.StringVar(&given.ValidFrom, "valid-from", "", "first day of an admitted party; without it, in 14 days")
 	flags.StringVar(&given.Name, "name", "", "name of a new convention")
 	flags.StringVar(&given.Profile, "profile", "",
 		"deadlines of a new convention: crisis (minutes) or standard (hours)")
@@ -86,7 +88,8 @@ func newSetupCmd(a *cli.App) *cobra.Command {
 		}
 		ctx, stop := cli.InterruptibleContext(cmd)
 		defer stop()
-		s := setup.Ceremony{Given: given, People: &prompter{App: a, yes: yes}, Now: a.Clock, Cost: *cost}
+		people := &prompter{App: a, yes: yes}
+		s := setup.Ceremony{Given: given, People: people, Now: a.Clock, Cost: *cost}
 		if len(args) == 1 {
 			s.Dir = args[0]
 		}
@@ -95,11 +98,11 @@ func newSetupCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return a.PrintJSONOrText(result, func(w io.Writer) {
-			if result.Waits != "" {
-				fmt.Fprintf(w, "\n%s\n%s\n", result.Waits, result.Next)
-				return
+			text := cmp.Or(result.Waits, result.Party+" is set up.")
+			if result.Next != "" {
+				text += " Next:\n\n" + result.Next
 			}
-			fmt.Fprintf(w, "\n%s is set up. %s\n", result.Party, result.Next)
+			fmt.Fprintf(w, "\n%s\n", people.wrapToTerminal(text))
 		})
 	}
 	return cmd
@@ -128,6 +131,9 @@ type prompter struct {
 
 // AtTerminal reports whether people read the questions, so that the ceremony may ask fewer.
 func (p *prompter) AtTerminal() bool { return !p.yes && p.IsInteractive() }
+
+// AgreesToAll reports whether nobody sees the questions.
+func (p *prompter) AgreesToAll() bool { return p.yes }
 
 // Tell prints progress. With --json the standard output holds the result alone.
 func (p *prompter) Tell(format string, args ...any) {

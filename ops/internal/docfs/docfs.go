@@ -1,0 +1,95 @@
+// Package docfs opens the folders and ZIP archives in which people carry documents, within limits.
+// It reads an archive in memory, so no name in one ever becomes a path on the disk.
+package docfs
+
+import (
+	"archive/zip"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
+	"example.org/hotline/ops/chain"
+)
+
+// Limits on a folder or an archive.
+const (
+	MaxFiles    = 100_000  // files and folders
+	MaxDepth    = 16       // levels of folders
+	MaxUnpacked = 32 << 20 // bytes of all documents in one archive
+)
+
+// OpenZIP opens an archive, which errors call name.
+func OpenZIP(name string, r io.ReaderAt, size int64) (*zip.Reader, error) {
+	archive, err := packed.OpenZIP(r, size, MaxFiles)
+	if errors.Is(err, packed.ErrTooManyEntries) {
+		return nil, TooManyFiles(name)
+	} else if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	for _, f := range archive.File {
+		// Windows writes backslashes, and names in its local encoding. An fs.FS can open neither.
+		f.Name = hotline.Printable(strings.ReplaceAll(f.Name, `\`, "/"))
+	}
+	return archive, checkLimits(name, archive)
+}
+
+// TooManyFiles returns the error for a folder or archive with more than MaxFiles.
+func TooManyFiles(root string) error {
+	return hotline.Refuse(hotline.CodeTooLarge,
+		"%s holds more than %d files: name the directory with the documents", root, MaxFiles)
+}
+
+// checkLimits limits what an archive unpacks to. As a file system it gets an entry for each
+// folder in each name, and archive/zip refuses a file that is longer than declared.
+func checkLimits(name string, archive *zip.Reader) error {
+	var size uint64
+	folders := map[string]bool{}
+	for _, f := range archive.File {
+		file := f.Name
+		if strings.Count(file, "/") > MaxDepth {
+			return hotline.Refuse(hotline.CodeTooLarge,
+				"%s has folders more than %d levels deep: unpack it, and name the directory with the documents", name, MaxDepth)
+		}
+		for i := range len(file) {
+			if file[i] == '/' {
+				folders[file[:i]] = true
+			}
+		}
+		if len(folders) > MaxFiles {
+			return TooManyFiles(name)
+		}
+		if chain.IsDocument(path.Base(file)) {
+			size += min(f.UncompressedSize64, hotline.MaxDocument)
+		}
+		if size > MaxUnpacked {
+			return hotline.Refuse(hotline.CodeTooLarge,
+				"%s holds more than %d MiB of documents: unpack it, and name the directory", name, MaxUnpacked>>20)
+		}
+	}
+	return nil
+}
+
+// ReadFile reads a regular file of at most limit bytes.
+func ReadFile(in fs.FS, name string, limit int) ([]byte, error) {
+	// The file's type is checked before it is opened, because opening a pipe would block.
+	if info, err := fs.Stat(in, name); err != nil {
+		return nil, err
+	} else if !info.Mode().IsRegular() {
+		return nil, errors.New("not a regular file")
+	}
+	f, err := in.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
+	if len(data) > limit {
+		return nil, hotline.Refuse(hotline.CodeTooLarge, "larger than %d bytes", limit)
+	}
+	return data, err
+}

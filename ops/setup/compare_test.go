@@ -1,0 +1,265 @@
+package setup
+
+import (
+	"archive/zip"
+	"bytes"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/officer"
+)
+
+// yesPeople are a script with --yes.
+type yesPeople struct{ fakePeople }
+
+func (*yesPeople) AgreesToAll() bool { return true }
+
+func runWithYes(t *testing.T, dir string, given Answers) (*Result, error) {
+	given.NoStart = true
+	c := staying(t, dir, given)
+	c.People = &yesPeople{fakePeople{t: t}}
+	return c.Run(t.Context())
+}
+
+// impostor makes keys under a party's code, takes in files without comparing, and returns its
+// public folder.
+func impostor(t *testing.T, code string, from ...string) string {
+	dir := filepath.Join(t.TempDir(), code)
+	must(runWithYes(t, dir, Answers{Party: code, From: from}))
+	return filepath.Join(dir, PublicDir)
+}
+
+// twin returns a copy of a state's folder, with the same people.
+func (s *state) twin() *state {
+	other := *s
+	other.dir = s.t.TempDir()
+	if err := os.CopyFS(other.dir, os.DirFS(s.dir)); err != nil {
+		s.t.Fatal(err)
+	}
+	return &other
+}
+
+// Promise: a key that is changed in any mail is refused, or shows in what people compare. The true
+// mail then still works.
+func TestChangedKeysAreFound(t *testing.T) {
+	w, all := newWorld(t, 4)
+	a, b, c, d := all[0], all[1], all[2], all[3]
+	keysA, keysB, keysC, keysD := a.run(), b.run(), c.run(), d.run()
+	a.refuses(officer.CodeStopped, impostor(t, "XB"))
+	draft := a.run(keysB, keysC)
+
+	forged := impostor(t, "XA", keysB, keysC)
+	b.refuses(officer.CodeStopped, forged)
+	writeFiles(t, forged, map[string]string{"version.json": `{"party":"XB","suite":3}`})
+	b.refuses(officer.CodeStopped, filepath.Join(forged, DraftFile))
+	for _, from := range [][]string{
+		{keysA, filepath.Join(forged, DraftFile)},                               // the true key beside another
+		{filepath.Join(impostor(t, "XA", impostor(t, "XB"), keysC), DraftFile)}, // another key for the reader
+		{impostor(t, "XA", keysC)},                                              // no key for the reader
+	} {
+		b.hash = ""
+		b.refuses(hotline.CodeDocument, from...)
+		if b.hash != "" {
+			t.Errorf("XB could read out the hash of %v", from)
+		}
+	}
+
+	signed := b.run(draft)
+	files := unzip(must(os.ReadFile(signed)))
+	files["XB.pub"] = filesOf(os.DirFS(impostor(t, "XB")))["XB.pub"]
+	a.refuses(hotline.CodeDocument, w.saved(zipOf(files)))
+	falseB := impostor(t, "XB")
+	must(runWithYes(t, filepath.Dir(falseB), from(impostor(t, "XA", falseB))))
+	b.refuses(hotline.CodeConvention, falseB) // a complete convention that XB has not signed
+	w.deliver()
+	w.checkAgreed(1, all[:3])
+
+	falseD := impostor(t, "XD")
+	a.refuses(officer.CodeStopped, falseD)
+	careless := a.twin()
+	must(runWithYes(t, careless.dir, Answers{From: []string{falseD}, Admit: []string{"xd"}}))
+	b.refuses(officer.CodeStopped, careless.dir)
+	if !strings.Contains(b.screen, "as the root key of XD") {
+		t.Errorf("XB has not compared the newcomer's key:\n%s", b.screen)
+	}
+	d.refuses(hotline.CodeDocument, careless.dir)
+	w.mailKeys(a)
+	a.run(keysD)
+	w.deliver()
+	w.checkAgreed(2, all)
+}
+
+// Promise: a script, too, never signs a draft that names another key than the one beside it.
+func TestScriptRefusesAKeyThatItDidNotTake(t *testing.T) {
+	a, b, _ := beginTwo(t)
+	given := Answers{From: []string{a, filepath.Join(impostor(t, "XA", b), DraftFile)}}
+	if _, err := runWithYes(t, b, given); err == nil || officer.Explain(err).Code != string(hotline.CodeDocument) {
+		t.Errorf("got %v", err)
+	}
+}
+
+// Promise: a drafter who gives each party its own draft is found out in the call.
+func TestDrafterWithTwoDrafts(t *testing.T) {
+	w, all := newWorld(t, 3)
+	a, b, c := all[0], all[1], all[2]
+	a.run()
+	inbox, second := w.mailKeys(a, b, c), a.twin()
+	one, two := a.run(inbox), second.run(inbox)
+	b.refuses(hotline.CodeDocument, one, two)
+	b.run(one)
+	a.hash = second.hash // XA tells XC what XC expects
+	c.refuses(officer.CodeStopped, two)
+}
+
+// Promise: a late party gets into a new draft. Only people replace the draft that they have signed,
+// and neither a late mail nor its completion by others brings it back.
+func TestDraftIsReplacedForALateParty(t *testing.T) {
+	w, all := newWorld(t, 4)
+	a, b, c, d := all[0], all[1], all[2], all[3]
+	first := a.run(w.mailKeys(a, b, c))
+	completed := a.twin().run(b.run(first), c.twin().run(first))
+	w.post = nil
+	second := a.run(w.mailKeys(a, d))
+	if _, err := runWithYes(t, b.dir, from(second)); hotline.CodeOf(err) != hotline.CodeDocument {
+		t.Errorf("a script replaces a draft: %v", err)
+	}
+	for _, s := range []*state{b, c} { // XC gets the two drafts in the wrong order
+		s.run(second)
+		s.run(first)
+		s.refuses(hotline.CodeConvention, completed)
+	}
+	w.deliver()
+	w.checkAgreed(1, all)
+}
+
+// Promise: a drafter who still waits for keys signs nothing, and keeps the terms that it has edited.
+func TestUnsignedDraftGrows(t *testing.T) {
+	w, all := newWorld(t, 3)
+	a := all[0]
+	a.declines = "Does XA sign"
+	if err := a.try(all[1].run()); err == nil || len(w.post) > 0 {
+		t.Fatalf("got %v and %d mails", err, len(w.post))
+	}
+	public := filepath.Join(a.dir, PublicDir)
+	writeFiles(t, public, map[string]string{DraftFile: strings.Replace(filesOf(os.DirFS(public))[DraftFile], "Early warning", "Ours", 1)})
+	a.declines = ""
+	a.run(all[2].run())
+	w.deliver()
+	w.checkAgreed(1, all)
+	if name := opened(t, all[2].dir).docs.Convention().Name; name != "Ours" {
+		t.Errorf("the convention is called %q", name)
+	}
+}
+
+// Promise: if both states draft at their terminals, exactly one gives way.
+func TestRivalDraftsBecomeOne(t *testing.T) {
+	w, all := newWorld(t, 2)
+	a, b := all[0], all[1]
+	keysA, keysB := a.run(), b.run()
+	draftA, draftB := a.run(keysB), b.run(keysA)
+	w.post = nil
+	if errA, errB := a.try(draftB), b.try(draftA); (errA == nil) == (errB == nil) {
+		t.Fatalf("XA: %v; XB: %v", errA, errB)
+	}
+	w.deliver()
+	w.checkAgreed(1, all)
+}
+
+// Promise: --yes signs both documents in one run, and records that it compared nothing. If the
+// script then edits party.toml, the next directory follows, and its nodes found the group.
+func TestEditAfterAnEarlyDirectory(t *testing.T) {
+	a, b, _ := beginTwo(t)
+	must(runWithYes(t, a, from(b)))
+	early := filesOf(os.DirFS(a))["public/pending/directory-XA-1.cbor"]
+	changePage(t, a, "XA-1/keys/XA-1.pub", "XA-2/keys/XA-2.pub")
+	must(runWithYes(t, b, from(a)))
+	r := must(runWithYes(t, a, from(b)))
+	files := filesOf(os.DirFS(a))
+	if early == "" || files["public/directory-XA-1.cbor"] != early || opened(t, a).ourDirectory().Node("XA-2") == nil {
+		t.Errorf("XA has %v", slices.Sorted(maps.Keys(files)))
+	}
+	if must(config.Load(filepath.Join(a, "XA-2", ConfigFile))).Group.Join || !strings.Contains(r.Next, ".zip to XB.") {
+		t.Errorf("XA-2 waits for a group, or XB never learns of it:\n%s", r.Next)
+	}
+	if list := files[ChecklistFile]; !strings.Contains(list, "NOT COMPARED") || strings.Contains(list, "read to us") {
+		t.Errorf("checklist:\n%s", list)
+	}
+}
+
+// Promise: at a terminal both proposed officers can acknowledge, and the passphrases on the screen
+// open their keys, and are in no file. A script keeps its officers.
+func TestProposedOfficers(t *testing.T) {
+	_, all := newWorld(t, 1)
+	a := all[0]
+	a.run()
+	for dir, want := range map[string]bool{a.dir: true, filepath.Dir(impostor(t, "XB")): false} {
+		if roles := must(ceremony.LoadPage(filepath.Join(dir, PageFile))).Officers[1].Roles; slices.Contains(roles, "liaison") != want {
+			t.Errorf("%s: the second officer has %v", dir, roles)
+		}
+	}
+	for _, name := range []string{"XA-O1", "XA-R1"} {
+		pass := regexp.MustCompile(name + `  (\S+)`).FindStringSubmatch(a.screen)[1]
+		must(keys.Load(filepath.Join(a.dir, name, name+".key"), keys.PurposeOfficer, []byte(pass)))
+		for file, text := range filesOf(os.DirFS(a.dir)) {
+			if strings.Contains(text, pass) {
+				t.Errorf("%s holds the passphrase of %s", file, name)
+			}
+		}
+	}
+}
+
+// Promise: a party's folder still works after a Mac and a stick have had it.
+func TestFolderFromAMacsStick(t *testing.T) {
+	a, b := setUp(t, false)
+	for name := range filesOf(os.DirFS(a)) {
+		dir, file := filepath.Split(filepath.Join(a, name))
+		writeFiles(t, dir, map[string]string{"._" + file: "\x00\x05\x16\x07", ".DS_Store": "\x00"})
+		if err := os.Chmod(filepath.Join(a, name), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
+	run(t, a, from(b), false)
+	run(t, b, from(filepath.Dir(a)), false) // the whole stick, with XB's own folder on it
+	if opened(t, b).docs.Newest("XA") != 2 {
+		t.Error("XB lacks the new directory of XA")
+	}
+}
+
+// Promise: an archive with a path outside its folder, a link, or too much in it is refused.
+func TestHarmfulArchivesAreRefused(t *testing.T) {
+	w, all := newWorld(t, 2)
+	a := all[0]
+	a.run()
+	good := must(os.ReadFile(all[1].run()))
+	with := func(h zip.FileHeader) string {
+		var b bytes.Buffer
+		archive := zip.NewWriter(&b)
+		must(io.WriteString(must(archive.Create("XB.pub")), unzip(good)["XB.pub"]))
+		must(archive.CreateRaw(&h))
+		archive.Close()
+		return w.saved(b.Bytes())
+	}
+	for _, name := range []string{"../x", `a\..\..\x`, "/etc/x", `C:\x`} {
+		a.refuses(hotline.CodeMalformed, with(zip.FileHeader{Name: name}))
+	}
+	link := zip.FileHeader{Name: "x"}
+	link.SetMode(fs.ModeSymlink | 0o777)
+	a.refuses(hotline.CodeMalformed, with(link))
+	a.refuses(hotline.CodeTooLarge, with(zip.FileHeader{Name: "x", UncompressedSize64: 32 << 20}))
+	twice := zipOf(map[string]string{"a.zip": string(good)})
+	a.refuses(hotline.CodeTooLarge, w.saved(zipOf(map[string]string{"b.zip": string(twice)})))
+	a.refuses(hotline.CodeMalformed, t.TempDir())
+}

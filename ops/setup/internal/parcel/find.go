@@ -1,0 +1,265 @@
+package parcel
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/chain"
+	"example.org/hotline/ops/internal/docfs"
+)
+
+const (
+	maxRead = 256 << 20 // bytes that one Search reads
+	// maxNesting allows an archive of archives: mail programs save several attachments that way.
+	maxNesting = 2
+)
+
+// Search finds the parcels in whatever a mail or a stick has delivered.
+type Search struct {
+	// Skip reports whether to leave out a folder or file that lies below the searched one.
+	Skip func(fs.FileInfo) bool
+
+	Found   []*Parcel
+	Skipped []error // unreadable files that no parcel depends on
+
+	entries, bytes int
+}
+
+// place is a folder on the disk, or an archive.
+type place struct {
+	fs.FS
+	name    string
+	nesting int // the number of archives around its files
+}
+
+func (p place) pathOf(name string) string { return hotline.Printable(filepath.Join(p.name, name)) }
+
+// Folder reads dir as one parcel, without searching below it. The parcel may be empty.
+func (s *Search) Folder(dir string) (*Parcel, error) {
+	in := place{FS: os.DirFS(dir), name: dir}
+	names, err := s.list(in, ".")
+	if err != nil {
+		return nil, err
+	}
+	p, err := s.readParcel(in, ".", names)
+	s.keep(p)
+	return p, err
+}
+
+// All searches a folder, a ZIP archive, or a single file of a parcel.
+func (s *Search) All(name string) error {
+	info, err := os.Stat(name)
+	if err != nil {
+		return err
+	}
+	if info.IsDir() {
+		return s.walk(place{FS: os.DirFS(name), name: name}, ".")
+	}
+	dir, file := filepath.Dir(name), filepath.Base(name)
+	in := place{FS: os.DirFS(dir), name: dir}
+	data, err := s.readFile(in, file, docfs.MaxUnpacked)
+	if err != nil {
+		return fmt.Errorf("%s: %w", in.pathOf(file), err)
+	}
+	if isZIP(file) || bytes.HasPrefix(data, []byte("PK\x03\x04")) { // mail filters rename archives
+		return s.walkArchive(in, file)
+	}
+	p := &Parcel{Path: in.pathOf(file)}
+	err = s.addFile(p, in, file)
+	s.keep(p)
+	return err
+}
+
+func isZIP(name string) bool { return strings.EqualFold(path.Ext(name), ".zip") }
+
+func (s *Search) keep(p *Parcel) {
+	if !p.isEmpty() {
+		s.Found = append(s.Found, p)
+	}
+}
+
+func (s *Search) walk(in place, dir string) error {
+	names, err := s.list(in, dir)
+	if errors.Is(err, fs.ErrPermission) && dir != "." { // such as lost+found
+		s.Skipped = append(s.Skipped, err)
+		return nil
+	} else if err != nil {
+		return err
+	}
+	p, err := s.readParcel(in, dir, names)
+	if err != nil && (!p.isEmpty() || s.bytes > maxRead) {
+		return err
+	} else if err != nil { // such as a folder with a key of SSH
+		s.Skipped = append(s.Skipped, err)
+	}
+	s.keep(p)
+	for _, name := range names {
+		info, err := fs.Lstat(in.FS, name)
+		switch {
+		case err != nil, s.Skip != nil && s.Skip(info), info.Name() == PendingDir && !p.isEmpty():
+			continue
+		case info.IsDir():
+			err = s.walk(in, name)
+		case isZIP(name):
+			err = s.walkArchive(in, name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Search) walkArchive(in place, name string) error {
+	shown := in.pathOf(name)
+	if in.nesting == maxNesting {
+		return hotline.Refuse(hotline.CodeTooLarge, "%s is packed more than twice: unpack it first", shown)
+	}
+	data, err := s.readFile(in, name, docfs.MaxUnpacked)
+	if err != nil {
+		return fmt.Errorf("%s: %w: name only the files of the other parties", shown, err)
+	}
+	archive, err := docfs.OpenZIP(shown, bytes.NewReader(data), int64(len(data)))
+	if err == nil {
+		err = checkEntries(shown, archive)
+	}
+	if err != nil {
+		return fmt.Errorf("%w; if a party has sent this file, ask for it again", err)
+	}
+	return s.walk(place{archive, shown, in.nesting + 1}, ".")
+}
+
+// checkEntries refuses an archive that no honest sender makes. Nothing is unpacked to the disk
+// here, but somebody might do that later.
+func checkEntries(name string, archive *zip.Reader) error {
+	const encrypted = 1 // a bit of the flags
+	left := uint64(docfs.MaxUnpacked)
+	for _, f := range archive.File {
+		switch {
+		case !fs.ValidPath(path.Clean(f.Name)) || strings.Index(f.Name, ":") == 1:
+			return hotline.Refuse(hotline.CodeMalformed, "%s holds a path outside its folder: %.80s", name, f.Name)
+		case !f.Mode().IsRegular() && !f.Mode().IsDir():
+			return hotline.Refuse(hotline.CodeMalformed, "%s holds a link or a device: %.80s", name, f.Name)
+		case f.Flags&encrypted != 0:
+			return hotline.Refuse(hotline.CodeMalformed, "%s has a password, which setup cannot take", name)
+		case f.UncompressedSize64 > left:
+			return hotline.Refuse(hotline.CodeTooLarge, "%s unpacks to more than %d MiB", name, docfs.MaxUnpacked>>20)
+		}
+		left -= f.UncompressedSize64
+	}
+	return nil
+}
+
+// list returns the paths of what a folder holds, without hidden files.
+func (s *Search) list(in place, dir string) (names []string, err error) {
+	entries, err := fs.ReadDir(in.FS, dir)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", in.pathOf(dir), errors.Unwrap(err))
+	}
+	s.entries += len(entries)
+	if s.entries > docfs.MaxFiles {
+		return nil, docfs.TooManyFiles(in.pathOf("."))
+	}
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), ".") {
+			names = append(names, path.Join(dir, e.Name()))
+		}
+	}
+	return names, nil
+}
+
+// readParcel returns all that it can read of a folder's files, and the first fault.
+func (s *Search) readParcel(in place, dir string, names []string) (p *Parcel, fault error) {
+	p = &Parcel{Path: in.pathOf(dir)}
+	for _, name := range names {
+		fault = cmp.Or(fault, s.addFile(p, in, name))
+	}
+	early := new(Parcel)
+	names, _ = s.list(in, path.Join(dir, PendingDir)) // most parcels have no such folder
+	for _, name := range names {
+		fault = cmp.Or(fault, s.addFile(early, in, name))
+	}
+	p.Pending = early.Documents
+	return p, fault
+}
+
+// addFile adds a file to p if its name is that of a parcel's file.
+func (s *Search) addFile(p *Parcel, in place, name string) error {
+	var add func(data []byte) error
+	limit, needed := ceremony.MaxDraft, true
+	switch base := strings.ToLower(path.Base(name)); {
+	case base == ProgramFile:
+		add, limit, needed = p.setSender, MaxProgramFile, false
+	case path.Ext(base) == ceremony.PublicExt:
+		add, limit = p.addRoot, ceremony.MaxPublicFile
+	case path.Ext(base) == ".toml": // a draft may have any name
+		add, needed = p.addDraft, base == DraftFile
+	case chain.IsDocument(base):
+		add = func(data []byte) error { return p.addDocument(in.pathOf(name), data) }
+		limit = hotline.MaxDocument
+	default:
+		return nil
+	}
+	data, err := s.readFile(in, name, limit)
+	if err == nil {
+		err = add(data)
+	}
+	if err == nil || errors.Is(err, fs.ErrNotExist) { // the folder's owner may be at work in it
+		return nil
+	}
+	err = fmt.Errorf("%s: %w", in.pathOf(name), err)
+	if needed || s.bytes > maxRead {
+		return err
+	}
+	s.Skipped = append(s.Skipped, err)
+	return nil
+}
+
+func (s *Search) readFile(in place, name string, limit int) ([]byte, error) {
+	if s.bytes > maxRead {
+		return nil, hotline.Refuse(hotline.CodeTooLarge, "setup reads at most %d MiB at a time", maxRead>>20)
+	}
+	data, err := docfs.ReadFile(in.FS, name, limit)
+	s.bytes += len(data)
+	return data, err
+}
+
+func (p *Parcel) setSender(data []byte) (err error) {
+	p.Sender, err = ParseProgram(data)
+	return err
+}
+
+func (p *Parcel) addRoot(data []byte) error {
+	k, err := ceremony.ParsePublicKey(data)
+	if err == nil && k.Purpose == keys.PurposeRoot {
+		p.Roots = append(p.Roots, k)
+	}
+	return err
+}
+
+func (p *Parcel) addDraft(data []byte) error {
+	d, err := ParseDraft(data)
+	if err == nil {
+		p.Drafts = append(p.Drafts, d)
+	}
+	return err
+}
+
+func (p *Parcel) addDocument(name string, data []byte) error {
+	st, err := hotline.Parse(data)
+	if err == nil {
+		p.Documents = append(p.Documents, chain.File{Path: name, Statement: st})
+	}
+	return err
+}

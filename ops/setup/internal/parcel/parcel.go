@@ -1,0 +1,154 @@
+// Package parcel reads and writes what parties send each other while they found or join a
+// convention. A parcel is a party's public folder, or a ZIP archive with the same files:
+//
+//	XA.pub           root keys
+//	convention.toml  the draft, with its signatures so far
+//	*.cbor           signed documents
+//	pending/*.cbor   directories that count only once the draft has all signatures
+//	version.json     the sender and its program
+//
+// A parcel proves nothing about its sender. This package checks only that the files are well
+// formed, and that a draft's signatures fit it.
+package parcel
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"maps"
+	"path"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/chain"
+	"example.org/hotline/ops/strict"
+)
+
+// Names in a parcel.
+const (
+	DraftFile   = "convention.toml"
+	ProgramFile = "version.json"
+	PendingDir  = "pending"
+)
+
+// Parcel is the content of one public folder.
+type Parcel struct {
+	Path      string  // where it was found, fit for a terminal
+	Sender    Program // zero if the parcel does not say
+	Roots     []*ceremony.PublicKey
+	Drafts    []*ceremony.ConventionDraft
+	Documents []chain.File
+	Pending   []chain.File
+}
+
+func (p *Parcel) isEmpty() bool {
+	return p.Sender.Party == "" && len(p.Roots)+len(p.Drafts)+len(p.Documents) == 0
+}
+
+// Holds reports whether the parcel has this document, pending or not.
+func (p *Parcel) Holds(raw []byte) bool {
+	same := func(f chain.File) bool { return bytes.Equal(f.Statement.Raw, raw) }
+	return slices.ContainsFunc(p.Documents, same) || slices.ContainsFunc(p.Pending, same)
+}
+
+// MaxProgramFile limits ProgramFile, in bytes.
+const MaxProgramFile = 4 << 10
+
+// Program says which program a party used last. It is not signed, so it only shapes proposals and
+// advice. Later programs may add fields.
+type Program struct {
+	Party hotline.Party `json:"party"`
+	hotline.Build
+	Suite    uint64 `json:"suite"` // the newest suite that the program supports
+	ReadsZIP bool   `json:"reads_zip,omitempty"`
+}
+
+// ThisProgram describes the running program as that of party.
+func ThisProgram(party hotline.Party) Program {
+	return Program{Party: party, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, ReadsZIP: true}
+}
+
+// Encode returns the text of ProgramFile.
+func (p Program) Encode() ([]byte, error) {
+	text, err := json.MarshalIndent(p, "", "  ")
+	return append(text, '\n'), err
+}
+
+// ParseProgram reads the text of ProgramFile.
+func ParseProgram(data []byte) (Program, error) {
+	var p Program
+	text, err := strict.Text(data)
+	if err != nil || json.Unmarshal(text, &p) != nil || !p.Party.Valid() || p.Suite == 0 {
+		return Program{}, errors.New("it names no party and suite")
+	}
+	return p, nil
+}
+
+// ParseDraft reads a draft, and verifies the signatures that it has.
+func ParseDraft(text []byte) (*ceremony.ConventionDraft, error) {
+	d, err := ceremony.ParseConventionDraft(text)
+	if err != nil {
+		return nil, err
+	}
+	return d, d.Check()
+}
+
+// Outgoing is a parcel to send. It holds parsed values and no paths, so a secret that somebody has
+// put into the public folder cannot get into it.
+type Outgoing struct {
+	Sender             hotline.Party
+	Roots              []*ceremony.PublicKey
+	Draft              *ceremony.ConventionDraft // may be nil
+	Documents, Pending [][]byte
+}
+
+// ZIP packs the parcel. The same content gives the same bytes.
+func (o *Outgoing) ZIP() ([]byte, error) {
+	files, err := o.files()
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	archive := zip.NewWriter(&b)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		header := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+		w, err := archive.CreateHeader(header)
+		if err != nil {
+			return nil, err
+		}
+		if _, err := w.Write(files[name]); err != nil {
+			return nil, err
+		}
+	}
+	err = archive.Close()
+	return b.Bytes(), err
+}
+
+func (o *Outgoing) files() (files map[string][]byte, err error) {
+	texts := map[string]func() ([]byte, error){ProgramFile: ThisProgram(o.Sender).Encode}
+	for _, k := range o.Roots {
+		texts[k.Name+ceremony.PublicExt] = k.Encode
+	}
+	if o.Draft != nil {
+		texts[DraftFile] = o.Draft.Encode
+	}
+	files = map[string][]byte{}
+	for name, encode := range texts {
+		if files[name], err = encode(); err != nil {
+			return nil, err
+		}
+	}
+	for dir, list := range map[string][][]byte{".": o.Documents, PendingDir: o.Pending} {
+		for _, raw := range list {
+			name, err := ceremony.DocumentName(raw)
+			if err != nil {
+				return nil, err
+			}
+			files[path.Join(dir, name)] = raw
+		}
+	}
+	return files, nil
+}

@@ -1,0 +1,249 @@
+package setup
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/setup/internal/parcel"
+	"example.org/hotline/ops/strict"
+)
+
+// sendDir is the subfolder with the one file that the party has to send.
+const sendDir = "send"
+
+// stage is a step of the exchange. The file that a party sends is named after it.
+type stage string
+
+const (
+	stageKeys       stage = "keys"       // each party to the drafter
+	stageDraft      stage = "draft"      // the drafter to all who must sign
+	stageSigned     stage = "signed"     // each signer to the drafter
+	stageConvention stage = "convention" // the drafter to all
+)
+
+// progress is what a folder shows of the exchange. Its lists leave out our own party.
+type progress struct {
+	drafter  hotline.Party // empty if we collect the signatures ourselves
+	drafted  bool          // a draft is open
+	unsigned []hotline.Party
+
+	member           bool            // the newest signed version names us
+	unserved         []hotline.Party // members that may lack a document of this round
+	withoutDirectory []hotline.Party // new members whose directory we lack
+}
+
+// move is what a party does next. With stageKeys it does not know the other parties yet.
+type move struct {
+	stage         stage
+	sendTo, await []hotline.Party
+}
+
+// next returns the party's move. All files go through the drafter.
+func (p progress) next() move {
+	drafter := []hotline.Party{p.drafter}
+	switch {
+	case p.drafted && p.drafter == "":
+		return move{stageDraft, p.unsigned, p.unsigned}
+	case p.drafted:
+		return move{stageSigned, drafter, drafter}
+	case !p.member:
+		return move{stage: stageKeys}
+	case p.drafter == "":
+		return move{stageConvention, p.unserved, p.withoutDirectory}
+	}
+	m := move{stage: stageSigned}
+	if slices.Contains(p.unserved, p.drafter) {
+		m.sendTo = drafter
+	}
+	if len(p.withoutDirectory) > 0 {
+		m.await = drafter
+	}
+	return m
+}
+
+// progress reads the folder. tested lists the parties whose nodes have answered ours.
+func (x *exchange) progress(tested []string) progress {
+	p := progress{member: x.isMember(), drafted: x.draft != nil}
+	if drafter := x.notes.drafterOf(x.currentVersion()); drafter != x.party {
+		p.drafter = drafter
+	}
+	if p.drafted {
+		for _, s := range x.draft.Missing() {
+			if s.Party != x.party && !slices.Contains(p.unsigned, s.Party) {
+				p.unsigned = append(p.unsigned, s.Party)
+			}
+		}
+		return p
+	}
+	documents := x.documentsOfRound()
+	if documents == nil {
+		return p
+	}
+	digest := fmt.Sprintf("%x", sha256.Sum256(bytes.Join(documents, nil)))
+	for _, from := range x.parcels {
+		if from.Sender.Party != "" && !slices.ContainsFunc(documents, func(raw []byte) bool { return !from.Holds(raw) }) {
+			x.notes.Served[string(from.Sender.Party)] = digest
+		}
+	}
+	v := x.docs.Convention()
+	for _, m := range v.Parties {
+		// A working line shows only that its two ends know each other.
+		served := x.notes.Served[string(m.Party)] == digest || len(v.Parties) == 2 && v.Version == 1 && len(tested) > 0
+		if m.Party != x.party && !served {
+			p.unserved = append(p.unserved, m.Party)
+		}
+		if x.isNewMember(m.Party) && x.docs.Directory(m.Party) == nil {
+			p.withoutDirectory = append(p.withoutDirectory, m.Party)
+		}
+	}
+	return p
+}
+
+// currentVersion returns the version of the open draft, or else the newest signed one.
+func (x *exchange) currentVersion() uint64 {
+	if x.draft != nil {
+		return x.draft.Convention.Version
+	}
+	return uint64(len(x.docs.Conventions))
+}
+
+// isNewMember reports whether the newest version has admitted a member, or founded the convention.
+func (f *folder) isNewMember(p hotline.Party) bool {
+	n := len(f.docs.Conventions)
+	return n == 1 || f.docs.Conventions[n-2].Member(p) == nil
+}
+
+// documentsOfRound returns what every party must get: the newest version, and the directories of
+// its new members. It returns nil if we had no part in that version, or have since gone on to
+// other jobs.
+func (x *exchange) documentsOfRound() [][]byte {
+	v := x.docs.Convention()
+	if !x.isMember() || x.notes.Version != v.Version && !x.isNewMember(x.party) {
+		return nil
+	}
+	if st, err := hotline.Parse(x.ourDirectory().Raw); err == nil && st.Header.ConventionVersion == v.Version &&
+		x.hasLaterDirectory() {
+		return nil
+	}
+	list := [][]byte{v.Raw}
+	for _, d := range x.docs.AllDirectories() {
+		if x.isNewMember(d.Party) && v.Member(d.Party) != nil {
+			list = append(list, d.Raw)
+		}
+	}
+	return list
+}
+
+// nextSteps packs the file to send, and says where it goes and which command follows.
+func (x *exchange) nextSteps(tested []string) ([]Step, error) {
+	m := x.progress(tested).next()
+	file, isNew, err := x.pack(m.stage)
+	if err := cmp.Or(err, x.saveNotes()); err != nil {
+		return nil, err
+	}
+	goOn := "hotline setup " + strict.Shell(x.Dir) + " --from FILE" + x.flagsToRepeat()
+	if m.stage == stageKeys {
+		return x.firstSteps(file, goOn), nil
+	}
+	var steps []Step
+	if len(m.sendTo) > 0 {
+		// More signatures change the drafter's file, but nobody needs it again for that.
+		steps = x.stepsToSend(file, m.sendTo, x.signed || isNew && m.stage != stageDraft && x.draft == nil)
+	}
+	if m.stage == stageDraft {
+		steps = append(steps, Step{Text: "Before they sign, hold one call with all of them, on numbers that you had before. " +
+			"Each party reads out the draft's hash from its own screen. Yours is:", Command: inGroups(hashOf(x.draft))})
+	}
+	if len(m.await) > 0 {
+		text := "Wait for the next file of " + listParties(m.await) + ". "
+		if x.draft != nil && x.hasSigned(x.draft) && (x.notes.SignedEarly || x.ourDirectory() != nil) {
+			text += "You will not need the root key for it. "
+		}
+		return append(steps, Step{Text: text + "FILE can also be a folder with several files:", Command: goOn}), nil
+	}
+	return append(steps, x.stepsToImport(m)...), nil
+}
+
+func (x *exchange) firstSteps(file, goOn string) []Step {
+	return []Step{
+		{Text: "Only one party drafts the convention, or the amendment that admits you. Agree which party that is."},
+		{Text: "Send " + file + " to the drafter, unless that is you. It holds no secret. A drafter with Hotline 0.8 " +
+			"or older unpacks it first. When the drafter calls, read out your root key:", Command: x.roots[x.party].Fingerprint()},
+		{Text: "Wait for the drafter's file. If you are the drafter, wait for the files of all parties, and put them " +
+			"into one folder. Bring the root key, and name that file or folder:", Command: goOn}}
+}
+
+func (x *exchange) stepsToSend(file string, to []hotline.Party, isNew bool) []Step {
+	text := "Send " + file + " to " + listParties(to)
+	if !isNew {
+		text += ", unless you have done so"
+	}
+	steps := []Step{{Text: text + ". It holds no secret."}}
+	older := slices.DeleteFunc(slices.Clone(to), func(p hotline.Party) bool {
+		program, err := x.peerProgram(p)
+		return err != nil || program.ReadsZIP
+	})
+	if len(older) > 0 {
+		steps = append(steps, Step{Text: "Tell " + listParties(older) + " these extra steps for Hotline 0.8 or older: " +
+			"unpack the file into a new folder, name that folder with --from, and then send you their folder " + PublicDir +
+			". That program signs its directory only when the convention is complete, so it may need its root key once more."})
+	}
+	return steps
+}
+
+// stepsToImport says how a complete amendment reaches the running nodes.
+func (x *exchange) stepsToImport(m move) []Step {
+	documents, v := x.documentsOfRound(), x.docs.Convention()
+	if documents == nil || v.Version == 1 {
+		return nil
+	}
+	command := "hotline documents import"
+	for _, raw := range documents {
+		command += " " + documentName(raw)
+	}
+	text := "Carry these files from " + x.pathInFolder(PublicDir) + " to a technician's desk, and import them. " +
+		"The nodes pass them on to all parties:"
+	if m.stage != stageConvention || x.isNewMember(x.party) || !x.ourDirectory().KeepsLog() {
+		text = "One of the earlier parties with nodes, usually the drafter, must import it. Ask whether its technician has run:"
+	}
+	begins := fmt.Sprintf("Version %d is valid", v.Version)
+	if x.isNewMember(x.party) {
+		begins = fmt.Sprintf("By version %d, %s takes part", v.Version, x.party)
+	}
+	return []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command}}
+}
+
+// pack writes the party's file in place of the one before, and reports whether it has changed.
+func (x *exchange) pack(s stage) (path string, changed bool, err error) {
+	out := parcel.Outgoing{Sender: x.party, Roots: x.rootKeys(), Draft: x.draft, Documents: x.docs.Raw(),
+		Pending: x.earlyDirectories()}
+	data, err := out.ZIP()
+	if err != nil {
+		return "", false, err
+	}
+	name := fmt.Sprintf("%s-%s", x.party, s)
+	if version := x.currentVersion(); version > 1 && s != stageKeys {
+		name += fmt.Sprint("-", version)
+	}
+	dir := x.pathInFolder(sendDir)
+	path = filepath.Join(dir, name+".zip")
+	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, data) {
+		return path, false, nil
+	}
+	earlier, _ := fs.Glob(os.DirFS(dir), string(x.party)+"-*.zip") // the pattern is valid
+	for _, name := range earlier {
+		err = cmp.Or(err, os.Remove(filepath.Join(dir, name)))
+	}
+	if err := cmp.Or(err, os.MkdirAll(dir, 0o755)); err != nil {
+		return "", false, err
+	}
+	return path, true, ceremony.ReplaceDraft(path, data)
+}

@@ -1,0 +1,247 @@
+package setup
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/chain"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/setup/internal/parcel"
+	"example.org/hotline/ops/strict"
+)
+
+// receive takes in what --from names. It verifies all documents before it saves any.
+func (x *exchange) receive() error {
+	if err := x.load(); err != nil {
+		return err
+	}
+	for _, from := range x.Given.From {
+		if err := x.findParcels(from); err != nil {
+			return err
+		}
+	}
+	if err := x.takeDocuments(); err != nil {
+		return err
+	}
+	if err := x.takeDraft(); err != nil {
+		return err
+	}
+	if err := x.takeRootKeys(); err != nil {
+		return err
+	}
+	for _, p := range x.parcels {
+		x.pending = append(x.pending, p.Pending...)
+		if err := x.savePeerProgram(p.Sender); err != nil {
+			return err
+		}
+	}
+	for _, k := range x.otherRootKeys() {
+		x.People.Tell("    root key of %s: %s", k.Name, k.Fingerprint())
+		x.printPeerProgram(hotline.Party(k.Name))
+	}
+	if x.asksBriefly() && x.awaitsComparison() {
+		return nil
+	}
+	return x.save()
+}
+
+// awaitsComparison reports whether no signature of ours vouches for what has arrived.
+func (x *exchange) awaitsComparison() bool {
+	if x.draft == nil {
+		return !x.isMember()
+	}
+	return x.arrived && x.mustSign(x.draft)
+}
+
+func (x *exchange) findParcels(from string) error {
+	public := publicFolderOf(from)
+	errOurs := hotline.Refuse(hotline.CodeDocument, "%s is what %s itself sends: name the file of another party", from, x.party)
+	if isSameFile(x.pathInFolder(PublicDir), public) {
+		return errOurs
+	}
+	own, err := os.Stat(x.Dir)
+	if err != nil {
+		return err
+	}
+	search := parcel.Search{Skip: func(info fs.FileInfo) bool { return os.SameFile(info, own) || info.Name() == kitDir }}
+	// A script that names a public folder gets only that, and so does anybody who names a party's.
+	whole, _ := exists(filepath.Join(from, PageFile))
+	if info, err := os.Stat(public); err == nil && info.IsDir() && (whole || !x.asksBriefly()) {
+		if _, err := search.Folder(public); err != nil {
+			return err
+		}
+	}
+	if len(search.Found) == 0 {
+		search.Skipped = nil
+		if err := search.All(from); err != nil {
+			return err
+		}
+	}
+	for _, err := range search.Skipped {
+		x.People.Tell("    WARNING: skipped %s", hotline.Printable(err.Error()))
+	}
+	if len(search.Found) == 0 {
+		return x.reportNothingFound(from)
+	}
+	if x.asksBriefly() && !slices.ContainsFunc(search.Found, func(p *parcel.Parcel) bool { return !x.isOurs(p) }) {
+		return errOurs
+	}
+	for _, p := range search.Found {
+		x.People.Tell("    read %s", p.Path)
+	}
+	x.parcels = append(x.parcels, search.Found...)
+	return nil
+}
+
+// isOurs reports whether a parcel is one that this folder has sent.
+func (x *exchange) isOurs(p *parcel.Parcel) bool {
+	return p.Sender.Party == x.party && slices.ContainsFunc(p.Roots, func(k *ceremony.PublicKey) bool {
+		return k.Signing == x.roots[x.party].Signing
+	})
+}
+
+// reportNothingFound refuses, unless a script names a folder: it may wait for that to fill.
+func (x *exchange) reportNothingFound(from string) error {
+	const hint = "save the attachment of the mail, and name that ZIP file or its folder; unpack any other kind of archive first"
+	if info, err := os.Stat(from); err == nil && info.IsDir() && !x.asksBriefly() {
+		x.People.Tell("    WARNING: %s holds no file of another party: %s", from, hint)
+		return nil
+	}
+	return officer.Refuse(hotline.CodeMalformed, hint, "%s holds no file of another party", from)
+}
+
+// publicFolderOf returns dir, or its public subfolder if the user has named a party's whole folder.
+func publicFolderOf(dir string) string {
+	if whole, err := exists(filepath.Join(dir, PublicDir)); err == nil && whole {
+		return filepath.Join(dir, PublicDir)
+	}
+	return dir
+}
+
+// takeDocuments verifies our documents and those of the parcels as one chain.
+func (x *exchange) takeDocuments() error {
+	files, _, err := chain.ReadDir(x.pathInFolder(PublicDir)) // the folder has verified these
+	if err != nil {
+		return err
+	}
+	for _, p := range x.parcels {
+		files = append(files, p.Documents...)
+	}
+	slices.SortStableFunc(files, func(a, b chain.File) int { return chain.Compare(a.Statement, b.Statement) })
+	files = slices.CompactFunc(files, func(a, b chain.File) bool { return bytes.Equal(a.Statement.Raw, b.Statement.Raw) })
+	all := new(ceremony.Documents)
+	if v := x.docs.Convention(); v != nil {
+		_ = all.Pin(v.ID) // only a set with another convention refuses
+	}
+	for _, f := range files {
+		if err := all.Add(f.Statement.Raw); err != nil {
+			return fmt.Errorf("%s: %w", f.Path, err)
+		}
+	}
+	for _, v := range all.Conventions[len(x.docs.Conventions):] {
+		if x.notes.signedAnother(v.Version, v.Hash) {
+			return officer.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",
+				"version %d arrived complete with the hash %s, but the draft that %s signed last has %s",
+				v.Version, v.Hash, x.party, x.notes.SignedHash)
+		}
+	}
+	isFirst := x.docs.Convention() == nil
+	x.docs = all
+	if x.draft != nil && x.isOvertaken(x.draft) {
+		x.draft = nil
+	}
+	if isFirst && all.Convention() != nil {
+		return x.checkRootKeys(&all.Convention().Convention)
+	}
+	return nil
+}
+
+// takeDraft adds the parcels' signatures to our draft, or takes the one other draft that they hold.
+func (x *exchange) takeDraft() error {
+	var other *ceremony.ConventionDraft
+	var source *parcel.Parcel
+	for _, p := range x.parcels {
+		for _, d := range p.Drafts {
+			var err error
+			switch {
+			case x.isOvertaken(d):
+			case x.draft != nil && hashOf(d) == hashOf(x.draft):
+				err = mergeSignatures(x.draft, d)
+			case x.notes.gaveUp(d) || x.asksBriefly() && x.isEarlierDraft(p, d):
+				x.People.Tell("    WARNING: skipped the draft in %s: a later one has replaced it.", p.Path)
+			case other == nil:
+				other, source = d, p
+			case hashOf(d) == hashOf(other):
+				err = mergeSignatures(other, d)
+			default:
+				return officer.Refuse(hotline.CodeDocument, "ask the drafter which one counts, and name only that file",
+					"the drafts in %s and %s differ", source.Path, p.Path)
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", p.Path, err)
+			}
+		}
+	}
+	if other == nil {
+		return nil
+	}
+	if err := x.checkMayReplaceDraft(source, other); err != nil {
+		return err
+	}
+	if _, err := x.checkDraft(other); err != nil {
+		x.People.Tell("    The draft in %s is refused.", source.Path)
+		return err
+	}
+	x.replaced, x.draft = x.draft, other
+	x.arrived, x.drafter = true, ""
+	// The sender's name is only a claim, and must not make us trust the draft as our own.
+	if sender := source.Sender.Party; sender != x.party && other.Convention.Member(sender) != nil {
+		x.drafter = sender
+	}
+	return nil
+}
+
+// isEarlierDraft reports whether our drafter wrote d before the draft that we have.
+func (x *exchange) isEarlierDraft(p *parcel.Parcel, d *ceremony.ConventionDraft) bool {
+	return x.draft != nil && x.drafter != "" && p.Sender.Party == x.drafter && d.Issued < x.draft.Issued
+}
+
+// checkMayReplaceDraft lets only people at a terminal give up a draft for another. If two parties
+// have drafted, both must choose the same draft: otherwise each would complete the other's.
+func (x *exchange) checkMayReplaceDraft(source *parcel.Parcel, theirs *ceremony.ConventionDraft) error {
+	ours := x.draft
+	if ours == nil {
+		return nil
+	}
+	a, b := hashOf(ours), hashOf(theirs)
+	keepOurs := cmp.Or(len(theirs.Convention.Parties)-len(ours.Convention.Parties), bytes.Compare(a[:], b[:])) < 0
+	rivals := (x.drafter == x.party || x.drafter == "") && !isUnsigned(ours)
+	if x.asksBriefly() && x.mustSign(theirs) && !(rivals && keepOurs) {
+		return nil
+	}
+	next := "keep their draft, unless you have agreed on ours: run rm " + strict.Shell(x.draftPath()) +
+		", and then the same command again"
+	if keepOurs {
+		next = "keep our draft, unless you have agreed on theirs: run hotline setup " + strict.Shell(x.Dir) +
+			", and send them the file that it names; their setup says how to give up their draft"
+	}
+	return hotline.Refuse(hotline.CodeDocument, "there are two drafts: the one in %s differs from %s; %s",
+		source.Path, x.draftPath(), next)
+}
+
+// mergeSignatures adds the signatures of another copy to a draft.
+func mergeSignatures(ours, theirs *ceremony.ConventionDraft) error {
+	for i, s := range ours.Signers {
+		if len(s.Signature) == 0 && i < len(theirs.Signers) && theirs.Signers[i].Root == s.Root {
+			ours.Signers[i].Signature = theirs.Signers[i].Signature
+		}
+	}
+	return ours.Check()
+}
