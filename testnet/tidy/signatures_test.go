@@ -17,6 +17,7 @@ var signers = map[string]bool{
 	// Public documents, and the group's own statements, which hold nobody's new words.
 	"ops/ceremony/convention.go: Finish":               false,
 	"ops/ceremony/directory.go: SignDirectory":         false,
+	"ops/ceremony/rehearsal.go: asSuccessorOf":         false,
 	"hotline/node/internal/composer/composer.go: Sign": false,
 }
 
