@@ -142,7 +142,6 @@ func (f *folder) movedSettings(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, newPassphrase := f.nameOf(f.Key)
 	lines := slices.Collect(strings.Lines(string(text)))
 	for i, line := range lines {
 		key, rest, _ := strings.Cut(line, "=")
@@ -153,8 +152,8 @@ func (f *folder) movedSettings(text []byte) ([]byte, error) {
 			continue // the line sets no string
 		}
 		value := f.movedValue(old.Value)
-		if newPassphrase && strings.TrimSpace(key) == "passphrase" {
-			value = "prompt"
+		if strings.TrimSpace(key) == "passphrase" {
+			value = "prompt" // a file that setup named has neither the new passphrase nor a PIN
 		}
 		if value != old.Value {
 			lines[i] = key + "= " + strconv.Quote(value) + "\n"
