@@ -360,12 +360,13 @@ func TestPageIsBounded(t *testing.T) {
 				Kind: "alert", Case: fmt.Sprintf("XA/%d", i), Status: "ACTUAL", Entry: uint64(k)})
 		}
 	}
+	overdue := events[len(events)-1].Case // the newest, which would otherwise be left out
 	var statements []Statement
 	for i := range 2 * render.MaxCaseRows {
 		events = append(events, Event{Time: at + hotline.Time(1000+i), Party: hotline.Party(fmt.Sprintf("X%d", i%20)),
-			Type: "overdue", Kind: "alert", Case: "XA/0", Status: "ACTUAL"})
+			Type: "overdue", Kind: "alert", Case: overdue, Status: "ACTUAL"})
 		statements = append(statements, Statement{ID: fmt.Sprint(i), Kind: "text", From: "XA",
-			To: hotline.Party(fmt.Sprintf("X%d", i%20)), Case: "XA/0", Status: "ACTUAL", Tendered: at})
+			To: hotline.Party(fmt.Sprintf("X%d", i%20)), Case: overdue, Status: "ACTUAL", Tendered: at})
 	}
 	for i := range render.MaxPageGroups + 3 {
 		tests = append(tests, LineTest{From: "XA", To: hotline.Party(fmt.Sprintf("Y%d", i)), Status: "TEST", Sent: at, Missed: true})
@@ -384,8 +385,10 @@ func TestPageIsBounded(t *testing.T) {
 			t.Errorf("%s: the page does not say that %d are not shown", what, want)
 		}
 	}
-	if strings.Count(s, "<article") != render.MaxPageCases || !strings.Contains(s, ">XA/0<") {
-		t.Errorf("%d cases are shown; the overdue one: %t", strings.Count(s, "<article"), strings.Contains(s, ">XA/0<"))
+	_, first, _ := strings.Cut(s, `<h3 id="case-1">`)
+	first, _, _ = strings.Cut(first, "</h3>")
+	if strings.Count(s, "<article") != render.MaxPageCases || !strings.Contains(first, overdue) {
+		t.Errorf("%d cases are shown; the first is %q, want %s", strings.Count(s, "<article"), first, overdue)
 	}
 }
 
