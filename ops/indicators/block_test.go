@@ -150,3 +150,34 @@ func TestRelayStaysBlocked(t *testing.T) {
 		}
 	}
 }
+
+// Promise: an address that a request has copied both in a row and as an indicator is unblocked by a
+// correction, unless the victim's "continues" may mean it.
+func TestCopiedIndicatorFollowsItsRow(t *testing.T) {
+	const wrong, right, both = "198.51.100.10", "198.51.100.11", "198.51.100.10 198.51.100.11"
+	alert, request := copiedCase()[0], copiedCase()[1]
+	rest := alert
+	rest.ID, rest.Indicators, rest.Traffic.Rows = "03", nil, alert.Traffic.Rows[1:]
+	alert.Indicators, request.Indicators = []string{wrong}, []string{"198.51.100[.]10"}
+	alert.Retracted = request.Time.Add(time.Second)
+	retraction := Report{ID: "04", Party: "XA", Kind: hotline.KindRetract, Time: alert.Retracted}
+	continues := Report{ID: "05", Party: "XB", Kind: hotline.KindInformation, Time: request.Time.Add(time.Minute),
+		Confirms: hotline.TrafficContinues}
+	stillSeen := continues
+	stillSeen.Traffic.Rows = alert.Traffic.Rows[:1]
+	for name, x := range map[string]struct {
+		later []Report
+		want  string
+	}{
+		"before the correction": {[]Report{continues, rest, retraction}, both},
+		"after it":              {[]Report{rest, retraction, continues}, right},
+		"still seen":            {[]Report{rest, retraction, stillSeen}, both},
+		"all is retracted":      {[]Report{retraction, continues}, both},
+	} {
+		for _, format := range []string{MISP, STIX, CSV} {
+			if got := blockedIn(t, format, append([]Report{alert, request}, x.later...)); got != x.want {
+				t.Errorf("%s: %s blocks %q, want %q", name, format, got, x.want)
+			}
+		}
+	}
+}

@@ -22,6 +22,7 @@ type claim struct {
 	label   hotline.TLP // the widest under which the owner has named it
 	passOn  bool        // the owner allows passing it on
 	readers []hotline.Party
+	source  string // of an address that is the source in a row of the owner: as that row spells it
 
 	stands    bool      // a statement that the owner has sent still names it
 	retracted time.Time // of the owner's last retraction of a statement with it
@@ -78,6 +79,9 @@ func newClaims(reports []Report) *claims {
 			}
 			for _, key := range append(all.partsOf(x), canonical(x), withoutTargets(x)) {
 				all.add(key, i, r)
+			}
+			if c := all.ownedBy(listed{indicator: x.row.Source}, r); c != nil {
+				c.source = x.row.Source
 			}
 		}
 	}
@@ -214,7 +218,7 @@ func (all *claims) settle(l *Listing, x listed, holders []*Report) {
 		if n := len(words); n > 0 && words[n-1].Time.After(l.dropped) {
 			l.dropped = words[n-1].Time
 		}
-		if all.disputes(words, x, c) {
+		if all.disputes(words, cmp.Or(x.row.Source, whole.source), c) {
 			l.State, l.Report = NoLongerListed, r
 		}
 	}
@@ -223,10 +227,11 @@ func (all *claims) settle(l *Listing, x listed, holders []*Report) {
 // disputes reports whether a victim's words keep a value that its owner has taken back. A plain
 // "continues" does, or the state from which an attack comes could unblock itself. But once that
 // state has named other sources instead, the word may mean those, and so must list this one. A text
-// can list nothing, and then changes nothing.
-func (all *claims) disputes(words []word, x listed, c *claim) (disputed bool) {
+// can list nothing, and then changes nothing. source is the address by which a word lists the
+// value, or "" if no row has it.
+func (all *claims) disputes(words []word, source string, c *claim) (disputed bool) {
 	correctedAt, known := all.retractions[signing{c.owner, c.retracted.UnixMilli()}]
-	replaced := known && x.row.Source != "" && all.accusing[c.owner]
+	replaced := known && source != "" && all.accusing[c.owner]
 	for _, w := range words {
 		switch {
 		case w.Confirms != hotline.TrafficContinues:
@@ -234,7 +239,7 @@ func (all *claims) disputes(words []word, x listed, c *claim) (disputed bool) {
 		case !replaced || w.position < correctedAt:
 			disputed = true
 		case w.Kind != hotline.KindText:
-			disputed = slices.ContainsFunc(w.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Source == x.row.Source })
+			disputed = slices.ContainsFunc(w.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Source == source })
 		}
 	}
 	return disputed
