@@ -28,7 +28,9 @@ import (
 //	source with older times
 //	the victim says "ended"                   Ended               none
 //	a reply to the newest request to stop                         its outcome, while Seen
-//	a correction                              (only the sources change)
+//	the victim's correction names a new                           Awaited, if there is one,
+//	source                                                        unless Declined or Disputed
+//	any other correction                      (only the sources change)
 //	any other retraction                      (as if the statement had not been made)
 //
 // A request's confirmations fall with it. Phrases stay while their author is warned, or has another
@@ -90,6 +92,7 @@ type Attack struct {
 	isVictim            bool       // see pairReader.findRole
 	maySee              bool       // a body of the victim was not read, and may name traffic
 	answerable          []*Request // the newest request to stop, and the corrections since
+	outdated            int        // how many of those, from the first, lack a corrected source
 	answeredAt, endedAt hotline.Time
 }
 

@@ -58,6 +58,9 @@ func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
 	confirmed.Confirms = continues
 	dropsStop := corrected(stop) // as a desk of version 0.8 may
 	dropsStop[1].Requests = []hotline.Request{hotline.RequestPreserve}
+	correctsAddition := []Statement{stop, victimAdds(5, "b", 2), done, victimAdds(8, "c", 2), said(9, "XB", hotline.KindRetract, 5, 8)}
+	doneAnew := said(10, "XA", hotline.KindReply, 8, 10)
+	doneAnew.Disposition, doneAnew.Outcomes = done.Disposition, done.Outcomes
 	for name, c := range map[string]struct {
 		list    []Statement
 		traffic Traffic
@@ -101,6 +104,14 @@ func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
 		"a correction after the end":       {corrected(stop, done, hasEnded), Ended, "", "", ChangeEnded},
 		"a correction without the request": {dropsStop, Seen, Awaited, "XA", 0},
 		"a correction is retracted":        {append(corrected(stop), said(10, "XB", hotline.KindRetract, 8, 10)), TakenBack, "", "", 0},
+
+		"another source after done":        {corrected(stop, done), Seen, Awaited, "XA", 0},
+		"another source after not ours":    {corrected(stop, reply(hotline.ResultNotOurs)), Seen, Awaited, "XA", 0},
+		"another source in an addition":    {correctsAddition, Seen, Awaited, "XA", 0},
+		"another source crosses done":      {append(corrected(stop), done), Seen, Awaited, "XA", 0},
+		"another source crosses a refusal": {append(corrected(stop), refused), Seen, Declined, "XB", 0},
+		"another source is stopped":        {append(corrected(stop, done), doneAnew), Seen, SaidStopped, "XB", 0},
+		"one source less after done":       {corrected(requestToStop(3, "a", "b"), done), Seen, SaidStopped, "XB", 0},
 	} {
 		f := New(hotline.CaseID{}, c.list)
 		for _, self := range []hotline.Party{"XA", "XB"} {

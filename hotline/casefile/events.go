@@ -159,6 +159,8 @@ func (r *pairReader) readVictim(x *Statement) {
 		addition = r.readSources(adds, x)
 	}
 	switch {
+	case r.correcting[x] && addition.news:
+		r.add(correctsSource, x)
 	case r.correcting[x]:
 	case x.Says() == hotline.TrafficContinues:
 		r.add(saysContinues, x)

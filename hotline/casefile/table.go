@@ -34,12 +34,13 @@ const (
 	reportsEnd                      // or gives a final report
 
 	// of the victim
-	asks          // to stop
-	corrects      // a request to stop
-	adds          // sources or traffic
-	saysContinues // in a confirmation or a phrase
-	saysEnded     // likewise
-	maySpeak      // in a message that was not read
+	asks           // to stop
+	corrects       // a request to stop
+	correctsSource // to one that nobody has named before
+	adds           // sources or traffic
+	saysContinues  // in a confirmation or a phrase
+	saysEnded      // likewise
+	maySpeak       // in a message that was not read
 
 	// of the asked state
 	answers // a request to stop
@@ -76,9 +77,12 @@ func (a *Attack) apply(e event) {
 			a.Says, a.Word, a.FormerEnd = 0, nil, a.Word
 		}
 		a.Stop, a.Trail, a.answerable = e.request, nil, []*Request{e.request}
+		a.outdated = 0
 		a.await(e)
 	case corrects:
 		a.Stop, a.answerable = e.request, append(a.answerable, e.request)
+	case correctsSource:
+		a.correctSource(e)
 	case adds:
 		if e.news && a.GoesOn() || e.seenAt > a.endedAt && a.Traffic == Reported {
 			a.await(e)
@@ -94,7 +98,7 @@ func (a *Attack) apply(e event) {
 	case maySpeak:
 		a.Unread++
 	case answers:
-		if a.Traffic == Seen && slices.Contains(a.answerable, e.request) {
+		if a.Traffic == Seen && a.takesAnswer(e) {
 			a.setAnswer(e.answer, e.Statement)
 			a.Last, a.answeredAt = e.Statement, e.Time
 		}
@@ -129,6 +133,26 @@ func (a *Attack) await(e event) {
 	if a.Stop != nil {
 		a.setAnswer(Awaited, nil)
 	}
+}
+
+// correctSource drops an answer that was given without knowing the right source. A refusal stays,
+// because its ground does, and so does an answer that the victim has already disputed.
+func (a *Attack) correctSource(e event) {
+	if a.Stop != nil && a.Stop.Statement == e.Statement {
+		a.outdated = len(a.answerable) - 1
+	}
+	if a.Reply != nil && a.Answer != Declined && !a.Disputed {
+		a.await(e)
+	}
+}
+
+// takesAnswer reports whether a reply counts. One that has crossed the correction of a source on
+// the way counts only as a refusal, so that both parties' logs give the same state.
+func (a *Attack) takesAnswer(e event) bool {
+	if e.answer == Declined {
+		return slices.Contains(a.answerable, e.request)
+	}
+	return slices.Contains(a.answerable[a.outdated:], e.request)
 }
 
 func (a *Attack) hear(says hotline.Confirmation, e event) {

@@ -80,8 +80,13 @@ func TestLawsHoldInEveryState(t *testing.T) {
 func brokenLaw(before Attack, e event, a Attack) string {
 	isFresh := e.what == asks || e.what == saysContinues || e.what == warns || e.seenAt > 0 && before.Traffic != ""
 	unchanged := show(a) == show(before)
+	sameCourse := a.Traffic == before.Traffic && a.Stop == before.Stop && a.Changes == nil && a.Since == before.Since
 	a.conclude()
 	switch {
+	case e.what == correctsSource && !sameCourse:
+		return "a corrected source ends nothing, brings nothing back, and is no new request"
+	case e.what == correctsSource && !e.void && a.IsCalmFor(a.Other):
+		return "no state has done its part about a source that it did not know"
 	case before.Traffic == Seen && a.Traffic != Seen && e.what != saysEnded:
 		return "only the victim ends what it sees"
 	case isFresh && !e.void && !a.GoesOn():

@@ -433,6 +433,9 @@ func (a *attackNotes) correct(d deed) {
 	}
 	if d.by == a.victim {
 		a.sources = append(a.sources, d.host)
+		if a.seen && !a.declined && !a.hearsay { // nobody has answered about that host
+			a.mover = a.other
+		}
 	}
 }
 

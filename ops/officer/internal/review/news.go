@@ -47,9 +47,10 @@ func newsSince(f *casefile.File, d *view.Draft) (list []news) {
 				n.sources, n.label = seq.Union(n.sources, added), hotline.StrictestTLP(n.label, x.TLP)
 			}
 		}
-		// A new request to stop says as much as the word "continues".
+		// A new request to stop says as much as the word "continues". A corrected one does not.
 		for _, x := range []*casefile.Statement{a.Word, a.Last} {
-			if isNew(x) && (x == a.Word && a.Says == hotline.TrafficContinues || x.Kind == hotline.KindInquiry) {
+			asks := func(c casefile.Change) bool { return c.Kind == casefile.ChangeAsked && c.Statement == x }
+			if isNew(x) && (x == a.Word && a.Says == hotline.TrafficContinues || slices.ContainsFunc(a.Changes, asks)) {
 				n.continues, n.label = true, hotline.StrictestTLP(n.label, x.TLP)
 			}
 		}
