@@ -130,3 +130,65 @@ func TestTrailAfterTheVictimsEnd(t *testing.T) {
 		}
 	}
 }
+
+// passOnAgain retracts a request that was passed on, and passes q on in its place.
+func (p *peer) passOnAgain(old, q *hotline.Statement) *hotline.Statement {
+	p.takeBack(old)
+	p.w.pass(minute)
+	return p.say(p.passOn(q, old.Header.To[0]))
+}
+
+// Promise: a request that is retracted and passed on again is one attack and one request. It keeps
+// its answers, and brings no ended attack back.
+func TestPassingOnAgainCountsOnce(t *testing.T) {
+	t.Parallel()
+	for says, want := range map[hotline.Confirmation]string{
+		hotline.TrafficContinues: "map[XB:[{traffic_continues 1 XC [] denied}] XC:[{traffic_continues 1  [XB] passed-back}]]",
+		hotline.TrafficEnded:     "map[XB:[{confirmed_ended 1  [] }] XC:[{confirmed_ended 1  [] }]]",
+	} {
+		w, a, b, c := newTrio(t, terms())
+		began, q := w.now, a.askToStop("XC")
+		onward := c.passOnAgain(c.say(c.passOn(q, "XB")), q)
+		b.replyWith(onward, hotline.ResultDone)
+		c.replyWith(q, hotline.ResultDone)
+		a.confirm(q, says)
+		anew := a.correctRequest(q)
+		c.passOnAgain(onward, anew)
+		c.replyWith(anew, hotline.ResultDone)
+		a.confirm(anew, says)
+		s := reviewSince(t, audited(t, w.exports()...), w, began)
+		if got := fmt.Sprint(s.Stops.Bars); got != want {
+			t.Errorf("%s: got %s", says, got)
+		}
+		if row, all := s.Stops.Parties[1].Period, s.Requests.Counts[0]; row.New != 1 || row.Relapses != 0 || all.Count != 1 {
+			t.Errorf("%s: %+v, and %+v", says, row, all)
+		}
+	}
+}
+
+// Promise: what is passed on again changes no earlier period, and replaces no request about another
+// attack.
+func TestPassingOnAgainKeepsOtherCounts(t *testing.T) {
+	t.Parallel()
+	w, a, _, c := newTrio(t, terms())
+	began, q := w.now, a.askToStop("XC")
+	c.takeBack(c.say(c.passOn(a.askToStop("XC"), "XB")))
+	c.takeBack(c.say(c.passOn(q, "XB")))
+	between := w.now + 1
+	w.pass(minute)
+	c.say(c.passOn(q, "XB"))
+	a.confirm(q, hotline.TrafficEnded)
+	r := audited(t, w.exports()...)
+	for name, x := range map[string]struct {
+		from, until      hotline.Time
+		withdrawn, ended uint64
+	}{
+		"before": {began, between, 2, 0},
+		"after":  {between, w.now + 1, 0, 1},
+		"both":   {began, w.now + 1, 1, 1},
+	} {
+		if got := stopsOf(t, r, x.from, x.until, "XB").Period; got.Withdrawn != x.withdrawn || got.Ended != x.ended {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

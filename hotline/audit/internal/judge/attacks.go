@@ -81,12 +81,17 @@ func (r *Report) Attacks() iter.Seq2[Attack, error] {
 // withOrigins is like fromCases, for readers that follow trails.
 func withOrigins[T any](r *Report, read func(caseRows, origins) []T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		found, err := r.findOrigins()
+		found, replaced, err := r.findOrigins()
 		if err != nil {
 			yield(*new(T), err)
 			return
 		}
-		fromCases(r, func(rows caseRows) []T { return read(rows, found) })(yield)
+		fromCases(r, func(rows caseRows) []T {
+			if joined := replaced.join(rows); joined != nil {
+				return read(joined, found)
+			}
+			return nil
+		})(yield)
 	}
 }
 

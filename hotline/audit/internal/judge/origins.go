@@ -37,8 +37,7 @@ type spoken struct {
 	says hotline.Confirmation
 }
 
-// furtherRequest is a request to stop that passes another on. Its last "done" stood from one time
-// until another; both are 0 without one.
+// furtherRequest is a request to stop that passes another on. See whenDone for its "done".
 type furtherRequest struct {
 	to                     hotline.Party
 	status                 hotline.Status
@@ -49,13 +48,32 @@ type furtherRequest struct {
 // origins holds each inquiry that was passed on.
 type origins map[addressed]*origin
 
-func (r *Report) findOrigins() (origins, error) {
+// findOrigins follows the trails, and finds the requests on them that were passed on again.
+func (r *Report) findOrigins() (origins, replacedCases, error) {
 	if !r.hasTrails {
-		return nil, nil
+		return nil, nil, nil
 	}
+	onward := onwardCases{byName: map[string]*onwardCase{}}
+	found, err := r.readOrigins(func(rows caseRows) caseRows {
+		onward.add(rows)
+		return rows
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	// Only the trails show which cases belong together, and joining those changes the trails.
+	replaced := onward.findReplaced(found, r.selection)
+	if len(replaced) > 0 {
+		found, err = r.readOrigins(replaced.join)
+	}
+	return found, replaced, err
+}
+
+// readOrigins reads each case twice, as prepare returns it.
+func (r *Report) readOrigins(prepare func(caseRows) caseRows) (origins, error) {
 	found := origins{}
 	for _, read := range []func(caseRows){found.readFurther, func(rows caseRows) { found.read(rows, r.selection) }} {
-		for rows, err := range fromCases(r, func(rows caseRows) []caseRows { return []caseRows{rows} }) {
+		for rows, err := range fromCases(r, func(rows caseRows) []caseRows { return []caseRows{prepare(rows)} }) {
 			if err != nil {
 				return nil, err
 			}
@@ -90,14 +108,24 @@ func (o origins) readFurther(rows caseRows) {
 			continue
 		}
 		x := furtherRequest{to: a.Other, status: a.Stop.Status, answer: a.LastAnswer, asked: a.Began.Time}
-		for _, done := range a.Stop.Stating(hotline.RequestStop, hotline.ResultDone) {
-			x.done, x.doneUntil = done.Time, hotline.LastTime
-			if by := f.Retraction(done.From, done.ID); by != nil {
-				x.doneUntil = by.Time
-			}
-		}
+		x.done, x.doneUntil = whenDone(f, a.Stop)
 		o[key].further = append(o[key].further, x)
 	}
+}
+
+// whenDone returns the times between which a "done" stood for any version of a request: the first
+// that still stands, or else the last. Both are 0 without one.
+func whenDone(f *casefile.File, q *casefile.Request) (from, until hotline.Time) {
+	for _, version := range q.Versions() {
+		for _, done := range version.Stating(hotline.RequestStop, hotline.ResultDone) {
+			by := f.Retraction(done.From, done.ID)
+			if by == nil {
+				return done.Time, hotline.LastTime
+			}
+			from, until = done.Time, by.Time
+		}
+	}
+	return from, until
 }
 
 func (o origins) read(rows caseRows, s Selection) {
