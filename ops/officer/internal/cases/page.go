@@ -299,10 +299,7 @@ func (s *Reader) suggestPassingSourcesOn(c *view.Case) {
 // suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. A duty
 // joins an action with the same form and subject, if there is one.
 func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
-	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool {
-		to := d.Whole().Header.To
-		return d.Statement.Header.Kind == action.Form && (action.Party == "" || slices.Contains(to, action.Party))
-	}) {
+	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool { return covers(&d.Whole().Header, &action) }) {
 		return
 	}
 	for n := range c.Next {
@@ -315,6 +312,18 @@ func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
 	}
 	action.Allowed = s.MaySign(form.Of(action.Form))
 	c.Next = append(c.Next, action)
+}
+
+// covers reports whether the draft with header h takes an action. An answer or a retraction does
+// so only for its own subject.
+func covers(h *hotline.Header, action *view.CaseAction) bool {
+	switch {
+	case h.Kind != action.Form:
+		return false
+	case h.Disposition != 0 || h.Kind == hotline.KindRetract:
+		return h.Re != nil && *h.Re == action.About
+	}
+	return action.Party == "" || slices.Contains(h.To, action.Party)
 }
 
 // offerOptionalForms sets the forms that this officer may use in a case without being obliged to.
