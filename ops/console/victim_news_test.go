@@ -20,18 +20,12 @@ func TestReleaserLearnsTheVictimsNews(t *testing.T) {
 		t.Run(act, func(t *testing.T) {
 			after(t, (*play).ask, []string{"XB add=continues"}, func(p *play) {
 				known, releaser := p.lastHost(), openIdleConsole(p.T, p.network, 0, "R1")
-				draft := p.desks["XA"].send(hotline.KindReply, p.newest("XA", hotline.KindInquiry).Statement,
-					"outcome=stop=done", "releaser=XA-R1")
+				draft := p.draftDone()
 				path := "/release/hotline/" + draft.ID.String()
 				if page := releaser.open(path, nil); page.signButton().Node == nil || page.all("data-code=victim-news") != nil {
 					p.Fatalf("before any news: %s", page.text())
 				}
-				if act == "XB correct" { // do would look for the form of a reply, which the draft hides
-					p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement,
-						"wrong=198.51.100.101", "observation="+p.freshRow())
-				} else {
-					p.do(act)
-				}
+				p.do(act)
 				got := releaser.open(path, nil).first("data-code=victim-news").text()
 				if strings.Contains(got, p.lastHost()) != want.source || strings.Contains(got, known) ||
 					strings.Contains(got, "continues") != want.continues ||
@@ -70,5 +64,19 @@ func TestRelapseIsNotReportedAsEnded(t *testing.T) {
 		xa.send(hotline.KindSupplement, alert, "wrong=worm.example", "text=A typo.")
 		p.desks["XB"].shows("/print/hotline/"+alert.InCase().Key(), "XA had reported the event as ended",
 			"!XA reported the event as")
+	})
+}
+
+// Promise: the releaser is not told that the traffic continues if the victim has only corrected a
+// source, even if that has outdated an answer.
+func TestCorrectionIsNoComplaint(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=leads-on"}, func(p *play) {
+		draft := p.draftDone()
+		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement,
+			"wrong="+p.lastHost(), "observation="+p.freshRow())
+		page := openIdleConsole(p.T, p.network, 0, "R1").open("/release/hotline/"+draft.ID.String(), nil)
+		if got := page.first("data-code=victim-news").text(); !strings.Contains(got, p.lastHost()) || strings.Contains(got, "continues") {
+			p.Errorf("the caution is %q", got)
+		}
 	})
 }

@@ -140,6 +140,7 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 			p.NextSteps = append(p.NextSteps, p.nextStepForAction(r, i, a))
 		}
 	}
+	labelFormButtons(r, p.File, p.NextSteps)
 	for _, a := range p.More {
 		// A missed deadline has its own button.
 		if i.IsOnlyReleaser(a.Form, p.Status) || a.Form == hotline.KindLateReason {
@@ -214,7 +215,8 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 		x.Who = r.Translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 	default:
 		x.Text, x.Button = explainSuggestedForm(r, &a), p.linkToForm(r, i, a)
-		x.Button.Label, x.Word = r.Translate("step-write"), passedWords[casefile.Action(a.Do)]
+		x.Button.Label = "" // see labelFormButtons
+		x.Word = passedWords[casefile.Action(a.Do)]
 		for _, f := range append([]*casefile.File{p.File}, p.Trail...) {
 			if f.ID.ID == a.About {
 				x.Onward = f.Origin(i.Party())

@@ -2,6 +2,8 @@ package read
 
 import (
 	"slices"
+	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -14,7 +16,7 @@ import (
 type nextStep struct {
 	view.CaseAction
 	Text   string
-	Words  string   // first words of the statement to acknowledge, or ""
+	Words  string   // first words of the statement to acknowledge, the requests to answer, or ""
 	Button web.Link // has no path if this officer cannot take the step
 	Other  web.Link // a second way to take the step, or zero
 	Who    string   // says who must take the step instead
@@ -77,4 +79,44 @@ func explainSuggestedForm(r *web.Request, a *view.CaseAction) string {
 		return r.TranslateFormText("does-" + a.Form.String())
 	}
 	return codebook.Sentence(r.Say("step-"+a.Do, "party", party))
+}
+
+// labelFormButtons words the buttons of the next steps that only open a form. If there are several,
+// each names its form, and those for the same form also name their party and their subject.
+func labelFormButtons(r *web.Request, f *casefile.File, next []nextStep) {
+	var steps []*nextStep
+	forms := map[hotline.Kind]int{}
+	for n := range next {
+		if x := &next[n]; x.Button.Path != "" && x.Button.Label == "" && x.Word == "" {
+			steps = append(steps, x)
+			forms[x.Form]++
+		}
+	}
+	if len(steps) == 1 {
+		steps[0].Button.Label = r.Translate("step-write")
+		return
+	}
+	for _, x := range steps {
+		x.Button.Label = codebook.Sentence(r.KindName(x.Form))
+		if forms[x.Form] > 1 {
+			x.nameSubject(r, f.Find(x.About))
+		}
+	}
+}
+
+// nameSubject tells a step from others with the same form. about is nil if it is in another case.
+func (x *nextStep) nameSubject(r *web.Request, about *casefile.Statement) {
+	if x.Party != "" {
+		x.Button.Label += " · " + r.Formatter().PartyName(x.Party)
+	}
+	if about == nil {
+		return
+	}
+	// With seconds, because a second request often follows within the minute.
+	x.Button.Label += " · " + r.Isolate(time.UnixMilli(int64(about.Time)).UTC().Format("15:04:05 UTC"))
+	var requests []string
+	for _, request := range about.Requests {
+		requests = append(requests, r.Fact("request", int(request)))
+	}
+	x.Words = strings.Join(requests, " ")
 }

@@ -24,8 +24,29 @@ type confirmationPage struct {
 	Readers  []string  // who may come to read the content, and when
 	Cautions cautions
 
+	TakesBack *retractedStatement // nil unless a retraction is signed
+
 	Draft *view.Draft            // the draft to release, or nil
 	Parts []*web.StatementLayout // the other statements of a drafted correction
+}
+
+// retractedStatement names the subject of a retraction.
+type retractedStatement struct {
+	web.Link
+	Intro, Words string
+	TLP          hotline.TLP // may be stricter than that of the retraction
+}
+
+// newRetractedStatement names a statement by its id if it cannot be read.
+func (r *request) newRetractedStatement(i *session.Session, id hotline.ID) *retractedStatement {
+	x := &retractedStatement{Intro: r.Text("mobile.takes-back"),
+		Link: web.Link{Path: "/statement/" + i.Name + "/" + id.String(), Label: id.Short()}}
+	if o := i.CachedStatement(r.Context(), id); o != nil {
+		x.Label = r.Formatter().Headline(&o.Header, nil, i.Party()) + ", " + r.Isolate(web.UTCTime(o.Header.Issued, r.Now()))
+		x.Words = r.Formatter().FirstWords(o.Body)
+		x.TLP = o.Label()
+	}
+	return x
 }
 
 // newConfirmationPage lays out a single statement or draft for signing.
@@ -50,6 +71,9 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 	}
 	if slices.Contains(h.Answered(), hotline.RequestStop) {
 		d.Sources = r.sourcesToStop(s.in, h.Case, h.To[0])
+	}
+	if h.Kind == hotline.KindRetract && h.Re != nil {
+		d.TakesBack = r.newRetractedStatement(s.in, *h.Re)
 	}
 	// The readers are folded away, except for what the officer would not expect.
 	if len(h.Notify) > 0 {
