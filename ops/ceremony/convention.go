@@ -515,6 +515,9 @@ func (t *conventionText) parseMembers() (list []hotline.Member, err error) {
 func (t *conventionText) parseSigners() (list []ConventionSigner, err error) {
 	for _, s := range t.Signatures {
 		signer := ConventionSigner{Party: hotline.Party(strict.Party(s.Party))}
+		if err := checkParty(string(signer.Party)); err != nil {
+			return nil, err
+		}
 		if signer.Root, err = parseHexKey("root key of "+s.Party, s.Key, s.Fingerprint); err != nil {
 			return nil, err
 		}

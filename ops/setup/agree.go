@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -28,7 +29,9 @@ func (x *exchange) agreeOnConvention() error {
 		return err
 	}
 	if x.draft != nil {
-		return x.advanceDraft()
+		if err := x.advanceDraft(); err != nil {
+			return err
+		}
 	}
 	v := x.docs.Convention()
 	if v == nil {
@@ -40,10 +43,13 @@ func (x *exchange) agreeOnConvention() error {
 		return err
 	}
 	members := strings.Join(memberCodes(v.Parties), ", ")
+	if !x.isMember() && x.ourDirectory() != nil {
+		return waiting(fmt.Sprintf("Version %d of the convention no longer names this root key of %s.", v.Version, x.party))
+	}
 	if !x.isMember() {
 		return waiting(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment.", members, x.party))
 	}
-	x.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version, members, v.ID)
+	x.People.Tell("    %q, version %d, of %s\n    id %s", v.Name, v.Version, members, v.ID)
 	return nil
 }
 
@@ -93,7 +99,7 @@ func (x *exchange) advanceDraft() error {
 
 func (x *exchange) showDraft() error {
 	d, c := x.draft, &x.draft.Convention
-	x.People.Tell("    %s, version %d, of %s, valid from %s", c.Name, c.Version, strings.Join(memberCodes(c.Parties), ", "),
+	x.People.Tell("    %q, version %d, of %s, valid from %s", c.Name, c.Version, strings.Join(memberCodes(c.Parties), ", "),
 		formatTime(c.ValidFrom))
 	if omitted := x.omittedFrom(c); len(omitted) > 0 {
 		x.People.Tell("    WARNING: this draft leaves out %s. If that is a mistake, do not sign it or pass it on "+
@@ -113,7 +119,9 @@ func (x *exchange) showDraft() error {
 	}
 	x.People.Tell("    Read the terms in a second terminal:\n        hotline convention show %s", strict.Shell(path))
 	if a := ceremony.UnverifiedAmendment(x.docs.Conventions, c, d.SigningKeys()); a != nil {
-		x.People.Tell("    %s", strings.Join(a.Changes(codebook.Open(codebook.English)), "\n    "))
+		for _, change := range a.Changes(codebook.Open(codebook.English)) {
+			x.People.Tell("    %s", view.OneLine(change))
+		}
 	}
 	return nil
 }
@@ -146,7 +154,7 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 		return err
 	}
 	if directory != nil {
-		if err := x.putOffOnError(x.signEarlyDirectory(directory, future)); err != nil {
+		if err := x.onlyWarnScripts(x.signEarlyDirectory(directory, future)); err != nil {
 			return err
 		}
 	}
@@ -188,7 +196,7 @@ func (x *exchange) draftEarlyDirectory(future *ceremony.Documents) (*hotline.Dir
 		return nil, nil
 	}
 	d, err := x.signer.previewDirectory(future)
-	return d, x.putOffOnError(err)
+	return d, x.onlyWarnScripts(err) // a script may correct party.toml later
 }
 
 func (x *exchange) signEarlyDirectory(d *hotline.Directory, future *ceremony.Documents) error {
@@ -202,14 +210,5 @@ func (x *exchange) signEarlyDirectory(d *hotline.Directory, future *ceremony.Doc
 	}
 	x.pending = append(x.pending, chain.File{Statement: st})
 	x.notes.SignedEarly = true
-	return nil
-}
-
-// putOffOnError lets a script go on without an early directory: it may correct party.toml later.
-func (x *exchange) putOffOnError(err error) error {
-	if err == nil || x.asksBriefly() {
-		return err
-	}
-	x.People.Tell("    WARNING: no directory is signed yet: %v", err)
 	return nil
 }

@@ -40,20 +40,19 @@ func (h *handout) checklistText() string {
 	line("[ ] Root key of %s, read by one person and compared by the other:", h.party)
 	line("      %s", fingerprintOnOneLine(convention.Member(h.party).Root))
 	for _, m := range convention.Parties {
-		fingerprint := fingerprintOnOneLine(m.Root)
 		switch {
 		case m.Party == h.party:
 			continue
-		case slices.Contains(h.notes.ComparedKeys, fingerprint):
+		case slices.Contains(h.notes.ComparedKeys, ownedKey(m.Party, m.Root)):
 			line("[ ] Root key of %[1]s, read to us by %[1]s over ______________________ :", m.Party)
-		case slices.Contains(h.notes.ComparedByHash, fingerprint):
+		case slices.Contains(h.notes.ComparedByHash, ownedKey(m.Party, m.Root)):
 			line("[ ] Root key of %[1]s, in the draft whose hash %[1]s read to us over ______________________ :", m.Party)
 		default:
 			line("[ ] Root key of %[1]s: NOT COMPARED, as far as this folder knows. Tick when %[1]s has read it to you:", m.Party)
 		}
-		line("      %s", fingerprint)
+		line("      %s", fingerprintOnOneLine(m.Root))
 	}
-	line("[ ] Convention \"%s\", version %d. Its id, which every party publishes:", convention.Name, convention.Version)
+	line("[ ] Convention %q, version %d. Its id, which every party publishes:", convention.Name, convention.Version)
 	line("      %s", convention.ID)
 	line("[ ] Directory %d of %s lists these keys and no other:", directory.Number, h.party)
 	for _, n := range directory.Nodes {

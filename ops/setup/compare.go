@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/setup/internal/parcel"
 )
 
 // This file decides which root keys a party believes. Mail proves nothing, and neither does the
@@ -46,7 +47,9 @@ func (x *exchange) receivedKeys() (list []*ceremony.PublicKey) {
 // takeRootKeys saves the keys that have arrived. At a terminal only the drafter of a new convention
 // needs them, because all others compare the draft's hash.
 func (x *exchange) takeRootKeys() error {
-	founds := x.docs.Convention() == nil && (x.draft == nil || x.drafter == x.party)
+	nobodyDrafts := x.draft == nil && (x.notes.Drafter == x.party ||
+		!slices.ContainsFunc(x.parcels, func(p *parcel.Parcel) bool { return len(p.Drafts) > 0 }))
+	founds := x.docs.Convention() == nil && (nobodyDrafts || x.drafter == x.party)
 	for _, k := range x.receivedKeys() {
 		var err error
 		switch held := x.roots[hotline.Party(k.Name)]; {
@@ -73,16 +76,15 @@ func (x *exchange) takeRootKey(k *ceremony.PublicKey) error {
 
 // compareKey has people compare a fingerprint with its owner, unless they have done so before.
 func (x *exchange) compareKey(owner hotline.Party, root keys.Public) error {
-	fingerprint := fingerprintOnOneLine(root)
-	if x.asksBriefly() && slices.Contains(x.notes.ComparedKeys, fingerprint) {
+	if x.asksBriefly() && slices.Contains(x.notes.ComparedKeys, ownedKey(owner, root)) {
 		return nil
 	}
 	x.People.Tell("\n    This has arrived as the root key of %[1]s:\n\n        %[2]s\n\n"+
-		"    Call %[1]s at a number that you had before, and let them read theirs to you.", owner, fingerprint)
+		"    Call %[1]s at a number that you had before, and let them read theirs to you.", owner, fingerprintOnOneLine(root))
 	if err := x.confirmComparison("Are all groups the same?"); err != nil || x.asksNothing() {
 		return err
 	}
-	x.notes.ComparedKeys = append(x.notes.ComparedKeys, fingerprint)
+	x.notes.ComparedKeys = append(x.notes.ComparedKeys, ownedKey(owner, root))
 	return x.saveNotes()
 }
 
@@ -113,7 +115,8 @@ func (x *exchange) otherKeyError(source string, k *ceremony.PublicKey) error {
 	case k.Name == string(x.party):
 		hint = "sign nothing, and tell the other parties; if you have two folders, use the one whose key you sent"
 	case k == x.roots[hotline.Party(k.Name)]:
-		hint += "; if " + k.Name + " has made new keys, remove " + x.pathInFolder(PublicDir, k.Name+ceremony.PublicExt)
+		hint += "; if " + k.Name + " has made new keys, remove " + x.pathInFolder(PublicDir, k.Name+ceremony.PublicExt) +
+			" and any draft beside it"
 	}
 	return officer.Refuse(hotline.CodeDocument, hint, "%s has another root key for %s than %s", source, k.Name, k.Fingerprint())
 }
@@ -135,6 +138,11 @@ func (x *exchange) omittedFrom(c *hotline.Convention) (omitted []hotline.Party) 
 func (x *exchange) checkDraft(d *ceremony.ConventionDraft) (*ceremony.Documents, error) {
 	if err := x.checkRootKeys(&d.Convention); err != nil {
 		return nil, err
+	}
+	if x.asksBriefly() && d.Convention.Member(x.party) != nil && !namesKey(&d.Convention, x.roots[x.party]) {
+		return nil, officer.Refuse(hotline.CodeDocument,
+			"if you did not ask for that, call the other parties at once; otherwise follow KEYS.md, Root key",
+			"the draft replaces the root key of %s", x.party)
 	}
 	isOurs := d == x.draft && x.drafter == x.party
 	if omitted := x.omittedFrom(&d.Convention); len(omitted) > 0 && x.asksBriefly() && !isOurs && !x.hasSigned(d) {
@@ -179,9 +187,14 @@ func (x *exchange) compareDraft() error {
 }
 
 func (x *exchange) compareHash() error {
-	if v := x.docs.Convention(); v != nil && !x.isMember() {
-		x.People.Tell("\n    The convention has this id. Compare it with the id that its parties have published:\n\n        %s",
+	if v := x.docs.Convention(); v != nil {
+		x.People.Tell("\n    The convention has this id:\n\n        %s\n",
 			inGroups(v.ID))
+	}
+	if x.docs.Convention() != nil && !x.isMember() {
+		if err := x.confirmComparison("Is that the id which they have published, or read out to you?"); err != nil {
+			return err
+		}
 	}
 	x.People.Tell("\n    The draft has this hash:\n\n        %s\n\n"+
 		"    Hold one call with all parties below, on numbers that you had before. Each reads out the whole hash "+
@@ -199,8 +212,8 @@ func (x *exchange) compareHash() error {
 		return err
 	}
 	for _, s := range x.draft.Signers {
-		if fingerprint := fingerprintOnOneLine(s.Root); !slices.Contains(x.notes.ComparedByHash, fingerprint) {
-			x.notes.ComparedByHash = append(x.notes.ComparedByHash, fingerprint)
+		if key := ownedKey(s.Party, s.Root); !slices.Contains(x.notes.ComparedByHash, key) {
+			x.notes.ComparedByHash = append(x.notes.ComparedByHash, key)
 		}
 	}
 	return nil

@@ -155,11 +155,12 @@ func TestUnsignedDraftGrows(t *testing.T) {
 	public := filepath.Join(a.dir, PublicDir)
 	writeFiles(t, public, map[string]string{DraftFile: strings.Replace(filesOf(os.DirFS(public))[DraftFile], "Early warning", "Ours", 1)})
 	a.declines = ""
+	begins := must(loadDraft(filepath.Join(public, DraftFile))).Convention.ValidFrom
 	a.run(all[2].run())
 	w.deliver()
 	w.checkAgreed(1, all)
-	if name := opened(t, all[2].dir).docs.Convention().Name; name != "Ours" {
-		t.Errorf("the convention is called %q", name)
+	if v := opened(t, all[2].dir).docs.Convention(); v.Name != "Ours" || v.ValidFrom != begins {
+		t.Errorf("the convention is called %q, and begins at %d", v.Name, v.ValidFrom)
 	}
 }
 
@@ -259,7 +260,94 @@ func TestHarmfulArchivesAreRefused(t *testing.T) {
 	link.SetMode(fs.ModeSymlink | 0o777)
 	a.refuses(hotline.CodeMalformed, with(link))
 	a.refuses(hotline.CodeTooLarge, with(zip.FileHeader{Name: "x", UncompressedSize64: 32 << 20}))
+	a.refuses(hotline.CodeTooLarge, with(zip.FileHeader{Name: strings.Repeat("x", 2000)}))
 	twice := zipOf(map[string]string{"a.zip": string(good)})
 	a.refuses(hotline.CodeTooLarge, w.saved(zipOf(map[string]string{"b.zip": string(twice)})))
 	a.refuses(hotline.CodeMalformed, t.TempDir())
+}
+
+// Promise: a state that has completed a draft learns that the drafter has gone on to another.
+func TestLaterDraftAfterCompletion(t *testing.T) {
+	w, all := newWorld(t, 3)
+	a, b := all[0], all[1]
+	b.run(a.run(w.mailKeys(a, b)))
+	b.refuses(hotline.CodeConvention, a.run(w.mailKeys(a, all[2])))
+}
+
+// Promise: a late signature does not bring back the draft that its drafter has removed.
+func TestRemovedDraftStaysAway(t *testing.T) {
+	w, all := newWorld(t, 3)
+	a := all[0]
+	signed := all[1].run(a.run(w.mailKeys(a, all[1:]...)))
+	w.post = nil
+	w.mailKeys(a)
+	os.Remove(filepath.Join(a.dir, PublicDir, DraftFile))
+	a.run(signed)
+	w.deliver()
+	w.checkAgreed(1, all)
+}
+
+// edited returns a copy of a mail in which the draft is changed, and has lost its signatures.
+func (w *world) edited(mail string, edit func(*ceremony.ConventionDraft)) string {
+	files := unzip(must(os.ReadFile(mail)))
+	d := must(ceremony.ParseConventionDraft([]byte(files[DraftFile])))
+	for i := range d.Signers {
+		d.Signers[i].Signature = nil
+	}
+	edit(d)
+	files[DraftFile] = string(must(d.Encode()))
+	return w.saved(zipOf(files))
+}
+
+// Promise: a changed draft cannot put lines on the screen. If the change is one that the hash does
+// not cover, the true draft can still be signed.
+func TestEditedDrafts(t *testing.T) {
+	w, all := newWorld(t, 2)
+	a, b := all[0], all[1]
+	draft := a.run(w.mailKeys(a, b))
+	b.refuses(officer.CodeStopped, w.edited(draft, func(d *ceremony.ConventionDraft) { d.Convention.Name = "x\nforged" }))
+	if strings.Contains(b.screen, "\nforged") {
+		t.Errorf("the name begins a line:\n%s", b.screen)
+	}
+	a.refuses(hotline.CodeDocument, b.run(w.edited(draft, func(d *ceremony.ConventionDraft) { d.Issued *= 2 })))
+	w.post, w.seen = w.post[:1], nil
+	w.deliver()
+	w.checkAgreed(1, all)
+}
+
+// amend puts an amendment into a state's public folder, as hotline convention new would.
+func (s *state) amend(p ceremony.Proposal, signers ...hotline.Party) (path string) {
+	before, now := opened(s.t, s.dir).docs.Convention(), hotline.Time(s.clock.UnixMilli())
+	d := must(ceremony.DraftConvention(must(p.Version(before)), before, signers, now))
+	writeFiles(s.t, s.dir, map[string]string{"public/" + DraftFile: string(must(d.Encode()))})
+	s.mailKeys(s)
+	return filepath.Join(s.dir, PublicDir, DraftFile)
+}
+
+// Promise: other amendments take the same round, also if a party signs its own leaving. One that
+// overtakes an admission does not shut the newcomer out.
+func TestAmendmentOvertakesAnAdmission(t *testing.T) {
+	w, all := newWorld(t, 4)
+	a, b, c, d := all[0], all[1], all[2], all[3]
+	a.run(w.mailKeys(a, b, c))
+	w.deliver()
+	otherKey := must(ceremony.LoadPartyRoot("XB=" + filepath.Join(impostor(t, "XB"), "XB.pub")))
+	b.refuses(hotline.CodeDocument, a.twin().amend(ceremony.Proposal{Parties: []ceremony.PartyRoot{otherKey}}))
+	leave := ceremony.Proposal{Remove: []hotline.Party{"XC"}}
+	c.refuses(hotline.CodeNotOwed, a.twin().amend(leave, "XA", "XB"))
+
+	stale, keysD := a.twin(), w.mailKeys(a, d)
+	admission := stale.run(keysD)
+	a.hash = stale.hash
+	d.run(admission)
+	a.amend(leave)
+	complete := c.run(b.run(a.run()))
+	if !strings.Contains(c.next, ".zip to XB.") {
+		t.Errorf("XC keeps the complete amendment to itself:\n%s", c.next)
+	}
+	w.mailKeys(a)
+	d.run(b.run(a.run(complete, keysD)))
+	if v := opened(t, d.dir).docs.Convention(); v.Version != 3 {
+		t.Errorf("XD has version %d", v.Version)
+	}
 }

@@ -128,6 +128,7 @@ func (x *exchange) redraftForNewKeys() error {
 		}
 	}
 	p := x.proposeFounders()
+	p.ValidFrom = x.draft.Convention.ValidFrom
 	p.Suite = min(p.Suite, x.draft.Convention.Suite)
 	return x.writeDraft(p, &hotline.SignedConvention{Convention: x.draft.Convention})
 }
@@ -200,12 +201,11 @@ func (x *exchange) chooseNewcomers() (chosen []*ceremony.PublicKey, err error) {
 	return chosen, nil
 }
 
-// applicants returns the parties that have sent their own key. Other keys in a parcel may be those
-// of parties that have left.
+// applicants returns the parties that have sent their own key, and have never been members with it.
 func (x *exchange) applicants() (names []string) {
 	for _, p := range x.parcels {
 		for _, k := range p.Roots {
-			if p.Sender.Party == "" || k.Name == string(p.Sender.Party) {
+			if (p.Sender.Party == "" || k.Name == string(p.Sender.Party)) && !x.isSignedKey(k) {
 				names = append(names, k.Name)
 			}
 		}

@@ -67,7 +67,10 @@ func loadDraft(path string) (*ceremony.ConventionDraft, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, err := parcel.ParseDraft(text)
+	d, err := ceremony.ParseConventionDraft(text)
+	if err == nil {
+		err = d.Check()
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -78,6 +81,11 @@ func loadDraft(path string) (*ceremony.ConventionDraft, error) {
 func hashOf(d *ceremony.ConventionDraft) hotline.ID {
 	hash, _ := d.Hash()
 	return hash
+}
+
+// isSameDraft reports whether a signature of one draft fits the other. It covers more than the hash.
+func isSameDraft(a, b *ceremony.ConventionDraft) bool {
+	return hashOf(a) == hashOf(b) && a.Issued == b.Issued && slices.Equal(a.SigningKeys(), b.SigningKeys())
 }
 
 func isUnsigned(d *ceremony.ConventionDraft) bool { return len(d.Missing()) == len(d.Signers) }
@@ -140,7 +148,7 @@ func (x *exchange) save() error {
 	if x.draft == nil {
 		return os.RemoveAll(x.draftPath())
 	}
-	if old, err := loadDraft(x.draftPath()); err == nil && hashOf(old) == hashOf(x.draft) &&
+	if old, err := loadDraft(x.draftPath()); err == nil && isSameDraft(old, x.draft) &&
 		len(old.Missing()) == len(x.draft.Missing()) {
 		return nil // people's comments in the file stay
 	}

@@ -35,7 +35,7 @@ type progress struct {
 	drafted  bool          // a draft is open
 	unsigned []hotline.Party
 
-	member           bool            // the newest signed version names us
+	member           bool            // a signed version has admitted us
 	unserved         []hotline.Party // members that may lack a document of this round
 	withoutDirectory []hotline.Party // new members whose directory we lack
 }
@@ -71,7 +71,7 @@ func (p progress) next() move {
 
 // progress reads the folder. tested lists the parties whose nodes have answered ours.
 func (x *exchange) progress(tested []string) progress {
-	p := progress{member: x.isMember(), drafted: x.draft != nil}
+	p := progress{member: x.ourDirectory() != nil, drafted: x.draft != nil}
 	if drafter := x.notes.drafterOf(x.currentVersion()); drafter != x.party {
 		p.drafter = drafter
 	}
@@ -126,7 +126,7 @@ func (f *folder) isNewMember(p hotline.Party) bool {
 // other jobs.
 func (x *exchange) documentsOfRound() [][]byte {
 	v := x.docs.Convention()
-	if !x.isMember() || x.notes.Version != v.Version && !x.isNewMember(x.party) {
+	if x.ourDirectory() == nil || x.notes.Version != v.Version && !x.isNewMember(x.party) {
 		return nil
 	}
 	if st, err := hotline.Parse(x.ourDirectory().Raw); err == nil && st.Header.ConventionVersion == v.Version &&
@@ -158,9 +158,14 @@ func (x *exchange) nextSteps(tested []string) ([]Step, error) {
 		// More signatures change the drafter's file, but nobody needs it again for that.
 		steps = x.stepsToSend(file, m.sendTo, x.signed || isNew && m.stage != stageDraft && x.draft == nil)
 	}
+	if v := x.docs.Convention(); v != nil && m.stage == stageDraft {
+		steps = append(steps, Step{Text: "A new party will ask you for the convention's id:", Command: inGroups(v.ID)})
+	}
 	if m.stage == stageDraft {
 		steps = append(steps, Step{Text: "Before they sign, hold one call with all of them, on numbers that you had before. " +
 			"Each party reads out the draft's hash from its own screen. Yours is:", Command: inGroups(hashOf(x.draft))})
+	} else if x.draft != nil {
+		steps = append(steps, Step{Text: "A party that has not signed yet may call you for the hash. Yours is:", Command: inGroups(hashOf(x.draft))})
 	}
 	if len(m.await) > 0 {
 		text := "Wait for the next file of " + listParties(m.await) + ". "

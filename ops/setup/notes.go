@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/strict"
@@ -28,8 +29,8 @@ type notes struct {
 	SignedHash    string   `toml:"signed_hash,omitempty"`
 	GivenUp       []string `toml:"given_up,omitempty"` // hashes of drafts that were replaced
 
-	// These hold the fingerprints of root keys. The owner has read out either the fingerprint, or
-	// the hash of a draft that names the key.
+	// These hold root keys, as ownedKey writes them. The owner has read out either the fingerprint,
+	// or the hash of a draft that names the key.
 	ComparedKeys   []string `toml:"compared_keys,multiline,omitempty"`
 	ComparedByHash []string `toml:"compared_by_hash,multiline,omitempty"`
 
@@ -41,6 +42,10 @@ type notes struct {
 
 	// Served has, for each party, the digest of the documents that it is known to hold.
 	Served map[string]string `toml:"served,omitempty"`
+}
+
+func ownedKey(owner hotline.Party, root keys.Public) string {
+	return string(owner) + " " + fingerprintOnOneLine(root)
 }
 
 // signedAnother reports whether we last signed a different draft of this version.

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/setup/internal/parcel"
 	"example.org/hotline/ops/strict"
 )
@@ -79,13 +80,16 @@ func (x *exchange) findParcels(from string) error {
 		}
 	}
 	if len(search.Found) == 0 {
-		search.Skipped = nil
+		search = parcel.Search{Skip: search.Skip}
 		if err := search.All(from); err != nil {
 			return err
 		}
 	}
 	for _, err := range search.Skipped {
-		x.People.Tell("    WARNING: skipped %s", hotline.Printable(err.Error()))
+		x.People.Tell("    WARNING: skipped %s", view.OneLine(err.Error()))
+	}
+	if search.MoreSkipped > 0 {
+		x.People.Tell("    WARNING: skipped %d more.", search.MoreSkipped)
 	}
 	if len(search.Found) == 0 {
 		return x.reportNothingFound(from)
@@ -109,12 +113,13 @@ func (x *exchange) isOurs(p *parcel.Parcel) bool {
 
 // reportNothingFound refuses, unless a script names a folder: it may wait for that to fill.
 func (x *exchange) reportNothingFound(from string) error {
-	const hint = "save the attachment of the mail, and name that ZIP file or its folder; unpack any other kind of archive first"
-	if info, err := os.Stat(from); err == nil && info.IsDir() && !x.asksBriefly() {
-		x.People.Tell("    WARNING: %s holds no file of another party: %s", from, hint)
-		return nil
+	refusal := officer.Refuse(hotline.CodeMalformed,
+		"save the attachment of the mail, and name that ZIP file or its folder; unpack any other kind of archive first",
+		"%s holds no file of another party", from)
+	if info, err := os.Stat(from); err == nil && info.IsDir() {
+		return x.onlyWarnScripts(refusal)
 	}
-	return officer.Refuse(hotline.CodeMalformed, hint, "%s holds no file of another party", from)
+	return refusal
 }
 
 // publicFolderOf returns dir, or its public subfolder if the user has named a party's whole folder.
@@ -146,7 +151,9 @@ func (x *exchange) takeDocuments() error {
 		}
 	}
 	for _, v := range all.Conventions[len(x.docs.Conventions):] {
-		if x.notes.signedAnother(v.Version, v.Hash) {
+		// A newcomer has no say in an amendment that comes before its admission.
+		beforeUs := v.Version > 1 && x.ourDirectory() == nil && v.Member(x.party) == nil
+		if x.notes.signedAnother(v.Version, v.Hash) && !beforeUs {
 			return officer.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",
 				"version %d arrived complete with the hash %s, but the draft that %s signed last has %s",
 				v.Version, v.Hash, x.party, x.notes.SignedHash)
@@ -172,13 +179,14 @@ func (x *exchange) takeDraft() error {
 			var err error
 			switch {
 			case x.isOvertaken(d):
-			case x.draft != nil && hashOf(d) == hashOf(x.draft):
+				err = x.checkOvertaken(d)
+			case x.draft != nil && isSameDraft(d, x.draft):
 				err = mergeSignatures(x.draft, d)
-			case x.notes.gaveUp(d) || x.asksBriefly() && x.isEarlierDraft(p, d):
-				x.People.Tell("    WARNING: skipped the draft in %s: a later one has replaced it.", p.Path)
+			case x.isGivenUp(p, d):
+				x.People.Tell("    WARNING: skipped the draft in %s: it was given up for a later one.", p.Path)
 			case other == nil:
 				other, source = d, p
-			case hashOf(d) == hashOf(other):
+			case isSameDraft(d, other):
 				err = mergeSignatures(other, d)
 			default:
 				return officer.Refuse(hotline.CodeDocument, "ask the drafter which one counts, and name only that file",
@@ -199,6 +207,10 @@ func (x *exchange) takeDraft() error {
 		x.People.Tell("    The draft in %s is refused.", source.Path)
 		return err
 	}
+	if x.asksBriefly() && !x.mustSign(other) && !x.hasSigned(other) {
+		return officer.Refuse(hotline.CodeNotOwed, "to read it, unpack it and run hotline convention show "+DraftFile,
+			"the draft in %s needs no signature of %s", source.Path, x.party)
+	}
 	x.replaced, x.draft = x.draft, other
 	x.arrived, x.drafter = true, ""
 	// The sender's name is only a claim, and must not make us trust the draft as our own.
@@ -208,9 +220,32 @@ func (x *exchange) takeDraft() error {
 	return nil
 }
 
-// isEarlierDraft reports whether our drafter wrote d before the draft that we have.
-func (x *exchange) isEarlierDraft(p *parcel.Parcel, d *ceremony.ConventionDraft) bool {
-	return x.draft != nil && x.drafter != "" && p.Sender.Party == x.drafter && d.Issued < x.draft.Issued
+// checkOvertaken reports a draft that was written after the one which is complete here. Its sender
+// goes on with another convention than ours.
+func (x *exchange) checkOvertaken(d *ceremony.ConventionDraft) error {
+	v := x.docs.Conventions[d.Convention.Version-1]
+	st, err := hotline.Parse(v.Raw)
+	if err != nil || v.Hash == hashOf(d) || d.Issued <= st.Header.Issued || x.notes.gaveUp(d) {
+		return err
+	}
+	return x.onlyWarnScripts(officer.Refuse(hotline.CodeConvention,
+		"call the sender (CONVENTION.md, Two drafts); if that draft was given up, leave its file out",
+		"a later draft of version %d has arrived, but %s has completed another, and cannot change that", v.Version, x.party))
+}
+
+// isGivenUp reports whether a late mail brings a draft that we or our drafter have given up.
+func (x *exchange) isGivenUp(p *parcel.Parcel, d *ceremony.ConventionDraft) bool {
+	switch {
+	case !x.asksBriefly(): // a script that has removed its draft may go back to any
+		return x.draft != nil && x.notes.gaveUp(d)
+	case x.notes.gaveUp(d):
+		return true
+	case x.draft == nil: // the drafter has removed its own draft
+		return x.notes.Drafter == x.party && x.notes.SignedHash == hashOf(d).String()
+	}
+	// Only the drafter's signature proves when our draft was written.
+	isDated := x.drafter != "" && !slices.Contains(x.draft.WaitsFor(), string(x.drafter))
+	return isDated && p.Sender.Party == x.drafter && d.Issued < x.draft.Issued
 }
 
 // checkMayReplaceDraft lets only people at a terminal give up a draft for another. If two parties
@@ -221,7 +256,7 @@ func (x *exchange) checkMayReplaceDraft(source *parcel.Parcel, theirs *ceremony.
 		return nil
 	}
 	a, b := hashOf(ours), hashOf(theirs)
-	keepOurs := cmp.Or(len(theirs.Convention.Parties)-len(ours.Convention.Parties), bytes.Compare(a[:], b[:])) < 0
+	keepOurs := cmp.Or(len(theirs.Convention.Parties)-len(ours.Convention.Parties), bytes.Compare(a[:], b[:])) <= 0
 	rivals := (x.drafter == x.party || x.drafter == "") && !isUnsigned(ours)
 	if x.asksBriefly() && x.mustSign(theirs) && !(rivals && keepOurs) {
 		return nil
@@ -230,18 +265,22 @@ func (x *exchange) checkMayReplaceDraft(source *parcel.Parcel, theirs *ceremony.
 		", and then the same command again"
 	if keepOurs {
 		next = "keep our draft, unless you have agreed on theirs: run hotline setup " + strict.Shell(x.Dir) +
-			", and send them the file that it names; their setup says how to give up their draft"
+			", and send them the file that it names; their setup says how to give up their draft; leave their old file out"
 	}
 	return hotline.Refuse(hotline.CodeDocument, "there are two drafts: the one in %s differs from %s; %s",
 		source.Path, x.draftPath(), next)
 }
 
-// mergeSignatures adds the signatures of another copy to a draft.
+// mergeSignatures adds the signatures of another copy to a draft, and verifies them.
 func mergeSignatures(ours, theirs *ceremony.ConventionDraft) error {
+	missing := len(ours.Missing())
 	for i, s := range ours.Signers {
-		if len(s.Signature) == 0 && i < len(theirs.Signers) && theirs.Signers[i].Root == s.Root {
+		if len(s.Signature) == 0 {
 			ours.Signers[i].Signature = theirs.Signers[i].Signature
 		}
+	}
+	if len(ours.Missing()) == missing {
+		return nil
 	}
 	return ours.Check()
 }

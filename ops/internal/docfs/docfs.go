@@ -74,7 +74,8 @@ func checkLimits(name string, archive *zip.Reader) error {
 	return nil
 }
 
-// ReadFile reads a regular file of at most limit bytes.
+// ReadFile reads a regular file of at most limit bytes. With an error it returns what it has read,
+// so that callers can limit their work.
 func ReadFile(in fs.FS, name string, limit int) ([]byte, error) {
 	// The file's type is checked before it is opened, because opening a pipe would block.
 	if info, err := fs.Stat(in, name); err != nil {
@@ -89,7 +90,7 @@ func ReadFile(in fs.FS, name string, limit int) ([]byte, error) {
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
 	if len(data) > limit {
-		return nil, hotline.Refuse(hotline.CodeTooLarge, "larger than %d bytes", limit)
+		err = hotline.Refuse(hotline.CodeTooLarge, "larger than %d bytes", limit)
 	}
 	return data, err
 }

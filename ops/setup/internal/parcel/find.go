@@ -17,10 +17,15 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/internal/docfs"
+	"example.org/hotline/ops/officer/view"
 )
 
+// Limits of one Search.
 const (
-	maxRead = 256 << 20 // bytes that one Search reads
+	maxRead    = 256 << 20 // bytes of all files
+	maxDrafts  = 32 << 20  // bytes of all drafts, which are slow to parse
+	maxName    = 1024      // bytes of a path in an archive
+	maxSkipped = 16
 	// maxNesting allows an archive of archives: mail programs save several attachments that way.
 	maxNesting = 2
 )
@@ -30,10 +35,21 @@ type Search struct {
 	// Skip reports whether to leave out a folder or file that lies below the searched one.
 	Skip func(fs.FileInfo) bool
 
-	Found   []*Parcel
-	Skipped []error // unreadable files that no parcel depends on
+	Found       []*Parcel
+	Skipped     []error // unreadable files that no parcel depends on
+	MoreSkipped int     // how many of those are not listed
 
-	entries, bytes int
+	entries, bytes, draftBytes int
+}
+
+func (s *Search) isExhausted() bool { return s.bytes > maxRead || s.draftBytes > maxDrafts }
+
+func (s *Search) skip(err error) {
+	if len(s.Skipped) == maxSkipped {
+		s.MoreSkipped++
+		return
+	}
+	s.Skipped = append(s.Skipped, err)
 }
 
 // place is a folder on the disk, or an archive.
@@ -43,7 +59,7 @@ type place struct {
 	nesting int // the number of archives around its files
 }
 
-func (p place) pathOf(name string) string { return hotline.Printable(filepath.Join(p.name, name)) }
+func (p place) pathOf(name string) string { return view.OneLine(filepath.Join(p.name, name)) }
 
 // Folder reads dir as one parcel, without searching below it. The parcel may be empty.
 func (s *Search) Folder(dir string) (*Parcel, error) {
@@ -92,16 +108,16 @@ func (s *Search) keep(p *Parcel) {
 func (s *Search) walk(in place, dir string) error {
 	names, err := s.list(in, dir)
 	if errors.Is(err, fs.ErrPermission) && dir != "." { // such as lost+found
-		s.Skipped = append(s.Skipped, err)
+		s.skip(err)
 		return nil
 	} else if err != nil {
 		return err
 	}
 	p, err := s.readParcel(in, dir, names)
-	if err != nil && (!p.isEmpty() || s.bytes > maxRead) {
+	if err != nil && (!p.isEmpty() || s.isExhausted()) {
 		return err
 	} else if err != nil { // such as a folder with a key of SSH
-		s.Skipped = append(s.Skipped, err)
+		s.skip(err)
 	}
 	s.keep(p)
 	for _, name := range names {
@@ -147,10 +163,12 @@ func checkEntries(name string, archive *zip.Reader) error {
 	left := uint64(docfs.MaxUnpacked)
 	for _, f := range archive.File {
 		switch {
+		case len(f.Name) > maxName:
+			return hotline.Refuse(hotline.CodeTooLarge, "%s holds a path of more than %d bytes", name, maxName)
 		case !fs.ValidPath(path.Clean(f.Name)) || strings.Index(f.Name, ":") == 1:
-			return hotline.Refuse(hotline.CodeMalformed, "%s holds a path outside its folder: %.80s", name, f.Name)
+			return hotline.Refuse(hotline.CodeMalformed, "%s holds a path outside its folder: %.80q", name, f.Name)
 		case !f.Mode().IsRegular() && !f.Mode().IsDir():
-			return hotline.Refuse(hotline.CodeMalformed, "%s holds a link or a device: %.80s", name, f.Name)
+			return hotline.Refuse(hotline.CodeMalformed, "%s holds a link or a device: %.80q", name, f.Name)
 		case f.Flags&encrypted != 0:
 			return hotline.Refuse(hotline.CodeMalformed, "%s has a password, which setup cannot take", name)
 		case f.UncompressedSize64 > left:
@@ -219,19 +237,23 @@ func (s *Search) addFile(p *Parcel, in place, name string) error {
 		return nil
 	}
 	err = fmt.Errorf("%s: %w", in.pathOf(name), err)
-	if needed || s.bytes > maxRead {
+	if needed || s.isExhausted() {
 		return err
 	}
-	s.Skipped = append(s.Skipped, err)
+	s.skip(err)
 	return nil
 }
 
 func (s *Search) readFile(in place, name string, limit int) ([]byte, error) {
-	if s.bytes > maxRead {
-		return nil, hotline.Refuse(hotline.CodeTooLarge, "setup reads at most %d MiB at a time", maxRead>>20)
+	if s.isExhausted() {
+		return nil, hotline.Refuse(hotline.CodeTooLarge, "setup reads at most %d MiB at a time, and %d MiB of drafts",
+			maxRead>>20, maxDrafts>>20)
 	}
 	data, err := docfs.ReadFile(in.FS, name, limit)
 	s.bytes += len(data)
+	if strings.EqualFold(path.Ext(name), ".toml") {
+		s.draftBytes += len(data)
+	}
 	return data, err
 }
 
@@ -249,7 +271,7 @@ func (p *Parcel) addRoot(data []byte) error {
 }
 
 func (p *Parcel) addDraft(data []byte) error {
-	d, err := ParseDraft(data)
+	d, err := ceremony.ParseConventionDraft(data)
 	if err == nil {
 		p.Drafts = append(p.Drafts, d)
 	}

@@ -8,7 +8,7 @@
 //	version.json     the sender and its program
 //
 // A parcel proves nothing about its sender. This package checks only that the files are well
-// formed, and that a draft's signatures fit it.
+// formed, and verifies no signature.
 package parcel
 
 import (
@@ -85,15 +85,6 @@ func ParseProgram(data []byte) (Program, error) {
 		return Program{}, errors.New("it names no party and suite")
 	}
 	return p, nil
-}
-
-// ParseDraft reads a draft, and verifies the signatures that it has.
-func ParseDraft(text []byte) (*ceremony.ConventionDraft, error) {
-	d, err := ceremony.ParseConventionDraft(text)
-	if err != nil {
-		return nil, err
-	}
-	return d, d.Check()
 }
 
 // Outgoing is a parcel to send. It holds parsed values and no paths, so a secret that somebody has
