@@ -135,6 +135,9 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 			"still complete that draft. If you sign this one, this folder will refuse the other.", x.party, d.Convention.Version)
 	}
 	if x.asksBriefly() {
+		if err := x.signer.checkRootKeyIsHere(); err != nil { // before people call each other
+			return err
+		}
 		if err := x.compareDraft(); err != nil {
 			return err
 		}

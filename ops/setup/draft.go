@@ -173,8 +173,6 @@ func (x *exchange) chooseNewcomers() (chosen []*ceremony.PublicKey, err error) {
 	if !asked {
 		candidates = x.applicants()
 	}
-	// An open amendment would hold up the rest of our own setup.
-	isSetUp, _ := exists(x.pathInFolder(ChecklistFile))
 	for _, name := range candidates {
 		i := slices.IndexFunc(known, func(k *ceremony.PublicKey) bool { return k.Name == name })
 		admit := asked
@@ -186,7 +184,7 @@ func (x *exchange) chooseNewcomers() (chosen []*ceremony.PublicKey, err error) {
 		case asked && x.draft != nil:
 			return nil, officer.Refuse(hotline.CodeBusy, "complete that first (CONVENTION.md, Two drafts)",
 				"%s cannot be admitted while version %d waits for signatures", name, members.Version)
-		case !asked && x.asksBriefly() && isSetUp && x.draft == nil:
+		case !asked && x.asksBriefly() && x.wasSetUp && x.draft == nil: // an amendment would hold up our setup
 			admit, err = x.People.Agree(fmt.Sprintf("%s is not in the convention. Does %s draft the amendment that admits it?", name, x.party))
 		case !asked:
 			x.People.Tell("    %[1]s is not in the convention. To admit it later, give its file again, with --admit %[1]s.", name)

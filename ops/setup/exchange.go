@@ -21,13 +21,15 @@ import (
 // saved only once people have compared and signed it, so a false one leaves nothing behind.
 type exchange struct {
 	*folder
-	signer *signer
+	signer   *signer
+	wasSetUp bool // an earlier run has written the folders, so the nodes may be running
 
 	roots   map[hotline.Party]*ceremony.PublicKey // the key files in the public folder, with ours
 	draft   *ceremony.ConventionDraft             // of the next version; nil if there is none
 	pending []chain.File                          // early directories, not yet verified
 
-	parcels []*parcel.Parcel // what this run has received
+	parcels         []*parcel.Parcel // what this run has received
+	lateDirectories []string         // first directories of other parties that came after our setup
 	// arrived is set if the draft came with this run. If drafter is not empty, that party sent it.
 	arrived  bool
 	drafter  hotline.Party

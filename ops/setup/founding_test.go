@@ -327,7 +327,7 @@ func TestStatesFollowTheirScreens(t *testing.T) {
 			w.deliver()
 			w.checkAgreed(2, all)
 			if w.mails != 1+3*c.states || w.sittings != c.states+2 ||
-				!strings.HasSuffix(all[1].next, "import convention-2.cbor directory-"+newcomer.code+"-1.cbor") {
+				!strings.Contains(all[1].next, "import convention-2.cbor directory-"+newcomer.code+"-1.cbor") {
 				t.Errorf("joining took %d mails and %d sittings, and ends with:\n%s", w.mails, w.sittings, all[1].next)
 			}
 			for _, s := range founders {

@@ -34,20 +34,8 @@ func (k *keyMaker) checkFlagsMatchParty() error {
 	if post := k.Given.Post; post != "" && !equalOrBothNone(post, page.Post) {
 		return optionConflictError("--post "+post, path, edit)
 	}
-	var held []netip.AddrPort
-	for _, file := range page.Nodes {
-		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
-		if err != nil {
-			return err
-		}
-		if addr, err := netip.ParseAddrPort(node.Address); err == nil {
-			held = append(held, addr)
-		}
-	}
-	for _, text := range splitList(strings.Join(k.Given.Nodes, " ")) {
-		if addr, err := netip.ParseAddrPort(withDefaultPort(text)); err != nil || !slices.Contains(held, addr) {
-			return optionConflictError("--node "+text, path, "another address needs a new node (MACHINES.md, Replace a machine)")
-		}
+	if err := k.checkNodeFlags(); err != nil {
+		return err
 	}
 	for _, text := range parseOfficerList(strings.Join(k.Given.Officers, " ")) {
 		name, duties, _ := strings.Cut(text, "=")
@@ -68,6 +56,27 @@ func (k *keyMaker) checkFlagsMatchParty() error {
 	}
 	if len(page.Nodes) > 0 && len(k.Given.SendTo) > 0 {
 		return fmt.Errorf("--send-to: %s has nodes, which find every address in the directories: leave it out", k.party)
+	}
+	return nil
+}
+
+// checkNodeFlags refuses an address that no node has.
+func (k *keyMaker) checkNodeFlags() error {
+	var held []netip.AddrPort
+	for _, file := range k.directoryFile.Nodes {
+		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
+		if err != nil {
+			return err
+		}
+		if addr, err := netip.ParseAddrPort(node.Address); err == nil {
+			held = append(held, addr)
+		}
+	}
+	for _, text := range splitList(strings.Join(k.Given.Nodes, " ")) {
+		if addr, err := netip.ParseAddrPort(withDefaultPort(text)); err != nil || !slices.Contains(held, addr) {
+			return optionConflictError("--node "+text, k.pathInFolder(PageFile),
+				"give the addresses of all nodes; once the party is set up, run hotline node replace --move NODE=ADDRESS")
+		}
 	}
 	return nil
 }

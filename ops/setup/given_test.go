@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -52,6 +53,34 @@ func TestOptionsAreUsedOrRefused(t *testing.T) {
 		c.given.NoStart = true
 		if _, err := staying(t, c.dir, c.given).Run(t.Context()); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
+		}
+	}
+}
+
+// Promise: a mistyped address can be corrected until the convention is complete. A later edit that
+// does not reach a node or an officer is named.
+func TestCorrectionsAreTakenOrNamed(t *testing.T) {
+	w, all := newWorld(t, 2)
+	a, b := all[0], all[1]
+	inbox := w.mailKeys(a, b)
+	run(t, b.dir, Answers{Nodes: []string{"192.0.2.7"}}, false)
+	a.run(inbox)
+	w.deliver()
+	if addr := opened(t, a.dir).docs.Directory("XB").Nodes[0].Addr; addr != "192.0.2.7:4870" {
+		t.Errorf("XB-1 is at %s", addr)
+	}
+	files := filesOf(os.DirFS(b.dir))
+	for name, text := range map[string]string{
+		pagingFile:      strings.ReplaceAll(files[pagingFile], "example.org", "example.net"),
+		NetworksFile:    "198.51.100.0/24\n",
+		"contacts.toml": strings.ReplaceAll(files["contacts.toml"], "0100", "0199"),
+	} {
+		for _, edited := range []bool{false, true} {
+			b.run()
+			if strings.Contains(b.screen, "WARNING: "+filepath.Join(b.dir, name)) != edited {
+				t.Errorf("%s, edited %v:\n%s", name, edited, b.screen)
+			}
+			writeFiles(t, b.dir, map[string]string{name: text})
 		}
 	}
 }

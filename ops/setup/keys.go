@@ -213,6 +213,9 @@ func (k *keyMaker) makeOfficersAndNodes() error {
 	if err := k.makeKeysForNewEntries(); err != nil {
 		return err
 	}
+	if err := k.correctNodeAddresses(); err != nil {
+		return err
+	}
 	if err := k.checkFlagsMatchParty(); err != nil {
 		return err
 	}
@@ -446,6 +449,39 @@ func (k *keyMaker) makeNode(name, addr string) error {
 	_, err = ceremony.NewNode(k.pathInFolder(name, keysDir), name, withDefaultPort(addr), k.currentKeysDir(),
 		pass, k.Cost)
 	return err
+}
+
+// ensureNewNodeKeys is makeNode for a node that no directory lists yet. An earlier run may have
+// made its keys with another address.
+func (k *keyMaker) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
+	if err := k.makeNode(name, addr.String()); err != nil {
+		return err
+	}
+	path := k.pathInFolder(nodePublicKeyPath(name))
+	public, err := ceremony.LoadPublicKey(path, keys.PurposeTLS)
+	if err != nil || public.Address == addr.String() {
+		return err
+	}
+	public.Address = addr.String()
+	return savePublicKey(public, path, 0o700, ceremony.ReplaceDraft)
+}
+
+// correctNodeAddresses gives the nodes the addresses of --node, while no directory is in force.
+func (k *keyMaker) correctNodeAddresses() error {
+	given := splitList(strings.Join(k.Given.Nodes, " "))
+	if k.ourDirectory() != nil || len(given) != len(k.directoryFile.Nodes) || k.checkNodeFlags() == nil {
+		return nil
+	}
+	for i, file := range k.directoryFile.Nodes {
+		addr, err := parseNodeAddress(given[i])
+		if name := roleNameFromPath(file); err == nil && file == k.pathInFolder(nodePublicKeyPath(name)) {
+			err = k.ensureNewNodeKeys(name, addr)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // localNodeAddress returns an address of this machine, without using the network.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
@@ -167,14 +168,18 @@ func (x *exchange) nextSteps(tested []string) ([]Step, error) {
 	} else if x.draft != nil {
 		steps = append(steps, Step{Text: "A party that has not signed yet may call you for the hash. Yours is:", Command: inGroups(hashOf(x.draft))})
 	}
+	if x.currentVersion() == 1 && len(x.lateDirectories) > 0 {
+		steps = append(steps, Step{Text: "If your nodes' folders have left already, carry these files from " +
+			x.pathInFolder(PublicDir) + " to a technician's desk:", Command: "hotline documents import " + strings.Join(x.lateDirectories, " ")})
+	}
 	if len(m.await) > 0 {
 		text := "Wait for the next file of " + listParties(m.await) + ". "
 		if x.draft != nil && x.hasSigned(x.draft) && (x.notes.SignedEarly || x.ourDirectory() != nil) {
-			text += "You will not need the root key for it. "
+			text += "You need no root key for it, unless you change your nodes or officers. "
 		}
 		return append(steps, Step{Text: text + "FILE can also be a folder with several files:", Command: goOn}), nil
 	}
-	return append(steps, x.stepsToImport(m)...), nil
+	return append(steps, x.stepsToImport(m.stage)...), nil
 }
 
 func (x *exchange) firstSteps(file, goOn string) []Step {
@@ -196,16 +201,19 @@ func (x *exchange) stepsToSend(file string, to []hotline.Party, isNew bool) []St
 		program, err := x.peerProgram(p)
 		return err != nil || program.ReadsZIP
 	})
-	if len(older) > 0 {
-		steps = append(steps, Step{Text: "Tell " + listParties(older) + " these extra steps for Hotline 0.8 or older: " +
-			"unpack the file into a new folder, name that folder with --from, and then send you their folder " + PublicDir +
-			". That program signs its directory only when the convention is complete, so it may need its root key once more."})
+	if len(older) == 0 {
+		return steps
 	}
-	return steps
+	text = "Tell " + listParties(older) + " that Hotline 0.8 or older needs the file unpacked into a new folder, for --from."
+	if x.draft != nil || slices.ContainsFunc(older, func(p hotline.Party) bool { return x.docs.Directory(p) == nil }) {
+		text += " Whatever their screen says, they then send their folder " + PublicDir + " to you. That program signs " +
+			"a first directory only when the convention is complete, so they may need their root key once more."
+	}
+	return append(steps, Step{Text: text})
 }
 
 // stepsToImport says how a complete amendment reaches the running nodes.
-func (x *exchange) stepsToImport(m move) []Step {
+func (x *exchange) stepsToImport(s stage) []Step {
 	documents, v := x.documentsOfRound(), x.docs.Convention()
 	if documents == nil || v.Version == 1 {
 		return nil
@@ -216,14 +224,21 @@ func (x *exchange) stepsToImport(m move) []Step {
 	}
 	text := "Carry these files from " + x.pathInFolder(PublicDir) + " to a technician's desk, and import them. " +
 		"The nodes pass them on to all parties:"
-	if m.stage != stageConvention || x.isNewMember(x.party) || !x.ourDirectory().KeepsLog() {
+	if s != stageConvention || x.isNewMember(x.party) || !x.ourDirectory().KeepsLog() {
 		text = "One of the earlier parties with nodes, usually the drafter, must import it. Ask whether its technician has run:"
 	}
 	begins := fmt.Sprintf("Version %d is valid", v.Version)
 	if x.isNewMember(x.party) {
 		begins = fmt.Sprintf("By version %d, %s takes part", v.Version, x.party)
 	}
-	return []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command}}
+	steps := []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command}}
+	for _, m := range v.Parties {
+		if x.isNewMember(m.Party) && !x.isNewMember(x.party) && !m.Adviser && !m.Observer && v.Suite >= hotline.Suite2 {
+			steps = append(steps, Step{Text: "From that day on, a liaison sends the new party your numbers and networks:",
+				Command: "hotline resend " + string(m.Party)})
+		}
+	}
+	return steps
 }
 
 // pack writes the party's file in place of the one before, and reports whether it has changed.

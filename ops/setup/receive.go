@@ -159,6 +159,11 @@ func (x *exchange) takeDocuments() error {
 				v.Version, v.Hash, x.party, x.notes.SignedHash)
 		}
 	}
+	for _, p := range all.Parties() {
+		if x.wasSetUp && x.docs.Directory(p) == nil {
+			x.lateDirectories = append(x.lateDirectories, documentName(all.Directory(p).Raw))
+		}
+	}
 	isFirst := x.docs.Convention() == nil
 	x.docs = all
 	if x.draft != nil && x.isOvertaken(x.draft) {

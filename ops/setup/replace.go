@@ -69,7 +69,7 @@ func (j *nodeJobs) replaceNodeInDraft(r Replacement) error {
 		return err
 	}
 	name := j.unusedNodeName()
-	if err := j.ensureNewNodeKeys(name, addr); err != nil {
+	if err := j.maker.ensureNewNodeKeys(name, addr); err != nil {
 		return err
 	}
 	if err := j.inheritConfig(model, name, addr); err != nil {
@@ -176,21 +176,6 @@ func (j *nodeJobs) unusedNodeName() string {
 		}
 	}
 	return fmt.Sprintf("%s-%d", j.party, highest+1)
-}
-
-// ensureNewNodeKeys is makeNode for a node that no directory lists yet. An earlier run may have
-// made its keys with another address.
-func (j *nodeJobs) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
-	if err := j.maker.makeNode(name, addr.String()); err != nil {
-		return err
-	}
-	path := j.pathInFolder(nodePublicKeyPath(name))
-	public, err := ceremony.LoadPublicKey(path, keys.PurposeTLS)
-	if err != nil || public.Address == addr.String() {
-		return err
-	}
-	public.Address = addr.String()
-	return savePublicKey(public, path, 0o700, ceremony.ReplaceDraft)
 }
 
 // replacementInstructions returns the instructions to follow on the machines. They are derived from

@@ -27,23 +27,37 @@ func (s *signer) rootKeyPath() string {
 	return cmp.Or(s.Given.RootKey, s.pathInFolder(ceremony.RootKeyFile))
 }
 
-// openRootKey returns the root key. It is opened once a run.
-func (s *signer) openRootKey() (keys.Signer, error) {
-	if s.root != nil {
-		return s.root, nil
-	}
+// checkRootKeyIsHere says how to bring a root key whose file is missing.
+func (s *signer) checkRootKeyIsHere() error {
 	path := s.rootKeyPath()
-	if there, err := exists(path); !token.IsAddress(path) && (err != nil || !there) {
-		return nil, errors.Join(err,
-			fmt.Errorf("%s is not here, and the next step needs a signature of the root key: bring its medium, and name the file or token with --root-key", path))
+	if there, err := exists(path); s.root == nil && !token.IsAddress(path) && !there {
+		return errors.Join(err, fmt.Errorf("%s is not here, and the next step needs a signature of the root key: "+
+			"bring its medium, and name the file or token with --root-key", path))
 	}
-	pass, err := s.askSecret("passphrase of the root key", false)
-	if err != nil {
-		return nil, err
+	return nil
+}
+
+// openRootKey returns the root key. It is opened once a run. People may mistype a passphrase twice,
+// because failing would cost them another call. A token counts wrong PINs, so it gets one try.
+func (s *signer) openRootKey() (keys.Signer, error) {
+	if err := s.checkRootKeyIsHere(); err != nil || s.root != nil {
+		return s.root, err
 	}
-	defer clear(pass)
-	s.root, err = ceremony.OpenKey(path, keys.PurposeRoot, pass)
-	return s.root, err
+	const label, tries = "passphrase of the root key", 3
+	path := s.rootKeyPath()
+	for try := 1; ; try++ {
+		pass, err := s.askSecret(label, false)
+		if err != nil {
+			return nil, err
+		}
+		s.root, err = ceremony.OpenKey(path, keys.PurposeRoot, pass)
+		clear(pass)
+		if !errors.Is(err, keys.ErrDecrypt) || token.IsAddress(path) || !s.asksBriefly() || try == tries {
+			return s.root, err
+		}
+		s.forgetSecret(label)
+		s.People.Tell("    That passphrase does not open %s.", path)
+	}
 }
 
 // signDirectory signs the directory that party.toml describes, if its number is above the newest

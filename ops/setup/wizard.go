@@ -34,7 +34,8 @@ type waiting string
 
 func (w waiting) Error() string { return string(w) }
 
-const welcome = `This sets up a party, in steps. Two people do it together: one types, the other reads along and compares.
+const welcome = `This sets up a new party, with new keys. If you have begun before, leave, and name that folder.
+Two people do it together: one types, the other reads along and compares.
 You may leave at any question with Ctrl-C. The same command goes on from there. An empty line takes the answer in brackets.`
 
 func (w *wizard) run(ctx context.Context) (*Result, error) {
@@ -94,11 +95,11 @@ func formatSteps(steps []Step) string {
 }
 
 func (w *wizard) runSteps(ctx context.Context, r *Result) error {
-	wasSetUp, _ := exists(w.pathInFolder(ChecklistFile))
+	w.exchange.wasSetUp, _ = exists(w.pathInFolder(ChecklistFile))
 	// A party that only takes part in an amendment has started its nodes long ago.
 	unlessRunning := func(step func(context.Context, *Result) error) func() error {
 		return func() error {
-			if wasSetUp && w.asksBriefly() && len(w.Given.From) > 0 && !w.isNewMember(w.party) {
+			if w.exchange.wasSetUp && w.asksBriefly() && len(w.Given.From) > 0 && !w.isNewMember(w.party) {
 				w.People.Tell("    An amendment changes nothing here.")
 				return nil
 			}
@@ -131,7 +132,13 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 			}
 			return w.handout.askEnvelopeDestinations()
 		}},
-		{"Folders of nodes and officers", w.handout.writeFolders},
+		{"Folders of nodes and officers", func() error {
+			if err := w.handout.writeFolders(); err != nil {
+				return err
+			}
+			w.handout.warnOfDifferentCopies()
+			return nil
+		}},
 		{"Checklist", w.handout.writeChecklist},
 		{"Start", unlessRunning(w.launch.startSingleNode)},
 		{"Line test", unlessRunning(w.launch.testLines)},

@@ -3,6 +3,7 @@ package firstday
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +24,9 @@ func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
 	s, err := s.Renewed(ctx)
 	if err != nil {
 		return err
+	}
+	if s.Documents.ConventionAt(s.Time()).Member(s.Party()) == nil {
+		return officer.Refuse(hotline.CodeNeed, "hotline ready shows its first day", "%s does not take part yet, so nothing is sent", s.Party())
 	}
 	lists, err := d.ownLists(s).Unsent(ctx, s)
 	if err != nil {
@@ -45,6 +49,13 @@ func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
 	}
 	if len(lists.Networks) > 0 {
 		d.say("terminal.first-networks", "count", strconv.Itoa(len(lists.Networks)))
+		const most = 8
+		for _, network := range lists.Networks[:min(most, len(lists.Networks))] {
+			fmt.Fprintln(d.app.Err, " ", network)
+		}
+		if len(lists.Networks) > most {
+			fmt.Fprintln(d.app.Err, "  …")
+		}
 	}
 	if len(lines) > 0 {
 		d.say("terminal.first-test", "parties", strings.Join(hotline.Strings(lines), ", "))

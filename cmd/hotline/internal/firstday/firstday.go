@@ -4,6 +4,7 @@
 package firstday
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,8 @@ const unfinishedFile = "first-day"
 
 // attempts is how often an officer may mistype a passphrase.
 const attempts = 3
+
+var errSamePassphrase = errors.New("others know the passphrase that you were given: choose a different one")
 
 // Day is an officer's first day, after the folder has been installed.
 type Day struct {
@@ -88,13 +91,17 @@ func (d *Day) install(o *officer.Options) error {
 // relock returns the key file under a passphrase that the officer chooses, and hands that to o.
 func (d *Day) relock(o *officer.Options) ([]byte, error) {
 	d.say("terminal.first-passphrase", "officer", d.source.Officer)
-	key, err := d.openKey()
+	key, given, err := d.openKey()
+	defer clear(given)
 	if err != nil {
 		return nil, err
 	}
 	var chosen []byte
 	err = d.retryTypos(func() (err error) {
 		chosen, err = d.app.ReadNewPassphrase("prompt", "passphrase")
+		if err == nil && bytes.Equal(chosen, given) {
+			return errSamePassphrase
+		}
 		return err
 	})
 	if err != nil {
@@ -114,23 +121,23 @@ func (d *Day) relock(o *officer.Options) ([]byte, error) {
 
 // openKey opens the delivered key. It asks even if the settings name a passphrase file, since that
 // file usually stayed on the machine that made the folder.
-func (d *Day) openKey() (key *keys.Private, err error) {
-	err = d.retryTypos(func() error {
-		pass, err := d.app.ReadExistingPassphrase()
+func (d *Day) openKey() (key *keys.Private, pass []byte, err error) {
+	err = d.retryTypos(func() (err error) {
+		clear(pass)
+		pass, err = d.app.ReadExistingPassphrase()
 		if err != nil {
 			return err
 		}
-		defer clear(pass)
 		key, err = keys.Load(d.source.Key, keys.PurposeOfficer, pass)
 		return err
 	})
-	return key, err
+	return key, pass, err
 }
 
 func (d *Day) retryTypos(ask func() error) error {
 	for try := 1; ; try++ {
 		err := ask()
-		typo := errors.Is(err, cli.ErrDiffer) || errors.Is(err, cli.ErrEmpty) ||
+		typo := errors.Is(err, cli.ErrDiffer) || errors.Is(err, cli.ErrEmpty) || errors.Is(err, errSamePassphrase) ||
 			errors.Is(err, keys.ErrDecrypt) && d.app.Passphrase == "prompt"
 		if !typo || try == attempts {
 			return err

@@ -93,7 +93,8 @@ func LoadSettings(home string) (*Settings, error) {
 	text, err := ceremony.ReadFile(path, maxSettings)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, failure.Refuse(failure.CodeFile,
-			"hotline setup makes a party with its officers; --home names the directory of settings that exist",
+			"on your first day, run hotline console FOLDER with the folder from hotline setup; "+
+				"--home names the directory of settings that exist",
 			"%s does not exist", path)
 	}
 	if err != nil {
