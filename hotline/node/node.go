@@ -223,7 +223,9 @@ func (n *Node) start() {
 	n.startGoroutine(n.members.FollowNodeChanges)
 	n.startGoroutine(n.moves.Run)
 	n.startGoroutine(n.members.OfferDirectoryLoop)
-	n.startGoroutine(n.rotation.DestroyLoop)
+	if !n.heads.Recovery.InProgress() { // only the lost log knew what needs a key
+		n.startGoroutine(n.rotation.DestroyLoop)
+	}
 	n.startGoroutine(n.peers.recorder.run)
 	n.startGoroutine(n.peers.files.Run)
 	if n.peers.gateway != nil {

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/recovery"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -230,4 +231,27 @@ func TestKeyIsDestroyedOnlyWhenNothingNeedsIt(t *testing.T) {
 			t.Errorf("the sender's copy: %s", why)
 		}
 	})
+}
+
+// Promise: a node destroys no key during a recovery, when it has lost the log that says who needs
+// the key. The kit may hold an order that the group has refused.
+func TestRecoveringNodeDestroysNoKey(t *testing.T) {
+	quick.Omit(t, "waits in real time for a round of destruction")
+	t.Parallel()
+	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	w.ready()
+	a := w.parties["XA"]
+	d, give := a.nextKeys(t)
+	give(0)
+	w.parties["XB"].lose(t)
+	a.lose(t)
+	order := *d
+	order.Number = 3
+	order.Prefixes = []hotline.ID{hotline.DestructionMark(a.Sealing.Public().ID())}
+	w.write("directory-XA-2.cbor", a.SignDirectory(d))
+	w.write("directory-XA-3.cbor", a.SignDirectory(&order))
+	a.recover(t, recovery.Order{NoBackup: true, Wait: 7 * time.Second}, recovery.Waiting)
+	if _, err := os.Stat(filepath.Join(a.cfgs[0].Keys.Dir, "sealing.key")); err != nil {
+		t.Error(err)
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/strict"
 )
 
 // recoveryGap is how far a recovery advances the directory's number. Other parties may hold
@@ -52,6 +53,7 @@ func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (
 		" to the node on which the recovery began, and run there:",
 		Command: "hotlined recover --documents " + PublicDir}}
 	changed.Next = append(changed.Next, j.stepsForMissingGroupKeys()...)
+	changed.Next = append(changed.Next, j.stepsForDroppedDestructions()...)
 	return changed, nil
 }
 
@@ -106,7 +108,30 @@ func (j *recoveryJobs) closeLostGeneration(r *recovery.Record, confirmedAbsent [
 	}
 	j.directoryFile.Generation, j.directoryFile.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
 	j.directoryFile.Number = max(j.directoryFile.Number, held.Number+recoveryGap)
+	j.dropUnfinishedDestructions()
 	return j.confirmKeysThatWillWork(r)
+}
+
+// dropUnfinishedDestructions leaves out the orders to destroy a key that the nodes may have
+// refused. A new log does not know what needs the key, so its nodes would destroy it at once.
+func (j *recoveryJobs) dropUnfinishedDestructions() {
+	for _, k := range j.unfinishedDestructions() {
+		mark := hotline.DestructionMark(k.id).String()
+		j.directoryFile.Prefixes = slices.DeleteFunc(j.directoryFile.Prefixes, func(p string) bool { return p == mark })
+		j.People.Tell("    The order to destroy the sealing key %x was never finished, and is dropped.", k.id[:8])
+	}
+}
+
+func (j *recoveryJobs) stepsForDroppedDestructions() (steps []Step) {
+	for _, k := range j.retiredKeys() {
+		destroys := func(d *hotline.SignedDirectory) bool { return d.Destroys(k.id) }
+		if !destroys(j.ourDirectory()) && slices.ContainsFunc(j.docs.Of(j.party), destroys) {
+			steps = append(steps, Step{Text: "An unfinished order to destroy a sealing key is dropped. When the " +
+				"recovery is over and the old cases are settled, give it again:",
+				Command: fmt.Sprintf("hotline key destroy %d --dir %s", k.first, strict.Shell(j.Dir))})
+		}
+	}
+	return steps
 }
 
 // confirmKeysThatWillWork asks people about a job that neither the folder nor the node knows of.

@@ -189,3 +189,44 @@ func TestUnusedGenerationCanBeDropped(t *testing.T) {
 		t.Errorf("after the mistake, the next directory is %d, of generation %d", d.Number, d.Generation)
 	}
 }
+
+// closeFirstLog signs a recovery of XA's first log.
+func closeFirstLog(t *testing.T, dir string) *Changed {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "recovery-XA.json")
+	r := &recovery.Record{Party: "XA", Generation: 1,
+		Heads: map[hotline.Party]*recovery.Head{"XB": signedHead(t, dir, ceremony.GroupDir, 12)}}
+	if err := r.Write(file); err != nil {
+		t.Fatal(err)
+	}
+	return doJob(t, dir, time.Now(), func(c *Ceremony) (*Changed, error) { return c.CloseLog(file, nil) })
+}
+
+// Promise: a new generation repeats an order to destroy a key only if people have confirmed that
+// the nodes accepted it. Any other order is named, and can be given again.
+func TestRecoveryRepeatsOnlyFinishedDestructions(t *testing.T) {
+	a, _ := setUp(t, false)
+	destroy := func(number uint64) {
+		doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.OrderSealingKeyDestroyed(number) })
+	}
+	ordered := func(number int) bool {
+		f := opened(t, a)
+		return f.ourDirectory().Destroys(f.docs.Of("XA")[number-1].Sealing.ID())
+	}
+	for range 2 {
+		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
+	}
+	destroy(1)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.DeleteSealingKeyCopies(1) })
+	destroy(2)
+	for range 2 {
+		next := closeFirstLog(t, a).Next
+		if !ordered(1) || ordered(2) || len(next) != 2 || !strings.HasPrefix(next[1].Command, "hotline key destroy 2 ") {
+			t.Fatalf("finished order repeated: %v; unfinished: %v; next: %v", ordered(1), ordered(2), next)
+		}
+	}
+	destroy(2)
+	if !ordered(2) {
+		t.Error("the order cannot be given again")
+	}
+}

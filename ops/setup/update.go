@@ -258,12 +258,18 @@ func (j *recoveryJobs) stepsForMissingGroupKeys() []Step {
 
 // stepsForDestroyedKeys names each key that this folder still holds against an order to destroy it.
 func (j *recoveryJobs) stepsForDestroyedKeys() (steps []Step) {
-	held := ceremony.OpenKeyring(j.pathInFolder(ceremony.GroupDir), nil).IDs(keys.PurposeSealing, false)
-	for _, k := range j.retiredKeys() {
-		if j.ourDirectory().Destroys(k.id) && slices.Contains(held, k.id) {
-			steps = append(steps, Step{Text: "This folder still holds a sealing key that is ordered destroyed. Remove it:",
-				Command: fmt.Sprintf("hotline key destroy %d --finish --dir %s", k.first, strict.Shell(j.Dir))})
-		}
+	for _, k := range j.unfinishedDestructions() {
+		steps = append(steps, Step{Text: "This folder still holds a sealing key that is ordered destroyed. Remove it:",
+			Command: fmt.Sprintf("hotline key destroy %d --finish --dir %s", k.first, strict.Shell(j.Dir))})
 	}
 	return steps
+}
+
+// unfinishedDestructions returns the keys that are ordered destroyed, and still in this folder.
+// People remove a key here only when they have seen the nodes accept the order.
+func (j *recoveryJobs) unfinishedDestructions() []retiredKey {
+	held := ceremony.OpenKeyring(j.pathInFolder(ceremony.GroupDir), nil).IDs(keys.PurposeSealing, false)
+	return slices.DeleteFunc(j.retiredKeys(), func(k retiredKey) bool {
+		return !j.ourDirectory().Destroys(k.id) || !slices.Contains(held, k.id)
+	})
 }

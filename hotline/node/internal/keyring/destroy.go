@@ -28,6 +28,9 @@ func (r *Rotation) DestroyLoop(ctx context.Context) {
 
 func (r *Rotation) destroyKeys() {
 	d := r.Docs.OwnDirectory()
+	if d.Generation < r.Docs.OwnDirectoryInFolder().Generation {
+		return // a new log first enters the old directories, whose orders a recovery may have dropped
+	}
 	_, marks := d.SplitPrefixes()
 	var pending []string
 	for _, id := range r.Keys.Group.IDs(keys.PurposeSealing, len(marks) > 0) {
