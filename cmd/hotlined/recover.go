@@ -242,7 +242,7 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	again := "hotlined recover --config " + strict.Shell(j.path)
 	start := step{"Start this node:", "hotline node start " + strict.Shell(filepath.Dir(j.path))}
 	join := step{"On each other node of the group, if there are any (a folder from before a key rotation first needs " +
-		"hotlined keys add FOLDER):", "hotlined recover --join --documents PUBLIC"}
+		"hotlined keys add FOLDER):", "hotlined recover --config NODE/hotlined.toml --join --documents PUBLIC"}
 	check := step{"When all nodes run, check the party:",
 		"hotlined ready --config " + strict.Shell(j.installedConfigPath())}
 	pages := step{"Set each address again that was changed after the backup (hotlined address OFFICER CHANNEL=ADDRESS). " +

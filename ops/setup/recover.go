@@ -49,9 +49,13 @@ func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (
 	if err != nil {
 		return nil, err
 	}
+	node := "NODE" // the record does not say which of several nodes wrote it
+	if nodes := j.ourDirectory().Nodes; len(nodes) == 1 {
+		node = nodes[0].Name
+	}
 	changed.Next = []Step{{Text: "Carry the folder " + j.pathInFolder(PublicDir) +
-		" to the node on which the recovery began, and run there:",
-		Command: "hotlined recover --documents " + PublicDir}}
+		" to the node on which the recovery began, and run there, with the same --config as before:",
+		Command: "hotlined recover --config " + node + "/" + ConfigFile + " --documents " + PublicDir}}
 	changed.Next = append(changed.Next, j.stepsForMissingGroupKeys()...)
 	changed.Next = append(changed.Next, j.stepsForDroppedDestructions()...)
 	return changed, nil

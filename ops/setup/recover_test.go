@@ -74,6 +74,14 @@ func TestCloseLog(t *testing.T) {
 	}
 }
 
+// Promise: the next command works in the kit, where hotlined finds no configuration by itself.
+func TestCloseLogNamesTheConfiguration(t *testing.T) {
+	a, _ := setUp(t, false)
+	if got := closeFirstLog(t, a).Next[0].Command; !strings.Contains(got, " --config XA-1/hotlined.toml ") {
+		t.Error(got)
+	}
+}
+
 // Promise: in an old copy of the party's folder, the new generation goes on from the newest
 // directory that the node knows, under a number that no lost job has used.
 func TestCloseLogInAnOldFolder(t *testing.T) {
