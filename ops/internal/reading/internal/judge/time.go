@@ -63,7 +63,7 @@ func (j *judge) stampsOf(r *assign.Record) (first, last values.Stamp, from *assi
 	if first.Month == 0 && !first.IsZero() && j.doc.Corrections.Day.Month != 0 {
 		first.Date = j.doc.Corrections.Day
 	} else if first.Month != 0 && first.Year == 0 {
-		first.Year = cmp.Or(j.doc.Corrections.Day.Year, j.yearNear(first.Date))
+		first.Year = cmp.Or(yearFrom(j.doc.Corrections.Day, first.Date), j.yearNear(first.Date))
 	}
 	if !first.HasClock && first.Month != 0 { // A day by itself is the whole day.
 		last.Date, last.Clock, last.HasClock = cmp.Or(last.Date, first.Date), 24*time.Hour-time.Second, true
@@ -71,6 +71,21 @@ func (j *judge) stampsOf(r *assign.Record) (first, last values.Stamp, from *assi
 	first.Zone = cmp.Or(first.Zone, last.Zone, r.Zone)
 	last.Zone = cmp.Or(last.Zone, first.Zone)
 	return first, last, from
+}
+
+// yearFrom returns the year of a day in a log to which a person has given a date, or 0 without such
+// a date. The log may run across New Year's midnight.
+func yearFrom(given, day values.Date) int {
+	isFirst := func(d values.Date) bool { return d.Month == 1 && d.Day == 1 }
+	isLast := func(d values.Date) bool { return d.Month == 12 && d.Day == 31 }
+	switch {
+	case given.Year == 0:
+	case isLast(given) && isFirst(day):
+		return given.Year + 1
+	case isFirst(given) && isLast(day):
+		return given.Year - 1
+	}
+	return given.Year
 }
 
 // zoneAround returns the zone that a person chose, or that the text states for a line.

@@ -169,9 +169,12 @@ func (s Stamp) Resolve(order DateOrder, fallback Zone, latest time.Time) (at tim
 			at = on(year, month, day-1)
 		}
 	case s.Year == 0:
-		// An unknown zone may be ahead of UTC, which must not move today's line to last year.
-		if at = on(year, time.Month(s.Month), s.Day); at.After(latest.Add(MaxOffset * time.Second)) {
-			at = on(year-1, time.Month(s.Month), s.Day)
+		// An unknown zone may be ahead of UTC, which must not move today's line to last year. On
+		// 31 December, the next year may have begun there.
+		limit := latest.Add(MaxOffset * time.Second).In(place)
+		at = on(limit.Year(), time.Month(s.Month), s.Day)
+		if at.After(limit) {
+			at = on(limit.Year()-1, time.Month(s.Month), s.Day)
 		}
 		if latest.Sub(at) > recent {
 			g |= GuessedDay
