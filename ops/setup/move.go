@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -10,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
@@ -31,6 +33,13 @@ func (j *nodeJobs) moveNodes(moves []string) (*Changed, error) {
 	changed, err := j.runDirectoryChange(job{name: name, edit: j.checkMoves, signed: j.saveNewAddresses})
 	if err != nil {
 		return nil, err
+	}
+	for _, node := range slices.Sorted(maps.Keys(addresses)) {
+		for _, dir := range []string{j.pathInFolder(node), j.pathInFolder(kitDir, node)} {
+			if err := j.moveListeners(dir, node, addresses[node]); err != nil {
+				return nil, err
+			}
+		}
 	}
 	changed.Next = j.moveInstructions(changed.File)
 	return changed, nil
@@ -105,6 +114,43 @@ func (j *nodeJobs) saveNewAddresses() error {
 		}
 	}
 	return nil
+}
+
+// listenSetting matches listen or listen_tcp, up to the end of its value.
+var listenSetting = lazy.Regexp(`(?m)^[ \t]*listen(?:_tcp)?[ \t]*=[ \t]*['"]([^'"]*)`)
+
+// moveListeners corrects listen and listen_tcp in a copy of a node's folder, where they fit one of
+// its former addresses. It leaves a node that runs in dir to its technician, who chooses the moment.
+func (j *nodeJobs) moveListeners(dir, node string, to netip.AddrPort) error {
+	if runs, err := exists(filepath.Join(dir, folderData)); runs || err != nil {
+		return err
+	}
+	path := filepath.Join(dir, ConfigFile)
+	if here, err := exists(path); !here || err != nil {
+		return err
+	}
+	text, err := ceremony.ReadFile(path, maxCopied)
+	if err != nil {
+		return err
+	}
+	moved := map[string]string{}
+	for _, d := range j.docs.Of(j.party) {
+		if n := d.Node(node); n != nil {
+			from, _ := netip.ParseAddrPort(n.Addr) // a signed directory has valid addresses
+			moved[from.String()] = to.String()
+			moved[listenAddress(from)] = listenAddress(to)
+		}
+	}
+	top, _, _ := strings.Cut(string(text), "\n[") // tables such as [metrics] have their own listen
+	edited := listenSetting().ReplaceAllStringFunc(top, func(setting string) string {
+		old := listenSetting().FindStringSubmatch(setting)[1]
+		return strings.TrimSuffix(setting, old) + cmp.Or(moved[old], old)
+	})
+	if edited == top {
+		return nil
+	}
+	j.People.Tell("    %s now fits %s. If the node gets other settings, copy its file there.", path, to)
+	return keys.Replace(path, append([]byte(edited), text[len(top):]...), 0o600)
 }
 
 // moveInstructions returns the steps on the machines. A group imports a directory only while a

@@ -1,7 +1,10 @@
 package setup
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -43,4 +46,39 @@ func TestNodesMove(t *testing.T) {
 			t.Errorf("%s: %v, want %q", moves, err, want)
 		}
 	}
+}
+
+// Promise: a node that is recovered from the kit listens at its new address, also after later jobs.
+// The settings of a node that runs in the party's folder are left to its technician.
+func TestKitFollowsAMove(t *testing.T) {
+	_, b := setUp(t, false)
+	const away, running = "XB-2", "XB-3"
+	if err := errors.Join(os.RemoveAll(filepath.Join(b, away)),
+		os.Mkdir(filepath.Join(b, running, folderData), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	listensAtNewPort := func(folder, node string) bool {
+		cfg, _, err := readNodeConfig(filepath.Join(b, folder, node, ConfigFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return cfg.Listen == "0.0.0.0:5000" && cfg.ListenTCP == cfg.Listen
+	}
+	checkKit := func(nodes ...string) {
+		t.Helper()
+		for _, node := range nodes {
+			if !listensAtNewPort(kitDir, node) {
+				t.Errorf("the kit has the old address of %s", node)
+			}
+		}
+	}
+	doJob(t, b, time.Now(), func(c *Ceremony) (*Changed, error) {
+		return c.ReplaceNode(Replacement{Moves: "XB-1=192.0.2.7:5000 XB-2=192.0.2.8:5000 XB-3=192.0.2.9:5000"})
+	})
+	checkKit("XB-1", away, running)
+	if listensAtNewPort(".", running) {
+		t.Error("the settings of a running node were changed")
+	}
+	doJob(t, b, time.Now(), (*Ceremony).RotateKeys)
+	checkKit("XB-1", away)
 }
