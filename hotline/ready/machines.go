@@ -124,6 +124,9 @@ func (c *readinessChecker) compareHeartbeats() {
 // reportNoLeader reports that this node knows no leader. It claims no more than that, since the
 // other nodes may well have one.
 func (c *readinessChecker) reportNoLeader() {
+	slow := slices.ContainsFunc(c.Nodes, func(n Node) bool {
+		return n.Name == c.Self && slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == diskSlow })
+	})
 	switch {
 	case c.Removed:
 		f := c.addFinding(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
@@ -132,6 +135,9 @@ func (c *readinessChecker) reportNoLeader() {
 		f := c.addFinding(NoLeader, nil, "node %s has not joined its group: no leader has sent it the log", c.Self)
 		f.Fix = "on a running node, run hotlined import FILE with the directory that lists this node; " +
 			"check its address and the firewalls"
+	case slow:
+		f := c.addFinding(NoLeader, nil, "node %s sees no leader, perhaps only because its disk is slow", c.Self)
+		f.Fix = "run hotlined ready on another node; if that has a leader, see disk-slow; if not, start the nodes that are down"
 	default:
 		c.addFinding(NoLeader, nil, "node %s sees no leader", c.Self)
 	}

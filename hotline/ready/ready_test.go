@@ -352,6 +352,19 @@ func TestDeadChannelIsCoveredOnlyOnEvidence(t *testing.T) {
 }
 
 // withSecondLiaison lets XA-R1 acknowledge too, which leaves nothing to advise.
+// Promise: a node that has lost sight of the leader blames its own slow disk, and no other node's.
+func TestSlowNodeExplainsNoLeader(t *testing.T) {
+	for slow := range 2 {
+		f := sound()
+		f.Leader = ""
+		f.Nodes[slow].Faults = []ready.Finding{{Code: "disk-slow", Text: "a write"}}
+		got := ready.Check(f).Findings[0]
+		if got.Code != ready.NoLeader || strings.Contains(got.Fix, "disk-slow") != (f.Nodes[slow].Name == f.Self) {
+			t.Errorf("%s is slow: %+v", f.Nodes[slow].Name, got)
+		}
+	}
+}
+
 func withSecondLiaison(f *ready.Facts) *ready.Facts {
 	o := f.Directory.OfficerByName("XA-R1")
 	o.Roles = append(o.Roles, hotline.Liaison)
