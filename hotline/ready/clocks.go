@@ -27,7 +27,7 @@ func (c *readinessChecker) comparePeerClocks() {
 			c.addFinding(clockContradicted, []string{n.Name}, "no other party confirms the clock of %s: %s",
 				n.Name, joinNames(offsets))
 		case n.Name == c.Self:
-			c.addFinding(peerClock, peers, "another party's clock differs from ours: %s", joinNames(offsets))
+			c.addPartyFinding(peerClock, peers, "another party's clock differs from ours: %s", joinNames(offsets))
 		}
 	}
 }

@@ -15,7 +15,7 @@ func (c *readinessChecker) checkSealingKeys() {
 		}
 	}
 	if len(parties) > 0 {
-		c.addFinding(badSealingKey, parties, "the directory of %s lists an unusable sealing key: our statements "+
+		c.addPartyFinding(badSealingKey, parties, "the directory of %s lists an unusable sealing key: our statements "+
 			"reach it by the line, but nobody there can read them", joinNames(parties))
 	}
 }

@@ -380,7 +380,7 @@ func (c *readinessChecker) checkLinesToPeers() {
 		return slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == ProxyFails })
 	})
 	for _, state := range slices.Sorted(maps.Keys(byState)) {
-		f := c.addFinding(LineDown, byState[state], "the line to %s is %s", joinNames(byState[state]), state)
+		f := c.addPartyFinding(LineDown, byState[state], "the line to %s is %s", joinNames(byState[state]), state)
 		if state == "silent" {
 			f.Text += ": it is connected, but takes no statements"
 		} else if proxyFails {

@@ -261,11 +261,11 @@ func (c *readinessChecker) checkOtherPartiesStaffing() {
 		c.addFinding(NoDirectory, missing, "the directory of %s is missing", joinNames(missing))
 	}
 	if len(deaf) > 0 {
-		c.addFinding(PeerNoLiaison, deaf, "no officer of %s has a valid key to acknowledge our warnings",
+		c.addPartyFinding(PeerNoLiaison, deaf, "no officer of %s has a valid key to acknowledge our warnings",
 			joinNames(deaf))
 	}
 	if joined := hotline.Strings(c.Joined); len(joined) > 0 {
-		c.addFinding(ListsUnsent, joined, "%s joined after we last sent our contacts or networks", joinNames(joined))
+		c.addPartyFinding(ListsUnsent, joined, "%s joined after we last sent our contacts or networks", joinNames(joined))
 	}
 	for _, p := range c.Recovered {
 		c.advice = append(c.advice, fmt.Sprintf("%s has lost its log, and with it our telephone numbers and networks: "+

@@ -307,6 +307,16 @@ func (c *readinessChecker) addFinding(code Code, about []string, format string, 
 	return &c.found[len(c.found)-1]
 }
 
+// addPartyFinding adds a finding about other parties. If there is only one, the fix names it.
+func (c *readinessChecker) addPartyFinding(code Code, parties []string, format string, args ...any) *Finding {
+	f := c.addFinding(code, parties, format, args...)
+	// Only hotline resend takes several parties.
+	if len(parties) == 1 || code == ListsUnsent && len(parties) <= maxNamed {
+		f.Fix = strings.ReplaceAll(f.Fix, "PARTY", strings.Join(parties, " "))
+	}
+	return f
+}
+
 func joinNames(names []string) string {
 	if more := len(names) - maxNamed; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNamed], ", "), more)

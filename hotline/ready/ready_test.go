@@ -408,3 +408,17 @@ func TestTCPIsAdvisedAndNotDemanded(t *testing.T) {
 		t.Errorf("ready is %v:\n%s", r.Ready, r)
 	}
 }
+
+// Promise: a command in a fix can be typed as it stands if the finding knows the party.
+func TestFixNamesTheParty(t *testing.T) {
+	for want, spoil := range map[string]func(*ready.Facts){
+		"hotline resend XC XD": func(f *ready.Facts) { f.Joined = []hotline.Party{"XC", "XD"} },
+		"hotline card XB":      func(f *ready.Facts) { f.Others[0].Officers = nil },
+	} {
+		f := sound()
+		spoil(f)
+		if r := ready.Check(f); len(r.Findings) != 1 || !strings.Contains(r.Findings[0].Fix, want) {
+			t.Errorf("want %q:\n%s", want, r)
+		}
+	}
+}
