@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/bridge"
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/internal/tty"
+	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -64,7 +65,8 @@ func newBridgeCmd(a *cli.App) *cobra.Command {
 		return nil
 	}
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
-		log := slog.New(slog.NewTextHandler(s.Err, nil))
+		log, queue := logqueue.New(slog.New(slog.NewTextHandler(s.Err, nil)))
+		defer queue.Close()
 		b, err := bridge.Open(s.Session, s.Lang, log)
 		switch {
 		case err != nil:
