@@ -97,6 +97,9 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 		}
 		open = append(open, s)
 	}
+	if len(homes) == 1 && len(failed) == 1 { // there is no other convention to tell it from
+		return nil, nil, failure.WithCause(errors.Unwrap(failed[0]), failed[0])
+	}
 	if len(open) == 0 {
 		return nil, nil, errors.Join(failed...)
 	}

@@ -82,3 +82,21 @@ func TestTokenFaultsInEveryLanguage(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a wrong passphrase reads as at any other command. Only an officer with several
+// conventions is told which are closed, with one hint for each.
+func TestWrongPassphraseIsSaidOnce(t *testing.T) {
+	_, _, homes := offline(t, 0)
+	o := Options{Home: homes[0], Passphrase: "prompt",
+		Now: func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 3600_000) },
+		Ask: func(string) ([]byte, error) { return []byte("a typo"), nil }}
+	_, err := Open(t.Context(), o)
+	want := Explain(err)
+	if _, _, err := OpenAll(t.Context(), o); Explain(err).Error() != want.Error() {
+		t.Errorf("one convention: %v, want %v", Explain(err), want)
+	}
+	o.Home = filepath.Dir(o.Home)
+	if _, _, err := OpenAll(t.Context(), o); strings.Count(Explain(err).Error(), want.Next) != len(homes) {
+		t.Errorf("%d conventions: %v", len(homes), Explain(err))
+	}
+}

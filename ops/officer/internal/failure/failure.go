@@ -295,8 +295,7 @@ func ExplainFile(err error) *Failure {
 	switch {
 	case errors.As(err, &r):
 		add(r.Code, fileHints[r.Code])
-		// Some error texts already end with the hint; do not print it twice.
-		f.Text = strings.TrimSuffix(strings.Replace(f.Text, r.Error(), r.Text, 1), "; "+f.Next)
+		f.Text = strings.Replace(f.Text, r.Error(), r.Text, 1)
 	case token.Caused(err):
 		add(CodeKey, "") // A token's error text already ends with a hint.
 		if errors.Is(err, token.ErrPIN) {
@@ -320,6 +319,8 @@ func ExplainFile(err error) *Failure {
 	default:
 		add(CodeFile, "correct the cause that the text names, then try again")
 	}
+	// Some error texts already end with the hint; do not print it twice.
+	f.Text = strings.TrimSuffix(f.Text, "; "+f.Next)
 	return f
 }
 
