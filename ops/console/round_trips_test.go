@@ -27,6 +27,8 @@ type farBrowser struct {
 	handler http.Handler
 	page    string // the last response
 	next    string // where it redirects to
+
+	refusable bool // a page may come back with a failure
 }
 
 func openFarConsole(t *testing.T, w *far.Network, party int, post string) *farBrowser {
@@ -82,7 +84,7 @@ func (b *farBrowser) fetch(path string, form url.Values) {
 	got := httptest.NewRecorder()
 	b.handler.ServeHTTP(got, r)
 	b.page, b.next = got.Body.String(), got.Header().Get("Location")
-	if got.Code >= http.StatusBadRequest {
+	if got.Code >= http.StatusBadRequest && !(b.refusable && got.Code == http.StatusUnprocessableEntity) {
 		b.Fatalf("%s: status %d: %s", path, got.Code, cmp.Or(wordsOf(b.page, `class="(trouble|error)".*?</div>`), b.page))
 	}
 }

@@ -80,3 +80,26 @@ func TestCorrectionIsNoComplaint(t *testing.T) {
 		}
 	})
 }
+
+// Promise: news that arrives while the releaser reads the draft stops the release, once for each
+// piece of news.
+func TestNewsBehindAnOpenReleasePage(t *testing.T) {
+	after(t, (*play).ask, nil, func(p *play) {
+		draft := p.draftDone()
+		releaser := openIdleConsole(p.T, p.network, 0, "R1")
+		page := releaser.open("/release/hotline/"+draft.ID.String(), nil)
+		releaser.refusable = true
+		for range 2 {
+			p.do("XB add=continues")
+			page = releaser.press(page.signButton(), nil)
+			if !strings.Contains(page.first("data-code=victim-news").text(), p.lastHost()) {
+				p.Fatalf("no caution: %s", page.text())
+			}
+		}
+		releaser.press(page.signButton(), nil)
+		p.acknowledge()
+		if p.newest("XB", hotline.KindReply).Statement.ID != draft.ID {
+			p.Error("the draft was not released after its caution")
+		}
+	})
+}

@@ -65,8 +65,11 @@ func (w *Warning) partsToReview() (parts []review.Part) {
 }
 
 // ReviewAgain returns a failure if a colleague has reported the same event while the officer read
-// r. The officer may then still sign.
+// r, or a victim has reported more traffic. The officer may then still sign.
 func (s *Composer) ReviewAgain(ctx context.Context, r *SigningReview) error {
+	if err := review.FreshNews(r, func(d *view.Draft) (*Check, error) { return s.CheckDraft(ctx, d) }); err != nil {
+		return err
+	}
 	return review.Again(r, &s.identity, func(h *hotline.Header) history.Circumstances {
 		return s.query.EarlierReports(ctx, h)
 	})

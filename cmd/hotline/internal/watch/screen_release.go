@@ -49,6 +49,9 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 
 // releaseOpenDraft releases the draft, and says what was done.
 func (s *Screen) releaseOpenDraft(ctx context.Context) (string, error) {
+	if err := s.Composer().ReviewAgain(ctx, s.shown); err != nil {
+		return "", err
+	}
 	sent, err := s.Signer().Allowing(s.shown.Consent...).Release(ctx, s.draft)
 	if err != nil {
 		return "", err

@@ -138,8 +138,8 @@ func (s *confirmation) draftOrReferencedID() (id hotline.ID) {
 	return id
 }
 
-// send signs and sends the statement. If a colleague has reported the same event since the page
-// was shown, it returns that instead. Further calls are idempotent.
+// send signs and sends the statement. If a colleague's report or a victim's news has come since the
+// page was shown, it returns that instead. Further calls are idempotent.
 func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -31,6 +31,7 @@ type Check struct {
 	missing   []compose.Withholding // withheld, as far as a releaser can tell
 	refusal   error                 // why a draft cannot be released
 	relisted  []string              // values that we have taken back as wrong
+	draft     *view.Draft           // what was checked, if it is a draft
 	news      []news                // from victims, since a draft was written
 }
 
@@ -233,7 +234,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 		return nil, err
 	}
 	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m),
-		news: newsSince(known.Case.File, d)}
+		draft: d, news: newsSince(known.Case.File, d)}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if !draft.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)

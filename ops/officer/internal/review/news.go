@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -21,12 +22,44 @@ type news struct {
 	label     hotline.TLP // the strictest of the statements that say so
 }
 
-// newsSince returns the news from each addressee of a final report, or of a reply that gives the
-// outcome of a request to stop.
+// answersTraffic reports whether a statement is a final report, or a reply that gives the outcome
+// of a request to stop.
+func answersTraffic(h *hotline.Header) bool {
+	return h.Kind == hotline.KindFinal ||
+		slices.ContainsFunc(h.Outcomes, func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop })
+}
+
+// FreshNews returns a failure if a victim has news for a draft that its review r does not tell.
+// check checks the draft again.
+func FreshNews(r *Review, check func(*view.Draft) (*Check, error)) error {
+	for _, part := range r.parts {
+		shown := part.Check
+		if shown == nil || shown.draft == nil || !answersTraffic(&part.Header) {
+			continue
+		}
+		now, err := check(shown.draft)
+		if err != nil {
+			continue // the release runs the same check, and reports its failure
+		}
+		for _, n := range now.news {
+			if !slices.ContainsFunc(shown.news, n.isPartOf) {
+				return failure.Say(hotline.CodeStale, "hotline release "+n.draft.Short()+" shows the news",
+					"victim-news", "party", n.victim)
+			}
+		}
+	}
+	return nil
+}
+
+func (n news) isPartOf(other news) bool {
+	return n.victim == other.victim && (other.continues || !n.continues) &&
+		len(seq.Without(n.sources, other.sources...)) == 0
+}
+
+// newsSince returns the news from each addressee of a draft that answers their traffic.
 func newsSince(f *casefile.File, d *view.Draft) (list []news) {
 	h := &d.Whole().Header
-	if h.Kind != hotline.KindFinal &&
-		!slices.ContainsFunc(h.Outcomes, func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop }) {
+	if !answersTraffic(h) {
 		return nil
 	}
 	written := min(h.Issued, cmp.Or(d.Since, h.Issued)) // the author's clock may be ahead
@@ -72,6 +105,6 @@ func (c *cautions) addNews(n news) {
 		sentences = append(sentences, c.Text("write.check-news-continues", "party", string(n.victim)))
 	}
 	c.drawOn(n.label)
-	c.list = append(c.list, Caution{VictimNews, strings.Join(append(sentences, c.Text("write.check-news-advice")), " "),
+	c.list = append(c.list, Caution{VictimNews, strings.Join(append(sentences, c.Text("next.victim-news")), " "),
 		"hotline withdraw " + n.draft.Short() + " removes the draft"})
 }
