@@ -176,6 +176,9 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 				return nil, err
 			}
 		}
+		for i := range ask {
+			dropSuspendedReleasers(ctx, s, &ask[i])
+		}
 		if err := promptWarningQuestions(s, p, w, ask, answers); err != nil {
 			return nil, err
 		}
