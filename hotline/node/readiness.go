@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/config"
 )
 
@@ -349,8 +350,8 @@ func (n *Node) acceptConfirmedClockJump() {
 func (n *Node) earliestRotaEnd() (t hotline.Time) {
 	n.store.View(func(s *ledger.State) {
 		for _, l := range s.Ladders() {
-			if t == 0 || l.Until != 0 && l.Until < t {
-				t = l.Until
+			if end := rota.FirstEnd(l, s.Time()); t == 0 || end != 0 && end < t {
+				t = end
 			}
 		}
 	})

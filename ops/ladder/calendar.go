@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
 )
 
 // All times in the calendar are minutes since 1970 in UTC.
@@ -14,7 +15,7 @@ import (
 // slot is one shift on one day, or a part of such a shift.
 type slot struct {
 	from, until int64
-	people      uint64 // bit i is set for person i of the rota
+	people      []string
 	shift       int
 }
 
@@ -25,7 +26,6 @@ type rotaCalendar struct {
 	x           *rotaFile
 	path        string
 	zone        *time.Location
-	people      []string
 	from, until int64
 }
 
@@ -34,14 +34,13 @@ type rotaCalendar struct {
 func (r *ladderReader) expandRota(i int, from, until int64) hotline.Rota {
 	x := &r.Rotas[i]
 	zone, _ := time.LoadLocation(x.Zone) // the time zone was validated earlier
-	c := &rotaCalendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.officerNames(),
-		from: from, until: until}
+	c := &rotaCalendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, from: from, until: until}
 	slots := c.shiftsInRange()
 	if !c.checkCoverage(slots) {
 		return hotline.Rota{}
 	}
 	slots = c.applySubstitutions(slots)
-	out := hotline.Rota{Name: x.Name, Zone: x.Zone, People: c.people, Watches: c.slotsToOnCallPeriods(slots)}
+	out := rota.Pack(&rota.Rota{Name: x.Name, Zone: x.Zone, People: x.officerNames(), Watches: c.slotsToOnCallPeriods(slots)})
 	if n := len(out.Watches); n > hotline.MaxWatches {
 		r.Fault("days", "rota %s changes %d times, at most %d can be signed: take fewer days", x.Name,
 			n, hotline.MaxWatches)
@@ -65,7 +64,7 @@ func (c *rotaCalendar) shiftsInRange() []slot {
 			from, until := s.minuteRange()
 			path := fmt.Sprintf("%s.shift[%d]", c.path, j)
 			x := slot{c.toUTCMinute(path+".from", day, from, told), c.toUTCMinute(path+".until", day, until, told),
-				c.officerMask(s.Officers), j}
+				s.Officers, j}
 			if x.until > c.from-24*60 && x.from < c.until {
 				list = append(list, x)
 			}
@@ -88,43 +87,23 @@ func (c *rotaCalendar) weekInCycle(day time.Time) int64 {
 	return (weeks%c.x.Weeks+c.x.Weeks)%c.x.Weeks + 1
 }
 
-func (c *rotaCalendar) officerMask(names []string) (bits uint64) {
-	for _, name := range names {
-		bits |= 1 << slices.Index(c.people, name)
-	}
-	return bits
-}
-
 // toUTCMinute converts a local time of day to UTC minutes. Around a daylight saving change a local
 // time may be skipped or repeated. Within the calendar's range such a time is refused, since two
 // officers would disagree about when the watch changes.
 func (c *rotaCalendar) toUTCMinute(keyPath string, day time.Time, minuteOfDay int,
 	reportedKeyPaths map[string]bool) int64 {
 	wall := day.Add(time.Duration(minuteOfDay) * time.Minute)
-	var found []int64
-	for _, near := range []time.Duration{-26 * time.Hour, 26 * time.Hour} {
-		// Try the zone's offsets of a day earlier and a day later, which differ around a daylight
-		// saving change.
-		_, offset := wall.Add(near).In(c.zone).Zone()
-		t := wall.Add(-time.Duration(offset) * time.Second)
-		if _, is := t.In(c.zone).Zone(); is == offset && !slices.Contains(found, t.Unix()/60) {
-			found = append(found, t.Unix()/60)
-		}
-	}
-	if len(found) == 1 {
-		return found[0]
-	}
+	first, last, exists := rota.Resolve(wall, c.zone)
+	t := int64(first / rota.Minute)
 	// Midnight is never refused, since a day must end: it uses the offset from before the clock
 	// change.
-	_, offset := wall.Add(-26 * time.Hour).In(c.zone).Zone()
-	t := wall.Add(-time.Duration(offset)*time.Second).Unix() / 60
-	if minuteOfDay%(24*60) == 0 {
+	if exists && first == last || minuteOfDay%(24*60) == 0 {
 		return t
 	}
 	if t >= c.from && t <= c.until && !reportedKeyPaths[keyPath] {
 		reportedKeyPaths[keyPath] = true
 		what := "does not exist"
-		if len(found) > 1 {
+		if exists {
 			what = "comes twice"
 		}
 		c.r.Fault(keyPath, "%s %s in %s, where the clocks are changed: let the watch change at another hour",
@@ -176,33 +155,13 @@ func (c *rotaCalendar) formatMinute(minute int64) string {
 
 // slotsToOnCallPeriods returns the periods during which the officers on call do not change.
 // Officers stay on call for the handover overlap after their shift.
-func (c *rotaCalendar) slotsToOnCallPeriods(slots []slot) []hotline.Watch {
+func (c *rotaCalendar) slotsToOnCallPeriods(slots []slot) []rota.Watch {
 	overlap, _ := parseDuration(c.x.Overlap) // the overlap was validated earlier
 	stay := int64(overlap / time.Minute)
-	changes := []int64{c.from, c.until}
+	var shifts []rota.Watch
 	for _, s := range slots {
-		for _, t := range []int64{s.from, s.until + stay} {
-			if t > c.from && t < c.until {
-				changes = append(changes, t)
-			}
-		}
+		shifts = append(shifts, rota.Watch{From: hotline.Time(max(s.from, c.from)) * rota.Minute,
+			Until: hotline.Time(min(s.until+stay, c.until)) * rota.Minute, Officers: s.people})
 	}
-	slices.Sort(changes)
-	changes = slices.Compact(changes)
-	var out []hotline.Watch
-	for i, t := range changes[:len(changes)-1] {
-		var people uint64
-		for _, s := range slots {
-			if s.from <= t && t < s.until+stay {
-				people |= s.people
-			}
-		}
-		minutes := uint64(changes[i+1] - t)
-		if n := len(out); n > 0 && out[n-1].People == people {
-			out[n-1].Minutes += minutes
-		} else {
-			out = append(out, hotline.Watch{Minutes: minutes, People: people})
-		}
-	}
-	return out
+	return rota.Overlay(shifts)
 }

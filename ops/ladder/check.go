@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/page/kinds"
 	"example.org/hotline/ops/strict"
 )
@@ -141,8 +142,7 @@ func (r *ladderReader) checkRota(i int) {
 	} else if j := slices.IndexFunc(r.Rotas[:i], func(y rotaFile) bool { return y.Name == x.Name }); j >= 0 {
 		r.Fault(path+".name", "rota %s stands on line %d already", x.Name, r.Line(fmt.Sprintf("rota[%d]", j)))
 	}
-	if zone, err := time.LoadLocation(x.Zone); err != nil || x.Zone == "" || x.Zone == "Local" ||
-		len(x.Zone) > hotline.MaxZoneName {
+	if zone, ok := rota.LoadZone(x.Zone); !ok {
 		r.Fault(path+".zone", "rota %s: zone %q is no time zone: write an IANA name, as Europe/Zurich or Etc/UTC",
 			x.Name, x.Zone)
 	} else if x.Weeks > 1 {

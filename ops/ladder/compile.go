@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
 )
 
 // Setting holds the current time and the documents against which a ladder is checked.
@@ -19,13 +20,12 @@ type Setting struct {
 	Terms *hotline.Terms
 	// Seat is the seat that the ladder serves, or 0 for the party as a whole.
 	Seat hotline.Seats
+	// InForce is the ladder that the file replaces, or nil. If the file's rotas begin later, the
+	// watches of InForce stay until then.
+	InForce *hotline.Ladder
+	// CheckOnly lets the rotas begin later without InForce. Such a ladder is not fit to be signed.
+	CheckOnly bool
 }
-
-// maxBody limits the encoded ladder, in bytes. It leaves 2 KiB of a statement for the header and
-// the signature.
-const maxBody = hotline.MaxStatement - 2<<10
-
-const minute = hotline.Time(60_000)
 
 // Compile returns the ladder of a TOML file, ready to be signed. The number is 0 if the file gives
 // none: submitting the ladder fills in the next number. The error is Faults, each with its line.
@@ -59,6 +59,9 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 		r.checkTermAgainstConvention("owing", r.Term.Owing, in.Terms)
 		r.checkTermAgainstConvention("receiving", r.Term.Receiving, in.Terms)
 	}
+	if r.Sound() && l.From > in.Now && in.InForce != nil {
+		r.keepWatchesInForce(l, in)
+	}
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
@@ -88,20 +91,19 @@ func (r *ladderReader) markEndedSubstitutions(now hotline.Time) {
 // rotas into explicit watches.
 func (r *ladderReader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 	for _, o := range r.Officers {
-		l.Contacts = append(l.Contacts, hotline.Reach{Officer: o.Name, Channels: o.Channels})
+		rota.AddContact(l, o.Name, o.Channels)
 	}
-	slices.SortFunc(l.Contacts, func(a, b hotline.Reach) int { return strings.Compare(a.Officer, b.Officer) })
 	if len(r.Rotas) == 0 {
 		return
 	}
-	l.From = in.Now - in.Now%minute
+	l.From = in.Now - in.Now%rota.Minute
 	if !r.file.From.IsZero() {
 		l.From = hotline.Time(r.file.From.UnixMilli())
 	}
-	l.Until = l.From + hotline.Time(r.Days)*24*60*minute
+	l.Until = l.From + hotline.Time(r.Days)*24*60*rota.Minute
 	switch {
-	case l.From > in.Now:
-		r.Fault("from", "the rotas begin only at %s: until then everybody in them would be woken; submit it then, or leave from out",
+	case l.From > in.Now && !r.mayBeginAt(l.From, in):
+		r.Fault("from", "the rotas begin only at %s: until then everybody in them would be woken; first plan the watches until then, in rotas of the same names",
 			formatUTC(l.From))
 	case l.Until <= in.Now:
 		r.Fault("days", "the rotas ended at %s: write a later from, or more days", formatUTC(l.Until))
@@ -109,7 +111,7 @@ func (r *ladderReader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 		r.Fault("from", "from lies before 1970")
 	default:
 		for i := range r.Rotas {
-			l.Rotas = append(l.Rotas, r.expandRota(i, int64(l.From/minute), int64(l.Until/minute)))
+			l.Rotas = append(l.Rotas, r.expandRota(i, int64(l.From/rota.Minute), int64(l.Until/rota.Minute)))
 		}
 		slices.SortFunc(l.Rotas, func(a, b hotline.Rota) int { return strings.Compare(a.Name, b.Name) })
 	}
@@ -133,7 +135,11 @@ func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, documents Settin
 				o.Name, formatUTC(at.Until))
 		}
 	}
-	if r.Sound() {
+	r.checkFirstRungs(l, documents)
+}
+
+func (r *ladderReader) checkFirstRungs(l *hotline.Ladder, documents Setting) {
+	if d := documents.Directory; r.Sound() {
 		r.checkFirstRungAuthorised(l, d, "owing", l.Owing[0], hotline.KindAssessment, 0, "assess")
 		r.checkFirstRungAuthorised(l, d, "receiving", l.Receiving[0], hotline.KindAcknowledgement,
 			documents.Seat, "acknowledge")
@@ -145,14 +151,8 @@ func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, documents Settin
 func (r *ladderReader) checkFirstRungAuthorised(l *hotline.Ladder, d *hotline.Directory, rungListKey string,
 	rung hotline.Rung, kind hotline.Kind, seat hotline.Seats, actionForError string) {
 	roles := kind.Rules().Authors[0]
-	able := func(t hotline.Time) bool {
-		return slices.ContainsFunc(l.OnCall(rung.Targets, t), func(name string) bool {
-			o := d.OfficerByName(name)
-			return o.Has(roles...) && o.Serves(seat)
-		})
-	}
-	for _, t := range onCallChangeTimes(l) {
-		if !able(t) {
+	for _, t := range rota.Handovers(l) {
+		if rota.Signers(d, l.OnCall(rung.Targets, t), kind, seat) == nil {
 			when := ""
 			if t != 0 {
 				// The time is zero for a ladder without rotas, and is then left out of the message.
@@ -178,13 +178,9 @@ func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, rungListKey stri
 		d, _ := parseDuration(x.Overlap) // the overlap was validated earlier
 		handover = max(handover, d)
 	}
-	times := append(onCallChangeTimes(l), l.Until)
+	times := append(rota.Handovers(l), l.Until)
 	for i := 1; i < len(rungs) && rungs[i].Permille <= hotline.Deadline; i++ {
-		same := func(t hotline.Time) bool {
-			before := l.OnCall(rungs[i-1].Targets, t)
-			return !slices.ContainsFunc(l.OnCall(rungs[i].Targets, t),
-				func(name string) bool { return !slices.Contains(before, name) })
-		}
+		same := func(t hotline.Time) bool { return rota.AddsNobody(l, rungs, i, t) }
 		var since hotline.Time
 		for j, t := range times[:len(times)-1] {
 			if j == 0 || !same(times[j-1]) {
@@ -226,20 +222,6 @@ func rungErrorPrefix(l *hotline.Ladder, t hotline.Time) string {
 	return "at " + formatUTC(t) + " it"
 }
 
-// onCallChangeTimes returns the beginning of the ladder and of each watch, in order.
-func onCallChangeTimes(l *hotline.Ladder) []hotline.Time {
-	list := []hotline.Time{l.From}
-	for _, x := range l.Rotas {
-		t := l.From
-		for _, w := range x.Watches {
-			list = append(list, t)
-			t += hotline.Time(w.Minutes) * minute
-		}
-	}
-	slices.Sort(list)
-	return slices.Compact(list)
-}
-
 func (r *ladderReader) checkTermAgainstConvention(name string, t *timeLimitTable, terms *hotline.Terms) {
 	if t == nil {
 		return
@@ -268,9 +250,9 @@ func (r *ladderReader) validateCompiled(l *hotline.Ladder) error {
 	} else if err != nil {
 		return Faults{{Line: 1, Text: err.Error()}}
 	}
-	if n := len(hotline.MustMarshal(&whole)); n > maxBody {
+	if n := len(hotline.MustMarshal(&whole)); n > rota.MaxBody {
 		return Faults{{Line: r.Line("days"),
-			Text: fmt.Sprintf("the ladder is %d bytes when it is signed, at most %d: take fewer days", n, maxBody)}}
+			Text: fmt.Sprintf("the ladder is %d bytes when it is signed, at most %d: take fewer days", n, rota.MaxBody)}}
 	}
 	return nil
 }

@@ -130,24 +130,23 @@ func (c *rotaCalendar) reportStandInError(x *standIn, tomlKeySuffix, format stri
 
 // officersOnCall returns who is on call in a part of a shift during which the active covers do not
 // change.
-func (c *rotaCalendar) officersOnCall(period slot, active []*standIn) (rotaOfficerMask uint64) {
+func (c *rotaCalendar) officersOnCall(period slot, active []*standIn) (officers []string) {
 	var last []*standIn // for each absent officer, the cover that names the final stand-in
 	for _, name := range c.x.Shifts[period.shift].Officers {
 		if x := c.lastStandInOfChain(name, period, active); x != nil {
 			last = append(last, x)
 		} else {
-			rotaOfficerMask |= c.officerMask([]string{name})
+			officers = append(officers, name)
 		}
 	}
 	for _, x := range last {
-		by := c.officerMask([]string{x.By})
-		if rotaOfficerMask&by != 0 {
+		if slices.Contains(officers, x.By) {
 			c.reportStandInError(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
 				c.formatMinute(period.from))
 		}
-		rotaOfficerMask |= by
+		officers = append(officers, x.By)
 	}
-	return rotaOfficerMask
+	return officers
 }
 
 // lastStandInOfChain follows the chain of covers from an officer to whoever takes the watch,

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
 )
 
 // Calendar returns the watches of a ladder's rotas as an iCalendar file (RFC 5545), made at the
@@ -20,19 +21,16 @@ func Calendar(l *hotline.Ladder, uidSuffix string, now hotline.Time) []byte {
 	line("BEGIN:VCALENDAR")
 	line("VERSION:2.0")
 	line("PRODID:-//Hotline//Ladder//EN")
-	for _, r := range l.Rotas {
-		from := l.From
+	for _, r := range rota.Unpack(l, 0) {
 		for _, w := range r.Watches {
-			until := from + hotline.Time(w.Minutes)*minute
 			line("BEGIN:VEVENT")
-			line("UID:%s", escapeText.Replace(fmt.Sprintf("%s-%s@%s.hotline", r.Name, stamp(from), uidSuffix)))
+			line("UID:%s", escapeText.Replace(fmt.Sprintf("%s-%s@%s.hotline", r.Name, stamp(w.From), uidSuffix)))
 			line("DTSTAMP:%s", stamp(now))
-			line("DTSTART:%s", stamp(from))
-			line("DTEND:%s", stamp(until))
-			line("SUMMARY:%s", escapeText.Replace(strings.Join(l.OnCall([]string{r.Name}, from), ", ")+" ("+r.Name+")"))
+			line("DTSTART:%s", stamp(w.From))
+			line("DTEND:%s", stamp(w.Until))
+			line("SUMMARY:%s", escapeText.Replace(strings.Join(l.OnCall([]string{r.Name}, w.From), ", ")+" ("+r.Name+")"))
 			line("TRANSP:TRANSPARENT") // The watches of others must not make the reader busy.
 			line("END:VEVENT")
-			from = until
 		}
 	}
 	line("END:VCALENDAR")

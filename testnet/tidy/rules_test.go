@@ -210,11 +210,12 @@ var layers = []layer{
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
 	{"cmd/", []string{"hotline", "hotline/schema", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
-		"hotline/desk", "hotline/audit", "hotline/logqueue", "crypto/", "ops/", "cmd/internal/"}},
+		"hotline/desk", "hotline/audit", "hotline/logqueue", "hotline/rota", "crypto/", "ops/", "cmd/internal/"}},
 	{"cmd", nil}, // the packages below cmd/internal
 	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/", "hotline/schema", "hotline/spelling"}},
+	{"hotline/rota", []string{"hotline"}},
 	{"hotline/casefile", []string{"hotline", "crypto/keys"}},
 	{"hotline/timeline", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
 	{"hotline/testdata/", nil}, // the second implementation
@@ -246,7 +247,7 @@ var layers = []layer{
 	{"hotline/node", []string{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
-		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/internal/",
+		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/rota", "hotline/internal/",
 		"ops/ceremony", "ops/config", "ops/enclosed", "ops/page", "ops/recovery", "ops/sensor",
 	}},
 	{"ops/chain", []string{"hotline", "crypto/keys"}},
@@ -265,7 +266,7 @@ var layers = []layer{
 		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/client", []string{"hotline", "hotline/schema", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
-	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile", "hotline/timeline",
+	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile", "hotline/timeline", "hotline/rota",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/handbook", []string{"ops/docs"}},
 	{"ops/internal/handbook/write", []string{"ops/internal/handbook"}},
@@ -280,7 +281,7 @@ var layers = []layer{
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
-		"hotline/packed", "hotline/schema", "crypto/", "ops/"}},
+		"hotline/packed", "hotline/rota", "hotline/schema", "crypto/", "ops/"}},
 }
 
 // readerLayer lets a package of the reader of logs import only those that come before it.
@@ -341,7 +342,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/internal/visits",
+		"hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
 		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/ladder"
 	"example.org/hotline/ops/officer"
@@ -27,6 +28,8 @@ func newLadderCmd(a *cli.App) *cobra.Command {
 	cmd := cli.NewParentCmd("ladder", "Show, check and submit the escalation of duties", newLadderShowCmd(a),
 		newLadderCheckCmd(a), newLadderSubmitCmd(a))
 	cmd.Long = `Shows, checks and submits the party's own ladder: the people to wake when a duty is late, on both sides.
+
+An authority can plan watches and covers at the desk, under Shift. Rungs and channels need a file.
 
 A ladder's file is TOML. It names
   channels   ways to reach people, by name and type; the daemon's own configuration holds their addresses
@@ -106,7 +109,7 @@ const SmallLadder = `  party = "XA"
 // loadDirectoryAndTerms returns our directory and the convention's terms, against which a ladder
 // file is checked. It returns the zero value on a machine without a profile.
 func loadDirectoryAndTerms(a *cli.App, seat string) (in ladder.Setting, err error) {
-	in.Now, in.Seat = a.NowMillis(), hotline.SeatsByName(seat)
+	in = ladder.Setting{Now: a.NowMillis(), Seat: hotline.SeatsByName(seat), CheckOnly: true}
 	if _, err := os.Stat(filepath.Join(a.Home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
 	}
@@ -139,6 +142,10 @@ func LoadLadder(a *cli.App, path string, compileContext ladder.Setting) (*hotlin
 	if err != nil {
 		return nil, officer.Refuse(hotline.CodeLadder, "correct the ladder: hotline ladder --help shows its form",
 			"%s: %v", path, err)
+	}
+	if l.From > compileContext.Now && !a.JSON {
+		fmt.Fprintf(a.Err, "the file's watches begin at %s: submit keeps those in force until then, "+
+			"but changes rungs and channels at once\n", view.Clock(l.From))
 	}
 	return l, nil
 }
@@ -198,7 +205,8 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 		return showLadder(s.App, l, &s.Convention().Terms, *at, *watches)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if _, err := a.ParseTime(*at); err != nil {
+		opened, err := a.ParseTime(*at)
+		if err != nil {
 			return cli.NewUsageError("--at %q is no time as 2026-12-24T22:00:00Z", *at)
 		}
 		if *ical && (*at != "" || *watches || a.JSON) {
@@ -221,6 +229,10 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 		}
 		if *ical {
 			return printCalendar(a, l, *seat)
+		}
+		if *at != "" && l.From > max(in.Now, opened) {
+			return officer.Refuse(hotline.CodeLadder, "give a later --at, or leave out the file to see the watches in force",
+				"the file has no watches before %s", view.Clock(l.From))
 		}
 		return showLadder(a, l, in.Terms, *at, *watches)
 	}
@@ -260,26 +272,34 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "submit FILE", Aliases: []string{"set"}, Short: "Sign a ladder, as an authority, and put it in force",
 		Args: cobra.ExactArgs(1),
-		Long: "Signs a ladder, as an authority, and puts it in force. A seat without a ladder of its own wakes all officers of the seat.",
+		Long: "Signs a ladder, as an authority, and puts it in force. A seat without a ladder of its own wakes all officers of the seat.\n\n" +
+			"The file replaces all watches, also covers that were entered at the desk. With a later from, it replaces only the\n" +
+			"watches of its own days; rungs and channels still change at once. Without --json, the changes are listed on standard error.",
 	}
 	name := addSeatFlag(cmd, "the ladder of this seat alone: diplomatic or technical")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		seat := hotline.SeatsByName(*name)
+		now := s.Time()
+		before, errBefore := s.Connection().LadderOf(ctx, seat)
 		l, err := LoadLadder(a, args[0],
-			ladder.Setting{Now: s.Time(), Directory: &s.Directory().Directory, Terms: &s.Convention().Terms,
-				Seat: seat})
+			ladder.Setting{Now: now, Directory: &s.Directory().Directory, Terms: &s.Convention().Terms,
+				Seat: seat, InForce: before, CheckOnly: errBefore != nil})
 		if err != nil {
 			return err
 		}
+		// A file that has its own number and begins now can do without the ladder in force.
+		if errBefore != nil && (l.Number == 0 || l.From > now) {
+			return errBefore
+		}
 		if l.Number == 0 {
-			before, err := s.Connection().LadderOf(ctx, seat)
-			if err != nil {
-				return err
-			}
 			l.Number = before.Number + 1
 		}
-		return signing.SignAndSend(ctx, s, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
+		err = signing.SignAndSend(ctx, s, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
 			Precedence: hotline.Routine, Seats: seat, Body: l})
+		if err == nil && errBefore == nil && !a.JSON {
+			writeLadderChanges(a.Err, before, l, now)
+		}
+		return err
 	})
 	return cmd
 }
@@ -328,8 +348,8 @@ func WriteLadder(w io.Writer, l *hotline.Ladder, listShifts bool) {
 			view.Clock(l.From), view.Clock(l.Until))
 		fmt.Fprintln(w, "auditors will read these watches in every export; fewer days in the file show less of the future")
 	}
-	for i := range l.Rotas {
-		writeRota(w, l, &l.Rotas[i], listShifts)
+	for _, r := range rota.Unpack(l, 0) {
+		writeRota(w, l, r, listShifts)
 	}
 	if len(l.Contacts) > 0 {
 		fmt.Fprintln(w, "channels")
@@ -339,18 +359,18 @@ func WriteLadder(w io.Writer, l *hotline.Ladder, listShifts bool) {
 	}
 }
 
-func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, listShifts bool) {
+func writeRota(w io.Writer, l *hotline.Ladder, r *rota.Rota, listShifts bool) {
 	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", view.OneLine(r.Name), view.OneLine(r.Zone),
 		len(r.Watches), strings.Join(r.People, " "))
 	if !listShifts {
 		return
 	}
-	t := l.From
 	for _, x := range r.Watches {
-		until := t + hotline.Time(x.Minutes)*60_000
-		fmt.Fprintf(w, "    %s  %s  %s\n", view.Clock(t), view.Clock(until),
-			strings.Join(l.OnCall([]string{r.Name}, t), " "))
-		t = until
+		names := strings.Join(l.OnCall([]string{r.Name}, x.From), " ")
+		if x.Unplanned {
+			names += " (unplanned)"
+		}
+		fmt.Fprintf(w, "    %s  %s  %s\n", view.Clock(x.From), view.Clock(x.Until), names)
 	}
 }
 

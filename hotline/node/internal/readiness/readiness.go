@@ -27,6 +27,7 @@ import (
 	"example.org/hotline/hotline/node/internal/reminder"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
@@ -75,7 +76,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	f.Nodes = append(f.Nodes, own)
 	slices.SortFunc(f.Nodes, compareNodesByName)
 	ch.Store.View(func(s *ledger.State) {
-		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
+		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), untilUnplanned(s.Ladders(), f.Now)
 		f.Suspended = officerKeySuspensions(s)
 		f.Waiting, f.RootReplacedBy = countUnacknowledged(s, f.Now), documents.RootReplacedBy(s)
 		f.JoinsAt = documents.JoinsAt(s, s.Self(), f.Now)
@@ -143,6 +144,17 @@ func countUnacknowledged(s *ledger.State, now hotline.Time) map[hotline.Party]in
 func officerKeySuspensions(s *ledger.State) (list []ready.Suspension) {
 	for _, x := range s.Suspensions() {
 		list = append(list, ready.Suspension(x))
+	}
+	return list
+}
+
+// untilUnplanned returns copies of ladders that end when their first rota runs out. Otherwise
+// extending one rota would silence the warning that another ends.
+func untilUnplanned(ladders []*hotline.Ladder, now hotline.Time) (list []*hotline.Ladder) {
+	for _, l := range ladders {
+		planned := *l
+		planned.Until = rota.FirstEnd(l, now)
+		list = append(list, &planned)
 	}
 	return list
 }

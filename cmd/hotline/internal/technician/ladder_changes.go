@@ -1,0 +1,49 @@
+package technician
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/officer/view"
+)
+
+// maxNewWatches limits the listed watches for time that had no plan. Replaced watches are all
+// listed, since any of them may be a cover.
+const maxNewWatches = 6
+
+// writeLadderChanges prints how a ladder differs from the one before it.
+func writeLadderChanges(w io.Writer, before, after *hotline.Ladder, now hotline.Time) {
+	if !reflect.DeepEqual(before.Owing, after.Owing) || !reflect.DeepEqual(before.Receiving, after.Receiving) {
+		fmt.Fprintln(w, "the rungs change at once")
+	}
+	if !reflect.DeepEqual(before.Contacts, after.Contacts) {
+		fmt.Fprintln(w, "the officers' channels change at once")
+	}
+	for _, r := range before.Rotas {
+		if after.OnCall([]string{r.Name}, now) == nil {
+			fmt.Fprintf(w, "rota %s ends at once, with all its watches and covers\n", r.Name)
+		}
+	}
+	added := 0
+	for _, d := range rota.Compare(before, after, now) {
+		change := strings.Join(d.Officers, " ")
+		if d.Unplanned {
+			change += " (unplanned)"
+		}
+		if d.Before.Unplanned {
+			added++
+		} else {
+			change += " instead of " + strings.Join(d.Before.Officers, " ")
+		}
+		if !d.Before.Unplanned || added <= maxNewWatches {
+			fmt.Fprintf(w, "rota %s  %s  %s  %s\n", d.Rota, view.Clock(d.From), view.Clock(d.Until), change)
+		}
+	}
+	if added > maxNewWatches {
+		fmt.Fprintf(w, "further new watches: %d; hotline ladder show --watches lists them\n", added-maxNewWatches)
+	}
+}
