@@ -32,6 +32,7 @@ var desks = []struct {
 	{1, "R1", "XB's releaser."},
 	{0, "L2", "XA's second liaison: takes over the shift from the first."},
 	{1, "L2", "XB's second liaison: takes over the shift from the first."},
+	{1, "A1", "XB's authority: keeps the rota, under Shift."},
 }
 
 // pagesFile is the file in the network's directory that receives what would go to pagers.

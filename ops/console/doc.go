@@ -16,6 +16,7 @@
 //	web      what all screens share: the request, templates, style sheets, scripts, the layout
 //	mobile   the site for an officer's telephone; mobile.go here gives it what the desk knows
 //	session  our group's cached status under each convention, and the alarms
+//	planner  turns a cover, turns or a pasted table into the next ladders
 //	unsent   what the officer has typed and not sent
 //	auth     who may enter, and when signing needs the passphrase again
 //

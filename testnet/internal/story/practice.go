@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/testnet/internal/network"
@@ -24,7 +25,7 @@ func PrepareOfficerTraining(ctx context.Context, w *network.Network, demoStart t
 		report: new(Report)}
 	return w.RunWhileNodesUp(ctx, func(ctx context.Context) error {
 		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworkLists,
-			s.sendUnansweredFlash} {
+			s.signRotas, s.sendUnansweredFlash} {
 			if err := step(ctx); err != nil {
 				return err
 			}
@@ -93,6 +94,35 @@ func sendNetworkList(ctx context.Context, from, to *network.Party) error {
 	}
 	_, err = receiveAndAcknowledge(ctx, to, sent.Statement)
 	return err
+}
+
+// signRotas lets the two liaisons of XA and of XB take turns of twelve hours, for eight weeks.
+func (s *scenario) signRotas(ctx context.Context) error {
+	const hour, turns = 60 * rota.Minute, 8 * 14
+	for _, p := range []*network.Party{s.xa, s.xb} {
+		authority := p.Officer("A1")
+		reply, err := authority.Ask(ctx, &desk.Request{Ladder: &desk.LadderRequest{}})
+		if err != nil {
+			return err
+		}
+		l := reply.Ladder
+		l.Number++
+		l.From = network.Now() / hour * hour
+		l.Until = l.From
+		r := &rota.Rota{Name: "desk", Zone: "UTC"}
+		for n := range turns {
+			liaison := p.Officer([]string{"L1", "L2"}[n%2])
+			r.Set(rota.Watch{From: l.Until, Until: l.Until + 12*hour, Officers: []string{liaison.Name}})
+			l.Until += 12 * hour
+		}
+		l.Rotas = []hotline.Rota{rota.Pack(r)}
+		l.Receiving[0].Targets = []string{r.Name}
+		_, _, err = authority.Say(ctx, network.Letter{Kind: hotline.KindLadder, Precedence: hotline.Routine, Body: l})
+		if err != nil {
+			return fmt.Errorf("rota of %s: %w", p.Code, err)
+		}
+	}
+	return nil
 }
 
 // practiceAttacks are what XA's sensor sees leaving its territory. The first becomes the FLASH.

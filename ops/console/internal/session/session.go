@@ -8,6 +8,7 @@
 //	background.go       fetches what is slow, and indexes the cases and their words
 //	alarms.go           what rings, how loudly, and in which order
 //	subscribers.go      tells the browsers of each change
+//	ladders.go          fetches what the rota's pages need
 //	urls.go             the paths of a convention's pages
 //	statement_cache.go, recent_hits.go, form_act.go  what one request keeps for the next
 package session

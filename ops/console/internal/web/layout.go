@@ -61,7 +61,7 @@ func (f *baseLayout) TextDirection() string { return f.Language.Direction() }
 // AutoRefreshes reports whether the page reloads by itself where script is off. Only pages without
 // fields do, because a reload loses what was typed.
 func (f *baseLayout) AutoRefreshes() bool {
-	return slices.Contains([]string{"now", "cases", "states", "system", "statement"}, f.Name)
+	return slices.Contains([]string{"now", "cases", "states", "system", "statement", "rota"}, f.Name)
 }
 
 // section is one entry of the side navigation.
@@ -85,7 +85,7 @@ func (f *baseLayout) addNavigation(r *Request, cases, hits uint64) {
 	if f.mayTriage {
 		add(section{Name: "hits", Path: "/hits", Label: r.Translate("nav-hits"), Count: hits}, "hits")
 	}
-	add(section{Name: "shift", Path: "/shift", Label: r.Translate("shift")}, "shift", "mobile")
+	add(section{Name: "shift", Path: "/shift", Label: r.Translate("shift")}, "shift", "mobile", "rota")
 	add(section{Name: "system", Path: "/system", Label: r.Translate("nav-system")}, "system", "picture")
 	add(section{Name: "more", Path: "/write", Label: r.Translate("nav-more")}, "write")
 }

@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/ipvalue"
@@ -75,9 +76,12 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 			return format.Remaining(time.Duration(until-now) * time.Millisecond)
 		},
 		"say": textsOf("console"), "attention": textsOf("attention"), "notes": textsOf("notes"), "write": textsOf("write"),
-		"sheet": func(name string, args ...any) string { return b.Say(name, toStrings(args)...) },
-		"word":  func(group, code string) string { return b.Word(codebook.Group(group), code) },
-		"kind":  format.KindName, "status": b.Status, "precedence": b.Precedence,
+		"rota": textsOf("rota"), "inZone": planner.Local,
+		"day":         func(t time.Time) string { return formatDay(b, t) },
+		"rotaCaution": func(c planner.Caution) string { return formatRotaCaution(b, c) },
+		"sheet":       func(name string, args ...any) string { return b.Say(name, toStrings(args)...) },
+		"word":        func(group, code string) string { return b.Word(codebook.Group(group), code) },
+		"kind":        format.KindName, "status": b.Status, "precedence": b.Precedence,
 		"kindNamed": func(name string) string {
 			k, _ := hotline.KindByName(name)
 			return format.KindName(k)

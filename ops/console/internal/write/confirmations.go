@@ -41,6 +41,7 @@ type confirmation struct {
 	back    string                      // where signing leads; "" for the usual place
 
 	warning *plannedWarning // a warning of several statements, or nil
+	rota    *plannedRota    // a change of one or more ladders, or nil
 
 	// form is the hash of the posted message that made this confirmation, or "". It lets
 	// sendText recognise a repeated post.
@@ -188,7 +189,7 @@ func (s *confirmation) acknowledgeAll(ctx context.Context) error {
 // needs returns what is read to show a confirmation, or to sign it.
 func (s *confirmation) needs(signing bool) officer.Needs {
 	switch {
-	case s.review != nil || s.outcome.Load() != nil:
+	case s.review != nil || s.rota != nil || s.outcome.Load() != nil:
 		return officer.Needs{}
 	case s.warning != nil:
 		return officer.NeedsOfWarning("")

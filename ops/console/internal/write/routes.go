@@ -8,6 +8,7 @@
 //	form*.go    the form of every other kind, which more.go lists; form_common.go saves and
 //	            previews the answers of all forms
 //	tasks.go    the buttons of an alarm: acknowledge, release, withdraw, "I have telephoned"
+//	rota*.go    a change of who is on call, with its own review
 //	text.go     a message, and the test of a line
 //	traffic.go  a victim's buttons: stop, continues, ended
 //
@@ -44,6 +45,8 @@ func (s *Signing) Routes() map[string]web.View {
 		"GET /release/{instrument}/{id}":        web.WithSession(prepareRelease),
 		"POST /withdraw/{instrument}/{id}":      web.WithSession(withdrawDraft),
 		"POST /telephoned/{instrument}/{party}": web.WithSession(handleTake),
+		"GET /rota/{instrument}/{way}":          web.WithSession(rotaFormView),
+		"POST /rota/{instrument}/{way}":         web.WithSession(submitRota),
 		"GET /write":                            formListView,
 		"GET /write/{instrument}/{kind}":        formView,
 		"POST /write/{instrument}/{kind}":       submitForm,

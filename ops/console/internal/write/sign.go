@@ -29,6 +29,11 @@ func confirmationView(r *request) (*web.Response, error) {
 // failed, or nil.
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *web.Response {
 	v, button := &web.Response{Refused: failure != nil}, r.newSignButton(s, failure)
+	if s.rota != nil {
+		v.Name, v.Title = "rota-review", r.Text("rota.changes")
+		v.Data = r.newRotaReview(s, button)
+		return v
+	}
 	if s.review != nil {
 		v.Name, v.Title = "review", r.Translate("review")
 		page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.Formatter(), s.review), signButton: button}
@@ -68,6 +73,9 @@ func handleSignAndSend(r *request) (*web.Response, error) {
 		}
 	}
 	r.Site.Lock.UnlockForConvention(s.in.Name)
+	if s.rota != nil {
+		return r.signRota(s), nil
+	}
 	if s.warning != nil {
 		return signWarning(r, s)
 	}

@@ -183,7 +183,8 @@ document.addEventListener('click', (e) => {
   const link = e.target.closest('a[href^="/"]:not([download], [target])');
   if (!link || e.defaultPrevented || e.ctrlKey || e.metaKey || e.shiftKey || e.button) return;
   e.preventDefault();
-  if (link.id === 'back' && history.length > 1) history.back(); // The form there still has its words.
+  // The form in the history still has its words, unless the link itself names them.
+  if (link.id === 'back' && history.length > 1 && !link.search.startsWith('?kept=')) history.back();
   else visit(link.getAttribute('href'));
 });
 

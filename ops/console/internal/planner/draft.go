@@ -1,0 +1,171 @@
+package planner
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/officer"
+)
+
+// ChannelsField, followed by an officer's name, is the field of a refusal that asks for channels.
+const ChannelsField = "channels-"
+
+// draft is the next ladder while it is changed.
+type draft struct {
+	party     *Party
+	old, next Ladder
+	rotas     []*rota.Rota // finish packs them into next
+	cautionList
+}
+
+// newDraft returns a copy of a ladder that begins now, and lasts at least until a time.
+func (p *Party) newDraft(l Ladder, until hotline.Time) *draft {
+	next := &hotline.Ladder{Number: l.Number + 1, From: p.Now, Until: max(l.Until, until),
+		Owing: slices.Clone(l.Owing), Receiving: slices.Clone(l.Receiving)}
+	d := &draft{party: p, old: l, next: Ladder{next, l.Seat}, rotas: rota.Unpack(l.Ladder, p.Now)}
+	for _, r := range d.rotas {
+		r.Extend(next.From, next.Until)
+	}
+	return d
+}
+
+// cover replaces one name in each watch of a period, and reports whether any had that name.
+func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool) {
+	for _, r := range d.rotas {
+		for _, w := range r.Between(from, until) {
+			if slices.Contains(w.Officers, absent) {
+				w.Officers = rota.Names(append(rota.Without(w.Officers, absent), by))
+				r.Set(w)
+				found = true
+			}
+		}
+	}
+	return found
+}
+
+// finish completes the ladder, or says which answer it still needs.
+func (d *draft) finish(a Answers) (Change, error) {
+	if added := d.party.OnNoRung(d.old); a.AddLiaisons {
+		rung := &d.next.Receiving[min(1, len(d.next.Receiving)-1)]
+		rung.Targets = slices.Concat(rung.Targets, added)
+		d.note("added", added, rung.Office)
+	}
+	if err := d.removeLeavers(a.Replacement); err != nil {
+		return Change{}, err
+	}
+	for _, r := range d.rotas {
+		d.next.Rotas = append(d.next.Rotas, rota.Pack(r))
+	}
+	if err := d.listChannels(a.Channels); err != nil {
+		return Change{}, err
+	}
+	if d.next.Validate() != nil || len(hotline.MustMarshal(d.next.Ladder)) > rota.MaxBody {
+		return Change{}, tooLarge()
+	}
+	differences := rota.Compare(d.old.Ladder, d.next.Ladder, d.party.Now)
+	if err := d.checkChangedWatches(differences); err != nil {
+		return Change{}, err
+	}
+	d.noteNewcomers()
+	return Change{d.next, differences, append(d.party.Cautions(d.next), d.cautionList...)}, nil
+}
+
+func tooLarge() error {
+	return officer.SayWrong("", "rota-limit", "days", int(hotline.MaxRotaSpan/(24*time.Hour)),
+		"watches", hotline.MaxWatches, "officers", hotline.MaxTargets, "channels", hotline.MaxChannels)
+}
+
+// removeLeavers drops the officers whom the ledger would refuse.
+func (d *draft) removeLeavers(replacement string) error {
+	eligible := d.party.Eligible()
+	gone := rota.Without(rota.Everybody(d.old.Ladder), eligible...)
+	d.note("dropped", gone)
+	instead, needed := []string{replacement}, false
+	for _, r := range d.rotas {
+		for _, w := range r.Remove(gone) {
+			w.Officers = instead
+			r.Set(w)
+			needed = true
+		}
+	}
+	for _, rungs := range [][]hotline.Rung{d.next.Owing, d.next.Receiving} {
+		for i := range rungs {
+			rung := &rungs[i]
+			rung.Targets = rota.Without(rung.Targets, gone...)
+			if len(rung.Targets) == 0 {
+				rung.Targets = instead
+				d.note("added", instead, rung.Office)
+				needed = true
+			}
+		}
+	}
+	if needed && !slices.Contains(eligible, replacement) {
+		return officer.SayWrong("replacement", "rota-replacement", "officers", strings.Join(gone, ", "))
+	}
+	return nil
+}
+
+// listChannels gives each officer channels, if the old ladder lists any.
+func (d *draft) listChannels(answers map[string][]string) error {
+	if len(d.old.Contacts) == 0 {
+		return nil
+	}
+	for _, name := range rota.Everybody(d.next.Ladder) {
+		channels := d.old.Channels(name)
+		if channels == nil {
+			channels = answers[name]
+		}
+		if channels == nil {
+			return officer.SayWrong(ChannelsField+name, "rota-channels", "officer", name)
+		}
+		rota.AddContact(d.next.Ladder, name, channels)
+	}
+	return nil
+}
+
+// checkChangedWatches refuses a watch in which nobody on the first receiving rung can acknowledge.
+// The other faults for which a ladder's file is refused become cautions.
+func (d *draft) checkChangedWatches(differences []rota.Difference) error {
+	l, handovers := d.next.Ladder, rota.Handovers(d.next.Ladder)
+	liaisons := d.party.Liaisons(d.next.Seat)
+	for _, x := range differences {
+		for _, t := range timesWithin(handovers, x.From, x.Until) {
+			first := l.OnCall(l.Receiving[0].Targets, t)
+			if slices.Contains(l.Receiving[0].Targets, x.Rota) && len(among(first, liaisons)) == 0 {
+				zone, _ := rota.LoadZone(x.Zone)
+				return officer.SayWrong("", "rota-nobody", "officers", strings.Join(first, ", "),
+					"time", formatCell(t, zone))
+			}
+			if owing := l.OnCall(l.Owing[0].Targets, t); rota.Signers(d.party.Directory, owing, hotline.KindAssessment, 0) == nil {
+				d.note("cannot-assess", owing)
+			}
+			d.noteIdleRungs(d.old.Owing, l.Owing, t)
+			d.noteIdleRungs(d.old.Receiving, l.Receiving, t)
+		}
+	}
+	return nil
+}
+
+// noteIdleRungs notes the rungs up to the deadline that no longer wake a further officer at t.
+func (d *draft) noteIdleRungs(old, next []hotline.Rung, t hotline.Time) {
+	for i := 1; i < len(next) && next[i].Permille <= hotline.Deadline; i++ {
+		if rota.AddsNobody(d.next.Ladder, next, i, t) && !rota.AddsNobody(d.old.Ladder, old, i, t) {
+			d.note("adds-nobody", d.next.OnCall(next[i].Targets, t), next[i].Office)
+		}
+	}
+}
+
+// noteNewcomers notes the officers whose addresses no node has reported on. A node checks only
+// those of the party's ladder and of signed ladders.
+func (d *draft) noteNewcomers() {
+	unchecked := rota.Everybody(d.next.Ladder)
+	for _, l := range d.party.Ladders {
+		if d.party.Readiness != nil && (l.Seat == 0 || l.Number > 0) {
+			unchecked = rota.Without(unchecked, rota.Everybody(l.Ladder)...)
+		}
+	}
+	d.note("unchecked", unchecked)
+}

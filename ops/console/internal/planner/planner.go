@@ -1,0 +1,159 @@
+// Package planner turns what an authority asks for at the desk into the next ladders. It reads no
+// clock and asks no node.
+//
+//	planner.go   a cover, turns, and any other watches
+//	draft.go     makes a changed ladder one that the ledger accepts
+//	cautions.go  what the authority should know before signing
+//	table.go     watches to and from a spreadsheet
+package planner
+
+import (
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/officer"
+)
+
+// firstRota is the name of a rota that the desk creates.
+const firstRota = "desk"
+
+// Ladder is the ladder of a seat, or with seat 0 that of the party as a whole.
+type Ladder struct {
+	*hotline.Ladder
+	Seat hotline.Seats
+}
+
+// Party holds the facts on which a change is planned.
+type Party struct {
+	Now       hotline.Time // a whole minute
+	Directory *hotline.Directory
+	Self      string
+	Ladders   []Ladder      // those in force, the party's first
+	Readiness *ready.Report // nil if unknown
+}
+
+// Answers settle what a change cannot decide by itself.
+type Answers struct {
+	Replacement string              // takes each watch or rung that a leaver empties
+	Channels    map[string][]string // of officers who are new to a ladder that lists channels
+	AddLiaisons bool                // puts the liaisons who are on no rung on the second
+}
+
+// Change is what happens to one ladder.
+type Change struct {
+	Ladder      // to be signed; holds nil if the ladder stays, and has only cautions
+	Differences []rota.Difference
+	Cautions    []Caution
+}
+
+// Eligible returns the officers who can be put on call.
+func (p *Party) Eligible() []string { return rota.Eligible(p.Directory, p.Now) }
+
+// Liaisons returns the officers who can acknowledge for a seat.
+func (p *Party) Liaisons(seat hotline.Seats) []string {
+	return p.signers(hotline.KindAcknowledgement, seat)
+}
+
+// Authorities returns the officers who can sign the ladder of a seat.
+func (p *Party) Authorities(seat hotline.Seats) []string { return p.signers(hotline.KindLadder, seat) }
+
+func (p *Party) signers(kind hotline.Kind, seat hotline.Seats) []string {
+	return rota.Without(rota.Signers(p.Directory, p.Eligible(), kind, seat), p.namedBy(ready.KeySuspended)...)
+}
+
+// namedBy returns whom the findings with a code are about.
+func (p *Party) namedBy(code ready.Code) (names []string) {
+	if p.Readiness == nil {
+		return nil
+	}
+	for _, f := range p.Readiness.Findings {
+		if f.Code == code {
+			names = append(names, f.About...)
+		}
+	}
+	return names
+}
+
+// MayChange reports whether the officer at this desk can sign the ladder of a seat.
+func (p *Party) MayChange(seat hotline.Seats) bool {
+	return slices.Contains(p.Authorities(seat), p.Self)
+}
+
+// OnNoRung returns the liaisons whom a ladder never wakes.
+func (p *Party) OnNoRung(l Ladder) []string {
+	return rota.Without(p.Liaisons(l.Seat), rota.Everybody(l.Ladder)...)
+}
+
+// Cover gives an absent officer's watches in a period to a stand-in, in each rota of each ladder.
+func (p *Party) Cover(absent, by string, from, until hotline.Time, a Answers) (list []Change, err error) {
+	from = max(from, p.Now)
+	switch {
+	case by == absent || !slices.Contains(p.Eligible(), by):
+		return nil, officer.SayWrong("by", "rota-stand-in")
+	case until <= from:
+		return nil, officer.SayWrong("until", "rota-period")
+	}
+	for _, l := range p.Ladders {
+		d := p.newDraft(l, until)
+		c := Change{Ladder: Ladder{Seat: l.Seat}}
+		if p.MayChange(l.Seat) && d.cover(absent, by, from, until) {
+			c, err = d.finish(a)
+			if err != nil {
+				return nil, err
+			}
+			l = c.Ladder
+		}
+		if offices := officesWaking(l.Ladder, absent, from, until); offices != nil {
+			c.Cautions = append(c.Cautions, Caution{Code: "still-woken", Officers: []string{absent}, Offices: offices})
+		}
+		list = append(list, c)
+	}
+	if !slices.ContainsFunc(list, func(c Change) bool { return c.Differences != nil }) {
+		return nil, officer.SayWrong("absent", "rota-no-watch", "officer", absent)
+	}
+	return list, nil
+}
+
+// Plan puts watches, which are in order, into the rota with a name. If the ladder has no rota, it
+// gets its first, in the given zone, in place of the targets of its first receiving rung.
+func (p *Party) Plan(l Ladder, name string, zone *time.Location, watches []rota.Watch, a Answers) ([]Change, error) {
+	if len(watches) == 0 || watches[len(watches)-1].Until <= p.Now {
+		return nil, officer.SayWrong("from", "rota-period")
+	}
+	until := watches[len(watches)-1].Until
+	d := p.newDraft(l, until)
+	r := rota.Find(d.rotas, name)
+	if d.rotas == nil {
+		r = &rota.Rota{Name: firstRota, Zone: zone.String(), People: l.Receiving[0].Targets}
+		r.Extend(p.Now, until)
+		d.rotas = []*rota.Rota{r}
+		d.next.Receiving[0].Targets = []string{r.Name}
+	}
+	for _, w := range watches {
+		w.From = max(w.From, p.Now)
+		r.Set(w)
+	}
+	if until >= l.Until {
+		r.People = nil // Whoever has no watch up to the new end has left the rota.
+	}
+	c, err := d.finish(a)
+	return []Change{c}, err
+}
+
+// Turns returns watches in which officers follow each other, for some weeks. start is a time on the
+// clocks of the zone, held as if it were UTC. Handovers keep their local hour when the clocks
+// change.
+func Turns(officers []string, start time.Time, each time.Duration, weeks int, zone *time.Location) (list []rota.Watch) {
+	for wall := start; wall.Before(start.AddDate(0, 0, 7*weeks)); wall = wall.Add(each) {
+		from, _, _ := rota.Resolve(wall, zone)
+		until, _, _ := rota.Resolve(wall.Add(each), zone)
+		list = append(list, rota.Watch{From: from, Until: until, Officers: []string{officers[len(list)%len(officers)]}})
+	}
+	return list
+}
+
+// Local returns a time by the clocks of a zone.
+func Local(t hotline.Time, zone *time.Location) time.Time { return time.UnixMilli(int64(t)).In(zone) }
