@@ -11,23 +11,26 @@ import (
 type Difference struct {
 	Rota, Zone string
 	Watch
-	Before Watch // has no officers if the rota is new
+	Replaces []string // who was on call; nil if that time had neither a plan nor a cover
 }
 
-// Compare returns what changes in the rotas of after from now on, the earliest first. Outside a
-// ladder's period its rotas count as unplanned.
+// Compare returns what changes in the rotas of after, from now until they end, the earliest first.
 func Compare(before, after *hotline.Ladder, now hotline.Time) (list []Difference) {
-	from, until := now-now%Minute, max(before.Until, after.Until)
+	from := now - now%Minute
 	oldRotas := Unpack(before, from)
 	for _, r := range Unpack(after, from) {
 		old := cmp.Or(Find(oldRotas, r.Name), new(Rota))
-		old.Extend(from, until)
-		r.Extend(from, until)
+		old.Extend(from, after.Until)
 		for _, w := range r.Watches {
 			for _, was := range old.Between(w.From, w.Until) {
-				if !was.staffedLike(w) {
-					list = append(list, Difference{r.Name, r.Zone, Watch{was.From, was.Until, w.Officers, w.Unplanned}, was})
+				if was.staffedLike(w) {
+					continue
 				}
+				d := Difference{r.Name, r.Zone, Watch{was.From, was.Until, w.Officers, w.Unplanned}, was.Officers}
+				if was.Unplanned && !w.Unplanned && len(was.Officers) == len(old.People) {
+					d.Replaces = nil
+				}
+				list = append(list, d)
 			}
 		}
 	}

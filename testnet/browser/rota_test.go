@@ -68,9 +68,8 @@ func TestRota(t *testing.T) {
 		export := filepath.Join(t.TempDir(), "export")
 		b.output("XB-U1", "export", export)
 		out, err := exec.Command(filepath.Join(*rotaRelease, "hotline-audit"), "replay", export).CombinedOutput()
-		t.Logf("%s", out)
 		if err != nil {
-			t.Error(err)
+			t.Errorf("%v\n%s", err, out)
 		}
 	}
 }
@@ -167,9 +166,7 @@ func (b *bed) filesAfterACover(t *testing.T, zone string) {
 			t.Errorf("next month's file changes tonight:\n%s", out)
 		}
 	}
-	out := run("submit", "")
-	t.Log(out)
-	if strings.Count(out, undone) != 1 {
-		t.Error("the old file does not name the cover that it undoes")
+	if out := run("submit", ""); strings.Count(out, undone) != 1 || !strings.Contains(out, "are dropped") {
+		t.Errorf("the old file does not say what it undoes:\n%s", out)
 	}
 }

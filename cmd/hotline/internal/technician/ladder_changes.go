@@ -28,18 +28,18 @@ func writeLadderChanges(w io.Writer, before, after *hotline.Ladder, now hotline.
 			fmt.Fprintf(w, "rota %s ends at once, with all its watches and covers\n", r.Name)
 		}
 	}
+	if after.Until != 0 && after.Until < before.Until {
+		fmt.Fprintf(w, "all watches and covers from %s until %s are dropped\n", view.Clock(after.Until), view.Clock(before.Until))
+	}
 	added := 0
 	for _, d := range rota.Compare(before, after, now) {
 		change := strings.Join(d.Officers, " ")
-		if d.Unplanned {
-			change += " (unplanned)"
-		}
-		if d.Before.Unplanned {
+		if d.Replaces == nil {
 			added++
 		} else {
-			change += " instead of " + strings.Join(d.Before.Officers, " ")
+			change += " instead of " + strings.Join(d.Replaces, " ")
 		}
-		if !d.Before.Unplanned || added <= maxNewWatches {
+		if d.Replaces != nil || added <= maxNewWatches {
 			fmt.Fprintf(w, "rota %s  %s  %s  %s\n", d.Rota, view.Clock(d.From), view.Clock(d.Until), change)
 		}
 	}

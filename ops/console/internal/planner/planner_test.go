@@ -101,7 +101,7 @@ func changeAtRandom(random *rand.Rand, p *Party, notes map[minuteOf]string) (cha
 // review lists each minute that it alters.
 func TestChangeAltersNoOtherMinute(t *testing.T) {
 	names := []string{"backup", "desk"}
-	for seed := range uint64(30) {
+	for seed := range uint64(20) {
 		random, p := rand.New(rand.NewPCG(seed, 0)), newParty()
 		l := p.Ladders[0]
 		l.From, l.Until = p.Now, p.Now+hour

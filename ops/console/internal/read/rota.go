@@ -106,5 +106,5 @@ func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {
 
 // Hue returns the number of an officer's colour.
 func (c *calendar) Hue(officer string) int {
-	return slices.Index(c.Rota.People, officer) % calendarHues
+	return slices.Index(rota.Names(c.Rota.People), officer) % calendarHues
 }

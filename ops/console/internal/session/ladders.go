@@ -21,7 +21,7 @@ func (i *Session) Planner(ctx context.Context) (*planner.Party, error) {
 		if err != nil {
 			return nil, err
 		}
-		// The default ladder has the number 0, and is valid otherwise.
+		// The planner relies on a valid ladder. The default one lacks only a number.
 		numbered := *l
 		numbered.Number = 1
 		if err := numbered.Validate(); err != nil {
