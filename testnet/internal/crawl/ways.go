@@ -20,7 +20,7 @@ var notCrawled = byWay(map[string]string{
 		hotline-audit man, hotline-audit version, hotlined man, hotlined version, hotlined address, hotlined check,
 		hotlined found, hotlined import, hotlined ready, hotlined reload, hotlined test-page`,
 	"handles keys and documents": `hotline setup, hotline party init, hotline documents import,
-		POST /rota/{instrument}/{way},
+		GET /rota/{instrument}/{way}, POST /rota/{instrument}/{way},
 		hotline convention finish, hotline convention new, hotline convention show, hotline convention sign,
 		hotline convention verify, hotline directory new, hotline directory show, hotline directory sign,
 		hotline directory update, hotline directory verify, hotline key destroy, hotline key passphrase, hotline key rotate,

@@ -4,12 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"io"
-	"mime"
 	"net/http"
 	"os"
 	"path/filepath"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -38,15 +35,8 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 			return
 		}
 		defer f.Close()
-		sendAttachment(w, r, filepath.Base(saved.Path), f)
+		web.SendAttachment(w, r, filepath.Base(saved.Path), f)
 	}}, nil
-}
-
-// sendAttachment sends a download, which no browser shows or runs.
-func sendAttachment(w http.ResponseWriter, r *http.Request, name string, content io.ReadSeeker) {
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
-	http.ServeContent(w, r, "", time.Time{}, content)
 }
 
 // exportSuffixes maps each format in which a statement's indicators can be downloaded to its file
@@ -74,7 +64,7 @@ func downloadExport(r *web.Request, i *session.Session) (*web.Response, error) {
 		data, err = exportStatement(i, r.Context(), v, st, format)
 	}
 	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
-		sendAttachment(w, r, name, bytes.NewReader(data))
+		web.SendAttachment(w, r, name, bytes.NewReader(data))
 	}}, err
 }
 

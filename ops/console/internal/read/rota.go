@@ -61,7 +61,7 @@ func rotaView(r *web.Request, i *session.Session) (*web.Response, error) {
 		return &web.Response{Name: "rota", Title: r.Text("rota.title"), Data: newCalendar(p, r.PaginationOffset())}, nil
 	}
 	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
-		sendAttachment(w, r, "rota-"+owner+"."+format, bytes.NewReader(file))
+		web.SendAttachment(w, r, "rota-"+owner+"."+format, bytes.NewReader(file))
 	}}, nil
 }
 

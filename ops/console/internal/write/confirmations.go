@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/officer"
@@ -65,6 +66,16 @@ type confirmation struct {
 type plannedWarning struct {
 	*officer.Warning
 	form *unsent.Form
+}
+
+// plannedRota is a change of the rota that waits for the authority's signature.
+type plannedRota struct {
+	*rotaForm
+	Changes   []planner.Change
+	Overtaken bool // another ladder came first, and this is the same change on top of it
+	Zones     map[string]*time.Location
+	begins    hotline.Time    // the first minute that changes
+	ladders   []*confirmation // one for each ladder that changes
 }
 
 // signer returns the signer that allows what the officer has seen on the page.

@@ -4,28 +4,12 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 )
-
-// localMinute is the layout of a field for a date and a time.
-const localMinute = "2006-01-02T15:04"
-
-// rotaForm is the data of rota-form.html.
-type rotaForm struct {
-	*web.RotaPage
-	Way     string // cover, turns or table
-	Form    url.Values
-	Failure *officer.Failure
-}
 
 func (r *request) newRotaForm(i *session.Session, way string, answers url.Values) (*rotaForm, error) {
 	p, err := r.NewRotaPage(i, answers.Get("rota"))
@@ -57,110 +41,7 @@ func (r *request) renderRotaForm(f *rotaForm) *web.Response {
 	return &web.Response{Name: "rota-form", Title: r.Text("rota.title"), Data: f, Refused: f.Failure != nil}
 }
 
-// proposeTurns goes on where the rota runs out, with the next officer. Without coming watches it
-// begins this morning.
-func (f *rotaForm) proposeTurns() {
-	officers := f.Rota.People
-	if officers == nil {
-		officers = f.Liaisons(f.Ladder.Seat)
-	}
-	from := planner.Local(f.Now, f.Zone).Add(-8*time.Hour).Format(time.DateOnly) + "T08:00"
-	if end := f.Rota.RunsOut(f.Now); end != 0 {
-		from = planner.Local(end, f.Zone).Format(localMinute)
-		next := 1 + slices.Index(officers, f.Ladder.OnCall([]string{f.Rota.Name}, end-1)[0])
-		officers = slices.Concat(officers[next:], officers[:next])
-	}
-	f.Form.Set("from", from)
-	f.Form["officer"] = officers
-}
-
-// Places returns the officers who take turns, and empty places for more.
-func (f *rotaForm) Places() []string {
-	chosen := rota.Without(f.Form["officer"], "")
-	return append(chosen, make([]string, max(2, len(f.Liaisons(f.Ladder.Seat))-len(chosen)))...)
-}
-
-// Others returns the officers who can be woken, but cannot acknowledge.
-func (f *rotaForm) Others() []string { return rota.Without(f.Eligible(), f.Liaisons(f.Ladder.Seat)...) }
-
-// Wrong reports whether the refusal is about a field.
-func (f *rotaForm) Wrong(field string) bool { return f.Failure != nil && f.Failure.Field == field }
-
-// Asks reports whether the form shows a question that only a refusal brings up.
-func (f *rotaForm) Asks(field string) bool { return f.Wrong(field) || f.Form.Has(field) }
-
-// Channels returns those that the ladders name, in their order.
-func (f *rotaForm) Channels() (names []string) {
-	for _, l := range f.Ladders {
-		for _, c := range l.Contacts {
-			names = append(names, rota.Without(c.Channels, names...)...)
-		}
-	}
-	return names
-}
-
-// changes returns what the answers do to the ladders.
-func (f *rotaForm) changes() ([]planner.Change, error) {
-	a := planner.Answers{Replacement: f.Form.Get("replacement"), AddLiaisons: f.Form.Has("add"),
-		Channels: map[string][]string{}}
-	for _, name := range f.Eligible() {
-		a.Channels[name] = f.Form[planner.ChannelsField+name]
-	}
-	// The form names its zone, so that its times keep their meaning under a newer ladder.
-	zone, ok := rota.LoadZone(strings.TrimSpace(f.Form.Get("zone")))
-	if !ok {
-		return nil, officer.SayWrong("zone", "rota-zone")
-	}
-	var watches []rota.Watch
-	var err error
-	switch f.Way {
-	case "cover":
-		return f.cover(zone, a)
-	case "turns":
-		watches, err = f.turns(zone)
-	default:
-		watches, err = f.ReadTable(f.Form.Get("table"), zone, planner.DateOrder(f.Form.Get("order")))
-	}
-	if err != nil {
-		return nil, err
-	}
-	return f.Plan(f.Ladder, f.Rota.Name, zone, watches, a)
-}
-
-func (f *rotaForm) cover(zone *time.Location, a planner.Answers) ([]planner.Change, error) {
-	begins, errFrom := f.wallTime("from")
-	ends, errUntil := f.wallTime("until")
-	if err := cmp.Or(errFrom, errUntil); err != nil {
-		return nil, err
-	}
-	// In an hour that comes twice the longer cover is the safe one. The review shows it in UTC.
-	from, _, _ := rota.Resolve(begins, zone)
-	_, until, _ := rota.Resolve(ends, zone)
-	return f.Cover(f.Form.Get("absent"), f.Form.Get("by"), from, until, a)
-}
-
-func (f *rotaForm) turns(zone *time.Location) ([]rota.Watch, error) {
-	officers := rota.Without(f.Form["officer"], "")
-	hours, _ := strconv.Atoi(f.Form.Get("hours"))
-	weeks, _ := strconv.Atoi(f.Form.Get("weeks"))
-	start, err := f.wallTime("from")
-	switch {
-	case err != nil:
-		return nil, err
-	case len(officers) == 0 || len(rota.Without(officers, f.Eligible()...)) > 0:
-		return nil, officer.SayWrong("officer", "choose")
-	case hours < 8 || hours > 7*24:
-		return nil, officer.SayWrong("hours", "choose")
-	case weeks < 1 || weeks > 52:
-		return nil, officer.SayWrong("weeks", "unfit")
-	}
-	return planner.Turns(officers, start, time.Duration(hours)*time.Hour, weeks, zone), nil
-}
-
-func (f *rotaForm) wallTime(field string) (time.Time, error) {
-	t, err := time.Parse(localMinute, f.Form.Get(field))
-	if err != nil {
-		return t, officer.SayWrong(field, "needed")
-	}
-	return t, nil
+// keepRotaForm returns an address that shows a form with these answers.
+func (r *request) keepRotaForm(i *session.Session, way string, answers url.Values) string {
+	return "/rota/" + i.Name + "/" + url.PathEscape(way) + "?kept=" + r.Site.Kept.Keep(answers.Encode())
 }

@@ -8,21 +8,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 )
-
-// plannedRota is a change of the rota that waits for the authority's signature.
-type plannedRota struct {
-	*rotaForm
-	Changes   []planner.Change
-	Overtaken bool // another ladder came first, and this is the same change on top of it
-	Zones     map[string]*time.Location
-	begins    hotline.Time    // the first minute that changes
-	ladders   []*confirmation // one for each ladder that changes
-}
 
 // rotaReview is the data of rota-review.html.
 type rotaReview struct {
@@ -54,11 +43,6 @@ func (r *request) planRota(i *session.Session, way string, answers url.Values, o
 		return r.renderRotaForm(f)
 	}
 	return r.storeConfirmationAndRedirect(&confirmation{in: i, rota: p})
-}
-
-// keepRotaForm returns an address that shows a form with these answers.
-func (r *request) keepRotaForm(i *session.Session, way string, answers url.Values) string {
-	return "/rota/" + i.Name + "/" + url.PathEscape(way) + "?kept=" + r.Site.Kept.Keep(answers.Encode())
 }
 
 func (p *plannedRota) prepare(r *request, i *session.Session) (err error) {
@@ -96,22 +80,4 @@ func (r *request) newRotaReview(s *confirmation, button signButton) *rotaReview 
 		}
 	}
 	return page
-}
-
-// signRota signs the reviewed ladders. Each has the number after the one that it was made from, so
-// the ledger refuses it if a colleague's came first.
-func (r *request) signRota(s *confirmation) *web.Response {
-	p := s.rota
-	for _, l := range p.ladders {
-		sent, err := l.send(r.Context(), r.Site.Now())
-		if err != nil {
-			failure := officer.Explain(err)
-			if failure.Code == string(hotline.CodeOldNumber) {
-				return r.planRota(s.in, p.Way, p.Form, true)
-			}
-			return renderConfirmation(r, s, failure)
-		}
-		s.in.NoteSigning(sent)
-	}
-	return s.markSignedAndRedirect("/rota/" + s.in.Name + "?rota=" + p.Key())
 }

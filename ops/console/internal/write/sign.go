@@ -135,3 +135,21 @@ func signWarning(r *request, s *confirmation) (*web.Response, error) {
 	}
 	return r.renderWarning(i, w.form, true, err)
 }
+
+// signRota signs the reviewed ladders. Each has the number after the one that it was made from, so
+// the ledger refuses it if a colleague's came first.
+func (r *request) signRota(s *confirmation) *web.Response {
+	p := s.rota
+	for _, l := range p.ladders {
+		sent, err := l.send(r.Context(), r.Site.Now())
+		if err != nil {
+			failure := officer.Explain(err)
+			if failure.Code == string(hotline.CodeOldNumber) {
+				return r.planRota(s.in, p.Way, p.Form, true)
+			}
+			return renderConfirmation(r, s, failure)
+		}
+		s.in.NoteSigning(sent)
+	}
+	return s.markSignedAndRedirect("/rota/" + s.in.Name + "?rota=" + p.Key())
+}
