@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/officer"
@@ -41,6 +42,7 @@ type confirmation struct {
 	back    string                      // where signing leads; "" for the usual place
 
 	warning *plannedWarning // a warning of several statements, or nil
+	rota    *plannedRota    // a change of one or more ladders, or nil
 
 	// form is the hash of the posted message that made this confirmation, or "". It lets
 	// sendText recognise a repeated post.
@@ -64,6 +66,16 @@ type confirmation struct {
 type plannedWarning struct {
 	*officer.Warning
 	form *unsent.Form
+}
+
+// plannedRota is a change of the rota that waits for the authority's signature.
+type plannedRota struct {
+	*rotaForm
+	Changes   []planner.Change
+	Overtaken bool // another ladder came first, and this is the same change on top of it
+	Zones     map[string]*time.Location
+	begins    hotline.Time    // the first minute that changes
+	ladders   []*confirmation // one for each ladder that changes
 }
 
 // signer returns the signer that allows what the officer has seen on the page.
@@ -188,7 +200,7 @@ func (s *confirmation) acknowledgeAll(ctx context.Context) error {
 // needs returns what is read to show a confirmation, or to sign it.
 func (s *confirmation) needs(signing bool) officer.Needs {
 	switch {
-	case s.review != nil || s.outcome.Load() != nil:
+	case s.review != nil || s.rota != nil || s.outcome.Load() != nil:
 		return officer.Needs{}
 	case s.warning != nil:
 		return officer.NeedsOfWarning("")
