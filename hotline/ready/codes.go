@@ -81,7 +81,7 @@ const (
 
 const (
 	renew     = "renew the keys with hotline officer renew, where the root key is"
-	newLadder = "have an authority correct the ladder and run hotline ladder submit FILE"
+	newLadder = "have an authority change the rota at the desk, under Shift, or run hotline ladder submit FILE"
 	addKeys   = "carry the folder group from the party's folder to that node, and run sudo hotlined keys add group"
 	addPages  = "give every node the same [[page]] tables in hotlined.toml, then run sudo hotlined reload there"
 )

@@ -79,7 +79,7 @@ func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, err
 	r.Next = append(r.Next, j.officerFolderHandoverSteps(name)...)
 	if j.directoryFile.Post == "" && !j.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
-			" is paged only once it names them. An authority adds the name, and runs:",
+			" is paged only once it names them. An authority puts them on the rota at the desk, or into the file, and runs:",
 			Command: "hotline ladder submit FILE"})
 	}
 	return r, nil
@@ -120,7 +120,7 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 	if j.directoryFile.Post == "" {
 		r.Next = append(r.Next, Step{Text: "The import says if the ladder still names " + strings.Join(names, ", ") +
 			". Until it is corrected, a rung without anybody pages all who can act. " +
-			"An authority takes the name out of the ladder's file, and runs:", Command: "hotline ladder submit FILE"})
+			"An authority changes the rota at the desk, or the ladder's file, and runs:", Command: "hotline ladder submit FILE"})
 	}
 	return r, nil
 }

@@ -230,7 +230,7 @@ func (x *exchange) takeDraft() error {
 func (x *exchange) checkOvertaken(d *ceremony.ConventionDraft) error {
 	v := x.docs.Conventions[d.Convention.Version-1]
 	st, err := hotline.Parse(v.Raw)
-	if err != nil || v.Hash == hashOf(d) || d.Issued <= st.Header.Issued || x.notes.gaveUp(d) {
+	if err != nil || v.Hash == hashOf(d) || d.Issued <= st.Header.Issued || x.notes.gaveUp(d) || x.hasSigned(d) {
 		return err
 	}
 	return x.onlyWarnScripts(officer.Refuse(hotline.CodeConvention,
