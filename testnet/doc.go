@@ -1,7 +1,6 @@
-// Package testnet (public only because it was released; use ops/client) runs networks of parties
-// for demonstrations and tests. Each node is a separate process on loopback, with keys, documents
-// and configuration as in production. Officers act only through the desk protocol, with their own
-// keys; nothing here reaches into a node.
+// Package testnet runs networks of parties for demonstrations and tests. Each node is a separate
+// process on loopback, with keys, documents and configuration as in production. Officers act only
+// through the desk protocol, with their own keys; nothing here reaches into a node.
 //
 // This package only gives the released names to the packages below internal/. Each verb of
 // cmd/testnet has one:
@@ -30,4 +29,6 @@
 //
 // The tests that need daemons as processes are in this folder, because each further test program
 // would link the whole product again.
+//
+// Public only because it was released.
 package testnet

@@ -1,12 +1,14 @@
-// Package casefile (public only for this module; use ops/client) turns the statements of a case
-// into its state: the acts of people and whether they stand, its attacks and their ends, its
-// stage, which statement names it, and what a party should do next. Desks, nodes, the bridge and
-// the auditor all ask it. Only the ledger has rules of its own, because a running log cannot change
-// them. The package is pure. [Attack] has the table from which an attack follows.
+// Package casefile turns the statements of a case into its state: the acts of people and whether
+// they stand, its attacks and their ends, its stage, which statement names it, and what a party
+// should do next. Desks, nodes, the bridge and the auditor all ask it. Only the ledger has rules of
+// its own, because a running log cannot change them. The package is pure. [Attack] has the table
+// from which an attack follows.
 //
 // Two orders matter. Duties follow the order of the log, as in the ledger (SPEC §6.9). What an
 // author last said follows the time of signing, because statements overtake each other on the way
 // (SPEC §6.17). A peer can fill a case, so [New] indexes it once.
+//
+// Public only for this module. Other programs use [example.org/hotline/ops/client].
 package casefile
 
 import (

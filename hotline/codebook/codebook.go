@@ -1,12 +1,13 @@
-// Package codebook (public only because it was released; use ops/client) translates the protocol's
-// codes and the desk's fixed texts into the six official languages of the United Nations
-// (SPEC §10.4). Statements carry signed codes rather than prose, so an officer can read another
-// party's alert without a translator.
+// Package codebook translates the protocol's codes and the desk's fixed texts into the six official
+// languages of the United Nations (SPEC §10.4). Statements carry signed codes rather than prose, so
+// an officer can read another party's alert without a translator.
 //
 // Start with [Open], which returns the [Book], or message catalogue, of a language. [Book.Word],
 // [Book.Fixed] and [Book.Say] render codes, fixed texts and sentences; [MarkOf] returns the symbol
 // and colour of a status. The texts are embedded from text/LANGUAGE.toml, one line per code. The
 // package's tests fail if a language lacks a text or uses different placeholders.
+//
+// Public only because it was released.
 package codebook
 
 import (

@@ -1,7 +1,6 @@
-// Package desk (public only because it was released; use ops/client) implements the protocol
-// between an officer's machine and the nodes of the officer's own group (SPEC §12). It runs over
-// QUIC with mutual TLS, using the officer's key and the node's key from the directory. Start with
-// [Client] on the officer's side and [Serve] on the node's side.
+// Package desk implements the protocol between an officer's machine and the nodes of the officer's
+// own group (SPEC §12). It runs over QUIC with mutual TLS, using the officer's key and the node's
+// key from the directory. Start with [Client] on the officer's side and [Serve] on the node's side.
 //
 // A Client leaves a node that is not current for one that is. If there is none, the answers are
 // marked [Stale]; [TrackStale] collects these marks.
@@ -26,4 +25,6 @@
 // for desks and nodes that know no mark.
 //
 // An officer's watch also leaves a node that sends no packet for a second.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package desk

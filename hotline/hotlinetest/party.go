@@ -1,11 +1,12 @@
-// Package hotlinetest (public only because it was released; use ops/client) builds parties,
-// conventions, directories, statements, tenders and receipts for tests. Start with [NewParty].
-// Every key is derived from a seed, so the same names give the same keys, document ids and
-// fingerprints. Sealed bodies differ from run to run unless the test fixes the global randomness
-// (testing/cryptotest).
+// Package hotlinetest builds parties, conventions, directories, statements, tenders and receipts
+// for tests. Start with [NewParty]. Every key is derived from a seed, so the same names give the
+// same keys, document ids and fingerprints. Sealed bodies differ from run to run unless the test
+// fixes the global randomness (testing/cryptotest).
 //
 // Functions here panic on invalid input, since that is a bug in the test. Only tests import this
 // package.
+//
+// Public only because it was released.
 package hotlinetest
 
 import (

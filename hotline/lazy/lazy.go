@@ -1,5 +1,7 @@
-// Package lazy (public only for this module; use ops/client) compiles regular expressions at their
-// first use. Every command pays for the package variables of all others, and needs few of them.
+// Package lazy compiles regular expressions at their first use. Every command pays for the package
+// variables of all others, and needs few of them.
+//
+// Public only for this module.
 package lazy
 
 import (

@@ -1,5 +1,4 @@
-// Package ledger (public only because it was released; use ops/client) is the deterministic state
-// machine behind one party's log (SPEC §6, §7).
+// Package ledger is the deterministic state machine behind one party's log (SPEC §6, §7).
 //
 // [State.Apply] takes a [Command] and returns log entries, and effects for the node to carry out.
 // [Replay] re-executes a stored log, and [Judge] verifies the signatures in committed entries.
@@ -46,4 +45,6 @@
 //
 // What a peer would reject is refused before Apply (room.go), so old logs replay. We know only
 // bounds of a peer's counts: an ACTUAL FLASH is refused only if the lower one is too high.
+//
+// Public only because it was released.
 package ledger

@@ -1,6 +1,6 @@
-// Package link (public only because it was released; use ops/client) is the transport between nodes
-// of different parties (SPEC §9). It carries statements with their tenders, the receipts for them,
-// and documents that one side lacks. Start with [Line] and its [Host].
+// Package link is the transport between nodes of different parties (SPEC §9). It carries statements
+// with their tenders, the receipts for them, and documents that one side lacks. Start with [Line]
+// and its [Host].
 //
 // Payloads are opaque and limited in size. The package verifies no statement: the node
 // authenticates peers against the committed directories, and the ledger judges statements.
@@ -10,4 +10,6 @@
 // [Inbox] (inbox.go) limits the rate; both are free of I/O and take the time as an argument. The
 // [Line] (line.go, peer.go, ask.go) keeps connections to all peers open and runs the exchanges on
 // them.
+//
+// Public only because it was released.
 package link

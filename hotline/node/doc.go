@@ -1,5 +1,5 @@
-// Package node (public only because it was released; use ops/client) is a party's daemon. It owns
-// the socket, the clock, the disk and the keys, and carries out what package ledger decides.
+// Package node is a party's daemon. It owns the socket, the clock, the disk and the keys, and
+// carries out what package ledger decides.
 //
 // A [Node] only wires components together, starts them and stops them. No component holds the Node:
 // each names the few things it needs. Start reading at [Open]. Three files do the wiring, and
@@ -83,4 +83,6 @@
 // delivery. A node whose work fills more than three quarters of one processor gets all.
 //
 // GOGC is not raised: a larger heap costs memory, and its page faults delay deliveries.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package node

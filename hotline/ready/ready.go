@@ -1,9 +1,11 @@
-// Package ready (public only because it was released; use ops/client) answers one question: if a
-// FLASH arrived now, or had to leave now, would it work, and will it still work in 90 days?
+// Package ready answers one question: if a FLASH arrived now, or had to leave now, would it work,
+// and will it still work in 90 days?
 //
 // [Check] takes a snapshot of [Facts] and returns findings. It is pure. The ready commands, the
 // status, the console, the metrics, the pages to technicians and the preview of a new directory
 // all call it, so they cannot disagree.
+//
+// Public only because it was released.
 package ready
 
 import (

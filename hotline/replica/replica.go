@@ -1,6 +1,5 @@
-// Package replica (public only because it was released; use ops/client) runs one member of a
-// party's Raft group. Start with [Open]. [Member.Propose] commits a command, and [Member.Ask] sends
-// a request to the leader.
+// Package replica runs one member of a party's Raft group. Start with [Open]. [Member.Propose]
+// commits a command, and [Member.Ask] sends a request to the leader.
 //
 // A command is committed once a quorum of the group has it on disk. Every member applies the
 // committed commands to its [Machine] in the same order. A Member also takes and verifies
@@ -9,6 +8,8 @@
 // through a [Network].
 //
 // DESIGN.md lists the pitfalls of the libraries in use, with the workaround and the test for each.
+//
+// Public only because it was released.
 package replica
 
 import (

@@ -1,7 +1,7 @@
-// Package rota (public only for this module; use ops/client) reads and changes the watches of a
-// ladder. The signed ladder in force is the only store, and no pattern is kept beside it. The desk
-// and the ladder commands [Unpack] its rotas, change them with [Rota.Set], and [Pack] them into the
-// next ladder. [Compare] says what that changes.
+// Package rota reads and changes the watches of a ladder. The signed ladder in force is the only
+// store, and no pattern is kept beside it. The desk and the ladder commands [Unpack] its rotas,
+// change them with [Rota.Set], and [Pack] them into the next ladder. [Compare] says what that
+// changes.
 //
 // # Unplanned time
 //
@@ -9,6 +9,8 @@
 // filled with all people of the rota, as if it had run out. The signed form has no field to say so.
 // Pack therefore signs such time as two watches with the same officers, the first one minute long.
 // It joins all other equal neighbours, as every release has done. The mark changes no page.
+//
+// Public only for this module.
 package rota
 
 import (

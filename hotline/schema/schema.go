@@ -1,9 +1,10 @@
-// Package schema (public only for this module; use ops/client) describes the fields of statement
-// bodies, in one table.
+// Package schema describes the fields of statement bodies, in one table.
 //
 // A row of [Table] belongs to every field of a body that has its JSON name. Validation, the suite
 // check, flags, forms, JSON, exports and the defaults of a follow-up walk a body with [Values], so
 // none of them lists fields of its own.
+//
+// Public only for this module.
 package schema
 
 import (

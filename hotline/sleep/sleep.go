@@ -1,5 +1,6 @@
-// Package sleep (public only because it was released; use ops/client) waits for a time, or until a
-// context ends.
+// Package sleep waits for a time, or until a context ends.
+//
+// Public only because it was released.
 package sleep
 
 import (

@@ -1,5 +1,7 @@
-// Package spelling (public only for this module; use ops/client) removes differences between texts
-// that a reader overlooks, so that a search for addresses finds what a reader would.
+// Package spelling removes differences between texts that a reader overlooks, so that a search for
+// addresses finds what a reader would.
+//
+// Public only for this module.
 package spelling
 
 import (

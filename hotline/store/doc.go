@@ -1,6 +1,5 @@
-// Package store (public only because it was released; use ops/client) keeps the ledger on this
-// node's disk: its state, and the log files and index derived from it. It makes no decisions and
-// sends nothing.
+// Package store keeps the ledger on this node's disk: its state, and the log files and index
+// derived from it. It makes no decisions and sends nothing.
 //
 // Start with [Store]. Raft calls its Apply, Snapshot and Restore methods (apply.go). When a
 // snapshot puts the state ahead of the files, the missing entries are fetched from another node
@@ -50,4 +49,6 @@
 //
 // A signed entry is read back with one read. The tile store writes a bundle from memory and
 // remembers the offsets of the last 64.
+//
+// Public only because it was released.
 package store

@@ -1,13 +1,15 @@
-// Package timeline (public only for this module; use ops/client) draws the one picture of a case: a
-// lane for each party, an arrow for each act, and a band for what a victim says of the traffic.
-// [Of] makes plain data from a case file, a caller adds what only it knows, and [Timeline.Draw]
-// returns HTML for a page that includes [Style]. The package is pure.
+// Package timeline draws the one picture of a case: a lane for each party, an arrow for each act,
+// and a band for what a victim says of the traffic. [Of] makes plain data from a case file, a
+// caller adds what only it knows, and [Timeline.Draw] returns HTML for a page that includes
+// [Style]. The package is pure.
 //
 // Each act is a column with a drawing of its own and the same facts as text below it. So the
 // picture wraps on a telephone and on paper, runs from right to left in Arabic, and needs no script
 // and no key to numbers. Columns are equally wide, because one case has intervals of milliseconds
 // and of weeks; a long silence is marked and labelled. Only a missed deadline has a colour: all
 // else is a party's word.
+//
+// Public only for this module.
 package timeline
 
 import (

@@ -1,9 +1,11 @@
-// Package card (public only because it was released; use ops/client) produces the printed
-// quick-reference cards kept by the telephone: a duty card with the steps to take after an alarm,
-// and for each other party an outage card for when the line is down. It needs no running node.
+// Package card produces the printed quick-reference cards kept by the telephone: a duty card with
+// the steps to take after an alarm, and for each other party an outage card for when the line is
+// down. It needs no running node.
 //
 // [Open] loads the data, [Deck.Pick] returns cards as text, and [Deck.WriteSheets] renders them as
 // printable HTML in the reader's language.
+//
+// Public only because it was released.
 package card
 
 import (

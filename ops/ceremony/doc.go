@@ -1,6 +1,5 @@
-// Package ceremony (public only because it was released; use ops/client) implements the offline key
-// ceremony: generating keys, and drafting, signing and verifying the convention and the parties'
-// directories.
+// Package ceremony implements the offline key ceremony: generating keys, and drafting, signing and
+// verifying the convention and the parties' directories.
 //
 // [InitParty], [NewOfficer] and [NewNode] generate keys. A [Proposal] starts a convention and
 // [DraftDirectory] a directory. [LoadDocuments] verifies signed documents. The hotline command is
@@ -12,4 +11,6 @@
 //
 // A call that fails changes no file. A violation of the document rules carries a code from SPEC
 // §10.
+//
+// Public only because it was released.
 package ceremony

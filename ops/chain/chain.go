@@ -1,6 +1,8 @@
-// Package chain (public only for this module; use ops/client) reads a folder of signed documents,
-// and verifies each against those before it (SPEC §5). It stands apart from package ceremony so
-// that the auditor need not link the ceremony of keys.
+// Package chain reads a folder of signed documents, and verifies each against those before it (SPEC
+// §5). It stands apart from package ceremony so that the auditor need not link the ceremony of
+// keys.
+//
+// Public only for this module.
 package chain
 
 import (

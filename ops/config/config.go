@@ -1,9 +1,10 @@
-// Package config (public only because it was released; use ops/client) reads hotlined's TOML
-// configuration. All errors are reported at once, each with its key and the expected form; for an
-// unknown key the closest known one is suggested.
+// Package config reads hotlined's TOML configuration. All errors are reported at once, each with
+// its key and the expected form; for an unknown key the closest known one is suggested.
 //
 // [Config] has all keys and [Load] reads a file. The constraints are in the table in validate.go,
 // and ops/deploy/hotlined.example.toml documents each key.
+//
+// Public only because it was released.
 package config
 
 import (

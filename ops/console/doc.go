@@ -1,6 +1,6 @@
-// Package console (public only because it was released; use ops/client) serves an officer's desk to
-// a browser on the same machine: what needs the officer now, cases, forms and the handover. It
-// renders the models of package view; package officer decides.
+// Package console serves an officer's desk to a browser on the same machine: what needs the officer
+// now, cases, forms and the handover. It renders the models of package view; package officer
+// decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
 // the entry file is admitted.
@@ -72,4 +72,6 @@
 //
 // testnet/browser does each task in Chromium against real daemons, by mouse and by keyboard, and
 // fails if a task takes more actions than its limit.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package console

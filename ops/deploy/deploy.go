@@ -1,5 +1,6 @@
-// Package deploy (public only because it was released; use ops/client) holds the files of an
-// installation: examples, the service's unit, packages.
+// Package deploy holds the files of an installation: examples, the service's unit, packages.
+//
+// Public only because it was released.
 package deploy
 
 import _ "embed"

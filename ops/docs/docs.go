@@ -1,5 +1,6 @@
-// Package docs (public only for this module; use ops/client) holds the manuals, so that a program
-// has them wherever it is installed.
+// Package docs holds the manuals, so that a program has them wherever it is installed.
+//
+// Public only for this module.
 package docs
 
 import "embed"

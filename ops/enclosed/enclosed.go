@@ -1,10 +1,11 @@
-// Package enclosed (public only because it was released; use ops/client) extracts Hotline envelopes
-// from the files that they arrive in: bare, attached to mails, inside archives, or among other
-// bytes.
+// Package enclosed extracts Hotline envelopes from the files that they arrive in: bare, attached to
+// mails, inside archives, or among other bytes.
 //
 // Containers are recognised by content, never by name, and are unpacked before any byte scan, since
 // most store an envelope in pieces with framing between them. Anything that may hold an envelope
 // but cannot be read is reported.
+//
+// Public only because it was released.
 package enclosed
 
 import (

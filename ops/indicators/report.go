@@ -1,7 +1,6 @@
-// Package indicators (public only because it was released; use ops/client) converts between Hotline
-// alerts and threat intelligence formats. [Write] exports an alert as a STIX 2.1 bundle, a MISP
-// event or XARF 4 abuse reports. [Read] extracts attacker and target addresses from other teams'
-// STIX and MISP reports.
+// Package indicators converts between Hotline alerts and threat intelligence formats. [Write]
+// exports an alert as a STIX 2.1 bundle, a MISP event or XARF 4 abuse reports. [Read] extracts
+// attacker and target addresses from other teams' STIX and MISP reports.
 //
 // Exports keep these indicators as plain text: local addresses, networks wider than /12 (IPv6:
 // /28), an address such as 198.51.100.15/24 that may mean a host or its network, and a value with a
@@ -16,6 +15,8 @@
 //   - It stays listed at XB's desk if XA had it from an inquiry that XB sent in the 30 days before
 //     the warning. The bridge reads each case alone, so it keeps the address in the inquiry's
 //     event.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package indicators
 
 import (

@@ -1,9 +1,10 @@
-// Package ladder (public only because it was released; use ops/client) compiles a party's
-// escalation ladder from TOML into the form that is signed, and reports each error with its line.
-// Time zones and daylight saving are resolved here, before an authority signs, so that the ledger
-// sees only minutes in UTC (SPEC §4.7, §6.5).
+// Package ladder compiles a party's escalation ladder from TOML into the form that is signed, and
+// reports each error with its line. Time zones and daylight saving are resolved here, before an
+// authority signs, so that the ledger sees only minutes in UTC (SPEC §4.7, §6.5).
 //
 // [Compile] returns the ladder of a file. [Preview] lists whom it pages, and when, for each duty.
+//
+// Public only because it was released.
 package ladder
 
 import (

@@ -1,5 +1,6 @@
-// Package manual (public only because it was released; use ops/client) writes the man pages of a
-// program.
+// Package manual writes the man pages of a program.
+//
+// Public only because it was released.
 package manual
 
 import (

@@ -1,5 +1,6 @@
-// Package networks (public only for this module; use ops/client) tells which parties list an IP
-// address as theirs.
+// Package networks tells which parties list an IP address as theirs.
+//
+// Public only for this module.
 package networks
 
 import (

@@ -1,6 +1,5 @@
-// Package officer (public only because it was released; use ops/client) does an officer's work on
-// their own machine. Commands and the browser console decide nothing: they collect input, call this
-// package and render the result.
+// Package officer does an officer's work on their own machine. Commands and the browser console
+// decide nothing: they collect input, call this package and render the result.
 //
 // [Open] unlocks the key, verifies the documents and connects. The [Session] that it returns owns
 // these, and hands out parts with one job each. A part uses only those above it:
@@ -48,4 +47,6 @@
 //   - An act of several statements: Composer prepares them all for review, then Signer sends them.
 //     [Warning] is one.
 //   - Something for other programs: package client, which is built on these parts.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package officer

@@ -1,6 +1,6 @@
-// Package page (public only because it was released; use ops/client) wakes people up. It tries a
-// node's paging channels in order until one delivers the page. The ledger decides which page is
-// due, and records that before the first attempt (SPEC §6.10).
+// Package page wakes people up. It tries a node's paging channels in order until one delivers the
+// page. The ledger decides which page is due, and records that before the first attempt (SPEC
+// §6.10).
 //
 // A [Notice] is the content of a page: ids, duty, precedence, status, peer, deadline, office and
 // targets, but never a statement's text. [OpenForNode] builds a [Pager] from the
@@ -15,6 +15,8 @@
 //
 // Each test notes when the certificates expire. In their last 14 days, a channel is also tested at
 // each start and reload, and when they expire.
+//
+// Public only because it was released.
 package page
 
 import (

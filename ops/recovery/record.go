@@ -1,8 +1,9 @@
-// Package recovery (public only because it was released; use ops/client) defines the file that
-// tracks recovery from the total loss of a group's log. A node writes it, and people carry a copy
-// to the root key ceremony and to an authority.
+// Package recovery defines the file that tracks recovery from the total loss of a group's log. A
+// node writes it, and people carry a copy to the root key ceremony and to an authority.
 //
 // It is not internal only because nodes, setup and both commands share it.
+//
+// Public only because it was released.
 package recovery
 
 import (

@@ -1,7 +1,7 @@
-// Package sensor (public only because it was released; use ops/client) turns the logs of network
-// sensors into hits for the operator's triage queue. A hit summarises related events: what was
-// seen, in which direction it crossed the party's border, and any caveats. A hit "rings" if the
-// options select it for the queue. The package makes no decisions about duties.
+// Package sensor turns the logs of network sensors into hits for the operator's triage queue. A hit
+// summarises related events: what was seen, in which direction it crossed the party's border, and
+// any caveats. A hit "rings" if the options select it for the queue. The package makes no decisions
+// about duties.
 //
 // [Read] processes a file once; a [Feed] tails one.
 //
@@ -55,6 +55,8 @@
 //     addresses or ports. A destination without a source is an attacker's server. Victims, targets,
 //     networks and values without to_ids give no hit. Nor do revoked, deleted or older versions, or
 //     indicators that expired over 30 days ago.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package sensor
 
 import (

@@ -133,7 +133,7 @@ func (x *exchange) omittedFrom(c *hotline.Convention) (omitted []hotline.Party) 
 }
 
 // checkDraft must pass before a draft's hash is shown, because whoever reads out the hash vouches
-// for its own key in the draft. It returns the documents as they will be when the draft is complete.
+// for its own key in the draft. It returns the documents as they will be with that draft.
 // For a script, which may bring the earlier versions later, that can be nil.
 func (x *exchange) checkDraft(d *ceremony.ConventionDraft) (*ceremony.Documents, error) {
 	if err := x.checkRootKeys(&d.Convention); err != nil {

@@ -144,7 +144,7 @@ func TestDraftIsReplacedForALateParty(t *testing.T) {
 	w.checkAgreed(1, all)
 }
 
-// Promise: a drafter who still waits for keys signs nothing, and keeps the terms that it has edited.
+// Promise: a drafter who still waits for keys signs nothing, and keeps its edited terms.
 func TestUnsignedDraftGrows(t *testing.T) {
 	w, all := newWorld(t, 3)
 	a := all[0]

@@ -1,6 +1,6 @@
-// Package setup (public only because it was released; use ops/client) guides two people through
-// setting up a party: keys, convention, directory, the folders of nodes and officers, the first
-// start of a node, and a line test. The entry point is [Ceremony.Run].
+// Package setup guides two people through setting up a party: keys, convention, directory, the
+// folders of nodes and officers, the first start of a node, and a line test. The entry point is
+// [Ceremony.Run].
 //
 // All state is in the party's folder, and every step is idempotent. A run can therefore stop
 // anywhere and be resumed, even on another machine:
@@ -43,4 +43,6 @@
 //
 // A guided job (job.go) edits the directory's draft in memory and saves nothing before the root key
 // has signed. So a "no" leaves no trace, and one file tells a resumed job from a repeated one.
+//
+// Public only because it was released.
 package setup

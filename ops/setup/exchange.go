@@ -85,7 +85,8 @@ func hashOf(d *ceremony.ConventionDraft) hotline.ID {
 	return hash
 }
 
-// isSameDraft reports whether a signature of one draft fits the other. It covers more than the hash.
+// isSameDraft reports whether a signature of one draft fits the other.
+// A signature covers more than the hash does.
 func isSameDraft(a, b *ceremony.ConventionDraft) bool {
 	return hashOf(a) == hashOf(b) && a.Issued == b.Issued && slices.Equal(a.SigningKeys(), b.SigningKeys())
 }

@@ -1,10 +1,12 @@
-// Package strict (public only because it was released; use ops/client) parses hand-written TOML
-// files and single values. Each error gives its line and the expected form. Untidy but unambiguous
-// input is accepted: other encodings, line endings, spaces and letter case.
+// Package strict parses hand-written TOML files and single values. Each error gives its line and
+// the expected form. Untidy but unambiguous input is accepted: other encodings, line endings,
+// spaces and letter case.
 //
 // [Read] decodes a file into a struct. The returned [File] knows the line of each key, so callers
 // can add their own errors with [File.Fault]. [Duration], [Time], [ID], [Party] and [Network] parse
 // single values, including command line options. [Shell] quotes a value for a command.
+//
+// Public only because it was released.
 package strict
 
 import (

@@ -1,8 +1,10 @@
-// Package browser (public only because it was released; use ops/client) drives a real Chromium, so
-// that tests can use web pages as a person does: typing, clicking and reading.
+// Package browser drives a real Chromium, so that tests can use web pages as a person does: typing,
+// clicking and reading.
 //
 // [Start] launches a [Browser], and [Browser.Open] opens a [Page]. The driver is a small Node.js
 // program in testdata/driver.
+//
+// Public only because it was released.
 package browser
 
 import (

@@ -1,5 +1,7 @@
-// Package desktest (public only for this module; use ops/client) gives a test an officer's session
-// at a node whose answers the test writes itself. For real groups see package far.
+// Package desktest gives a test an officer's session at a node whose answers the test writes
+// itself. For real groups see package far.
+//
+// Public only for this module.
 package desktest
 
 import (

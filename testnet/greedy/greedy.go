@@ -1,5 +1,7 @@
-// Package greedy (public only for this module; use ops/client) makes small files that ask their
-// reader for much work, and checks what reading them allocates.
+// Package greedy makes small files that ask their reader for much work, and checks what reading
+// them allocates.
+//
+// Public only for this module.
 package greedy
 
 import (

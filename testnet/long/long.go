@@ -1,5 +1,6 @@
-// Package long (public only because it was released; use ops/client) lets slow tests be skipped in
-// an ordinary run. Such a test starts by calling [Test].
+// Package long lets slow tests be skipped in an ordinary run. Such a test starts by calling [Test].
+//
+// Public only because it was released.
 package long
 
 import (

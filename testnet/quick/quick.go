@@ -1,10 +1,12 @@
-// Package quick (public only for this module; use ops/client) makes a test program quick and
-// repeatable. Tests import it for its effects: their temporary files lie in memory if the machine
-// has room, garbage is collected less often, property tests have a fixed seed, and the race
-// detector gets one processor. The environment variables TMPDIR, GOGC, RAPID_SEED and GOMAXPROCS
-// take precedence. Benchmarks keep the disk and the usual garbage collection.
+// Package quick makes a test program quick and repeatable. Tests import it for its effects: their
+// temporary files lie in memory if the machine has room, garbage is collected less often, property
+// tests have a fixed seed, and the race detector gets one processor. The environment variables
+// TMPDIR, GOGC, RAPID_SEED and GOMAXPROCS take precedence. Benchmarks keep the disk and the usual
+// garbage collection.
 //
 // Tests that measure the peak memory of a process must not import it.
+//
+// Public only for this module.
 package quick
 
 import (

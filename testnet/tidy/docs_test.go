@@ -15,17 +15,16 @@ import (
 var supportedPackages = []string{"ops/client", "hotline", "hotline/audit",
 	"crypto/ed25519fast", "crypto/keys", "crypto/seal", "crypto/tlog", "crypto/token"}
 
-// Any other public package has one of these notes right after its name, so that lists of packages
-// show it.
+// Any other public package begins the last paragraph of its comment with one of these notes.
 const (
-	releasedNote = "(public only because it was released; use ops/client)"
-	sharedNote   = "(public only for this module; use ops/client)"
+	releasedNote = "Public only because it was released."
+	sharedNote   = "Public only for this module."
 )
 
-// packageNote returns the file's package comment from after the package's name.
+// packageNote returns the last paragraph of the file's package comment.
 func (f *sourceFile) packageNote() string {
-	comment := strings.Join(strings.Fields(f.parsed.Doc.Text()), " ")
-	return strings.TrimPrefix(comment, "Package "+f.parsed.Name.Name+" ")
+	paragraphs := strings.Split(f.parsed.Doc.Text(), "\n\n")
+	return paragraphs[len(paragraphs)-1]
 }
 
 func checkPackageComments(r *repository) []string {
@@ -42,8 +41,8 @@ func checkPackageComments(r *repository) []string {
 	var breaches []string
 	for _, dir := range slices.Sorted(maps.Keys(noted)) {
 		if !noted[dir] {
-			breaches = append(breaches, fmt.Sprintf("%s: move it below internal/, or begin its comment with %q",
-				dir, "Package "+path.Base(dir)+" "+sharedNote))
+			breaches = append(breaches, fmt.Sprintf("%s: move it below internal/, or end its comment with the paragraph %q",
+				dir, sharedNote))
 		}
 	}
 	return breaches

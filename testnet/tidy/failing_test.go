@@ -106,14 +106,14 @@ var ruleCases = map[string][]ruleCase{
 	"a public package says if it is not for other modules": {
 		{fixture{"ops/client/a.go": "// Package x connects.\npackage x\n"}, ""},
 		{fixture{"ops/internal/x/a.go": "package x\n", "cmd/x/a.go": "package main\n"}, ""},
-		{fixture{"ops/x/a.go": "// Package x " + releasedNote + " pages.\npackage x\n", "ops/x/b.go": "package x\n"}, ""},
-		{fixture{"ops/x/a.go": "// Package x pages. It is " + releasedNote + ".\npackage x\n"}, "ops/x: move it"},
+		{fixture{"ops/x/a.go": "// Package x pages.\n//\n// " + releasedNote + "\npackage x\n", "ops/x/b.go": "package x\n"}, ""},
+		{fixture{"ops/x/a.go": "// Package x pages. " + releasedNote + "\npackage x\n"}, "ops/x: move it"},
 		{fixture{"ops/x/a.go": "package x\n"}, "ops/x: move it"},
 	},
 	"released packages gain no exported name": {
 		{fixture{"ops/client/a.go": goFile("", "func F() {}")}, ""},
-		{fixture{"ops/x/a.go": "// Package x " + releasedNote + ".\n" + goFile("", "type t struct{ F int }\n\nfunc (*t) M() {}")}, ""},
-		{fixture{"ops/x/a.go": "// Package x " + releasedNote + ".\npackage x\n",
+		{fixture{"ops/x/a.go": "// Package x pages.\n//\n// " + releasedNote + "\n" + goFile("", "type t struct{ F int }\n\nfunc (*t) M() {}")}, ""},
+		{fixture{"ops/x/a.go": "// Package x pages.\n//\n// " + releasedNote + "\npackage x\n",
 			"ops/x/b.go": goFile("", "type T int\n\nconst A, b = 1, 2\n\nfunc (*T) M() {}")}, "ops/x: exports 3 names, not 0"},
 	},
 	"links between documents lead somewhere": {

@@ -1,7 +1,6 @@
-// Package virtual (public only for this module; use ops/client) carries the packets of unmodified
-// nodes and desks in memory, so that they can run in a bubble of package testing/synctest. There
-// computing takes no time and waiting costs none, so a test is quick and does not depend on the
-// load of the machine.
+// Package virtual carries the packets of unmodified nodes and desks in memory, so that they can run
+// in a bubble of package testing/synctest. There computing takes no time and waiting costs none, so
+// a test is quick and does not depend on the load of the machine.
 //
 // A goroutine that waits for a real socket or for a mutex stops the time of its bubble.
 //
@@ -10,6 +9,8 @@
 // together, so a day costs about two seconds, and Raft and QUIC never see those hours. Package
 // invariants derives the duties a second time. Goroutines are not seeded, so two runs of one seed
 // may differ.
+//
+// Public only for this module.
 package virtual
 
 import (

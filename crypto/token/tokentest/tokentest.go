@@ -1,5 +1,6 @@
-// Package tokentest (public only because it was released; use ops/client) makes tokens in software
-// (SoftHSM) for tests.
+// Package tokentest makes tokens in software (SoftHSM) for tests.
+//
+// Public only because it was released.
 package tokentest
 
 import (

@@ -1,8 +1,10 @@
-// Package elsewhere (public only for this module; use ops/client) finds the other open attacks that
-// list an address, so that nobody is advised to unblock it while there is one.
+// Package elsewhere finds the other open attacks that list an address, so that nobody is advised to
+// unblock it while there is one.
 //
 // That is for the screen only. A report, a feed or a statement would take it to readers who may not
 // know of the other case.
+//
+// Public only for this module.
 package elsewhere
 
 import (

@@ -1,6 +1,5 @@
-// Package report (public only for this module; use ops/client) lays out a [view.Report] as one A4
-// page of HTML, for the command and the console. It is not for other modules. What does not fit is
-// left out, and the page counts it.
+// Package report lays out a [view.Report] as one A4 page of HTML, for the command and the console.
+// It is not for other modules. What does not fit is left out, and the page counts it.
 //
 // A report derives nothing of its own. It is the case's view and the agenda on one page. The page
 // has no script, so that it can be kept as a file; fit.go estimates the lines from the widths of a
@@ -13,6 +12,8 @@
 // The report of 24 hours chooses among up to 64 cases that have changed, are disputed or late, or
 // have an ongoing attack. Of equally important cases it prefers the more urgent. The most urgent
 // open case on the list comes first, and is never dropped.
+//
+// Public only for this module. Other programs use [example.org/hotline/ops/client].
 package report
 
 import (

@@ -1,5 +1,7 @@
-// Package terminal (public only because it was released; use ops/client) prints the models of
-// package view as text, with columns, wrapping and colours. It has no key and opens no connection.
+// Package terminal prints the models of package view as text, with columns, wrapping and colours.
+// It has no key and opens no connection.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package terminal
 
 import (
