@@ -28,10 +28,17 @@ type novices struct {
 	t       *testing.T
 	answers map[string]string // by the question's flag
 	prompts []string
+	written string // the passphrase that setup has made up for XA-O1
 }
 
-func (n *novices) AtTerminal() bool                { return true }
-func (n *novices) Tell(format string, args ...any) { n.t.Logf(format, args...) }
+func (n *novices) AtTerminal() bool { return true }
+
+func (n *novices) Tell(format string, args ...any) {
+	n.t.Logf(format, args...)
+	if _, rest, found := strings.Cut(fmt.Sprintf(format, args...), " XA-O1  "); found && n.written == "" {
+		n.written = strings.Fields(rest)[0]
+	}
+}
 
 func (n *novices) Answer(q setup.Question) (string, error) {
 	n.prompts = append(n.prompts, q.Text)
@@ -47,6 +54,9 @@ func (n *novices) Secret(label string, fresh bool) ([]byte, error) {
 	if n.prompts = append(n.prompts, label); fresh {
 		n.prompts = append(n.prompts, "the same again")
 	}
+	if strings.HasSuffix(label, "XA-O1") {
+		return []byte(n.written), nil
+	}
 	return []byte("secret"), nil
 }
 
@@ -60,7 +70,7 @@ func ntfyServer(t *testing.T) string {
 }
 
 // Promise: the people of a new party practise with a partner that follows their steps and
-// acknowledges their first TEST. With one node, two officers and ntfy they answer at most 18
+// acknowledges their first TEST. With one node, two officers and ntfy they answer at most 14
 // prompts, without any option but --from.
 func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
@@ -115,12 +125,12 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 			t.Fatal("the line to the partner never worked")
 		}
 	}
-	if _, err := os.Stat(filepath.Join(home, "lists-sent")); err != nil || len(people.prompts)-inVain > 18 {
+	if _, err := os.Stat(filepath.Join(home, "lists-sent")); err != nil || len(people.prompts)-inVain > 14 {
 		t.Errorf("%d prompts, %v:\n%s", len(people.prompts), err, strings.Join(people.prompts, "\n"))
 	}
 	s, err := officer.Open(ctx,
 		officer.Options{Home: filepath.Join(home, "XA-O1"), Now: time.Now,
-			Ask: func(string) ([]byte, error) { return []byte("secret"), nil }})
+			Ask: func(string) ([]byte, error) { return []byte(people.written), nil }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -231,7 +231,7 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 			return printCalendar(a, l, *seat)
 		}
 		if *at != "" && l.From > max(in.Now, opened) {
-			return officer.Refuse(hotline.CodeLadder, "give a later --at, or leave out the file to see the watches in force",
+			return officer.Refuse(hotline.CodeLadder, "give a later --at, or run hotline ladder show without the file for the watches in force",
 				"the file has no watches before %s", view.Clock(l.From))
 		}
 		return showLadder(a, l, in.Terms, *at, *watches)
