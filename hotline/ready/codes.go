@@ -98,7 +98,7 @@ var usual = map[Code]Finding{
 	KeySuspended: {Severity: Degraded,
 		Fix: "run hotline officer renew NAME --new-key or hotline officer remove NAME where the root key is"},
 	LadderStale:   {Severity: Degraded, Fix: newLadder},
-	RotasEnd:      {Severity: Soon, Fix: "have an authority run hotline ladder submit FILE"},
+	RotasEnd:      {Severity: Soon, Fix: newLadder},
 	PeerNoLiaison: {Severity: Broken, Fix: "call them: hotline card PARTY has the numbers"},
 	NoDirectory:   {Severity: Broken, Fix: "get it from that party and run hotline documents import FILE"},
 	ContactsOld:   {Severity: Degraded, Fix: "call the numbers; the party's next directory confirms them"},

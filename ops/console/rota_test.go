@@ -247,3 +247,51 @@ func TestRotaForOtherOfficers(t *testing.T) {
 	}
 	liaison.cover("XA-L2", "XA-L1", 12, 24).Has("view-error")
 }
+
+// Promise: a name in the calendar stands for one shift, also if its officer has the next one too,
+// or shares a handover. So choosing it again undoes only the cover.
+func TestRotaNameIsOneShift(t *testing.T) {
+	b := newRotaBed(t)
+	offers := func(calendar *shown, officer, from, until string) {
+		t.Helper()
+		calendar.Has(strings.ReplaceAll("absent="+officer+"&amp;from="+from+"&amp;until="+until, ":", "%3a"))
+	}
+	offers(b.signRota(b.cover("XA-L1", "XA-L2", 24, 36)), "XA-L2", hourField(24), hourField(36))
+	handedOver := time.UnixMilli(int64(afterHours(60))).UTC().Add(15 * time.Minute).Format("2006-01-02T15:04")
+	row := hourField(48) + " " + handedOver + " XA-L1\n" + hourField(60) + " " + hourField(72) + " XA-L2"
+	calendar := b.signRota(b.Browser.Post(rotaPath+"/table", "zone", "UTC", "table", row))
+	offers(calendar, "XA-L1", hourField(48), handedOver)
+	offers(calendar, "XA-L2", hourField(60), hourField(72))
+}
+
+// Promise: further turns are proposed without a stand-in. Their review names an officer who was
+// covered for beyond the old end, and folds no replaced watch away.
+func TestRotaIsExtendedAfterCovers(t *testing.T) {
+	b := newRotaBed(t)
+	b.editDirectory(b.addThirdLiaison)
+	b.signRota(b.cover("XA-L1", "XA-L3", 144, 240))
+	var proposed []string
+	for _, m := range regexp.MustCompile(`<option selected>(XA-..)`).FindAllStringSubmatch(b.Browser.Get(rotaPath+"/turns").Text, -1) {
+		proposed = append(proposed, m[1])
+	}
+	if !slices.Equal(proposed, []string{"XA-L1", "XA-L2"}) {
+		t.Errorf("the form proposes %v", proposed)
+	}
+	if review := b.turns(0, "officer", "XA-L2", "officer", "XA-L1"); strings.Count(review.Text, "rows differences") != 1 {
+		t.Error("the review folds replaced watches away")
+	}
+	b.turns(168, "officer", "XA-L1", "officer", "XA-L2").Has(`data-code="was-absent"`)
+}
+
+// Promise: a successor takes a leaver's place also on the rungs that have other officers.
+func TestRotaSuccessor(t *testing.T) {
+	b := newRotaBed(t)
+	b.editDirectory(func(d *hotline.Directory) {
+		b.addThirdLiaison(d)
+		d.OfficerByName("XA-L2").Revoked = b.Time()
+	})
+	b.signRota(b.cover("XA-L2", "XA-L3", 0, 168, "replacement", "XA-L3"))
+	if got := b.ladder(0).Receiving[1].Targets; !slices.Contains(got, "XA-L3") || !slices.Contains(got, "XA-L1") {
+		t.Errorf("the second rung wakes %v", got)
+	}
+}

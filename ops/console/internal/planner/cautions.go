@@ -33,7 +33,7 @@ func (l *cautionList) note(code string, officers []string, offices ...string) {
 func (p *Party) Cautions(l Ladder) []Caution {
 	var list cautionList
 	eligible, liaisons := p.Eligible(), p.Liaisons(l.Seat)
-	list.note("gone", rota.Without(rota.Everybody(l.Ladder), eligible...))
+	list.note("gone", p.Leavers(l))
 	unreachable := p.namedBy(ready.NoAddress)
 	if len(p.namedBy(ready.NoChannel)) >= len(p.Directory.Nodes) {
 		unreachable = eligible

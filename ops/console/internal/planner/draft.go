@@ -80,8 +80,7 @@ func tooLarge() error {
 
 // removeLeavers drops the officers whom the ledger would refuse.
 func (d *draft) removeLeavers(replacement string) error {
-	eligible := d.party.Eligible()
-	gone := rota.Without(rota.Everybody(d.old.Ladder), eligible...)
+	gone := d.party.Leavers(d.old)
 	d.note("dropped", gone)
 	instead, needed := []string{replacement}, false
 	for _, r := range d.rotas {
@@ -94,15 +93,16 @@ func (d *draft) removeLeavers(replacement string) error {
 	for _, rungs := range [][]hotline.Rung{d.next.Owing, d.next.Receiving} {
 		for i := range rungs {
 			rung := &rungs[i]
+			succeeds := replacement != "" && len(among(rung.Targets, gone)) > 0 && !slices.Contains(rung.Targets, replacement)
 			rung.Targets = rota.Without(rung.Targets, gone...)
-			if len(rung.Targets) == 0 {
-				rung.Targets = instead
+			if len(rung.Targets) == 0 || succeeds {
+				rung.Targets = append(rung.Targets, replacement)
 				d.note("added", instead, rung.Office)
 				needed = true
 			}
 		}
 	}
-	if needed && !slices.Contains(eligible, replacement) {
+	if needed && !slices.Contains(d.party.Eligible(), replacement) {
 		return officer.SayWrong("replacement", "rota-replacement", "officers", strings.Join(gone, ", "))
 	}
 	return nil

@@ -4,6 +4,7 @@
 //	planner.go   a cover, turns, and any other watches
 //	draft.go     makes a changed ladder one that the ledger accepts
 //	cautions.go  what the authority should know before signing
+//	shifts.go    the shifts and turns that a rota seems to have
 //	table.go     watches to and from a spreadsheet
 package planner
 
@@ -37,7 +38,7 @@ type Party struct {
 
 // Answers settle what a change cannot decide by itself.
 type Answers struct {
-	Replacement string              // takes each watch or rung that a leaver empties
+	Replacement string              // takes the leavers' rungs, and each watch that they empty
 	Channels    map[string][]string // of officers who are new to a ladder that lists channels
 	AddLiaisons bool                // puts the liaisons who are on no rung on the second
 }
@@ -48,6 +49,21 @@ type Change struct {
 	Differences []rota.Difference
 	Cautions    []Caution
 }
+
+// Listed returns the differences that a review shows at once: the first ones, and each that takes a
+// watch from an officer, since it may undo a cover.
+func (c Change) Listed() []rota.Difference {
+	n := min(len(c.Differences), 6)
+	for i, d := range c.Differences {
+		if d.Replaces != nil {
+			n = max(n, i+1)
+		}
+	}
+	return c.Differences[:n]
+}
+
+// Folded returns the other differences.
+func (c Change) Folded() []rota.Difference { return c.Differences[len(c.Listed()):] }
 
 // Eligible returns the officers who can be put on call.
 func (p *Party) Eligible() []string { return rota.Eligible(p.Directory, p.Now) }
@@ -85,6 +101,11 @@ func (p *Party) MayChange(seat hotline.Seats) bool {
 // OnNoRung returns the liaisons whom a ladder never wakes.
 func (p *Party) OnNoRung(l Ladder) []string {
 	return rota.Without(p.Liaisons(l.Seat), rota.Everybody(l.Ladder)...)
+}
+
+// Leavers returns the officers of a ladder whom the ledger would now refuse.
+func (p *Party) Leavers(l Ladder) []string {
+	return rota.Without(rota.Everybody(l.Ladder), p.Eligible()...)
 }
 
 // Cover gives an absent officer's watches in a period to a stand-in, in each rota of each ladder.
@@ -134,6 +155,11 @@ func (p *Party) Plan(l Ladder, name string, zone *time.Location, watches []rota.
 	}
 	for _, w := range watches {
 		w.From = max(w.From, p.Now)
+		for _, was := range r.Between(w.From, w.Until) {
+			if was.Unplanned { // It has all people of the rota, unless a cover took one off.
+				d.note("was-absent", rota.Without(among(w.Officers, r.People), was.Officers...))
+			}
+		}
 		r.Set(w)
 	}
 	if until >= l.Until {

@@ -91,6 +91,7 @@ func splitRow(number int, line string) row {
 // beginning, an end, and officers. Where rows overlap, all their officers are on call.
 func (p *Party) ReadTable(text string, zone *time.Location, order DateOrder) ([]rota.Watch, error) {
 	var shifts []rota.Watch
+	var read []datedRow
 	eligible, inHeading := p.Eligible(), true
 	for i, line := range strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n") {
 		r := splitRow(i+1, line)
@@ -114,11 +115,37 @@ func (p *Party) ReadTable(text string, zone *time.Location, order DateOrder) ([]
 		default:
 			shifts = append(shifts, w)
 		}
+		read = append(read, datedRow{r.number, w})
+	}
+	if err := p.checkYears(read); err != nil {
+		return nil, err
 	}
 	if shifts == nil {
 		return nil, officer.SayWrong("table", "rota-no-rows")
 	}
 	return rota.Overlay(shifts), nil
+}
+
+type datedRow struct {
+	number int
+	rota.Watch
+}
+
+// checkYears refuses a row in the past, or beyond the limit, that lies far from the other
+// rows. Past rows are skipped, so last year's date would otherwise lose a watch in silence.
+func (p *Party) checkYears(rows []datedRow) error {
+	const far = 180 * 24 * 60 * rota.Minute
+	slices.SortStableFunc(rows, func(a, b datedRow) int { return cmp.Compare(a.From, b.From) })
+	for i := 1; i < len(rows); i++ {
+		switch before, after := rows[i-1], rows[i]; {
+		case after.From-before.Until < far:
+		case before.Until <= p.Now:
+			return officer.SayWrong("table", "rota-row-year", "row", before.number)
+		case after.Until > p.Now+hotline.Time(hotline.MaxRotaSpan.Milliseconds()):
+			return officer.SayWrong("table", "rota-row-year", "row", after.number)
+		}
+	}
+	return nil
 }
 
 // otherZoneIn returns a zone other than ours that a heading names, or "".

@@ -28,6 +28,7 @@ type calendar struct {
 	Mine           *rota.Watch   // the officer's present or next watch, or nil
 	Ends           hotline.Time  // 0 if the rota has run out
 	EndsSoon       bool
+	shifts         []rota.Watch
 }
 
 // calendarDay has the watches that begin on a day. The watch that goes on from the day before is
@@ -73,6 +74,7 @@ func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {
 	if n := slices.IndexFunc(watches, func(w rota.Watch) bool { return slices.Contains(w.Officers, p.Self) }); n >= 0 {
 		c.Mine = &watches[n]
 	}
+	c.shifts = planner.Shifts(p.Rota, p.Zone)
 	sinceMonday := int(now.Weekday()+6) % 7
 	monday := time.Date(now.Year(), now.Month(), now.Day()-sinceMonday+7*skippedWeeks, 0, 0, 0, 0, time.UTC)
 	for n := 0; ; n++ {
@@ -87,7 +89,7 @@ func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {
 			return c
 		}
 		day := calendarDay{Date: date, Today: from <= p.Now && p.Now < until}
-		for _, w := range watches {
+		for _, w := range c.shifts {
 			if w.From >= until || w.Until <= from {
 				continue
 			}
@@ -102,6 +104,11 @@ func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {
 		}
 		c.Days = append(c.Days, day)
 	}
+}
+
+// ShiftOf returns the time that a click on an officer's name in a watch offers to cover.
+func (c *calendar) ShiftOf(officer string, w rota.Watch) rota.Watch {
+	return planner.WholeShift(c.shifts, officer, w.From)
 }
 
 // Hue returns the number of an officer's colour.

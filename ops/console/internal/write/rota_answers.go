@@ -3,7 +3,6 @@ package write
 import (
 	"cmp"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -34,9 +33,8 @@ func (f *rotaForm) proposeTurns() {
 	}
 	from := planner.Local(f.Now, f.Zone).Add(-8*time.Hour).Format(time.DateOnly) + "T08:00"
 	if end := f.Rota.RunsOut(f.Now); end != 0 {
+		end, officers = planner.NextTurns(f.Rota, f.Zone, end)
 		from = planner.Local(end, f.Zone).Format(localMinute)
-		next := 1 + slices.Index(officers, f.Ladder.OnCall([]string{f.Rota.Name}, end-1)[0])
-		officers = slices.Concat(officers[next:], officers[:next])
 	}
 	f.Form.Set("from", from)
 	f.Form["officer"] = officers
