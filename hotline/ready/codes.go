@@ -81,7 +81,7 @@ const (
 
 const (
 	renew     = "renew the keys with hotline officer renew, where the root key is"
-	newLadder = "have an authority correct the ladder and run hotline ladder submit FILE"
+	newLadder = "have an authority change the rota at the desk, under Shift, or run hotline ladder submit FILE"
 	addKeys   = "carry the folder group from the party's folder to that node, and run sudo hotlined keys add group"
 	addPages  = "give every node the same [[page]] tables in hotlined.toml, then run sudo hotlined reload there"
 )
@@ -98,7 +98,7 @@ var usual = map[Code]Finding{
 	KeySuspended: {Severity: Degraded,
 		Fix: "run hotline officer renew NAME --new-key or hotline officer remove NAME where the root key is"},
 	LadderStale:   {Severity: Degraded, Fix: newLadder},
-	RotasEnd:      {Severity: Soon, Fix: "have an authority run hotline ladder submit FILE"},
+	RotasEnd:      {Severity: Soon, Fix: newLadder},
 	PeerNoLiaison: {Severity: Broken, Fix: "call them: hotline card PARTY has the numbers"},
 	NoDirectory:   {Severity: Broken, Fix: "get it from that party and run hotline documents import FILE"},
 	ContactsOld:   {Severity: Degraded, Fix: "call the numbers; the party's next directory confirms them"},

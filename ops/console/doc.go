@@ -1,6 +1,6 @@
-// Package console (public only because it was released; use ops/client) serves an officer's desk to
-// a browser on the same machine: what needs the officer now, cases, forms and the handover. It
-// renders the models of package view; package officer decides.
+// Package console serves an officer's desk to a browser on the same machine: what needs the officer
+// now, cases, forms and the handover. It renders the models of package view; package officer
+// decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
 // the entry file is admitted.
@@ -16,6 +16,7 @@
 //	web      what all screens share: the request, templates, style sheets, scripts, the layout
 //	mobile   the site for an officer's telephone; mobile.go here gives it what the desk knows
 //	session  our group's cached status under each convention, and the alarms
+//	planner  turns a cover, turns or a pasted table into the next ladders
 //	unsent   what the officer has typed and not sent
 //	auth     who may enter, and when signing needs the passphrase again
 //
@@ -71,4 +72,6 @@
 //
 // testnet/browser does each task in Chromium against real daemons, by mouse and by keyboard, and
 // fails if a task takes more actions than its limit.
+//
+// Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package console

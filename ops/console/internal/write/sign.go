@@ -29,6 +29,11 @@ func confirmationView(r *request) (*web.Response, error) {
 // failed, or nil.
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *web.Response {
 	v, button := &web.Response{Refused: failure != nil}, r.newSignButton(s, failure)
+	if s.rota != nil {
+		v.Name, v.Title = "rota-review", r.Text("rota.changes")
+		v.Data = r.newRotaReview(s, button)
+		return v
+	}
 	if s.review != nil {
 		v.Name, v.Title = "review", r.Translate("review")
 		page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.Formatter(), s.review), signButton: button}
@@ -68,6 +73,9 @@ func handleSignAndSend(r *request) (*web.Response, error) {
 		}
 	}
 	r.Site.Lock.UnlockForConvention(s.in.Name)
+	if s.rota != nil {
+		return r.signRota(s), nil
+	}
 	if s.warning != nil {
 		return signWarning(r, s)
 	}
@@ -126,4 +134,22 @@ func signWarning(r *request, s *confirmation) (*web.Response, error) {
 		w.form = &moved
 	}
 	return r.renderWarning(i, w.form, true, err)
+}
+
+// signRota signs the reviewed ladders. Each has the number after the one that it was made from, so
+// the ledger refuses it if a colleague's came first.
+func (r *request) signRota(s *confirmation) *web.Response {
+	p := s.rota
+	for _, l := range p.ladders {
+		sent, err := l.send(r.Context(), r.Site.Now())
+		if err != nil {
+			failure := officer.Explain(err)
+			if failure.Code == string(hotline.CodeOldNumber) {
+				return r.planRota(s.in, p.Way, p.Form, true)
+			}
+			return renderConfirmation(r, s, failure)
+		}
+		s.in.NoteSigning(sent)
+	}
+	return s.markSignedAndRedirect("/rota/" + s.in.Name + "?rota=" + p.Key())
 }
