@@ -18,8 +18,8 @@ func (x *exchange) writeDraftIfDue() error {
 	switch {
 	case x.isMember():
 		return x.draftAdmission()
-	case len(x.Given.Admit) > 0:
-		return officer.Wrong("admit", "only a party of a complete convention admits another: leave it out")
+	case len(x.Given.Admit) > 0 || x.Given.ValidFrom != "":
+		return officer.Wrong("", "only a party of a complete convention admits another: leave out --admit and --valid-from")
 	case x.docs.Convention() != nil:
 		return nil
 	case x.draft == nil && len(x.otherRootKeys()) > 0:

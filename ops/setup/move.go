@@ -120,7 +120,7 @@ func (j *nodeJobs) saveNewAddresses() error {
 var listenSetting = lazy.Regexp(`(?m)^[ \t]*listen(?:_tcp)?[ \t]*=[ \t]*['"]([^'"]*)`)
 
 // moveListeners corrects listen and listen_tcp in a copy of a node's folder, where they fit one of
-// its former addresses. It leaves a node that runs in dir to its technician, who chooses the moment.
+// its former addresses. A node that runs in dir is left to its technician.
 func (j *nodeJobs) moveListeners(dir, node string, to netip.AddrPort) error {
 	if runs, err := exists(filepath.Join(dir, folderData)); runs || err != nil {
 		return err

@@ -23,7 +23,7 @@ var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see KEY
 // that this run has to do. Otherwise it returns "", and the steps of the run report any fault.
 func (k *keyMaker) partyAwaitingKeyBackup() hotline.Party {
 	g := k.Given
-	others := slices.Concat(g.From, g.Nodes, g.Networks, g.Officers, g.Advisers, g.Wake, g.WakeSet, g.SendTo)
+	others := slices.Concat(g.From, g.Nodes, g.Networks, g.Officers, g.Advisers, g.Wake, g.WakeSet, g.SendTo, g.Admit)
 	if g.Spare == "" || !g.NoStart || len(others) > 0 || g.Party+g.Post+g.Name+g.Profile != "" || g.Suite != 0 {
 		return ""
 	}
