@@ -62,8 +62,9 @@ func TestChangedKeysAreFound(t *testing.T) {
 
 	forged := impostor(t, "XA", keysB, keysC)
 	b.refuses(officer.CodeStopped, forged)
-	writeFiles(t, forged, map[string]string{"version.json": `{"party":"XB","suite":3}`})
-	b.refuses(officer.CodeStopped, filepath.Join(forged, DraftFile))
+	posing := unzip(must(os.ReadFile(w.edited(draft, func(d *ceremony.ConventionDraft) { d.Convention.Name = "Other" }))))
+	b.refuses(officer.CodeStopped, w.saved(zipOf(map[string]string{DraftFile: posing[DraftFile],
+		"version.json": `{"party":"XB","suite":3}`}))) // it claims to be the reader's own
 	for _, from := range [][]string{
 		{keysA, filepath.Join(forged, DraftFile)},                               // the true key beside another
 		{filepath.Join(impostor(t, "XA", impostor(t, "XB"), keysC), DraftFile)}, // another key for the reader
@@ -171,7 +172,10 @@ func TestRivalDraftsBecomeOne(t *testing.T) {
 	keysA, keysB := a.run(), b.run()
 	draftA, draftB := a.run(keysB), b.run(keysA)
 	w.post = nil
-	if errA, errB := a.try(draftB), b.try(draftA); (errA == nil) == (errB == nil) {
+	hashA, hashB := a.hash, b.hash // each reads out its own
+	errA := a.try(draftB)
+	a.hash, b.hash = hashA, hashB
+	if errB := b.try(draftA); (errA == nil) == (errB == nil) {
 		t.Fatalf("XA: %v; XB: %v", errA, errB)
 	}
 	w.deliver()
