@@ -28,9 +28,9 @@ func (d *Documents) IfSigned(draft *ConventionDraft) (*Documents, error) {
 }
 
 // asSuccessorOf returns the version that the draft will become, without its bytes. Package hotline
-// applies its rules only to documents, so a throwaway key signs one, and no signature is verified.
+// applies its rules only to documents, so a dummy key signs one, and no signature is verified.
 func (d *ConventionDraft) asSuccessorOf(before *hotline.SignedConvention) (*hotline.SignedConvention, error) {
-	key, err := keys.Generate(keys.Ed25519)
+	key, err := keys.FromSeed(keys.Ed25519, [keys.SeedSize]byte{})
 	if err != nil {
 		return nil, err
 	}
