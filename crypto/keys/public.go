@@ -11,8 +11,6 @@ import (
 	"math/big"
 
 	"filippo.io/mldsa"
-
-	"example.org/hotline/crypto/ed25519fast"
 )
 
 // Algorithm is a COSE algorithm identifier for signatures. It fixes the curve,
@@ -223,7 +221,7 @@ func (p Public) Verify(msg, sig []byte) error {
 	ok := false
 	switch p.alg {
 	case Ed25519:
-		ok = ed25519fast.Verify(p.raw, msg, sig)
+		ok = ed25519.Verify(ed25519.PublicKey(p.raw), msg, sig)
 	case ES256:
 		ok = verifyES256(p.raw, msg, sig)
 	case MLDSA44:
