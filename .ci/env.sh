@@ -15,6 +15,9 @@ else
 	unset HOTLINE_SHARED_REQUIRED
 fi
 
+# The first guarantee rests on the tests of power cuts. They need Linux 5.19, but no privilege.
+export HOTLINE_POWER_CUTS_REQUIRED=1
+
 # Disk fault tests need root, a loop device and mkfs.ext4 (installed by .ci/tools). They are
 # required wherever the first two are available.
 if [ "$(id -u)" -eq 0 ] && [ -e /dev/loop-control ]; then

@@ -37,10 +37,8 @@ func interceptSyncs(t testing.TB, handle func(path string) error) {
 	t.Helper()
 	runtime.LockOSThread()
 	listener, err := installFilter()
-	if err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") != "" {
-		t.Fatalf("the kernel does not report syncs: %v", err)
-	} else if err != nil {
-		t.Skipf("the kernel does not report syncs, which needs Linux 5.19: %v", err)
+	if err != nil {
+		skipUnlessRequired(t, "the kernel does not report syncs, which needs Linux 5.19: "+err.Error())
 	}
 	stopped, stop, err := os.Pipe()
 	if err != nil {

@@ -9,4 +9,6 @@ import (
 
 func inodeNumber(fs.FileInfo) uint64 { return 0 }
 
-func interceptSyncs(t testing.TB, _ func(path string) error) { t.Skip("only Linux reports each sync") }
+func interceptSyncs(t testing.TB, _ func(path string) error) {
+	skipUnlessRequired(t, "only Linux reports each sync")
+}
