@@ -29,20 +29,20 @@ type goPackage struct {
 	Module                             struct{ Path, Dir string }
 }
 
-func runGo(ctx context.Context, args ...string) ([]byte, error) {
+func runTool(ctx context.Context, tool string, args ...string) ([]byte, error) {
 	var stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd := exec.CommandContext(ctx, tool, args...)
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("go %s: %w\n%s", strings.Join(args, " "), err, &stderr)
+		return nil, fmt.Errorf("%s %s: %w\n%s", tool, strings.Join(args, " "), err, &stderr)
 	}
 	return out, nil
 }
 
 func listPackages(ctx context.Context, args ...string) ([]goPackage, error) {
 	const fields = "-json=ImportPath,Dir,Export,GoFiles,TestGoFiles,XTestGoFiles,DepOnly,Module"
-	out, err := runGo(ctx, append([]string{"list", fields}, args...)...)
+	out, err := runTool(ctx, "go", append([]string{"list", fields}, args...)...)
 	if err != nil {
 		return nil, err
 	}

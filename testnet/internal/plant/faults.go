@@ -16,6 +16,7 @@ import (
 type fault struct {
 	name   string // "FILE:LINE:COLUMN KIND FUNCTION: CODE"
 	source *source
+	line   int
 	start  int // offsets of the code that the fault wraps
 	end    int
 	before string // goes before that code; %d stands for the number of the fault
@@ -165,7 +166,7 @@ func holdsStatements(n ast.Node) bool {
 
 func (f *finder) add(kind string, n ast.Node, before, after string) *fault {
 	at := f.set.Position(n.Pos())
-	added := &fault{source: f.source, start: at.Offset, end: f.offset(n.End()), before: before, after: after}
+	added := &fault{source: f.source, line: at.Line, start: at.Offset, end: f.offset(n.End()), before: before, after: after}
 	code := strings.Join(strings.Fields(string(f.text[added.start:added.end])), " ")
 	added.name = fmt.Sprintf("%s:%d:%d %s %s: %.120s", f.path, at.Line, at.Column, kind, f.function, code)
 	f.faults = append(f.faults, added)

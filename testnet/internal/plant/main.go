@@ -3,6 +3,7 @@
 //
 //	go run ./testnet/internal/plant -seed 7 -faults 40 ./crypto/tlog ./hotline/store
 //	go run ./testnet/internal/plant -match 'call .*Sync' ./crypto/keys
+//	go run ./testnet/internal/plant -since HEAD~3 ./ops/page
 //
 // There are four kinds of fault:
 //
@@ -43,6 +44,7 @@ type options struct {
 	packages []string
 	tests    string
 	match    string
+	since    string
 	seed     uint64
 	faults   int
 	effort   time.Duration
@@ -52,6 +54,7 @@ type options struct {
 func main() {
 	var o options
 	flag.StringVar(&o.match, "match", "", "draw only from the faults whose line in the report matches this `regexp`")
+	flag.StringVar(&o.since, "since", "", "draw only from the lines that changed after this `commit`")
 	flag.Uint64Var(&o.seed, "seed", 1, "seed of the draw")
 	flag.IntVar(&o.faults, "faults", planted.MaxFaults-1, "draw at most this `number` of faults")
 	flag.StringVar(&o.tests, "tests", "", "the `packages` whose tests count, if not those with the faults")
@@ -78,9 +81,16 @@ func run(ctx context.Context, o options, out io.Writer) error {
 		return err
 	}
 	all = slices.DeleteFunc(all, func(f *fault) bool { return !match.MatchString(f.name) })
+	if o.since != "" {
+		changed, err := linesChangedSince(ctx, o.since)
+		if err != nil {
+			return err
+		}
+		all = slices.DeleteFunc(all, func(f *fault) bool { return !changed[sourceLine{f.source.path, f.line}] })
+	}
 	faults := draw(all, o.seed, min(o.faults, planted.MaxFaults-1))
 	if len(faults) == 0 {
-		return errors.New("no fault was drawn: name packages, and check -match and -faults")
+		return errors.New("no fault was drawn: name packages, and check -match, -since and -faults")
 	}
 	fmt.Fprintf(out, "drew %d of %d faults with seed %d\n", len(faults), len(all), o.seed)
 	if o.list {
@@ -144,7 +154,7 @@ func (t *trial) tryPackages(ctx context.Context) error {
 		if len(p.TestGoFiles)+len(p.XTestGoFiles) == 0 {
 			continue
 		}
-		imported, err := runGo(ctx, "list", "-test", "-deps", p.ImportPath)
+		imported, err := runTool(ctx, "go", "list", "-test", "-deps", p.ImportPath)
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"go/token"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -89,6 +90,27 @@ func TestSeedRepeatsItsDraw(t *testing.T) {
 	all := sampleFaults(t)
 	if first := draw(all, 1, 3); len(first) != 3 || !slices.Equal(first, draw(all, 1, 3)) || slices.Equal(first, draw(all, 2, 3)) {
 		t.Error("one seed gives different draws, or two seeds the same")
+	}
+}
+
+// Promise: -since draws from added and changed lines, and not from the place of a deleted one.
+func TestOnlyAddedLinesAreNew(t *testing.T) {
+	got := addedLines(`--- a/old.go
++++ b/renamed.go
+@@ -3 +3 @@ func f() {
+-	a()
++	b()
+@@ -9 +8,0 @@ func f() {
+-	c()
+--- /dev/null
++++ b/dir/new.go
+@@ -0,0 +1,2 @@
++package dir
++// @@ -1 +7 @@
+`)
+	want := map[sourceLine]bool{{"renamed.go", 3}: true, {"dir/new.go", 1}: true, {"dir/new.go", 2}: true}
+	if !maps.Equal(got, want) {
+		t.Errorf("added lines = %v, want %v", got, want)
 	}
 }
 

@@ -34,7 +34,7 @@ type program struct {
 // buildProgram compiles the tests of a package with the overlay.
 func buildProgram(ctx context.Context, p goPackage, overlay, scratch string) (*program, error) {
 	built := &program{path: filepath.Join(scratch, filepath.Base(p.Dir)+".test"), dir: p.Dir, scratch: scratch}
-	if _, err := runGo(ctx, "test", "-c", "-vet=off", "-overlay", overlay, "-o", built.path, p.ImportPath); err != nil {
+	if _, err := runTool(ctx, "go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", built.path, p.ImportPath); err != nil {
 		return nil, err
 	}
 	list := exec.CommandContext(ctx, built.path, "-test.list", "^(Test|Fuzz|Example)")
