@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/internal/keypair"
 	"example.org/hotline/ops/strict"
 )
 
@@ -144,14 +145,14 @@ func clientTLSConfig(c *config.Page, trust *certificates) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	cert, err := tls.X509KeyPair([]byte(text), []byte(text))
+	cert, err := keypair.Parse([]byte(text), []byte(text))
 	if err != nil {
 		return nil, fmt.Errorf("secret: %w: put the client certificate and its unencrypted key into this file, in PEM", err)
 	}
 	trust.own = cert.Leaf
 	// With Certificates, crypto/tls would silently send none to a server that names other
 	// authorities.
-	settings.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }
+	settings.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return cert, nil }
 	return settings, nil
 }
 

@@ -275,6 +275,7 @@ var layers = []layer{
 	{"ops/internal/docfs", []string{"hotline", "hotline/packed", "ops/chain"}},
 	{"ops/internal/ipscope", nil},
 	{"ops/internal/ipvalue", []string{"ops/internal/defang"}},
+	{"ops/internal/keypair", nil},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/schema"}},
 	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/internal/ipscope"}},

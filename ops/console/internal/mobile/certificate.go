@@ -14,11 +14,13 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/internal/keypair"
 	"example.org/hotline/ops/strict"
 )
 
 const (
 	maxPEMBytes = 256 << 10
+	derSequence = 0x30                 // the first byte of a certificate or key in binary form
 	longestLife = 825 * 24 * time.Hour // that an iPhone takes, also from a private authority
 )
 
@@ -30,9 +32,10 @@ func (p *port) loadCertificate() (*tls.Certificate, error) {
 	if err := errors.Join(chainErr, keyErr); err != nil {
 		return nil, err
 	}
-	pair, err := tls.X509KeyPair(chain, key)
+	pair, err := keypair.Parse(chain, key)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: put the certificate and its issuer into %s, and its unencrypted key into %s",
+			err, p.config.certificate, p.config.key)
 	}
 	if leaf := pair.Leaf; !isValidAt(leaf, p.now()) {
 		return nil, fmt.Errorf("it is valid only from %s until %s", leaf.NotBefore.Format(time.RFC3339),
@@ -41,7 +44,7 @@ func (p *port) loadCertificate() (*tls.Certificate, error) {
 	if err := pair.Leaf.VerifyHostname(p.config.host); err != nil {
 		return nil, err
 	}
-	return &pair, nil
+	return pair, nil
 }
 
 // readPEM also takes a file that an editor of Windows has saved, as after joining a chain by hand.
@@ -49,6 +52,9 @@ func readPEM(path string) ([]byte, error) {
 	text, err := ceremony.ReadFile(path, maxPEMBytes)
 	if err != nil {
 		return nil, err
+	}
+	if bytes.HasPrefix(text, []byte{derSequence}) && !bytes.Contains(text, []byte("-----BEGIN ")) {
+		return nil, fmt.Errorf("%s seems to be in a binary form (DER or PKCS #12): convert it to PEM", path)
 	}
 	text, err = strict.Text(text)
 	if err != nil {
@@ -66,8 +72,8 @@ func doubtsAbout(c *tls.Certificate, now time.Time) (doubts []codebook.Key) {
 		fails bool
 		text  codebook.Key
 	}{
-		{slices.ContainsFunc(chain, hasUnusualAlgorithm), "mobile.certificate-algorithm"},
-		{!slices.Contains(leaf.ExtKeyUsage, x509.ExtKeyUsageServerAuth), "mobile.certificate-use"},
+		{hasUnusualAlgorithm(leaf) || slices.ContainsFunc(issuers, isUnusualIssuer), "mobile.certificate-algorithm"},
+		{!isForServers(leaf), "mobile.certificate-use"},
 		{leaf.NotAfter.Sub(leaf.NotBefore) > longestLife, "mobile.certificate-life"},
 		{slices.ContainsFunc(issuers, func(x *x509.Certificate) bool { return !isValidAt(x, now) }), "mobile.certificate-issuer"},
 		{!complete, "mobile.certificate-chain"},
@@ -115,6 +121,22 @@ func isRoot(c *x509.Certificate) bool { return bytes.Equal(c.RawIssuer, c.RawSub
 
 func isValidAt(c *x509.Certificate, t time.Time) bool {
 	return !t.Before(c.NotBefore) && !t.After(c.NotAfter)
+}
+
+// isForServers reports whether a certificate has the uses that browsers demand. One that names no
+// key usage has them all.
+func isForServers(c *x509.Certificate) bool {
+	maySign := c.KeyUsage == 0 || c.KeyUsage&x509.KeyUsageDigitalSignature != 0
+	return maySign && slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
+}
+
+// isUnusualIssuer is hasUnusualAlgorithm for an issuer. Chrome refuses P-521 in a server's own
+// certificate, but takes it in a root.
+func isUnusualIssuer(c *x509.Certificate) bool {
+	if key, ok := c.PublicKey.(*ecdsa.PublicKey); ok && key.Curve == elliptic.P521() && isRoot(c) {
+		return false
+	}
+	return hasUnusualAlgorithm(c)
 }
 
 // hasUnusualAlgorithm reports whether a key or a signature is of a kind that browsers refuse. They

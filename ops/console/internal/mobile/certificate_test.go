@@ -1,6 +1,7 @@
 package mobile
 
 import (
+	"bytes"
 	"context"
 	"crypto"
 	"crypto/ecdsa"
@@ -14,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -70,6 +72,12 @@ func TestCertificateIsCheckedAsTelephonesDo(t *testing.T) {
 	expired := issue(t, authority("issuing", -1), issuer.key, root)
 	edwardsIssuer := issue(t, authority("issuing", 1000), edwards, root)
 	good := issue(t, usual, key, issuer)
+	largeRoot := issue(t, authority("root", 3650), onCurve(elliptic.P521()), nil)
+	withUsage := func(usage x509.KeyUsage) *issued {
+		template := usual
+		template.KeyUsage = usage
+		return issue(t, template, key, issuer)
+	}
 
 	for _, c := range []struct {
 		name  string
@@ -83,6 +91,10 @@ func TestCertificateIsCheckedAsTelephonesDo(t *testing.T) {
 		{"new and old issuer", []*issued{good, issuer, expired}, ""},
 		{"Ed25519", []*issued{issue(t, usual, edwards, issuer), issuer}, "algorithm"},
 		{"P-521", []*issued{issue(t, usual, onCurve(elliptic.P521()), issuer), issuer}, "algorithm"},
+		{"root with P-521", []*issued{issue(t, usual, key, largeRoot), largeRoot}, ""},
+		{"self-signed with P-521", []*issued{issue(t, usual, largeRoot.key, nil)}, "algorithm"},
+		{"may sign", []*issued{withUsage(x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment), issuer}, ""},
+		{"may not sign", []*issued{withUsage(x509.KeyUsageKeyEncipherment), issuer}, "use"},
 		{"issuer with Ed25519", []*issued{issue(t, usual, key, edwardsIssuer), edwardsIssuer}, "algorithm"},
 		{"expired issuer", []*issued{good, expired}, "issuer"},
 		{"no chain", []*issued{good}, "chain"},
@@ -121,5 +133,49 @@ func TestCertificateIsCheckedAsTelephonesDo(t *testing.T) {
 				t.Errorf("it is not served: %v", err)
 			}
 		})
+	}
+}
+
+// Promise: a chain works in any order. A file in another form is refused with what it holds.
+func TestCertificateFilesAsPeopleHaveThem(t *testing.T) {
+	now := time.Now()
+	newKey := func(seed byte) crypto.Signer {
+		return ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize))
+	}
+	block := func(kind string, raw []byte) string {
+		return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: raw}))
+	}
+	root := issue(t, x509.Certificate{Subject: pkix.Name{CommonName: "root"}}, newKey(1), nil)
+	desk := issue(t, x509.Certificate{DNSNames: []string{"desk.example"}, NotAfter: now.Add(time.Hour)}, newKey(2), root)
+	private, err := x509.MarshalPKCS8PrivateKey(desk.key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	leaf, issuer, key := block("CERTIFICATE", desk.Raw), block("CERTIFICATE", root.Raw), block("PRIVATE KEY", private)
+	for name, c := range map[string]struct{ chain, key, cause string }{
+		"issuer first":    {issuer + leaf, key, ""},
+		"all in one":      {key + issuer + leaf, key + issuer + leaf, ""},
+		"from Windows":    {"\ufeff" + strings.ReplaceAll(leaf+issuer, "\n", "\r\n"), key, ""},
+		"joined by cat":   {strings.TrimSpace(leaf) + issuer, key, ""},
+		"only the issuer": {issuer, key, "none of the certificates"},
+		"DER":             {string(desk.Raw), key, "DER"},
+		"PKCS #7":         {block("PKCS7", desk.Raw), key, `only ["PKCS7"]`},
+		"swapped":         {key, leaf, `only ["PRIVATE KEY"]`},
+		"no key":          {leaf, leaf, "no private key"},
+		"encrypted key":   {leaf, block("ENCRYPTED PRIVATE KEY", []byte("sealed")), "is encrypted"},
+		"empty":           {"", key, "no certificate"},
+	} {
+		dir := t.TempDir()
+		settings := &config{host: "desk.example", certificate: filepath.Join(dir, "crt"), key: filepath.Join(dir, "key")}
+		if err := errors.Join(os.WriteFile(settings.certificate, []byte(c.chain), 0o600),
+			os.WriteFile(settings.key, []byte(c.key), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		got, err := newPort(settings, func() time.Time { return now }, nil).loadCertificate()
+		if (err != nil) != (c.cause != "") || err != nil && !strings.Contains(err.Error(), c.cause) {
+			t.Errorf("%s: %v, want %q", name, err, c.cause)
+		} else if err == nil && !slices.EqualFunc(got.Certificate, [][]byte{desk.Raw, root.Raw}, bytes.Equal) {
+			t.Errorf("%s: the chain is not the desk's certificate and then its issuer", name)
+		}
 	}
 }
