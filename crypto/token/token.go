@@ -7,6 +7,7 @@
 package token
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -57,15 +58,21 @@ func ParseAddress(text string) (a Address, err error) {
 	if query != "" {
 		parts = append(parts, strings.Split(query, "&")...)
 	}
+	var surplus []string
 	for _, part := range parts {
 		name, value, _ := strings.Cut(part, "=")
 		field := fields[name]
 		if field == nil || *field != "" {
-			return a, fmt.Errorf("%w: attribute %q of %s: %s", ErrAddress, name, text, form)
+			surplus = append(surplus, name)
+			continue
 		}
 		if *field, err = url.PathUnescape(value); err != nil {
-			return a, fmt.Errorf("%w: %s: %w", ErrAddress, text, err)
+			return a, fmt.Errorf("%w: %s: %w", ErrAddress, part, err)
 		}
+	}
+	if ok && len(surplus) > 0 { // the text is not repeated, because it may hold a pin-value
+		usable := Address{cmp.Or(a.Token, "LABEL"), cmp.Or(a.Object, "LABEL"), cmp.Or(a.Module, "FILE")}
+		return a, fmt.Errorf("%w: the attributes %q are unsupported or repeated: write %s", ErrAddress, surplus, usable)
 	}
 	if !ok || a.Token == "" || a.Object == "" || a.Module == "" {
 		return a, fmt.Errorf("%w: %s: %s", ErrAddress, text, form)

@@ -2,6 +2,7 @@ package token
 
 import (
 	"errors"
+	"strings"
 	"testing"
 )
 
@@ -25,6 +26,18 @@ func TestAddress(t *testing.T) {
 		"pkcs11:token=XA;serial=1;object=root?module-path=/x", "pkcs11:token=%zz;object=root?module-path=/x"} {
 		if _, err := ParseAddress(text); !errors.Is(err, ErrAddress) {
 			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+// Promise: the refusal of an address from another tool gives the address to use, and shows no PIN.
+func TestLongerAddressIsRefusedWithTheRightOne(t *testing.T) {
+	const printed = "pkcs11:model=SoftHSM%20v2;manufacturer=SoftHSM;serial=1f;token=XA;id=%01;object=root;type=private"
+	for query, module := range map[string]string{"": "FILE", "?pin-value=4711&module-path=/x.so": "/x.so"} {
+		_, err := ParseAddress(printed + query)
+		if !errors.Is(err, ErrAddress) || strings.Contains(err.Error(), "4711") ||
+			!strings.HasSuffix(err.Error(), " pkcs11:token=XA;object=root?module-path="+module) {
+			t.Errorf("%q: %v", query, err)
 		}
 	}
 }
