@@ -78,13 +78,14 @@ func (w *configWatch) changedSecrets(secrets []secretSetting, read secretDigests
 	return settings
 }
 
-// secretDigests holds a digest of each secret that is in a readable file, by source.
+// secretDigests holds a digest of each secret that is in a readable file or credential, by source.
 type secretDigests map[string][sha256.Size]byte
 
 func digestSecretFiles(secrets []secretSetting) secretDigests {
 	digests := secretDigests{}
 	for _, s := range secrets {
-		if path, isFile := strings.CutPrefix(*s.source, "file:"); isFile && isRegularFile(path) {
+		path, isFile := strings.CutPrefix(*s.source, "file:")
+		if isFile && isRegularFile(path) || strings.HasPrefix(*s.source, "credential:") {
 			if secret, err := keys.ReadSecret(*s.source); err == nil {
 				digests[*s.source] = sha256.Sum256(secret)
 			}
@@ -94,7 +95,7 @@ func digestSecretFiles(secrets []secretSetting) secretDigests {
 }
 
 // credentialFiles has an entry for each credential that systemd has handed over, by source. A
-// service gets copies, which stay as they were at its start.
+// service gets copies, which stay as they were at its start unless its unit has RefreshOnReload.
 type credentialFiles map[string]credentialFile
 
 // credentialFile is the file from which the manual has a credential loaded.

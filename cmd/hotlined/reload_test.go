@@ -196,3 +196,28 @@ func TestReloadOfAnOlderNodeAsksForARestart(t *testing.T) {
 		t.Errorf("exit %d\n%s", cmd.ProcessState.ExitCode(), out)
 	}
 }
+
+// Promise: if systemd replaces a credential under a running node (RefreshOnReload, from version
+// 260), a secret that only a restart reads does not pass for reloaded.
+func TestRefreshedCredentialStillNeedsARestart(t *testing.T) {
+	dir, handed := t.TempDir(), t.TempDir()
+	t.Setenv("CREDENTIALS_DIRECTORY", handed)
+	handOver := func(secret string) {
+		writeFile(t, filepath.Join(dir, "proxy"), secret)
+		writeFile(t, filepath.Join(handed, "proxy"), secret)
+	}
+	path := filepath.Join(dir, "hotlined.toml")
+	writeFile(t, path, `party = "XA"
+node = "XA-1"
+documents = "documents"
+keys.dir = "keys"
+proxy = {url = "http://127.0.0.1:3128", user = "node", password = "credential:proxy"}
+`)
+	handOver("old")
+	w := watchFile(t, path)
+	handOver("renewed")
+	r, err := w.reload(func(*config.Config) error { return nil })
+	if err != nil || len(r.Restart) != 1 || !w.changed() {
+		t.Errorf("changed is %t: %+v, %v", w.changed(), r, err)
+	}
+}
