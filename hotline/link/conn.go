@@ -81,6 +81,15 @@ func (c *peerConn) helloLoop() error {
 		if err != nil && (!greeted || errors.As(err, &refused)) {
 			return err
 		}
+		pause := HelloInterval
+		switch {
+		case errors.Is(err, errDeclined):
+			pause = declinedPause
+		case !greeted && c.path.hasBeenLost():
+			// A node that returns may be in a recovery, and only a second hello can show that. The
+			// connections at our own start are spared it, because they all open at once.
+			pause = 0
+		}
 		if err == nil {
 			greeted = true
 			c.path.setConnReady(c, true)
@@ -88,11 +97,7 @@ func (c *peerConn) helloLoop() error {
 				l.cfg.Greeted(c.path.peer.party, c.path.node.Name, a, roundTrip)
 			}
 		}
-		pause := c.helloInterval(HelloInterval)
-		if errors.Is(err, errDeclined) {
-			pause = c.helloInterval(declinedPause)
-		}
-		sleep.For(c.ctx, pause)
+		sleep.For(c.ctx, c.helloInterval(pause))
 	}
 	return context.Cause(c.ctx)
 }

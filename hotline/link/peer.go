@@ -92,6 +92,7 @@ type peerNode struct {
 	overtook *peerConn
 	opened   chan struct{} // closed and replaced when a connection becomes ready
 	up       bool
+	lost     bool // a connection that was ready has ended
 	since    time.Time
 	lastErr  error // error of the last dial, or of the dialled connection
 }
@@ -236,6 +237,7 @@ func (t *peerNode) setConnReady(c *peerConn, ready bool) {
 		close(t.opened)
 		t.opened = make(chan struct{})
 	}
+	t.lost = t.lost || c.ready && !ready
 	c.ready = ready
 	if ready && !c.inbound {
 		t.overtook = nil // the dialled connection has answered a hello
@@ -264,6 +266,12 @@ func (t *peerNode) setConnReady(c *peerConn, ready bool) {
 	if l.cfg.Changed != nil && index >= 0 {
 		l.cfg.Changed(t.peer.party, index, up)
 	}
+}
+
+func (t *peerNode) hasBeenLost() bool {
+	t.peer.line.mu.Lock()
+	defer t.peer.line.mu.Unlock()
+	return t.lost
 }
 
 // State is the condition of a path to a node. A silent node differs from an unreachable one.

@@ -246,6 +246,23 @@ func TestPeerThatTakesNoStatementsIsSilent(t *testing.T) {
 	})
 }
 
+// Promise: a node that returns but takes no statements, as in a recovery, is silent at once. The
+// first hello of a connection cannot show that.
+func TestReturningNodeIsAskedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, _ := virtualPair(t)
+		b.line.SetPeers(nil)
+		a.awaitUp(t, "XB", 0, false)
+		b.declines.Store(true)
+		b.peer(a)
+		a.awaitUp(t, "XB", 0, true)
+		time.Sleep(time.Second)
+		if n := a.line.Status()[0].Nodes[0]; n.State != StateSilent {
+			t.Fatalf("status %+v", n)
+		}
+	})
+}
+
 // Promise: a hello answered busy, or a backlog of the peer, does not close the connection.
 func TestBusyHelloKeepsTheConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
