@@ -118,6 +118,10 @@ func (c *Child) exchange(ctx context.Context, limit time.Duration, parts [][]byt
 		return nil, ctx.Err()
 	case late:
 		return nil, fmt.Errorf("%w after %v", ErrCrashed, limit)
+	case strings.HasPrefix(words, "SIGSEGV"):
+		// Go's garbage collector crashes like this if it gets no memory. A parser's own fault
+		// would be a panic.
+		return nil, fmt.Errorf("%w, probably at its memory limit of %d MiB: %+q", ErrCrashed, maxMemory>>20, words)
 	case words != "":
 		return nil, fmt.Errorf("%w: %+q", ErrCrashed, words)
 	}

@@ -165,6 +165,9 @@ func misbehave(request []byte) []byte {
 		for range 2 * maxMemory >> 24 {
 			kept = append(kept, make([]byte, 1<<24))
 		}
+	case "crash as the collector does":
+		_ = unix.Tgkill(os.Getpid(), unix.Gettid(), unix.SIGSEGV)
+		select {}
 	case "say too much":
 		return make([]byte, maxFrame+1)
 	}
@@ -175,7 +178,7 @@ func misbehave(request []byte) []byte {
 // a new one.
 func TestChildThatMisbehavesIsReplaced(t *testing.T) {
 	for request, cause := range map[string]string{"panic": `out of range\x1b[2J`, "loop": "after 100ms",
-		"allocate": "memory", "say too much": "stopped"} {
+		"allocate": "memory", "crash as the collector does": "memory", "say too much": "stopped"} {
 		if request == "allocate" && detectsRaces() {
 			continue
 		}
