@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -93,5 +94,24 @@ func TestLogWithoutWitnessRaisesAlarm(t *testing.T) {
 				t.Fatal("the alarm goes on although the log is cosigned")
 			}
 		}
+	})
+}
+
+// Promise: callers that share a request to an absent leader wait for no mutex, which would stop
+// virtual time for ever.
+func TestCallersShareTheWaitForACosignedHead(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		n := w.start(w.parties["XA"].cfgs[0])
+		var wg sync.WaitGroup
+		for range 3 {
+			wg.Go(func() {
+				if n.HasCosignedHead() {
+					t.Error("an empty log has a cosigned head")
+				}
+			})
+		}
+		wg.Wait()
 	})
 }

@@ -33,6 +33,9 @@ func (o *Options) DelayWrites(delay func()) { o.slowDisk = delay }
 // LeadsRaft reports whether the node leads, without asking the group.
 func (n *Node) LeadsRaft() bool { return n.group.IsLeader() }
 
+// HasCosignedHead reports whether the node can get a cosigned checkpoint of its log.
+func (n *Node) HasCosignedHead() bool { return n.local.cosigned.Newest() != nil }
+
 // HandOver passes leadership to another node.
 func (n *Node) HandOver(ctx context.Context, to ...string) error {
 	return n.group.TransferLeadershipTo(ctx, to)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -47,8 +46,9 @@ type HeadCache struct {
 	Keys      *keyring.Keyring
 	Docs      *documents.View
 
-	refreshing sync.Mutex // held by the one caller that is fetching a newer checkpoint
-	refreshed  time.Time  // time of the last fetch; guarded by refreshing
+	// refreshing is set by the one caller that is fetching a newer checkpoint, who closes it after.
+	refreshing atomic.Pointer[chan struct{}]
+	refreshed  time.Time // time of the last fetch; only that caller uses it
 	newest     atomic.Pointer[Head]
 }
 
@@ -56,13 +56,15 @@ type HeadCache struct {
 // against this node's files, and it is never older than an earlier result. One caller at a time
 // refreshes the cache; concurrent callers get the cached value.
 func (hc *HeadCache) Newest() *Head {
-	was := hc.newest.Load()
-	if was == nil {
-		hc.refreshing.Lock() // nothing is cached, so wait for a fetch in progress
-	} else if !hc.refreshing.TryLock() {
-		return was
+	done := make(chan struct{})
+	if !hc.refreshing.CompareAndSwap(nil, &done) {
+		if fetch := hc.refreshing.Load(); fetch != nil && hc.newest.Load() == nil {
+			<-*fetch // nothing is cached, so wait for the fetch in progress
+		}
+		return hc.newest.Load()
 	}
-	defer hc.refreshing.Unlock()
+	defer close(done)
+	defer hc.refreshing.Store(nil)
 	was, key := hc.newest.Load(), hc.Keys.LogKey().Public()
 	fresh := time.Since(hc.refreshed) < hotline.RecordFresh && (was == nil || was.key == key)
 	if fresh || hc.Store.Complete() != nil {
