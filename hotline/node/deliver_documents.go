@@ -91,10 +91,9 @@ func (x *sender) offerDocuments() {
 			if err != nil {
 				break // the peer is unreachable, so skip the other documents too
 			}
-			if !taken {
-				continue
+			if taken {
+				acceptedIn[id] = generation
 			}
-			acceptedIn[id] = generation
 			if len(x.documentsChanged) > 0 {
 				break // start again, so that a new document does not wait for the rest of this list
 			}

@@ -5,10 +5,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/link"
 )
 
 func (p *party) publish(t *testing.T, raw []byte) {
@@ -142,5 +144,31 @@ func TestDocumentsChangeWhileStatementsAreInFlight(t *testing.T) {
 		}
 		b.submit(t, 0, b.Acknowledgement(now(), alert))
 		wait(t, seenA, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.Kind == hotline.KindAcknowledgement })
+	})
+}
+
+// Promise: our new directory does not wait behind third parties' directories, even if the peer
+// refuses every offer.
+func TestNewDirectoryOvertakesRefusedOffers(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w, peer := startScriptedPeer(t, nil)
+		a := w.parties["XA"]
+		offers := make(chan hotline.Party, 64)
+		peer.offered.Store(new(func(raw []byte) *link.Answer {
+			if st, err := hotline.Parse(raw); err == nil && st.Header.Kind == hotline.KindDirectory {
+				offers <- st.Header.From
+				time.Sleep(time.Second)
+			}
+			return &link.Answer{Code: hotline.CodeDocument}
+		}))
+		for <-offers != "XA" {
+		}
+		page := a.Page(2)
+		page.Nodes = a.page.Nodes
+		a.publish(t, a.SignDirectory(page))
+		if first, second := <-offers, <-offers; first != "XA" || second != "XC" {
+			t.Errorf("the directories of %s and %s follow, want ours and then that of XC", first, second)
+		}
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,6 +35,8 @@ type scriptedPeer struct {
 	greet   func(*link.Hello)       // if set, alters the hello
 	mute    bool                    // withhold receipts
 	cosign  func([]byte) []byte     // if set, answers a request to cosign
+
+	offered atomic.Pointer[func([]byte) *link.Answer] // if set, answers the offer of a document
 }
 
 func (s *scriptedPeer) Checkpoint(_ context.Context, _ hotline.Party, raw []byte) *link.Answer {
@@ -62,7 +65,10 @@ func (s *scriptedPeer) Deliver(_ context.Context, _ hotline.Party, _ string, d *
 	receipt := s.journal.Receive(&hotlinetest.Delivery{Statement: st, Sender: d.Sender, Tender: d.Tender}, now())
 	return &link.Answer{Receipt: receipt}
 }
-func (s *scriptedPeer) Document(context.Context, hotline.Party, []byte) *link.Answer {
+func (s *scriptedPeer) Document(_ context.Context, _ hotline.Party, raw []byte) *link.Answer {
+	if answer := s.offered.Load(); answer != nil {
+		return (*answer)(raw)
+	}
 	return &link.Answer{}
 }
 func (s *scriptedPeer) Hello(hotline.Party, string, *link.Hello) *link.Answer { return &link.Answer{} }
