@@ -83,6 +83,10 @@ func (j *nodeJobs) checkMoves() error {
 		if held.Node(node) == nil {
 			return j.unknownNodeError(node)
 		}
+		from, _ := netip.ParseAddrPort(held.Node(node).Addr) // a signed directory has valid addresses
+		if to := j.signer.newAddresses[node]; isUnlikelyMove(from.Addr(), to.Addr()) {
+			j.People.Tell("    WARNING: %s is no public address. Check that the other parties can reach %s there.", to, node)
+		}
 	}
 	next := &hotline.Directory{Nodes: slices.Clone(held.Nodes)}
 	j.signer.applyNewAddresses(next)
@@ -98,6 +102,18 @@ func (j *nodeJobs) checkMoves() error {
 		return errNoChange
 	}
 	return nil
+}
+
+// isUnlikelyMove reports whether those who reached one address will hardly reach the other. Parties
+// may share a private network, or one machine for a test.
+func isUnlikelyMove(from, to netip.Addr) bool {
+	switch {
+	case to.IsLoopback():
+		return !from.IsLoopback()
+	case to.IsPrivate():
+		return !from.IsPrivate()
+	}
+	return !to.IsGlobalUnicast()
 }
 
 func (j *nodeJobs) saveNewAddresses() error {

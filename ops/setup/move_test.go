@@ -82,3 +82,29 @@ func TestKitFollowsAMove(t *testing.T) {
 	doJob(t, b, time.Now(), (*Ceremony).RotateKeys)
 	checkKit("XB-1", away)
 }
+
+// warnedPeople count the warnings about an address.
+type warnedPeople struct {
+	fakePeople
+	address  string
+	warnings int
+}
+
+func (p *warnedPeople) Tell(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); strings.Contains(text, "WARNING") && strings.Contains(text, p.address) {
+		p.warnings++
+	}
+}
+
+// Promise: before they sign, people are warned of an address that other parties can hardly reach.
+func TestMoveWarnsOfUnlikelyAddresses(t *testing.T) {
+	a, _ := setUp(t, false)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.ReplaceNode(Replacement{Moves: "XA-1=192.0.2.7"}) })
+	for address, want := range map[string]int{"127.0.0.1": 1, "10.1.2.3": 1, "169.254.0.7": 1, "224.0.0.1": 1, "192.0.2.8": 0} {
+		people := &warnedPeople{fakePeople: fakePeople{t: t, leave: 1}, address: address}
+		c := Ceremony{Dir: a, People: people, Now: time.Now, Cost: keys.TestnetCost()}
+		if _, err := c.ReplaceNode(Replacement{Moves: "XA-1=" + address}); !errors.Is(err, errLeft) || people.warnings != want {
+			t.Errorf("%s: %d warnings, want %d: %v", address, people.warnings, want, err)
+		}
+	}
+}

@@ -106,7 +106,11 @@ func (m machine) program(t *testing.T, name, script string) {
 
 // answer makes the node's health check answer with a status.
 func (m machine) answer(t *testing.T, status int) *httptest.Server {
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
+	return m.answerWith(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
+}
+
+func (m machine) answerWith(t *testing.T, health http.HandlerFunc) *httptest.Server {
+	s := httptest.NewServer(health)
 	t.Cleanup(s.Close)
 	path := filepath.Join(m.dir, ConfigFile)
 	text, err := os.ReadFile(path)
@@ -149,5 +153,21 @@ func TestStartOfAServiceSaysWhatHappened(t *testing.T) {
 	m.answer(t, http.StatusServiceUnavailable)
 	if told, err := m.start(t.Context(), true); err != nil || !strings.Contains(told, "waits") {
 		t.Errorf("a node that waits: %v after %q", err, told)
+	}
+}
+
+// Promise: whoever starts a node without systemd is told to keep its folder. After a recovery, that
+// may lie in a copy of the kit, which people are told to erase.
+func TestStartSaysToKeepTheFolder(t *testing.T) {
+	m := newMachine(t, false, "")
+	m.program(t, "hotlined", "true")
+	m.answerWith(t, func(http.ResponseWriter, *http.Request) {
+		if started, _ := exists(filepath.Join(m.dir, pidFile)); !started {
+			panic(http.ErrAbortHandler)
+		}
+	})
+	told, err := m.start(t.Context(), false)
+	if err != nil || !strings.Contains(told, "needs the folder "+m.dir) || !strings.Contains(told, "recovery kit") {
+		t.Errorf("%v after %q", err, told)
 	}
 }
