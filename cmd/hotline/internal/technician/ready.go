@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
 )
@@ -37,14 +36,13 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 				v, err := s.Connection().Status(ctx)
 				if err != nil {
 					report.Advice = append(report.Advice, "This machine's clock was not checked: "+err.Error())
+					CheckAmendments(ctx, report, s, 0)
 					return nil
-				}
-				if err := addLostAmendment(ctx, report, s, v); err != nil {
-					report.Advice = append(report.Advice, "This desk's amendments were not checked: "+err.Error())
 				}
 				if text := cli.DescribeDrift(s.ReaderCodebook(), s.Profile().DriftSince(asked, v), report); text != "" {
 					report.Advice = append([]string{text}, report.Advice...)
 				}
+				CheckAmendments(ctx, report, s, v.ConventionVersion)
 				return nil
 			})(cmd, args)
 			if err != nil {
@@ -61,30 +59,58 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 	}
 }
 
-// addLostAmendment adds a finding if this desk has a version of the convention that the group once
-// had and now lacks, as after a recovery from an older backup. Only a desk can see that.
-func addLostAmendment(ctx context.Context, report *ready.Report, s *cli.Session, v *desk.StatusView) error {
-	newest := s.Documents.Convention()
-	if newest.Version <= max(v.ConventionVersion, 1) {
-		return nil
+// CheckAmendments adds a finding unless the group is seen to have every version of the convention
+// that this desk has. It may have lost one in a recovery from an older backup, and only a desk can
+// see that. inForce is the version in the group's status, or 0 if that is unknown.
+func CheckAmendments(ctx context.Context, report *ready.Report, s *cli.Session, inForce uint64) {
+	lost, err := firstLostAmendment(ctx, s, inForce)
+	f := ready.Finding{Code: ready.AmendmentWaits}
+	switch {
+	case err != nil:
+		f.Severity = ready.Degraded
+		f.Text = "it is not known whether our nodes have this desk's amendments: " + err.Error()
+		f.Fix = "run hotline ready again; if this stays, run hotlined ready on a node's machine"
+	case lost == nil:
+		return
+	default:
+		f.Severity = ready.Broken
+		if lost.ValidFrom > s.Time() {
+			f.Severity, f.Date = ready.Soon, lost.ValidFrom
+		}
+		f.Text = fmt.Sprintf("our nodes have lost version %d of the convention: "+
+			"once it is in force, they refuse every statement of this desk", lost.Version)
+		f.Fix = "have a technician or an authority run hotline documents import with this desk's folder of documents"
 	}
-	// The status names only the version in force, and the group may hold later ones.
+	report.Ready = false
+	report.Findings = slices.Insert(report.Findings, 0, f)
+	worstFirst := []ready.Severity{ready.Broken, ready.Degraded, ready.Soon}
+	slices.SortStableFunc(report.Findings, func(a, b ready.Finding) int {
+		return slices.Index(worstFirst, a.Severity) - slices.Index(worstFirst, b.Severity)
+	})
+}
+
+// firstLostAmendment returns the oldest version that this desk has and the group lacks, or nil.
+func firstLostAmendment(ctx context.Context, s *cli.Session, inForce uint64) (*hotline.SignedConvention, error) {
+	held := max(inForce, 1)
+	if s.Documents.Convention().Version <= held {
+		return nil, nil
+	}
+	// The group may hold later versions than the one in force.
 	published, err := s.Connection().FetchGroupDocuments(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, raw := range published {
-		st, err := hotline.Parse(raw)
-		if err == nil && st.Header.Kind == hotline.KindConvention && st.Header.ConventionVersion >= newest.Version {
-			return nil
+		if st, err := hotline.Parse(raw); err == nil && st.Header.Kind == hotline.KindConvention {
+			held = max(held, st.Header.ConventionVersion)
 		}
 	}
-	f := ready.AmendmentWaits.Finding(fmt.Sprintf("our nodes have lost version %d of the convention: "+
-		"once it is in force, they refuse every statement of this desk", newest.Version))
-	f.Severity = ready.Broken
-	f.Fix = "have a technician or an authority run hotline documents import with this desk's folder of documents"
-	report.Ready, report.Findings = false, slices.Insert(report.Findings, 0, f)
-	return nil
+	for _, c := range s.Documents.Conventions {
+		if c.Version > held {
+			return c, nil
+		}
+	}
+	return nil, nil
 }
 
 // reportForUnreachableGroup turns a failure to reach the group into a readiness report with that
