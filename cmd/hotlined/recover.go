@@ -306,8 +306,9 @@ func stepsToGetAnswers(r *recovery.Record, again string) (list []step) {
 		}
 	}
 	if len(list) < len(r.Absent) {
-		list = append(list, step{"Call the parties that have not answered. If their nodes run, the documents here may be " +
-			"old: add --documents with our newest public folder, and with theirs. Ask again:", again})
+		list = append(list, step{"Call the parties that have not answered. If their nodes run, or they have left the " +
+			"convention, the documents here are probably old: add --documents with our newest public folder, with " +
+			"theirs, and with any later amendment. Ask again:", again})
 	}
 	return list
 }
