@@ -1,12 +1,18 @@
 package node_test
 
 import (
+	"net/http"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a group that gets new addresses while all its nodes are stopped finds a leader
@@ -75,5 +81,69 @@ func TestNodeThatHasNotMovedIsAFinding(t *testing.T) {
 		p.cfgs[2].Listen = moved.Nodes[2].Addr
 		w.start(p.cfgs[2])
 		until(t, "its end", func() bool { return finding(p.nodes[0], "node-not-moved") == nil })
+	})
+}
+
+// Promise: a party's only node checks its own new address, since no other node can.
+func TestOnlyNodeThatHasNotMovedIsAFinding(t *testing.T) {
+	quick.Omit(t, "waits for several checks, and restarts a node")
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		p := w.parties["XA"]
+		w.startAll(p)
+		w.ready()
+		moved := p.Page(2)
+		moved.Nodes = slices.Clone(p.page.Nodes)
+		moved.Nodes[0].Addr = freeAddr(t)
+		p.publish(t, p.SignDirectory(moved))
+		until(t, "the finding", func() bool { return finding(p.nodes[0], "node-not-moved") != nil })
+
+		// Behind NAT a node may never reach its own address, so a restart must end the finding.
+		p.stop(t, 0)
+		p.nodes[0] = w.start(p.cfgs[0])
+		time.Sleep(20 * time.Second)
+		if f := finding(p.nodes[0], "node-not-moved"); f != nil {
+			t.Errorf("after a restart: %v", f)
+		}
+	})
+}
+
+// Promise: a machine that was replaced while it was off wakes no technician when it boots. It pages
+// once the others fall silent, because then nobody else may be left to do so.
+func TestReplacedNodePagesNobody(t *testing.T) {
+	quick.Omit(t, "minutes of three nodes")
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		p := w.parties["XA"]
+		w.startAll(p)
+		w.ready()
+		p.stop(t, 2)
+		next := p.Page(2)
+		next.Nodes = slices.Clone(p.page.Nodes)
+		next.Nodes[2] = hotline.Node{Name: "XA-4", Addr: freeAddr(t), Key: p.Key(keys.Ed25519, "XA-4").Public()}
+		p.commit(t, 0, 0, &desk.Request{Publish: &desk.PublishRequest{Document: p.SignDirectory(next)}})
+		p.untilStatus(t, 1, func(s *desk.StatusView) bool { return s.Directory == 2 })
+
+		var paged atomic.Bool
+		bell := newWebhook(t, func(x receivedPage) int {
+			if x.Event == "not-ready" {
+				paged.Store(true)
+			}
+			return http.StatusOK
+		})
+		p.cfgs[2].Pages = []config.Page{bell.channel(t, "mail")}
+		old := w.start(p.cfgs[2])
+		time.Sleep(3 * time.Minute)
+		if paged.Load() || finding(old, "no-leader") == nil {
+			t.Fatalf("the replaced node has paged: %t, and says:\n%s", paged.Load(), old.Ready())
+		}
+		p.stop(t, 0)
+		p.stop(t, 1)
+		time.Sleep(3 * time.Minute)
+		if !paged.Load() {
+			t.Error("the last node that runs pages nobody")
+		}
 	})
 }

@@ -31,6 +31,7 @@ func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Notes: true,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
+	r.Leads = n.group.IsLeader()
 	r.Carries = n.heads.MaySign() == nil
 	r.Wakes = new(n.local.pager.WakesAny() && n.pulse.Stuck() == nil)
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
@@ -134,6 +135,12 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 			}
 		}
 	}
+	addAboutParties := func(code ready.Code, partyByText map[string]hotline.Party) {
+		for _, text := range slices.Sorted(maps.Keys(partyByText)) {
+			add(code, text)
+			list[len(list)-1].About = []string{string(partyByText[text])}
+		}
+	}
 	add("node-stuck", errorText(n.pulse.Stuck()))
 	if n.pulse.Disk.Slow() {
 		add(diskSlow, "a write to the disk takes more than 3 seconds")
@@ -163,7 +170,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))
 	add("directory-differs", n.peers.deliverer.directoryDiffersAlarms()...)
-	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
+	addAboutParties(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms())
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
 	add("node-not-moved", n.moves.Alarms()...)
@@ -189,7 +196,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add("address-unconfirmed", n.local.addresses.UnconfirmedAlarm())
 	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
-	add(ready.ProxyFails, n.peers.endpoint.ProxyFaults()...)
+	addAboutParties(ready.ProxyFails, n.peers.endpoint.ProxyFaults())
 	add(ready.HeartbeatFails, n.local.heartbeat.Alarm())
 	add(ready.PeerForked, n.local.witness.ForkAlarms()...)
 	add(ready.BackupOld, n.local.backups.Alarm())

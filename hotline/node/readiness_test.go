@@ -151,7 +151,10 @@ func TestMissingNumbersAreReported(t *testing.T) {
 		h := a.Header(hotline.KindContacts, now())
 		h.To = []hotline.Party{"XB"}
 		a.submit(t, 0, a.By(h, &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: "0"}}}, "L1"))
-		until(t, "neither does", func() bool { return finding(a.nodes[0], "no-lists") == nil && !lacks() })
+		if f := finding(a.nodes[0], "no-lists"); f != nil {
+			t.Errorf("just after they were sent: %v", f)
+		}
+		until(t, "XB has them", func() bool { return !lacks() })
 
 		d, give := b.nextKeys(t)
 		give(0)

@@ -189,6 +189,9 @@ func TestLateReceiptOfALostLogEndsNoDelivery(t *testing.T) {
 	b.stop(t, 0)
 	b.nodes[0] = w.start(b.cfgs[0])
 	awaitFindingText(t, b.nodes[0], ready.PeerLostLog, "delivered again: 1")
+	if fix := finding(b.nodes[0], ready.PeerLostLog).Fix; !strings.Contains(fix, "hotline card XA") {
+		t.Errorf("the command cannot be typed: %s", fix)
+	}
 }
 
 // Promise: a recovery waits for a party that does not answer, and goes on in the same generation
@@ -319,4 +322,20 @@ func TestCaseThatAPeerHasLostEnds(t *testing.T) {
 	b.submit(t, 0, again)
 	b.commit(t, 0, 0, &desk.Request{Take: &desk.TakeRequest{Peer: "XA"}})
 	until(t, "both have ended", func() bool { return len(b.items(t, "case-lost")) == 0 && a.hasDuty(t, again.ID) })
+}
+
+// Promise: a recovery stops waiting for a party as soon as it has the amendment that removed it.
+func TestRecoveryWaitsForNobodyWhoLeft(t *testing.T) {
+	quick.Omit(t, "waits in real time")
+	t.Parallel()
+	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+	w.ready()
+	a := w.parties["XA"]
+	order := recovery.Order{Backup: w.backUp(a), Wait: time.Second}
+	w.settled("XA", "XB")
+	w.parties["XC"].stop(t, 0)
+	a.lose(t)
+	a.recover(t, order, recovery.Waiting)
+	w.write("convention-2.cbor", w.without("XC", now()))
+	a.recover(t, recovery.Order{}, recovery.NeedsRoot)
 }

@@ -173,14 +173,16 @@ func describeLogLoss(firstOfGeneration *hotline.SignedDirectory) string {
 		firstOfGeneration.Party, firstOfGeneration.Generation-1, firstOfGeneration.Closed.Size)
 }
 
-func (dl *deliverer) pendingRedeliveryAlarms() (list []string) {
+func (dl *deliverer) pendingRedeliveryAlarms() map[string]hotline.Party {
+	partyByText := map[string]hotline.Party{}
 	dl.forEachRedelivery(func(firstOfGeneration *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
 		if waiting > 0 && dl.now() < firstOfGeneration.Issued+group.Millis(lossWindow) {
-			list = append(list, fmt.Sprintf("%s; unacknowledged statements that are being delivered again: %d",
-				describeLogLoss(firstOfGeneration), waiting))
+			text := fmt.Sprintf("%s; unacknowledged statements that are being delivered again: %d",
+				describeLogLoss(firstOfGeneration), waiting)
+			partyByText[text] = firstOfGeneration.Party
 		}
 	})
-	return list
+	return partyByText
 }
 
 // maxSendAgain limits how many statements one readiness finding lists.

@@ -187,7 +187,8 @@ func (n *Node) initReadiness() {
 		Up: n.metrics.nodeUp, Pulse: &n.pulse}
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,
 		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Amendments: n.local.board.Amendments,
-		OnCall: func() []string { return n.roster.Get().Technicians(n.now()) }, MustSend: n.cfg.MustSend}
+		OnCall: func() []string { return n.roster.Get().Technicians(n.now()) }, MustSend: n.cfg.MustSend,
+		RefusingNodes: n.peers.endpoint.RefusingNodes}
 }
 
 func (n *Node) openWitnessServices() error {

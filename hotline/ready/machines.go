@@ -121,12 +121,27 @@ func (c *readinessChecker) compareHeartbeats() {
 	}
 }
 
+func (f *Facts) ownDiskIsSlow() bool {
+	return slices.ContainsFunc(f.Nodes, func(n Node) bool {
+		return n.Name == f.Self && slices.ContainsFunc(n.Faults, func(x Finding) bool { return x.Code == diskSlow })
+	})
+}
+
+// withReportedLeader takes the leader from the other nodes' reports if our disk is slow. Raft
+// learns of a new leader only after a write.
+func (f *Facts) withReportedLeader() *Facts {
+	i := slices.IndexFunc(f.Nodes, func(n Node) bool { return n.Leads && n.Name != f.Self })
+	if f.Leader != "" || i < 0 || !f.ownDiskIsSlow() {
+		return f
+	}
+	led := *f
+	led.Leader = f.Nodes[i].Name
+	return &led
+}
+
 // reportNoLeader reports that this node knows no leader. It claims no more than that, since the
 // other nodes may well have one.
 func (c *readinessChecker) reportNoLeader() {
-	slow := slices.ContainsFunc(c.Nodes, func(n Node) bool {
-		return n.Name == c.Self && slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == diskSlow })
-	})
 	switch {
 	case c.Removed:
 		f := c.addFinding(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
@@ -135,7 +150,7 @@ func (c *readinessChecker) reportNoLeader() {
 		f := c.addFinding(NoLeader, nil, "node %s has not joined its group: no leader has sent it the log", c.Self)
 		f.Fix = "on a running node, run hotlined import FILE with the directory that lists this node; " +
 			"check its address and the firewalls"
-	case slow:
+	case c.ownDiskIsSlow():
 		f := c.addFinding(NoLeader, nil, "node %s sees no leader, perhaps only because its disk is slow", c.Self)
 		f.Fix = "run hotlined ready on another node; if that has a leader, see disk-slow; if not, start the nodes that are down"
 	default:
@@ -411,6 +426,7 @@ func (c *readinessChecker) reportNodeFaults() {
 	}
 	var order []fault
 	nodes := map[fault][]string{}
+	parties := map[fault][]string{}
 	for _, n := range c.Nodes {
 		for _, f := range n.Faults {
 			key := fault{f.Code, f.Text}
@@ -418,10 +434,12 @@ func (c *readinessChecker) reportNodeFaults() {
 				order = append(order, key)
 			}
 			nodes[key] = append(nodes[key], n.Name)
+			parties[key] = append(parties[key], f.About...)
 		}
 	}
 	for _, f := range order {
 		x := c.addFinding(f.code, nodes[f], "%s: %s", joinNames(nodes[f]), f.text)
+		x.nameInFix(uniqueNames(parties[f]))
 		if (f.code == nodeStuck || f.code == diskSlow) && slices.Contains(nodes[f], c.Leader) {
 			x.Severity = Broken
 		}

@@ -145,6 +145,8 @@ type Node struct {
 	Channels []string `json:"channels,omitempty"`
 	Failing  []string `json:"failing,omitempty"` // channels whose last attempt failed
 	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
+	// Leads is set if the node said that it leads when it was last asked.
+	Leads bool `json:"leads,omitempty"`
 	// Carries is set if the node delivers for its leader, and has other nodes deliver for it.
 	Carries bool `json:"carries,omitempty"`
 	// Wakes says whether a channel of the node wakes an officer. It is nil from an older release,
@@ -190,8 +192,8 @@ type Node struct {
 	Heartbeat *bool `json:"heartbeat,omitempty"`
 	// FirstBackupFails says why no backup of the node has succeeded yet, if one was tried.
 	FirstBackupFails string `json:"first_backup_fails,omitempty"`
-	// Faults lists the problems that only the node itself can detect. The node sets only their Code
-	// and Text.
+	// Faults lists the problems that only the node itself can detect. The node sets only their
+	// Code and Text, and in About the party that the fix should name.
 	Faults []Finding `json:"faults,omitempty"`
 	// Paged lists the findings about which this node has lately woken a technician.
 	Paged []string `json:"paged,omitempty"`
@@ -243,7 +245,7 @@ func (r Report) doubtsClock() bool {
 
 // Check returns the findings, worst first. A party without findings is ready.
 func Check(f *Facts) Report {
-	c := &readinessChecker{Facts: f, found: []Finding{}}
+	c := &readinessChecker{Facts: f.withReportedLeader(), found: []Finding{}}
 	c.checkTakesPart()
 	if f.Directory != nil && f.Convention != nil {
 		c.checkSuspensions()
@@ -312,11 +314,16 @@ func (c *readinessChecker) addFinding(code Code, about []string, format string, 
 // addPartyFinding adds a finding about other parties. If there is only one, the fix names it.
 func (c *readinessChecker) addPartyFinding(code Code, parties []string, format string, args ...any) *Finding {
 	f := c.addFinding(code, parties, format, args...)
-	// Only hotline resend takes several parties.
-	if len(parties) == 1 || code == ListsUnsent && len(parties) <= maxNamed {
+	f.nameInFix(parties)
+	return f
+}
+
+// nameInFix replaces PARTY in the command of the fix, if that command takes so many parties.
+func (f *Finding) nameInFix(parties []string) {
+	// Only hotline resend takes several.
+	if len(parties) == 1 || f.Code == ListsUnsent && len(parties) <= maxNamed {
 		f.Fix = strings.ReplaceAll(f.Fix, "PARTY", strings.Join(parties, " "))
 	}
-	return f
 }
 
 func joinNames(names []string) string {

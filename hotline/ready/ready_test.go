@@ -351,7 +351,6 @@ func TestDeadChannelIsCoveredOnlyOnEvidence(t *testing.T) {
 	}
 }
 
-// withSecondLiaison lets XA-R1 acknowledge too, which leaves nothing to advise.
 // Promise: a node that has lost sight of the leader blames its own slow disk, and no other node's.
 func TestSlowNodeExplainsNoLeader(t *testing.T) {
 	for slow := range 2 {
@@ -365,6 +364,20 @@ func TestSlowNodeExplainsNoLeader(t *testing.T) {
 	}
 }
 
+// Promise: a slow node reports its disk, and no lost leader, if another node says that it leads.
+func TestSlowNodeBelievesTheLeader(t *testing.T) {
+	for slow, want := range map[int]ready.Code{1: "disk-slow", 2: ready.NoLeader} {
+		f := sound()
+		f.Leader = ""
+		f.Nodes[0].Leads = true
+		f.Nodes[slow].Faults = []ready.Finding{{Code: "disk-slow", Text: "a write"}}
+		if r := ready.Check(f); r.Findings[0].Code != want {
+			t.Errorf("%s is slow:\n%s", f.Nodes[slow].Name, r)
+		}
+	}
+}
+
+// withSecondLiaison lets XA-R1 acknowledge too, which leaves nothing to advise.
 func withSecondLiaison(f *ready.Facts) *ready.Facts {
 	o := f.Directory.OfficerByName("XA-R1")
 	o.Roles = append(o.Roles, hotline.Liaison)
@@ -414,6 +427,10 @@ func TestFixNamesTheParty(t *testing.T) {
 	for want, spoil := range map[string]func(*ready.Facts){
 		"hotline resend XC XD": func(f *ready.Facts) { f.Joined = []hotline.Party{"XC", "XD"} },
 		"hotline card XB":      func(f *ready.Facts) { f.Others[0].Officers = nil },
+		"hotline line XB": func(f *ready.Facts) {
+			f.Nodes[0].Faults = []ready.Finding{{Code: ready.ProxyFails, About: []string{"XB"}}}
+			f.Nodes[1].Faults = []ready.Finding{{Code: ready.ProxyFails}} // as 0.8 reports it
+		},
 	} {
 		f := sound()
 		spoil(f)

@@ -111,6 +111,7 @@ type Endpoint struct {
 	routes map[hotline.Node]*paths.Route // by the node dialled
 	// classical holds when each caller last connected without the hybrid key exchange.
 	classical map[string]time.Time
+	refusals  map[string]time.Time // when each node of our group last refused our key
 }
 
 // peerKey is the authenticated key at the remote end of a connection, and who owned it when the
@@ -152,7 +153,7 @@ func Open(c Config) (*Endpoint, error) {
 	// learn at once that their old connection is dead.
 	reset := quic.StatelessResetKey(sha256.Sum256(seed))
 	e := &Endpoint{cfg: c, socket: socket, cert: cert, group: make(chan inbound, acceptQueueSize),
-		open: map[*quic.Conn]peerKey{}, classical: map[string]time.Time{},
+		open: map[*quic.Conn]peerKey{}, classical: map[string]time.Time{}, refusals: map[string]time.Time{},
 		handshakes: handshakeLimiter{roster: c.Roster, count: c.Count}}
 	e.transport = desk.Transport(e.shaper.Wrap(socket))
 	e.transport.StatelessResetKey = &reset
@@ -347,6 +348,7 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 		return nil, err
 	}
 	g.e.trackConn(conn, peerKey{alpn: replica.ALPN, key: n.Key})
+	g.e.watchForRefusal(conn, member)
 	if now, _ := g.e.cfg.Roster.GroupNodeByName(member); now.Key != n.Key {
 		_ = conn.CloseWithError(closeUnknown, "this key is not in force any more")
 		return nil, fmt.Errorf("the key of node %s has just changed", member)

@@ -129,23 +129,28 @@ func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 	return v
 }
 
-// ProxyFaults returns a sentence for each reason why the proxy does not lead to peers' nodes.
-func (e *Endpoint) ProxyFaults() (texts []string) {
+// ProxyFaults returns a sentence for each reason why the proxy does not lead to peers' nodes, with
+// a party on whose line a repair can be tested.
+func (e *Endpoint) ProxyFaults() map[string]hotline.Party {
 	if e.cfg.Proxy == nil {
 		return nil
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	nodesByFault := map[string][]string{}
+	partyOf := map[string]hotline.Party{}
 	for n, r := range e.routes {
 		if fault := r.ProxyFault(); fault != nil {
 			nodesByFault[fault.Error()] = append(nodesByFault[fault.Error()], n.Name)
+			who, _ := e.cfg.Roster.CallerByKey(link.ALPN, n.Key) // only peers are dialled by proxy
+			partyOf[n.Name] = who.Party
 		}
 	}
+	partyByText := map[string]hotline.Party{}
 	for fault, nodes := range nodesByFault {
 		slices.Sort(nodes)
-		texts = append(texts, fmt.Sprintf("%s, on the way to %s", fault, strings.Join(nodes, ", ")))
+		text := fmt.Sprintf("%s, on the way to %s", fault, strings.Join(nodes, ", "))
+		partyByText[text] = partyOf[nodes[0]]
 	}
-	slices.Sort(texts)
-	return texts
+	return partyByText
 }

@@ -16,6 +16,7 @@ const addressCheckPause = 5 * time.Second
 
 // AddressCheck dials each other node whose address has changed, until it answers there. Connections
 // to the old address live on, so a node that has not moved would look well until the next restart.
+// A party's only node dials itself. If NAT prevents that, its restart ends the alarm.
 type AddressCheck struct {
 	Self   string
 	Roster *roster.Tracker
@@ -34,7 +35,8 @@ func (c *AddressCheck) Run(ctx context.Context) {
 		var alarms []string
 		for _, name := range slices.Sorted(maps.Keys(nodes)) {
 			before, known := dialled[name]
-			if addr := nodes[name].Addr; !known || addr == before || name == c.Self || c.Dial(ctx, name) == nil {
+			othersCheck := name == c.Self && len(nodes) > 1
+			if addr := nodes[name].Addr; !known || addr == before || othersCheck || c.Dial(ctx, name) == nil {
 				dialled[name] = addr
 				continue
 			}

@@ -23,8 +23,8 @@ var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 
 // contactAndNetworkLists finds each party's newest lists of contacts and networks in our log.
 type contactAndNetworkLists struct {
-	// A search runs backward from index top to done, and has got as far as rest. Only search uses
-	// these.
+	// A search runs backward from index top to done, and has got as far as rest. It holds searching.
+	searching       sync.Mutex
 	done, rest, top uint64
 
 	mu       sync.Mutex
@@ -45,12 +45,14 @@ type sentList struct {
 	key     keys.ID // our sealing key that opens it
 }
 
-// search reads a limited part of the log that it has not read yet. Calls must not overlap. After an
-// error, the next call tries the same entries again; the scrubber reports a damaged log.
-func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) {
-	if s.Complete() != nil {
-		return
+// search reads a limited part of the log that it has not read yet, unless another call is doing so,
+// and reports whether it found a list. After an error, the next call tries the same entries again;
+// the scrubber reports a damaged log.
+func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) (found bool) {
+	if s.Complete() != nil || !l.searching.TryLock() {
+		return false
 	}
+	defer l.searching.Unlock()
 	if l.rest <= l.done {
 		l.done, l.top = l.top, s.Size()
 		l.rest = l.top
@@ -58,7 +60,7 @@ func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) {
 	for n := 0; n < listBatches && l.rest > l.done; n++ {
 		indexes, rest, err := s.NewestOfKinds(listKinds[:], false, l.rest)
 		if err != nil {
-			return
+			return found
 		}
 		for _, i := range indexes {
 			if i < l.done {
@@ -66,18 +68,20 @@ func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) {
 			}
 			st, e, content, err := s.Statement(i)
 			if err != nil {
-				return
+				return found
 			}
 			if r, ok := content.(*hotline.Received); ok && r.Code != "" {
 				continue // rejected
 			}
 			l.record(listOf{st.Header.From, st.Header.Kind}, sentList{i, st.Header.ConventionVersion, e.Time, keyOf(self, st)})
+			found = true
 		}
 		l.rest = rest
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.searched = l.searched || l.rest <= l.done
+	return found
 }
 
 // keyOf returns the key of a party to which a statement is sealed, or zero.

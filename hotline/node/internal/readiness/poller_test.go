@@ -41,3 +41,14 @@ func TestLineDownAtTwoNodesGetsNoGrace(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a leader that has missed one poll is no longer evidence that the group has a leader.
+func TestSilentLeaderGetsNoGrace(t *testing.T) {
+	var p Poller
+	for _, answer := range []*ready.Node{{Name: "XA-2", Leads: true}, nil} {
+		p.recordPoll(map[string]*ready.Node{"XA-2": answer}, time.Unix(1_000_000, 0))
+		if leads := p.Reports()[0].Leads; leads != (answer != nil) {
+			t.Errorf("answered: %t; leads: %t", answer != nil, leads)
+		}
+	}
+}

@@ -46,6 +46,8 @@ type Checker struct {
 	// Amendments returns the versions of the convention that the authority should read.
 	Amendments func() []ready.Amendment
 	MustSend   []string // see config.Config
+	// RefusingNodes counts the nodes of our group that run, and refuse this node's key.
+	RefusingNodes func() int
 
 	Technicians reminder.Technicians
 
@@ -59,6 +61,11 @@ type Checker struct {
 // nodes' reports are at most a few seconds old.
 func (ch *Checker) Check() ready.Report {
 	r := ready.Check(ch.collectFacts())
+	// People check just after they have sent a list, and the next search may be seconds away.
+	asksForList := func(f ready.Finding) bool { return f.Code == "no-lists" || f.Code == ready.ListsUnsent }
+	if slices.ContainsFunc(r.Findings, asksForList) && ch.lists.search(ch.Store, ch.Docs.Party) {
+		r = ready.Check(ch.collectFacts())
+	}
 	r.Party = ch.Docs.Party
 	return r
 }
@@ -122,10 +129,21 @@ func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 	for sleep.For(ctx, PollInterval) {
 		ch.lists.search(ch.Store, ch.Docs.Party)
 		facts := ch.collectFacts()
-		for _, f := range ch.Technicians.Update(facts, ready.Check(facts).Findings, ch.OnCall()) {
+		findings := ready.Check(facts).Findings
+		if ch.isShutOut() {
+			findings = nil
+		}
+		for _, f := range ch.Technicians.Update(facts, findings, ch.OnCall()) {
 			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)
 		}
 	}
+}
+
+// isShutOut reports whether a majority of the group runs and refuses this node, as after it was
+// replaced. Its findings then say nothing about the party. If the others miss it, they page.
+func (ch *Checker) isShutOut() bool {
+	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
+	return 2*ch.RefusingNodes() > len(members)
 }
 
 // countUnacknowledged counts the statements that wait for our acknowledgement, by sender.
