@@ -103,7 +103,7 @@ func (b *bed) rotaViews(t *testing.T) {
 	p.open(calendar + "/table")
 	p.write("#rota-table", time.Now().AddDate(0, 0, 90).Format(time.DateOnly)+" 08:00 20:00 XB-L1 XB-O1")
 	p.click("#preview")
-	p.click("#act")
+	p.signSlowly()
 	p.see(`[data-code="has-unplanned"]`)
 	p.click(`.calendar [aria-current] .watch:first-of-type a`)
 	p.click(`[name=by][value="XB-L1"]`)
@@ -129,6 +129,34 @@ func (b *bed) rotaViews(t *testing.T) {
 				p.picture(fmt.Sprintf("rota-%s-%s-%d", name, l, width))
 			}
 		}
+	}
+}
+
+// signSlowly holds the answer to a signature back until the signed review has been fetched again.
+// One click must not lead to the page for a second one.
+func (p *page) signSlowly() {
+	p.see("#act")
+	p.must(p.Eval(`{
+		const fetchNow = window.fetch;
+		let signed = false;
+		window.fetch = async (url, options) => {
+			const answer = await fetchNow(url, options);
+			if (!options) {
+				signed ||= (await answer.clone().text()).includes('id="outcome"');
+				return answer;
+			}
+			new BroadcastChannel('hotline').postMessage('change');
+			await new Promise((done) => document.addEventListener('view', () => signed && done()));
+			window.toldTwice = Boolean(document.getElementById('outcome'));
+			window.fetch = fetchNow;
+			return answer;
+		};
+		null;
+	}`, nil))
+	p.click("#act")
+	p.see(".calendar")
+	if eval[bool](p, "window.toldTwice") {
+		p.t.Error("after one click, the page says that this is signed already")
 	}
 }
 
@@ -166,7 +194,8 @@ func (b *bed) filesAfterACover(t *testing.T, zone string) {
 			t.Errorf("next month's file changes tonight:\n%s", out)
 		}
 	}
-	if out := run("submit", ""); strings.Count(out, undone) != 1 || !strings.Contains(out, "are dropped") {
+	if out := run("submit", ""); strings.Count(out, undone) != 1 || !strings.Contains(out, "are dropped") ||
+		!strings.Contains(out, "A COVER") {
 		t.Errorf("the old file does not say what it undoes:\n%s", out)
 	}
 }

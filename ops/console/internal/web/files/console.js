@@ -79,11 +79,15 @@ function removeNode(node) {
   return after;
 }
 
+// leaving reports whether a visit is under way. The old page then stays as it is, apart from its
+// alarms: fetched again after a signature, it would say that the officer has signed already.
+const leaving = () => view.hasAttribute('aria-busy');
+
 // renewView patches the page, but leaves alone a form that the officer is filling in.
 function renewView(fresh) {
   const held = document.activeElement;
   for (const part of [...fresh.children]) {
-    const parts = part.id === 'main' && typed ? part.querySelectorAll('[data-renew][id]') : [part];
+    const parts = part.id === 'main' && (typed || leaving()) ? part.querySelectorAll('[data-renew][id]') : [part];
     for (const p of parts) if (byId(p.id)) patch(byId(p.id), p);
   }
   // An alarm that comes after the focused one must not inherit a key that was meant for that one.
@@ -101,7 +105,7 @@ function show(text, moved) {
     document.dispatchEvent(new Event('forget'));
   }
   Object.assign(view.dataset, fresh.dataset);
-  ({ title } = next);
+  if (moved || forgets || !leaving()) ({ title } = next);
   patch(byId('stopped'), next.getElementById('stopped'));
   document.documentElement.lang = next.documentElement.lang;
   document.documentElement.dir = next.documentElement.dir;
