@@ -11,7 +11,8 @@ import (
 type Difference struct {
 	Rota, Zone string
 	Watch
-	Replaces []string // who was on call; nil if that time had neither a plan nor a cover
+	Replaces    []string // who was on call; nil if that time had neither a plan nor a cover
+	UndoesCover bool     // it may put an absent officer on call
 }
 
 // Compare returns what changes in the rotas of after, from now until they end, the earliest first.
@@ -26,8 +27,10 @@ func Compare(before, after *hotline.Ladder, now hotline.Time) (list []Difference
 				if was.staffedLike(w) {
 					continue
 				}
-				d := Difference{r.Name, r.Zone, Watch{was.From, was.Until, w.Officers, w.Unplanned}, was.Officers}
-				if was.Unplanned && !w.Unplanned && len(was.Officers) == len(old.People) {
+				d := Difference{Rota: r.Name, Zone: r.Zone, Watch: w, Replaces: was.Officers,
+					UndoesCover: len(was.MaybeAbsent(w.Officers)) > 0}
+				d.From, d.Until = was.From, was.Until
+				if was.Unplanned && !was.Covered && !w.Unplanned && len(was.Officers) == len(old.People) {
 					d.Replaces = nil
 				}
 				list = append(list, d)

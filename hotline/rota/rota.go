@@ -3,12 +3,13 @@
 // change them with [Rota.Set], and [Pack] them into the next ladder. [Compare] says what that
 // changes.
 //
-// # Unplanned time
+// # Marks
 //
 // All rotas of a ladder share one period, and may have no gap. So time that nobody has planned is
-// filled with all people of the rota, as if it had run out. The signed form has no field to say so.
-// Pack therefore signs such time as two watches with the same officers, the first one minute long.
-// It joins all other equal neighbours, as every release has done. The mark changes no page.
+// filled with all people of the rota, as if it had run out. The signed form has no field to say so,
+// nor one to say that an officer is absent. Pack therefore signs such a watch as two with the same
+// officers. The length of the first, one to three minutes, is the mark. Earlier releases joined all
+// equal neighbours, so their ladders have no marks. A mark changes no page.
 //
 // Public only for this module.
 package rota
@@ -27,10 +28,37 @@ type Watch struct {
 	From, Until hotline.Time
 	Officers    []string // sorted; copies of a watch share them
 	Unplanned   bool
+	Covered     bool // a cover says that one of the rota's other people is absent
+}
+
+// The bits of a mark's length in minutes.
+const (
+	markUnplanned = 1 << iota
+	markCovered
+	maxMark = markUnplanned | markCovered
+)
+
+func (w Watch) mark() (minutes uint64) {
+	if w.Unplanned {
+		minutes |= markUnplanned
+	}
+	if w.Covered {
+		minutes |= markCovered
+	}
+	return minutes
 }
 
 func (w Watch) staffedLike(other Watch) bool {
 	return w.Unplanned == other.Unplanned && slices.Equal(w.Officers, other.Officers)
+}
+
+// MaybeAbsent returns those of the officers whom a cover may have taken off the watch. A mark does
+// not say who is absent, so that is anybody who is not on call.
+func (w Watch) MaybeAbsent(officers []string) []string {
+	if !w.Covered {
+		return nil
+	}
+	return Without(officers, w.Officers...)
 }
 
 // Rota is a rota whose watches have absolute times.
@@ -47,9 +75,10 @@ func Unpack(l *hotline.Ladder, from hotline.Time) (list []*Rota) {
 		t := l.From
 		for i := 0; i < len(signed.Watches); i++ {
 			w := Watch{From: max(t, from), Officers: Names(l.OnCall([]string{r.Name}, t))}
-			if rest := signed.Watches[i:]; len(rest) > 1 && rest[0].Minutes == 1 && rest[0].People == rest[1].People {
-				w.Unplanned = true
-				t += Minute
+			if rest := signed.Watches[i:]; len(rest) > 1 && rest[0].Minutes <= maxMark && rest[0].People == rest[1].People {
+				w.Unplanned = rest[0].Minutes&markUnplanned != 0
+				w.Covered = rest[0].Minutes&markCovered != 0
+				t += hotline.Time(rest[0].Minutes) * Minute
 				i++
 			}
 			t += hotline.Time(signed.Watches[i].Minutes) * Minute
@@ -64,19 +93,24 @@ func Unpack(l *hotline.Ladder, from hotline.Time) (list []*Rota) {
 // Pack returns the signed form of a rota without gaps. Each officer on watch joins its people.
 func Pack(r *Rota) hotline.Rota {
 	signed := hotline.Rota{Name: r.Name, Zone: r.Zone, People: slices.Clone(r.People)}
-	for _, w := range r.Watches {
-		packed := hotline.Watch{Minutes: uint64((w.Until - w.From) / Minute)}
+	var packed hotline.Watch
+	for i, w := range r.Watches {
+		packed.Minutes += uint64((w.Until - w.From) / Minute)
+		if packed.Minutes <= maxMark && i+1 < len(r.Watches) && slices.Equal(w.Officers, r.Watches[i+1].Officers) {
+			continue // It would read as the next watch's mark, so it joins that watch.
+		}
 		for _, name := range w.Officers {
 			if !slices.Contains(signed.People, name) {
 				signed.People = append(signed.People, name)
 			}
 			packed.People |= 1 << slices.Index(signed.People, name)
 		}
-		if w.Unplanned && packed.Minutes > 1 {
-			signed.Watches = append(signed.Watches, hotline.Watch{Minutes: 1, People: packed.People})
-			packed.Minutes--
+		if mark := w.mark(); 0 < mark && mark < packed.Minutes {
+			signed.Watches = append(signed.Watches, hotline.Watch{Minutes: mark, People: packed.People})
+			packed.Minutes -= mark
 		}
 		signed.Watches = append(signed.Watches, packed)
+		packed = hotline.Watch{}
 	}
 	return signed
 }
@@ -118,8 +152,8 @@ func (r *Rota) Extend(from, until hotline.Time) {
 	if n := len(r.Watches); n > 0 {
 		first, last = r.Watches[0].From, r.Watches[n-1].Until
 	}
-	r.Set(Watch{from, first, Names(r.People), true})
-	r.Set(Watch{last, until, Names(r.People), true})
+	r.Set(Watch{From: from, Until: first, Officers: Names(r.People), Unplanned: true})
+	r.Set(Watch{From: last, Until: until, Officers: Names(r.People), Unplanned: true})
 }
 
 // Remove takes officers off the rota. It returns the watches that are left without anybody.
@@ -186,7 +220,7 @@ func appendWatch(list []Watch, w Watch) []Watch {
 	if w.From >= w.Until {
 		return list
 	}
-	if n := len(list) - 1; n >= 0 && list[n].Until == w.From && list[n].staffedLike(w) {
+	if n := len(list) - 1; n >= 0 && list[n].Until == w.From && list[n].staffedLike(w) && list[n].Covered == w.Covered {
 		list[n].Until = w.Until
 		return list
 	}

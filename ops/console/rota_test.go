@@ -277,10 +277,32 @@ func TestRotaIsExtendedAfterCovers(t *testing.T) {
 	if !slices.Equal(proposed, []string{"XA-L1", "XA-L2"}) {
 		t.Errorf("the form proposes %v", proposed)
 	}
-	if review := b.turns(0, "officer", "XA-L2", "officer", "XA-L1"); strings.Count(review.Text, "rows differences") != 1 {
+	if review := b.turns(0, "officer", "XA-L2", "officer", "XA-L1", "covers", "2"); strings.Count(review.Text, "rows differences") != 1 {
 		t.Error("the review folds replaced watches away")
 	}
-	b.turns(168, "officer", "XA-L1", "officer", "XA-L2").Has(`data-code="was-absent"`)
+	b.turns(168, "officer", "XA-L1", "officer", "XA-L2", "covers", "2").Has(`data-code="was-absent"`)
+}
+
+// Promise: turns and tables put an absent officer back on call only if the authority chooses that,
+// also in a colleague's watch. The choice does not hold for a cover that comes later.
+func TestRotaKeepsCovers(t *testing.T) {
+	b := newRotaBed(t)
+	const asks = `name="covers" value="keep"`
+	saved := b.Browser.Get(rotaPath + "?save=csv").Text
+	b.signRota(b.cover("XA-L1", "XA-L2", 24, 48))
+	b.Browser.Post(rotaPath+"/table", "zone", "UTC", "table", saved).Has(asks)
+	swapped := func(covers string) *shown {
+		return b.turns(0, "officer", "XA-L2", "officer", "XA-L1", "covers", covers)
+	}
+	b.turns(0, "officer", "XA-L2", "officer", "XA-L1").Has(asks, `name="covers" value="2"`)
+	b.signRota(swapped("keep"))
+	b.wantOnCall(0, "L1 L2 L2 L2 L1", 12, 24, 36, 48, 60)
+
+	review := swapped("3")
+	b.signRota(b.cover("XA-L1", "XA-L2", 60, 72))
+	b.Browser.Post(review.Link("/sheet/")).Has(asks)
+	b.signRota(swapped("4"))
+	b.wantOnCall(0, "L1 L1", 36, 60)
 }
 
 // Promise: a successor takes a leaver's place also on the rungs that have other officers.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ladder"
 )
 
@@ -41,6 +42,29 @@ func TestLaterFromKeepsOtherWatches(t *testing.T) {
 		}
 		if _, err := ladder.Compile(text, ladder.Setting{Now: now, CheckOnly: true}); err != nil {
 			t.Errorf("with %s the file cannot be checked without a node: %v", other, err)
+		}
+	}
+}
+
+// Promise: a file with a later from keeps no watch whose officer has left, or cannot acknowledge.
+func TestLaterFromChecksKeptWatches(t *testing.T) {
+	inForce, err := ladder.Compile(withCovers([]string{"L2 L3 2027-02-08 2027-02-09"}), ladder.Setting{Now: now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := strings.NewReplacer("days = 14", "days = 2\nfrom = 2027-02-15T06:00:00Z", "L3", "R1").Replace(string(withCovers(nil)))
+	roles := []hotline.Role{hotline.Liaison, hotline.Operator}
+	for name, standIn := range map[string]hotline.Officer{"fit": {Roles: roles}, "revoked": {Roles: roles, Revoked: 1},
+		"no liaison": {Roles: roles[1:]}} {
+		standIn.Name = "XA-L3"
+		standIn.Until = hotline.LastTime
+		d := &hotline.Directory{Party: "XA", Officers: []hotline.Officer{standIn}}
+		for _, post := range []string{"A1", "L1", "L2", "L4", "O1", "R1"} {
+			d.Officers = append(d.Officers, hotline.Officer{Name: "XA-" + post, Roles: roles, Until: hotline.LastTime})
+		}
+		_, err := ladder.Compile([]byte(file), ladder.Setting{Now: now, InForce: inForce, Directory: d})
+		if (err == nil) != (name == "fit") {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -32,18 +33,49 @@ func (p *Party) newDraft(l Ladder, until hotline.Time) *draft {
 	return d
 }
 
-// cover replaces one name in each watch of a period, and reports whether any had that name.
+// cover replaces one name in each watch of a period, and reports whether any had that name. It
+// marks the colleagues' watches too, since later turns could give those to the absent officer.
 func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool) {
 	for _, r := range d.rotas {
+		if !slices.Contains(r.People, absent) {
+			continue
+		}
 		for _, w := range r.Between(from, until) {
 			if slices.Contains(w.Officers, absent) {
 				w.Officers = rota.Names(append(rota.Without(w.Officers, absent), by))
-				r.Set(w)
 				found = true
 			}
+			w.Covered = true
+			r.Set(w)
 		}
 	}
 	return found
+}
+
+// plan puts watches into a rota. Where that may undo a cover, the authority must have chosen.
+func (d *draft) plan(r *rota.Rota, watches []rota.Watch, a Answers) error {
+	var undone rota.Watch // from the first to the last, with all who may be absent
+	for _, planned := range watches {
+		for _, w := range r.Between(planned.From, planned.Until) {
+			if absent := w.MaybeAbsent(planned.Officers); len(absent) > 0 {
+				if a.KeepCovers {
+					continue
+				}
+				undone.From, undone.Until = cmp.Or(undone.From, w.From), w.Until
+				undone.Officers = rota.Names(append(absent, undone.Officers...))
+			}
+			w.Officers = planned.Officers
+			w.Unplanned = false
+			r.Set(w)
+		}
+	}
+	if undone.Officers != nil && a.ReplaceCoversOf != d.old.Number {
+		zone, _ := rota.LoadZone(r.Zone)
+		return officer.SayWrong("covers", "rota-covers", "officers", strings.Join(undone.Officers, ", "),
+			"from", formatCell(undone.From, zone), "until", formatCell(undone.Until, zone))
+	}
+	d.note("was-absent", undone.Officers)
+	return nil
 }
 
 // finish completes the ladder, or says which answer it still needs.

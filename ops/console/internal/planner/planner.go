@@ -41,6 +41,11 @@ type Answers struct {
 	Replacement string              // takes the leavers' rungs, and each watch that they empty
 	Channels    map[string][]string // of officers who are new to a ladder that lists channels
 	AddLiaisons bool                // puts the liaisons who are on no rung on the second
+
+	KeepCovers bool // skips the planned watches that may undo a cover
+	// ReplaceCoversOf is the number of the ladder whose covers may be undone. The answer does not
+	// hold for a colleague's newer ladder, which may have another cover.
+	ReplaceCoversOf uint64
 }
 
 // Change is what happens to one ladder.
@@ -153,14 +158,8 @@ func (p *Party) Plan(l Ladder, name string, zone *time.Location, watches []rota.
 		d.rotas = []*rota.Rota{r}
 		d.next.Receiving[0].Targets = []string{r.Name}
 	}
-	for _, w := range watches {
-		w.From = max(w.From, p.Now)
-		for _, was := range r.Between(w.From, w.Until) {
-			if was.Unplanned { // It has all people of the rota, unless a cover took one off.
-				d.note("was-absent", rota.Without(among(w.Officers, r.People), was.Officers...))
-			}
-		}
-		r.Set(w)
+	if err := d.plan(r, watches, a); err != nil {
+		return nil, err
 	}
 	if until >= l.Until {
 		r.People = nil // Whoever has no watch up to the new end has left the rota.

@@ -80,7 +80,8 @@ func changeAtRandom(random *rand.Rand, p *Party, notes map[minuteOf]string) (cha
 		for t := from; t < until; t += rota.Minute {
 			notes[minuteOf{name, t}] = strings.Join(officers, " ")
 		}
-		return p.Plan(p.Ladders[0], name, zurich, []rota.Watch{{From: from, Until: until, Officers: officers}}, Answers{})
+		return p.Plan(p.Ladders[0], name, zurich, []rota.Watch{{From: from, Until: until, Officers: officers}},
+			Answers{ReplaceCoversOf: p.Ladders[0].Number})
 	}
 	found := false
 	for m, names := range notes {
@@ -184,5 +185,30 @@ func TestReviewNamesWhoMayNotAnswer(t *testing.T) {
 		"unchecked": "XA-T1", "on-no-rung": "XA-L4", "adds-nobody": "XA-A1"}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// Promise: the signed ladder remembers each minute of an absence, also beyond its planned end, and
+// if the stand-in's own watch ends within minutes.
+func TestAbsenceIsRemembered(t *testing.T) {
+	for lead := range hotline.Time(6) {
+		p := newParty()
+		from := p.Now + lead*rota.Minute
+		until := from + 2*hour
+		p.plan(t, rota.Watch{From: p.Now, Until: from, Officers: liaisons[1:2]},
+			rota.Watch{From: from, Until: from + hour, Officers: liaisons[:1]})
+		changes, err := p.Cover("XA-L1", "XA-L2", from, until, Answers{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, at := range []hotline.Time{from, from + hour/2, from + hour, until - rota.Minute, until} {
+			for _, name := range liaisons[:2] {
+				w := rota.Watch{From: at, Until: at + rota.Minute, Officers: []string{name}}
+				_, err := p.Plan(changes[0].Ladder, "desk", zurich, []rota.Watch{w}, Answers{})
+				if absent := name == "XA-L1" && at < until; absent != (err != nil) {
+					t.Errorf("with %d minutes' notice, %s in minute %d: %v", lead, name, (at-from)/rota.Minute, err)
+				}
+			}
+		}
 	}
 }

@@ -68,7 +68,8 @@ func (f *rotaForm) Channels() (names []string) {
 // changes returns what the answers do to the ladders.
 func (f *rotaForm) changes() ([]planner.Change, error) {
 	a := planner.Answers{Replacement: f.Form.Get("replacement"), AddLiaisons: f.Form.Has("add"),
-		Channels: map[string][]string{}}
+		Channels: map[string][]string{}, KeepCovers: f.Form.Get("covers") == "keep"}
+	a.ReplaceCoversOf, _ = strconv.ParseUint(f.Form.Get("covers"), 10, 64) // no signed ladder has number 0
 	for _, name := range f.Eligible() {
 		a.Channels[name] = f.Form[planner.ChannelsField+name]
 	}
