@@ -104,6 +104,11 @@ func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error)
 		return nil, err
 	}
 	sent, err := s.SendAll(ctx, signed, "")
+	if err != nil && Explain(err).Code == string(hotline.CodeConvention) &&
+		d.Statement.Header.ConventionVersion < s.Convention().Version {
+		id := d.Statement.ID.Short()
+		return sent, Say(hotline.CodeConvention, "hotline withdraw "+id+" removes it", "draft-before-amendment", "id", id)
+	}
 	if err == nil && d.Statement.Header.Kind == hotline.KindInquiry && s.MayTriage() {
 		s.sign.DismissHitsAskedAbout(ctx, d)
 	}
