@@ -151,6 +151,9 @@ func TestMissingNumbersAreReported(t *testing.T) {
 		h := a.Header(hotline.KindContacts, now())
 		h.To = []hotline.Party{"XB"}
 		a.submit(t, 0, a.By(h, &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: "0"}}}, "L1"))
+		if finding(a.nodes[0], "no-lists") != nil {
+			t.Error("the numbers are missed just after they were sent")
+		}
 		until(t, "neither does", func() bool { return finding(a.nodes[0], "no-lists") == nil && !lacks() })
 
 		d, give := b.nextKeys(t)

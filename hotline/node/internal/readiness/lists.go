@@ -23,8 +23,8 @@ var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 
 // contactAndNetworkLists finds each party's newest lists of contacts and networks in our log.
 type contactAndNetworkLists struct {
-	// A search runs backward from index top to done, and has got as far as rest. Only search uses
-	// these.
+	// A search runs backward from index top to done, and has got as far as rest.
+	searching       sync.Mutex
 	done, rest, top uint64
 
 	mu       sync.Mutex
@@ -45,9 +45,11 @@ type sentList struct {
 	key     keys.ID // our sealing key that opens it
 }
 
-// search reads a limited part of the log that it has not read yet. Calls must not overlap. After an
-// error, the next call tries the same entries again; the scrubber reports a damaged log.
+// search reads a limited part of the log that it has not read yet. After an error, the next call
+// tries the same entries again; the scrubber reports a damaged log.
 func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) {
+	l.searching.Lock()
+	defer l.searching.Unlock()
 	if s.Complete() != nil {
 		return
 	}

@@ -59,6 +59,11 @@ type Checker struct {
 // nodes' reports are at most a few seconds old.
 func (ch *Checker) Check() ready.Report {
 	r := ready.Check(ch.collectFacts())
+	// The lists may have been sent since the last search. No other finding waits for the disk.
+	if slices.ContainsFunc(r.Findings, func(f ready.Finding) bool { return f.Code == "no-lists" || f.Code == ready.ListsUnsent }) {
+		ch.lists.search(ch.Store, ch.Docs.Party)
+		r = ready.Check(ch.collectFacts())
+	}
 	r.Party = ch.Docs.Party
 	return r
 }
