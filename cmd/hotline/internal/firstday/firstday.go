@@ -5,6 +5,7 @@ package firstday
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,28 +44,44 @@ func Install(a *cli.App, path string, o *officer.Options) (*Day, error) {
 	if err := errors.Join(pathErr, homeErr); err != nil {
 		return nil, err
 	}
-	source, err := findFolder(path)
+	d := &Day{app: a, home: home}
+	files, err := d.readSource(path)
+	if err != nil || files == nil {
+		return d, err
+	}
+	return d, d.install(files, o)
+}
+
+// readSource finds the officer's folder, and returns its files unless it is installed already. An
+// unpacked copy of the key is gone before the first question, at which the program may be ended.
+func (d *Day) readSource(path string) (files map[string][]byte, err error) {
+	if info, statErr := os.Stat(path); statErr == nil && info.Mode().IsRegular() {
+		temp, tempErr := keys.MkdirPrivateTemp(os.TempDir(), "hotline-")
+		if tempErr != nil {
+			return nil, tempErr
+		}
+		defer os.RemoveAll(temp)
+		d.source, err = findInZIP(path, info.Size(), temp)
+	} else {
+		d.source, err = findFolder(path)
+	}
 	if err != nil {
 		return nil, err
 	}
-	d := &Day{a, source, home}
-	if installed, err := source.isInstalledIn(home); err != nil || installed {
-		return d, err
+	f := d.source
+	if installed, err := f.isInstalledIn(d.home); err != nil || installed {
+		return nil, err
 	}
-	return d, d.install(o)
+	if !f.isKeyAt(f.Key) {
+		return nil, officer.Refuse(officer.CodeKey, "put your key there, or ask your technician",
+			"the key of %s is not in %s", f.Officer, cmp.Or(f.zip, f.Key))
+	}
+	return f.read()
 }
 
 // install writes only after the last question, because an interrupt there ends the program at once.
-func (d *Day) install(o *officer.Options) error {
+func (d *Day) install(files map[string][]byte, o *officer.Options) (err error) {
 	f := d.source
-	if !f.isKeyAt(f.Key) {
-		return officer.Refuse(officer.CodeKey, "put your key there, or ask your technician",
-			"the key of %s is not in %s", f.Officer, f.Key)
-	}
-	files, err := f.read()
-	if err != nil {
-		return err
-	}
 	if !d.app.IsInteractive() {
 		return officer.Refuse(officer.CodeStopped, "run it at a terminal, or "+f.openInPlace(),
 			"installing a folder asks questions")
@@ -74,7 +91,7 @@ func (d *Day) install(o *officer.Options) error {
 		return err
 	}
 	if name, inside := f.nameOf(f.Key); inside { // a token keeps its PIN
-		if files[name], err = d.relock(o); err != nil {
+		if files[name], err = d.relock(files[name], o); err != nil {
 			return err
 		}
 	}
@@ -89,9 +106,9 @@ func (d *Day) install(o *officer.Options) error {
 }
 
 // relock returns the key file under a passphrase that the officer chooses, and hands that to o.
-func (d *Day) relock(o *officer.Options) ([]byte, error) {
+func (d *Day) relock(file []byte, o *officer.Options) ([]byte, error) {
 	d.say("terminal.first-passphrase", "officer", d.source.Officer)
-	key, given, err := d.openKey()
+	key, given, err := d.openKey(file)
 	defer clear(given)
 	if err != nil {
 		return nil, err
@@ -121,14 +138,15 @@ func (d *Day) relock(o *officer.Options) ([]byte, error) {
 
 // openKey opens the delivered key. It asks even if the settings name a passphrase file, since that
 // file usually stayed on the machine that made the folder.
-func (d *Day) openKey() (key *keys.Private, pass []byte, err error) {
+func (d *Day) openKey(file []byte) (key *keys.Private, pass []byte, err error) {
 	err = d.retryTypos(func() (err error) {
 		clear(pass)
 		pass, err = d.app.ReadExistingPassphrase()
 		if err != nil {
 			return err
 		}
-		key, err = keys.Load(d.source.Key, keys.PurposeOfficer, pass)
+		opened, err := keys.Decrypt(file, pass)
+		key = opened.Signing // readSource has checked whose key it is
 		return err
 	})
 	return key, pass, err
@@ -173,9 +191,14 @@ func (d *Day) Finish(ctx context.Context, open []*officer.Session, flags []strin
 
 func (d *Day) offerToDeleteKey(installed string) error {
 	path := d.source.Key
+	holdsKey := d.source.isKeyAt(path)
+	if _, inside := d.source.nameOf(path); inside && d.source.zip != "" {
+		path = d.source.zip
+		holdsKey = true
+	}
 	delivered, deliveredErr := os.Stat(path)
 	kept, keptErr := os.Stat(installed)
-	if deliveredErr != nil || keptErr != nil || os.SameFile(delivered, kept) || !d.source.isKeyAt(path) {
+	if deliveredErr != nil || keptErr != nil || os.SameFile(delivered, kept) || !holdsKey {
 		return nil // there is no second copy
 	}
 	if yes, err := d.agree("terminal.first-delete", "file", path); !yes {

@@ -27,12 +27,12 @@ const (
 type folder struct {
 	*officer.Settings
 	public keys.Public // the officer's key, by the folder's signed directory
+	zip    string      // the archive in which it came, or ""; the paths then lead into a temporary copy
 }
 
 // findFolder opens the officer's folder at path, or the only one directly below it.
 func findFolder(path string) (*folder, error) {
-	const hint = "name your own folder, and unpack it first if it came in an archive; " +
-		"once it is installed, run hotline console without it"
+	const hint = "name your own folder or its ZIP file; once it is installed, run hotline console without it"
 	homes, err := officer.Homes(path)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
@@ -49,7 +49,7 @@ func findFolder(path string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &folder{s.Settings, s.Self.Key}, nil
+	return &folder{Settings: s.Settings, public: s.Self.Key}, nil
 }
 
 func isHome(dir string) bool {
@@ -103,6 +103,9 @@ func (f *folder) isInstalledIn(home string) (bool, error) {
 }
 
 func (f *folder) openInPlace() string {
+	if f.zip != "" {
+		return "unpack it, and use the folder where it is: hotline --home FOLDER console"
+	}
 	return "use the folder where it is: hotline --home " + strict.Shell(f.Home) + " console"
 }
 
@@ -132,6 +135,9 @@ func (f *folder) read() (map[string][]byte, error) {
 		size += len(data)
 		return err
 	})
+	if name, inside := f.nameOf(f.Key); inside && err == nil { // the key may be hidden
+		files[name], err = ceremony.ReadFile(f.Key, keys.MaxFile)
+	}
 	return files, err
 }
 

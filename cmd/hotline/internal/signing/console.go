@@ -26,7 +26,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		Short: "Open the desk in a browser: alarms, cases, warnings and the shift",
 		Long: "Serves the desk on this machine alone, until it is interrupted, and opens it in your browser. No other user of the machine can open it: the\n" +
 			"way in is a file in your home directory that only you can read, and the command prints its path.\n\n" +
-			"On your first day, name the FOLDER that your technician gave you. The command installs it in --home, which must be empty, and you\n" +
+			"On your first day, name the FOLDER or ZIP file from your technician. The command installs it in --home, which must be empty, and you\n" +
 			"choose a passphrase. It offers to delete the key in FOLDER, to open the desk at each login, and to send your party's numbers, networks\n" +
 			"and a TEST if nobody has yet.\n\n" +
 			"Safari and browsers installed as a snap may not open that file, or the name it leads to. With --by-address the command prints\n" +
