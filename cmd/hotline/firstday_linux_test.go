@@ -1,6 +1,8 @@
 package main
 
 import (
+	"archive/zip"
+	"bytes"
 	"errors"
 	"io/fs"
 	"os"
@@ -11,6 +13,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/firstday"
+	"example.org/hotline/cmd/hotline/internal/technician"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
@@ -162,6 +165,9 @@ func TestLoginFilesQuotePaths(t *testing.T) {
 	}
 }
 
+// typed marks a person. The settings of the test's officers name a file with the passphrase.
+const typed = "--passphrase=prompt"
+
 // Promise: an old copy of a list does not undo a colleague's change in silence. A person is asked,
 // even one who may not read the list, and a script is told.
 func TestOldCopyOfAListIsNoticed(t *testing.T) {
@@ -169,11 +175,12 @@ func TestOldCopyOfAListIsNoticed(t *testing.T) {
 	log := openSession(t, xa.Officer("O1"))
 	const old, current = "198.51.100.0/24", "192.0.2.0/24" // they serve as numbers too
 	for _, kind := range []hotline.Kind{hotline.KindContacts, hotline.KindNetworks} {
-		send := func(a *cli.App, name, entry string, wantExit int) {
+		send := func(a *cli.App, name, entry string, wantExit int, flags ...string) {
 			t.Helper()
 			home := xa.Officer(name).Home
 			writeNumber(t, home, entry)
-			args := []string{"--home", home, kind.String(), "send"}
+			a.Opened = openSession(t, xa.Officer(name)) // a typed passphrase would start an agent
+			args := append(flags, "--home", home, kind.String(), "send")
 			if kind == hotline.KindNetworks {
 				file := filepath.Join(home, "list.txt")
 				must(t, os.WriteFile(file, []byte(entry), 0o600))
@@ -183,17 +190,81 @@ func TestOldCopyOfAListIsNoticed(t *testing.T) {
 				t.Errorf("%s of %s: exit code %d, want %d", kind, name, exit, wantExit)
 			}
 		}
-		send(appAtTerminal(t, ""), "L1", old, 0)
-		send(appAtTerminal(t, ""), "A1", old, 0)
-		send(appAtTerminal(t, ""), "A1", current, 0)
-		send(appAtTerminal(t, "\n"), "L1", old, 1)
-		send(appAtTerminal(t, "\n"), "T1", old, 1)
+		send(appAtTerminal(t, ""), "L1", old, 0, typed)
+		send(appAtTerminal(t, ""), "A1", old, 0, typed)
+		send(appAtTerminal(t, ""), "A1", current, 0, typed)
+		send(appAtTerminal(t, "\n"), "L1", old, 1, typed)
+		send(appAtTerminal(t, "\n"), "T1", old, 1, typed)
 		wantLogged(t, log, 3, kind)
 		var out, told strings.Builder
 		send(cli.NewApp(strings.NewReader(""), &out, &told), "L1", old, 0)
 		if !strings.Contains(told.String(), current) || !strings.Contains(told.String(), "XA-A1") {
 			t.Errorf("%s: a script is told %q", kind, &told)
 		}
-		send(appAtTerminal(t, "y\n"), "A1", current, 0)
+		send(appAtTerminal(t, "y\n"), "A1", current, 0, typed)
+		send(appAtTerminal(t, ""), "L1", old, 0) // a script that has inherited a terminal
+	}
+}
+
+// Promise: a person can refuse a ladder's changes, and an amendment with a distant date. A script
+// that has inherited a terminal is not asked.
+func TestOnlyPeopleAreAskedBeforeSigning(t *testing.T) {
+	authority := startParties(t, 2).Party("XA").Officer("A1")
+	s := openSession(t, authority)
+	run := func(wantExit int, answers string, args ...string) {
+		t.Helper()
+		a := appAtTerminal(t, answers, testnet.Passphrase)
+		a.Opened = s
+		if exit := execute(a, newRootCmdOf(a), append(args, "--home", authority.Home)); exit != wantExit {
+			t.Errorf("%v after %q: exit code %d, want %d", args, answers, exit, wantExit)
+		}
+	}
+	t.Chdir(filepath.Join(authority.Home, "../.."))
+	for _, channel := range []string{"app", "sms"} {
+		text := strings.NewReplacer("ntfy", channel, "XA-R1", "XA-L1", `["XA-O1"]`, `["XA-O1", "XA-L2"]`).Replace(technician.SmallLadder)
+		must(t, os.WriteFile(channel, []byte(text+"\n[[officer]]\nname = 'XA-L2'\nchannels = ['"+channel+"']"), 0o600))
+	}
+	run(1, "\n", "ladder", "submit", "app", typed)
+	run(0, "y\n", "ladder", "submit", "app", typed)
+	run(0, "", "ladder", "submit", "sms")
+	wantLogged(t, s, 2, hotline.KindLadder)
+
+	run(0, "", "convention", "new", "--amends=XA/public", "-o", "usual")
+	run(0, "", "convention", "sign", "usual", "--key=XA/root.key")
+	run(0, "", "convention", "new", "--amends=XA/public", "-o", "distant", "--valid-from=2099-01-01")
+	run(1, "no\n", "convention", "sign", "distant", "--key=XA/root.key")
+	run(0, "yes\n", "convention", "sign", "distant", "--key=XA/root.key")
+	run(0, "", "convention", "sign", "distant", "--key=XB/root.key", "--before=XA/public", "--passphrase=file:passphrase")
+}
+
+// Promise: an officer's folder is installed from a ZIP file, and no copy of the key stays behind.
+func TestFirstDayFromZIP(t *testing.T) {
+	quick.Omit(t, "passphrases at their full cost")
+	folder := onStick(t, startParties(t, 2).Party("XA").Officer("L1"))
+	mail, home, temp := filepath.Join(t.TempDir(), "XA-L1.zip"), t.TempDir(), t.TempDir()
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	t.Setenv("TMPDIR", temp)
+	install := func(cutFromProfile string, extra zip.FileHeader) error {
+		profile := filepath.Join(folder, "profile.toml")
+		text, err := os.ReadFile(profile)
+		must(t, errors.Join(err, os.WriteFile(profile, bytes.ReplaceAll(text, []byte(cutFromProfile), nil), 0o600)))
+		var b bytes.Buffer
+		archive := zip.NewWriter(&b)
+		_, err = archive.CreateRaw(&extra)
+		must(t, errors.Join(err, archive.AddFS(os.DirFS(filepath.Dir(folder))), archive.Close()))
+		must(t, os.WriteFile(mail, b.Bytes(), 0o600))
+		return playFirstDay(t, mail, home, "y\nn\nn\n", testnet.Passphrase, chosenPassphrase, chosenPassphrase)
+	}
+	if install(folder+"/", zip.FileHeader{Name: "x"}) == nil {
+		t.Fatal("the shared archive lies in a temporary folder")
+	}
+	err := install("../", zip.FileHeader{Name: "x", UncompressedSize64: 1 << 30})
+	if err == nil || officer.Explain(err).Code != string(hotline.CodeTooLarge) {
+		t.Errorf("with a gigabyte: %v", err)
+	}
+	must(t, install("", zip.FileHeader{Name: `..\outside`}))
+	left, _ := os.ReadDir(temp)
+	if _, err := os.Stat(mail); err == nil || len(left) > 0 {
+		t.Errorf("the ZIP file is kept, or %v", left)
 	}
 }

@@ -51,6 +51,8 @@ type App struct {
 	act   *desk.Act
 	book  *codebook.Book // see ReaderCodebook
 	lines *bufio.Reader  // buffered standard input, created at the first prompt
+
+	sessionPassphrase string // the source of an open session's passphrase, from the flag or the settings
 }
 
 // NewApp returns an App with the real clock, which asks for passphrases at the terminal.

@@ -158,6 +158,12 @@ func (a *App) IsInteractive() bool {
 	return !a.JSON
 }
 
+// IsAttended reports whether a command that scripts run too may stop for a question. A script can
+// inherit a terminal, so the key must also be one whose passphrase a person types.
+func (a *App) IsAttended() bool {
+	return a.IsInteractive() && cmp.Or(a.sessionPassphrase, a.Passphrase) == "prompt"
+}
+
 // PromptLine prompts for one line. At end of input it returns an error, so that nothing is signed.
 func (a *App) PromptLine(question string) (string, error) {
 	return a.ReadLineOrFail(question,

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -60,6 +61,7 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 			}
 			defer s.Close()
 		}
+		a.sessionPassphrase = cmp.Or(o.Passphrase, s.Settings.Passphrase)
 		own := &Session{a, s}
 		s.Record = func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
 			return a.AuditDuties(ctx, own, of, from, until)

@@ -226,10 +226,8 @@ func showConventionDraft(a *cli.App, d *ceremony.ConventionDraft, draftPath stri
 	for _, text := range DoubtfulTerms(&d.Convention.Terms) {
 		fmt.Fprintf(a.Err, "hotline: warning: %s\n", text)
 	}
-	if c := &d.Convention; c.Version > 1 && c.ValidFrom > d.Issued+hotline.Time(hotline.AmendmentLead.Milliseconds()) {
-		fmt.Fprintf(a.Err, "hotline: warning: version %d is valid only from %s. Versions come into force in order, so "+
-			"no later amendment can apply sooner, not even to replace a root key. Nobody can withdraw an imported "+
-			"version: check the date first\n", c.Version, view.Clock(c.ValidFrom))
+	if text := distantDateWarning(&d.Convention, a.NowMillis()); text != "" {
+		fmt.Fprintf(a.Err, "hotline: warning: %s\n", text)
 	}
 	return a.PrintJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
@@ -244,6 +242,34 @@ func showConventionDraft(a *cli.App, d *ceremony.ConventionDraft, draftPath stri
 			fmt.Fprintf(w, "every party has signed: %s\n", document.path)
 		}
 	})
+}
+
+// distantDateWarning returns a warning if an amendment begins later than usual, and otherwise "".
+func distantDateWarning(c *hotline.Convention, now hotline.Time) string {
+	const usual = hotline.AmendmentLead + 24*time.Hour // the drafter's clock may be ahead
+	if c.Version == 1 || c.ValidFrom <= now+hotline.Time(usual.Milliseconds()) {
+		return ""
+	}
+	return fmt.Sprintf("version %d is valid only from %s. Versions come into force in order, so "+
+		"no later amendment can apply sooner, not even to replace a root key. Nobody can withdraw an imported "+
+		"version: check the date first", c.Version, view.Clock(c.ValidFrom))
+}
+
+// ConfirmDate has people agree to a distant date before they sign a draft. A script is only warned.
+func (p *prompter) ConfirmDate(c *hotline.Convention) error {
+	text := distantDateWarning(c, p.NowMillis())
+	if text == "" {
+		return nil
+	}
+	fmt.Fprintln(p.Err, p.wrapToTerminal("    WARNING: "+text+"."))
+	if !p.AtTerminal() {
+		return nil
+	}
+	if yes, err := p.Agree("Hold back all other amendments until then?"); err != nil || yes {
+		return err
+	}
+	return officer.Refuse(officer.CodeStopped,
+		"the drafter removes the draft, and writes one with an earlier --valid-from", "nothing is signed")
 }
 
 func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {
@@ -337,6 +363,11 @@ func newConventionSignCmd(a *cli.App) *cobra.Command {
 		// stays one line.
 		if a.Passphrase == "prompt" {
 			showTerms()
+		}
+		if a.IsAttended() {
+			if err := (&prompter{App: a}).ConfirmDate(&d.Convention); err != nil {
+				return err
+			}
 		}
 		root, err := openRootKey(a, *key)
 		if err != nil {

@@ -274,7 +274,8 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		Long: "Signs a ladder, as an authority, and puts it in force. A seat without a ladder of its own wakes all officers of the seat.\n\n" +
 			"The file replaces all watches, also covers that were entered at the desk. With a later from, it replaces only the\n" +
-			"watches of its own days; rungs and channels still change at once. Without --json, the changes are listed on standard error.",
+			"watches of its own days; rungs and channels still change at once. Without --json, the changes are listed on standard error.\n" +
+			"If you type your passphrase, the command lists them first, and asks before it signs.",
 	}
 	name := addSeatFlag(cmd, "the ladder of this seat alone: diplomatic or technical")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
@@ -294,10 +295,19 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 		if l.Number == 0 {
 			l.Number = before.Number + 1
 		}
+		var changes strings.Builder
+		if errBefore == nil {
+			writeLadderChanges(&changes, before, l, now)
+		}
+		if changes.Len() > 0 && a.IsAttended() {
+			if err := a.PromptForYes(changes.String() + "Sign this ladder? [y/N] "); err != nil {
+				return err
+			}
+		}
 		err = signing.SignAndSend(ctx, s, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
 			Precedence: hotline.Routine, Seats: seat, Body: l})
-		if err == nil && errBefore == nil && !a.JSON {
-			writeLadderChanges(a.Err, before, l, now)
+		if err == nil && !a.IsAttended() && !a.JSON { // for a script, a refusal stays one line
+			fmt.Fprint(a.Err, changes.String())
 		}
 		return err
 	})

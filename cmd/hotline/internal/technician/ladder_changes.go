@@ -39,11 +39,14 @@ func writeLadderChanges(w io.Writer, before, after *hotline.Ladder, now hotline.
 		} else {
 			change += " instead of " + strings.Join(d.Replaces, " ")
 		}
+		if d.UndoesCover {
+			change += "  REPLACES A COVER"
+		}
 		if d.Replaces != nil || added <= maxNewWatches {
 			fmt.Fprintf(w, "rota %s  %s  %s  %s\n", d.Rota, view.Clock(d.From), view.Clock(d.Until), change)
 		}
 	}
 	if added > maxNewWatches {
-		fmt.Fprintf(w, "further new watches: %d; hotline ladder show --watches lists them\n", added-maxNewWatches)
+		fmt.Fprintf(w, "further new watches: %d; hotline ladder show FILE --watches lists them\n", added-maxNewWatches)
 	}
 }

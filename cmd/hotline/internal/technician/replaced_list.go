@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-const replacementHelp = "The command shows what changes. At a terminal, it asks before it changes a list that a colleague sent."
+const replacementHelp = "The command shows what changes. If you type your passphrase, it asks before it changes a list that a colleague sent."
 
 // maxChanges limits the added entries of a list that are printed, and the removed ones.
 const maxChanges = 16
@@ -44,7 +44,7 @@ func confirmReplacement(ctx context.Context, s *cli.Session, kind hotline.Kind, 
 		return nil
 	}
 	fmt.Fprintf(s.Err, "This replaces the list that %s sent at %s:\n%s", author, view.Clock(sent[0].Time), changes)
-	if author == s.Self.Name || !s.IsInteractive() {
+	if author == s.Self.Name || !s.IsAttended() {
 		return nil
 	}
 	return s.PromptForYes("Your copy may be out of date. Send it all the same? [y/N] ")
