@@ -126,6 +126,12 @@ func (x *exchange) showDraft() error {
 	return nil
 }
 
+// dateConfirmer is implemented by People who check from when a draft is valid, as they do before
+// hotline convention sign.
+type dateConfirmer interface {
+	ConfirmDate(*hotline.Convention) error
+}
+
 // signDraft signs the draft and, in the same sitting, the party's first directory. future holds the
 // documents as they will be when the draft is complete.
 func (x *exchange) signDraft(future *ceremony.Documents) error {
@@ -133,6 +139,11 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 	if x.notes.signedAnother(d.Convention.Version, hashOf(d)) {
 		x.People.Tell("    WARNING: %s has signed another draft of version %d. A signature cannot be withdrawn, so others can "+
 			"still complete that draft. If you sign this one, this folder will refuse the other.", x.party, d.Convention.Version)
+	}
+	if p, ok := x.People.(dateConfirmer); ok {
+		if err := p.ConfirmDate(&d.Convention); err != nil {
+			return err
+		}
 	}
 	if x.asksBriefly() {
 		if err := x.signer.checkRootKeyIsHere(); err != nil { // before people call each other

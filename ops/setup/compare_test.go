@@ -275,7 +275,33 @@ func TestLaterDraftAfterCompletion(t *testing.T) {
 	w, all := newWorld(t, 3)
 	a, b := all[0], all[1]
 	b.run(a.run(w.mailKeys(a, b)))
+	first := names(t, filepath.Join(a.dir, sendDir))
 	b.refuses(hotline.CodeConvention, a.run(w.mailKeys(a, all[2])))
+	if slices.Equal(first, names(t, filepath.Join(a.dir, sendDir))) {
+		t.Errorf("both drafts are mailed as %v", first)
+	}
+}
+
+// Promise: a party that is too late for a new draft is admitted afterwards, with the same keys.
+// Setup signs no amendment whose date the people refuse.
+func TestLatePartyIsAdmittedAfterwards(t *testing.T) {
+	w, all := newWorld(t, 3)
+	a := all[0]
+	a.run(w.mailKeys(a, all[1]))
+	late := all[2].run()
+	a.declines = "Give up our draft"
+	a.run(late)
+	w.deliver()
+	w.checkAgreed(1, all[:2])
+	w.mailKeys(a)
+	a.dateError = errLeft
+	if err := a.try(late); err != errLeft {
+		t.Errorf("with a refused date: %v", err)
+	}
+	a.dateError = nil
+	a.run(late)
+	w.deliver()
+	w.checkAgreed(2, all)
 }
 
 // Promise: a late signature does not bring back the draft that its drafter has removed.

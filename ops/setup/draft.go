@@ -216,8 +216,8 @@ func (x *exchange) askFirstDay(usual hotline.Time) (hotline.Time, error) {
 	earliest := max(x.currentTime(), x.docs.Convention().ValidFrom)
 	day := func(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly) }
 	answer, err := x.givenAnswerOrAsk(x.Given.ValidFrom, Question{Flag: "valid-from", Usual: day(usual),
-		Text: "First day of the new party, in UTC. By then all must have signed, and one must have imported the " +
-			"amendment. No later amendment can apply sooner",
+		Text: "First day of the new party, in UTC. Allow time for all to sign, and for one to import the " +
+			"amendment; today's date means as soon as it is imported. No later amendment can apply sooner",
 		Check: func(answer string) error {
 			t, err := ceremony.ParseTime(answer)
 			if err == nil && day(t) < day(earliest) {

@@ -51,6 +51,8 @@ type state struct {
 	hash      string // the last one on their screen, which they read out when called
 	next      string // the last lines of their last run
 	declines  string // a part of a question that they answer with no
+	dateError error  // their answer to the date of a draft
+	typos     int    // how many of their next passphrases are wrong
 }
 
 var (
@@ -72,6 +74,8 @@ func newWorld(t *testing.T, n int) (*world, []*state) {
 }
 
 func (s *state) AtTerminal() bool { return true }
+
+func (s *state) ConfirmDate(*hotline.Convention) error { return s.dateError }
 
 func (s *state) Tell(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
@@ -95,6 +99,10 @@ func (s *state) Secret(label string, fresh bool) ([]byte, error) {
 	}
 	if strings.Contains(label, "root key") {
 		s.sittings++
+	}
+	if s.typos > 0 {
+		s.typos--
+		return []byte("a typo"), nil
 	}
 	return []byte("secret"), nil
 }
@@ -337,5 +345,45 @@ func TestStatesFollowTheirScreens(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// runAs08 does what setup of 0.8 does with a mail, and returns the state's public folder. That
+// release needs the mail unpacked, knows no early directories, and signs as a piped run does today.
+func (s *state) runAs08(mails ...string) (public string) {
+	given := Answers{Party: s.code}
+	for _, mail := range mails {
+		files, dir := unzip(must(os.ReadFile(mail))), s.t.TempDir()
+		maps.DeleteFunc(files, func(name string, _ string) bool { return strings.Contains(name, "/") })
+		writeFiles(s.t, dir, files)
+		given.From = append(given.From, dir)
+	}
+	run(s.t, s.dir, given, false)
+	public = filepath.Join(s.dir, PublicDir)
+	writeFiles(s.t, public, map[string]string{"version.json": `{"party":"` + s.code + `","version":"0.8.0","suite":3}`})
+	if d, err := loadDraft(filepath.Join(public, DraftFile)); err == nil {
+		s.hash = inGroups(hashOf(d))
+	}
+	return public
+}
+
+// Promise: a state founds a convention with one that has 0.8, whichever drafts. Its screen names
+// each mail that the other still needs.
+func TestFoundingWithRelease08(t *testing.T) {
+	for _, weDraft := range []bool{true, false} {
+		w, all := newWorld(t, 2)
+		a, old := all[0], all[1]
+		if weDraft {
+			a.run(old.runAs08())
+		} else {
+			a.run(old.runAs08(a.run()))
+		}
+		if !strings.Contains(a.next, "Tell XB that Hotline 0.8") {
+			t.Errorf("the screen lacks the steps for 0.8:\n%s", a.next)
+		}
+		for i := 0; i < min(2, len(w.post)); i++ {
+			a.run(old.runAs08(w.saved(w.post[i].data)))
+		}
+		w.checkAgreed(1, all)
 	}
 }

@@ -98,7 +98,7 @@ func (k *keyMaker) checkNetworkFlags() error {
 	}
 	answer := strings.Join(k.Given.Networks, " ")
 	refusal := optionConflictError("--network "+answer, k.pathInFolder(NetworksFile),
-		"to change the networks, edit that file, and prefixes in the existing settings of nodes and officers")
+		"to change the networks, edit that file, and run setup again")
 	given := parseNetworkList(answer)
 	if len(given) == 0 && len(held) > 0 {
 		return refusal

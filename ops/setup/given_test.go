@@ -70,6 +70,7 @@ func TestCorrectionsAreTakenOrNamed(t *testing.T) {
 		t.Errorf("XB-1 is at %s", addr)
 	}
 	files := filesOf(os.DirFS(b.dir))
+	b.declines = "has changed"
 	for name, text := range map[string]string{
 		pagingFile:      strings.ReplaceAll(files[pagingFile], "example.org", "example.net"),
 		NetworksFile:    "198.51.100.0/24\n",

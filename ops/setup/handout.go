@@ -190,6 +190,8 @@ func listenAddress(a netip.AddrPort) string {
 	return netip.AddrPortFrom(netip.IPv6Unspecified(), a.Port()).String()
 }
 
+const profileHead = "# Settings of an officer's machine: hotline help profile explains them.\n\n"
+
 // profileText holds the settings of an officer. ops/officer reads them.
 type profileText struct {
 	Party      string `toml:"party"`
@@ -230,8 +232,7 @@ func (h *handout) writeOfficerHome(publicKeyPath string) error {
 			return err
 		}
 	}
-	if err := writeTOML(filepath.Join(dir, officer.SettingsFile),
-		"# Settings of an officer's machine: hotline help profile explains them.\n\n", settings, createIfMissing); err != nil {
+	if err := writeTOML(filepath.Join(dir, officer.SettingsFile), profileHead, settings, createIfMissing); err != nil {
 		return err
 	}
 	if err := h.docs.Store(filepath.Join(dir, documentsDir)); err != nil {

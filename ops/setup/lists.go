@@ -35,7 +35,7 @@ func (l *launch) saveTelephone(number string) error {
 	}
 	saved, err := card.OwnPoints(l.Dir, l.party)
 	if err == nil && !slices.ContainsFunc(saved, func(p hotline.ContactPoint) bool { return p.Number == given[0].Number }) {
-		return fmt.Errorf("--telephone: %s has other numbers: edit it, and its copies in the officers' homes", path)
+		return fmt.Errorf("--telephone: %s has other numbers: edit it, and run setup again", path)
 	}
 	return err
 }

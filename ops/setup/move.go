@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
@@ -97,7 +98,34 @@ func (j *nodeJobs) checkMoves() error {
 		j.People.Tell("    Directory %d of %s has these addresses already.", held.Number, j.party)
 		return errNoChange
 	}
+	return j.confirmUnlikelyMoves()
+}
+
+// confirmUnlikelyMoves warns of each address that would probably cut its node off.
+func (j *nodeJobs) confirmUnlikelyMoves() error {
+	for _, n := range j.ourDirectory().Nodes {
+		from, _ := netip.ParseAddrPort(n.Addr) // a signed directory has valid addresses
+		to, moves := j.signer.newAddresses[n.Name]
+		if !moves || !isUnlikelyMove(from.Addr(), to.Addr()) {
+			continue
+		}
+		j.People.Tell("    WARNING: other parties probably cannot reach %s at %s. Behind NAT, give the outer address.", n.Name, to)
+		if j.asksBriefly() {
+			if err := j.requireConsent("Is that address right?"); err != nil {
+				return err
+			}
+		}
+	}
 	return nil
+}
+
+// isUnlikelyMove reports whether fewer machines can reach the new address than the old. Parties on
+// a private network, and a pilot on one machine, have no public address to begin with.
+func isUnlikelyMove(from, to netip.Addr) bool {
+	if to.IsLoopback() {
+		return !from.IsLoopback()
+	}
+	return !to.IsGlobalUnicast() || ipscope.IsPublic(from) && !ipscope.IsPublic(to)
 }
 
 func (j *nodeJobs) saveNewAddresses() error {

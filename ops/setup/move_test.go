@@ -82,3 +82,17 @@ func TestKitFollowsAMove(t *testing.T) {
 	doJob(t, b, time.Now(), (*Ceremony).RotateKeys)
 	checkKit("XB-1", away)
 }
+
+// Promise: people are asked before a node moves to an address that others cannot reach.
+func TestUnlikelyMovesAreQuestioned(t *testing.T) {
+	w, all := newWorld(t, 2)
+	b := all[1]
+	b.run(all[0].run(w.mailKeys(all[0], b)))
+	b.declines = "address right"
+	for _, to := range []string{"127.0.0.1", "10.0.0.1", "224.0.0.1", "[fe80::1]:4870", "192.0.2.9"} {
+		c := Ceremony{Dir: b.dir, People: b, Now: func() time.Time { return w.clock }, Cost: keys.TestnetCost()}
+		if _, err := c.ReplaceNode(Replacement{Moves: "XB-1=" + to}); (err == nil) != (to == "192.0.2.9") {
+			t.Errorf("%s: %v", to, err)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
@@ -252,6 +253,9 @@ func (x *exchange) pack(s stage) (path string, changed bool, err error) {
 	name := fmt.Sprintf("%s-%s", x.party, s)
 	if version := x.currentVersion(); version > 1 && s != stageKeys {
 		name += fmt.Sprint("-", version)
+	}
+	if x.draft != nil && len(x.notes.GivenUp) > 0 { // people must tell it from the file of an earlier draft
+		name += time.UnixMilli(int64(x.draft.Issued)).UTC().Format("-of-2006-01-02-150405")
 	}
 	dir := x.pathInFolder(sendDir)
 	path = filepath.Join(dir, name+".zip")

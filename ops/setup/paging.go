@@ -25,7 +25,7 @@ import (
 const pagingFile = "pages.toml"
 
 const pagingHead = `# How people are woken. Setup copies these tables to the settings of each node that has no [[page]] yet.
-# After that, change channels in the node's own hotlined.toml, and officers with hotlined address.
+# At a terminal it offers to copy later edits. Once a node runs, change channels in its own hotlined.toml, and officers with hotlined address.
 
 `
 

@@ -136,8 +136,7 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 			if err := w.handout.writeFolders(); err != nil {
 				return err
 			}
-			w.handout.warnOfDifferentCopies()
-			return nil
+			return w.handout.updateCopies()
 		}},
 		{"Checklist", w.handout.writeChecklist},
 		{"Start", unlessRunning(w.launch.startSingleNode)},

@@ -1,0 +1,63 @@
+package setup
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+)
+
+// Promise: a script drafts an admission only if it says so, with the party's key, a day that is to
+// come, and no other draft open.
+func TestAdmissionIsChecked(t *testing.T) {
+	a, b := setUp(t, false)
+	c, d := impostor(t, "XC"), impostor(t, "XD")
+	draft := filepath.Join(a, PublicDir, DraftFile)
+	admit := func(code, day string, from ...string) Answers {
+		return Answers{Admit: []string{code}, Advisers: []string{code}, ValidFrom: day, From: from}
+	}
+	for _, x := range []struct {
+		name, dir        string
+		given            Answers
+		refused, drafted bool
+	}{
+		{"by a stranger", filepath.Dir(d), Answers{Admit: []string{"XC"}}, true, false},
+		{"without the key", a, admit("XC", "", b), true, false},
+		{"without --admit", a, from(c), false, false},
+		{"from a past day", a, admit("XC", "2001-01-01", c), true, false},
+		{"as an adviser", a, admit("XC", "", c), false, true},
+		{"beside an open draft", a, Answers{Admit: []string{"XD"}, From: []string{d}}, true, true},
+	} {
+		_, err := runWithYes(t, x.dir, x.given)
+		if drafted := must(exists(draft)); (err != nil) != x.refused || drafted != x.drafted {
+			t.Fatalf("%s: %v; drafted: %t", x.name, err, drafted)
+		}
+	}
+	if v := must(loadDraft(draft)).Convention; !v.IsAdviser("XC") || v.Member("XD") != nil {
+		t.Errorf("the draft has %v", memberCodes(v.Parties))
+	}
+}
+
+// Promise: people learn of the wrong file or a missing root key before they call each other, and a
+// mistyped passphrase does not cost them another call.
+func TestSlipsBeforeSigning(t *testing.T) {
+	_, all := newWorld(t, 2)
+	a, b := all[0], all[1]
+	own := b.run()
+	b.refuses(hotline.CodeDocument, own)
+	b.refuses(hotline.CodeDocument, filepath.Join(b.dir, PublicDir))
+	draft := a.run(own)
+
+	keyless := b.twin()
+	os.Remove(filepath.Join(keyless.dir, ceremony.RootKeyFile))
+	if err := keyless.try(draft); err == nil || strings.Contains(keyless.screen, a.hash) {
+		t.Errorf("without the root key: %v\n%s", err, keyless.screen)
+	}
+	b.typos = 3
+	b.refuses("passphrase", draft)
+	b.typos = 2
+	b.run(draft)
+}
