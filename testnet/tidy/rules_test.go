@@ -209,7 +209,7 @@ var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
 	{"cmd/", []string{"hotline", "hotline/schema", "hotline/casefile",
-		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
+		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node", "hotline/packed",
 		"hotline/desk", "hotline/audit", "hotline/logqueue", "hotline/rota", "crypto/", "ops/", "cmd/internal/"}},
 	{"cmd", nil}, // the packages below cmd/internal
 	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
