@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/quick"
 )
 
 // yesPeople are a script with --yes.
@@ -127,6 +128,7 @@ func TestDrafterWithTwoDrafts(t *testing.T) {
 // Promise: a late party gets into a new draft. Only people replace the draft that they have signed,
 // and neither a late mail nor its completion by others brings it back.
 func TestDraftIsReplacedForALateParty(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	w, all := newWorld(t, 4)
 	a, b, c, d := all[0], all[1], all[2], all[3]
 	first := a.run(w.mailKeys(a, b, c))
@@ -147,6 +149,7 @@ func TestDraftIsReplacedForALateParty(t *testing.T) {
 
 // Promise: a drafter who still waits for keys signs nothing, and keeps its edited terms.
 func TestUnsignedDraftGrows(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	w, all := newWorld(t, 3)
 	a := all[0]
 	a.declines = "Does XA sign"
@@ -227,6 +230,7 @@ func TestProposedOfficers(t *testing.T) {
 
 // Promise: a party's folder still works after a Mac and a stick have had it.
 func TestFolderFromAMacsStick(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	a, b := setUp(t, false)
 	for name := range filesOf(os.DirFS(a)) {
 		dir, file := filepath.Split(filepath.Join(a, name))
@@ -285,6 +289,7 @@ func TestLaterDraftAfterCompletion(t *testing.T) {
 // Promise: a party that is too late for a new draft is admitted afterwards, with the same keys.
 // Setup signs no amendment whose date the people refuse.
 func TestLatePartyIsAdmittedAfterwards(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	w, all := newWorld(t, 3)
 	a := all[0]
 	a.run(w.mailKeys(a, all[1]))
@@ -306,6 +311,7 @@ func TestLatePartyIsAdmittedAfterwards(t *testing.T) {
 
 // Promise: a late signature does not bring back the draft that its drafter has removed.
 func TestRemovedDraftStaysAway(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	w, all := newWorld(t, 3)
 	a := all[0]
 	signed := all[1].run(a.run(w.mailKeys(a, all[1:]...)))
@@ -357,6 +363,7 @@ func (s *state) amend(p ceremony.Proposal, signers ...hotline.Party) (path strin
 // Promise: other amendments take the same round, also if a party signs its own leaving. One that
 // overtakes an admission does not shut the newcomer out.
 func TestAmendmentOvertakesAnAdmission(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	w, all := newWorld(t, 4)
 	a, b, c, d := all[0], all[1], all[2], all[3]
 	a.run(w.mailKeys(a, b, c))

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/setup/internal/parcel"
 )
 
 // Promise: a script drafts an admission only if it says so, with the party's key, a day that is to
@@ -60,4 +61,36 @@ func TestSlipsBeforeSigning(t *testing.T) {
 	b.refuses("passphrase", draft)
 	b.typos = 2
 	b.run(draft)
+}
+
+// Promise: a late mail brings back no draft that was given up. Only the drafter's own, signed draft
+// outdates another.
+func TestWhichDraftsAreGivenUp(t *testing.T) {
+	late := must(loadDraft(filepath.Join(impostor(t, "XA", impostor(t, "XB")), DraftFile))) // signed by XA
+	hash := hashOf(late).String()
+	newer := *late
+	newer.Issued++
+	for name, c := range map[string]struct {
+		notes           notes
+		ours            *ceremony.ConventionDraft
+		drafter, sender hotline.Party
+		want            bool
+	}{
+		"unknown":                 {},
+		"replaced":                {notes: notes{GivenUp: []string{hash}}, want: true},
+		"removed by its drafter":  {notes: notes{Drafter: "XC", SignedHash: hash}, want: true},
+		"removed by a signer":     {notes: notes{Drafter: "XA", SignedHash: hash}},
+		"older":                   {ours: &newer, drafter: "XA", sender: "XA", want: true},
+		"as old":                  {ours: late, drafter: "XA", sender: "XA"},
+		"older, of a rival":       {ours: &newer, drafter: "XA", sender: "XB"},
+		"older than a mere claim": {ours: &newer, drafter: "XB", sender: "XB"},
+	} {
+		x := newWizard(&Ceremony{People: new(state)}).exchange
+		x.party = "XC"
+		x.notes = c.notes
+		x.draft, x.drafter = c.ours, c.drafter
+		if got := x.isGivenUp(&parcel.Parcel{Sender: parcel.Program{Party: c.sender}}, late); got != c.want {
+			t.Errorf("%s: given up is %t", name, got)
+		}
+	}
 }

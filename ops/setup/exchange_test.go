@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/strict"
+	"example.org/hotline/testnet/quick"
 )
 
 // beginTwo runs setup once for each of two parties that know nothing of each other.
@@ -33,6 +34,7 @@ func TestSetupSaysWhoDrafts(t *testing.T) {
 // Promise: if both parties have drafted the convention, setup tells exactly one of them to remove
 // its draft, and they then reach one convention. If both did, each would finish the other's draft.
 func TestBothPartiesDraft(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	a, b, _ := beginTwo(t)
 	stick := t.TempDir()
 	if err := os.CopyFS(stick, os.DirFS(filepath.Join(a, PublicDir))); err != nil {
@@ -72,6 +74,7 @@ func TestBothPartiesDraft(t *testing.T) {
 // Promise: the party that finishes first is told to hand over its folder once more, since the other
 // lacks its directory. The party that finishes last is not.
 func TestLastWordsNameTheFolderThatIsStillNeeded(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	a, b, _ := beginTwo(t)
 	run(t, b, from(a), false)
 	run(t, a, from(b), false)

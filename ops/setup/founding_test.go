@@ -370,6 +370,7 @@ func (s *state) runAs08(mails ...string) (public string) {
 // Promise: a state founds a convention with one that has 0.8, whichever drafts. Its screen names
 // each mail that the other still needs.
 func TestFoundingWithRelease08(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	for _, weDraft := range []bool{true, false} {
 		w, all := newWorld(t, 2)
 		a, old := all[0], all[1]

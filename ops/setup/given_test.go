@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: no option is dropped. One for a later step survives the wait for the other party. One
@@ -60,6 +61,7 @@ func TestOptionsAreUsedOrRefused(t *testing.T) {
 // Promise: a mistyped address can be corrected until the convention is complete. A later edit that
 // does not reach a node or an officer is named.
 func TestCorrectionsAreTakenOrNamed(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	w, all := newWorld(t, 2)
 	a, b := all[0], all[1]
 	inbox := w.mailKeys(a, b)

@@ -12,11 +12,13 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: the kit holds no key of a person. Its copy of a node follows a rotation after the node's
 // folder has left, and a destroyed key does not survive in it.
 func TestKitFollowsTheKeys(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	a, _ := setUp(t, false)
 	kit := filepath.Join(a, kitDir)
 	err := filepath.WalkDir(kit, func(path string, e fs.DirEntry, err error) error {

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/testnet/quick"
 )
 
 func newestOf(t *testing.T, dir string) *hotline.SignedDirectory {
@@ -29,6 +30,7 @@ func staying(t *testing.T, dir string, given Answers) *Ceremony {
 // Promise: each job on officers signs one directory however often it is run, and a ceremony clock
 // that is a day fast locks out neither old officers nor new ones.
 func TestOfficersComeAndGo(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	a, _ := setUp(t, false)
 	first, fast := newestOf(t, a), time.Now().Add(24*time.Hour)
 	now := hotline.Time(time.Now().UnixMilli())
@@ -151,6 +153,7 @@ func heard(t *testing.T, dir string, given Answers) (*Ceremony, *listeners) {
 // Promise: no job takes away the last liaison, by removal or by new roles, unless that is meant.
 // A gap that exists already stops no job.
 func TestLastLiaisonNeedsTheOverride(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	a, _ := setUp(t, false)
 	for _, given := range []string{"XA-L1=liaison", "XA-O1=operator", "XA-R1=releaser,authority"} {
 		if _, err := staying(t, a, Answers{}).AddOfficer(given, ""); err != nil {

@@ -12,11 +12,13 @@ import (
 	"example.org/hotline/ops/internal/request"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: the answers on waking people give every node working channels, and the first node the
 // mail gateway. A wrong answer is refused with its cause and changes nothing.
 func TestSetupConfiguresPagesAndMail(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	_, b := setUp(t, false)
 	secret := filepath.Join(t.TempDir(), "password.txt")
 	if err := os.WriteFile(secret, []byte("secret\r\n"), 0o644); err != nil {

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a node's folder that has lost its permissions on a stick has closed secrets before it is
@@ -48,6 +49,7 @@ func TestFolderFromAStick(t *testing.T) {
 // Promise: a node that was moved with its data, and has lost its permissions on the way, has closed
 // secrets after a start, also if it runs already.
 func TestMovedNodeIsClosed(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	self, err := user.Current()
 	if err != nil || os.Geteuid() != 0 {
 		t.Skip("only root starts services")
@@ -130,6 +132,7 @@ func (m machine) start(ctx context.Context, newGroup bool) (told string, err err
 
 // Promise: a start can be repeated while the node waits for its group, and one that fails says why.
 func TestStartOfAServiceSaysWhatHappened(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	self, err := user.Current()
 	if err != nil || os.Geteuid() != 0 {
 		t.Skip("only root starts services")

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/recovery"
+	"example.org/hotline/testnet/quick"
 )
 
 // signedHead returns a head of XA's first log, signed with the log key in a folder of group keys.
@@ -126,6 +127,7 @@ func TestCloseLogInAnOldFolder(t *testing.T) {
 // Promise: another directory under a skipped number, which an older node may have taken, costs the
 // party's folder none of its later directories.
 func TestUpdateKeepsWhatFollowsTheDirectoryInForce(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	current, _ := setUp(t, false)
 	old := filepath.Join(t.TempDir(), "XA")
 	if err := copyTree(current, old); err != nil {

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
-	_ "example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/quick"
 )
 
 // fakePeople accepts the default answer to every question, and can abort at one of them.
@@ -72,8 +72,8 @@ func run(t *testing.T, dir string, given Answers, leaves bool) *Result {
 	}
 }
 
-// setUp makes two parties that exchange their public folders. The path contains glob and shell
-// metacharacters.
+// setUp returns the folders of two parties that have exchanged their public folders. The path
+// contains glob and shell metacharacters.
 func setUp(t *testing.T, leaves bool) (a, b string) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "USB stick [1]")
@@ -81,6 +81,15 @@ func setUp(t *testing.T, leaves bool) (a, b string) {
 		t.Fatal(err)
 	}
 	a, b = filepath.Join(dir, "XA"), filepath.Join(dir, "XB")
+	if leaves || !founded.copyTo(t, dir) {
+		found(t, a, b, leaves)
+		founded.keep(t, dir)
+	}
+	return a, b
+}
+
+func found(t *testing.T, a, b string, leaves bool) {
+	t.Helper()
 	publicA, publicB := []string{filepath.Join(a, PublicDir)}, []string{filepath.Join(b, PublicDir)}
 	r := run(t, a, Answers{Party: "xa", Nodes: []string{"192.0.2.1"}, Networks: []string{"198.51.100.0/24"}}, leaves)
 	if r.Waits == "" || !strings.Contains(r.Next, "\n    hotline setup '"+a+"' --from FILE") {
@@ -95,12 +104,12 @@ func setUp(t *testing.T, leaves bool) (a, b string) {
 			t.Errorf("%s still waits: %s", r.Party, r.Waits)
 		}
 	}
-	return a, b
 }
 
 // Promise: two parties that follow the steps get folders that their nodes and officers accept, even
 // if the ceremony is interrupted and resumed at every question.
 func TestEachStepCanBeLeftAndTakenUp(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	for _, leaves := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leaves=%v", leaves), func(t *testing.T) {
 			a, b := setUp(t, leaves)

@@ -13,12 +13,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: after one command, an old copy of the party's folder signs directories that go on from
 // the group's. No removed officer, replaced node or retired key returns, and the refused
 // directories are in no folder that leaves the machine.
 func TestOldCopyIsBroughtUpToDate(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	_, current := setUp(t, false)
 	add := func(name string) func(*Ceremony) (*Changed, error) {
 		return func(c *Ceremony) (*Changed, error) { return c.AddOfficer(name+"=liaison", "") }
@@ -84,6 +86,7 @@ func TestOldCopyIsBroughtUpToDate(t *testing.T) {
 
 // Promise: a job that lists a removed key again on purpose names the option that the import needs.
 func TestReinstatementNamesItsOption(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	a, _ := setUp(t, false)
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-L2=liaison", "") })
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.RemoveOfficers([]string{"XA-L2"}) })
@@ -98,6 +101,7 @@ func TestReinstatementNamesItsOption(t *testing.T) {
 // Promise: an old copy finds the group's keys under the number that the newest copy gave them, also
 // if the group no longer has that directory. It says what it lacks, and what it must not keep.
 func TestOldCopyTakesTheKeysOfTheNewest(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
 	_, current := setUp(t, false)
 	old, accepted := filepath.Join(t.TempDir(), "XB"), filepath.Join(t.TempDir(), "accepted")
 	if err := copyTree(current, old); err != nil {
