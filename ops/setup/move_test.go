@@ -83,28 +83,16 @@ func TestKitFollowsAMove(t *testing.T) {
 	checkKit("XB-1", away)
 }
 
-// warnedPeople count the warnings about an address.
-type warnedPeople struct {
-	fakePeople
-	address  string
-	warnings int
-}
-
-func (p *warnedPeople) Tell(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); strings.Contains(text, "WARNING") && strings.Contains(text, p.address) {
-		p.warnings++
-	}
-}
-
-// Promise: before they sign, people are warned of an address that other parties can hardly reach.
-func TestMoveWarnsOfUnlikelyAddresses(t *testing.T) {
-	a, _ := setUp(t, false)
-	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.ReplaceNode(Replacement{Moves: "XA-1=192.0.2.7"}) })
-	for address, want := range map[string]int{"127.0.0.1": 1, "10.1.2.3": 1, "169.254.0.7": 1, "224.0.0.1": 1, "192.0.2.8": 0} {
-		people := &warnedPeople{fakePeople: fakePeople{t: t, leave: 1}, address: address}
-		c := Ceremony{Dir: a, People: people, Now: time.Now, Cost: keys.TestnetCost()}
-		if _, err := c.ReplaceNode(Replacement{Moves: "XA-1=" + address}); !errors.Is(err, errLeft) || people.warnings != want {
-			t.Errorf("%s: %d warnings, want %d: %v", address, people.warnings, want, err)
+// Promise: people are asked before a node moves to an address that others cannot reach.
+func TestUnlikelyMovesAreQuestioned(t *testing.T) {
+	w, all := newWorld(t, 2)
+	b := all[1]
+	b.run(all[0].run(w.mailKeys(all[0], b)))
+	b.declines = "address right"
+	for _, to := range []string{"127.0.0.1", "10.0.0.1", "224.0.0.1", "[fe80::1]:4870", "192.0.2.9"} {
+		c := Ceremony{Dir: b.dir, People: b, Now: func() time.Time { return w.clock }, Cost: keys.TestnetCost()}
+		if _, err := c.ReplaceNode(Replacement{Moves: "XB-1=" + to}); (err == nil) != (to == "192.0.2.9") {
+			t.Errorf("%s: %v", to, err)
 		}
 	}
 }
