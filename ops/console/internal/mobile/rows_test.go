@@ -1,0 +1,85 @@
+package mobile
+
+import (
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Promise: above the label, a row still says what kind of task waits, and with which state.
+func TestRowAboveTheLabel(t *testing.T) {
+	b := newBed(t, "L1")
+	f := english()
+	red := b.receive(hotline.TLPRed, sealedWords).ID
+	for _, c := range []struct {
+		task view.Task
+		want string
+	}{
+		{unanswered(red), "the trouble"},
+		{view.Task{Item: desk.Item{Cause: desk.CauseDirector}}, "the trouble"},
+		{alarm(red), f.Text("mobile.waits", "party", "XB")},
+		{view.Task{Action: view.Release, DutyView: desk.DutyView{Precedence: hotline.Flash}},
+			f.Text("console.draft-for-you", "precedence", f.Precedence(hotline.Flash))},
+		{view.Task{DutyView: desk.DutyView{Peer: "XB"}}, f.Text("mobile.at-desk-with", "party", "XB")},
+		{view.Task{}, f.Text("mobile.at-desk")},
+	} {
+		c.task.Subject = red
+		if r := b.rows().task(t.Context(), &c.task); r.Heading != c.want || r.Label != 0 {
+			t.Errorf("heading %q with label %v, want %q without one", r.Heading, r.Label, c.want)
+		}
+	}
+}
+
+// Promise: a row says how urgent its task is, what it stands for, and whose it is.
+func TestMarksOfARow(t *testing.T) {
+	rows := newBed(t, "L1").rows()
+	row := func(change func(*view.Task)) taskRow {
+		task := alarm(hotline.ID{})
+		task.Case = &someCase
+		change(&task)
+		return rows.task(t.Context(), &task)
+	}
+	if r := row(func(*view.Task) {}); r.Precedence != hotline.Immediate || r.Case != someCase.ID.Short() || !r.Button ||
+		r.Folded+r.Advice+r.Left != "" {
+		t.Errorf("one alarm: %+v", r)
+	}
+	if r := row(func(x *view.Task) { x.Count = 2 }); r.Folded == "" || r.Case != "" {
+		t.Errorf("two alarms: %+v", r)
+	}
+	if r := row(func(x *view.Task) { x.Action = 0 }); r.Button || r.Advice == "" {
+		t.Errorf("a colleague's alarm: %+v", r)
+	}
+	if r := row(func(x *view.Task) { x.Class = hotline.DutyFinal }); r.Precedence != 0 {
+		t.Errorf("final report: %+v", r)
+	}
+	for due, late := range map[hotline.Time]bool{bedTime - 1: true, bedTime: false} {
+		if r := row(func(x *view.Task) { x.Deadline = due }); r.Left == "" || r.Late != late {
+			t.Errorf("due in %d ms: %+v", due-bedTime, r.timeLeft)
+		}
+	}
+}
+
+// Promise: a list counts what it leaves out.
+func TestListsSayWhatTheyOmit(t *testing.T) {
+	b := newBed(t, "L1")
+	b.desk.board = Board{Rings: make([]view.Task, maxRows+1), Owed: make([]view.Task, maxRows+2), More: 4, Calm: true,
+		Attacks: make([]view.Attack, maxRows+1), UnreadCases: 2}
+	if l := b.rows().lists(t.Context()); len(l.Rings) != maxRows || l.More != 7 || l.MoreAttacks != 3 || l.Calm || l.Certificate != "" {
+		t.Errorf("%+v", l)
+	}
+}
+
+// Promise: an open screen does not hide another alarm that is at least as urgent.
+func TestOtherAlarmShowsOnAScreen(t *testing.T) {
+	b := newBed(t, "L1")
+	open, other := alarm(hotline.ID{1}), alarm(hotline.ID{2})
+	for precedence, shown := range map[hotline.Precedence]bool{hotline.Flash: true, hotline.Immediate: true, hotline.Routine: false} {
+		other.Precedence = precedence
+		b.desk.board.Rings = []view.Task{open, other}
+		b.shows(&screen{task: &open}, map[string]bool{"also-rings": shown})
+		b.shows(&screen{task: &open, alike: []view.Task{other}}, map[string]bool{"also-rings": false})
+		b.shows(&screen{isNumbers: true}, map[string]bool{"also-rings": true})
+	}
+}
