@@ -1,0 +1,90 @@
+package docfs
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"io/fs"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/chain"
+)
+
+// openArchive opens an archive whose files all claim one size.
+func openArchive(t *testing.T, size uint64, names ...string) (*zip.Reader, error) {
+	t.Helper()
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	for _, name := range names {
+		if _, err := w.CreateRaw(&zip.FileHeader{Name: name, UncompressedSize64: size}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return OpenZIP("mail.zip", bytes.NewReader(b.Bytes()), int64(b.Len()))
+}
+
+func numbered(count int, suffix string) (names []string) {
+	for n := range count {
+		names = append(names, strconv.Itoa(n)+suffix)
+	}
+	return names
+}
+
+// Promise: an archive opens up to each limit, and is refused just beyond it.
+func TestLimitsOfAnArchive(t *testing.T) {
+	const size = 1 << 15
+	deepest := strings.Repeat("/a", MaxDepth)
+	for name, c := range map[string]struct {
+		fits   []string
+		beyond string
+	}{
+		"depth":     {[]string{"a" + deepest}, `a\a` + deepest},
+		"folders":   {numbered(MaxFiles/MaxDepth, deepest), "one/more"},
+		"documents": {append(numbered(MaxUnpacked/size, chain.Ext), "photo.jpg"), "more" + chain.Ext},
+	} {
+		if _, err := openArchive(t, size, c.fits...); err != nil {
+			t.Errorf("%s, at the limit: %v", name, err)
+		}
+		if _, err := openArchive(t, size, append(c.fits, c.beyond)...); hotline.CodeOf(err) != hotline.CodeTooLarge {
+			t.Errorf("%s, beyond the limit: %v", name, err)
+		}
+	}
+}
+
+// Promise: too many files and a damaged archive are each refused with their own cause.
+func TestArchiveThatDoesNotOpen(t *testing.T) {
+	if _, err := openArchive(t, 0, numbered(MaxFiles+1, "")...); hotline.CodeOf(err) != hotline.CodeTooLarge {
+		t.Errorf("too many files: %v", err)
+	}
+	if _, err := OpenZIP("mail.zip", strings.NewReader("text"), 4); !errors.Is(err, zip.ErrFormat) {
+		t.Errorf("no archive: %v", err)
+	}
+}
+
+// lockedFS lists its files, and opens none.
+type lockedFS struct{ fstest.MapFS }
+
+func (lockedFS) Open(string) (fs.File, error) { return nil, fs.ErrPermission }
+
+// Promise: only a regular file within the limit is read.
+func TestReadFile(t *testing.T) {
+	in := fstest.MapFS{"fits": {Data: []byte("1234")}, "long": {Data: []byte("12345")}, "pipe": {Mode: fs.ModeNamedPipe}}
+	if data, err := ReadFile(in, "fits", 4); err != nil || string(data) != "1234" {
+		t.Errorf("%q, %v", data, err)
+	}
+	for _, name := range []string{"long", "pipe", "missing"} {
+		if _, err := ReadFile(in, name, 4); err == nil {
+			t.Errorf("%s was read", name)
+		}
+	}
+	if _, err := ReadFile(lockedFS{in}, "fits", 4); !errors.Is(err, fs.ErrPermission) {
+		t.Errorf("a locked file: %v", err)
+	}
+}
