@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"cmp"
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -113,5 +114,20 @@ func TestRetractedAnswerKeepsTheCaseOpen(t *testing.T) {
 	reply := replyToStop(2, 1, hotline.Conclusive, 0)
 	if got := fileOf(victimAsks(1), reply, retractionOf(3, reply)).Stage(viewpointOf("XA"), nil); got != Open {
 		t.Errorf("stage %s", got)
+	}
+}
+
+// Promise: once we have passed a request on, the further state must stop the traffic. A question
+// without requests waits for no further state.
+func TestFurtherStateMustMove(t *testing.T) {
+	onward := said(2, "XA", hotline.KindInquiry, 1, 2)
+	onward.To = []hotline.Party{"XC"}
+	further := fileOf(onward)
+	if got := fileOf(requestToStop(1)).AttacksFor(viewpointOf("XA", further), true)[0].Movers; !slices.Equal(got, onward.To) {
+		t.Errorf("%v must move", got)
+	}
+	question := fileOf(victimAsks(1))
+	if s := question.Next(viewpointOf("XA", further), hotline.ID{1}); s.Do != Reply {
+		t.Errorf("the step about a question is %s", s.Do)
 	}
 }

@@ -35,6 +35,7 @@ func TestDeskBehindATelephone(t *testing.T) {
 	_, err := s.Signer().Note(t.Context(), officer.NewNote{Case: *alert.InCase(), Status: hotline.Actual, Act: hotline.NoteCalls})
 	b.must(err)
 	window := c.subscribers.Add()
+	<-window // a new window is told at once
 	d.Acted(t.Context())
 	if board := d.Board(book); board.Rings == nil || len(board.Attacks) != 1 || len(window) == 0 {
 		t.Errorf("after an act: %+v; the desk's windows were told %d times", board, len(window))

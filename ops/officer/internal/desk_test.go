@@ -95,19 +95,28 @@ func (d *memoryDesk) Handle(_ context.Context, _ desk.Officer, r *desk.Request, 
 		}
 		return hotline.Refuse(hotline.CodeNotFound, "no such statement")
 	case r.Inbox != nil:
-		page := new(desk.InboxView)
-		for _, v := range slices.Backward(d.log) {
-			if v.Item.Time >= r.Inbox.Since && (r.Inbox.Kinds == nil || slices.Contains(r.Inbox.Kinds, v.Item.Kind)) {
-				page.Items = append(page.Items, v.Item)
-			}
-		}
-		return send(&desk.Reply{Inbox: page})
+		return send(&desk.Reply{Inbox: d.list(r.Inbox)})
 	case r.Status != nil:
 		return send(&desk.Reply{Status: new(d.status)})
 	case r.Drafts != nil, r.Triage != nil, r.Notes != nil:
 		return nil
 	}
 	return hotline.Refuse(hotline.CodeMalformed, "not strict cbor") // as for any unknown request
+}
+
+// list returns a page of the log, the newest first.
+func (d *memoryDesk) list(r *desk.InboxRequest) *desk.InboxView {
+	page := new(desk.InboxView)
+	for _, v := range slices.Backward(d.log) {
+		switch it := v.Item; {
+		case it.Time < r.Since, r.Before != 0 && it.Index >= r.Before, r.Kinds != nil && !slices.Contains(r.Kinds, it.Kind):
+		case uint64(len(page.Items)) == r.Limit:
+			page.More = true
+		default:
+			page.Items = append(page.Items, it)
+		}
+	}
+	return page
 }
 
 // sign returns a statement that is a second later than the last.

@@ -41,6 +41,10 @@ func TestAdviceToUnblock(t *testing.T) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
+	open := []view.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, Listings: oneIndicator(firstSource)}}
+	if got := elsewhere.Of(here, 0, retracted[:1], open, 0).Advice(f, retracted[:1]); !slices.Equal(got, []string{kept}) {
+		t.Errorf("nothing is free: %q", got)
+	}
 	withPort := append(retracted, indicators.Listing{Indicator: firstSource + ":443", State: indicators.Added})
 	if got := new(elsewhere.Result).Advice(f, withPort); !slices.Equal(got, []string{second}) {
 		t.Errorf("one stands with a port: %q", got)

@@ -161,6 +161,7 @@ func TestVictimCorrectsAnAddition(t *testing.T) {
 func TestFollowUpWithoutAWarningRefuses(t *testing.T) {
 	d := newMemoryDesk(t)
 	request := d.ask("XA", "XB", firstSource)
+	d.addSource(request, secondSource)
 	_, onward := d.passOn()
 	for _, c := range []struct {
 		about   *hotline.Statement
@@ -169,7 +170,7 @@ func TestFollowUpWithoutAWarningRefuses(t *testing.T) {
 	}{
 		{request, officer.Answers{"impact": {"Grave."}, "text": {"More."}}, "impact"},
 		{request, officer.Answers{"traffic": {"perhaps"}}, "traffic"},
-		{request, officer.Answers{"traffic": {"ended"}, "wrong": {firstSource}}, "traffic"},
+		{request, officer.Answers{"traffic": {"ended"}, "wrong": {secondSource}, "releaser": {"XA-R1"}}, "traffic"},
 		{request, takingBack(thirdSource), "hotline show " + request.ID.Short()},
 		{onward, takingBack(firstSource), "hotline retract " + onward.ID.Short()},
 	} {

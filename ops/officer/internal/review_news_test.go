@@ -52,8 +52,9 @@ func TestReleaserHearsTheVictimsNews(t *testing.T) {
 // Promise: a review has the label of what its cautions tell of. A telephone relies on that.
 func TestReviewHasTheLabelOfItsCautions(t *testing.T) {
 	for name, change := range map[string]func(*scene){
-		"answers it": func(x *scene) { x.Around.Re = x.Around.Case.Entries[1] },
-		"repeats it": func(x *scene) { x.say("XB", "See pump.example.org.") },
+		"answers it":          func(x *scene) { x.Around.Re = x.Around.Case.Entries[1] },
+		"repeats it":          func(x *scene) { x.say("XB", "See pump.example.org.") },
+		"tells a third state": func(x *scene) { x.say("XC", "See pump.example.org.") },
 		"quotes it in a handover": func(x *scene) {
 			x.Kind, x.To = hotline.KindHandover, nil
 			x.Around.Quotable = x.Around.Case.Entries

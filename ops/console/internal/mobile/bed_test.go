@@ -204,7 +204,7 @@ func (d *fakeDesk) Board(*codebook.Book) Board                   { return d.boar
 func (d *fakeDesk) Lockings() uint64                             { return d.lockings }
 func (*fakeDesk) Formatter(codebook.Language) *view.Formatter    { return english() }
 func (*fakeDesk) Escape(html string, _ codebook.Language) string { return html }
-func (*fakeDesk) Acted(context.Context, ...*view.Sent)           {}
+func (d *fakeDesk) Acted(context.Context, ...*view.Sent)         { d.board.Rings = nil }
 func (*fakeDesk) Changed()                                       {}
 
 func (*fakeDesk) Card(_ *codebook.Book, t *view.Task) Card {
@@ -242,6 +242,8 @@ func (n *fakeNode) Handle(_ context.Context, _ desk.Officer, r *desk.Request, se
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Clock: bedTime}})
 	case r.Inbox != nil:
 		return send(&desk.Reply{Inbox: &desk.InboxView{Items: n.inbox}})
+	case r.Note != nil:
+		return send(&desk.Reply{Notebook: new(desk.NotebookView)})
 	case r.Drafts != nil:
 		for _, d := range n.drafts {
 			if err := send(&desk.Reply{Draft: d}); err != nil {

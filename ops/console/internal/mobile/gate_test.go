@@ -178,3 +178,17 @@ func TestLockingEndsThePairingCode(t *testing.T) {
 		t.Errorf("the code before: %v, and after: %v", before, after)
 	}
 }
+
+// Promise: the gate at no time remembers more addresses than its limit.
+func TestGateForgetsIdleAddresses(t *testing.T) {
+	g := newBed(t, "L1").site.port.gate
+	g.networks = []netip.Prefix{netip.MustParsePrefix("2001:db8::/32")}
+	from := g.networks[0].Addr()
+	for range maxAddresses + 1 {
+		g.connect(from)
+		from = from.Next()
+	}
+	if len(g.callers) > maxAddresses {
+		t.Errorf("%d addresses are in memory", len(g.callers))
+	}
+}

@@ -1,0 +1,98 @@
+package internal_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/internal/history"
+)
+
+// proposed returns the answer that a form proposes for a question.
+func (d *memoryDesk) proposed(k hotline.Kind, about *hotline.Statement, name string) string {
+	d.Helper()
+	g, err := d.session.Composer().Guide(d.Context(), officer.FormOf(k), about.ID.String(), nil)
+	d.must(err)
+	for _, q := range g.Questions {
+		if q.Name == name {
+			return strings.Join(q.Usual, " ")
+		}
+	}
+	return ""
+}
+
+// Promise: the forms of a warner propose nothing that contradicts the victim.
+func TestProposalsFollowTheVictim(t *testing.T) {
+	for says, want := range map[hotline.Confirmation]string{hotline.TrafficContinues: "ongoing", hotline.TrafficEnded: "ended"} {
+		d, facts := newMemoryDesk(t), hotlinetest.Facts()
+		facts.State = 3 // ended
+		alert := d.warn("XB", facts)
+		d.hear(alert, says)
+		state, words := d.proposed(hotline.KindSupplement, alert, "state"), d.proposed(hotline.KindFinal, alert, "text")
+		if state != want || (words != "") != (says == hotline.TrafficEnded) {
+			t.Errorf("after %q: the state %q, and the final words %q", says, state, words)
+		}
+	}
+}
+
+// Promise: a further state's refusal goes back in words that say whose it is.
+func TestRefusalIsPassedBackAsTheirs(t *testing.T) {
+	d := newMemoryDesk(t)
+	received, onward := d.passOn()
+	d.answer(onward, hotline.ResultRefused)
+	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
+	if !holds(m, inEnglish().Text("write.refused-further")) {
+		t.Errorf("%+v", m.Body)
+	}
+}
+
+// Promise: a request that we pass on has the victim's sources, and its targets and indicators only
+// with its permission. It needs two officers.
+func TestWhatARequestPassesOn(t *testing.T) {
+	for _, allowed := range []bool{true, false} {
+		d, q := newMemoryDesk(t), inquiryAbout(firstSource)
+		q.PassOn = allowed
+		q.Typed = []hotline.Indicator{{Type: 9, Value: "invoice.zip"}}
+		received := d.say("XB", "XA", hotline.KindInquiry, q, toStop)
+		a := officer.Answers{"onward": {received.ID.String()}, "to": {"XC"}, "releaser": {"XA-R1"}}
+		m := d.fillForm(hotline.KindInquiry, nil, a)
+		if !holds(m, firstSource) || holds(m, attacked) != allowed || holds(m, "invoice.zip") != allowed {
+			t.Errorf("allowed %v: %+v", allowed, m.Body)
+		}
+		a["releaser"] = nil
+		if _, err := d.tryForm(hotline.KindInquiry, nil, a); err == nil {
+			t.Error("one officer has asked alone")
+		}
+	}
+}
+
+// Promise: rows go to the next form as they were pasted. Those of a hit become lines that it can
+// read.
+func TestRowsAreCarriedOverAsText(t *testing.T) {
+	pasted := officer.Answers{"observation": {"as pasted"}}
+	var a guide.Attack
+	a.Rows = append(trafficFrom(firstSource).Rows, hotline.TrafficRow{Source: secondSource})
+	if got := a.AsText(pasted); !slices.Equal(got, pasted["observation"]) {
+		t.Errorf("pasted: %q", got)
+	}
+	a.Hit = new(hotline.Hit)
+	if got := a.AsText(pasted); !slices.Equal(got, []string{a.Rows[0].String(), secondSource + " -> *"}) {
+		t.Errorf("of a hit: %q", got)
+	}
+}
+
+// Promise: the command for a step says the right word to the right state.
+func TestCommandOfAStep(t *testing.T) {
+	for do, want := range map[casefile.Action]string{casefile.RelayEnd: "--traffic ended ", casefile.Confirm: "ended|continues",
+		casefile.LookAgain: "--to XC", casefile.PassBack: "--to XB"} {
+		kind, _ := do.Form()
+		if got := history.Command(&casefile.Step{Do: do, Form: kind, Party: "XC", About: &casefile.Statement{From: "XB"}}); !strings.Contains(got+" ", want) {
+			t.Errorf("%s: %s", do, got)
+		}
+	}
+}
