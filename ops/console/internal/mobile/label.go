@@ -116,8 +116,7 @@ func (s *State) labelOfLogged(ctx context.Context, id hotline.ID) hotline.TLP {
 		return nil, nil
 	}
 	st, _ := find(id)
-	// A statement that stays with our party needs no label, and may then hold anything.
-	if st == nil || st.Label() == 0 && !st.Header.Kind.Rules().Delivered {
+	if st == nil {
 		return hotline.TLPRed
 	}
 	label, _ := desk.LabelOf(st, find) // find returns no error
