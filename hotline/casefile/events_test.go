@@ -79,9 +79,10 @@ func TestHistoryOfARequest(t *testing.T) {
 		answer    Answer
 		withdrawn bool
 	}{
-		"done":               {[]Statement{done}, []ChangeKind{asked}, SaidStopped, false},
-		"done retracted":     {[]Statement{done, retractionOf(3, done)}, []ChangeKind{asked}, "", false},
-		"put off":            {[]Statement{replyToStop(2, 1, hotline.Interim, 0), complaint}, []ChangeKind{asked, ChangeInterim, ChangeComplaint}, "", false},
+		"done":           {[]Statement{done}, []ChangeKind{asked}, SaidStopped, false},
+		"done retracted": {[]Statement{done, retractionOf(3, done)}, []ChangeKind{asked}, "", false},
+		"put off": {[]Statement{replyToStop(2, 1, hotline.Interim, 0), complaint},
+			[]ChangeKind{asked, ChangeInterim, ChangeComplaint}, "", false},
 		"asked again":        {[]Statement{done, requestToStop(3)}, []ChangeKind{asked, asked}, "", false},
 		"asked in its place": {[]Statement{done, retractionOf(3, stop), requestToStop(4)}, []ChangeKind{asked, asked}, SaidStopped, false},
 		"relapse": {[]Statement{done, victimSays(3, hotline.TrafficEnded), requestToStop(4)},

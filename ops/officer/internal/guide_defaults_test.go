@@ -91,7 +91,8 @@ func TestCommandOfAStep(t *testing.T) {
 	for do, want := range map[casefile.Action]string{casefile.RelayEnd: "--traffic ended ", casefile.Confirm: "ended|continues",
 		casefile.LookAgain: "--to XC", casefile.PassBack: "--to XB"} {
 		kind, _ := do.Form()
-		if got := history.Command(&casefile.Step{Do: do, Form: kind, Party: "XC", About: &casefile.Statement{From: "XB"}}); !strings.Contains(got+" ", want) {
+		got := history.Command(&casefile.Step{Do: do, Form: kind, Party: "XC", About: &casefile.Statement{From: "XB"}})
+		if !strings.Contains(got+" ", want) {
 			t.Errorf("%s: %s", do, got)
 		}
 	}

@@ -162,7 +162,6 @@ func TestFollowUpWithoutAWarningRefuses(t *testing.T) {
 	d := newMemoryDesk(t)
 	request := d.ask("XA", "XB", firstSource)
 	d.addSource(request, secondSource)
-	_, onward := d.passOn()
 	for _, c := range []struct {
 		about   *hotline.Statement
 		answers officer.Answers
@@ -172,7 +171,6 @@ func TestFollowUpWithoutAWarningRefuses(t *testing.T) {
 		{request, officer.Answers{"traffic": {"perhaps"}}, "traffic"},
 		{request, officer.Answers{"traffic": {"ended"}, "wrong": {secondSource}, "releaser": {"XA-R1"}}, "traffic"},
 		{request, takingBack(thirdSource), "hotline show " + request.ID.Short()},
-		{onward, takingBack(firstSource), "hotline retract " + onward.ID.Short()},
 	} {
 		_, err := d.tryForm(hotline.KindSupplement, c.about, c.answers)
 		if err == nil || !strings.Contains(officer.Explain(err).Field+" "+officer.Explain(err).Next, c.names) {

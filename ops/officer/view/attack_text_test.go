@@ -78,7 +78,8 @@ func TestNextMoveIsWorded(t *testing.T) {
 // logs.
 func rowWithDuties() view.Attack {
 	file := casefile.New(hotline.CaseID{Party: "XB"}, []casefile.Statement{
-		{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XB", To: []hotline.Party{"XA"}, Time: 5, Requests: []hotline.Request{hotline.RequestStop}},
+		{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XB", To: []hotline.Party{"XA"}, Time: 5,
+			Requests: []hotline.Request{hotline.RequestStop}},
 		{ID: hotline.ID{2}, Kind: hotline.KindInquiry, Requests: []hotline.Request{hotline.RequestPreserve}},
 	})
 	a := view.Attack{First: file.Attacks()[0], Victims: []hotline.Party{"XB"}, Cases: []hotline.CaseID{file.ID}}
