@@ -157,3 +157,22 @@ func TestTrialSaysWhatTheTelephoneCanDo(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the screen of a single alarm has only its own statement, however many like it wait.
+func TestSingleAlarmStandsAlone(t *testing.T) {
+	state, task := newBed(t, "L1").desk.state, alarm(hotline.ID{1})
+	state.Status.Duties = []desk.DutyView{task.DutyView, alarm(hotline.ID{2}).DutyView}
+	if got := state.subjectsOf(&task); !slices.Equal(got, []hotline.ID{task.Subject}) {
+		t.Errorf("statements: %v", got)
+	}
+}
+
+// Promise: only after a lost answer does the telephone say that the act may have taken place.
+func TestUnknownOutcomeIsNoRefusal(t *testing.T) {
+	for code, want := range map[hotline.Code]bool{hotline.CodeUnknown: true, hotline.CodeRole: false} {
+		lines := describeFailure(english(), hotline.Refuse(code, "failed"))
+		if slices.Contains(lines, english().Text("mobile.outcome-unknown")) != want {
+			t.Errorf("%s: %q", code, lines)
+		}
+	}
+}
