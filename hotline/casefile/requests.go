@@ -126,6 +126,13 @@ func (q *Request) Versions() (list []*Request) {
 	return list
 }
 
+func (q *Request) answersToAllVersions() (list []*Statement) {
+	for _, version := range q.Versions() {
+		list = append(list, version.Answers...)
+	}
+	return list
+}
+
 // Details returns what the newest reply whose result counts says beside it, such as where the trail
 // leads. It is empty if there is no such reply, or its body is not known.
 func (q *Request) Details(result hotline.Result) hotline.Reply {

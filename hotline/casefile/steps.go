@@ -228,6 +228,15 @@ func (f *File) Origin(self hotline.Party) (id hotline.ID) {
 	return id
 }
 
+// forwarded returns the requests of the inquiry that opened the case, as it was last corrected.
+func (f *File) forwarded() []*Request {
+	x := f.Current(f.byID[f.ID.ID])
+	if x == nil {
+		return nil
+	}
+	return f.requestsOf[x.ID]
+}
+
 // Link returns the value of [Viewpoint.Linked] for each file. files has the newest first.
 func Link(files []*File, self hotline.Party) map[*File][]*File {
 	asked, links := map[hotline.ID]*File{}, map[*File][]*File{}
@@ -263,13 +272,13 @@ func (q *Request) trail(v *Viewpoint) (received *Request, further []*Request) {
 	for _, linked := range v.Linked {
 		if q.From != v.Self {
 			if len(q.Requests) > 0 && q.file.Current(q.file.byID[linked.Origin(v.Self)]) == q.Statement &&
-				!linked.Retracted(linked.Opening()) {
-				return q, linked.requestsOf[linked.ID.ID]
+				linked.Stands(linked.Opening()) {
+				return q, linked.forwarded()
 			}
 			continue
 		}
-		x := linked.request(linked.Current(linked.byID[q.Re]), v.Self)
-		if x != nil && q.ID == q.file.ID.ID && !q.Withdrawn() && (len(x.Requests) > 0 || x.Withdrawn()) {
+		x := linked.request(linked.Current(linked.byID[q.file.Origin(v.Self)]), v.Self)
+		if x != nil && slices.Contains(q.file.forwarded(), q) && !q.Withdrawn() && (len(x.Requests) > 0 || x.Withdrawn()) {
 			return x, q.file.requestsOf[q.ID]
 		}
 	}
@@ -335,7 +344,7 @@ func (q *Request) nextAfterForwarding(further []*Request) (steps []*Step) {
 		if end := q.endUntold(x); end != nil {
 			steps = append(steps, newStep(RelayEnd, x.Asked, x.Statement, end))
 		}
-		for _, answer := range x.Answers {
+		for _, answer := range x.answersToAllVersions() {
 			by := x.file.Retraction(answer.From, answer.ID)
 			if by == nil {
 				continue
@@ -380,8 +389,8 @@ func (q *Request) endUntold(further *Request) *Statement {
 	return theirs.Word
 }
 
-// correctionUntold returns a correction whose wrong values the further request lists. Only the
-// retraction of that request takes them out of its addressee's exports.
+// correctionUntold returns a correction whose wrong values the further request lists. Only
+// retracting or correcting that request takes them out of its addressee's exports.
 func (q *Request) correctionUntold(further *Request) *Correction {
 	for _, c := range q.file.Corrections() {
 		if wrong, _ := c.Wrong(); overlap(wrong, Listed(further.Body)) {

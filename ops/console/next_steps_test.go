@@ -1,13 +1,14 @@
 package console
 
 import (
+	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/hotline/casefile"
 )
 
 // draftDone has XA draft the reply that it has stopped the traffic.
@@ -58,18 +59,57 @@ func TestNextStepsHaveDistinctButtons(t *testing.T) {
 	})
 }
 
-// Promise: a request that we have only passed on is not corrected, since it would lose its trail.
-// The refusal says what to retract instead.
-func TestPassedOnRequestIsNotCorrected(t *testing.T) {
-	after(t, (*play).ask, []string{"XA reply=leads-on", "XA onward"}, func(p *play) {
-		onward := p.newest("XC", hotline.KindInquiry).ID
-		_, err := p.desks["XA"].session().Composer().Fill(p.Context(), officer.FormOf(hotline.KindSupplement),
-			onward.String(), answersOf("wrong="+p.lastHost(), "text=A typo."))
-		if err == nil {
-			p.Fatal("the correction is accepted")
+// Promise: a request that we have passed on is corrected like any other. The victim's address needs
+// consent, and the trail stays: the answer goes back to the victim, and the victim's word goes on.
+func TestPassedOnRequestIsCorrected(t *testing.T) {
+	after(t, (*play).ask, []string{"XB add=continues", "XA reply=leads-on", "XA onward"}, func(p *play) {
+		xa, first, sources := p.desks["XA"], p.cases["XA"], p.notes[0].sources
+		correct := func(row string) element {
+			form := xa.press(xa.open(p.cases["XC"], nil).first("id=correct-address"), nil)
+			return xa.press(form.reviewButton(), url.Values{"wrong": sources[:1], "observation": {row}})
 		}
-		if f := officer.Explain(err); f.Field != schema.Wrong || f.Next != "hotline retract "+onward.Short() {
-			p.Errorf("the refusal is %v", err)
+		if sheet := correct(p.freshRow()); sheet.first("data-code=victim-address").Node == nil {
+			p.Errorf("no caution: %s", sheet.text())
+		}
+		xa.press(correct(p.lastHost()+":4000->*:443").signButton(), nil)
+		p.acknowledge()
+		anew := p.newest("XC", hotline.KindInquiry).Body
+		if rows := hotline.TrafficOf(anew); rows.HasTargets() || !slices.Equal(casefile.Listed(anew), []string{sources[1], p.lastHost()}) {
+			p.Errorf("the correction lists %v", rows)
+		}
+		xa.shows("status", "XC must make the next move", "!--onward")
+		xa.shows(first, "XC must make the next move", "!step-onward")
+		p.do("XC reply=refused")
+		proposal := xa.session().ProposalURL(hotline.KindReply, p.newest("XA", hotline.KindInquiry).ID)
+		sheet := xa.open(proposal, nil)
+		if sheet.first("data-code=further-answer").Node == nil {
+			p.Fatalf("the refusal is not passed back: %s", sheet.text())
+		}
+		xa.press(sheet.signButton(), nil)
+		p.acknowledge()
+		p.doAll("XB add=continues", "XA relay")
+		p.desks["XC"].shows(p.cases["XC"], p.lastHost())
+		p.doAll("XB ended", "XA relay-end")
+		p.desks["XC"].shows("status", "!Attacks that go on")
+	})
+}
+
+// Promise: the correction of a passed-on request keeps the targets and indicators that the victim
+// has allowed us to pass on.
+func TestCorrectionKeepsWhatWasPassedOn(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		_, err := xb.session().Signer().SendNetworks(xb.Context(), []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")},
+			[]hotline.Party{"XA"})
+		xb.must(err)
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.", "pass-on=yes",
+			"indicator=worm.example", "indicator=typo.example", "observation="+rowFrom(firstHost), "observation="+rowFrom(secondHost))
+		onward := xa.send(hotline.KindInquiry, nil, "onward="+q.ID.String(), "to=XC", "question=Is it yours?")
+		for _, wrong := range []string{secondHost, "typo.example"} {
+			xa.send(hotline.KindSupplement, onward, "wrong="+wrong, "text=A typo.")
+		}
+		anew := xc.caseOf(onward).Words[0].Stop.Body
+		if rows := hotline.TrafficOf(anew); !rows.HasTargets() || !slices.Equal(casefile.Listed(anew), []string{firstHost, "worm.example"}) {
+			xa.Errorf("the correction lists %v and %v", casefile.Listed(anew), rows)
 		}
 	})
 }

@@ -218,7 +218,7 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 		x.Button.Label = "" // see labelFormButtons
 		x.Word = passedWords[casefile.Action(a.Do)]
 		for _, f := range append([]*casefile.File{p.File}, p.Trail...) {
-			if f.ID.ID == a.About {
+			if f.Find(a.About) != nil {
 				x.Onward = f.Origin(i.Party())
 			}
 		}

@@ -289,8 +289,8 @@ func (s *Reader) suggestPassingSourcesOn(c *view.Case) {
 				return x.From == a.Victim && x.Index > further.Began.Index && x.TLP >= hotline.TLPAmber && !seq.Covers(told, sources)
 			}
 			if a.GoesOn() && further.PassedOn && slices.ContainsFunc(a.Lists, isNews) {
-				s.suggestNextStatement(c, view.CaseAction{Do: "pass-sources", Form: hotline.KindInformation, About: f.ID.ID,
-					Party: further.Other})
+				s.suggestNextStatement(c, view.CaseAction{Do: "pass-sources", Form: hotline.KindInformation,
+					About: f.Current(f.Opening()).ID, Party: further.Other})
 			}
 		}
 	}

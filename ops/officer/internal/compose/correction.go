@@ -126,6 +126,11 @@ func (c *correction) without(t hotline.Traffic) hotline.Traffic {
 	return c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
 }
 
+// correctsForwarded reports whether m replaces a request that we have passed on.
+func (m *Message) correctsForwarded() bool {
+	return slices.Contains(m.correction.Retract, history.Forwarded(m.known.Case))
+}
+
 // CorrectionMessages returns the restatements and then the retractions, so that the addressees are
 // never without a warning.
 func (s *Composer) CorrectionMessages(m *Message) (list []*Message, err error) {

@@ -77,7 +77,7 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 	r.Meant = meant && soleVictim
 	t := r.TrafficFor(readers...)
 	m.addWithheldTargetsRemarks(r, t)
-	if s.From.Onward != nil {
+	if s.From.Onward != nil || m.correctsForwarded() {
 		t = withTrail(t, r, readers)
 	}
 	if len(readers) > 1 && t.HasTargets() {
@@ -172,6 +172,9 @@ func (s *Composer) audienceOf(m *Message, t hotline.Traffic, networks []netip.Pr
 			// The reader has these targets already, whoever claims them now.
 			owners.Settle(readers[0], history.Targets(nil, told.Traffic.Rows)...)
 		}
+	}
+	if m.correctsForwarded() { // likewise for the targets that the victim let us pass on
+		owners.Settle(readers[0], history.Targets(nil, history.SentTo(r.Case, readers[0]).Rows)...)
 	}
 	if len(networks) > 0 && len(readers) > 1 {
 		return nil, failure.SayWrong(schema.Target, "target-one-party")

@@ -139,12 +139,7 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, form.Answers, error) {
 	c, readers := s.From.Case, []hotline.Party{to}
 	for _, value := range wrong {
-		switch x := plan.CorrectUnwarned(c, readers, plan.Values{value}); {
-		case x.Retract != nil:
-		case c.Origin() != nil && slices.Contains(x.Elsewhere, c.Find(c.ID.ID)):
-			return nil, nil, failure.WithHint(failure.SayWrong(schema.Wrong, "only-passed-on", "text", view.OneLine(value)),
-				"hotline retract "+c.ID.ID.Short())
-		default:
+		if plan.CorrectUnwarned(c, readers, plan.Values{value}).Retract == nil {
 			return nil, nil, failure.WithHint(failure.SayWrong(schema.Wrong, "not-listed", "text", view.OneLine(value)),
 				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract ID takes back a whole statement")
 		}

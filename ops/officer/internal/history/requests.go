@@ -55,6 +55,14 @@ func (c *Case) Origin() *hotline.ID {
 	return nil
 }
 
+// Forwarded returns the inquiry with which c passes one on, as we last corrected it, or nil.
+func Forwarded(c *Case) *Entry {
+	if c.Origin() == nil {
+		return nil
+	}
+	return c.Find(c.File.Current(c.File.Opening()).ID)
+}
+
 // byWeight orders results by how much the party that asked needs to hear them. Work that is left
 // undone comes last, so that no success hides it.
 var byWeight = []hotline.Result{0, hotline.ResultNotOurs, hotline.ResultNotFound, hotline.ResultDone,

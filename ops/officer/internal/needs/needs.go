@@ -183,7 +183,7 @@ const SubmitWindow = hotline.Time(hotline.SubmitWindow / time.Millisecond)
 // OnwardInquiriesSince returns the request that finds the inquiries which we have passed on.
 func OnwardInquiriesSince(t hotline.Time) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Since: t,
-		Kinds: casefile.KindsFor(hotline.KindInquiry)}
+		Kinds: casefile.KindsFor(hotline.KindInquiry), Answers: true} // which show corrections
 }
 
 // IsLowerHex reports whether s has only the digits of an id.

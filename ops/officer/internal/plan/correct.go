@@ -141,12 +141,10 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 }
 
 // CorrectUnwarned is Correct for a party that we have not warned. What lists a wrong value is
-// retracted, and one new statement says the rest. A request that we have only passed on stays,
-// because a new one would lose its trail.
+// retracted, and one new statement says the rest.
 func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 	for _, e := range wrong.standingIn(c) {
-		passesOn := e.ID == c.ID.ID && c.Origin() != nil
-		if slices.Contains(casefile.SaidAnew, e.Kind) && !passesOn && slices.Equal(to, e.To) && len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+		if slices.Contains(casefile.SaidAnew, e.Kind) && slices.Equal(to, e.To) && len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
 			x.Retract = append(x.Retract, e)
 		} else {
 			x.leave(e, to, wrong)

@@ -50,7 +50,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 		return nil, nil, nil
 	case e.From != s.Party():
 		forwarded, err = readForwarded(ctx, s, q)
-	case origin != nil && q.Case.ID.ID == q.ID:
+	case origin != nil && history.Forwarded(q.Case) == e:
 		if received, err = s.ReadInquiry(ctx, *origin); failure.IsSingleStatementError(err) {
 			received, err = q, nil
 		}
@@ -92,6 +92,7 @@ func readForwarded(ctx context.Context, s *Log, q *Inquiry) (*Inquiry, error) {
 }
 
 // findOnwardInquiries returns our standing inquiries that pass a received one on, the newest first.
+// A correction takes the place of what it has corrected.
 func (s *Log) findOnwardInquiries(ctx context.Context, received *desk.InboxItem) (list []desk.InboxItem, err error) {
 	var all []desk.InboxItem
 	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(received.Time), func(it *desk.InboxItem) (more bool, err error) {
@@ -101,7 +102,14 @@ func (s *Log) findOnwardInquiries(ctx context.Context, received *desk.InboxItem)
 		}
 		return it.Time >= received.Time, nil
 	})
-	return slices.DeleteFunc(list, history.FilesOf(all...).Retracted), err
+	files := history.FilesOf(all...)
+	for n, opening := range list {
+		if f := files[*opening.Case]; f != nil {
+			current := f.Current(f.Opening())
+			list[n] = all[slices.IndexFunc(all, func(it desk.InboxItem) bool { return it.ID == current.ID })]
+		}
+	}
+	return slices.DeleteFunc(list, files.Retracted), err
 }
 
 // MaxRequestSteps is the most inquiries in one case for which we work out what our party should do

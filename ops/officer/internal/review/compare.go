@@ -138,8 +138,8 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 		ground = hotline.FactCodes["ground"][n-1]
 	}
 	for _, c := range k.Trail()[1:] {
-		onward := c.Find(c.ID.ID)
-		if c.Origin() == nil || !isVersionOf(k.Case, *c.Origin(), *h.Re) || onward.Statement == nil || c.Retracted(onward) {
+		onward := history.Forwarded(c)
+		if onward == nil || !isVersionOf(k.Case, *c.Origin(), *h.Re) || onward.Statement == nil || c.Retracted(onward) {
 			continue
 		}
 		for _, theirs := range c.Progress(onward.Statement) {
