@@ -167,7 +167,7 @@ func TestTableCountsWhatEachPartyDid(t *testing.T) {
 	stories["pointing"].play(a, b, c)
 	text := regexp.MustCompile(` +`).ReplaceAllString(conclusionOf(t, audited(t, w.exports()...)), " ")
 	wantText(t, text, " XA XB XC\n", " 0 0 1 deadlines missed\n", " 0 1 0 warnings sent\n",
-		" 0 1 2 requests to stop received\n", " 0 0 1 it answered: done\n", " 0 1 0 it answered: declined\n",
+		" 0 1 2 attacks it was asked to stop\n", " 0 0 1 it answered: done\n", " 0 1 0 it answered: declined\n",
 		" 0 0 1 the asker says: ended\n", " 0 1 1 the asker says: continues\n")
 	wantText(t, conclusionOf(t, audited(t, a.export())), "XB*", "its numbers can be too low")
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/quick"
 )
 
 // askAgain makes another request to stop in the case of q.
@@ -190,5 +191,42 @@ func TestPassingOnAgainKeepsOtherCounts(t *testing.T) {
 		if got := stopsOf(t, r, x.from, x.until, "XB").Period; got.Withdrawn != x.withdrawn || got.Ended != x.ended {
 			t.Errorf("%s: %+v", name, got)
 		}
+	}
+}
+
+// Promise: a passed-on request counts once if it is corrected, and also if that correction is then
+// retracted and passed on again.
+func TestCorrectedCopyCountsOnce(t *testing.T) {
+	quick.Omit(t, "two audits of three logs")
+	t.Parallel()
+	for _, again := range []bool{false, true} {
+		w, a, _, c := newTrio(t, terms())
+		began, q := w.now, a.askToStop("XC")
+		anew := c.correctRequest(c.say(c.passOn(q, "XB")))
+		if again {
+			c.passOnAgain(anew, q)
+		}
+		a.confirm(q, hotline.TrafficEnded)
+		s := reviewSince(t, audited(t, w.exports()...), w, began)
+		if row, all := s.Stops.Parties[1].Period, s.Requests.Counts[0]; row.Ended != 1 || all.Count != 1 {
+			t.Errorf("again: %v; %+v, and %+v", again, row, all)
+		}
+	}
+}
+
+// Promise: a passed-on request falls with the victim's in every table. The state in the middle has
+// still passed it on.
+func TestCopyFallsWithTheVictimsRequest(t *testing.T) {
+	t.Parallel()
+	w, a, _, c := newTrio(t, terms())
+	began, q := w.now, a.askToStop("XC")
+	c.say(c.passOn(q, "XB"))
+	a.takeBack(q)
+	s := reviewSince(t, audited(t, w.exports()...), w, began)
+	if row, all := s.Stops.Parties[1].Period, s.Requests.Counts[0]; row.Withdrawn != 1 || all.Withdrawn != 1 {
+		t.Errorf("%+v, and %+v", row, all)
+	}
+	if got := findingsOf(s.Conduct, "XC"); strings.Contains(got, "not-passed-on") {
+		t.Errorf("XC has the findings %q", got)
 	}
 }

@@ -115,7 +115,7 @@ func TestAllTablesCountTheSameRequests(t *testing.T) {
 		t.Errorf("the review has %+v, the statistics %+v", got, ofB)
 	}
 	wantText(t, strings.Join(strings.Fields(conclusionOf(t, r)), " "),
-		fmt.Sprintf("0 %d 1 requests to stop received", ofB.Count), fmt.Sprintf("0 %d 0 taken back", ofB.Withdrawn))
+		fmt.Sprintf("0 %d 1 attacks it was asked to stop", ofB.Count), fmt.Sprintf("0 %d 0 taken back", ofB.Withdrawn))
 }
 
 // Promise: every output that counts outcomes calls them claims, and holds no content. A period

@@ -215,3 +215,24 @@ func TestReviewTellsTheEvaderFromTheUnlucky(t *testing.T) {
 		checkPage(t, l, page.String())
 	}
 }
+
+// Promise: a headline does not call the state in the middle of a trail a victim.
+func TestHeadlineSaysWhoseComplaintItIs(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	onward := b.say(b.passOn(a.askToStop("XB"), "XC"))
+	c.replyWith(onward, hotline.ResultDone)
+	b.confirm(onward, hotline.TrafficContinues)
+	book, text := codebook.Open(codebook.English), conclusionOf(t, audited(t, w.exports()...))
+	if strings.Contains(text, book.Text("audit.note-continues")) || !strings.Contains(text, book.Text("audit.note-continues-relayed")) {
+		t.Errorf("the report is:\n%s", text)
+	}
+}
+
+// Promise: the account of an attack keeps a "done" that its author has retracted.
+func TestAccountKeepsARetractedDone(t *testing.T) {
+	t.Parallel()
+	w, a, b, _ := newTrio(t, terms())
+	b.takeBack(b.replyWith(a.askToStop("XB"), hotline.ResultDone))
+	wantText(t, conclusionOf(t, audited(t, w.exports()...)), "XB answered “done” to XA, and later retracted")
+}

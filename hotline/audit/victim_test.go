@@ -177,8 +177,8 @@ func (p *attackPlay) check(t *testing.T, r *Report, read map[hotline.ID]bool) st
 	return text
 }
 
-// Promise: every text of a dossier that prints the victim's phrase withholds the all-clear. Without
-// the phrase it counts the sealed messages, and a disclosed end undoes nothing.
+// Promise: no text of a dossier gives the all-clear beside a victim's complaint, even a sealed one.
+// It counts the sealed messages, and a disclosed end undoes nothing.
 func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 	t.Parallel()
 	_, a, b, _ := newTrio(t, terms())
@@ -195,18 +195,18 @@ func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 	allClear := codebook.Open(codebook.English).Text("audit.kept")
 	for _, c := range []struct {
 		bodies []string
-		clear  bool
 		want   string
 	}{
-		{nil, true, "sealed messages of XB to XA: 2."},
-		{[]string{ended}, true, "sealed messages of XB to XA: 1."},
-		{[]string{continues}, false, "In a disclosed message, XB told XA that the traffic continues."},
-		{[]string{continues, ended}, false, "XB says that the traffic has ended. That counts as no end"},
+		{nil, "sealed messages of XB to XA: 2."},
+		{[]string{ended}, "sealed messages of XB to XA: 1."},
+		{[]string{continues}, "In a disclosed message, XB told XA that the traffic continues."},
+		{[]string{continues, ended}, "XB says that the traffic has ended. That counts as no end"},
 	} {
 		out, sum := dossierOf(t, *q.InCase(), []string{a.export(), b.export()}, c.bodies...)
 		wantText(t, html.UnescapeString(string(mustRead(t, out, sum.Page))), c.want)
 		for _, name := range []string{sum.Page, "observations.txt"} {
-			if text := string(mustRead(t, out, name)); strings.Contains(text, allClear) != c.clear {
+			if text := string(mustRead(t, out, name)); strings.Contains(text, allClear) ||
+				strings.Contains(text, "Nothing to observe") {
 				t.Errorf("%d bodies: the all-clear in %s is wrong:\n%.3000s", len(c.bodies), name, text)
 			}
 		}

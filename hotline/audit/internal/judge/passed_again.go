@@ -10,9 +10,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 )
 
-// A state cannot correct a request that it has passed on. It retracts it and passes the victim's on
-// again, which opens another case. This file joins such cases, so that they count as one corrected
-// request.
+// A state may retract a request that it has passed on, and pass the victim's on again, which opens
+// another case. This file joins such cases, so that they count as one corrected request.
 
 // maxRetractedRows limits the rows that are kept for joining. Further cases count by themselves.
 const maxRetractedRows = 1 << 16
@@ -22,6 +21,7 @@ type onwardCase struct {
 	opening    caseRow
 	addressees string
 	// The others are set only if the request is retracted, and nothing else in the case stands.
+	last      hotline.ID // the request after all corrections
 	retracted hotline.Time
 	rows      []caseRow
 }
@@ -48,7 +48,8 @@ func (all *onwardCases) add(rows caseRows) {
 	if !isAllRetracted(f) || all.rows+len(rows) > maxRetractedRows {
 		return
 	}
-	c.retracted = f.Retraction(q.From, q.ID).Time
+	c.last = f.Current(q).ID
+	c.retracted = f.Retraction(q.From, c.last).Time
 	for _, x := range rows {
 		c.rows = append(c.rows, *x)
 	}
@@ -102,7 +103,7 @@ type replacedCases map[string][]caseRow
 func (all replacedCases) add(old *onwardCase, next *caseRow) {
 	rows := all[old.opening.Case]
 	for _, x := range old.rows {
-		if x.Kind == hotline.KindRetract && x.Re == old.opening.ID {
+		if x.Kind == hotline.KindRetract && x.Re == old.last {
 			x.Issued = next.Issued // by which package casefile knows a correction
 		}
 		rows = append(rows, x)

@@ -40,6 +40,11 @@ type RequestState struct {
 	DoneBefore bool
 	// Relapsed is set if the asker had confirmed an end before it said that the traffic continues.
 	Relapsed bool
+	// Lapsed is set if it has no outcome, and passes on a request to stop that its victim has
+	// retracted.
+	Lapsed bool
+	// DoneRetracted is set if a retracted reply called the request done.
+	DoneRetracted bool
 	// RefusalRetracted is set if a retracted reply refused the request.
 	RefusalRetracted bool
 	Withdrawn        bool          // the inquiry was retracted, and the request has no outcome
@@ -100,6 +105,10 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 	if word.Stop == q && isDisclosed(word) { // even if a newer inquiry asks for something else
 		s.Confirms, s.Continues = word.Says, true
 	}
+	if first, _ := o.beginning(rows.passesOn()); first != nil && word.PassedOn && request == hotline.RequestStop {
+		ownComplaint := s.Continues && s.Speaker == s.Asker
+		s.Lapsed = s.Result == 0 && !first.request.Stands && !ownComplaint
+	}
 	if s.Confirms == hotline.TrafficEnded {
 		s.EndOutdated = word.Says != hotline.TrafficEnded
 	}
@@ -120,6 +129,7 @@ func (s *RequestState) addAnswers(f *casefile.File, q *casefile.Request) {
 	}
 	s.LedOn = s.LedOn || q.LedOn(s.Request)
 	s.RefusalRetracted = s.RefusalRetracted || slices.ContainsFunc(q.Stating(s.Request, hotline.ResultRefused), f.Retracted)
+	s.DoneRetracted = s.DoneRetracted || slices.ContainsFunc(q.Stating(s.Request, hotline.ResultDone), f.Retracted)
 	s.DoneBefore = s.DoneBefore || s.Request == hotline.RequestStop && slices.ContainsFunc(q.Attack().Changes,
 		func(c casefile.Change) bool { return c.Kind == casefile.ChangeContradiction && c.Denies.Re == q.ID })
 }

@@ -227,6 +227,9 @@ func (w translator) addAnswers(a *attackText, t *tally.Trail) {
 			a.say(w, w.lastWord(next))
 		}
 	}
+	if t.DoneRetracted {
+		a.say(w, w.about(t, "done-retracted", ""))
+	}
 	if t.RefusalRetracted {
 		a.say(w, w.about(t, "conduct-refusal-retracted", ""))
 	}

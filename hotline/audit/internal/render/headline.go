@@ -27,6 +27,8 @@ type lead struct {
 	codes []tally.FindingCode
 	// alleged takes the missed deadlines that rest on the word of others alone.
 	alleged bool
+	// relayed takes the complaints that only states in the middle of a trail have made.
+	relayed bool
 }
 
 var (
@@ -38,6 +40,8 @@ var (
 	namelessLeads = []lead{
 		{key: "audit.note-fork-left-out", codes: []tally.FindingCode{tally.ForkLeftOut}},
 		{key: "audit.note-continues", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked}},
+		{key: "audit.note-continues-relayed", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked},
+			relayed: true},
 		{key: "audit.note-continues-withdrawn", codes: []tally.FindingCode{tally.ContinuesWithdrawn}},
 		{key: "audit.note-unconfirmed", codes: []tally.FindingCode{tally.EndUnconfirmed}},
 		{key: "audit.note-sealed-later", codes: []tally.FindingCode{tally.UnreadMessages}},
@@ -67,6 +71,7 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 			parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
 				return slices.ContainsFunc(tally.AllFindings(p), func(f tally.Finding) bool {
 					return slices.Contains(l.codes, f.Code) && l.alleged == (f.Source == tally.OthersWord) &&
+						l.relayed == tally.IsOnlyRelayed(&f) &&
 						cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) == status
 				})
 			})
@@ -78,12 +83,18 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 	return list
 }
 
+// isAllClear reports whether a text may give the all-clear. A victim's unread message may be a
+// complaint. Conduct.AllClear ignores those, because programs rely on its released meaning.
+func isAllClear(c *tally.Conduct) bool {
+	return c.AllClear && tally.PartiesWith(c, tally.UnreadMessages) == nil
+}
+
 // headline returns the result, and the sentences that must be quoted with it.
 func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest string) {
 	switch result = w.joinSentences(w.sentences(c, brokenLeads)...); {
-	case c.AllClear && c.EmptyPeriod: // old exports must not clear a later period
+	case isAllClear(c) && c.EmptyPeriod: // old exports must not clear a later period
 		result = w.book.Text("audit.lead-empty")
-	case c.AllClear:
+	case isAllClear(c):
 		result = w.book.Text("audit.kept")
 	case result == "":
 		result = w.joinSentences(w.book.Text("audit.lead-unbroken"), w.book.Text("audit.lead-open"))
@@ -99,7 +110,7 @@ func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest str
 	}{
 		{"audit.lead-disputed", c.Disputed > 0}, {"audit.lead-timers", c.Timers > 0}, {"audit.note-gaps", gaps},
 		{"audit.note-own-program", own && !inDossier}, {"audit.note-own-program-dossier", own && inDossier},
-		{"audit.lead-empty", c.EmptyPeriod && !c.AllClear}, {"audit.lead-one-case", c.OneCase},
+		{"audit.lead-empty", c.EmptyPeriod && !isAllClear(c)}, {"audit.lead-one-case", c.OneCase},
 	} {
 		if note.holds {
 			list = append(list, w.book.Text(note.key))

@@ -105,7 +105,12 @@ type Finding struct {
 	MoreStatements bool            `json:"more_statements,omitempty"`
 
 	grounds []Ground
+	relayed uint64 // see IsOnlyRelayed
 }
+
+// IsOnlyRelayed reports whether a finding says that traffic continues, and no victim has said so,
+// but only states that passed a request on.
+func IsOnlyRelayed(f *Finding) bool { return f.relayed > 0 && f.relayed == f.Count }
 
 // Ground is why a party says that it declined: a code of hotline.FactCodes["ground"]. The zero
 // value stands for one that is sealed.

@@ -27,8 +27,12 @@ func (c *conductCounter) countAttacks() error {
 			Relapse:            a.Changes[casefile.ChangeRelapse] > 0 || a.LastClaim == casefile.ChangeRelapse,
 			UnreadMessages:     !continues && a.Unread > 0 && !a.PassedOn,
 		} {
-			if holds {
-				c.add(a.To, findingKey{code: code, status: a.Status.String()}, a.Speaker, a.Case)
+			if !holds {
+				continue
+			}
+			f := c.add(a.To, findingKey{code: code, status: a.Status.String()}, a.Speaker, a.Case)
+			if (code == Continues || code == ContinuesUnasked) && a.PassedOn && a.Speaker == a.Victim {
+				f.relayed++
 			}
 		}
 	}

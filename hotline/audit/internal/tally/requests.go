@@ -35,7 +35,8 @@ type RequestCount struct {
 	Refused  uint64        `json:"refused"`
 	// NoOutcome counts the requests that have no outcome by the end of the logs.
 	NoOutcome uint64 `json:"no_outcome"`
-	// Withdrawn counts the requests that were retracted before they had an outcome.
+	// Withdrawn counts the requests that were retracted before they had an outcome. For one that
+	// was passed on, the retraction of the victim's request counts too.
 	Withdrawn uint64 `json:"withdrawn"`
 	// Ended and Continues count the requests after which the asking party reported that the traffic
 	// ended or continues, whatever outcome the asked party gave.
@@ -85,7 +86,7 @@ func (g *RequestCount) add(s *judge.RequestState) {
 	g.Count++
 	results := [...]*uint64{&g.NoOutcome, hotline.ResultDone: &g.Done, hotline.ResultNotFound: &g.NotFound,
 		hotline.ResultNotOurs: &g.NotOurs, hotline.ResultLeadsOn: &g.LeadsOn, hotline.ResultRefused: &g.Refused}
-	if s.Withdrawn {
+	if s.Withdrawn || s.Lapsed {
 		g.Withdrawn++
 	} else {
 		*results[s.Result]++

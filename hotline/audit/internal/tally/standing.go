@@ -24,8 +24,8 @@ type Standing struct {
 	Counts  [len(StandingColumns)]uint64
 }
 
-// StandingColumns names the columns: deadlines, warnings, and the requests to stop that the party
-// received, by its answer and by the asker's last word.
+// StandingColumns names the columns: deadlines, warnings, and the attacks that the party was asked
+// to stop, by its answer and by the asker's last word.
 var StandingColumns = [...]string{"met", StandingMissed: "missed", "alleged", "warnings", "asked", "done", "refused",
 	"other", "open", "withdrawn", "ended", "continues"}
 
