@@ -31,7 +31,7 @@ func newExportCmd(a *cli.App) *cobra.Command {
 			"signed it, and writes them to DIR, which must not exist, in the form that hotline-audit reads. With --pair it shows only entries\n" +
 			"of your party and one other, with --case only entries of one case, and every other leaf as its hash. A case is named\n" +
 			"by its id or that of any of its statements, or at least 8 of the first digits. Every export also shows your ladders, with\n" +
-			"the watches and leave of your officers.\n\n" + previousHelp,
+			"the watches and leave of your officers, and the directories of all parties.\n\n" + previousHelp,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().StringVar(&pair, "pair", "", "show only entries of this party and yours")
@@ -87,6 +87,7 @@ func newExportCmd(a *cli.App) *cobra.Command {
 				hotline.ID(c.Root).Short())
 			previous.printReusedEntryCount(w, c.Size)
 			s.NewPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
+			fmt.Fprintln(w, "It holds the directories of all parties: its readers see their officers' roles, and their nodes' addresses.")
 			if rotaUntil != 0 {
 				fmt.Fprintf(w, "It holds the rota of %s until %s: its readers see who is on watch, and who is on leave.\n",
 					s.Party(), view.Clock(rotaUntil))
