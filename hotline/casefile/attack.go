@@ -83,7 +83,7 @@ type Attack struct {
 	Disputed bool       // the victim has seen the traffic since Reply
 	Trail    *Statement // the newest reply which says that the trail leads on, or nil
 
-	// Movers must make Move next. Both are zero after the end.
+	// Movers must make Move next. Both are zero after the end, and once a party has left.
 	Movers []hotline.Party
 	Move   Move
 
@@ -196,6 +196,8 @@ func (f *File) AttacksFor(v Viewpoint, dutyRuns bool) []Attack {
 		case !a.GoesOn():
 		case !dutyRuns && f.isSilent(v.Now):
 			a.Traffic, a.Movers, a.Move = EndNotConfirmed, nil, ""
+		case v.isCutOff(a):
+			a.Movers, a.Move = nil, ""
 		case a.Other == v.Self:
 			if further := f.further(v); further != nil {
 				a.Movers, a.Move = further, MoveStop
@@ -203,6 +205,15 @@ func (f *File) AttacksFor(v Viewpoint, dutyRuns bool) []Attack {
 		}
 	}
 	return list
+}
+
+// isCutOff reports whether no statement can move an attack on, because one of its parties has left
+// or only observes. A victim does not need the third state that reported the attack.
+func (v *Viewpoint) isCutOff(a *Attack) bool {
+	if v.Convention == nil {
+		return false
+	}
+	return !v.speaks(v.Self) || !v.speaks(a.Victim) || a.Report == nil && !v.speaks(a.Other)
 }
 
 func (f *File) isSilent(now hotline.Time) bool {
@@ -333,8 +344,8 @@ func (f *File) further(v Viewpoint) (parties []hotline.Party) {
 		if received := f.byID[further.Origin(v.Self)]; received == nil || !f.Stands(received) {
 			continue
 		}
-		for _, q := range further.requestsOf[further.ID.ID] {
-			if !q.Concluded() && !q.Withdrawn() {
+		for _, q := range further.forwarded() {
+			if !q.Concluded() && !q.Withdrawn() && !v.isCutOff(q.Attack()) {
 				parties = append(parties, q.Asked)
 			}
 		}

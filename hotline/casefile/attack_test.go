@@ -269,3 +269,17 @@ func TestUrgencyOfAnAttack(t *testing.T) {
 		}
 	}
 }
+
+// Promise: nobody is told to wait for a party that has left, or to write to it. Its attack does not
+// count as ended.
+func TestNoMoveAfterAPartyHasLeft(t *testing.T) {
+	for _, pair := range [][]hotline.Party{{"XA", "XZ"}, {"XZ", "XA"}} {
+		f := New(hotline.CaseID{}, []Statement{{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: pair[0], To: pair[1:],
+			Requests: []hotline.Request{hotline.RequestStop}}})
+		for _, self := range pair {
+			if a := f.AttacksFor(viewpointOf(self), false)[0]; a.Movers != nil || !a.GoesOn() {
+				t.Errorf("%v at %s: the traffic is %s, and %v must act", pair, self, a.Traffic, a.Movers)
+			}
+		}
+	}
+}

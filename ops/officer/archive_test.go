@@ -243,7 +243,7 @@ func TestPartyWithoutNodesWaitsUntilItJoins(t *testing.T) {
 	}
 }
 
-// Promise: a party without nodes is not ready once it has left.
+// Promise: a party without nodes is not ready once it has left, and drafts nothing new.
 func TestPartyWithoutNodesKnowsThatItHasLeft(t *testing.T) {
 	a, _, homes := offline(t, hotlinetest.Epoch+1000)
 	before := openHome(t, homes[0]).Documents.Convention()
@@ -257,5 +257,11 @@ func TestPartyWithoutNodesKnowsThatItHasLeft(t *testing.T) {
 	report, err := openHome(t, homes[0]).Client.Ready(t.Context())
 	if err != nil || report.Ready || report.Findings[0].Code != "left" {
 		t.Errorf("%v: %v", report, err)
+	}
+	text := &Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
+		To: []hotline.Party{"XA"}, Body: &hotline.Note{Text: "words"}}
+	_, err = openHome(t, homes[0]).Composer().Prepare(t.Context(), text)
+	if err == nil || Explain(err).Code != string(hotline.CodeConvention) {
+		t.Errorf("a new statement: %v", err)
 	}
 }

@@ -109,7 +109,9 @@ func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command Comma
 		if row.Reported != "" {
 			p.Line(indent + row.Reported)
 		}
-		p.Line(indent + row.Who + " · " + due(row.What, row.Due))
+		if row.Who != "" {
+			p.Line(indent + row.Who + " · " + due(row.What, row.Due))
+		}
 		for _, step := range row.StepTexts {
 			p.Line(indent + step)
 		}

@@ -119,6 +119,9 @@ func (s *Sealer) buildUnsigned(ctx context.Context, m *compose.Message, issued h
 		return nil, failure.Say(hotline.CodeWrongAddressee, "hotline documents lists the other parties",
 			"own-party", "party", s.Party())
 	}
+	if err := s.rejectIfWeHaveLeft(m); err != nil {
+		return nil, err
+	}
 	convention, rules := s.Convention(), m.Kind.Rules()
 	h := m.Header()
 	h.From, h.Authors, h.Issued = s.Party(), []keys.ID{s.Self.Key.ID()}, issued
@@ -149,6 +152,21 @@ func (s *Sealer) buildUnsigned(ctx context.Context, m *compose.Message, issued h
 		}
 	}
 	return &Unsigned{Header: h, Body: m.Body, message: m, payload: payload}, nil
+}
+
+// rejectIfWeHaveLeft refuses what no party takes from us any more, before a releaser is called for
+// it. Acknowledgements still arrive during the overlap.
+func (s *Sealer) rejectIfWeHaveLeft(m *compose.Message) error {
+	c := s.Convention()
+	if len(m.To) == 0 || c.Member(s.Party()) != nil || !s.wasMember(s.Party(), c) {
+		return nil
+	}
+	left := s.Documents.ConventionAt(hotline.LeavesAt(s.Party(), s.Documents.Conventions, s.Time()))
+	if !m.Kind.Rules().OpensAck && s.Time() < left.ValidFrom+hotline.Time(left.Overlap) {
+		return nil
+	}
+	return failure.Say(hotline.CodeConvention, "telephone if it is urgent: hotline card has the numbers",
+		"party-left", "party", s.Party(), "version", left.Version)
 }
 
 // rejectIfAlreadyDrafted refuses a statement that duplicates a waiting draft: if both were
