@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/quick"
 )
 
 const releaseSetting = "mobile.release = true\n"
@@ -164,6 +165,37 @@ func TestTelephoneShowsANewCautionFirst(t *testing.T) {
 	p.Group.Take(p.XA.By(p.alertHeader(assessment, "XB"), body, "O2", "R1"))
 	again := p.press(read, "release")
 	again.Has(`data-code="repeated"`)
+	p.signedNothing()
+	p.press(again, "release").Has("You have released")
+}
+
+// Promise: each piece of a victim's news stops a release once, also if the screen tells of another.
+func TestTelephoneStopsForFurtherNews(t *testing.T) {
+	quick.Omit(t, "a desk with a telephone")
+	t.Parallel()
+	p := newParties(t, hotline.Suite3).withMobile("R1", releaseSetting).pair()
+	p.allowRelease(passphrase)
+	h := p.XB.Header(hotline.KindInquiry, p.Time(), hotlinetest.To("XA"))
+	h.Requests = []hotline.Request{hotline.RequestStop}
+	q := p.XB.By(h, &hotline.Inquiry{Questions: []string{"Stop it."}}, "O1", "R1")
+	p.Group.Take(q)
+	inCase := hotlinetest.In(*q.InCase())
+	add := func(source string) {
+		p.Pass(time.Second)
+		traffic := &hotline.Traffic{Rows: []hotline.TrafficRow{{First: p.Time(), Source: source}}}
+		p.Group.Take(p.XB.By(p.XB.Header(hotline.KindInformation, p.Time(), hotlinetest.To("XA"), inCase),
+			&hotline.Information{Text: "One more.", Traffic: traffic}, "O1"))
+	}
+	h = p.XA.Header(hotline.KindReply, p.Time(), hotlinetest.To("XB"), inCase, hotlinetest.Re(q.ID),
+		hotlinetest.Disposes(hotline.Conclusive))
+	h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultDone}}
+	draft := p.submitDraft(h, &hotline.Reply{Text: "Done."})
+	add(firstHost)
+	read := p.openTask(draft)
+	read.Has(`data-code="victim-news"`)
+	add(secondHost)
+	again := p.press(read, "release")
+	again.Has(secondHost)
 	p.signedNothing()
 	p.press(again, "release").Has("You have released")
 }

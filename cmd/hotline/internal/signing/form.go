@@ -216,7 +216,7 @@ func confirmStatement(ctx context.Context, s *cli.Session, m *officer.Message, r
 		return nil, err
 	}
 	p := s.NewPrinter(s.Err)
-	writeStatement(s, p, u)
+	writeStatement(ctx, s, p, u)
 	return u, confirmSigning(s, p, m, r)
 }
 

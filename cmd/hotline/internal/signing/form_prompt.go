@@ -36,7 +36,7 @@ func promptForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID 
 		if err != nil {
 			return err
 		}
-		writeStatement(s, p, u)
+		writeStatement(ctx, s, p, u)
 		writeReview(p, u.review)
 		answer, err := s.PromptLine(questionToSign(s, p.Book, u.message) + "  " + p.Text("terminal.more") + " ")
 		if err != nil {
@@ -69,11 +69,12 @@ func prepare(ctx context.Context, s *cli.Session, m *officer.Message, r *officer
 }
 
 // writeStatement prints a statement before the question whether to sign it.
-func writeStatement(s *cli.Session, p *terminal.Sheet, u *reviewed) {
+func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *reviewed) {
 	st := u.Whole()
 	fmt.Fprintln(p)
 	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)
 	p.WriteMeaning(&st.Header, u.Body, nil)
+	writeRetracted(ctx, s, p, &st.Header)
 }
 
 // sendConfirmedStatement signs and sends a statement that the officer has agreed to.

@@ -132,6 +132,7 @@ func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet,
 	st := d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
+	writeRetracted(ctx, s, p, &st.Header)
 	for _, part := range officer.CorrectionParts(d) {
 		p.Line()
 		cli.WriteWrappedText(p, p.Text("write.also-leaves"))

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
@@ -34,6 +35,24 @@ func writeCautions(p *terminal.Sheet, r *officer.SigningReview) {
 		if cli.WriteWrappedText(p, c.Text); c.Next != "" {
 			p.Line("  " + c.Next)
 		}
+	}
+}
+
+// writeRetracted names the statement that a retraction takes back, under its own label. If that
+// cannot be fetched, the officer still has its id in the retraction.
+func writeRetracted(ctx context.Context, s *cli.Session, p *terminal.Sheet, h *hotline.Header) {
+	if h.Kind != hotline.KindRetract || h.Re == nil {
+		return
+	}
+	_, st, body, _ := s.Reader().Read(ctx, h.Re.String())
+	if st == nil {
+		return
+	}
+	f := p.Formatter()
+	about := []string{f.Headline(&st.Header, nil, s.Party()), p.Clock(st.Header.Issued), st.Label().String()}
+	cli.WriteWrappedText(p, p.Text("mobile.takes-back")+" "+p.List(about))
+	if words := f.FirstWords(body); words != "" {
+		p.Line("  " + words)
 	}
 }
 

@@ -83,19 +83,19 @@ func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *scree
 }
 
 // release signs the draft on a screen. Minutes may have passed, so it builds that screen again, and
-// shows the new one instead if that has no button or a new caution.
+// shows the new one instead if that has no button, a new caution, or more news from a victim.
 func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*screen, error) {
 	reviewing, act := desk.BeginAct(ctx)
 	again := s.newDraftScreen(reviewing, c, shown.task)
+	news := c.state.Composer().ReviewAgain(reviewing, shown.draft.SigningReview)
 	act.End()
 	if again.draft == nil {
 		return again, nil
 	}
-	for _, caution := range again.draft.Cautions {
-		if shown.draft.Texts(caution.Code) == nil {
-			again.notice = say("mobile.old-page")
-			return again, nil
-		}
+	isNew := func(caution officer.Caution) bool { return shown.draft.Texts(caution.Code) == nil }
+	if news != nil || slices.ContainsFunc(again.draft.Cautions, isNew) {
+		again.notice = say("mobile.old-page")
+		return again, nil
 	}
 	sent, err := c.state.Signer().Release(ctx, d.draft)
 	d.note(d.subject.String(), err)
