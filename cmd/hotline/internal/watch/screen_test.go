@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -175,6 +177,34 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 					}
 				}
 			}
+		}
+	}
+}
+
+// Promise: the watch has a row for an attack that goes on, with who must act. It says so if the rows
+// are cut, or may lack an attack.
+func TestWatchListsAttacks(t *testing.T) {
+	t.Parallel()
+	s := desktest.Session(t, desktest.Host(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+	}))
+	w := newWatch(s, codebook.English).NewScreen(os.Stdout)
+	w.Refresh(t.Context())
+	f := casefile.New(hotline.CaseID{}, []casefile.Statement{{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XA",
+		To: []hotline.Party{"XB"}, Requests: []hotline.Request{hotline.RequestStop}, Read: true}})
+	a := f.Attacks()[0]
+	row := view.Attack{CaseSummary: view.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
+		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: view.CaseAction{Do: string(a.Move)}}
+	for want, list := range map[string]attackList{
+		"from XB against XA":         {rows: []view.Attack{row}},
+		"XB must make the next move": {rows: []view.Attack{row}},
+		"…  hotline status":          {rows: slices.Repeat([]view.Attack{row}, 24)},
+		"More attacks may go on":     {unread: 1},
+		desk.ErrNoAnswer.Error():     {err: desk.ErrNoAnswer},
+	} {
+		w.attacks = list
+		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {
+			t.Errorf("no %q in:\n%s", want, frame)
 		}
 	}
 }
