@@ -29,9 +29,10 @@ func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 	keepsOpen := func(d hotline.Duty) bool {
 		return stage != Retracted || d != hotline.DutyDeliver && d != hotline.DutyAcknowledge && d != hotline.DutyAwait
 	}
-	// A list cannot tell whether a body has ended what was only reported.
+	// A list cannot tell whether a body has ended, or brought back, what was only reported.
 	isOpen := func(a Attack) bool {
-		return a.Traffic == Seen || a.Traffic == Unclear && a.Stop != nil || a.Traffic == Reported && !f.isSilent(v.Now)
+		reported := a.Traffic == Reported || a.Report != nil && a.MayResume
+		return a.Traffic == Seen || a.Traffic == Unclear && a.Stop != nil || reported && !f.isSilent(v.Now)
 	}
 	switch {
 	case stage == Open || slices.ContainsFunc(running, keepsOpen):

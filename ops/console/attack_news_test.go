@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
@@ -279,4 +280,34 @@ func TestSlowFetchHidesNoAttack(t *testing.T) {
 	if n := len(i.CurrentStatus().Attacks); n != 1 {
 		t.Errorf("%d attacks after the slow fetch", n)
 	}
+}
+
+// Promise: a desk is not calm between a new status and the fetch of its attacks.
+func TestNoCalmBeforeTheAttacksAreRead(t *testing.T) {
+	after(t, func(*play) {}, nil, func(p *play) {
+		xb := p.desks["XB"].refreshed()
+		xb.shows("/", `id="calm"`)
+		p.report()
+		p.acknowledge()
+		time.Sleep(5 * time.Second)
+		xb.session().Refresh(p.Context())
+		xb.shows("/", `!id="calm"`)
+		xb.shows("/shift", playTitle)
+	})
+}
+
+// Promise: the list of cases follows a third state's reports before any attack has been read.
+func TestCasesFollowAThirdStatesReports(t *testing.T) {
+	after(t, (*play).report, nil, func(p *play) {
+		i := p.desks["XB"].session()
+		for _, state := range []string{"ongoing", "ended", "ongoing"} {
+			p.desks["XC"].send(hotline.KindThirdPartyReport, nil, "case="+p.id.ID.String(), "to=XB", "concerned=XA",
+				"state="+state, "text=News.")
+			_, err := i.Cases.Read(p.Context(), i.Session)
+			list := i.Profile().ListCases(&i.Cases, officer.CaseFilter{Open: true}, nil, 1)
+			if err != nil || (list.Total == 1) != (state == "ongoing") {
+				p.Errorf("%s: %d open cases, %v", state, list.Total, err)
+			}
+		}
+	})
 }

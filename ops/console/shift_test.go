@@ -104,3 +104,22 @@ func TestHandoverLeavesOutGoodLineTests(t *testing.T) {
 	b.Group.Take(b.XA.Acknowledgement(start, test))
 	b.Until("/shift", "- XB: How are you?").Lacks("Test of the line.")
 }
+
+// Promise: a handover gives the case and the sources of an attack. It names no target and nothing
+// that was taken back, and only counts a source with a stricter label than its own.
+func TestHandoverNamesCaseAndSources(t *testing.T) {
+	after(t, func(*play) {}, nil, func(p *play) {
+		xa := p.desks["XA"]
+		alert := xa.warn([]string{"XB"}, "observation="+rowFrom(firstHost), "observation="+rowFrom(secondHost))[0]
+		xa.send(hotline.KindSupplement, alert, "wrong="+secondHost, "text=A typo.")
+		xa.send(hotline.KindSupplement, alert, "observation="+rowFrom(thirdHost), "tlp=RED", "text=One more.")
+		p.acknowledge()
+		box := p.desks["XB"].liaison.refreshed().open("/shift", nil).first("textarea")
+		p.wantAll(box.text(), box.text(), []string{alert.InCase().ID.Short(), firstHost, "More: 1"})
+		for _, hidden := range []string{secondHost, thirdHost, "203.0.113.60"} {
+			if strings.Contains(box.text(), hidden) {
+				p.Errorf("%s is in %s", hidden, box.text())
+			}
+		}
+	})
+}

@@ -182,8 +182,8 @@ func (c *Cases) Needs(id hotline.CaseID, self hotline.Party) Needs {
 	return c.index.Needs(id, self)
 }
 
-// ListCases returns the newest cases that match a filter, at most limit. A third state's report
-// that gives the end of an attack counts as open until [Reader.Attacks] has read it into c.
+// ListCases returns the newest cases that match a filter, at most limit. If a third state's report
+// may have resumed after its end, it counts as open until [Reader.Attacks] has read it into c.
 func (s *Profile) ListCases(c *Cases, f CaseFilter, duties []desk.DutyView, limit int) CaseList {
 	return c.index.List(profile.Viewpoint(&s.identity), f, duties, limit)
 }

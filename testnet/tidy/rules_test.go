@@ -256,6 +256,7 @@ var layers = []layer{
 		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
 		"ops/internal/hitrules"}},
+	{"ops/officer/suspended", []string{"hotline/ready", "hotline/schema", "ops/officer"}},
 	{"ops/officer/elsewhere", []string{"hotline", "ops/indicators", "ops/internal/ipvalue", "ops/officer/view",
 		"ops/officer/internal/seq"}},
 	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline",

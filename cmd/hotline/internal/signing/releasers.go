@@ -2,12 +2,11 @@ package signing
 
 import (
 	"context"
-	"slices"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/suspended"
 )
 
 // dropSuspendedReleasers takes suspended officers, whom the directory still lists, out of a choice
@@ -20,11 +19,5 @@ func dropSuspendedReleasers(ctx context.Context, s *cli.Session, q *officer.Ques
 	if err != nil {
 		return
 	}
-	for _, f := range report.Findings {
-		if f.Code == ready.KeySuspended {
-			named := func(name string) bool { return slices.Contains(f.About, name) }
-			q.Choices = slices.DeleteFunc(slices.Clone(q.Choices), func(c officer.Choice) bool { return named(c.Answer) })
-			q.Usual = slices.DeleteFunc(slices.Clone(q.Usual), named)
-		}
-	}
+	suspended.In(report.Findings).DropFrom(q)
 }

@@ -21,7 +21,7 @@ type nowPage struct {
 	Tasks, Waits []task
 	Attacks      []attackRow
 	UnreadCases  int                // in which more attacks may go on
-	Reading      bool               // the attacks are not known yet
+	Reading      bool               // no attack is listed, but one may have begun
 	Colleagues   []task             // what we owe, and this officer cannot do
 	Later        []task             // tasks that are not due soon
 	More         uint64             // duties that the groups did not list
@@ -150,8 +150,7 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 		n.Attacks = append(n.Attacks, a)
 	}
 	n.UnreadCases += p.UnreadCases
-	n.Reading = n.Reading || !p.AttacksRead && (len(p.Status.Attention.Live) > 0 ||
-		slices.ContainsFunc(p.Status.Attention.Items, func(it desk.Item) bool { return it.Duty.Case != nil }))
+	n.Reading = n.Reading || len(p.Attacks) == 0 && p.AttacksMayLag()
 	n.More += p.Agenda.More
 	n.ForColleague = n.ForColleague || p.Agenda.ForColleague
 	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {

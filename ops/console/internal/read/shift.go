@@ -2,6 +2,7 @@ package read
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -53,7 +55,8 @@ type shiftDraft struct {
 }
 
 const (
-	maxShiftRows = 30 // most cases, and most conversations, in a handover
+	maxShiftRows    = 30 // most cases, and most conversations, in a handover
+	maxShiftSources = 3  // most sources of one attack
 	// maxSummary limits the proposed text in bytes, leaving room for the officer's own words.
 	maxSummary = hotline.MaxText / 2
 )
@@ -66,7 +69,7 @@ func shiftView(r *web.Request) (*web.Response, error) {
 		if p.Status == nil {
 			continue
 		}
-		if !p.AttacksRead && p.Lost == nil { // a handover must not lack them because the console has just started
+		if (!p.AttacksRead || p.AttacksMayLag()) && p.Lost == nil { // a handover must lack none
 			p.Attacks, p.UnreadCases, p.Lost = i.Reader().Attacks(r.Context(), &i.Cases, p.Status)
 		}
 		s := newShift(r, i, p)
@@ -83,7 +86,7 @@ func shiftView(r *web.Request) (*web.Response, error) {
 }
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
-	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.WithoutSuspended(i.Profile().Successors()),
+	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
 		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: newAttackRows(r, i, &p), UnreadCases: p.UnreadCases,
 		unknown: p.IsUnknown(r.Site.Now())}
 	s.addCasesAndConversations(r, i, p.Status)
@@ -301,7 +304,10 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 		return r.List([]string{text, r.FormatDeadline(at)})
 	}
 	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), r.Translate("attack-route", "from", a.From, "on", a.On)}
-	lines := []string{a.Title + " (" + r.List(about) + ")", a.Sentence, a.Reported, a.Who + ": " + due(a.What, a.Due)}
+	lines := []string{a.Title + " (" + r.List(about) + ")", a.Sentence, a.Reported}
+	if a.Who != "" {
+		lines = append(lines, a.Who+": "+due(a.What, a.Due))
+	}
 	lines = slices.Concat(lines, a.StepTexts, r.Formatter().Marks(a.Marks))
 	for _, d := range a.Duties {
 		lines = append(lines, due(d.Text, d.Due))
@@ -310,7 +316,47 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 	if a.Line != nil {
 		text += summarizeDebts(r, a.Line)
 	}
-	return text
+	return text + summarizeSources(r, &a.Attack) + summarizeIDs(r, a.Cases...)
+}
+
+// summarizeSources returns a line with the first sources of an attack, or "". It only counts those
+// with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
+func summarizeSources(r *web.Request, a *view.Attack) string {
+	inAttack := map[string]bool{}
+	for _, victim := range a.Victims {
+		for _, source := range a.File.Between(victim, a.First.Other).Sources() {
+			inAttack[source] = true
+		}
+	}
+	labels := map[string]hotline.TLP{}
+	for _, l := range a.Listings.Addresses() {
+		source := cmp.Or(l.Row.Source, l.Network, l.Indicator)
+		if inAttack[source] && l.State != indicators.Retracted {
+			labels[source] = hotline.StrictestTLP(labels[source], l.TLP)
+		}
+	}
+	if len(labels) == 0 {
+		return ""
+	}
+	var named []string
+	for _, source := range slices.Sorted(maps.Keys(labels)) {
+		if len(named) < maxShiftSources && labels[source] >= hotline.StrictestTLP(a.TLP, hotline.TLPAmber) {
+			named = append(named, view.OneLine(source))
+		}
+	}
+	if more := len(labels) - len(named); more > 0 {
+		named = append(named, r.Translate("seen-more", "count", strconv.Itoa(more)))
+	}
+	return "\n  " + r.Translate("seen-sources") + ": " + r.List(named)
+}
+
+// summarizeIDs returns a line with the ids by which the successor finds some cases.
+func summarizeIDs(r *web.Request, cases ...hotline.CaseID) string {
+	var ids []string
+	for _, c := range cases {
+		ids = append(ids, c.ID.Short())
+	}
+	return "\n  " + codebook.Sentence(r.Label("case")) + ": " + r.List(ids)
 }
 
 // summarizeCase returns a case with what each side owes in it.
@@ -328,7 +374,7 @@ func summarizeCase(r *web.Request, c *caseLine) string {
 			text += "\n  " + r.Text("attention.continues", "party", r.Formatter().PartyName(victim))
 		}
 	}
-	return text + summarizeDebts(r, c)
+	return text + summarizeDebts(r, c) + summarizeIDs(r, c.ID)
 }
 
 // summarizeDebts returns a line for each statement that is owed in a case.

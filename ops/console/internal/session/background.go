@@ -91,12 +91,15 @@ func (i *Session) RefreshBackgroundData(ctx context.Context) {
 	i.mu.Lock()
 	if p.number < i.attacksFrom { // RefreshAttacks has overtaken this fetch.
 		next.Attacks, next.UnreadCases = i.cached.Attacks, i.cached.UnreadCases
+		next.attacksSize = i.cached.attacksSize
 	} else {
 		i.attacksFrom = p.number
 	}
 	i.cached.backgroundData = next
 	i.mu.Unlock()
-	if !reflect.DeepEqual(next, p.backgroundData) {
+	mayTurnCalm := len(p.Attacks) == 0 && p.AttacksMayLag()
+	p.attacksSize = next.attacksSize // which changes no other view
+	if mayTurnCalm || !reflect.DeepEqual(next, p.backgroundData) {
 		i.changed()
 	}
 }
@@ -115,13 +118,14 @@ func (i *Session) RefreshAttacks(ctx context.Context) {
 		i.attacksFrom = p.number
 		i.cached.Attacks = attacks
 		i.cached.UnreadCases = unread
+		i.cached.attacksSize = p.Status.Size
 	}
 }
 
 // fetchBackgroundData fetches the background data. It counts questions again only after an event
 // about one.
 func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) backgroundData {
-	b := backgroundData{Questions: p.Questions, Notebooks: p.Notebooks}
+	b := backgroundData{Questions: p.Questions, Notebooks: p.Notebooks, attacksSize: p.Status.Size}
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
 	var err error

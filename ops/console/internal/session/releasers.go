@@ -5,22 +5,13 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/suspended"
 )
 
-// isSuspended reports whether an authority has suspended an officer. The directory does not say so.
-func (i *Session) isSuspended(name string) bool {
-	return slices.ContainsFunc(i.CurrentStatus().Findings, func(f ready.Finding) bool {
-		return f.Code == ready.KeySuspended && slices.Contains(f.About, name)
-	})
-}
-
-// WithoutSuspended returns those of some officers who can still sign.
-func (i *Session) WithoutSuspended(officers []officer.Choice) []officer.Choice {
-	return slices.DeleteFunc(slices.Clone(officers), func(c officer.Choice) bool { return i.isSuspended(c.Answer) })
-}
+// Suspended returns our suspended officers, as of the cached status.
+func (i *Session) Suspended() suspended.Officers { return suspended.In(i.CurrentStatus().Findings) }
 
 // Releasers returns the colleagues who can release this officer's drafts.
 func (i *Session) Releasers() []string {
@@ -56,7 +47,7 @@ func (i *Session) GuideTo(ctx context.Context, f *officer.Form, about string, a 
 	}
 	for n := range g.Questions {
 		if q := &g.Questions[n]; q.Name == schema.Releaser {
-			q.Choices, q.Usual = i.WithoutSuspended(q.Choices), slices.DeleteFunc(q.Usual, i.isSuspended)
+			i.Suspended().DropFrom(q)
 			if name := i.ProposedReleaser(g.Subject); q.Must && slices.Contains(q.Choices, officer.Choice{Answer: name}) {
 				q.Usual = []string{name}
 			}
@@ -78,7 +69,7 @@ func (i *Session) IsOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
 // OfficersWith returns the names of our officers who have a role now.
 func (i *Session) OfficersWith(role hotline.Role) (names []string) {
 	for _, o := range i.Directory().Officers {
-		if o.Has(role) && o.InForce(i.Time()) && !i.isSuspended(o.Name) {
+		if o.Has(role) && o.InForce(i.Time()) && !i.Suspended().Has(o.Name) {
 			names = append(names, o.Name)
 		}
 	}

@@ -127,6 +127,7 @@ type backgroundData struct {
 	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
 	UnreadCases int
 	AttacksRead bool
+	attacksSize uint64                             // of the log, in the status that gave Attacks
 	Hits        []hotline.Hit                      // the few that Now shows
 	Subjects    map[hotline.ID]*DecryptedStatement // by alarm, the statement that gives its case a title
 	Asked       map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
@@ -136,6 +137,15 @@ type backgroundData struct {
 	Ladder      *hotline.Ladder
 	Findings    []ready.Finding
 	Failed      []error // why parts are missing
+}
+
+// AttacksMayLag reports whether an attack may have begun or changed since Attacks was read.
+func (p *CachedStatus) AttacksMayLag() bool {
+	if p.AttacksRead && p.attacksSize >= p.Status.Size {
+		return false
+	}
+	a := view.AttentionFromStatus(p.Status)
+	return len(a.Live) > 0 || slices.ContainsFunc(a.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
 }
 
 // RecentAcknowledgement says which officer has acknowledged a statement of another party.

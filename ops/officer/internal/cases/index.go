@@ -28,6 +28,8 @@ type Index struct {
 	from  uint64 // first log index of the indexed range, which ends before until
 	until uint64
 	live  []*history.Case // what Attacks has read last
+	// reports holds the third states' reports that Read has still to open.
+	reports []*history.Entry
 }
 
 // CaseFile indexes the statements of one case.
@@ -60,6 +62,9 @@ func (f *CaseFile) Read() *casefile.File {
 			Time: e.Time, Status: e.Status, Precedence: e.Precedence, Verdict: e.verdict, Issued: e.issued,
 			Disposition: e.disposition, Confirms: e.confirms, Requests: *cmp.Or(e.requests, new([]hotline.Request)),
 			Phrase: e.phrase, Read: e.opened}
+		if e.reportsEnd {
+			list[i].Body = reportOfEnd
+		}
 	}
 	return casefile.New(f.ID, list)
 }
@@ -105,6 +110,7 @@ type CaseEntry struct {
 	requests    *[]hotline.Request
 	phrase      hotline.Confirmation
 	opened      bool // phrase is known
+	reportsEnd  bool // it is a third state's report that the event has ended
 }
 
 // insertEntry adds a statement to a list in the order of the log, and reports whether it was new.
@@ -140,6 +146,7 @@ func (c *Index) Read(ctx context.Context, conn *group.Connection) (done bool, er
 	if err != nil {
 		return false, err
 	}
+	defer c.openReports(ctx, conn)
 	if until == 0 {
 		return top.from == 0, nil
 	}
@@ -259,6 +266,7 @@ func (c *Index) indexStatements(items []desk.InboxItem) {
 		}
 		if insertEntry(&f.Entries, it) {
 			c.size++
+			c.queueReport(it)
 		}
 		f.stage, f.Subject, f.Complete = "", hotline.ID{}, f.Complete || history.NothingPrecedes(it)
 		f.parties = history.SortedParties(slices.Concat(f.parties, it.To, []hotline.Party{it.From}))

@@ -1,0 +1,42 @@
+// Package suspended keeps suspended officers out of the choices that a desk offers. The directory
+// still lists them, and only the group's findings say that they can no longer sign.
+//
+// Public only for this module.
+package suspended
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
+)
+
+// Officers holds the names of the officers whom an authority has suspended.
+type Officers []string
+
+// In returns the officers whom a group's findings call suspended.
+func In(findings []ready.Finding) (o Officers) {
+	for _, f := range findings {
+		if f.Code == ready.KeySuspended {
+			o = append(o, f.About...)
+		}
+	}
+	return o
+}
+
+// Has reports whether an officer is suspended.
+func (o Officers) Has(name string) bool { return slices.Contains(o, name) }
+
+// Others returns the choices of the officers who can still sign.
+func (o Officers) Others(choices []officer.Choice) []officer.Choice {
+	return slices.DeleteFunc(slices.Clone(choices), func(c officer.Choice) bool { return o.Has(c.Answer) })
+}
+
+// DropFrom takes the officers out of the choices and defaults of q, if q asks for a releaser.
+func (o Officers) DropFrom(q *officer.Question) {
+	if q.Name == schema.Releaser {
+		q.Choices = o.Others(q.Choices)
+		q.Usual = slices.DeleteFunc(slices.Clone(q.Usual), o.Has)
+	}
+}
