@@ -50,7 +50,8 @@
 //	logscan/      searches the stored log
 //	backups/      the node's own backups
 //
-// [Found], [Restore] and [Recover] prepare the data directory of a stopped node.
+// [Found], [Restore] and [Recover] prepare the data directory of a stopped node. The tests of a
+// component get a ledger, a group and a line from nodetest/.
 //
 // # Delivery
 //

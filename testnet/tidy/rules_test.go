@@ -204,7 +204,7 @@ type layer struct {
 
 // layers follow ARCHITECTURE §8. The first layer with a matching part decides. The parts of crypto
 // and of ops may build on each other. Parties for tests (hotline/hotlinetest) are built into no
-// program but the testnet: no other layer names them.
+// program but the testnet: no other layer names them, except that of nodetest, which only tests use.
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
@@ -250,6 +250,7 @@ var layers = []layer{
 		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/packed", "hotline/rota", "hotline/internal/",
 		"ops/ceremony", "ops/config", "ops/enclosed", "ops/page", "ops/recovery", "ops/sensor",
 	}},
+	{"hotline/node/internal/nodetest", []string{"hotline", "hotline/", "crypto/", "ops/ceremony", "testnet/"}},
 	{"ops/chain", []string{"hotline", "crypto/keys"}},
 	{"crypto/", []string{"crypto/"}},
 	{"ops/officer/view", []string{"hotline", "hotline/casefile",
