@@ -1,0 +1,79 @@
+package node_test
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/node"
+)
+
+// Promise: each loop that a guarantee needs shows that it turns, and none of a sound node counts as
+// stuck. A leader with one that stands still is unhealthy, says so, and hands over.
+func TestStuckLoopIsNoticed(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 2, "XA", "XB")
+		a := w.parties["XA"]
+		var freezers []*freezer
+		w.startStopping(a, func(o *node.Options) {
+			f := new(freezer)
+			freezers = append(freezers, f)
+			o.Turned = f.turned
+			o.Logger = slog.New(f)
+		})
+		a.submit(t, 0, a.Text(now(), "XB", "keeps a sender busy"))
+		time.Sleep(5 * time.Second)
+		first := a.leader(t)
+		stuck, f := a.nodes[first], freezers[first]
+		for _, loop := range []string{"changes of leader", "deadlines", "the leader's next steps", "pages of the ladders",
+			"pages beyond the ladders", "pages to technicians", "pages in the leader's place",
+			"the check of the other nodes", "deliveries through other parties"} {
+			f.freeze(t, loop)() // fails if the loop has never turned
+		}
+		f.freeze(t, "pages without a leader")
+		f.freeze(t, theLog)
+		time.Sleep(35 * time.Second)
+		if found := finding(stuck, "node-stuck"); stuck.Healthy() == nil || stuck.LeadsRaft() || found == nil {
+			t.Errorf("health: %v; leads: %v; finding: %v", stuck.Healthy(), stuck.LeadsRaft(), found)
+		}
+		time.Sleep(35 * time.Second)
+		if err := a.nodes[1-first].Healthy(); err != nil || finding(stuck, "log-unread") == nil {
+			t.Errorf("the successor: %v; findings: %v", err, stuck.Ready().Findings)
+		}
+	})
+}
+
+// Promise: a leader with a slow disk says so and hands over. The finding ends when the disk has
+// recovered, also in a quiet group, and the test of the disk leaves no file.
+func TestSlowDiskIsNoticed(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 2, "XA", "XB")
+		a := w.parties["XA"]
+		var delays []*atomic.Int64
+		w.startStopping(a, func(o *node.Options) {
+			delay := new(atomic.Int64)
+			delays = append(delays, delay)
+			o.DelayWrites(func() { time.Sleep(time.Duration(delay.Load())) })
+		})
+		a.submit(t, 0, a.Detection(now()))
+		first := a.leader(t)
+		slow := a.nodes[first]
+		delays[first].Store(int64(4 * time.Second))
+		a.submit(t, first, a.Detection(now()))
+		time.Sleep(40 * time.Second)
+		if finding(slow, "disk-slow") == nil || slow.LeadsRaft() {
+			t.Errorf("leads: %v; findings: %v", slow.LeadsRaft(), slow.Ready().Findings)
+		}
+		delays[first].Store(0)
+		time.Sleep(20 * time.Second)
+		if _, err := os.Stat(filepath.Join(a.cfgs[first].Data, "disk-test")); err == nil || finding(slow, "disk-slow") != nil {
+			t.Errorf("the test file: %v; findings: %v", err, slow.Ready().Findings)
+		}
+	})
+}

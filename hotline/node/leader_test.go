@@ -1,0 +1,47 @@
+package node
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/nodetest"
+	"example.org/hotline/hotline/node/internal/pulse"
+)
+
+// Promise: if the group could not make a statement that is due, the leader tries it again, with no
+// new entry to remind it.
+func TestStatementOfTheGroupIsTriedAgain(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Alone()
+		cause := n.Receive(w.B.LineTest(nodetest.Now(), "XA", 1, 1))
+		var tries atomic.Int32
+		queue := newComposeQueue(t.Context(), nodetest.Log, func(_ context.Context, entry uint64, kind hotline.Kind) {
+			if entry == cause && kind == hotline.KindLineReply {
+				tries.Add(1)
+			}
+		})
+		defer queue.stop()
+		l := &leader{store: n.Store, now: nodetest.Now, pulse: new(pulse.Monitor)}
+		nodetest.Go(t, func(ctx context.Context) { l.effectLoop(ctx, new(senders), queue, nil) })
+		time.Sleep(11 * time.Second)
+		if tries.Load() != 2 {
+			t.Errorf("%d tries in 11 seconds", tries.Load())
+		}
+	})
+}
+
+// Promise: effects that find the leader's queue full do not block the ledger, and the leader learns
+// that it has missed some.
+func TestDroppedEffectsAreSignalled(t *testing.T) {
+	l := &leader{effects: make(chan []ledger.Effect, 1), overflow: make(chan struct{}, 1)}
+	for dropped := range 2 {
+		l.enqueueEffects(nil)
+		if len(l.overflow) != dropped {
+			t.Errorf("%d signals for %d dropped batches", len(l.overflow), dropped)
+		}
+	}
+}
