@@ -32,10 +32,14 @@ func TestStuckLoopIsNoticed(t *testing.T) {
 		stuck, f := a.nodes[first], freezers[first]
 		for _, loop := range []string{"changes of leader", "deadlines", "the leader's next steps", "pages of the ladders",
 			"pages beyond the ladders", "pages to technicians", "pages in the leader's place",
-			"the check of the other nodes", "deliveries through other parties"} {
+			"the check of the other nodes", "deliveries", "deliveries through other parties", "alarms at the desks",
+			"the leader's entries, which the other nodes do not confirm"} {
 			f.freeze(t, loop)() // fails if the loop has never turned
 		}
 		f.freeze(t, "pages without a leader")
+		if found := finding(stuck, "log-unread"); found != nil {
+			t.Error(found)
+		}
 		f.freeze(t, theLog)
 		time.Sleep(35 * time.Second)
 		if found := finding(stuck, "node-stuck"); stuck.Healthy() == nil || stuck.LeadsRaft() || found == nil {
@@ -66,12 +70,12 @@ func TestSlowDiskIsNoticed(t *testing.T) {
 		slow := a.nodes[first]
 		delays[first].Store(int64(4 * time.Second))
 		a.submit(t, first, a.Detection(now()))
-		time.Sleep(40 * time.Second)
+		time.Sleep(26 * time.Second)
 		if finding(slow, "disk-slow") == nil || slow.LeadsRaft() {
 			t.Errorf("leads: %v; findings: %v", slow.LeadsRaft(), slow.Ready().Findings)
 		}
 		delays[first].Store(0)
-		time.Sleep(20 * time.Second)
+		time.Sleep(15 * time.Second)
 		if _, err := os.Stat(filepath.Join(a.cfgs[first].Data, "disk-test")); err == nil || finding(slow, "disk-slow") != nil {
 			t.Errorf("the test file: %v; findings: %v", err, slow.Ready().Findings)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/ready"
 )
 
@@ -84,6 +85,15 @@ func TestFollowerCoversOnlyWhomItReaches(t *testing.T) {
 		}
 		if r := ready.Check(f); worstSeverity(f) != want || !strings.Contains(fmt.Sprint(r.Advice), "XA-3") {
 			t.Errorf("the follower misses %s: %v", misses, r)
+		}
+	}
+}
+
+// Promise: the printed report has a heading for the desks only if it lists some.
+func TestDesksArePrintedUnderAHeading(t *testing.T) {
+	for desks := range 2 {
+		if text := (ready.Report{Desks: make([]visits.Desk, desks)}).String(); strings.Count(text, "desks") != desks {
+			t.Errorf("with %d desks:\n%s", desks, text)
 		}
 	}
 }

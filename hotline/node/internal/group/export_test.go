@@ -6,5 +6,8 @@ import (
 
 // WithStore returns a group that asks the same nodes on behalf of another store.
 func (g *Group) WithStore(s *store.Store) *Group {
-	return &Group{Member: g.Member, cfg: g.cfg, store: s}
+	other := New(g.cfg)
+	other.Member = g.Member
+	other.store = s
+	return other
 }

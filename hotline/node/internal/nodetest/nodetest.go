@@ -176,7 +176,7 @@ func (n *Node) Receive(st *hotline.Statement) uint64 {
 	return n.Commit(&ledger.Command{Type: ledger.Receive, Statement: st.Raw, Sender: d.Sender, Tender: d.Tender})
 }
 
-// Keys returns a keyring with the node's TLS key, and the log key and sealing key of its party.
+// Keys returns a keyring with the node's TLS key, and its party's keys except those of a witness.
 func (n *Node) Keys() *keyring.Keyring {
 	t := n.world.t
 	dir := t.TempDir()
@@ -184,6 +184,7 @@ func (n *Node) Keys() *keyring.Keyring {
 	for purpose, encrypt := range map[string]func(string, []byte, keys.Cost) ([]byte, error){
 		keys.PurposeTLS:     n.party.Nodes[n.Name].Encrypt,
 		keys.PurposeLog:     n.party.Log.Encrypt,
+		keys.PurposeService: n.party.Service.Encrypt,
 		keys.PurposeSealing: n.party.Sealing.Encrypt,
 	} {
 		raw, err := encrypt(purpose, passphrase, keys.TestnetCost())

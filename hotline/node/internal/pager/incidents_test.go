@@ -1,10 +1,12 @@
 package pager
 
 import (
+	"context"
 	"encoding/hex"
 	"encoding/json"
 	"slices"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/nodetest"
@@ -87,4 +89,28 @@ func TestWhoKeepsAnIncident(t *testing.T) {
 			t.Errorf("%s: %+v, want %+v", name, b.own, c.want)
 		}
 	}
+}
+
+// Promise: a service may have opened an incident unless it has refused the page. The leader learns
+// of that incident within a round.
+func TestLeaderHearsOfAnIncident(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Alone()
+		for result, want := range map[hotline.PageResult]int{hotline.PageTimedOut: 1, hotline.PageRefused: 0} {
+			follower, _ := pagerAt(t, n)
+			notice := incidentOf("XA-2", 0).Notice
+			notice.Rung = 1
+			follower.recordAttempt(new(openPage), &notice, &page.Attempt{Channel: "team", Result: result})
+			leader, _ := pagerAt(t, n)
+			ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+			leader.EndOrphanedIncidents(ctx,
+				func() []ready.Node { return []ready.Node{{Name: "XA-2", Incidents: follower.ReportIncidents()}} },
+				func() (string, bool) { return n.Name, true })
+			cancel()
+			var saved []incident
+			if err := json.Unmarshal(leader.incidents.encodeAll(), &saved); err != nil || len(saved) != want {
+				t.Errorf("%v: the leader saves %+v: %v", result, saved, err)
+			}
+		}
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -186,4 +187,29 @@ func TestUntakenCallBeginsAgain(t *testing.T) {
 			t.Errorf("after %d ms: %v, want %v", after, got, want)
 		}
 	}
+}
+
+// Promise: the page of a call that ends is stopped if it is under way, and is then forgotten.
+func TestEndedCallStopsItsPage(t *testing.T) {
+	s := &unloggedPages{Pager: newTestPager(t, wholeSeconds), calls: Calls{Open: func() []attention.Call { return nil }},
+		pages: map[uint64]*callState{1: {call: urgentCall(), delivery: delivery{routes: make([]hotline.PageRoute, 1)}}}}
+	during := s.open(dueAt)
+	s.record(t.Context(), &hotline.Page{Due: 1, End: hotline.PageStopped})
+	if after := s.open(dueAt); len(during) != 1 || during[0].Stage != ledger.PageBreak || len(after) != 0 {
+		t.Errorf("under way: %+v; afterwards: %+v", during, after)
+	}
+}
+
+// Promise: the more pages are open, the longer the ledger is left alone. That pause does not make
+// the node stuck.
+func TestPauseForManyPagesIsExcused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var m pulse.Monitor
+		nodetest.Go(t, m.Run)
+		began := time.Now()
+		pauseAfterReading(t.Context(), m.Watch("pages"), 600_000)
+		if time.Since(began) != time.Minute || m.Stuck() != nil {
+			t.Errorf("after %v: %v", time.Since(began), m.Stuck())
+		}
+	})
 }

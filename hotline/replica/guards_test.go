@@ -1,0 +1,56 @@
+package replica
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"runtime"
+	"testing"
+
+	"github.com/hashicorp/raft-wal/metadb"
+)
+
+// failingDisk refuses to store a vote.
+type failingDisk struct{ diskLog }
+
+func (failingDisk) Set(_, _ []byte) error { return os.ErrPermission }
+
+// Promise: a write fails if the disk refuses it, and if the next start would not find the list of
+// segments.
+func TestWriteNeedsItsMetadata(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("an open file cannot be removed")
+	}
+	dir := t.TempDir()
+	disk, err := openDiskLog(dir, &Config{Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer disk.Close()
+	if err := (inPlaceLog{failingDisk{}, disk.(inPlaceLog).metadata}).Set(keyVoteFor, nil); !errors.Is(err, os.ErrPermission) {
+		t.Errorf("a vote that the disk refuses: %v", err)
+	}
+	if err := os.Remove(filepath.Join(dir, metadb.FileName)); err != nil {
+		t.Fatal(err)
+	}
+	if disk.StoreLogs(entries(1, 1)) == nil {
+		t.Error("an entry is confirmed without the metadata")
+	}
+}
+
+// Promise: input that is cut short or lacks a part is refused, and crashes nothing.
+func TestIncompleteInputIsRefused(t *testing.T) {
+	_, bundle := decodeBundle(make([]byte, 3))
+	_, status := parseReplicationStatus(make([]byte, 15))
+	for name, err := range map[string]error{
+		"bundle":                    bundle,
+		"status":                    status,
+		"member without a name":     new(Member).AddNonvoter(t.Context(), "", "address"),
+		"member without an address": new(Member).AddNonvoter(t.Context(), "XA-N2", ""),
+	} {
+		if err == nil {
+			t.Errorf("%s: accepted", name)
+		}
+	}
+}
