@@ -141,15 +141,24 @@ func (s *Store) Snapshot() (func(io.Writer) error, error) {
 // maxSnapshot limits the size of a snapshot in bytes.
 const maxSnapshot = 1 << 30
 
+// readSnapshot reads all of r, unless that is more than limit bytes.
+func readSnapshot(r io.Reader, limit int) ([]byte, error) {
+	b, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(b) > limit {
+		return nil, fmt.Errorf("snapshot of more than %d bytes", limit)
+	}
+	return b, nil
+}
+
 // Restore implements replica.Machine: it replaces the state with a snapshot, at startup or when the
 // leader sends one. If the files end before the snapshot, the missing entries must be fetched.
 func (s *Store) Restore(r io.Reader) error {
-	b, err := io.ReadAll(io.LimitReader(r, maxSnapshot+1))
+	b, err := readSnapshot(r, maxSnapshot)
 	if err != nil {
 		return err
-	}
-	if len(b) > maxSnapshot {
-		return fmt.Errorf("snapshot of more than %d bytes", maxSnapshot)
 	}
 	state, err := ledger.RestoreState(b)
 	if err != nil {
