@@ -52,8 +52,7 @@ func TestStuckLoopIsNoticed(t *testing.T) {
 	})
 }
 
-// Promise: a leader with a slow disk says so and hands over. The finding ends when the disk has
-// recovered, also in a quiet group, and the test of the disk leaves no file.
+// Promise: a leader with a slow disk says so and hands over.
 func TestSlowDiskIsNoticed(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
@@ -68,16 +67,37 @@ func TestSlowDiskIsNoticed(t *testing.T) {
 		a.submit(t, 0, a.Detection(now()))
 		first := a.leader(t)
 		slow := a.nodes[first]
-		delays[first].Store(int64(4 * time.Second))
+		delays[first].Store(int64(4500 * time.Millisecond))
 		a.submit(t, first, a.Detection(now()))
 		time.Sleep(26 * time.Second)
 		if finding(slow, "disk-slow") == nil || slow.LeadsRaft() {
 			t.Errorf("leads: %v; findings: %v", slow.LeadsRaft(), slow.Ready().Findings)
 		}
 		delays[first].Store(0)
-		time.Sleep(15 * time.Second)
-		if _, err := os.Stat(filepath.Join(a.cfgs[first].Data, "disk-test")); err == nil || finding(slow, "disk-slow") != nil {
-			t.Errorf("the test file: %v; findings: %v", err, slow.Ready().Findings)
+	})
+}
+
+// Promise: a node that writes no entry still notices that its disk has recovered, and leaves no
+// file behind.
+func TestQuietNodeTestsItsSlowDisk(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a := w.parties["XA"]
+		var delay atomic.Int64
+		w.startStopping(a, func(o *node.Options) { o.DelayWrites(func() { time.Sleep(time.Duration(delay.Load())) }) })
+		time.Sleep(5500 * time.Millisecond)
+		delay.Store(int64(4200 * time.Millisecond))
+		a.submit(t, 0, a.Detection(now()))
+		for _, slow := range []bool{true, false} {
+			time.Sleep(16 * time.Second)
+			if found := finding(a.nodes[0], "disk-slow"); (found != nil) != slow {
+				t.Errorf("slow is %v, and the finding %v", slow, found)
+			}
+			delay.Store(0)
+		}
+		if _, err := os.Stat(filepath.Join(a.cfgs[0].Data, "disk-test")); err == nil {
+			t.Error("the file of the test stays")
 		}
 	})
 }

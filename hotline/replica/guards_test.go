@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"os"
@@ -51,6 +52,44 @@ func TestIncompleteInputIsRefused(t *testing.T) {
 	} {
 		if err == nil {
 			t.Errorf("%s: accepted", name)
+		}
+	}
+}
+
+// Promise: a sync fails if the next start would not find the segment.
+func TestRemovedSegmentIsNotSynced(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("an open file cannot be removed")
+	}
+	f, err := os.CreateTemp(t.TempDir(), "segment")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	segment, err := newSegmentFile(f)
+	if err := errors.Join(err, os.Remove(f.Name())); err != nil {
+		t.Fatal(err)
+	}
+	if segment.Sync() == nil {
+		t.Error("the sync succeeds")
+	}
+}
+
+// Promise: a hand-over waits for the disk only while the member leads and its caller waits.
+func TestWaitForTheDiskEnds(t *testing.T) {
+	t.Parallel()
+	g := startGroup(t, 1)
+	leader := g.leader(within(t))
+	outsider := g.prepare("XA-N2")
+	g.open(outsider)
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for m, want := range map[*Member]error{leader.Member: context.Canceled, outsider.Member: ErrNotLeader} {
+		m.log.lockWrites()
+		err := m.awaitIdleDisk(ended)
+		m.log.unlockWrites()
+		if !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", m.cfg.ID, err, want)
 		}
 	}
 }

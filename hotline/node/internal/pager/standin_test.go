@@ -29,7 +29,7 @@ import (
 
 // services plays the services behind the channels phone and team.
 type services struct {
-	phoneIsDown, teamIsDown atomic.Bool
+	phoneIsDown atomic.Bool
 
 	mu    sync.Mutex
 	calls []hotline.Time // when the phone took a page
@@ -37,7 +37,7 @@ type services struct {
 
 func (s *services) dial(_ context.Context, _, server string) (net.Conn, error) {
 	isPhone := server == "127.0.0.1:0"
-	if isPhone && s.phoneIsDown.Load() || !isPhone && s.teamIsDown.Load() {
+	if isPhone && s.phoneIsDown.Load() {
 		return nil, net.ErrClosed
 	}
 	near, far := net.Pipe()
