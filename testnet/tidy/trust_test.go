@@ -126,6 +126,12 @@ func TestListForReviewersKeepsItsRules(t *testing.T) {
 	const components = "hotline/node/internal/"
 	for _, f := range r.files {
 		name, isComponent := strings.CutPrefix(path.Dir(f.path), components)
+		if f.parsed != nil && !f.isTest() && strings.Contains(string(f.text), components+`nodetest"`) {
+			t.Errorf("%s: only tests may import nodetest", f.path)
+		}
+		if name == "nodetest" { // so it is in no program
+			continue
+		}
 		if isComponent && !f.isTest() && strings.Contains(string(f.text), components+`keyring"`) &&
 			!strings.Contains(section, "`"+name+"`") {
 			t.Errorf("%s uses the group's keys: name it among what must be trusted in %s", f.path, architecture)
