@@ -168,6 +168,14 @@ func (q *Request) unconfirmed() bool {
 		q.Confirmation == nil && cmp.Or(a.Word, a.FormerEnd).position() < q.Answer.at
 }
 
+// endedBeforeAnswer reports whether a victim has told of the end only in a phrase, before the
+// answer. It had no choice without a reply, but an audit counts only a confirmation.
+func (q *Request) endedBeforeAnswer() bool {
+	a := q.Attack()
+	return a.About == q.Statement && a.Stop != nil && !a.PassedOn &&
+		a.Says == hotline.TrafficEnded && a.Word.Confirms == 0 && a.Word.at < q.Answer.position()
+}
+
 // heardSince reports whether officers of the asked party have written to the asker after x.
 func (q *Request) heardSince(x *Statement) bool {
 	return q.file.line(q.Asked, q.From).words.position() > x.position()

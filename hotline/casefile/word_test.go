@@ -131,3 +131,18 @@ func TestFurtherStateMustMove(t *testing.T) {
 		t.Errorf("the step about a question is %s", s.Do)
 	}
 }
+
+// Promise: a victim that told of the end before the reply is asked to put it on record, once. The
+// attack stays ended meanwhile.
+func TestEarlyEndIsPutOnRecord(t *testing.T) {
+	early := []Statement{requestToStop(1), victimSays(2, hotline.TrafficEnded), replyToStop(3, 1, hotline.Conclusive, 0)}
+	f := fileOf(early...)
+	if steps := f.Steps(viewpointOf("XB")); len(steps) != 1 || steps[0].Do != Confirm || f.Attacks()[0].GoesOn() {
+		t.Errorf("steps %+v, traffic %s", steps, f.Attacks()[0].Traffic)
+	}
+	confirmation := said(4, "XB", hotline.KindInformation, 1, 4)
+	confirmation.Confirms = hotline.TrafficEnded
+	if steps := fileOf(append(early, confirmation)...).Steps(viewpointOf("XB")); len(steps) != 0 {
+		t.Errorf("after the confirmation: %+v", steps)
+	}
+}

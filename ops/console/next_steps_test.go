@@ -59,6 +59,22 @@ func TestNextStepsHaveDistinctButtons(t *testing.T) {
 	})
 }
 
+// Promise: after the reply, the desk asks for an end that it could until then send only sealed.
+func TestDeskAsksToPutAnEarlyEndOnRecord(t *testing.T) {
+	after(t, (*play).ask, []string{"XB ended", "XA reply=done"}, func(p *play) {
+		const step = "whether the traffic has ended"
+		xb := p.desks["XB"]
+		xb.shows("status", step, "!Attacks that go on")
+		xb.shows("/", step)
+		xb.shows(p.cases["XB"], "step-confirm")
+		p.do("XB ended")
+		if p.newest("XA", hotline.KindInformation).Header.Confirms != hotline.TrafficEnded {
+			p.Error("the end is not on record")
+		}
+		xb.shows("status", "!"+step)
+	})
+}
+
 // Promise: a request that we have passed on is corrected like any other. The victim's address needs
 // consent, and the trail stays: the answer goes back to the victim, and the victim's word goes on.
 func TestPassedOnRequestIsCorrected(t *testing.T) {
