@@ -88,7 +88,8 @@ var Forms = []Form{
 		"The disposition is suspended or resumed; with a case it concerns that case alone. It stops no clock: the record goes on.",
 		Chosen},
 	{hotline.KindLateReason, "STATEMENT", "Say why a duty about a statement was overdue; it stays overdue",
-		"hotline show of any statement of the case lists the overdue duties without a reason.", OwnLog},
+		"It covers only the first duty without a reason, so send one for each. " +
+			"hotline show of any statement of the case lists those that are left.", OwnLog},
 	{hotline.KindHandover, "",
 		"Pass the desk, or a case to the other seat, with another liaison or operator as releaser",
 		"With a case, the open and later duties of this case wake the officers of the seat that takes the case. No deadline moves.",
