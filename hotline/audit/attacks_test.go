@@ -115,7 +115,7 @@ var stories = map[string]struct {
 			c.replyWith(q, 0)
 		}
 	}, []string{"A request to stop was declined, or no end is confirmed",
-		"XB asked XC to stop the traffic. XC has given no final reply. XB has not confirmed an end."}},
+		"XB asked XC to stop the traffic. XC has given no final reply. XB has not confirmed an end on record."}},
 	"warning": {func(a, b, c *peer) {
 		a.warns(b)
 		c.warns(a)

@@ -22,6 +22,8 @@ type Attack struct {
 	Warned   bool // To sent its first warning that stands in the period
 	Reported bool // only a third state's report began it
 	PassedOn bool // Victim only passes on another state's request
+	// VictimUnseen is set if the exports lack the case in which that state speaks.
+	VictimUnseen bool
 
 	// Speaker has given the last word: Victim, or the victim at the beginning of the trail.
 	Speaker hotline.Party
@@ -69,6 +71,11 @@ func (a *Attack) Requested() bool {
 // traffic continues, and has neither asked anew nor spoken since.
 func (a *Attack) LeftContinuing() bool {
 	return a.ContinuesWithdrawn && !a.Request.Open() && (!a.PassedOn || a.Speaker != a.Victim)
+}
+
+// LeftDeclined reports whether the victim has withdrawn a request that was declined.
+func (a *Attack) LeftDeclined() bool {
+	return a.Requested() && !a.Request.Stands && a.Reply == casefile.Declined
 }
 
 // Attacks yields the selected attacks.

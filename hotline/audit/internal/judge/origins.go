@@ -229,6 +229,7 @@ func (o origins) follow(a *Attack, from addressed) {
 		return
 	case first == nil:
 		a.Before.Ended, a.Request.Ended = 0, 0
+		a.VictimUnseen = true
 	case a.Says != hotline.TrafficContinues || a.Speaker != a.Victim:
 		a.Before.Stands = a.Before.Stands && first.before.Stands
 		if !first.request.Stands {

@@ -18,6 +18,8 @@ type Word struct {
 	// Unread counts its later sealed messages, which could say that the traffic continues. It is 0
 	// while a request to stop has had no word, because that request is one of them.
 	Unread int
+	// UnreadSinceRequest counts those that followed such a request. One may tell of the end.
+	UnreadSinceRequest int
 	// EndDisclosed is set if a later disclosed phrase says that the traffic has ended, which counts
 	// for nothing.
 	EndDisclosed bool
@@ -37,6 +39,8 @@ func (p *periodFile) word(w *casefile.Attack) Word {
 	word.Asked = w.About.Kind == hotline.KindInquiry && !p.file.Retracted(w.About)
 	if w.Says != 0 || w.Stop == nil {
 		word.Unread = w.Unread
+	} else {
+		word.UnreadSinceRequest = p.unreadSince(w.Stop)
 	}
 	word.EndDisclosed = w.Says != hotline.TrafficEnded && slices.ContainsFunc(p.rows, func(row *caseRow) bool {
 		if row.Phrase != hotline.TrafficEnded || row.From != w.Victim || row.To != w.Other {
@@ -48,6 +52,18 @@ func (p *periodFile) word(w *casefile.Attack) Word {
 	return word
 }
 
+// unreadSince counts the asker's sealed messages after a request, apart from further requests.
+func (p *periodFile) unreadSince(q *casefile.Request) (count int) {
+	asked := q.Versions()[0].Issued
+	for _, x := range p.file.Statements {
+		isSealed := casefile.MayHoldPhrase(x.Kind) && !x.Read && x.Confirms == 0 && len(x.Requests) == 0
+		if isSealed && x.From == q.From && slices.Contains(x.To, q.Asked) && x.Issued > asked && !p.file.Retracted(x) {
+			count++
+		}
+	}
+	return count
+}
+
 // LastSaidContinues reports whether the victim's last word is that the traffic continues, whatever
 // became of its request.
 func (w *Word) LastSaidContinues() bool {
@@ -55,4 +71,6 @@ func (w *Word) LastSaidContinues() bool {
 }
 
 // Remarkable reports whether there is more to say of the word than an inquiry does.
-func (w *Word) Remarkable() bool { return w.EndDisclosed || w.Unread > 0 || w.Disclosed && !w.Asked }
+func (w *Word) Remarkable() bool {
+	return w.EndDisclosed || w.Unread+w.UnreadSinceRequest > 0 || w.Disclosed && !w.Asked
+}

@@ -15,7 +15,7 @@ func TestSealedMessagesOfAVictim(t *testing.T) {
 		want             Word
 		remarkable       bool
 	}{
-		"sealed, before any word": {0, 0, Word{}, false},
+		"sealed, before any word": {0, 0, Word{UnreadSinceRequest: 2}, true},
 		"sealed, after the end":   {ended, 0, Word{Says: ended, Unread: 1}, true},
 		"complaint":               {ended, continues, Word{Says: continues, Disclosed: true}, false},
 		"end":                     {continues, ended, Word{Says: continues, EndDisclosed: true}, true},

@@ -142,11 +142,14 @@ func (w translator) describeWord(word judge.Word) (line attackLine) {
 	if word.Disclosed && !word.Asked {
 		line.Lead = w.quoteWord(word)
 	}
-	slots := []string{"asker", string(word.Victim), "party", string(word.To), "count", fmt.Sprint(word.Unread)}
+	unread := cmp.Or(word.Unread, word.UnreadSinceRequest)
+	slots := []string{"asker", string(word.Victim), "party", string(word.To), "count", fmt.Sprint(unread)}
 	if word.EndDisclosed {
 		line.Text = w.book.Text("audit.disclosed-end", slots...)
 	}
 	switch {
+	case word.UnreadSinceRequest > 0:
+		line.Text = w.joinSentences(line.Text, w.book.Text("audit.sealed-since-request", slots...))
 	case word.Unread == 0:
 	case word.Says == 0:
 		line.Text = w.joinSentences(line.Text, w.book.Text("audit.sealed-only", slots...))

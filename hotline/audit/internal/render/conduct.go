@@ -47,6 +47,11 @@ type findingText struct {
 var unendedCodes = []tally.FindingCode{tally.Continues, tally.ContinuesUnasked, tally.ContinuesWithdrawn,
 	tally.EndUnconfirmed}
 
+// isEndUnseen reports whether the exports cannot show if the attacks of a finding have ended.
+func isEndUnseen(f *tally.Finding) bool {
+	return f.Code == tally.EndUnconfirmed && tally.IsOnlyRelayed(f)
+}
+
 // HasPartialRow reports whether the table has a party whose logs were not given whole.
 func (c *conclusion) HasPartialRow() bool {
 	return len(c.Standings) > 0 && slices.ContainsFunc(c.Standings[0].Rows, func(s tally.Standing) bool { return s.Partial })
@@ -104,7 +109,7 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 			f := &findings[i]
 			broken := f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack
 			out.Broken = out.Broken || broken
-			unended := slices.Contains(unendedCodes, f.Code)
+			unended := slices.Contains(unendedCodes, f.Code) && !isEndUnseen(f)
 			if unended {
 				out.Legend = w.book.Text("audit.marks")
 			}
@@ -192,15 +197,22 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	if f.Code == tally.Amended && len(versions) > 1 {
 		say("amended-several", 0)
 	} else if count := f.Count - f.Replaced; f.Replaced == 0 || count > 0 {
-		say(string(f.Code), 0)
+		if isEndUnseen(f) {
+			say("end-unseen", 0)
+		} else {
+			say(string(f.Code), 0)
+		}
 		// One act towards each of several parties is in the sentence already.
 		if count != uint64(len(f.Others)) || f.Source != "" || longestKeys[f.Code] == "outage" || f.Versions != nil {
-			list = append(list, w.howOften(count))
+			list = append(list, w.howOften(f.Code, count))
 		}
 	}
 	if f.Replaced > 0 {
 		say("corrected", 0)
-		list = append(list, w.howOften(f.Replaced))
+		list = append(list, w.howOften(f.Code, f.Replaced))
+	}
+	if tally.EndMayBeSealed(f) {
+		say("end-sealed", 0)
 	}
 	if f.NotYetDue > 0 {
 		list = append(list, w.book.Text("audit.not-yet-due", "count", formatCount(f.NotYetDue)))
@@ -235,12 +247,19 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	return w.underStatus(hotline.StatusByName(f.Status), w.joinSentences(list...))
 }
 
+// requestCodes lists the findings that count requests. One inquiry or reply can hold several.
+var requestCodes = []tally.FindingCode{tally.Refused, tally.RefusalOnTrail, tally.RefusalRetracted, tally.NotOurs,
+	tally.NotFound, tally.LeadsOn, tally.PassedOn, tally.NotPassedOn, tally.RefusedFurther, tally.NoOutcome,
+	tally.Unreceived}
+
 // howOften returns the sentence that follows a fact which occurs more than once, or "".
-func (w translator) howOften(count uint64) string {
-	switch count {
-	case 0, 1:
+func (w translator) howOften(code tally.FindingCode, count uint64) string {
+	switch {
+	case count < 2:
 		return ""
-	case 2:
+	case slices.Contains(requestCodes, code):
+		return w.book.Text("audit.requests-concerned", "count", formatCount(count))
+	case count == 2:
 		return w.book.Text("audit.twice")
 	}
 	return w.book.Text("audit.times", "count", formatCount(count))

@@ -27,7 +27,7 @@ type lead struct {
 	codes []tally.FindingCode
 	// alleged takes the missed deadlines that rest on the word of others alone.
 	alleged bool
-	// relayed takes the complaints that only states in the middle of a trail have made.
+	// relayed takes the findings that rest only on states in the middle of a trail.
 	relayed bool
 }
 
@@ -44,6 +44,7 @@ var (
 			relayed: true},
 		{key: "audit.note-continues-withdrawn", codes: []tally.FindingCode{tally.ContinuesWithdrawn}},
 		{key: "audit.note-unconfirmed", codes: []tally.FindingCode{tally.EndUnconfirmed}},
+		{key: "audit.note-end-unseen", codes: []tally.FindingCode{tally.EndUnconfirmed}, relayed: true},
 		{key: "audit.note-sealed-later", codes: []tally.FindingCode{tally.UnreadMessages}},
 		{key: "audit.note-refused", codes: []tally.FindingCode{tally.Refused, tally.Denied, tally.RefusedFurther,
 			tally.RefusalOnTrail}},

@@ -21,7 +21,7 @@ const (
 	Relayed                   // the asker only passes on the request of a victim in another case
 	EndedUnread               // the asker has confirmed the end, and later sent sealed messages
 	Ended                     // the asker has confirmed the end
-	OnlyWarned                // no request to stop stands
+	OnlyWarned                // no request to stop stands, and none was declined
 )
 
 // Limits on the attacks of a report, which counts what it leaves out.
@@ -258,7 +258,7 @@ func courseOf(a *judge.Attack) Course {
 		return Relayed
 	case a.Says == hotline.TrafficContinues || a.LeftContinuing():
 		return Continuing
-	case a.Request.Open():
+	case a.Request.Open() || a.LeftDeclined() && a.Says != hotline.TrafficEnded:
 		return Unconfirmed
 	case a.Says != hotline.TrafficEnded:
 		return OnlyWarned

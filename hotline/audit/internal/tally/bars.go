@@ -14,7 +14,8 @@ import (
 type BarPart struct {
 	Stands string `json:"stands"` // one of barOrder
 	Count  uint64 `json:"count"`
-	// The others are empty for an attack that has ended or was withdrawn.
+	// The others are empty for an attack that has ended or was withdrawn, but a refusal stays
+	// beside a withdrawn one.
 	PassedOnBy hotline.Party   `json:"passed_on_by,omitempty"` // the asker, if it is not the victim
 	PassedOnTo []hotline.Party `json:"passed_on_to,omitempty"`
 	// Answer is "none", "stopped", "not-found", "not-ours", "leads-on" or "declined"; or of a
@@ -30,6 +31,8 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	switch {
 	case isStillSeen(a):
 		p.Stands = "traffic_continues"
+	case a.LeftDeclined():
+		return BarPart{Stands: "withdrawn", Answer: string(casefile.Declined)}
 	case !a.Request.Stands:
 		return BarPart{Stands: "withdrawn"}
 	case !a.Request.Open():

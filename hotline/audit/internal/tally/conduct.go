@@ -104,12 +104,17 @@ type Finding struct {
 	Statements     []string        `json:"statements,omitempty"`
 	MoreStatements bool            `json:"more_statements,omitempty"`
 
-	grounds []Ground
-	relayed uint64 // see IsOnlyRelayed
+	grounds        []Ground
+	relayed        uint64 // see IsOnlyRelayed
+	endMayBeSealed bool
 }
 
-// IsOnlyRelayed reports whether a finding says that traffic continues, and no victim has said so,
-// but only states that passed a request on.
+// EndMayBeSealed reports whether a finding lacks an end, of which a victim may have told in a
+// sealed message.
+func EndMayBeSealed(f *Finding) bool { return f.endMayBeSealed }
+
+// IsOnlyRelayed reports whether a finding about attacks rests only on states that passed a request
+// on: they alone say that the traffic continues, or the exports cannot show the victims' word.
 func IsOnlyRelayed(f *Finding) bool { return f.relayed > 0 && f.relayed == f.Count }
 
 // Ground is why a party says that it declined: a code of hotline.FactCodes["ground"]. The zero

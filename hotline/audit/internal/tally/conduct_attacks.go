@@ -34,6 +34,12 @@ func (c *conductCounter) countAttacks() error {
 			if (code == Continues || code == ContinuesUnasked) && a.PassedOn && a.Speaker == a.Victim {
 				f.relayed++
 			}
+			if code == EndUnconfirmed && a.VictimUnseen {
+				f.relayed++
+			}
+			if code == EndUnconfirmed && a.UnreadSinceRequest > 0 && !a.PassedOn {
+				f.endMayBeSealed = true
+			}
 		}
 	}
 	return nil
