@@ -114,6 +114,22 @@ func TestCorrectionKeepsWhatWasPassedOn(t *testing.T) {
 	})
 }
 
+// Promise: a forwarded request takes nothing from the victim's earlier requests. Their targets
+// would name a victim that no longer allows it.
+func TestEarlierRequestIsNotPassedOn(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		first := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.", "pass-on=yes",
+			"observation="+rowFrom(firstHost))
+		second := xb.send(hotline.KindInquiry, nil, "to=XA", "case="+first.ID.String(), "request=stop",
+			"question=And this.", "observation="+rowFrom(secondHost))
+		onward := xa.send(hotline.KindInquiry, nil, "onward="+second.ID.String(), "to=XC", "question=Is it yours?")
+		got := xc.caseOf(onward).Words[0].Stop.Body
+		if rows := hotline.TrafficOf(got); rows.HasTargets() || !slices.Equal(casefile.Listed(got), []string{secondHost}) {
+			xa.Errorf("XC gets %v", rows)
+		}
+	})
+}
+
 // Promise: both officers who sign a retraction see which statement it takes back, under its label.
 func TestRetractionNamesItsSubject(t *testing.T) {
 	after(t, (*play).ask, nil, func(p *play) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -42,15 +43,18 @@ type Material struct {
 }
 
 // Copied returns the statements whose sources a request takes from the earlier case: all that one
-// party has listed in that attack, and of the same states. Each has a body.
+// party has listed in that attack, and of the same states. A forwarded request takes only what was
+// listed since, because the victim chose its rows and who may see them. Each has a body.
 func (m *Material) Copied() (list []*Entry) {
 	e, c := cmp.Or(m.Onward, m.Report), m.Earlier
 	if e == nil {
 		return nil
 	}
 	a, author := c.File.Between(c.Self, e.From), e.From
+	var since uint64
 	if e == m.Onward {
 		a = c.File.Between(e.From, c.Self)
+		since = indexBeforeCorrections(c.File, e)
 	}
 	if e.Kind == hotline.KindReply {
 		author = c.Self
@@ -60,12 +64,23 @@ func (m *Material) Copied() (list []*Entry) {
 	report, _ := e.Body.(*hotline.ThirdPartyReport)
 	for _, x := range a.Lists {
 		other, _ := x.Body.(*hotline.ThirdPartyReport)
-		if x.From == author && x.ID != e.ID && x.Body != nil &&
+		if x.From == author && x.ID != e.ID && x.Body != nil && x.Index >= since &&
 			(report == nil || other == nil || slices.Equal(other.Concerned, report.Concerned)) {
 			list = append(list, c.Find(x.ID))
 		}
 	}
 	return list
+}
+
+// indexBeforeCorrections returns the log index of a statement's first version.
+func indexBeforeCorrections(f *casefile.File, e *Entry) uint64 {
+	index, current := e.Index, f.Current(f.Find(e.ID))
+	for _, x := range f.Statements {
+		if f.Current(x) == current {
+			index = min(index, x.Index)
+		}
+	}
+	return index
 }
 
 // Find returns the fetched statement with an id, or nil.
