@@ -269,7 +269,7 @@ func (p *prompter) ConfirmDate(c *hotline.Convention) error {
 		return err
 	}
 	return officer.Refuse(officer.CodeStopped,
-		"the drafter removes the draft, and writes one with an earlier --valid-from", "nothing is signed")
+		"ask the drafter for a draft with an earlier date: hotline convention new --help", "nothing is signed")
 }
 
 func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {

@@ -29,7 +29,8 @@ func newEnvelopeCmd(a *cli.App) *cobra.Command {
 		"  here    hotline envelope write XB DIR    all that waits for XB\n" +
 		"  there   hotline envelope read DIR        takes it, and puts the receipts beside it\n" +
 		"  here    hotline envelope read DIR        takes the receipts: the statements count as delivered\n\n" +
-		"The same envelope may be read twice, and in any order: the log takes each statement once, also if the line is back meanwhile."
+		"Read all envelopes of a correction together. Others may be read in any order, and twice: the log takes each statement once,\n" +
+		"also if the line is back meanwhile."
 	return cmd
 }
 
