@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 )
 
 // holding starts an agent and returns its home directory and a channel that is closed when the
@@ -114,5 +115,45 @@ func TestLongPathIsNamed(t *testing.T) {
 	home := filepath.Join(t.TempDir(), strings.Repeat("x", 120))
 	if err := ServeKey(t.Context(), home, nil, time.Hour, nil); err == nil || !strings.Contains(err.Error(), "too long for a socket") {
 		t.Error(err)
+	}
+}
+
+// Promise: the agent refuses a request that is too long, and one command too many. It goes on
+// signing for the others.
+func TestAgentEndsAtItsLimits(t *testing.T) {
+	key, err := keys.Generate(keys.Ed25519)
+	if err != nil {
+		t.Fatal(err)
+	}
+	home, _ := holding(t, key, time.Hour)
+	var commands []*Key
+	for range agentClients {
+		k, err := DialSigner(home)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer k.Close()
+		commands = append(commands, k)
+	}
+	if _, err := DialSigner(home); err == nil {
+		t.Error("one command too many is served")
+	}
+	if _, err := commands[0].Sign(make([]byte, maxLineBytes)); err == nil {
+		t.Error("a request beyond the limit is signed")
+	}
+	if _, err := commands[1].Sign(make([]byte, hotline.MaxStatement)); err != nil {
+		t.Errorf("the longest statement: %v", err)
+	}
+}
+
+// Promise: a sitting ends by the wall clock, also if the machine has slept and no timer has fired.
+func TestSittingEndsDuringSleep(t *testing.T) {
+	key, err := keys.Generate(keys.Ed25519)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := &agent{key: key, until: time.Now().Add(-time.Minute), over: t.Context()}
+	if reply := a.handleRequest(&agentRequest{Sign: []byte("statement")}); !reply.Locked || reply.Signature != nil {
+		t.Errorf("%+v", reply)
 	}
 }
