@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/quic-go/quic-go"
 
@@ -206,5 +207,24 @@ func TestOlderDeskIsTurnedAwayOnce(t *testing.T) {
 			}
 		}
 		_ = conn.CloseWithError(CloseEnd, "")
+	}
+}
+
+// Promise: a read at an older node asks for its status too, unless a recent one has named a leader.
+func TestRecentStatusVouchesForAnOlderNode(t *testing.T) {
+	t.Parallel()
+	p := hotlinetest.NewParty("XA", "desk")
+	for age, want := range map[time.Duration]int{-time.Hour: 2, olderNodeTrust: 3} {
+		n, host := startLagging(t, p, "XA-1", 0, true)
+		c := dialFirst(t, p, n)
+		if _, err := c.Do(t.Context(), requests()["status"]); err != nil {
+			t.Fatal(err)
+		}
+		// A status from the future stays recent, however slow the test is.
+		c.transport.(*quicTransport).leaderSeen.Load().at = time.Now().Add(-age)
+		_, err := c.Do(t.Context(), requests()["inbox"])
+		if calls := host.calls(); err != nil || len(calls) != want {
+			t.Errorf("at the age of %s, the requests are %v: %v", age, calls, err)
+		}
 	}
 }

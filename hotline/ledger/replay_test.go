@@ -372,7 +372,7 @@ func TestGarbageIsRefused(t *testing.T) {
 func TestAutomaticAlertNeedsItsOfficer(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)
 	d := a.Detection(w.now)
-	good := a.Assessment(w.now, d, []hotline.Party{"XB"})
+	good := a.Assessment(w.now, d, []hotline.Party{"XB", "XC"})
 	w.submit(a, d)
 	w.submit(a, good)
 	raw := append([]byte(nil), good.Raw...)
@@ -387,14 +387,15 @@ func TestAutomaticAlertNeedsItsOfficer(t *testing.T) {
 	ask := a.state.Asks(w.now)[0]
 	right := w.answer(a, ask)
 	for name, option := range map[string]hotlinetest.Option{
-		"precedence": hotlinetest.Precedence(hotline.Routine), "addressee": hotlinetest.Cause(ask.Cause),
+		"precedence": hotlinetest.Precedence(hotline.Routine), "cause": hotlinetest.Cause(ask.Cause),
+		"addressee": hotlinetest.To("XC"),
 	} {
 		st := a.AutomaticAlert(w.now, good, ask.Cause+1, option)
 		if code := w.submit(a, st).Code; code != hotline.CodeHeader && code != hotline.CodeNotOwed {
 			t.Errorf("an alert of another %s: %q", name, code)
 		}
 	}
-	other := a.Assessment(w.now+1, d, []hotline.Party{"XB"})
+	other := a.Assessment(w.now+1, d, good.Header.Notify)
 	wantCode(t, "another assessment", w.submit(a, a.AutomaticAlert(w.now, other, ask.Cause+1)).Code, hotline.CodeReference)
 	wantCode(t, "what is asked", w.submit(a, right).Code, "")
 }

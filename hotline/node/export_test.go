@@ -272,3 +272,14 @@ func (n *Node) Relayed(ctx context.Context, to hotline.Party, id hotline.ID, by 
 
 // ReadClocks replaces the machine's wall and monotonic clocks.
 func (o *Options) ReadClocks(read func() (time.Time, time.Duration)) { o.readings = read }
+
+// LacksLeader reports whether the node would page for want of a leader.
+func (n *Node) LacksLeader() bool { return n.lacksLeader() }
+
+// ClaimsToWake reports whether the node tells its group that it can wake an officer.
+func (n *Node) ClaimsToWake() bool { return *n.readinessReport().Wakes }
+
+// PagesReport returns the node's answer to a follower that checks its pages.
+func (n *Node) PagesReport() []byte {
+	return n.routeGroupRequest(n.ctx, &group.Request{Pages: true}).Pages
+}

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/config"
 )
 
 // Promise: each loop that a guarantee needs shows that it turns, and none of a sound node counts as
@@ -98,6 +99,39 @@ func TestQuietNodeTestsItsSlowDisk(t *testing.T) {
 		}
 		if _, err := os.Stat(filepath.Join(a.cfgs[0].Data, "disk-test")); err == nil {
 			t.Error("the file of the test stays")
+		}
+	})
+}
+
+// Promise: a node with nothing left to deliver is sound, and tells its group and its monitoring so.
+// Once it is stuck, it no longer claims that it can wake an officer.
+func TestIdleNodeIsSound(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		b := w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{newOnCall(t, "phone").Page}
+		b.cfgs[0].Officers = []config.Officer{{Name: "XB-L1", Addresses: map[string]string{"phone": "XB-L1"}}}
+		f := w.startFreezable()[0]
+		n := b.nodes[0]
+		b.submit(t, 0, b.Text(now(), "XA", "starts a sender"))
+		time.Sleep(35 * time.Second)
+		if n.Healthy() != nil || n.LacksLeader() || !n.ClaimsToWake() || n.PagesReport() == nil {
+			t.Errorf("health: %v; lacks a leader: %v; wakes: %v; pages: %q",
+				n.Healthy(), n.LacksLeader(), n.ClaimsToWake(), n.PagesReport())
+		}
+		families, err := n.Registry().Gather()
+		served := map[string]bool{}
+		for _, family := range families {
+			served[family.GetName()] = true
+		}
+		if !served["hotline_time_unproven_total"] || !served["hotline_log_lines_dropped_total"] {
+			t.Errorf("the metrics are %v: %v", served, err)
+		}
+		f.freeze(t, "pages without a leader")
+		time.Sleep(35 * time.Second)
+		if n.ClaimsToWake() {
+			t.Error("a stuck node claims that it can wake an officer")
 		}
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft-wal/metadb"
 )
@@ -91,5 +92,57 @@ func TestWaitForTheDiskEnds(t *testing.T) {
 		if !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", m.cfg.ID, err, want)
 		}
+	}
+}
+
+// Promise: a hand-over whose caller gives up during the wait for the disk does not begin.
+func TestAbandonedHandOverIsRefused(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(within(t))
+	defer cancel()
+	l := startGroup(t, 2).leader(ctx)
+	l.mustPropose(t, ctx, "before")
+	l.log.lockWrites()
+	defer l.log.unlockWrites()
+	ended := make(chan error, 1)
+	go func() { ended <- l.TransferLeadership(ctx) }()
+	for l.draining.Load() == 0 && len(ended) == 0 {
+		time.Sleep(time.Millisecond)
+	}
+	cancel()
+	if err := <-ended; !errors.Is(err, ErrBusy) && !errors.Is(err, ErrNotLeader) {
+		t.Errorf("%v, want a refusal", err)
+	}
+}
+
+// Promise: a member may lack MaxLag entries at its promotion, and no more.
+func TestLagEndsAtItsLimit(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	g := startGroup(t, 1)
+	l := g.leader(ctx)
+	lagging := g.prepare("XA-N2")
+	release := make(chan struct{})
+	defer close(release)
+	lagging.journal.block = release
+	s := Server{ID: lagging.cfg.ID, Address: lagging.cfg.Address}
+	g.open(lagging)
+	if err := l.AddNonvoter(ctx, s.ID, s.Address); err != nil {
+		t.Fatal(err)
+	}
+	for lagging.appliedIndex() < l.raft.CommitIndex() && ctx.Err() == nil {
+		time.Sleep(time.Millisecond)
+	}
+	l.mustPropose(t, ctx, "blocks")
+	<-lagging.journal.entered
+	for l.raft.CommitIndex() < lagging.appliedIndex()+MaxLag {
+		l.mustPropose(t, ctx, "waits")
+	}
+	if err := l.checkCaughtUp(ctx, s); err != nil {
+		t.Errorf("at the limit: %v", err)
+	}
+	l.mustPropose(t, ctx, "one too many")
+	if err := l.checkCaughtUp(ctx, s); !errors.Is(err, ErrLagging) {
+		t.Errorf("beyond the limit: %v", err)
 	}
 }

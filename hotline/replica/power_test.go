@@ -167,3 +167,17 @@ func TestSnapshotSurvivesAPowerCut(t *testing.T) {
 		t.Errorf("a power cut leaves %d snapshots: %v", len(list), err)
 	}
 }
+
+// Promise: a new segment has a durable name and size, since later syncs cover only its data.
+func TestNewSegmentSurvivesAPowerCut(t *testing.T) {
+	t.Parallel()
+	disk := powercut.Watch(t)
+	f, err := segmentFS{fs.New()}.Create(disk.Dir, "segment", smallSegment)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	if size := len(disk.Cut(powercut.Luck{})["segment"]); size != smallSegment {
+		t.Errorf("a power cut leaves %d bytes", size)
+	}
+}

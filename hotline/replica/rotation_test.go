@@ -81,6 +81,10 @@ func (l *stoppableLog) write(term, first, last uint64) {
 	for _, e := range list {
 		e.Term = term
 	}
+	l.store(list...)
+}
+
+func (l *stoppableLog) store(list ...*raft.Log) {
 	after := slices.Concat(l.confirmed, list)
 	l.expect(l.confirmed, after)
 	if err := l.StoreLogs(list); err != nil {
@@ -242,4 +246,27 @@ func TestLogSurvivesAStopAtEveryWrite(t *testing.T) {
 		count += len(again)
 	}
 	t.Logf("%d points, %d of them in the start after another", count, count-len(l.points))
+}
+
+// Promise: a stop loses neither the only entry of a segment, nor the last entry of a torn index.
+func TestShortSegmentsSurviveAStop(t *testing.T) {
+	t.Parallel()
+	l, err := openStoppable(t, stopPoint{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.store(&raft.Log{Index: 1, Term: 1, Data: bytes.Repeat([]byte("x"), smallSegment)})
+	l.write(1, 2, 3)
+	l.truncate(3, 3) // writes an index of two entries, which ends without padding
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range l.points {
+		if len(p.confirmed) == 0 && p.before == "writing the metadata" {
+			p.confirmed = p.possible // the change of segment may begin before store notes its entry
+		}
+		if _, err := resume(t, p); err != nil {
+			t.Errorf("stopped before %s: %v", p.before, err)
+		}
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/testnet/powercut"
 )
 
 // Promise: pruning goes by the log, not by a clock that was wrong. It spares the last backup of a
@@ -149,5 +150,24 @@ func TestStreamPassesOnlyWholeAnswers(t *testing.T) {
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
+	}
+}
+
+// Promise: a backup that was added survives a power cut, since older ones are pruned next.
+func TestAddedBackupSurvivesAPowerCut(t *testing.T) {
+	disk := powercut.Watch(t)
+	f := Folder(disk.Dir)
+	tested := filepath.Join(f.Scratch(), "tested")
+	if err := os.MkdirAll(tested, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	disk.Settle()
+	dir, err := f.Add(tested, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	disk.Restart(disk.Cut(powercut.Luck{}))
+	if _, err := os.Stat(dir); err != nil {
+		t.Error(err)
 	}
 }

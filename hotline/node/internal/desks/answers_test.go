@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -19,8 +20,10 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/board"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/hotline/node/internal/steady"
+	"example.org/hotline/hotline/node/internal/witness"
 	"example.org/hotline/hotline/ready"
 )
 
@@ -268,6 +271,35 @@ func TestRequestForDocumentsIsAVisit(t *testing.T) {
 		a.ask(liaison, &desk.Request{Documents: &desk.DocumentsRequest{Convention: 1}}, "")
 		if a.Visitors.Report().Last["XA-L1"].Directory != 1 || a.Progress.Report()["XA-L1"].Lacks != hotline.Suite3 {
 			t.Errorf("%+v, %+v", a.Visitors.Report(), a.Progress.Report())
+		}
+	})
+}
+
+// Promise: a node gives no proof from files that differ from the log that was cosigned.
+func TestProofIsVerifiedBeforeItLeaves(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		cosigned, other := w.Group(1)[0], w.Alone()
+		st := w.A.Text(nodetest.Now(), "XB", "words")
+		size := cosigned.Submit(st) + 1
+		time.Sleep(time.Second) // so that the entries differ
+		other.Submit(st)
+		root, err := cosigned.Store.RootAt(size)
+		nodetest.Must(t, err)
+		note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", 1), Size: size, Root: root}, w.A.Log)
+		nodetest.Must(t, err)
+		cosigned.Answer(func(*group.Request) *group.Reply { return &group.Reply{Cosigned: note} })
+		heads := &witness.HeadCache{Context: t.Context(), Store: cosigned.Store, Group: cosigned.Group,
+			Keys: cosigned.Keys(), Collector: new(witness.Collector)}
+		for n, want := range map[*nodetest.Node]bool{cosigned: true, other: false} {
+			ex := &Exporter{Store: n.Store, Heads: heads}
+			proved := false
+			err := ex.sendInclusionProof(&desk.ProofRequest{ID: st.ID.String()}, func(r *desk.Reply) error {
+				proved = len(r.Proof.Proof) > 0
+				return nil
+			})
+			if proved != want || (err == nil) != want {
+				t.Errorf("proved is %v, want %v: %v", proved, want, err)
+			}
 		}
 	})
 }

@@ -264,3 +264,22 @@ func TestStandInPagesFollowTheirNeeds(t *testing.T) {
 		t.Error("an ended page may begin")
 	}
 }
+
+// Promise: a try stays due until its own repetition begins, whatever else is recorded meanwhile.
+func TestTryIsPendingUntilItBegins(t *testing.T) {
+	x := &standInPage{number: 1, serial: 2, pending: true}
+	s := &standInPages{Pager: new(Pager), pages: []*standInPage{x}}
+	s.Now = nodetest.Now
+	for _, step := range []struct {
+		record  hotline.Page
+		pending bool
+	}{
+		{hotline.Page{Due: 1, Repeat: 1}, true},
+		{hotline.Page{Due: 1, Repeat: 2, End: hotline.PageFailed}, true},
+		{hotline.Page{Due: 1, Repeat: 2}, false},
+	} {
+		if !s.record(t.Context(), &step.record) || x.pending != step.pending {
+			t.Errorf("after %+v, pending is %v", step.record, x.pending)
+		}
+	}
+}
