@@ -101,3 +101,16 @@ func TestFailedChannelIsSoonTestedAgain(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a page that is taken cancels the probe, unless a technician was paged about the channel.
+// Only a test or a probe ends that page.
+func TestProbeStaysWhileAFaultIsOpen(t *testing.T) {
+	for _, fault := range []*Notice{nil, {Event: Fault}} {
+		x := &testPlan{channel: &channelState{last: Attempt{Result: hotline.PageTaken}},
+			fault: faultPage{notice: fault}, probe: time.Now()}
+		x.noteFailure()
+		if x.probe.IsZero() != (fault == nil) {
+			t.Errorf("with the fault %v, the probe is at %v", fault, x.probe)
+		}
+	}
+}

@@ -50,3 +50,29 @@ func TestUnfinishedTestHasNoResult(t *testing.T) {
 		}
 	})
 }
+
+// silentService answers no request.
+type silentService struct{}
+
+func (silentService) RoundTrip(r *http.Request) (*http.Response, error) {
+	<-r.Context().Done()
+	return nil, r.Context().Err()
+}
+
+// Promise: a daily test holds up the node's stop for its grace, and no longer.
+func TestGraceOfADailyTestEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const url = "http://127.0.0.1:1/{key}" // never dialled
+		p := openForOfficers(t, config.Page{Kind: "http", URL: url, Body: "{text}",
+			Headers: map[string]string{"Content-Type": "text/plain"}, OverURL: url + "/end"})
+		p.channels[0].channel.(*httpChannel).client.Transport = silentService{}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		began := time.Now()
+		p.Try(ctx, Notice{Key: "daily", Event: Test}, "one")
+		p.Close()
+		if took := time.Since(began); took != time.Second+testGrace {
+			t.Errorf("the test ends after %s", took)
+		}
+	})
+}
