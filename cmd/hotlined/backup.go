@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
@@ -124,7 +125,7 @@ func (r *backupRun) backUp(ctx context.Context, cfg *config.Config) (_ *node.Bac
 	ctx, cancel := context.WithTimeout(ctx, backupTimeout)
 	defer cancel()
 	folder := filepath.Join(r.to, cfg.Node)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	if err := keys.MkdirAll(folder, 0o700); err != nil {
 		return nil, fmt.Errorf("%w: name another directory with --to", err)
 	}
 	lock, err := os.Open(folder)

@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -37,6 +38,25 @@ func TestWrittenFileSurvivesAPowerCut(t *testing.T) {
 		disk.Restart(c.before)
 		disk.FailEachSync(func() func() error { return c.write })
 	}
+}
+
+// Promise: a power cut does not lose a file together with the new folders that hold it.
+func TestNewFoldersSurviveAPowerCut(t *testing.T) {
+	t.Parallel()
+	disk := powercut.Watch(t)
+	dir := filepath.Join(disk.Dir, "party", "group")
+	write := func() error { return errors.Join(MkdirAll(dir, 0o700), Write(filepath.Join(dir, "key"), []byte("new"))) }
+	if err := write(); err != nil {
+		t.Fatal(err)
+	}
+	if left := disk.Cut(powercut.Luck{}); string(left["party/group/key"]) != "new" {
+		t.Errorf("a power cut leaves %q", left)
+	}
+	if MkdirAll(filepath.Join(dir, "key"), 0o700) == nil {
+		t.Error("a file passes for a folder")
+	}
+	disk.Restart(nil)
+	disk.FailEachSync(func() func() error { return write })
 }
 
 // Promise: on a medium without hard links the copy is synced, or else removed.

@@ -71,6 +71,25 @@ func linkOrCopyExclusive(tmp, path string, data []byte, mode fs.FileMode) error 
 // SyncDir syncs a directory, so that its entries survive a power failure.
 func SyncDir(dir string) error { return SyncPath(dir) }
 
+// MkdirAll is like [os.MkdirAll], but a power cut does not lose the folders that it has made.
+func MkdirAll(dir string, mode os.FileMode) error {
+	parent := filepath.Dir(dir)
+	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) || parent == dir {
+		return os.MkdirAll(dir, mode)
+	}
+	if err := MkdirAll(parent, mode); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, mode); err != nil {
+		return err
+	}
+	err := SyncPath(parent)
+	if errors.Is(err, os.ErrPermission) {
+		return nil // a folder that we may write but not read cannot be synced
+	}
+	return err
+}
+
 // Load reads and decrypts a signing key. It refuses a file for another purpose with ErrPurpose
 // before it tries the passphrase, and a sealing key with ErrKey.
 func Load(path, purpose string, passphrase []byte) (*Private, error) {

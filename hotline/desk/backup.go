@@ -30,7 +30,7 @@ func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.
 	if _, err := os.Lstat(dir); err == nil {
 		return nil, &os.PathError{Op: "create", Path: dir, Err: os.ErrExist}
 	}
-	if err := mkdirAllSynced(filepath.Dir(dir)); err != nil {
+	if err := keys.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
 		return nil, err
 	}
 	tmp, err := keys.MkdirPrivateTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")
@@ -64,25 +64,6 @@ func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.
 		return nil, err
 	}
 	return b, keys.SyncPath(filepath.Dir(dir))
-}
-
-// mkdirAllSynced is like os.MkdirAll, but a power cut does not lose the folders that it has made.
-func mkdirAllSynced(dir string) error {
-	parent := filepath.Dir(dir)
-	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) || parent == dir {
-		return err
-	}
-	if err := mkdirAllSynced(parent); err != nil {
-		return err
-	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
-	}
-	err := keys.SyncPath(parent)
-	if errors.Is(err, os.ErrPermission) {
-		return nil // a folder that we may write but not read cannot be synced
-	}
-	return err
 }
 
 // Build returns the version of the program of the node that answers, or nil if the node is too old

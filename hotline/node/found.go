@@ -23,7 +23,7 @@ const foundMark = "found"
 // Found marks the data directory of a node in a new group. It refuses a directory with any other
 // file.
 func Found(cfg *config.Config) error {
-	if err := os.MkdirAll(cfg.Data, 0o700); err != nil {
+	if err := keys.MkdirAll(cfg.Data, 0o700); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
 	list, err := os.ReadDir(cfg.Data)

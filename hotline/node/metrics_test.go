@@ -37,7 +37,7 @@ func TestHungLedgerIsNotAlive(t *testing.T) {
 	defer wg.Wait()
 	s.View(func(*ledger.State) {
 		wg.Go(func() { s.Apply(nil) }) // hangs until this view ends
-		for range 300 {
+		for end := time.Now().Add(time.Minute); time.Now().Before(end); {
 			alive := make(chan bool, 1)
 			wg.Go(func() {
 				n.Alive()

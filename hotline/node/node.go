@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"os"
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/hotline/node/internal/composer"
@@ -134,7 +134,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 // openStoreAndKeys opens the store, the documents and the keys. It reports whether this start may
 // found the group.
 func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
-	if err := os.MkdirAll(n.cfg.Data, 0o700); err != nil {
+	if err := keys.MkdirAll(n.cfg.Data, 0o700); err != nil {
 		return false, fmt.Errorf("data directory: %w", err)
 	}
 	restart, err := hasRaftState(n.cfg)

@@ -250,7 +250,7 @@ func (b *openedBackup) loadAndVerifyEntries(dir string) (err error) {
 func (b *openedBackup) writeTo(data string, self replica.Server, log *slog.Logger) (err error) {
 	data = filepath.Clean(data)
 	parent := filepath.Dir(data)
-	if err := os.MkdirAll(parent, 0o700); err != nil {
+	if err := keys.MkdirAll(parent, 0o700); err != nil {
 		return err
 	}
 	tmp, err := os.MkdirTemp(parent, "."+filepath.Base(data)+"-")

@@ -309,7 +309,7 @@ func (r *Keyring) copyKeyFrom(from *Keyring, purpose string, id keys.ID) (newKey
 		return "", err
 	}
 	path := filepath.Join(r.dir, KeyringDir, fmt.Sprintf("%s-%x%s", purpose, id[:8], KeyExt))
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := keys.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", err
 	}
 	if err := keys.Replace(path, f.data, 0o600); err != nil {

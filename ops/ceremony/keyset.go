@@ -45,7 +45,7 @@ func writeKeySet(files []newFile, create func(path string, data []byte, mode fs.
 		return &os.PathError{Op: "create", Path: files[i].path, Err: os.ErrExist}
 	}
 	for i, f := range inOrder {
-		err := os.MkdirAll(filepath.Dir(f.path), 0o700)
+		err := keys.MkdirAll(filepath.Dir(f.path), 0o700)
 		if err == nil {
 			err = create(f.path, f.data, f.mode)
 		}

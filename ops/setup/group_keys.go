@@ -26,7 +26,7 @@ func (f *folder) groupPassphrase() ([]byte, error) {
 	} else if there {
 		return f.readGroupPassphrase(path)
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := keys.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
 	pass := []byte(rand.Text())

@@ -136,7 +136,7 @@ func savePublicKey(k *ceremony.PublicKey, path string, folderMode fs.FileMode,
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(path), folderMode); err != nil {
+	if err := keys.MkdirAll(filepath.Dir(path), folderMode); err != nil {
 		return err
 	}
 	return write(path, text)

@@ -142,7 +142,7 @@ func copyChosen(from, to string, chosen func(fs.DirEntry) bool) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(to, 0o700); err != nil {
+	if err := keys.MkdirAll(to, 0o700); err != nil {
 		return err
 	}
 	// A node's configuration comes last, because it is taken as proof of a whole copy.

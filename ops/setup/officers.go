@@ -293,7 +293,7 @@ func (j *officerJobs) installPendingOfficerKeys() error {
 // only its public file here.
 func (j *officerJobs) copyKeyToHome(sourceDir, name string) error {
 	home := j.pathInFolder(name)
-	if err := os.MkdirAll(home, 0o700); err != nil {
+	if err := keys.MkdirAll(home, 0o700); err != nil {
 		return err
 	}
 	public, err := os.ReadFile(filepath.Join(sourceDir, name+ceremony.PublicExt))
@@ -329,7 +329,7 @@ func (j *officerJobs) archiveKeyIfDifferent(keyPath string, newContent []byte) e
 		return nil
 	}
 	dir := j.pathInFolder(replacedDir, fmt.Sprint(j.directoryFile.Number))
-	if err := errors.Join(err, os.MkdirAll(dir, 0o700)); err != nil {
+	if err := errors.Join(err, keys.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
 	j.People.Tell("    The earlier %s is kept in %s. Delete it after the import.", filepath.Base(keyPath), dir)

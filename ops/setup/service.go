@@ -144,7 +144,7 @@ func installNodeFolder(srcDir, destDir, dataDir string) error {
 			if name == folderData || strings.HasPrefix(name, folderData+".") { // a recovery sets data aside
 				return fs.SkipDir
 			}
-			return os.MkdirAll(target, 0o700)
+			return keys.MkdirAll(target, 0o700)
 		}
 		if slices.Contains(own, name) || name == ConfigFile || packed.IsLitter(name) {
 			return nil
@@ -183,7 +183,7 @@ func chownTree(dir, name string) error {
 	if errU != nil || errG != nil {
 		return fmt.Errorf("user %s has no numbers: %s, %s", name, u.Uid, u.Gid)
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := keys.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	return filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -84,7 +83,7 @@ func (k *keyMaker) backUpRootKey(rootKeyPath string, pass []byte) error {
 		if err != nil {
 			return fmt.Errorf("no spare copy can be made: %w; name the root key with --root-key", err)
 		}
-		if err := errors.Join(os.MkdirAll(dir, 0o700), keys.Create(spare, file, 0o600)); err != nil {
+		if err := errors.Join(keys.MkdirAll(dir, 0o700), keys.Create(spare, file, 0o600)); err != nil {
 			return fmt.Errorf("the spare copy cannot be written: %w; name another folder with --spare", err)
 		}
 	}

@@ -57,7 +57,7 @@ func (w *wizard) run(ctx context.Context) (*Result, error) {
 		if err := w.checkNotInsideAParty(); err != nil {
 			return r, err
 		}
-		if err := os.MkdirAll(w.Dir, 0o700); err != nil { // only a folder that exists can be locked
+		if err := keys.MkdirAll(w.Dir, 0o700); err != nil { // only a folder that exists can be locked
 			return r, err
 		}
 		defer os.Remove(w.Dir) // succeeds only if the run has written nothing

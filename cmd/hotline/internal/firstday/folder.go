@@ -189,7 +189,7 @@ func writeHome(home string, files map[string][]byte) error {
 		home = target
 	}
 	parent := filepath.Dir(home)
-	if err := os.MkdirAll(parent, 0o700); err != nil {
+	if err := keys.MkdirAll(parent, 0o700); err != nil {
 		return err
 	}
 	temp, err := keys.MkdirPrivateTemp(parent, ".hotline-")
@@ -201,7 +201,7 @@ func writeHome(home string, files map[string][]byte) error {
 	staged := filepath.Join(temp, "home")
 	for name, data := range files {
 		path := filepath.Join(staged, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), keys.Write(path, data)); err != nil {
+		if err := errors.Join(keys.MkdirAll(filepath.Dir(path), 0o700), keys.Write(path, data)); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -58,7 +59,7 @@ func (w *Witness) SaveFork(from hotline.Party, checkpoint []byte, contradiction 
 		return
 	}
 	proof, unproven := buildForkProof(conventions, directories, &known, checkpoint)
-	err := os.MkdirAll(w.dir, 0o700)
+	err := keys.MkdirAll(w.dir, 0o700)
 	for _, f := range []struct {
 		suffix string
 		b      []byte

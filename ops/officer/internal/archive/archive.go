@@ -44,7 +44,7 @@ type Config struct {
 // to docs.
 func Open(c Config, docs *ceremony.Documents) (desk.Host, error) {
 	for _, dir := range []string{draftDir, newsDir} {
-		if err := os.MkdirAll(filepath.Join(c.Dir, dir), 0o700); err != nil {
+		if err := keys.MkdirAll(filepath.Join(c.Dir, dir), 0o700); err != nil {
 			return nil, err
 		}
 	}
