@@ -166,7 +166,9 @@ func TestChangedAddressIsDialled(t *testing.T) {
 		moved.Store(true)
 		expect("after the move", 0)
 		moved.Store(false)
-		n.Publish(directoryWith(w, 3, 1))
+		alone := w.A.Page(3)
+		alone.Nodes = d.Nodes[:1]
+		n.Publish(w.A.SignDirectory(alone))
 		expect("after the removal", 0)
 		n.Publish(directoryWith(w, 4, 3))
 		expect("after the return", 0)
