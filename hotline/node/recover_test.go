@@ -236,7 +236,7 @@ func TestInterruptedRecoveryGivesNoResult(t *testing.T) {
 }
 
 // Promise: after a recovery, the desks of both sides ask for the numbers and networks that the lost
-// log held, until they are sent again.
+// log held, until they are sent again. The readiness check asks for the report of the loss.
 func TestRecoveryAsksForTheListsAgain(t *testing.T) {
 	t.Parallel()
 	w := prepareChanged(t, hotlinetest.Terms("crisis"), 1, func(c *hotline.Convention) { c.Suite = hotline.Suite2 }, "XA", "XB")
@@ -276,6 +276,16 @@ func TestRecoveryAsksForTheListsAgain(t *testing.T) {
 	sendNumbers(a, "XB")
 	sendNumbers(b, "XA")
 	until(t, "neither does", func() bool { return !asks(a, "") && !asks(b, "XA") })
+
+	namesLastStep := func(p *party) bool { return strings.Contains(p.nodes[0].Ready().String(), "recover finish") }
+	if !namesLastStep(a) || namesLastStep(b) {
+		t.Errorf("only XA has a recovery to finish:\n%s%s", a.nodes[0].Ready(), b.nodes[0].Ready())
+	}
+	h := a.Header(hotline.KindText, now())
+	h.To = []hotline.Party{"XB"}
+	h.Precedence = hotline.Priority
+	a.submit(t, 0, a.By(h, &hotline.Note{Language: "en", Text: "Our log was lost."}, "A1"))
+	until(t, "the recovery is finished", func() bool { return !namesLastStep(a) })
 }
 
 // Promise: a case that a peer has lost is listed once, and its reports are no longer awaited. Our

@@ -151,7 +151,8 @@ var usual = map[Code]Finding{
 	LineDown: {Severity: Broken,
 		Fix: "hotline line shows each path; hotline card PARTY has the telephone numbers"},
 	CannotSign: {Severity: Broken,
-		Fix: "first check that the volume with the node's data is mounted: if not, stop the node, mount it and start again; " +
+		Fix: "first check that the volume with the node's data is mounted, and that no old copy of its folder " +
+			"was started: if either is wrong, stop the node, correct it and start again; " +
 			"otherwise, if this lasts and a majority of the nodes can sign, stop this node and run hotline node replace; " +
 			"only if none can, see RECOVERY.md, Recover from total loss"},
 	Recovering: {Severity: Broken,

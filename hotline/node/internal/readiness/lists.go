@@ -21,7 +21,8 @@ const listBatches = 64
 // joins later should be sent too.
 var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 
-// contactAndNetworkLists finds each party's newest lists of contacts and networks in our log.
+// contactAndNetworkLists finds each party's newest lists of contacts and networks in our log. After
+// a recovery it also finds our report of the loss.
 type contactAndNetworkLists struct {
 	// A search runs backward from index top to done, and has got as far as rest. It holds searching.
 	searching       sync.Mutex
@@ -57,8 +58,14 @@ func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) (fou
 		l.done, l.top = l.top, s.Size()
 		l.rest = l.top
 	}
+	kinds := listKinds[:]
+	s.View(func(state *ledger.State) {
+		if l.lacksReportOfLoss(state) {
+			kinds = append(kinds, hotline.KindText)
+		}
+	})
 	for n := 0; n < listBatches && l.rest > l.done; n++ {
-		indexes, rest, err := s.NewestOfKinds(listKinds[:], false, l.rest)
+		indexes, rest, err := s.NewestOfKinds(kinds, false, l.rest)
 		if err != nil {
 			return found
 		}
@@ -73,6 +80,9 @@ func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) (fou
 			if r, ok := content.(*hotline.Received); ok && r.Code != "" {
 				continue // rejected
 			}
+			if st.Header.Kind == hotline.KindText && !mayReportLoss(&st.Header) {
+				continue
+			}
 			l.record(listOf{st.Header.From, st.Header.Kind}, sentList{i, st.Header.ConventionVersion, e.Time, keyOf(self, st)})
 			found = true
 		}
@@ -82,6 +92,28 @@ func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) (fou
 	defer l.mu.Unlock()
 	l.searched = l.searched || l.rest <= l.done
 	return found
+}
+
+// mayReportLoss reports whether a text has the header that "hotline recover finish" gives its own.
+// The log holds no better proof of that step.
+func mayReportLoss(h *hotline.Header) bool {
+	return h.Status == hotline.Actual && h.Precedence == hotline.Priority
+}
+
+// lacksReportOfLoss reports whether we have lost a log, and no text about that was found so far.
+func (l *contactAndNetworkLists) lacksReportOfLoss(s *ledger.State) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	_, sent := l.newest[listOf{s.Self(), hotline.KindText}]
+	return !sent && recoveredAt(s, s.Self()) != 0
+}
+
+// owesReportOfLoss reports whether other parties have yet to be told that we have lost a log.
+func (l *contactAndNetworkLists) owesReportOfLoss(s *ledger.State, now hotline.Time) bool {
+	l.mu.Lock()
+	searched := l.searched
+	l.mu.Unlock()
+	return searched && l.lacksReportOfLoss(s) && len(listPartners(s, now, hotline.KindText)) > 0
 }
 
 // keyOf returns the key of a party to which a statement is sealed, or zero.

@@ -16,6 +16,7 @@ package readiness
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync/atomic"
@@ -63,11 +64,23 @@ func (ch *Checker) Check() ready.Report {
 	r := ready.Check(ch.collectFacts())
 	// People check just after they have sent a list, and the next search may be seconds away.
 	asksForList := func(f ready.Finding) bool { return f.Code == "no-lists" || f.Code == ready.ListsUnsent }
-	if slices.ContainsFunc(r.Findings, asksForList) && ch.lists.search(ch.Store, ch.Docs.Party) {
+	awaitsStatement := slices.ContainsFunc(r.Findings, asksForList) || ch.owesReportOfLoss()
+	if awaitsStatement && ch.lists.search(ch.Store, ch.Docs.Party) {
 		r = ready.Check(ch.collectFacts())
+	}
+	if ch.owesReportOfLoss() { // no finding, because a script may wait for readiness before that step
+		r.Advice = slices.Insert(r.Advice, 0, fmt.Sprintf("the recovery is NOT FINISHED, because the other parties "+
+			"have not been told what was lost: have an authority run hotline recover finish recovery-%s.json; "+
+			"if that file is gone, tell them in a PRIORITY text", ch.Docs.Party))
 	}
 	r.Party = ch.Docs.Party
 	return r
+}
+
+func (ch *Checker) owesReportOfLoss() (owes bool) {
+	now := ch.Now()
+	ch.Store.View(func(s *ledger.State) { owes = ch.lists.owesReportOfLoss(s, now) })
+	return owes
 }
 
 func (ch *Checker) collectFacts() *ready.Facts {
