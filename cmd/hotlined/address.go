@@ -10,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -18,6 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/strict"
 )
 
@@ -158,8 +160,19 @@ func usePagedOfficers(out io.Writer, cfg *config.Config) {
 				"hotlined address %[1]s shows and changes\n", written.Name)
 		}
 	}
+	if len(cfg.Pages) > 0 && hasYetToJoin(cfg) {
+		fmt.Fprintln(out, "note: until this node has joined its group, it lacks what was set with hotlined address")
+	}
 	printWarnings(out, node.StrandedAddresses(cfg))
 	cfg.Officers = paged
+}
+
+// hasYetToJoin reports whether a node has never run, and will join a group that has.
+func hasYetToJoin(cfg *config.Config) bool {
+	if recovery.IsRecoveredOrRestored(cfg.Data) {
+		return recovery.IsMarkedToJoin(cfg.Data)
+	}
+	return cfg.Group.Join && isFileMissing(filepath.Join(cfg.Data, "raft"))
 }
 
 func printWarnings(out io.Writer, texts []string) {

@@ -293,6 +293,9 @@ func warnAboutAddresses(out io.Writer, cfg *config.Config, d *hotline.Directory,
 			fmt.Fprintf(out, "warning: the directory has no officer %s: correct or remove that [[officer]]\n", o.Name)
 		}
 	}
+	if hasYetToJoin(cfg) {
+		return // the group may have the missing addresses; if not, ready reports no-address
+	}
 	for _, channel := range channels.Names() {
 		personal := slices.ContainsFunc(cfg.Officers, func(o config.Officer) bool {
 			return channels.HasAddress(channel, o.Name)

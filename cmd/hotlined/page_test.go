@@ -57,3 +57,19 @@ func TestCheckNamesThePageChannels(t *testing.T) {
 		})
 	}
 }
+
+// Promise: check misses no address on a node that has yet to get the addresses of its group.
+func TestCheckOfAJoiningNodeMissesNoAddress(t *testing.T) {
+	path := prepared(t)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	joining := strings.NewReplacer("page = []", "", "officer = []", "", "join = false", "join = true").Replace(string(text))
+	writeFile(t, path, joining+"\n[[page]]\nname = 'bell'\nkind = 'command'\nargv = ['/bin/true']\n"+
+		"[[officer]]\nname = 'XA-O1'\naddresses = { bell = 'o1' }\n")
+	out, err := daemonCommand("check", "--config", path).CombinedOutput()
+	if err != nil || strings.Contains(string(out), "has no address") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

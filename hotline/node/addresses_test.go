@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -194,4 +195,47 @@ func TestReplacedAddressEndsItsFinding(t *testing.T) {
 			nodes[0].RecordPageTest("phone", "XB-L2", true)
 		}
 	})
+}
+
+// Promise: a node that joins a group does not test its channels with an address that the group has
+// replaced. If the group has replaced none, the node still saves that it has asked.
+func TestJoiningNodeTestsTheGroupsAddresses(t *testing.T) {
+	t.Parallel()
+	for _, address := range []string{"changed", "written"} {
+		simulate(t, func(t *testing.T) {
+			pages := make(chan string, 256)
+			phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+				confirmTopic(w, r)
+				pages <- r.URL.Path
+			})
+			configure := func(c *config.Config, url string) {
+				c.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: url}}
+				c.Officers = []config.Officer{{Name: "XA-L1", Addresses: map[string]string{"app": "written"}}}
+			}
+			w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+			a := w.parties["XA"]
+			configure(a.cfgs[0], serveHTTP(t, confirmTopic).URL)
+			w.startAll(a)
+			w.startAll(w.parties["XB"])
+			w.ready()
+			if address == "changed" {
+				change := config.Officer{Name: "XA-L1", Addresses: map[string]string{"app": address}}
+				if _, err := a.nodes[0].SetAddresses(t.Context(), change); err != nil {
+					t.Fatal(err)
+				}
+			}
+			a.stop(t, 2)
+			joining := w.listReplacement(a, 2, a.page.Nodes[2].Addr)
+			configure(joining, phones.URL)
+			a.cfgs = append(a.cfgs, joining)
+			a.nodes = append(a.nodes, w.start(joining))
+			until(t, "a TEST", func() bool { return len(pages) > 0 })
+			if got := <-pages; got != "/"+address {
+				t.Errorf("the TEST went to %s, want /%s", got, address)
+			}
+			if _, err := os.Stat(filepath.Join(joining.Data, "addresses.json")); err != nil {
+				t.Errorf("hotline node start would wait in vain: %v", err)
+			}
+		})
+	}
 }

@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/recovery"
 )
 
 // Options are settings that do not come from the configuration.
@@ -75,6 +76,7 @@ type Node struct {
 	metrics  *metrics
 	logQueue *logqueue.Queue // holds the lines of log
 	pulse    pulse.Monitor
+	joins    bool // the node has started without a log, and gets it from its group
 
 	// The components. Each guards its own state.
 	store    *store.Store
@@ -141,6 +143,7 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	markedToJoin := recovery.IsMarkedToJoin(n.cfg.Data) // opening the store ends the mark
 	openStore := sync.OnceValue(func() (err error) {
 		n.store, err = store.Open(n.cfg.Data, n.log, n.routeEffects, n.roster.RebuildRoster)
 		return err
@@ -155,6 +158,7 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	if restart || err == nil { // a refused first start writes no file
 		err = errors.Join(err, openStore())
 	}
+	n.joins = markedToJoin || err == nil && n.cfg.Group.Join && n.store.Size() == 0
 	return bootstrap, err
 }
 

@@ -104,7 +104,7 @@ func (n *Node) startServices() {
 	n.startGoroutine(n.local.verifier.Run)
 	n.startGoroutine(n.local.scrubber.Run)
 	n.startGoroutine(n.local.desks.Visitors.Run)
-	n.startGoroutine(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.fatal) })
+	n.startChannelTests()
 	n.startGoroutine(n.local.pager.Save)
 	n.startGoroutine(func(ctx context.Context) {
 		n.local.pager.EndOrphanedIncidents(ctx, n.local.poller.Reports, n.group.Leader)
@@ -131,6 +131,20 @@ func (n *Node) startServices() {
 			n.local.board.Learn(n.local.poller.Reports())
 			n.local.addresses.Sync(ctx, n.local.poller.Reports())
 		})
+	})
+}
+
+// startChannelTests starts the daily tests of the page channels. A node that joins a group first
+// fetches the group's addresses, because those of its configuration may have been replaced.
+func (n *Node) startChannelTests() {
+	test := func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.fatal) }
+	if !n.joins {
+		n.startGoroutine(test)
+		return
+	}
+	n.startAfterReplay(func(ctx context.Context) {
+		n.local.addresses.Fetch(ctx)
+		test(ctx)
 	})
 }
 

@@ -174,3 +174,25 @@ func TestStartSaysToKeepTheFolder(t *testing.T) {
 		t.Errorf("%v after %q", err, told)
 	}
 }
+
+// Promise: a node that joins a group sends its first TEST only when it has the group's addresses.
+func TestJoiningNodeIsTestedWithTheGroupsAddresses(t *testing.T) {
+	m := newMachine(t, false, "")
+	path := filepath.Join(m.dir, ConfigFile)
+	text := string(must(os.ReadFile(path))) + "\n[group]\njoin = true\n[[officer]]\nname = 'XA-O1'\n" +
+		"[[page]]\nname = 'bell'\nkind = 'command'\nargv = ['/bin/true']\n"
+	if err := errors.Join(os.WriteFile(path, []byte(text), 0o600), os.Remove(m.data+"/raft")); err != nil {
+		t.Fatal(err)
+	}
+	m.program(t, "hotlined", "cd "+m.data+"; case $1 in run) touch addresses.json;; "+
+		"test-page) test -e addresses.json && echo paged-new || echo paged-old;; esac")
+	m.answerWith(t, func(http.ResponseWriter, *http.Request) {
+		if started, _ := exists(filepath.Join(m.dir, pidFile)); !started {
+			panic(http.ErrAbortHandler)
+		}
+	})
+	told, err := m.start(t.Context(), false)
+	if err != nil || !strings.Contains(told, "paged-new") || strings.Contains(told, "paged-old") {
+		t.Errorf("%v after %q", err, told)
+	}
+}

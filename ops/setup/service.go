@@ -48,6 +48,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		}
 	}
 	first := hasNeverRun(cfg)
+	joins := isAboutToJoin(cfg)
 	there, err := exists(filepath.Join(dir, ConfigFile))
 	if err == nil && there && recovery.IsRecoveredOrRestored(cfg.Data) {
 		err = addDocumentsOfRecovery(cfg, dir)
@@ -76,7 +77,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	if err := n.checkFolderAndInitGroup(ctx, dir); err != nil {
 		return err
 	}
-	if first {
+	if first && !joins {
 		n.sendTestPages(ctx, cfg, dir)
 	}
 	began := time.Now()
@@ -91,6 +92,9 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	}
 	if err := n.awaitHealthy(ctx, cfg, nil); err != nil {
 		return fmt.Errorf("node %s does not start: %w: see journalctl -u %s", cfg.Node, err, unit)
+	}
+	if joins {
+		n.sendTestPagesOnceJoined(ctx, cfg, dir)
 	}
 	n.Tell("    node %s runs as the service %s: systemctl status %s, journalctl -u %s", cfg.Node, unit, unit, unit)
 	return nil

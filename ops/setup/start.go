@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/strict"
 )
 
@@ -76,6 +77,7 @@ func (n *Node) Start(ctx context.Context) error {
 		return errors.Join(err, n.startService(ctx, cfg, packaged))
 	}
 	first := hasNeverRun(cfg)
+	joins := isAboutToJoin(cfg)
 	if err = n.closeSecrets(n.Dir, cfg); err != nil && first {
 		return err
 	}
@@ -87,7 +89,7 @@ func (n *Node) Start(ctx context.Context) error {
 	if err := n.checkFolderAndInitGroup(ctx, n.Dir); err != nil {
 		return err
 	}
-	if first {
+	if first && !joins {
 		n.sendTestPages(ctx, cfg, n.Dir)
 	}
 	pidPath := filepath.Join(n.Dir, pidFile)
@@ -103,6 +105,9 @@ func (n *Node) Start(ctx context.Context) error {
 		}
 		return fmt.Errorf("node %s does not start: %w: %s", cfg.Node, err, n.lastLogLine())
 	}
+	if joins {
+		n.sendTestPagesOnceJoined(ctx, cfg, n.Dir)
+	}
 	n.Tell("    node %s runs, log %s\n    Without systemd it is a process of yours. After a reboot: hotline node start %s. To end it: kill $(cat %s)",
 		cfg.Node, filepath.Join(n.Dir, logFile), strict.Shell(n.Dir), strict.Shell(pidPath))
 	n.Tell("    The node needs the folder %s for as long as it serves. Never erase it, even inside a copy of the "+
@@ -116,6 +121,11 @@ func hasNeverRun(cfg *config.Config) bool {
 		there, err := exists(filepath.Join(data, "raft"))
 		return there || err != nil
 	})
+}
+
+// isAboutToJoin reports whether this is the first start of a node that was added to a running group.
+func isAboutToJoin(cfg *config.Config) bool {
+	return cfg.Group.Join && hasNeverRun(cfg) && !recovery.IsRecoveredOrRestored(cfg.Data)
 }
 
 // findDaemon returns the path of hotlined: beside this program, or on the search path.
@@ -175,6 +185,30 @@ func (n *Node) sendTestPages(ctx context.Context, cfg *config.Config, dir string
 		n.Tell("    WARNING: not everyone is woken. Correct an address with hotlined address, or a channel in %s "+
 			"and hotlined reload. Then run: hotlined test-page", filepath.Join(dir, ConfigFile))
 	}
+}
+
+// addressesFile appears in the data directory of a new node when it has the addresses of its group.
+const addressesFile = "addresses.json"
+
+// sendTestPagesOnceJoined is sendTestPages for a started node that joins a group. The group may
+// have replaced the addresses of the configuration, and a TEST to an old one would still succeed.
+func (n *Node) sendTestPagesOnceJoined(ctx context.Context, cfg *config.Config, dir string) {
+	if len(cfg.Pages) == 0 {
+		return
+	}
+	patience, cancel := context.WithTimeout(ctx, grace)
+	defer cancel()
+	for {
+		if there, _ := exists(filepath.Join(cfg.Data, addressesFile)); there {
+			n.sendTestPages(ctx, cfg, dir)
+			return
+		}
+		if checkHealth(patience, cfg) != nil || !sleep.For(patience, 100*time.Millisecond) {
+			break
+		}
+	}
+	n.Tell("    No TEST was sent, because the node does not have its group's addresses yet. When it has joined, run: "+
+		"hotlined test-page --config %s", strict.Shell(filepath.Join(dir, ConfigFile)))
 }
 
 // spawnDaemon starts the daemon as a process that outlives this one. The channel receives its exit

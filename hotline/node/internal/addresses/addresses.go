@@ -178,7 +178,7 @@ func (b *Book) merge(other settings) error {
 	before := b.current.Load().settings
 	after := before.merge(other, b.Docs.OwnDirectoriesInLedger())
 	if !slices.Equal(after, before) {
-		if err := store.Replace(filepath.Join(b.Node.Data, File), after.encode(), true); err != nil {
+		if err := b.save(after); err != nil {
 			return err
 		}
 	}
@@ -221,6 +221,24 @@ func (b *Book) Sync(ctx context.Context, reports []ready.Node) {
 		}
 	}
 	b.exchangeWith(ctx, names) // what stays different is a finding of the readiness check
+}
+
+// Fetch asks the other nodes for their settings. If one answers, it saves the result even if that
+// is empty: the file tells "hotline node start" that a new node has the addresses of its group.
+func (b *Book) Fetch(ctx context.Context) {
+	others := b.Group.OtherNodes()
+	if failed := b.exchangeWith(ctx, others); len(failed) == len(others) {
+		return // Sync tries again
+	}
+	b.saving.Lock()
+	defer b.saving.Unlock()
+	if err := b.save(b.current.Load().settings); err != nil {
+		b.Log.Error("the addresses of officers cannot be saved", "why", err)
+	}
+}
+
+func (b *Book) save(s settings) error {
+	return store.Replace(filepath.Join(b.Node.Data, File), s.encode(), true)
 }
 
 // exchangeWith exchanges settings with these nodes, and returns a sentence for each that failed.
