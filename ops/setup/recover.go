@@ -110,10 +110,28 @@ func (j *recoveryJobs) closeLostGeneration(r *recovery.Record, confirmedAbsent [
 	if err := j.confirmAbsentParties(r.Absent, confirmedAbsent); err != nil {
 		return err
 	}
+	j.warnOfUnaskedParties(r)
 	j.directoryFile.Generation, j.directoryFile.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
 	j.directoryFile.Number = max(j.directoryFile.Number, held.Number+recoveryGap)
 	j.dropUnfinishedDestructions()
 	return j.confirmKeysThatWillWork(r)
+}
+
+// warnOfUnaskedParties names the parties that only a draft with our signature lists. Others may have
+// completed that draft, and the lost nodes may have taken it up without this folder.
+func (j *recoveryJobs) warnOfUnaskedParties(r *recovery.Record) {
+	known := j.docs.Convention()
+	d, err := loadDraft(j.pathInFolder(PublicDir, DraftFile)) // usually there is none
+	if err != nil || d.Convention.Version <= known.Version || slices.Contains(d.WaitsFor(), string(j.party)) {
+		return
+	}
+	for _, m := range d.Convention.Parties {
+		if _, answered := r.Heads[m.Party]; !answered && known.Member(m.Party) == nil {
+			j.People.Tell("    WARNING: %s has signed a draft that admits %s, and %[2]s was not asked. If it holds a larger "+
+				"head, it will refuse the new generation.\n    If %[2]s has joined, answer no. Bring the folder documents "+
+				"of a desk to the node, and run hotlined recover again with --documents documents.", j.party, m.Party)
+		}
+	}
 }
 
 // dropUnfinishedDestructions leaves out the orders to destroy a key that the nodes may have

@@ -240,3 +240,21 @@ func TestRecoveryRepeatsOnlyFinishedDestructions(t *testing.T) {
 		t.Error("the order cannot be given again")
 	}
 }
+
+// Promise: a recovery names a party that it has not asked, if this folder has signed its admission.
+func TestCloseLogNamesAPartyOfASignedDraft(t *testing.T) {
+	a, _ := setUp(t, false)
+	must(runWithYes(t, a, Answers{Admit: []string{"XC"}, From: []string{impostor(t, "XC")}}))
+	file := filepath.Join(t.TempDir(), "recovery-XA.json")
+	r := &recovery.Record{Party: "XA", Generation: 1,
+		Heads: map[hotline.Party]*recovery.Head{"XB": signedHead(t, a, ceremony.GroupDir, 12)}}
+	if err := r.Write(file); err != nil {
+		t.Fatal(err)
+	}
+	people := &listeners{fakePeople: fakePeople{t: t}}
+	c := &Ceremony{Dir: a, People: people, Now: time.Now, Cost: keys.TestnetCost()}
+	_, err := c.CloseLog(file, nil) // these people answer no, so the warning must come before that
+	if told := strings.Join(people.told, "\n"); !strings.Contains(told, "admits XC") {
+		t.Errorf("%v after:\n%s", err, told)
+	}
+}
