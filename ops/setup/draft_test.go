@@ -94,3 +94,20 @@ func TestWhichDraftsAreGivenUp(t *testing.T) {
 		}
 	}
 }
+
+// Promise: after an admission, only the new party is told how to start its nodes and desks.
+func TestAdmissionRepeatsNoFirstSteps(t *testing.T) {
+	a, b := setUp(t, false)
+	c := filepath.Dir(impostor(t, "XC"))
+	public := func(dir string) string { return filepath.Join(dir, PublicDir) }
+	must(runWithYes(t, a, Answers{Admit: []string{"XC"}, From: []string{public(c)}}))
+	must(runWithYes(t, b, from(public(a))))
+	must(runWithYes(t, c, from(public(a))))
+	next := must(runWithYes(t, a, Answers{From: []string{public(b), public(c)}})).Next
+	if strings.Contains(next, "node start") || strings.Contains(next, "console FOLDER") {
+		t.Errorf("the drafter is told:\n%s", next)
+	}
+	if next := must(runWithYes(t, c, from(public(a)))).Next; !strings.Contains(next, "node start") {
+		t.Errorf("the new party is told:\n%s", next)
+	}
+}

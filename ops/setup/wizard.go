@@ -99,7 +99,8 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 	// A party that only takes part in an amendment has started its nodes long ago.
 	unlessRunning := func(step func(context.Context, *Result) error) func() error {
 		return func() error {
-			if w.exchange.wasSetUp && w.asksBriefly() && len(w.Given.From) > 0 && !w.isNewMember(w.party) {
+			w.launch.amends = w.exchange.wasSetUp && len(w.Given.From) > 0 && !w.isNewMember(w.party)
+			if w.launch.amends && w.asksBriefly() {
 				w.People.Tell("    An amendment changes nothing here.")
 				return nil
 			}
