@@ -30,7 +30,7 @@ func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.
 	if _, err := os.Lstat(dir); err == nil {
 		return nil, &os.PathError{Op: "create", Path: dir, Err: os.ErrExist}
 	}
-	if err := os.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
+	if err := keys.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
 		return nil, err
 	}
 	tmp, err := keys.MkdirPrivateTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"os"
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/hotline/node/internal/composer"
@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/recovery"
 )
 
 // Options are settings that do not come from the configuration.
@@ -75,6 +76,7 @@ type Node struct {
 	metrics  *metrics
 	logQueue *logqueue.Queue // holds the lines of log
 	pulse    pulse.Monitor
+	joins    bool // the node has started without a log, and gets it from its group
 
 	// The components. Each guards its own state.
 	store    *store.Store
@@ -134,13 +136,14 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 // openStoreAndKeys opens the store, the documents and the keys. It reports whether this start may
 // found the group.
 func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
-	if err := os.MkdirAll(n.cfg.Data, 0o700); err != nil {
+	if err := keys.MkdirAll(n.cfg.Data, 0o700); err != nil {
 		return false, fmt.Errorf("data directory: %w", err)
 	}
 	restart, err := hasRaftState(n.cfg)
 	if err != nil {
 		return false, err
 	}
+	markedToJoin := recovery.IsMarkedToJoin(n.cfg.Data) // opening the store ends the mark
 	openStore := sync.OnceValue(func() (err error) {
 		n.store, err = store.Open(n.cfg.Data, n.log, n.routeEffects, n.roster.RebuildRoster)
 		return err
@@ -155,6 +158,7 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	if restart || err == nil { // a refused first start writes no file
 		err = errors.Join(err, openStore())
 	}
+	n.joins = markedToJoin || err == nil && n.cfg.Group.Join && n.store.Size() == 0
 	return bootstrap, err
 }
 

@@ -48,6 +48,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		}
 	}
 	first := hasNeverRun(cfg)
+	joins := isAboutToJoin(cfg)
 	there, err := exists(filepath.Join(dir, ConfigFile))
 	if err == nil && there && recovery.IsRecoveredOrRestored(cfg.Data) {
 		err = addDocumentsOfRecovery(cfg, dir)
@@ -76,7 +77,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	if err := n.checkFolderAndInitGroup(ctx, dir); err != nil {
 		return err
 	}
-	if first {
+	if first && !joins {
 		n.sendTestPages(ctx, cfg, dir)
 	}
 	began := time.Now()
@@ -91,6 +92,9 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	}
 	if err := n.awaitHealthy(ctx, cfg, nil); err != nil {
 		return fmt.Errorf("node %s does not start: %w: see journalctl -u %s", cfg.Node, err, unit)
+	}
+	if joins {
+		n.sendTestPagesOnceJoined(ctx, cfg, dir)
 	}
 	n.Tell("    node %s runs as the service %s: systemctl status %s, journalctl -u %s", cfg.Node, unit, unit, unit)
 	return nil
@@ -144,7 +148,7 @@ func installNodeFolder(srcDir, destDir, dataDir string) error {
 			if name == folderData || strings.HasPrefix(name, folderData+".") { // a recovery sets data aside
 				return fs.SkipDir
 			}
-			return os.MkdirAll(target, 0o700)
+			return keys.MkdirAll(target, 0o700)
 		}
 		if slices.Contains(own, name) || name == ConfigFile || packed.IsLitter(name) {
 			return nil
@@ -183,7 +187,7 @@ func chownTree(dir, name string) error {
 	if errU != nil || errG != nil {
 		return fmt.Errorf("user %s has no numbers: %s, %s", name, u.Uid, u.Gid)
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := keys.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	return filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {

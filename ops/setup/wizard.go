@@ -57,7 +57,7 @@ func (w *wizard) run(ctx context.Context) (*Result, error) {
 		if err := w.checkNotInsideAParty(); err != nil {
 			return r, err
 		}
-		if err := os.MkdirAll(w.Dir, 0o700); err != nil { // only a folder that exists can be locked
+		if err := keys.MkdirAll(w.Dir, 0o700); err != nil { // only a folder that exists can be locked
 			return r, err
 		}
 		defer os.Remove(w.Dir) // succeeds only if the run has written nothing
@@ -99,7 +99,8 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 	// A party that only takes part in an amendment has started its nodes long ago.
 	unlessRunning := func(step func(context.Context, *Result) error) func() error {
 		return func() error {
-			if w.exchange.wasSetUp && w.asksBriefly() && len(w.Given.From) > 0 && !w.isNewMember(w.party) {
+			w.launch.amends = w.exchange.wasSetUp && len(w.Given.From) > 0 && !w.isNewMember(w.party)
+			if w.launch.amends && w.asksBriefly() {
 				w.People.Tell("    An amendment changes nothing here.")
 				return nil
 			}
