@@ -65,7 +65,7 @@ func TestDeskAsksToPutAnEarlyEndOnRecord(t *testing.T) {
 		const step = "whether the traffic has ended"
 		xb := p.desks["XB"]
 		xb.shows("status", step, "!Attacks that go on")
-		xb.shows("/", step)
+		xb.refreshed().shows("/", step)
 		xb.shows(p.cases["XB"], "step-confirm")
 		p.do("XB ended")
 		if p.newest("XA", hotline.KindInformation).Header.Confirms != hotline.TrafficEnded {
