@@ -63,6 +63,9 @@ type Attack struct {
 	// Lists holds the warnings, reports, requests to stop and additions that are not retracted, in
 	// the order of signing.
 	Lists []*Statement
+	// Retraction has taken back Other's last warning or report, so that the attack rests on the
+	// victim's word alone. It is nil while one stands, and if there was none.
+	Retraction *Statement
 
 	Traffic Traffic
 	Last    *Statement // the newest that has changed the traffic or the answer

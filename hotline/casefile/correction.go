@@ -129,15 +129,30 @@ func sharesList(x, y *Statement) bool {
 		(IsReport(x.Kind) && IsReport(y.Kind) || slices.Contains(SaidAnew, x.Kind) && slices.Contains(SaidAnew, y.Kind))
 }
 
-// Added returns what a follow-up lists for the first time: values as in [Listed], and "SOURCE →
-// TARGET" for a new target of a known source. It returns nil if an earlier report cannot be read.
+// listsAddedTo returns the Lists of the attacks to which an information adds, or nil.
+func (f *File) listsAddedTo(x *Statement) (lists []*Statement) {
+	for _, a := range f.pairs {
+		if x.Kind == hotline.KindInformation && slices.Contains(a.Lists, x) {
+			lists = append(lists, a.Lists...)
+		}
+	}
+	return lists
+}
+
+// Added returns what a follow-up or an addition lists for the first time: values as in [Listed],
+// and "SOURCE → TARGET" for a new target of a known source. It returns nil if an earlier report
+// cannot be read.
 func (f *File) Added(x *Statement) (values []string) {
-	if !IsReport(x.Kind) && !f.correcting[x] || IsAlert(x.Kind) {
+	lists := f.listsAddedTo(x)
+	if !IsReport(x.Kind) && !f.correcting[x] && lists == nil || IsAlert(x.Kind) {
 		return nil
 	}
 	known := map[string]bool{}
-	for _, y := range f.Statements {
-		if !sharesList(x, y) || inIssuedOrder(y, x) >= 0 {
+	if lists == nil {
+		lists = f.filter(func(y *Statement) bool { return sharesList(x, y) })
+	}
+	for _, y := range lists {
+		if inIssuedOrder(y, x) >= 0 {
 			continue
 		}
 		if y.Body == nil {

@@ -207,6 +207,9 @@ func (r *pairReader) readReport(x *Statement) {
 		a.Report = x
 	}
 	if !r.Stands(x) {
+		if begins {
+			a.Retraction = newer(a.Retraction, r.Withdrawal(x))
+		}
 		return
 	}
 	e, before := r.readSources(reports, x), r.state
@@ -299,6 +302,9 @@ func (r *pairReader) complete() {
 	a := r.attack
 	if a.Traffic == "" && a.Began != nil {
 		a.Traffic, a.Last, a.Urgency = TakenBack, r.retraction, a.Began.Precedence
+	}
+	if r.warned {
+		a.Retraction = nil
 	}
 	if r.stops == nil {
 		a.History = History{ContinuesWithdrawn: a.ContinuesWithdrawn}

@@ -132,3 +132,34 @@ func TestRetractionNamesItsSubject(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a forwarded request that waits for release shows in the case that it came from.
+func TestForwardedDraftShowsInItsOrigin(t *testing.T) {
+	playAmongThree(t, func(xa, xb, _ *watch) {
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.", "observation="+rowFrom(firstHost))
+		xa.send(hotline.KindReply, q, "outcome=stop=leads-on", "leads-to=XC")
+		xa.shows(casePathOf(q), "step-onward")
+		xa.send(hotline.KindInquiry, nil, "onward="+q.ID.String(), "to=XC", "question=Is it yours?", "releaser=XA-R1")
+		xa.shows(casePathOf(q), "!step-onward", "step-release", "Is it yours?")
+	})
+}
+
+// Promise: whoever releases a request is told if another draft forwards the same one.
+func TestSecondForwardingIsCautioned(t *testing.T) {
+	after(t, (*play).ask, nil, func(p *play) {
+		q := p.desks["XB"].send(hotline.KindInquiry, nil, "status=ACTUAL", "to=XA", "request=stop", "question=Stop it.",
+			"observation="+rowFrom(firstHost), "releaser=XB-R1")
+		releaser := openIdleConsole(p.T, p.network, 1, "R1")
+		releaser.press(releaser.open("/release/hotline/"+q.ID.String(), nil).signButton(), nil)
+		p.acknowledge()
+		releaser = openIdleConsole(p.T, p.network, 0, "R1")
+		for n, question := range []string{"Is it yours?", "Whose is it?"} {
+			d := p.desks["XA"].send(hotline.KindInquiry, nil, "status=ACTUAL", "onward="+q.ID.String(), "to=XC",
+				"question="+question, "releaser=XA-R1")
+			sheet := releaser.open("/release/hotline/"+d.ID.String(), nil)
+			if got := len(sheet.all("data-code=asked-twice")); got != n {
+				p.Errorf("%d cautions, want %d: %s", got, n, sheet.text())
+			}
+		}
+	})
+}

@@ -3,10 +3,12 @@ package console
 import (
 	"html"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/prose"
 )
 
 var (
@@ -162,4 +164,33 @@ func TestDomainsAreOfferedUnticked(t *testing.T) {
 	if got := indicators(post("indicator", indicators(page), "rows-ticked", "bad.example")); got != "c2.example" {
 		t.Errorf("after its removal: %q", got)
 	}
+}
+
+// Promise: clicks give a line several sources or targets, and take each away again.
+func TestSeveralAddressesShareARole(t *testing.T) {
+	t.Parallel()
+	const victim, first, second = "203.0.113.9", "198.51.100.41", "198.51.100.42"
+	b := newBed(t, "O1")
+	page := b.Browser.Post("/write/hotline/detection", "observation",
+		victim+" is being attacked by "+first+" and "+second+" on port 443")
+	choose := func(correction string, want ...string) {
+		t.Helper()
+		page = b.Browser.Post("/write/hotline/detection", "observation", page.pasted(), "rows-correction", correction)
+		var sources []string
+		for _, m := range regexp.MustCompile(`-source">.*?<bdi>([\d.]*)`).FindAllStringSubmatch(page.Text, -1) {
+			sources = append(sources, m[1])
+		}
+		if !slices.Equal(sources, want) {
+			t.Fatalf("after %s the sources are %v, want %v", correction, sources, want)
+		}
+	}
+	none := prose.English("write.role-none")
+	choose(page.correction(prose.English("write.rows-use-fields"), 1), first)
+	choose(page.choice(victim, "Target (victim)"), first)
+	choose(page.choice(second, "Source (attacker) as well"), first, second)
+	choose(page.choice(first, none), second)
+	choose(page.choice(first, "Source (attacker) as well"), second, first)
+	choose(page.choice(victim, "Source (attacker)"), victim, victim)
+	choose(page.choice(first, none), victim)
+	choose(page.choice(first, "Target (victim) as well"), victim, victim)
 }

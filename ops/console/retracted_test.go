@@ -21,3 +21,23 @@ func TestRetractedReplyIsOwedAgain(t *testing.T) {
 	b.Group.Take(q, reply, about(hotline.KindRetract, reply.ID, hotlinetest.Reason("mistaken")))
 	b.Until("/", "We retracted our answer or report to", "/reply?about="+q.ID.String())
 }
+
+// Promise: if a request to stop outlasts the warning, all who read of the attack learn of the
+// retraction. The victim is asked what it sees, until it has said so.
+func TestRetractedWarningShowsBesideTheRequest(t *testing.T) {
+	after(t, (*play).warn, []string{"XB stop"}, func(p *play) {
+		const told, prompt = "XA has retracted its warning", "retract our request"
+		xa, xb := p.desks["XA"], p.desks["XB"]
+		xa.send(hotline.KindRetract, p.newest("XB", hotline.KindAlert).Statement, "text=No attack.", "reason=unfounded")
+		p.acknowledge()
+		for _, page := range []string{"/", "/shift", "status", p.cases["XB"]} {
+			xb.refreshed().shows(page, told, prompt)
+		}
+		xb.shows("/print/hotline", told)
+		xb.shows("/print/hotline/"+p.id.Key(), told)
+		xa.shows("status", told, "!"+prompt)
+		p.desks["XC"].shows("status", "!"+told)
+		p.do("XB continues")
+		xb.shows("status", told, "!"+prompt)
+	})
+}

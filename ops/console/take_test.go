@@ -111,3 +111,22 @@ func TestNumbersReachTheOutageCard(t *testing.T) {
 		})
 	}
 }
+
+// Promise: the next shift learns of our unanswered FLASH outside any case.
+func TestUnansweredFlashIsHandedOver(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	handedOver := func(pattern string) {
+		t.Helper()
+		b.catchUp()
+		if n := len(regexp.MustCompile(pattern).FindAllString(b.Browser.Get("/shift").Text, -1)); n != 2 {
+			t.Errorf("%s is there %d times, want it in the list and in the text", pattern, n)
+		}
+	}
+	b.Group.Take(b.XA.Text(start, "XB", "Call us.", hotlinetest.Precedence(hotline.Flash)))
+	handedOver(`XB \(ACTUAL, FLASH, by `)
+	b.Pass(time.Hour)
+	b.Group.Ask(&desk.Request{Take: &desk.TakeRequest{Peer: "XB"}})
+	b.Until("/", "XA-O2 has telephoned XB")
+	handedOver(`FLASH, by .*OVERDUE.*XA-O2 has telephoned XB`)
+}

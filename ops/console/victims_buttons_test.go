@@ -93,3 +93,20 @@ func TestStoppedLeadsToTheReview(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a liaison is not sent to a colleague for a word that its own buttons say.
+func TestLiaisonNeedsNoColleagueToConfirm(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=done"}, func(p *play) {
+		p.desks["XB"].liaison.shows(p.cases["XB"], "step-confirm", `value="continues"`, "!This needs a colleague")
+	})
+}
+
+// Promise: the message with which a victim adds a source shows it without a click.
+func TestAddedSourceShowsInItsMessage(t *testing.T) {
+	after(t, (*play).ask, []string{"XB add=continues"}, func(p *play) {
+		id := p.newest("XA", hotline.KindInformation).ID
+		message := p.desks["XA"].open(p.cases["XA"], nil).first("id=m-" + id.Short())
+		visible, _, _ := strings.Cut(message.text(), message.first("summary").text())
+		p.wantAll("the message", visible, []string{p.lastHost()})
+	})
+}

@@ -55,13 +55,14 @@ func lineOf(q *Question) int {
 }
 
 // questions returns a question for each layout among the first records, and for the one that is
-// unassigned. A list of addresses has none, since a mapping names one field for a role.
+// unassigned. A list of addresses has none, unless a person has chosen its fields.
 func (r *Result) questions() (list []*Question) {
 	t, seen := r.texts[0], map[string]bool{}
 	for i, rec := range t.verdict.Records {
 		_, hasRow := r.rowIn(rec.Line)
+		isList := max(len(rec.Sources), len(rec.Targets), len(rec.Plain)-1) > 1 && len(rec.Further) == 0
 		if i >= assign.MaxShownRecords && rec.Line != lineOf(r.Unassigned) || t.verdict.Around[rec] ||
-			!rec.Unassigned && (!hasRow || rec.Exact != nil || max(len(rec.Sources), len(rec.Targets), len(rec.Plain)-1) > 1) {
+			!rec.Unassigned && (!hasRow || rec.Exact != nil || isList) {
 			continue
 		}
 		if q := t.doc.Ask(rec, t.context.Territory()); !seen[q.Layout] {

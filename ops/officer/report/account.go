@@ -26,7 +26,7 @@ func (p *page) account(c *view.ReportCase) []paragraph {
 	}
 	facts := p.newestFacts(f)
 	course, others := p.course(c)
-	course = sentences(course, p.refusals(c))
+	course = sentences(course, p.refusals(c), p.retractions(c))
 	move, stage := p.nextMove(c), ""
 	if c.State != view.CaseOpen {
 		stage = p.Text(stateNames[c.State] + "-means")
@@ -308,6 +308,17 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 		return p.reportedState(c.File, nil), rest
 	}
 	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(words[0].Word, words[0].FormerEnd)), rest)
+}
+
+// retractions says who has taken back the warning of an attack that goes on, or returns "".
+func (p *page) retractions(c *view.ReportCase) string {
+	var list []string
+	for _, a := range c.Attacks {
+		if a.GoesOn() && a.Retraction != nil {
+			list = append(list, p.Text("console.stands-retracted", "party", p.PartyName(a.Other))+".")
+		}
+	}
+	return sentences(slices.Compact(list)...)
 }
 
 // refusals says who has declined to stop the traffic of a case and on what ground, or returns "".

@@ -455,3 +455,22 @@ func TestStockSentencesGoFirst(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a full page names the party that is late with a FLASH outside any case.
+func TestLateFlashOutsideCasesStays(t *testing.T) {
+	r := &view.Report{TLP: hotline.TLPAmber, Since: 1, Made: 3}
+	late := desk.DutyView{Class: hotline.DutyAwait, Peer: "XC", Status: hotline.Actual, Precedence: hotline.Flash, Deadline: 2}
+	for n := range byte(100) {
+		d := late
+		d.Peer, d.Case = "XB", &hotline.CaseID{ID: hotline.ID{n}}
+		r.Theirs = append(r.Theirs, view.Task{DutyView: d, Count: 1})
+	}
+	r.Theirs = append(r.Theirs, view.Task{DutyView: late, Count: 1})
+	var page strings.Builder
+	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
+		t.Fatal(err)
+	}
+	if !regexp.MustCompile(`XC.*FLASH.*OVERDUE`).MatchString(page.String()) {
+		t.Error("the page does not name the late party")
+	}
+}

@@ -49,7 +49,7 @@ type line struct {
 	Grave bool
 
 	routine bool // a deadline that can wait, which is the first thing that a full page leaves out
-	stays   bool // a decision for the reader, which leaves the page only with its case
+	stays   bool // the reader must see it, so it leaves the page only with its case
 	passage
 }
 
@@ -339,6 +339,8 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 		k := key{name: join(p.statusPrefix(t.Status)+p.TaskName(&t), p.graveKind(&t))}
 		if t.Case != nil {
 			k.in = *t.Case
+		} else if t.Precedence == hotline.Flash {
+			k.name = join(k.name, p.Precedence(t.Precedence))
 		}
 		if x := first[k]; x == nil {
 			first[k], order = &t, append(order, k)
@@ -357,6 +359,7 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 			l.Time, l.Grave = minute(t.Deadline), t.Deadline < p.report.Made
 		}
 		l.routine = p.isRoutine(t)
+		l.stays = p.isLateFlashWithoutCase(t) && len(lines) < mostParties
 		if l.Grave {
 			l.Text = join(p.Say("overdue"), l.Text)
 		}
@@ -378,6 +381,13 @@ func (p *page) isRoutine(t *view.Task) bool {
 		t.Class != 0 && !t.Stop && t.Deadline >= p.report.Made && (waits || t.Urgency().Precedence == hotline.Routine)
 }
 
+// isLateFlashWithoutCase reports whether a task is overdue and of the highest urgency, and no row
+// of a case would tell of it if a full page left it out.
+func (p *page) isLateFlashWithoutCase(t *view.Task) bool {
+	return t.Case == nil && t.Status == hotline.Actual && t.Precedence == hotline.Flash &&
+		t.Deadline != 0 && t.Deadline < p.report.Made
+}
+
 // rank puts first what is urgent and overdue, and last what is only practice.
 func (p *page) rank(t *view.Task) int {
 	switch {
@@ -385,6 +395,8 @@ func (p *page) rank(t *view.Task) int {
 		return 3
 	case p.isRoutine(t):
 		return 2
+	case p.isLateFlashWithoutCase(t):
+		return -1
 	case t.Urgency().IsUrgent() && t.Deadline != 0 && t.Deadline < p.report.Made:
 		return 0
 	}

@@ -51,6 +51,8 @@ type Standing struct {
 	// Who names the parties that must act next, and What their move. Both are "" if nobody must.
 	Who, What string
 	Ours      bool
+	// Advice is for a victim whose request rests on a retracted warning, and otherwise "".
+	Advice string
 }
 
 // AttackText is the row of an attack in the reader's words.
@@ -91,6 +93,9 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	}
 	if a.Reporters != nil {
 		t.Reported = p.Text("console.attack-reported-by", "parties", p.PartyNames(a.Reporters))
+	}
+	if t.Advice != "" {
+		t.StepTexts = append(t.StepTexts, t.Advice)
 	}
 	for _, s := range a.Steps {
 		if text := p.stepInRow(&a.First, &s); text != "" && !slices.Contains(t.StepTexts, text) {
@@ -202,6 +207,14 @@ func (p *Formatter) standing(a *casefile.Attack, victims []hotline.Party, self h
 			s.Word = a
 		}
 	}
+	if a != nil && a.GoesOn() && a.Retraction != nil {
+		if a.Retraction.Time > a.Last.Time {
+			s.Source = a.Retraction
+		}
+		if a.Victim == self && a.Stop != nil && a.Says == 0 {
+			s.Advice = p.Text("console.stands-reconsider")
+		}
+	}
 	switch {
 	case movers == nil:
 		return s
@@ -272,6 +285,9 @@ func (p *Formatter) lastWord(a *casefile.Attack, victims string) string {
 	}
 	if a.Reply != nil && (!a.Disputed || a.Answer == casefile.Declined) {
 		parts = append(parts, p.replyTo(a))
+	}
+	if a.Retraction != nil {
+		parts = append(parts, p.Text("console.stands-retracted", "party", other))
 	}
 	if a.Unread > 0 && !a.Known() {
 		parts = append(parts, p.Text("attention.word-unknown", "party", victim))

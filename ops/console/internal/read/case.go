@@ -235,6 +235,7 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 		switch casefile.Action(a.Do) {
 		case casefile.Confirm, casefile.ConfirmEnd: // the victim's buttons follow the steps
 			x.Button = web.Link{}
+			a.Allowed = i.MaySignKind(hotline.KindText)
 		case casefile.LookAgain, casefile.AwaitEnd:
 			x.Button.Path = p.Path + "?write=text&to=" + string(a.Party)
 		}

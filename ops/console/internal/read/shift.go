@@ -29,7 +29,7 @@ type shift struct {
 	Questions     []openQuestion
 	Drafts        []shiftDraft
 	Hits          uint64
-	Unwatched     []string         // for each peer that nobody has telephoned since our log was lost
+	Pressing      []string         // see isPressing
 	Omitted       int              // open cases and conversations beyond the limits
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
 	// the open cases, conversations and questions as text, proposed for the handover
@@ -99,8 +99,12 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		}
 	}
 	for _, it := range view.AttentionFromStatus(p.Status).Items {
-		if it.Cause == "log-lost" {
-			s.Unwatched = append(s.Unwatched, r.Formatter().Trouble(&it)+". "+r.Formatter().Advice(&it))
+		switch {
+		case !isPressing(&it):
+		case len(s.Pressing) == maxShiftRows:
+			s.Omitted++
+		default:
+			s.Pressing = append(s.Pressing, summarizeItem(r, &it))
 		}
 	}
 	err := p.Lost
@@ -111,6 +115,18 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		s.Failure = officer.Explain(err)
 	}
 	return s
+}
+
+// isPressing reports whether the next shift must know of an item that no row of a case tells: a
+// reason to telephone, a statement that has failed, or an urgent or late duty outside any case.
+func isPressing(it *desk.Item) bool {
+	switch {
+	case it.Step == desk.StepTelephone, it.TakenBy != "", it.Cause == desk.CauseRejected, it.Cause == desk.CauseUnreadable:
+		return true
+	case it.Cause == desk.CauseDuty && it.Duty.Case == nil:
+		return it.Duty.Urgency().IsUrgent() || it.Duty.Overdue
+	}
+	return false
 }
 
 func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, status *desk.StatusView) {
@@ -217,7 +233,7 @@ func (s *shift) addQuestionsAndDrafts(r *web.Request, i *session.Session, status
 // hit or telephone call.
 func (s *shift) NothingToHandOver() bool {
 	return len(s.Attacks)+s.UnreadCases+len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
-		s.Unwatched == nil && s.Failure == nil && !s.unknown
+		s.Pressing == nil && s.Failure == nil && !s.unknown
 }
 
 // NonHandoverDrafts returns the drafts that are not handovers.
@@ -278,11 +294,11 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		b.WriteString(r.Translate("attacks-unread", "count", strconv.Itoa(more)) + "\n")
 	}
 	omitted = s.Omitted
+	addSection(r.Translate("step-next"), s.Pressing)
 	addSection(r.Translate("shift-cases"), cases)
 	addSection(r.Translate("shift-talks"), talks)
 	addSection(r.Translate("shift-questions"), questions)
 	addSection(r.Translate("shift-drafts"), drafts)
-	addSection(r.Translate("step-next"), s.Unwatched)
 	if s.Hits > 0 {
 		b.WriteString("\n" + r.Translate("shift-hits", "count", strconv.FormatUint(s.Hits, 10)) + "\n")
 	}
@@ -295,13 +311,41 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
 }
 
+// summarizeItem words an item with its urgency, its deadline, and who has telephoned about it.
+func summarizeItem(r *web.Request, it *desk.Item) string {
+	p, d := r.Formatter(), it.Duty
+	name := p.TaskName(&view.Task{DutyView: d, Item: *it})
+	if it.Count > 1 {
+		name += " ×" + strconv.FormatUint(it.Count, 10)
+	}
+	var about []string
+	if d.Status != 0 && d.Precedence != 0 {
+		about = append(about, r.Status(d.Status), r.Precedence(d.Precedence))
+	}
+	if it.Cause == desk.CauseDuty {
+		about = append(about, summarizeDeadline(r, d.Deadline))
+	}
+	if about != nil {
+		name += " (" + r.List(about) + ")"
+	}
+	return strings.TrimSpace(name + ". " + p.Advice(it))
+}
+
+// summarizeDeadline words a deadline, and says if it has passed.
+func summarizeDeadline(r *web.Request, at hotline.Time) string {
+	if at < r.Now() {
+		return r.List([]string{r.FormatDeadline(at), r.Say("overdue")})
+	}
+	return r.FormatDeadline(at)
+}
+
 // summarizeAttack returns the row of an attack as text.
 func summarizeAttack(r *web.Request, a *attackRow) string {
 	due := func(text string, at hotline.Time) string {
 		if at == 0 {
 			return text
 		}
-		return r.List([]string{text, r.FormatDeadline(at)})
+		return r.List([]string{text, summarizeDeadline(r, at)})
 	}
 	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), r.Translate("attack-route", "from", a.From, "on", a.On)}
 	lines := []string{a.Title + " (" + r.List(about) + ")", a.Sentence, a.Reported}
@@ -382,7 +426,7 @@ func summarizeDebts(r *web.Request, c *caseLine) (text string) {
 	addDebts := func(heading string, debts []debt) {
 		for _, d := range debts {
 			text += "\n  " + heading + ": " +
-				r.List(slices.DeleteFunc([]string{d.What, d.Who, r.FormatDeadline(d.Deadline)},
+				r.List(slices.DeleteFunc([]string{d.What, d.Who, summarizeDeadline(r, d.Deadline)},
 					func(s string) bool { return s == "" }))
 		}
 	}

@@ -120,7 +120,7 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 // labelOf returns the strictest label of the statements from which the state of an attack follows.
 // One that was not fetched counts as RED.
 func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
-	told := []*casefile.Statement{a.Began, a.Last, a.Word, a.Report, a.Reply, a.Trail, a.LifeAtRisk}
+	told := []*casefile.Statement{a.Began, a.Last, a.Word, a.Report, a.Reply, a.Trail, a.LifeAtRisk, a.Retraction}
 	if a.Report != nil { // its sources decide which other row stands for it
 		told = append(told, a.Lists...)
 	}

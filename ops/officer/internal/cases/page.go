@@ -71,7 +71,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		// unreadable drafts.
 		drafts, _, _ := s.StoredDrafts(ctx)
 		c.Drafts = slices.DeleteFunc(drafts, func(d view.Draft) bool {
-			return d.Expired(s.Time()) || d.Statement.Header.Case == nil || *d.Statement.Header.Case != id
+			return d.Expired(s.Time()) || !isDraftOf(c.File, &d.Statement.Header)
 		})
 	}
 	summarizeCaseEntries(c, s.Party(), all)
@@ -83,6 +83,15 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	s.addNextActions(c, past, all)
 	s.offerOptionalForms(c, all)
 	return c, nil
+}
+
+// isDraftOf reports whether a draft belongs on the page of a case. One that forwards a request has
+// no case of its own until it is released.
+func isDraftOf(f *casefile.File, h *hotline.Header) bool {
+	if h.Case != nil {
+		return *h.Case == f.ID
+	}
+	return h.Re != nil && f.Find(*h.Re) != nil
 }
 
 // addTrail reads the case whose request c passes on, and those that pass on one of its own.

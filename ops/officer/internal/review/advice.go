@@ -48,6 +48,8 @@ func (x *adviser) advise() {
 	}
 	if err := x.EarlierReport(x.signer); err != nil {
 		x.addFailure(Repeated, err)
+	} else {
+		x.addAskedTwice()
 	}
 	if h.Kind.IsPosition() && h.Re != nil && !x.mayVote() {
 		x.say(NoVote, "write.voteless", "party", string(x.signer.Party()))
@@ -311,8 +313,7 @@ func (x *Part) EarlierReport(s *profile.Profile) error {
 	h := &x.Header
 	same := func(other *hotline.Header, body hotline.Body) bool {
 		return other.Kind == h.Kind && h.Status == hotline.Actual && other.Status == h.Status && other.Seats == h.Seats &&
-			(len(h.To) == 0 || seq.Overlap(other.To, h.To)) && x.isSameEvent(s, other, body) &&
-			!slices.ContainsFunc(x.Signed, func(own *hotline.Header) bool { return reflect.DeepEqual(own, other) })
+			(len(h.To) == 0 || seq.Overlap(other.To, h.To)) && x.isSameEvent(s, other, body) && !x.includes(other)
 	}
 	found := func(hint string, id hotline.ID, t hotline.Time) error {
 		return failure.Say(failure.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", view.Clock(t))
@@ -328,6 +329,39 @@ func (x *Part) EarlierReport(s *profile.Profile) error {
 		}
 	}
 	return nil
+}
+
+// includes reports whether a header is that of one of the drafts under review.
+func (x *Part) includes(h *hotline.Header) bool {
+	return slices.ContainsFunc(x.Signed, func(own *hotline.Header) bool { return reflect.DeepEqual(own, h) })
+}
+
+// addAskedTwice names another request that opens a case with the same state about the same matter:
+// one that forwards the same request, or a draft with one of the same sources.
+func (x *adviser) addAskedTwice() {
+	h := &x.Header
+	if h.Kind != hotline.KindInquiry || h.Case != nil {
+		return
+	}
+	var others []*hotline.Statement
+	forwardsSame := func(st *hotline.Statement) bool { return h.Re != nil && reflect.DeepEqual(st.Header.Re, h.Re) }
+	for _, d := range x.Around.Drafts {
+		if forwardsSame(d.Statement) || seq.Overlap(casefile.Listed(d.Body), casefile.Listed(x.Body)) {
+			others = append(others, d.Statement)
+		}
+	}
+	for _, e := range x.Around.Reported {
+		if e.Statement != nil && forwardsSame(e.Statement) {
+			others = append(others, e.Statement)
+		}
+	}
+	for _, st := range others {
+		if o := &st.Header; o.Kind == h.Kind && o.Case == nil && o.Status == h.Status && seq.Overlap(o.To, h.To) && !x.includes(o) {
+			x.drawOn(o.TLP)
+			x.say(AskedTwice, "write.check-asked-twice", "id", st.ID.Short(), "parties", x.List(hotline.Strings(o.To)))
+			return
+		}
+	}
 }
 
 // isSameEvent reports whether an earlier statement probably reports the same event. That is so for

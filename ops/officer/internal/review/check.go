@@ -128,8 +128,8 @@ func (c *Check) addValues(all *cautions) {
 		all.say(VictimAddress, name, "list", strings.Join(seq.Map(group, Address.text), ", "), "parties", group[0].owners())
 	}
 	all.addRestricted(PassedOn, "write.check-passed-on", "", c.found.PassedOn)
-	all.addRestricted(Withheld, "write.check-withheld", "--allow-address ADDRESS keeps an address with its rows", c.withheld)
-	all.addRestricted(Withheld, "write.check-withheld", "", c.missing)
+	all.addRestricted(Withheld, "write.check-withheld", "--allow-address ADDRESS keeps an address with its rows", c.unread(c.withheld))
+	all.addRestricted(Withheld, "write.check-withheld", "", c.unread(c.missing))
 	for _, group := range seq.Group(c.found.Foreign, Address.owners) {
 		all.say(ForeignAddress, "write.check-foreign", "list", quoteSome(seq.Map(group, Address.text)), "parties", group[0].owners())
 	}
@@ -137,6 +137,20 @@ func (c *Check) addValues(all *cautions) {
 		all.say(StricterValue, "write.check-stricter", "list", quoteSome(c.found.Stricter), "source", c.found.Label.String(),
 			"tlp", c.label.String())
 	}
+}
+
+// unread returns a list of withheld values without those that the same parties read elsewhere in
+// the statement, such as in the officer's own words. To call those left out would be false comfort.
+func (c *Check) unread(withheld []compose.Withholding) (list []compose.Withholding) {
+	for _, w := range withheld {
+		for _, passed := range c.found.PassedOn {
+			if seq.Covers(passed.Readers, w.Readers) {
+				w.Found = seq.Without(w.Found, passed.Found...)
+			}
+		}
+		list = append(list, w)
+	}
+	return list
 }
 
 // addRestricted adds one caution for each party whose values are in the list.

@@ -57,6 +57,7 @@ const (
 	Repeated       Code = "repeated"
 
 	NotPassed      Code = "not-passed"
+	AskedTwice     Code = "asked-twice"
 	Overtaken      Code = "overtaken"
 	NoVote         Code = "no-vote"
 	LineDown       Code = "line-down"
@@ -73,7 +74,7 @@ const (
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
-	BothEnds, LeftOut, Input, SealedWord}
+	BothEnds, LeftOut, Input, SealedWord, AskedTwice}
 
 // Caution is one thing that a signer must read.
 type Caution struct {

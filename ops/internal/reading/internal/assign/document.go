@@ -71,6 +71,8 @@ type Record struct {
 	Text string
 	// Unassigned is set if a person must give the roles. [Document.Ask] returns the likely ones.
 	Unassigned bool
+	// Further has the fields that a person has added to its source or its target.
+	Further Assignment
 
 	LoosePort  uint16              // a port under a name that is not known
 	Connection string              // the number that a firewall has given it

@@ -32,13 +32,20 @@ type mapping struct {
 	layout string   // if set, the mapping is only for records of this layout
 	chosen bool     // the mapping came with its layout, from a desk that showed the record
 	marks  []string // of a format
+
+	further Assignment // the fields that share an end with the one in keys
 }
 
 func parseMapping(text string) (*mapping, *values.Problem) {
-	m := &mapping{text: text, keys: map[field.Kind][]string{}}
+	m := &mapping{text: text, keys: map[field.Kind][]string{}, further: Assignment{}}
 	for pair := range strings.SplitSeq(text, ",") {
 		role, names, ok := strings.Cut(pair, "=")
 		role = strings.ToLower(strings.ReplaceAll(strings.TrimSpace(role), "_", "-"))
+		if end, is := strings.CutPrefix(role, furtherPrefix); is && ok && slices.Contains(endRoles, Role(end)) &&
+			m.further[Role(role)] == "" {
+			m.further[Role(role)] = strings.TrimSpace(names)
+			continue
+		}
 		f := roleNames[role]
 		if _, twice := m.keys[f]; role == "layout" {
 			m.layout, m.chosen = names, true

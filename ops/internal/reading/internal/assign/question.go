@@ -311,6 +311,11 @@ func (q *Question) Answer(a Assignment) string {
 			pairs = append(pairs, string(role)+"="+split.NewField(a[role], "", field.Other).Name)
 		}
 	}
+	for _, end := range endRoles {
+		if names := a[furtherPrefix+end]; names != "" {
+			pairs = append(pairs, furtherPrefix+string(end)+"="+names)
+		}
+	}
 	return correction.MapPrefix + strings.Join(append(pairs, "layout="+q.Layout), ",")
 }
 
@@ -354,9 +359,10 @@ func labelOf(v *split.Record, i int) string {
 	return ""
 }
 
-// IsAnswer reports whether a mapping is for records like this, and whether it uses names alone.
+// IsAnswer reports whether a mapping is for records like this, and whether it uses names alone,
+// one for each role.
 func (q *Question) IsAnswer(text string) (fits, byNames bool) {
 	m, wrong := parseMapping(text)
 	fits = wrong == nil && m.layout == q.Layout
-	return fits, fits && !m.hasPositions()
+	return fits, fits && !m.hasPositions() && len(m.further) == 0
 }

@@ -108,6 +108,7 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 	}
 	r.readAlert(v, "")
 	certain, wrong := d.fill(r, v)
+	wrong = cmp.Or(wrong, r.addFurther(v, m))
 	_, hasTime := m.keys[field.First]
 	switch {
 	case wrong != nil:

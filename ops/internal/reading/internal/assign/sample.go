@@ -74,6 +74,10 @@ func (q *Question) rolesOf(row hotline.TrafficRow) Assignment {
 		name, _, _ := strings.Cut(x.Sample, "/")
 		return values.Protocol(name) == row.Protocol && (x.holds == field.Protocol || x.named == field.Protocol || !q.all.Words)
 	})
+	maps.Copy(a, q.record.Further)
+	for _, end := range endRoles {
+		a.dropFurther(a[end]) // The row is a further field's, if the first one was dropped.
+	}
 	return a
 }
 
@@ -81,16 +85,21 @@ func (q *Question) rolesOf(row hotline.TrafficRow) Assignment {
 // one's former role, so that one choice swaps two ends, with their ports.
 func (a Assignment) with(name string, role Role) Assignment {
 	b := maps.Clone(a)
-	for former, holder := range a {
-		if holder != name {
+	b.dropFurther(name)
+	for _, former := range Roles {
+		if a[former] != name {
 			continue
 		}
 		if b[former] = a[role]; former == "source" && role == "target" || former == "target" && role == "source" {
 			b["source-port"], b["target-port"] = a["target-port"], a["source-port"]
+			b["further-source"], b["further-target"] = a["further-target"], a["further-source"]
 		}
 	}
 	if role != "" {
 		b[role] = name
+	}
+	for _, end := range endRoles { // A further field moves up if the first has gone.
+		b.setEnd(end, append([]string{b[end]}, b.further(end)...))
 	}
 	return b
 }
@@ -98,7 +107,7 @@ func (a Assignment) with(name string, role Role) Assignment {
 // choices returns what a person can make of a field.
 func (q *Question) choices(a Assignment, x Field, directions map[string]bool) (has Role, list []Choice) {
 	for _, role := range Roles {
-		if a[role] == x.Name {
+		if a[role] == x.Name || slices.Contains(a.further(role), x.Name) {
 			has = role
 		}
 	}
@@ -125,6 +134,9 @@ func (q *Question) choices(a Assignment, x Field, directions map[string]bool) (h
 			answer += "\n" + correction.Prefix + " direction " + way
 		}
 		list = append(list, Choice{role, answer})
+	}
+	if has == "" {
+		list = append(list, q.furtherChoices(a, x)...)
 	}
 	return has, list
 }
