@@ -124,7 +124,7 @@ func TestUnansweredFlashIsHandedOver(t *testing.T) {
 		}
 	}
 	b.Group.Take(b.XA.Text(start, "XB", "Call us.", hotlinetest.Precedence(hotline.Flash)))
-	handedOver(`XB \(ACTUAL, FLASH, by `)
+	handedOver(`XB \(ACTUAL, FLASH, by .*Call us`)
 	b.Pass(time.Hour)
 	b.Group.Ask(&desk.Request{Take: &desk.TakeRequest{Peer: "XB"}})
 	b.Until("/", "XA-O2 has telephoned XB")

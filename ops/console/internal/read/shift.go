@@ -104,7 +104,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		case len(s.Pressing) == maxShiftRows:
 			s.Omitted++
 		default:
-			s.Pressing = append(s.Pressing, summarizeItem(r, &it))
+			s.Pressing = append(s.Pressing, summarizeItem(r, &it)+s.quoteSubject(r, i, &it))
 		}
 	}
 	err := p.Lost
@@ -190,6 +190,20 @@ func (s *shift) OtherCases() []caseLine {
 
 // quote notes that the proposed text has words of a statement with this label.
 func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
+
+// quoteSubject returns the first words of the one statement that a duty outside any case is about,
+// after a space, or "". It has no title by which the next shift could know it.
+func (s *shift) quoteSubject(r *web.Request, i *session.Session, it *desk.Item) string {
+	if it.Cause != desk.CauseDuty || it.Duty.Case != nil || it.Count > 1 || it.Duty.Subject.IsZero() {
+		return ""
+	}
+	o := i.CachedStatement(r.Context(), it.Duty.Subject)
+	if o == nil || view.TextOf(o.Body) == "" {
+		return ""
+	}
+	s.quote(o.Label())
+	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”"
+}
 
 // Labels returns the labels that a handover can have.
 func (*shift) Labels() []hotline.TLP { return web.NarrowLabels }
