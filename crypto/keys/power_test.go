@@ -45,7 +45,9 @@ func TestNewFoldersSurviveAPowerCut(t *testing.T) {
 	t.Parallel()
 	disk := powercut.Watch(t)
 	dir := filepath.Join(disk.Dir, "party", "group")
-	write := func() error { return errors.Join(MkdirAll(dir, 0o700), Write(filepath.Join(dir, "key"), []byte("new"))) }
+	write := func() error {
+		return errors.Join(MkdirAll(dir, 0o700), Write(filepath.Join(dir, "key"), []byte("new")))
+	}
 	if err := write(); err != nil {
 		t.Fatal(err)
 	}

@@ -23,6 +23,9 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 			t.Fatalf("%s: %v", pattern, err)
 		}
 		for _, name := range files {
+			if strings.HasSuffix(name, "_test.go") {
+				continue // a test shows nothing to an officer
+			}
 			text, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
