@@ -117,8 +117,8 @@ func (j *recoveryJobs) closeLostGeneration(r *recovery.Record, confirmedAbsent [
 	return j.confirmKeysThatWillWork(r)
 }
 
-// warnOfUnaskedParties names the parties that only a draft with our signature lists. Others may have
-// completed that draft, and the lost nodes may have taken it up without this folder.
+// warnOfUnaskedParties names the parties that only a draft with our signature lists. Others may
+// have completed that draft, and the lost nodes may have taken it up without this folder.
 func (j *recoveryJobs) warnOfUnaskedParties(r *recovery.Record) {
 	known := j.docs.Convention()
 	d, err := loadDraft(j.pathInFolder(PublicDir, DraftFile)) // usually there is none

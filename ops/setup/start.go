@@ -123,7 +123,8 @@ func hasNeverRun(cfg *config.Config) bool {
 	})
 }
 
-// isAboutToJoin reports whether this is the first start of a node that was added to a running group.
+// isAboutToJoin reports whether this is the first start of a node that was added to a running
+// group.
 func isAboutToJoin(cfg *config.Config) bool {
 	return cfg.Group.Join && hasNeverRun(cfg) && !recovery.IsRecoveredOrRestored(cfg.Data)
 }

@@ -204,7 +204,8 @@ type layer struct {
 
 // layers follow ARCHITECTURE §8. The first layer with a matching part decides. The parts of crypto
 // and of ops may build on each other. Parties for tests (hotline/hotlinetest) are built into no
-// program but the testnet: no other layer names them, except that of nodetest, which only tests use.
+// program but the testnet: no other layer names them, except that of nodetest, which only tests
+// use.
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},

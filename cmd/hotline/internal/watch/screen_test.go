@@ -181,8 +181,8 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 	}
 }
 
-// Promise: the watch has a row for an attack that goes on, with who must act. It says so if the rows
-// are cut, or may lack an attack.
+// Promise: the watch has a row for an attack that goes on, with who must act. It says so if the
+// rows are cut, or may lack an attack.
 func TestWatchListsAttacks(t *testing.T) {
 	t.Parallel()
 	s := desktest.Session(t, desktest.Host(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {

@@ -66,7 +66,8 @@ func (n *Node) Connect(answer func(*link.Question) *link.Answer) {
 	}
 	peer := n.world.newNode(n.world.B, "XB-1")
 	peer.listen(answer)
-	// Each side knows only the other, because dials to absent nodes would take most of a test's time.
+	// Each side knows only the other, because dials to absent nodes would take most of a test's
+	// time.
 	for from, to := range map[*Node]*Node{n: peer, peer: n} {
 		from.Line.SetPeers([]link.Peer{{Party: to.party.Code, Nodes: []hotline.Node{to.listed()}}})
 	}

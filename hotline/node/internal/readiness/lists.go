@@ -24,7 +24,8 @@ var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 // contactAndNetworkLists finds each party's newest lists of contacts and networks in our log. After
 // a recovery it also finds our report of the loss.
 type contactAndNetworkLists struct {
-	// A search runs backward from index top to done, and has got as far as rest. It holds searching.
+	// A search runs backward from index top to done, and has got as far as rest. The mutex
+	// searching guards these three.
 	searching       sync.Mutex
 	done, rest, top uint64
 

@@ -16,7 +16,7 @@ import (
 // maxQueuedReports limits the reports that one call of [Index.Read] opens.
 const maxQueuedReports = 64
 
-// reportOfEnd stands in for the body of each report that gives the end.
+// reportOfEnd replaces the body of each report which says that its attack has ended.
 var reportOfEnd = &hotline.ThirdPartyReport{
 	Facts: hotline.Facts{State: uint8(slices.Index(hotline.FactCodes["state"], "ended") + 1)},
 }

@@ -56,7 +56,7 @@ func TestParcelArrivesAsPacked(t *testing.T) {
 	}
 }
 
-// Promise: a search passes over what belongs to no parcel, and refuses a parcel that is damaged.
+// Promise: a search skips what belongs to no parcel, and refuses a parcel that is damaged.
 func TestSearchTellsClutterFromDamage(t *testing.T) {
 	once := files{ProgramFile: sender}.zipped(t)
 	twice := files{"XB.ZIP": once}.zipped(t)
