@@ -24,7 +24,8 @@ type Request struct {
 	Delivered bool
 
 	file     *File
-	answered int // position of the answer that stands and was logged last
+	answered int                  // position of the answer that stands and was logged last
+	onRecord hotline.Confirmation // like Traffic, but from headers alone
 }
 
 // answerDuties gives the duty to answer each kind of request.
@@ -55,6 +56,7 @@ func (q *Request) add(x *Statement) {
 		}
 	case x.Confirms != 0 && stands && x.From == q.From && slices.Contains(x.To, q.Asked):
 		q.Confirmation, q.Traffic = x, x.Confirms
+		q.onRecord = x.Confirms
 	case x.Kind == hotline.KindAssistanceDelivered && stands && x.From == q.Asked && slices.Contains(x.To, q.From):
 		q.Delivered = true
 	}
@@ -168,12 +170,12 @@ func (q *Request) unconfirmed() bool {
 		q.Confirmation == nil && cmp.Or(a.Word, a.FormerEnd).position() < q.Answer.at
 }
 
-// endedBeforeAnswer reports whether a victim has told of the end only in a phrase, before the
-// answer. It had no choice without a reply, but an audit counts only a confirmation.
-func (q *Request) endedBeforeAnswer() bool {
+// endedOffRecord reports whether a victim has told of the end only in a sealed phrase. Before a
+// reply it has no choice, but an audit counts only a confirmation.
+func (q *Request) endedOffRecord() bool {
 	a := q.Attack()
 	return a.About == q.Statement && a.Stop != nil && !a.PassedOn &&
-		a.Says == hotline.TrafficEnded && a.Word.Confirms == 0 && a.Word.at < q.Answer.position()
+		a.Says == hotline.TrafficEnded && a.Word.Confirms == 0 && q.onRecord != hotline.TrafficEnded
 }
 
 // heardSince reports whether officers of the asked party have written to the asker after x.

@@ -314,7 +314,7 @@ func (q *Request) nextOfAsker() *Step {
 		return newStep(Wait, q.Asked, q.Statement, q.Statement)
 	case q.Continues():
 		return newStep(ConfirmEnd, q.Asked, q.Statement, q.Confirmation)
-	case q.unconfirmed() || q.endedBeforeAnswer():
+	case q.unconfirmed() || q.endedOffRecord():
 		return newStep(Confirm, q.Asked, q.Statement, q.Answer)
 	}
 	return nil

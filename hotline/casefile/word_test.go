@@ -54,7 +54,7 @@ func TestWhenAVictimConfirms(t *testing.T) {
 		"no reply":        {fileOf(stop), Wait, false, false},
 		"a reply":         {fileOf(stop, reply), Confirm, true, false},
 		"a mere question": {fileOf(victimAsks(1), reply), "", true, false},
-		"ended":           {fileOf(stop, reply, victimSays(3, hotline.TrafficEnded)), "", true, false},
+		"a sealed end":    {fileOf(stop, reply, victimSays(3, hotline.TrafficEnded)), Confirm, true, false},
 		"continues":       {fileOf(stop, reply, complaint), ConfirmEnd, true, false},
 		"only warned":     {fileOf(warningOf(1), complaint), "", false, true},
 	} {
@@ -132,17 +132,24 @@ func TestFurtherStateMustMove(t *testing.T) {
 	}
 }
 
-// Promise: a victim that told of the end before the reply is asked to put it on record, once. The
-// attack stays ended meanwhile.
-func TestEarlyEndIsPutOnRecord(t *testing.T) {
-	early := []Statement{requestToStop(1), victimSays(2, hotline.TrafficEnded), replyToStop(3, 1, hotline.Conclusive, 0)}
-	f := fileOf(early...)
-	if steps := f.Steps(viewpointOf("XB")); len(steps) != 1 || steps[0].Do != Confirm || f.Attacks()[0].GoesOn() {
-		t.Errorf("steps %+v, traffic %s", steps, f.Attacks()[0].Traffic)
-	}
-	confirmation := said(4, "XB", hotline.KindInformation, 1, 4)
-	confirmation.Confirms = hotline.TrafficEnded
-	if steps := fileOf(append(early, confirmation)...).Steps(viewpointOf("XB")); len(steps) != 0 {
-		t.Errorf("after the confirmation: %+v", steps)
+// Promise: a victim that told of the end only in sealed words is asked to put it on record, once.
+// The attack stays ended meanwhile.
+func TestSealedEndIsPutOnRecord(t *testing.T) {
+	for when, told := range map[string][]Statement{
+		"before": {requestToStop(1), victimSays(2, hotline.TrafficEnded), replyToStop(3, 1, hotline.Conclusive, 0)},
+		"after":  {requestToStop(1), replyToStop(2, 1, hotline.Conclusive, 0), victimSays(3, hotline.TrafficEnded)},
+	} {
+		f := fileOf(told...)
+		if steps := f.Steps(viewpointOf("XB")); len(steps) != 1 || steps[0].Do != Confirm || f.Attacks()[0].GoesOn() {
+			t.Errorf("told %s the reply: steps %+v, traffic %s", when, steps, f.Attacks()[0].Traffic)
+		}
+		confirmation := said(4, "XB", hotline.KindInformation, 1, 4)
+		confirmation.Confirms = hotline.TrafficEnded
+		for _, next := range []Statement{confirmation, victimSays(5, hotline.TrafficEnded)} {
+			told = append(told, next)
+			if steps := fileOf(told...).Steps(viewpointOf("XB")); len(steps) != 0 {
+				t.Errorf("told %s the reply, and confirmed: steps %+v after %d statements", when, steps, len(told))
+			}
+		}
 	}
 }
