@@ -31,6 +31,7 @@ func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Notes: true,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
+	r.OtherTCPPort = readiness.PortsDiffer(n.cfg.Listen, n.cfg.ListenTCP)
 	r.Leads = n.group.IsLeader()
 	r.Carries = n.heads.MaySign() == nil
 	r.Wakes = new(n.local.pager.WakesAny() && n.pulse.Stuck() == nil)

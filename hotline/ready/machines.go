@@ -484,18 +484,22 @@ func (c *readinessChecker) adviceOnChannels() (advice []string) {
 
 // adviceToEnableTCP returns advice to enable TCP on nodes that cannot be reached from a network
 // that blocks UDP.
-func (c *readinessChecker) adviceToEnableTCP() []string {
-	var names []string
+func (c *readinessChecker) adviceToEnableTCP() (advice []string) {
+	var without []string
 	for _, n := range c.Nodes {
-		if n.NoTCP {
-			names = append(names, n.Name)
+		switch {
+		case n.NoTCP:
+			without = append(without, n.Name)
+		case n.OtherTCPPort:
+			advice = append(advice, "a network that blocks UDP may not reach "+n.Name+
+				": give listen_tcp the port of listen in hotlined.toml, unless a gateway forwards that port")
 		}
 	}
-	if len(names) == 0 {
-		return nil
+	if len(without) > 0 {
+		advice = append(advice, "a network that blocks UDP cannot reach "+joinNames(without)+
+			": set listen_tcp in hotlined.toml and open that port (NETWORK.md, Listen on TCP)")
 	}
-	return []string{"a network that blocks UDP cannot reach " + joinNames(names) +
-		": set listen_tcp in hotlined.toml and open that port (NETWORK.md, Listen on TCP)"}
+	return advice
 }
 
 // adviceOnBackups names the nodes whose own backups have never worked. That is no finding, because

@@ -184,6 +184,8 @@ type Node struct {
 	PeersOnTime int                             `json:"peers_on_time,omitempty"`
 
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
+	// OtherTCPPort is set if listen_tcp has another port than listen. Callers use one for both.
+	OtherTCPPort bool `json:"other_tcp_port,omitempty"`
 	// Classical names the officers and nodes that have connected within a day without the hybrid
 	// key exchange.
 	Classical []string `json:"classical,omitempty"`

@@ -416,6 +416,10 @@ func TestTCPIsAdvisedAndNotDemanded(t *testing.T) {
 	if r := ready.Check(f); r.Advice != nil {
 		t.Errorf("advice without a reason: %q", r.Advice)
 	}
+	f.Nodes[0].OtherTCPPort = true
+	if r := ready.Check(f); !r.Ready || len(r.Advice) != 1 || !strings.Contains(r.Advice[0], "XA-1") {
+		t.Errorf("with TCP on another port, ready is %v:\n%s", r.Ready, r)
+	}
 	f.Nodes[1].NoTCP = true
 	if r := ready.Check(f); !r.Ready || !strings.Contains(r.String(), "cannot reach XA-2: set listen_tcp") {
 		t.Errorf("ready is %v:\n%s", r.Ready, r)
