@@ -12,6 +12,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -67,6 +68,8 @@ func OpenZIP(r io.ReaderAt, size int64, maxEntries int) (*zip.Reader, error) {
 		}
 		left -= f.CompressedSize64
 	}
+	// Some programs write an entry for the top folder, with which archive/zip cannot list it.
+	archive.File = slices.DeleteFunc(archive.File, func(f *zip.File) bool { return f.Name == "./" })
 	return archive, nil
 }
 

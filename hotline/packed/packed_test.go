@@ -2,10 +2,12 @@ package packed_test
 
 import (
 	"archive/tar"
+	"archive/zip"
 	"bytes"
 	"encoding/binary"
 	"errors"
 	"io"
+	"io/fs"
 	"strings"
 	"testing"
 
@@ -73,5 +75,26 @@ func TestSparseFileIsRecognised(t *testing.T) {
 		if err != nil || !packed.IsFile(h) || packed.IsSparse(h) != want {
 			t.Errorf("%+v, %v: want sparse %v", h, err, want)
 		}
+	}
+}
+
+// "tar -a -cf mail.zip ." writes an entry for the folder itself.
+func TestZIPWithEntryForItsRootCanBeListed(t *testing.T) {
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	for _, name := range []string{"./", "./desk.toml"} {
+		if _, err := w.Create(name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	archive, err := packed.OpenZIP(bytes.NewReader(b.Bytes()), int64(b.Len()), 10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if list, err := fs.ReadDir(archive, "."); err != nil || len(list) != 1 || list[0].Name() != "desk.toml" {
+		t.Errorf("got %v, %v; want desk.toml", list, err)
 	}
 }
