@@ -179,6 +179,7 @@ func TestConventionBounds(t *testing.T) {
 		"version 0":                {func(c *Convention) { c.Version = 0 }, CodeDocument},
 		"version 1 with previous":  {func(c *Convention) { c.Previous = someID("x") }, CodeDocument},
 		"no valid-from":            {func(c *Convention) { c.ValidFrom = 0 }, CodeDocument},
+		"no overlap":               {func(c *Convention) { c.Overlap = 0 }, ""},
 		"negative overlap":         {func(c *Convention) { c.Overlap = -1 }, CodeDocument},
 		"overlap of years":         {func(c *Convention) { c.Overlap = 91 * 24 * 3600 * 1000 }, CodeDocument},
 		"one party":                {func(c *Convention) { c.Parties = c.Parties[:1] }, CodeDocument},

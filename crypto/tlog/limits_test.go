@@ -64,6 +64,11 @@ func TestLimitsAreExact(t *testing.T) {
 			}
 			return second(parseDurableEdge(encodeDurableEdge(e)))
 		}},
+		"hashes in a mark": {3, func(n uint64) error {
+			e := &treeEdge{size: 3}
+			e.tiles[0] = make([]Hash, n)
+			return second(parseDurableEdge(encodeDurableEdge(e)))
+		}},
 		"log": {MaxSize - 1, func(n uint64) error { return (&Store{next: view{edge: treeEdge{size: n}}}).Append() }},
 	} {
 		if err := row.try(row.largest); err != nil {

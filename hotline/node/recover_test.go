@@ -218,6 +218,26 @@ func TestRecoveryWaitsAndKeepsTheGeneration(t *testing.T) {
 	}
 }
 
+// Promise: if the documents name a generation that the recovery did not ask for, it recovers that
+// one. No party holds a head of it here, so it opens without the root key.
+func TestRecoveryFollowsALaterGeneration(t *testing.T) {
+	t.Parallel()
+	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	w.ready()
+	w.settled("XA", "XB")
+	a, order := w.parties["XA"], recovery.Order{NoBackup: true}
+	a.lose(t)
+	last := a.recover(t, order, recovery.NeedsRoot).LargestHead()
+	later := *a.page
+	later.Number, later.Generation = 2, 2
+	later.Closed = &hotline.ClosedLog{Size: last.Size + 1, Root: hotline.ID{1}}
+	w.write("directory-XA-2.cbor", a.SignDirectory(&later))
+	a.recover(t, order, recovery.Opened)
+	if saved, err := recovery.ReadFromDataDir(a.cfgs[0].Data); err != nil || saved.Generation != 2 {
+		t.Errorf("the saved record is %+v, %v; want generation 2", saved, err)
+	}
+}
+
 // Promise: an interrupted recovery marks no party as absent, and resumes on the next run.
 func TestInterruptedRecoveryGivesNoResult(t *testing.T) {
 	t.Parallel()

@@ -586,3 +586,14 @@ func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 		t.Error("a write that was over in time is taken for a stalled one")
 	}
 }
+
+// Promise: a new segment never replaces a file that may hold entries.
+func TestSegmentIsNotCreatedTwice(t *testing.T) {
+	dir, files := t.TempDir(), segmentFS{fs.New()}
+	if err := os.WriteFile(filepath.Join(dir, "segment"), []byte("entries"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := files.Create(dir, "segment", 4096); !errors.Is(err, os.ErrExist) {
+		t.Errorf("got %v, want %v", err, os.ErrExist)
+	}
+}

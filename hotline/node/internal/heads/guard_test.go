@@ -3,6 +3,7 @@ package heads
 import (
 	"bytes"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 
@@ -99,5 +100,15 @@ func TestBusyNodeIsNotSaidToSignAgain(t *testing.T) {
 	g.LogMaySignChanges()
 	if log.Len() > 0 {
 		t.Errorf("the node may not sign, and logs: %s", &log)
+	}
+}
+
+// Promise: a recovery remembers that a party named no head, until that party answers otherwise.
+func TestRecoveryRemembersWhoNamedNoHead(t *testing.T) {
+	g := &Guard{answered: map[hotline.Party]bool{"XC": true, "XD": true}, headless: map[hotline.Party]bool{"XD": true}}
+	r := &recovery.Record{Heads: map[hotline.Party]*recovery.Head{}, NoHead: []hotline.Party{"XB", "XC", "XD"}}
+	g.CopyPeerHeadsTo(r)
+	if want := []hotline.Party{"XB", "XD"}; !slices.Equal(r.NoHead, want) {
+		t.Errorf("without a head: %v, want %v", r.NoHead, want)
 	}
 }
