@@ -229,7 +229,12 @@ func TestRotaTableComesBack(t *testing.T) {
 		t.Errorf("a watch beyond the limits: %d", s.Status)
 	}
 	edited := strings.Replace(saved, "XA-L2", "XA-L2 XA-L1", 1)
-	b.Group.Refuse(func(*desk.Request) error { return hotline.Refuse(hotline.CodeInternal, "broken") })
+	b.Group.Refuse(func(r *desk.Request) error {
+		if r.Ladder == nil { // the console may still be fetching documents
+			return nil
+		}
+		return hotline.Refuse(hotline.CodeInternal, "broken")
+	})
 	paste(edited).Has("view-error", "XA-L2 XA-L1")
 	b.Group.Refuse(nil)
 	review := paste(edited)
