@@ -236,3 +236,32 @@ func TestAccountKeepsARetractedDone(t *testing.T) {
 	b.takeBack(b.replyWith(a.askToStop("XB"), hotline.ResultDone))
 	wantText(t, conclusionOf(t, audited(t, w.exports()...)), "XB answered “done” to XA, and later retracted")
 }
+
+// Promise: the account, the headline, the table and the bar of an attack give the same answer, also
+// if that was given to an earlier request than the one that stands.
+func TestOutputsGiveOneAnswer(t *testing.T) {
+	t.Parallel()
+	for name, play := range map[string]func(victim, origin *peer, q *hotline.Statement){
+		"asked anew": func(victim, origin *peer, q *hotline.Statement) {
+			origin.replyWith(q, hotline.ResultDone)
+			victim.takeBack(q)
+			victim.askAgain(q)
+		},
+		"crossed": func(victim, origin *peer, q *hotline.Statement) {
+			victim.askAgain(q)
+			origin.replyWith(q, hotline.ResultDone)
+		},
+	} {
+		w, a, b, _ := newTrio(t, terms())
+		began := w.now
+		play(a, b, a.askToStop("XB"))
+		r, book := audited(t, w.exports()...), codebook.Open(codebook.English)
+		text, s := strings.Join(strings.Fields(conclusionOf(t, r)), " "), reviewSince(t, r, w, began)
+		_, newest, _ := strings.Cut(text, "again to stop")
+		wantText(t, newest, book.Word("result", "done"), "0 1 0 it answered: done", "0 0 0 no outcome yet")
+		if strings.Contains(text, book.Text("audit.answered-not", "party", "XB")) ||
+			strings.Contains(text, book.Text("audit.note-unanswered")) || s.Stops.Bars["XB"][0].Answer != "stopped" {
+			t.Errorf("%s: the bar is %v, and the report:\n%s", name, s.Stops.Bars, text)
+		}
+	}
+}

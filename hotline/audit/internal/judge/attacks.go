@@ -39,12 +39,6 @@ type Attack struct {
 
 	// Before and Request say how the request to stop stood when the period began and ended.
 	Before, Request Stand
-	Reply           casefile.Answer // that counts, or ""
-	// RepliedSince is set if that reply came after the victim's last word.
-	RepliedSince bool
-	// ReplyOutdated is set if that reply is about traffic that has ended since.
-	ReplyOutdated bool
-	LastClaim     casefile.ChangeKind // see casefile.History
 	// Changes counts those of the period.
 	Changes [casefile.ChangeContradiction + 1]uint64
 }
@@ -148,9 +142,8 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 		before := p.atStart.Between(x.Victim, x.Other)
 		a := Attack{Word: p.word(&x), Case: rows[0].Case, Status: x.Began.Status, Began: x.Began.Time,
 			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: standOf(before), Request: standOf(&x),
-			LastClaim: x.Claim.Kind, Reply: x.LastAnswer, RepliedSince: x.Reply != nil && !x.Disputed,
 			Warned: inPeriod(p.file.Alert(x.Other, x.Victim)), Speaker: o.speaker(p.file, x.Victim, x.Word),
-			LastPassedBack: o.passedBack(p.file, &x, x.Claim), ReplyOutdated: x.Answer == ""}
+			LastPassedBack: o.passedBack(p.file, &x, x.Claim)}
 		if x.Trail != nil {
 			a.LedOn = x.Trail.Time
 		}

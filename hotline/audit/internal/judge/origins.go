@@ -107,7 +107,7 @@ func (o origins) readFurther(rows caseRows) {
 		if !a.PassedOn || a.Stop == nil || len(o[key].further) == maxTrailItems {
 			continue
 		}
-		x := furtherRequest{to: a.Other, status: a.Stop.Status, answer: a.LastAnswer, asked: a.Began.Time}
+		x := furtherRequest{to: a.Other, status: a.Stop.Status, answer: readWord(&a).Reply, asked: a.Began.Time}
 		x.done, x.doneUntil = whenDone(f, a.Stop)
 		o[key].further = append(o[key].further, x)
 	}

@@ -24,6 +24,9 @@ type RequestState struct {
 	Request      hotline.Request
 	// Result is the outcome that the asked party stated, or 0 if the exports show none.
 	Result hotline.Result
+	// Counts is the outcome by which the asked party is judged. It differs from Result only for the
+	// request to stop that stands, which has the answer of its attack: see Word.Reply.
+	Counts hotline.Result
 	// Ground is why it declined, or 0 if that is sealed.
 	Ground uint8
 	// Confirms is the asker's newest confirmation, or 0. No act of the asked party ends it. A
@@ -38,8 +41,6 @@ type RequestState struct {
 	// DoneBefore is set if the asked party had called a request to stop done before that
 	// confirmation, even if it has retracted that reply since. It is not set after a relapse.
 	DoneBefore bool
-	// Relapsed is set if the asker had confirmed an end before it said that the traffic continues.
-	Relapsed bool
 	// Lapsed is set if it has no outcome, and passes on a request to stop that its victim has
 	// retracted.
 	Lapsed bool
@@ -90,7 +91,8 @@ func askedIn(q *casefile.Request) (list []hotline.Request) {
 
 func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotline.Request,
 	received map[addressed]bool, o origins) RequestState {
-	versions, word := q.Versions(), q.Attack()
+	versions, attack := q.Versions(), q.Attack()
+	word := readWord(attack)
 	s := RequestState{Case: f.ID.ID, CaseKey: rows[0].Case, Asker: q.From, Asked: q.Asked, Status: q.Status,
 		Issued: versions[0].Issued, Request: request, Confirms: q.Traffic, Continues: q.NotEnded(),
 		Speaker: o.speaker(f, q.From, q.Confirmation), Inquiry: q.ID, First: versions[0].ID, Origin: f.Origin(q.From)}
@@ -102,19 +104,22 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 		s.Received = s.Received || received[addressed{v.ID, v.Asked}] || len(v.Answers) > 0
 	}
 	s.Withdrawn = q.Withdrawn() && s.Result == 0
-	if word.Stop == q && isDisclosed(word) { // even if a newer inquiry asks for something else
+	s.Counts = s.Result
+	if attack.Stop == q && request == hotline.RequestStop {
+		s.Counts = resultOf[word.Reply]
+	}
+	if attack.Stop == q && word.Disclosed { // even if a newer inquiry asks for something else
 		s.Confirms, s.Continues = word.Says, true
 	}
-	if first, _ := o.beginning(rows.passesOn()); first != nil && word.PassedOn && request == hotline.RequestStop {
+	if first, _ := o.beginning(rows.passesOn()); first != nil && attack.PassedOn && request == hotline.RequestStop {
 		ownComplaint := s.Continues && s.Speaker == s.Asker
 		s.Lapsed = s.Result == 0 && !first.request.Stands && !ownComplaint
 	}
 	if s.Confirms == hotline.TrafficEnded {
 		s.EndOutdated = word.Says != hotline.TrafficEnded
 	}
-	if s.Confirms == hotline.TrafficContinues {
-		s.Relapsed = word.Claim.Kind == casefile.ChangeRelapse
-		s.DoneBefore = s.DoneBefore && !s.Relapsed
+	if s.Confirms == hotline.TrafficContinues && word.LastClaim == casefile.ChangeRelapse {
+		s.DoneBefore = false
 	}
 	return s
 }
@@ -170,12 +175,6 @@ func (r *Report) Trails(visit func(s *RequestState, further []*RequestState)) er
 		}
 	}
 	return nil
-}
-
-// SaidToBeStopped reports whether the asked party says that it has stopped the traffic, while the
-// asker's last word is that it continues. DoneBefore tells whether the two contradict each other.
-func (s *RequestState) SaidToBeStopped() bool {
-	return s.Request == hotline.RequestStop && s.Result == hotline.ResultDone && s.Continues
 }
 
 // requestTitleSuffix returns the requests, outcomes, confirmation or reason in a header as a

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 )
 
-// Word is what an audit can tell of a victim's last word on the traffic to one party (SPEC §10.8
-// rule 9).
+// Word is what an audit can tell of a victim's last word on the traffic to one party, and of that
+// party's answer (SPEC §10.8 rule 9).
 type Word struct {
 	Victim, To hotline.Party
 	Says       hotline.Confirmation // or 0
@@ -26,13 +26,41 @@ type Word struct {
 	// ContinuesWithdrawn is set if the victim's newest confirmation is that the traffic continues,
 	// and it has retracted only the request. Says lacks that word, as at a desk.
 	ContinuesWithdrawn bool
+
+	// Reply is the answer that counts, or "". It may have been given to an earlier request than the
+	// one that stands (SPEC §10.7 rule 7).
+	Reply casefile.Answer
+	// RepliedSince is set if that reply came after the victim's last word.
+	RepliedSince bool
+	// ReplyOutdated is set if that reply is about traffic that has ended since.
+	ReplyOutdated bool
+	LastClaim     casefile.ChangeKind // see casefile.History
 }
 
-func isDisclosed(w *casefile.Attack) bool { return w.Says != 0 && w.Word.Confirms == 0 }
+// readWord returns what the two parties have last said about an attack. The account, the tables,
+// the bars and the headline all read it here, so that they cannot differ.
+func readWord(a *casefile.Attack) Word {
+	return Word{Victim: a.Victim, To: a.Other, Says: a.Says, Disclosed: a.Says != 0 && a.Word.Confirms == 0,
+		ContinuesWithdrawn: a.Says != hotline.TrafficContinues && a.ContinuesWithdrawn,
+		Reply:              a.LastAnswer, RepliedSince: a.Reply != nil && !a.Disputed,
+		ReplyOutdated: a.LastAnswer != "" && a.Answer == "", LastClaim: a.Claim.Kind}
+}
 
+// resultOf spells an answer as the outcome of a request.
+var resultOf = map[casefile.Answer]hotline.Result{casefile.SaidStopped: hotline.ResultDone,
+	casefile.NotFound: hotline.ResultNotFound, casefile.NotOurs: hotline.ResultNotOurs,
+	casefile.LeadsOn: hotline.ResultLeadsOn, casefile.Declined: hotline.ResultRefused}
+
+// DoneSince reports whether the victim last said that the traffic continues, and the asked party
+// has then said "done" for the first time.
+func (w *Word) DoneSince() bool {
+	return w.Says == hotline.TrafficContinues && w.Reply == casefile.SaidStopped && w.RepliedSince &&
+		w.LastClaim != casefile.ChangeContradiction
+}
+
+// word adds to readWord what the sealed and the disclosed messages of the victim may change.
 func (p *periodFile) word(w *casefile.Attack) Word {
-	word := Word{Victim: w.Victim, To: w.Other, Says: w.Says, Disclosed: isDisclosed(w)}
-	word.ContinuesWithdrawn = w.Says != hotline.TrafficContinues && w.ContinuesWithdrawn
+	word := readWord(w)
 	if w.About == nil { // nobody has warned its author, and it has asked nothing
 		return word
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 )
 
 // Promise: a victim's sealed message puts its last word in doubt. Disclosed, a complaint counts,
@@ -16,8 +17,8 @@ func TestSealedMessagesOfAVictim(t *testing.T) {
 		remarkable       bool
 	}{
 		"sealed, before any word": {0, 0, Word{UnreadSinceRequest: 2}, true},
-		"sealed, after the end":   {ended, 0, Word{Says: ended, Unread: 1}, true},
-		"complaint":               {ended, continues, Word{Says: continues, Disclosed: true}, false},
+		"sealed, after the end":   {ended, 0, Word{Says: ended, Unread: 1, LastClaim: casefile.ChangeEnded}, true},
+		"complaint":               {ended, continues, Word{Says: continues, Disclosed: true, LastClaim: casefile.ChangeRelapse}, false},
 		"end":                     {continues, ended, Word{Says: continues, EndDisclosed: true}, true},
 	} {
 		cases, first, _ := newTrail()
@@ -42,7 +43,7 @@ func TestComplaintAfterADone(t *testing.T) {
 			cases.confirm(40, first, hotline.TrafficEnded)
 		}
 		cases.confirm(50, first, hotline.TrafficContinues)
-		if s := requestsOfCase(cases.cases[first.Key], nil)[0]; !s.Continues || s.Relapsed != relapse || s.DoneBefore == relapse {
+		if s := requestsOfCase(cases.cases[first.Key], nil)[0]; !s.Continues || s.DoneBefore == relapse {
 			t.Errorf("relapse %v: %+v", relapse, s)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -173,13 +174,14 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 		a.say(w, w.about(t, "corrected-request", ""))
 	}
 	w.addAnswers(a, t)
-	if t.Relapsed && t.Continues {
+	if t.Continues && t.Word.LastClaim == casefile.ChangeRelapse {
 		a.say(w, w.about(t, "conduct-relapse", ""))
 	}
 	switch word := w.lastWord(t); {
-	case word != "" && t.Answered > t.Confirmed:
+	case word != "" && t.Word.RepliedSince:
 		// The reader must not take the victim's word for a denial of an answer that came after it.
-		if a.say(w, word); t.SaidToBeStopped() && !t.DoneBefore {
+		a.say(w, word)
+		if t.Request == hotline.RequestStop && t.Word.DoneSince() {
 			a.say(w, w.about(t, "conduct-done-since", ""))
 		}
 	case word != "":
@@ -238,6 +240,7 @@ func (w translator) addAnswers(a *attackText, t *tally.Trail) {
 	}
 	switch {
 	case compared:
+	case t.Result == 0 && t.Counts != 0:
 	case isOutcome(t.Result) && passedBack:
 		a.say(w, w.answer(t, t.Result), w.about(t, "answers-agree", ""))
 	case isOutcome(t.Result):
@@ -251,6 +254,9 @@ func (w translator) addAnswers(a *attackText, t *tally.Trail) {
 		a.say(w, w.about(t, "answered-not", ""))
 	default:
 		a.say(w, w.about(t, "conduct-unreceived-request", ""))
+	}
+	if t.Counts != t.Result && t.Counts != 0 {
+		a.say(w, w.about(t, "answered", w.book.Word("result", t.Counts.String())))
 	}
 }
 

@@ -42,16 +42,17 @@ func TestVictimsWordPlacesAnAttack(t *testing.T) {
 func TestAnswerExplainsItsPartOfTheBar(t *testing.T) {
 	const done, contradicted = casefile.SaidStopped, casefile.ChangeContradiction
 	r := &judge.Report{Logs: []judge.Log{{Party: "XB", Kind: export.Full, Last: 10}}}
+	denied := judge.Word{Reply: done, LastClaim: contradicted}
 	for want, a := range map[string]judge.Attack{
-		"none":        {Reply: casefile.NoResult},
-		"":            {Reply: casefile.LeadsOn, PassedOnTo: []hotline.Party{"XC"}},
-		"leads-on":    {Reply: casefile.LeadsOn},
-		"as-received": {Reply: casefile.Declined, GotReply: true},
-		"stopped":     {Reply: done, LastClaim: contradicted, RepliedSince: true},
-		"relapse":     {Reply: done, LastClaim: casefile.ChangeRelapse, ReplyOutdated: true},
-		"passed-back": {Reply: done, LastClaim: contradicted, LastPassedBack: true},
-		"on-trail":    {Reply: done, LastClaim: contradicted, LedOn: 11},
-		"denied":      {Reply: done, LastClaim: contradicted, LedOn: 10},
+		"none":        {Word: judge.Word{Reply: casefile.NoResult}},
+		"":            {Word: judge.Word{Reply: casefile.LeadsOn}, PassedOnTo: []hotline.Party{"XC"}},
+		"leads-on":    {Word: judge.Word{Reply: casefile.LeadsOn}},
+		"as-received": {Word: judge.Word{Reply: casefile.Declined}, GotReply: true},
+		"stopped":     {Word: judge.Word{Reply: done, LastClaim: contradicted, RepliedSince: true}},
+		"relapse":     {Word: judge.Word{Reply: done, LastClaim: casefile.ChangeRelapse, ReplyOutdated: true}},
+		"passed-back": {Word: denied, LastPassedBack: true},
+		"on-trail":    {Word: denied, LedOn: 11},
+		"denied":      {Word: denied, LedOn: 10},
 	} {
 		a.Victim, a.To = "XA", "XB"
 		a.Request.Stands = true

@@ -13,8 +13,7 @@ func (c *conductCounter) countAttacks() error {
 			return err
 		}
 		continues, asked := a.Says == hotline.TrafficContinues, a.Request.Stands
-		contradicted := a.LastClaim == casefile.ChangeContradiction
-		denied := a.LastSaidContinues() && contradicted
+		denied := a.LastSaidContinues() && a.LastClaim == casefile.ChangeContradiction
 		for code, holds := range map[FindingCode]bool{
 			Continues:          continues && asked,
 			ContinuesUnasked:   continues && !asked,
@@ -23,7 +22,7 @@ func (c *conductCounter) countAttacks() error {
 			Contradicted:       denied,
 			PassedBack:         denied && a.LastPassedBack,
 			DoneOnTrail:        denied && hidesTrail(c.report, &a),
-			DoneSince:          continues && asked && !contradicted && a.Reply == casefile.SaidStopped && a.RepliedSince,
+			DoneSince:          asked && a.DoneSince(),
 			Relapse:            a.Changes[casefile.ChangeRelapse] > 0 || a.LastClaim == casefile.ChangeRelapse,
 			UnreadMessages:     !continues && a.Unread > 0 && !a.PassedOn,
 		} {

@@ -368,7 +368,7 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 		Refused: refused && !onTrail, RefusalOnTrail: refused && onTrail, NotOurs: s.Result == hotline.ResultNotOurs,
 		NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.LedOn,
 		NotPassedOn: s.LedOn && whole && further == nil && s.Result != hotline.ResultDone,
-		NoOutcome:   s.Result == 0 && received, Unreceived: !received, KeptBriefly: c.isPreservedBriefly(s)} {
+		NoOutcome:   s.Counts == 0 && received, Unreceived: !received, KeptBriefly: c.isPreservedBriefly(s)} {
 		if !holds || s.Withdrawn {
 			continue
 		}
