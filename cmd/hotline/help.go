@@ -91,6 +91,7 @@ These are optional:
     documents = "documents"              # directory of signed documents
     prefixes = ["198.51.100.0/24"]       # the party's own networks
     reporter = "CERT XA <abuse@cert.example>" # named in reports to providers
+    spared = "spared.txt"                # values that exports do not mark for blocking
     instrument = "cyber"                 # the convention's name, if you have several
     node = ["XA-1=192.0.2.1:4870"]       # if a node is not where the directory says
     proxy.url = "http://192.0.2.8:3128"  # if no node can be reached directly

@@ -29,6 +29,7 @@ type Statement struct {
 	Stale *desk.Stale
 
 	documents *ceremony.Documents
+	known     indicators.Report // what the export needs beside the statement
 }
 
 // Read returns the statement with an id, or with at least its first 8 digits. It does not trust the
@@ -83,11 +84,17 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 	if r := v.Item.Retracted; r != nil {
 		read.Retracted = time.UnixMilli(int64(r.Issued))
 	}
+	report := read.Report()
+	if err := s.Reader().CompleteReport(ctx, &v.Item, st, report); err != nil {
+		return nil, err
+	}
+	read.known = indicators.Report{Nodes: report.Nodes, Spared: report.Spared, Case: report.Case}
 	return read, nil
 }
 
 // Export returns the statement in the format of another tool: "stix" for a STIX 2.1 bundle, or
-// "misp" for a MISP event. A retracted statement gives a newer version that detects nothing.
+// "misp" for a MISP event. A retracted statement gives a newer version that detects nothing. It
+// fails if profile.toml names a list of spared values that cannot be read.
 func (s *Statement) Export(format string) ([]byte, error) {
 	data, err := indicators.Write(format, s.Report())
 	if err != nil {
@@ -101,6 +108,7 @@ func (s *Statement) Export(format string) ([]byte, error) {
 func (s *Statement) Report() *indicators.Report {
 	r := officer.IndicatorReportOf(s.Statement, s.Body)
 	r.Retracted = s.Retracted
+	r.Nodes, r.Spared, r.Case = s.known.Nodes, s.known.Spared, s.known.Case
 	return r
 }
 

@@ -18,7 +18,7 @@ func (r *Report) blocks(o observable) bool {
 // revokes reports whether a block of the value has to end.
 func (r *Report) revokes(o observable) bool {
 	_, targeted := r.targeted[o.row]
-	return !r.Retracted.IsZero() || r.dropped.retracted(o.key()) || targeted
+	return !r.Retracted.IsZero() || r.dropped.retracted(o.key()) || targeted || r.spares(o)
 }
 
 // remarkSource describes the STIX indicator that only repeats the source of a row.
@@ -63,9 +63,11 @@ func (r *Report) servers() []observable {
 // oncePerValue keeps the first observable of each value. If several rows or indicators name it, it
 // stands as long as any of them does.
 func (r *Report) oncePerValue(all []observable) (list []observable) {
+	place := map[[2]string]int{}
 	for _, o := range all {
-		i := slices.IndexFunc(list, func(have observable) bool { return have.value == o.value && have.pattern == o.pattern })
-		if i < 0 {
+		key := [2]string{o.value, o.pattern}
+		if i, known := place[key]; !known {
+			place[key] = len(list)
 			list = append(list, o)
 		} else if r.outlasts(o, list[i]) {
 			list[i].row = o.row
@@ -173,14 +175,22 @@ func (r *Report) namesTarget() bool {
 	})
 }
 
+// values returns the observables of a listing, or its source.
+func (l *Listing) values() []observable {
+	r, text := l.Report, l.Indicator+l.Network
+	if text == "" {
+		return []observable{r.sourceOf(l.Row)}
+	}
+	alone := Report{Traffic: r.Traffic, relays: r.relays, Indicators: []string{text},
+		Typed: slices.DeleteFunc(slices.Clone(r.Typed), func(x hotline.Indicator) bool { return x.Value != text })}
+	return alone.observables()
+}
+
 // blocked returns the values that tools should block for a listing. Its report must come from
 // withDropped.
 func (l *Listing) blocked() (values []string) {
-	r, text := l.Report, l.Indicator+l.Network
-	alone := Report{Traffic: r.Traffic, relays: r.relays, Indicators: []string{text},
-		Typed: slices.DeleteFunc(slices.Clone(r.Typed), func(x hotline.Indicator) bool { return x.Value != text })}
-	for _, o := range append(alone.observables(), r.sourceOf(l.Row)) {
-		if r.blocks(o) {
+	for _, o := range l.Report.withRest(l.values()) {
+		if l.Report.blocks(o) {
 			values = append(values, o.value)
 		}
 	}

@@ -17,6 +17,9 @@ import (
 // CSV. Each has every one of the case's [Listings], and says which are no longer listed,
 // disputed or retracted. id is the case's full name.
 func WriteCase(format, id string, reports []Report) ([]byte, error) {
+	if err := checkLists(reports...); err != nil {
+		return nil, err
+	}
 	switch format {
 	case CSV:
 		return encodeCSV(reports, len(csvColumns))
@@ -37,7 +40,7 @@ func WriteCase(format, id string, reports []Report) ([]byte, error) {
 		if !owners.Before(modified) {
 			modified = owners.Add(time.Second)
 		}
-		e, err := MergeCase(id, reports, modified)
+		e, err := MergeCase(id, reports, modified.Add(sparedStep(reports...)))
 		if err != nil {
 			return nil, err
 		}
@@ -51,9 +54,11 @@ func WriteCase(format, id string, reports []Report) ([]byte, error) {
 func encodeCaseSTIX(id string, reports []Report) ([]byte, error) {
 	var objects []stixObject
 	seen, version := map[string]bool{}, id
-	for _, r := range withDropped(reports) {
+	reports = withDropped(reports)
+	standing := blockedPatterns(reports)
+	for _, r := range reports {
 		version += r.ID + r.modifiedTime(time.Millisecond).UTC().Format(stixTime)
-		for _, o := range r.stixObjects() {
+		for _, o := range r.stixObjects(standing) {
 			if !seen[o.ID] {
 				seen[o.ID], objects = true, append(objects, o)
 			}

@@ -248,6 +248,7 @@ func withDropped(reports []Report) []Report {
 		delete(dropped, key)
 	}
 	reports = slices.Clone(reports)
+	keepNodesOfAll(reports, reports)
 	markRelays(reports)
 	targeted := targetedRows(reports)
 	for i := range reports {

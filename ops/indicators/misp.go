@@ -78,7 +78,8 @@ var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `ex
 // encodeMISP returns the report as a MISP event. Its Attribute list has every indicator, and the
 // author's text as a comment. Each observation is an object.
 func (r *Report) encodeMISP() ([]byte, error) {
-	at := strconv.FormatInt(max(r.modifiedTime(time.Second).Unix(), r.dropped.ownersChange().Unix()+1), 10)
+	modified := time.Unix(max(r.modifiedTime(time.Second).Unix(), r.dropped.ownersChange().Unix()+1), 0)
+	at := strconv.FormatInt(modified.Add(sparedStep(*r)).Unix(), 10)
 	return marshalIndented(mispDocument{r.mispEvent(at, "text of the alert")})
 }
 
@@ -105,7 +106,7 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 		marks = append(marks, mispTag{Name: "hotline:retracted"})
 	}
 	e.Tags = append(e.Tags, marks...)
-	list := append(r.observables(), r.servers()...)
+	list := append(r.withRest(r.observables()), r.servers()...)
 	if r.Ticket != "" {
 		list = append(list, observable{value: r.Ticket, kind: "other", category: "Internal reference",
 			remark: "ticket number of " + r.Party})
@@ -116,7 +117,7 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 	for _, o := range list {
 		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.objectUUID(o.kind + ":" + o.value), Type: o.kind,
 			Category: o.category, ToIDS: r.blocks(o),
-			Distribution: mispInherit, Timestamp: unixSeconds, Comment: mispText(o.remark), Value: o.value,
+			Distribution: mispInherit, Timestamp: unixSeconds, Comment: mispText(r.remarkOn(o, o.remark)), Value: o.value,
 			Tags: r.dropped.mispTags(o.key(), marks)})
 	}
 	for _, row := range r.distinctRows() {

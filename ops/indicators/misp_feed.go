@@ -1,6 +1,7 @@
 package indicators
 
 import (
+	"cmp"
 	"crypto/md5"
 	"encoding/json"
 	"fmt"
@@ -52,7 +53,7 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 // reports may be empty.
 func (o FeedOptions) MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, error) {
 	earlier, err := decodeEarlierVersions(o.Earlier)
-	if err != nil {
+	if err := cmp.Or(err, checkLists(reports...)); err != nil {
 		return nil, err
 	}
 	var e mispEvent

@@ -29,7 +29,7 @@ type observable struct {
 	kind     string // MISP attribute type
 	category string // MISP category
 	remark   string // what the author wrote after the value
-	row      string // the row that the value is taken from, or ""
+	row      string // the row or the network that the value is taken from, or ""
 }
 
 // key names what decides whether the value still stands; see droppedValues.

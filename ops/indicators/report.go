@@ -7,6 +7,8 @@
 // remark in brackets. Known words for a part of an attack, such as (relay) or (c2), are no such
 // remark.
 //
+// Package spared names further values that are exported, but not marked for blocking.
+//
 // Suppose XA warns XB of an address, XB repeats it, and XA retracts or removes it. That carries
 // over to XB's statement, with these exceptions:
 //   - If XB has said that the traffic continues, the address is disputed. If XB says so only after
@@ -24,11 +26,13 @@ import (
 	"crypto/sha1" //nolint:gosec // RFC 9562 builds names on it
 	"encoding/hex"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/spared"
 )
 
 // The formats of reports.
@@ -72,6 +76,14 @@ type Report struct {
 	// Background holds all reports that say whose the values of this one are, with this one and
 	// those of linked cases, in the order of the log. If it is nil, the reports at hand are all.
 	Background []Report `json:"-"`
+	// Case holds the reports of the case, or is nil. The export of this report alone then unblocks
+	// nothing that they block.
+	Case []Report `json:"-"`
+
+	// Nodes holds addresses of members' nodes that our log listed before the statement, and Spared
+	// the reader's own list, or nil. Neither is marked for blocking.
+	Nodes  []netip.Addr `json:",omitzero"`
+	Spared *spared.List `json:"-"`
 
 	// withDropped sets these from the other reports of the case.
 	dropped  droppedValues
@@ -81,9 +93,15 @@ type Report struct {
 
 // Write returns a report in a format. The same report gives the same bytes and ids.
 func Write(format string, r *Report) ([]byte, error) {
-	if r.Background != nil {
-		r = &withDropped([]Report{*r})[0]
+	if err := checkLists(*r); err != nil && format != XARF {
+		return nil, err
 	}
+	alone := []Report{*r}
+	keepNodesOfAll(alone, r.Case)
+	if r.Background != nil {
+		alone = withDropped(alone)
+	}
+	r = &alone[0]
 	switch format {
 	case STIX:
 		return r.encodeSTIX()

@@ -89,12 +89,36 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 	if !r.Retracted.IsZero() {
 		id = r.objectUUID("revoked bundle")
 	}
-	return marshalIndented(stixBundle{Type: "bundle", ID: "bundle--" + id, Objects: r.stixObjects()})
+	return marshalIndented(stixBundle{Type: "bundle", ID: "bundle--" + id,
+		Objects: r.stixObjects(blockedPatterns(withDropped(r.Case)))})
+}
+
+// stixValues returns the values that get an indicator, and those that are only text.
+func (r *Report) stixValues() []observable {
+	values := append(r.observables(), r.servers()...)
+	if r.exerciseLabel() == "" { // many tools act on an indicator whatever its labels say
+		values = append(values, r.sources()...)
+	}
+	return r.withRest(values)
+}
+
+// blockedPatterns returns the patterns of all values that some reports block.
+func blockedPatterns(reports []Report) map[string]bool {
+	patterns := map[string]bool{}
+	for _, r := range reports {
+		for _, o := range r.stixValues() {
+			patterns[o.pattern] = patterns[o.pattern] || r.blocks(o)
+		}
+	}
+	return patterns
 }
 
 // stixObjects returns the author, the marking, an indicator for each value that STIX has a pattern
 // for, the observations, and a report that refers to them and has all texts.
-func (r *Report) stixObjects() []stixObject {
+//
+// It leaves out a revoked indicator while its pattern is in standing. Tools such as OpenCTI keep
+// one indicator for each pattern, whatever its id, and would unblock the value.
+func (r *Report) stixObjects(standing map[string]bool) []stixObject {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion,
 		ID:      "identity--" + uuidFromName("hotline:party:"+r.Party),
@@ -121,17 +145,16 @@ func (r *Report) stixObjects() []stixObject {
 		report.References = []stixReference{{r.Party, r.Ticket}}
 	}
 	objects := []stixObject{author, marking}
-	values := append(r.observables(), r.servers()...)
-	if r.exerciseLabel() == "" { // many tools act on an indicator whatever its labels say
-		values = append(values, r.sources()...)
-	}
-	for _, o := range r.oncePerValue(values) {
+	for _, o := range r.stixValues() {
 		if o.pattern == "" {
 			report.Description = strings.TrimSpace(report.Description + "\n\nIndicator: " + o.value)
 			continue
 		}
+		if standing[o.pattern] && r.revokes(o) {
+			continue
+		}
 		i := own("indicator", o.value)
-		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, o.remark, o.pattern, "stix", at
+		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, r.remarkOn(o, o.remark), o.pattern, "stix", at
 		i.IndicatorTypes = []string{"malicious-activity"}
 		if word := r.exerciseLabel(); word != "" {
 			// Each indicator repeats the title and labels, because tools often import indicators
@@ -140,6 +163,10 @@ func (r *Report) stixObjects() []stixObject {
 		}
 		r.dropped.markSTIX(o.key(), &i)
 		i.Revoked, i.Modified = r.revokes(o), max(i.Modified, r.targeted[o.row].UTC().Format(stixTime))
+		if r.spares(o) { // an earlier release, or an earlier list, may have exported it as valid
+			modified, _ := time.Parse(stixTime, i.Modified)
+			i.Modified = modified.Add(time.Millisecond).Format(stixTime)
+		}
 		objects = append(objects, i)
 		report.ObjectRefs = append(report.ObjectRefs, i.ID)
 	}

@@ -108,7 +108,7 @@ func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mis
 		FirstSeen: formatTimeMillis(row.First), LastSeen: formatTimeMillis(cmp.Or(row.Last, row.First))}
 	for _, a := range []mispAttribute{
 		{Relation: "ip-src", Type: "ip-src", Category: networkActivity, Value: row.Source,
-			ToIDS: r.blocks(r.sourceOf(row))},
+			ToIDS: r.blocks(r.sourceOf(row)), Comment: r.remarkOn(r.sourceOf(row), "")},
 		{Relation: "src-port", Type: "port", Category: networkActivity, Value: numberCell(uint64(row.SourcePort))},
 		{Relation: "ip-dst", Type: "ip-dst", Category: networkActivity, Value: row.Target, Comment: "victim"},
 		{Relation: "dst-port", Type: "port", Category: networkActivity, Value: numberCell(uint64(row.TargetPort))},

@@ -121,6 +121,7 @@ type lists interface {
 type casePages interface {
 	CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*view.Report, error)
 	CaseReports(ctx context.Context, id hotline.CaseID) ([]indicators.Report, error)
+	CompleteReport(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, r *indicators.Report) error
 	ExportCase(ctx context.Context, id hotline.CaseID, format string) ([]byte, error)
 	IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error)
 	InquiryRequestProgress(ctx context.Context, st *hotline.Statement) (*view.Requests, error)

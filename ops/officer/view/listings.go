@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/spared"
 )
 
 // AddListings adds the addresses of a case in groups: added, no longer listed, disputed and retracted.
@@ -48,7 +49,7 @@ func ListingText(l *indicators.Listing) string {
 }
 
 // ListingAdvice says what to do about the blocks for addresses that are no longer listed,
-// retracted, or both a source and a target.
+// retracted, spared, or both a source and a target.
 func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 	for _, state := range []indicators.ListingState{indicators.NoLongerListed, indicators.Retracted} {
 		if slices.ContainsFunc(list, func(l indicators.Listing) bool { return l.State == state && l.RetractedBy == "" }) {
@@ -69,6 +70,30 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 	if both := atBothEnds(list); both != nil {
 		advice = append(advice, p.Text("write.listing-advice-both-ends",
 			"list", strings.Join(seq.Abridge(both, maxAdvised), ", ")))
+	}
+	return append(advice, p.SparedAdvice(list)...)
+}
+
+// SparedAdvice says which values exports do not mark for blocking, and why.
+func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
+	var values []spared.Value
+	for _, l := range list {
+		if l.State != indicators.Retracted {
+			values = append(values, l.Spared()...)
+		}
+	}
+	alike := func(v spared.Value) spared.Value { return spared.Value{Why: v.Why, InPart: v.InPart} }
+	for _, same := range seq.Group(seq.Unique(values), alike) {
+		text := codebook.Key("write.spared")
+		if same[0].InPart {
+			text = "write.spared-in-part"
+		}
+		names := seq.Map(same, func(v spared.Value) string { return Cut(OneLine(v.Text), maxAdvisedLength) })
+		advice = append(advice, p.Text(text, "list", strings.Join(seq.Abridge(names, maxAdvised), ", "),
+			"why", p.Text(codebook.Key("write.spared-"+same[0].Why))))
+	}
+	if len(list) > 0 && list[0].Report != nil && list[0].Report.Spared.Err() != nil {
+		advice = append(advice, p.Text("write.spared-unread", "why", OneLine(list[0].Report.Spared.Err().Error())))
 	}
 	return advice
 }

@@ -10,6 +10,7 @@
 package bridge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,6 +61,7 @@ func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error
 			return nil, officer.Refuse(hotline.CodeDenied, "lower the target's tlp, or give the key another role",
 				"target %s is to get %s, but %s reads only up to %s", cfg.Name, cfg.TLP, s.Self.Name, who.Ceiling())
 		}
+		cfg.Spared = cmp.Or(cfg.Spared, s.Settings.Spared)
 		t := &target{targetConfig: cfg, client: c, find: find, dir: filepath.Join(b.dir, cfg.Name),
 			log: log.With("target", cfg.Name)}
 		if t.sink, err = newSink(t, language); err != nil {

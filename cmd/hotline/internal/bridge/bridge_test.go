@@ -208,3 +208,30 @@ func TestWithheldRetractionEndsItsAlert(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a feed flags nothing that its list spares, also in the events that it had before, and
+// does not start without that list.
+func TestFeedFollowsItsList(t *testing.T) {
+	list, err := load(t, feedTarget+"tlp = 'RED'\nspared = 'ours.txt'\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	k := &target{targetConfig: list[0]}
+	if _, err := newSink(k, "en"); err == nil {
+		t.Error("a missing list counts as empty")
+	}
+	if err := os.WriteFile(k.Spared, []byte("example.com\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	configured, err := newSink(k, "en")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, event := feedOf(t, hotline.TLPRed)
+	err = f.deliver(t.Context(), statementItem(2, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "one.example.com"))
+	before := event()
+	f.spared = configured.(*feed).spared
+	if err != nil || f.initStorage() != nil || !strings.Contains(before, `"to_ids": true`) || strings.Contains(event(), `"to_ids": true`) {
+		t.Errorf("%v; before:\n%s\nafter:\n%s", err, before, event())
+	}
+}

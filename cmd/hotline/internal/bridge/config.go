@@ -37,6 +37,8 @@ type targetConfig struct {
 	Dir   string     `toml:"dir"` // directory of the MISP feed, for a target of that kind
 	// Publish marks the events of a MISP feed as published.
 	Publish bool `toml:"publish"`
+	// Spared is the path of the values that a MISP feed does not mark for blocking.
+	Spared string `toml:"spared"`
 }
 
 // tlpCeiling is the strictest TLP label that a target may get.
@@ -114,12 +116,17 @@ func (t *targetConfig) validateAndResolve(home string) error {
 		return errors.New("dir: a target of kind misp needs it, and no other has it")
 	case t.Publish && t.Kind != kindFeed:
 		return errors.New("publish: only a target of kind misp has it")
+	case t.Spared != "" && t.Kind != kindFeed:
+		return errors.New("spared: only a target of kind misp has it")
 	case t.Kind != kindFeed:
 		return t.ValidateAndResolvePaths(home)
 	case !reflect.DeepEqual(t.Page, config.Page{Name: t.Name, Kind: t.Kind, URL: t.URL}):
-		return errors.New("a target of kind misp has only the keys name, kind, tlp, dir, url, since and publish")
+		return errors.New("a target of kind misp has only the keys name, kind, tlp, dir, url, since, publish and spared")
 	case t.URL != "" && !strings.HasPrefix(t.URL, "https://") && !strings.HasPrefix(t.URL, "http://"):
 		return errors.New("url: write the https:// address at which your web server serves dir, or leave it out")
+	}
+	if t.Spared != "" {
+		t.Spared = strict.Path(home, t.Spared)
 	}
 	t.Dir = filepath.Clean(strict.Path(home, t.Dir))
 	if rel, err := filepath.Rel(t.Dir, home); err == nil && filepath.IsLocal(rel) {

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/spared"
 )
 
 // feed keeps a MISP feed directory with one event for each case. The directory is derived from the
@@ -28,6 +29,7 @@ type feed struct {
 	cases   string // directory with one caseRecord for each case
 	ceiling tlpCeiling
 	publish bool
+	spared  *spared.List // or nil
 
 	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
 	hashes   map[string][]byte          // its lines of hashes.csv, by event UUID
@@ -198,6 +200,9 @@ func (f *feed) nextVersion(r *caseRecord) (*indicators.FeedEvent, error) {
 		options.Earlier = append(options.Earlier, []byte(r.Event))
 	}
 	reports := r.currentReports()
+	for i := range reports {
+		reports[i].Spared = f.spared
+	}
 	if len(reports)+len(options.Earlier) == 0 {
 		return nil, nil
 	}

@@ -30,6 +30,7 @@ Add a feed to MISP by importing bridge/NAME/misp-feed.json, which each start wri
   dir = "feed"
   url = "https://feeds.example.org/hotline"   # optional: where MISP fetches dir from your web server
   publish = false          # true: MISP hands the indicators to its sensors without review
+  spared = "spared.txt"    # optional: values that are never flagged; default: as in profile.toml
 
   [[target]]
   name = "tickets"

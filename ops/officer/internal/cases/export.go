@@ -53,7 +53,7 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 	if by := v.Item.Retracted; by != nil {
 		r.Retracted = time.UnixMilli(int64(by.Issued))
 	}
-	return r, nil
+	return r, s.CompleteReport(ctx, &v.Item, st, r)
 }
 
 func (s *Reader) historyWithOrigins(ctx context.Context, id hotline.CaseID) (*history.Case, error) {
@@ -83,11 +83,11 @@ func (s *Reader) CaseReports(ctx context.Context, id hotline.CaseID) ([]indicato
 	if c.Partial {
 		s.Warn(failure.Say(hotline.CodeUnreadable, "", "case-partial"))
 	}
-	return c.Reports(func(st *hotline.Statement) bool {
+	return s.reportsOf(ctx, c, func(st *hotline.Statement) bool {
 		err := s.Verify(st)
 		s.Warn(failure.Skipped(st.Header.Kind, st.ID, st.Header.From, err))
 		return err == nil
-	}), nil
+	})
 }
 
 // ExportCase returns all addresses of a case in a format of [indicators.WriteCase].

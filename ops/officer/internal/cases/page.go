@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -52,7 +53,11 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	s.OwnSeatFirst(status.Duties)
 	c := &view.Case{CaseSummary: summarize(past.File, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties)[id]),
 		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
-	c.Addresses, c.AddressesCut = past.Addresses(), past.Partial
+	reports, err := s.reportsOf(ctx, past, func(*hotline.Statement) bool { return true })
+	if err != nil {
+		return nil, err
+	}
+	c.Addresses, c.AddressesCut = indicators.Listings(reports), past.Partial
 	if c.Conversation, err = s.readConversation(ctx, &file, past, skip); err != nil {
 		return nil, err
 	}

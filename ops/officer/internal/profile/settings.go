@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/sensor"
+	"example.org/hotline/ops/spared"
 	"example.org/hotline/ops/strict"
 )
 
@@ -66,6 +67,9 @@ type Settings struct {
 	// the team that hands abuse reports to providers, such as "CERT XA <abuse@cert.example>"
 	Reporter string `toml:"reporter"`
 
+	// path of the team's list of values that exports do not mark for blocking
+	Spared string `toml:"spared"`
+
 	// the site for the officer's telephone; only the console checks and uses it
 	Mobile Mobile `toml:"mobile"`
 
@@ -73,6 +77,7 @@ type Settings struct {
 	Pin  hotline.ID `toml:"-"` // the parsed convention id
 
 	sitting time.Duration // the parsed duration of Sitting
+	spared  *spared.File  // at the path Spared, or nil
 }
 
 // Mobile holds the settings of the mobile desk. The zero value turns it off.
@@ -110,6 +115,10 @@ func LoadSettings(home string) (*Settings, error) {
 	s.Archive = strict.Path(home, s.Archive)
 	if !token.IsAddress(s.Key) {
 		s.Key = strict.Path(home, s.Key)
+	}
+	if s.Spared != "" {
+		s.Spared = strict.Path(home, s.Spared)
+		s.spared = spared.NewFile(s.Spared)
 	}
 	if s.Sealing != "" {
 		s.Sealing = strict.Path(home, s.Sealing)
@@ -194,3 +203,7 @@ func NodeAddress(s *Settings, n *hotline.Node) string {
 
 // SittingOf returns how long a typed passphrase keeps the key unlocked.
 func SittingOf(s *Settings) time.Duration { return s.sitting }
+
+// SparedList returns the team's list of spared values, or nil. Only exports fail if it cannot be
+// read: a fault in it must not keep an officer from a warning.
+func SparedList(s *Settings) *spared.List { return s.spared.List() }

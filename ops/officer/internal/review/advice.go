@@ -62,6 +62,7 @@ func (x *adviser) advise() {
 	}
 	x.addOnlyText()
 	x.addNotBlocked()
+	x.addNoSourcePort()
 	x.addSealedWord()
 }
 
@@ -105,22 +106,55 @@ func (x *adviser) addWrongAct() {
 }
 
 // addNotBlocked names the indicators that the reader's exports keep from blocking, because they
-// cover a victim, and the sources that may be victims.
+// cover a victim or are always spared, and the sources that may be victims.
 func (x *adviser) addNotBlocked() {
 	if view.IncidentFactsOf(x.Body) == nil {
 		return
 	}
-	var list, advice []string
+	var list, advice, spared []string
 	for _, part := range compose.SplitByAddressees(x.Message) {
 		report := history.ReportOf(&hotline.Statement{Header: x.Header}, part.Body)
 		list = append(list, report.IndicatorsCoveringVictims()...)
-		advice = append(advice, x.format.ListingAdvice(indicators.Listings([]indicators.Report{*report}))...)
+		listings := indicators.Listings([]indicators.Report{*report})
+		advice = append(advice, x.format.ListingAdvice(listings)...)
+		spared = append(spared, x.format.SparedAdvice(listings)...)
 	}
 	for _, text := range seq.Unique(advice) {
-		x.add(BothEnds, text)
+		if slices.Contains(spared, text) {
+			x.add(Spared, text)
+		} else {
+			x.add(BothEnds, text)
+		}
 	}
 	if list != nil {
 		x.say(NotBlocked, "write.check-not-blocked", "list", quoteSome(seq.Unique(list)))
+	}
+}
+
+// addNoSourcePort names the sources of a request to stop that no row gives with a port. Many
+// subscribers can share one address, and a provider tells them apart by port and time. A state
+// that only forwards a request has no ports to add.
+func (x *adviser) addNoSourcePort() {
+	forwards := x.Header.Case == nil && x.Header.Re != nil
+	if forwards || !slices.Contains(x.Header.Requests, hotline.RequestStop) {
+		return
+	}
+	var sources, traceable []string
+	for _, row := range view.TrafficOf(x.Body).Rows {
+		sources = append(sources, row.Source)
+		if row.SourcePort != 0 || row.Source == "" || strings.Contains(strings.ToUpper(row.Protocol), "ICMP") {
+			traceable = append(traceable, row.Source)
+		}
+	}
+	if facts := view.IncidentFactsOf(x.Body); facts != nil && sources == nil {
+		for _, p := range indicators.Networks(facts.Indicators) {
+			if p.IsSingleIP() {
+				sources = append(sources, p.Addr().String())
+			}
+		}
+	}
+	if list := seq.Without(seq.Unique(sources), traceable...); len(list) > 0 {
+		x.say(NoSourcePort, "write.check-no-source-port", "list", quoteSome(list))
 	}
 }
 

@@ -65,6 +65,8 @@ const (
 	HitMarking     Code = "hit-marking"
 	OnlyText       Code = "only-text"
 	BothEnds       Code = "both-ends"
+	Spared         Code = "spared"
+	NoSourcePort   Code = "no-source-port"
 	SealedWord     Code = "sealed-word"
 	Targets        Code = "targets"
 	Marking        Code = "marking"
@@ -74,7 +76,7 @@ const (
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
-	BothEnds, LeftOut, Input, SealedWord, AskedTwice}
+	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort}
 
 // Caution is one thing that a signer must read.
 type Caution struct {

@@ -1,0 +1,130 @@
+package indicators
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/spared"
+)
+
+// sparing returns why a value must not be blocked, whatever its author says. For a network it also
+// returns the prefixes that are blocked in its place.
+func (r *Report) sparing(o observable) (spared.Reason, []netip.Prefix) {
+	if o.pattern == "" {
+		return "", nil
+	}
+	host, _, _ := strings.Cut(o.value, "|")
+	switch o.kind {
+	case "ip-src", "ip-dst", "ip-dst|port":
+		return r.Spared.Network(o.network(), r.Nodes)
+	case "domain", "hostname|port":
+		return r.Spared.Domain(host), nil
+	case "url":
+		// To block one page harms nobody, but a URL without a path stands for its host.
+		_, address, _ := strings.Cut(o.value, "://")
+		whole, ok := parseObservable(strings.TrimSuffix(cmp.Or(address, o.value), "/"), "host", false)
+		if ok && whole.kind != "url" {
+			return r.sparing(whole)
+		}
+	}
+	return r.Spared.Other(o.value), nil
+}
+
+func (r *Report) spares(o observable) bool {
+	why, _ := r.sparing(o)
+	return why != ""
+}
+
+// withRest adds the prefixes that are blocked in the place of each network that is spared in part.
+// They stand and fall with that network.
+func (r *Report) withRest(values []observable) []observable {
+	for _, o := range values {
+		_, rest := r.sparing(o)
+		for _, p := range rest {
+			part, _ := parseObservable(ipvalue.Text(p), "", false)
+			part.remark, part.row = "part of "+o.value, o.key()
+			values = append(values, part)
+		}
+	}
+	return r.oncePerValue(values)
+}
+
+// sparedRemarks tell the analyst who sees a value in a tool why it blocks nothing.
+var sparedRemarks = map[spared.Reason]string{
+	spared.Node:   "do not block: this would cut a node of the hotline",
+	spared.DNS:    "do not block: this would cut a DNS root server or a large public resolver",
+	spared.Suffix: "do not block: this is a public suffix",
+	spared.Listed: "do not block: our own list spares this",
+}
+
+// remarkOn returns the remark of a value, and why it is spared.
+func (r *Report) remarkOn(o observable, remark string) string {
+	why, _ := r.sparing(o)
+	if why == "" || remark == "" {
+		return remark + sparedRemarks[why]
+	}
+	return remark + "; " + sparedRemarks[why]
+}
+
+// sparedStep returns by how much the MISP event of some reports is dated later. An earlier release
+// may have exported it with a spared value flagged, and MISP ignores a version that is not newer.
+func sparedStep(reports ...Report) time.Duration {
+	for _, r := range reports {
+		if slices.ContainsFunc(append(r.observables(), r.sources()...), r.spares) {
+			return time.Second
+		}
+	}
+	return 0
+}
+
+// Spared returns the values of a listing that exports do not mark for blocking, because that would
+// harm the reader.
+func (l *Listing) Spared() (list []spared.Value) {
+	if l.Report == nil {
+		return nil
+	}
+	for _, o := range l.values() {
+		if why, rest := l.Report.sparing(o); why != "" {
+			list = append(list, spared.Value{Text: o.value, Why: why, InPart: rest != nil})
+		}
+	}
+	return list
+}
+
+// keepNodesOfAll leaves each report only the nodes that are spared in all reports which cover them.
+// Otherwise a state could list an accused host as its node, and wait for the next report.
+func keepNodesOfAll(reports, all []Report) {
+	var nodes []netip.Addr
+	for _, r := range reports {
+		nodes = append(nodes, r.Nodes...)
+	}
+	if nodes == nil {
+		return
+	}
+	accused := map[netip.Addr]bool{}
+	for _, r := range all {
+		for _, o := range append(r.observables(), r.sources()...) {
+			network := o.network()
+			for _, node := range nodes {
+				accused[node] = accused[node] || network.Contains(node) && !slices.Contains(r.Nodes, node)
+			}
+		}
+	}
+	for i := range reports {
+		reports[i].Nodes = slices.DeleteFunc(slices.Clone(reports[i].Nodes), func(a netip.Addr) bool { return accused[a] })
+	}
+}
+
+// checkLists returns the fault of a reader's list that could not be read.
+func checkLists(reports ...Report) error {
+	for _, r := range reports {
+		if err := r.Spared.Err(); err != nil {
+			return err
+		}
+	}
+	return nil
+}

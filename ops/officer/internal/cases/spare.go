@@ -1,0 +1,137 @@
+package cases
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
+)
+
+// CompleteReport gives the report of a statement what its export needs from our log and our
+// settings: the values to spare, and for a retracted one the reports of its case.
+func (s *Reader) CompleteReport(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, r *indicators.Report) (err error) {
+	if err := s.addSpared(ctx, it, st, r); err != nil {
+		return err
+	}
+	if st.InCase() != nil && (!r.Retracted.IsZero() || r.Nodes != nil) {
+		r.Case, err = s.CaseReports(ctx, *st.InCase())
+	}
+	return err
+}
+
+// reportsOf returns the reports of a case that accept admits, with the values to spare.
+func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*hotline.Statement) bool) ([]indicators.Report, error) {
+	reports := c.Reports(accept)
+	for _, e := range c.Entries {
+		id := e.ID.String()
+		i := slices.IndexFunc(reports, func(r indicators.Report) bool { return r.ID == id })
+		if i < 0 {
+			continue
+		}
+		if err := s.addSpared(ctx, &e.InboxItem, e.Statement, &reports[i]); err != nil {
+			return nil, err
+		}
+	}
+	return reports, nil
+}
+
+// addSpared gives a report our own list, and the members' nodes that its values cover.
+func (s *Reader) addSpared(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, r *indicators.Report) error {
+	r.Spared = profile.SparedList(s.Settings)
+	texts := slices.Concat(r.Indicators, r.Networks)
+	for _, x := range r.Typed {
+		texts = append(texts, x.Value)
+	}
+	named := indicators.Networks(texts)
+	for _, row := range r.Traffic.Rows {
+		named = append(named, ipvalue.Of(row.Source))
+	}
+	if named == nil {
+		return nil
+	}
+	for _, m := range s.Documents.ConventionAt(it.Time).Parties {
+		nodes, err := s.nodesListedBefore(ctx, it, st, m.Party, named)
+		if err != nil {
+			return err
+		}
+		r.Nodes = append(r.Nodes, nodes...)
+	}
+	return nil
+}
+
+// nodesListedBefore returns the nodes of a party within some networks, if our log listed them
+// before a statement. A party could otherwise unblock any host, by calling it a node once it has
+// been accused.
+func (s *Reader) nodesListedBefore(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, p hotline.Party,
+	networks []netip.Prefix) ([]netip.Addr, error) {
+	all := s.Documents.Of(p)
+	if len(all) == 0 {
+		return nil, nil
+	}
+	first := nodesWithin(all[0], networks)
+	alike := !slices.ContainsFunc(all, func(d *hotline.SignedDirectory) bool {
+		return !slices.Equal(nodesWithin(d, networks), first)
+	})
+	// If none is missing and all list the same, it does not matter which one our log had.
+	if alike && (first == nil || all[len(all)-1].Number == uint64(len(all))) {
+		return first, nil
+	}
+	number, err := s.directoryBefore(ctx, it, st, p)
+	if i := slices.IndexFunc(all, func(d *hotline.SignedDirectory) bool { return d.Number == number }); i >= 0 {
+		return nodesWithin(all[i], networks), nil
+	}
+	return nil, err
+}
+
+func nodesWithin(d *hotline.SignedDirectory, networks []netip.Prefix) (list []netip.Addr) {
+	for _, n := range d.Nodes {
+		addr := ipvalue.Of(n.Addr).Addr()
+		if slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(addr) }) {
+			list = append(list, addr)
+		}
+	}
+	slices.SortFunc(list, netip.Addr.Compare)
+	return slices.Compact(list)
+}
+
+// maxSearchedForDirectory limits the statements that directoryBefore reads. It covers several
+// rounds of line tests in the largest convention.
+const maxSearchedForDirectory = 4096
+
+// directoryBefore returns the number of a directory of p that our log had before a statement, or 0.
+// Another party chooses the date of its directory, so that proves nothing. But our log accepts a
+// statement only under a directory that it has, and line tests bring statements all the time.
+func (s *Reader) directoryBefore(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, p hotline.Party) (number uint64, err error) {
+	switch p {
+	case st.Header.From:
+		return st.Header.Directory, nil
+	case s.Party():
+		for _, d := range s.Documents.Of(p) {
+			if d.Issued <= it.Time {
+				number = d.Number
+			}
+		}
+		return number, nil
+	}
+	seen := 0
+	err = s.Conn.ScanLog(ctx, desk.InboxRequest{Before: it.Index}, func(x *desk.InboxItem) (bool, error) {
+		seen++
+		if x.From == p && x.Code == "" && x.Index < it.Index {
+			_, earlier, err := s.Conn.Find(ctx, x.ID.String())
+			if err == nil {
+				number = earlier.Header.Directory
+			} else if !failure.IsSingleStatementError(err) {
+				return false, err
+			}
+		}
+		return number == 0 && seen < maxSearchedForDirectory, nil
+	})
+	return number, err
+}
