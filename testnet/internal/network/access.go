@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 )
@@ -18,6 +19,12 @@ func WithAddresses(addrs []string, opt Options) Options {
 // WithGuests returns opt with further members of the convention, which the caller runs.
 func WithGuests(guests []Guest, opt Options) Options {
 	opt.guests = guests
+	return opt
+}
+
+// WithReaders returns opt with the keys P1, P2 and so on at each party, one for each role.
+func WithReaders(roles []hotline.Role, opt Options) Options {
+	opt.readers = roles
 	return opt
 }
 

@@ -77,7 +77,8 @@ type Options struct {
 	Members func([]hotline.Member)
 	// Reader gives each party with nodes the key P1 for a program, with this role. It needs suite
 	// 3.
-	Reader hotline.Role
+	Reader  hotline.Role
+	readers []hotline.Role // see WithReaders
 	// Age is how long ago the convention, the directories and the officers' keys became valid. Zero
 	// means one minute.
 	Age time.Duration
@@ -109,7 +110,7 @@ type Network struct {
 	passphraseFile string
 	sensor, tcp    bool
 	guests         []Guest
-	reader         hotline.Role
+	readers        []hotline.Role
 	program        []string
 	tune           func(*config.Config)
 	proxies        *UDPProxies // proxies between the nodes; nil if they connect directly
@@ -158,7 +159,10 @@ func New(opt Options) (*Network, error) {
 		return nil, err
 	}
 	w := &Network{Dir: dir, passphraseFile: filepath.Join(dir, "passphrase"), sensor: opt.Sensor,
-		tcp: opt.tcp, guests: opt.guests, reader: opt.Reader, tune: opt.Tune, failed: make(chan error, 1)}
+		tcp: opt.tcp, guests: opt.guests, readers: opt.readers, tune: opt.Tune, failed: make(chan error, 1)}
+	if opt.Reader != "" {
+		w.readers = []hotline.Role{opt.Reader}
+	}
 	if w.program, err = NodeProgram(opt.Program); err != nil {
 		return nil, err
 	}
@@ -315,8 +319,10 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 		p.Nodes = append(p.Nodes, n)
 	}
 	all := slices.Clone(posts)
-	if w.reader != "" && len(addrs) > 0 {
-		all = append(all, post{"P1", w.reader})
+	for i, role := range w.readers {
+		if len(addrs) > 0 {
+			all = append(all, post{fmt.Sprint("P", i+1), role})
+		}
 	}
 	for _, post := range all {
 		o := &Officer{Name: string(p.Code) + "-" + post.name, Role: post.role, Party: p}

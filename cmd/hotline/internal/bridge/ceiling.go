@@ -123,5 +123,6 @@ func newRetractionNotice(e client.Event, retractedAt hotline.Time) *outgoingStat
 	x := (&casefile.Statement{ID: of}).RetractionAt(retractedAt)
 	e.ID, e.Kind, e.Re, e.Time = x.ID, x.Kind, &of, x.Time
 	return &outgoingStatement{event: &e, unreadable: fmt.Sprintf(
-		"%s has retracted statement %s. The retraction has a stricter label, and is not shown.", e.From, of.Short())}
+		"%s has retracted statement %s. The retraction has a stricter label, and is not shown. "+
+			"If it is part of a correction, the corrected statement may be withheld too.", e.From, of.Short())}
 }

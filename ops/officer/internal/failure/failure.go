@@ -335,7 +335,22 @@ func IsSingleStatementError(err error) bool {
 	var own *Failure // a local check failed
 	var r *hotline.Refusal
 	return errors.As(err, &own) || desk.Decided(err) || errors.Is(err, desk.ErrAnswer) ||
-		errors.As(err, &r) && r.Code == hotline.CodeInternal
+		errors.As(err, new(aboveCeiling)) || errors.As(err, &r) && r.Code == hotline.CodeInternal
+}
+
+// aboveCeiling is the refusal to show a reader one statement, because of its label.
+type aboveCeiling struct{ error }
+
+func (e aboveCeiling) Unwrap() error { return e.error }
+
+// OfShow returns the error of a request for one statement. If the group accepts the key and denies
+// that statement, the fault concerns no other. A reader meets that in any case with a stricter
+// retraction, which it may list but not open (SPEC §12.2).
+func OfShow(err error) error {
+	if hotline.CodeOf(err) == hotline.CodeDenied && !errors.Is(err, desk.ErrKeyRefused) {
+		return aboveCeiling{err}
+	}
+	return err
 }
 
 // BadAnswer returns the error for a reply that breaks the desk protocol.

@@ -265,7 +265,7 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 	v, err := SendRequest(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
 		func(r *desk.Reply) *desk.ShowView { return r.Show })
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, failure.OfShow(err)
 	}
 	st, err := hotline.Parse(v.Raw)
 	if err != nil {
