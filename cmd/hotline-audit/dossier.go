@@ -150,9 +150,48 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 		if err == nil {
 			sum, err = audit.WriteDossier(cmd.Context(), r.out, id, exports.Dirs, r.disclosed.files, opt)
 		}
+		if err == nil {
+			hideProgress()
+			r.nameLinkedCases(cmd.ErrOrStderr(), exports.Dirs, id, args[1:])
+		}
 		return err
 	})
 	return sum, err
+}
+
+// maxLinkedCases limits the commands that nameLinkedCases prints.
+const maxLinkedCases = 20
+
+// nameLinkedCases tells the maker of a dossier that it shows only one step of a trail. The dossier
+// itself must not name the others: its readers may not learn who the first victim is.
+func (r *dossierFlags) nameLinkedCases(w io.Writer, dirs []string, id hotline.CaseID, given []string) {
+	linked, err := audit.LinkedCases(dirs, id)
+	if err != nil {
+		fmt.Fprintf(w, "NOT SEARCHED: whether a request of this case was forwarded: %v\n", err)
+	}
+	if len(linked) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "PART OF A TRAIL: a request was forwarded, and each step is a case of its own. This dossier shows only one step,\n"+
+		"so a state in the middle can look like the source or the victim. Each other step needs its own dossier.\n"+
+		"Give them to the same reader only if that reader may learn who the first victim is:")
+	var rest []string
+	if r.pin != "" {
+		rest = append(rest, "--convention", strict.Shell(r.pin))
+	}
+	for _, p := range r.ownProgram {
+		rest = append(rest, "--own-program", string(p))
+	}
+	for _, name := range given {
+		rest = append(rest, strict.Shell(name))
+	}
+	for _, c := range linked[:min(len(linked), maxLinkedCases)] {
+		out := strict.Shell(filepath.Clean(r.out) + "-" + c.ID.Short())
+		fmt.Fprintf(w, "  hotline-audit dossier %s --out %s %s\n", c, out, strings.Join(rest, " "))
+	}
+	if len(linked) > maxLinkedCases {
+		fmt.Fprintf(w, "  and %d more cases\n", len(linked)-maxLinkedCases)
+	}
 }
 
 func (r *dossierFlags) withheldParts() (parts []hotline.BodyPart, err error) {

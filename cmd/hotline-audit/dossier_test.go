@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -177,4 +178,28 @@ func readme(t *testing.T, dir string) string {
 		t.Fatal(err)
 	}
 	return string(b)
+}
+
+// Promise: the maker of a dossier gets a working command for each other step of its trail.
+func TestDossierNamesLinkedCases(t *testing.T) {
+	var first, onward *hotline.Statement
+	dir, _ := writeTestExport(t, func(j *hotlinetest.Journal) {
+		ask := func(options ...hotlinetest.Option) *hotline.Statement {
+			h := j.Party.Header(hotline.KindInquiry, hotlinetest.Epoch, append(options, hotlinetest.To("XB"))...)
+			st := j.Party.By(h, &hotline.Inquiry{Questions: []string{"Yours?"}}, "O1", "R1")
+			j.Send(st, hotlinetest.Epoch)
+			return st
+		}
+		first = ask()
+		onward = ask(hotlinetest.Re(first.ID))
+	})
+	_, stdout, stderr := runCommand("dossier", first.ID.String(), "--out", filepath.Join(t.TempDir(), "first"), dir)
+	_, command, found := strings.Cut(stderr, "  hotline-audit ")
+	if !found || strings.Contains(stdout, onward.ID.Short()) {
+		t.Fatalf("stdout %q, stderr %q", stdout, stderr)
+	}
+	_, stdout, stderr = runCommand(strings.Fields(strings.ReplaceAll(command, "'", ""))...)
+	if !strings.Contains(stdout, onward.InCase().Key()) || !strings.Contains(stderr, first.ID.Short()) {
+		t.Errorf("stdout %q, stderr %q", stdout, stderr)
+	}
 }

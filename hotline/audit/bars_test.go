@@ -34,6 +34,17 @@ func reviewSince(t *testing.T, r *Report, w *world, began hotline.Time) *Review 
 	return s
 }
 
+// barsOf spells where each part of the bars stands, and the fields that explain an open one.
+func barsOf(s *Review) string {
+	bars := map[hotline.Party][]string{}
+	for party, parts := range s.Stops.Bars {
+		for _, p := range parts {
+			bars[party] = append(bars[party], fmt.Sprintf("{%s %d %s %s %s}", p.Stands, p.Count, p.PassedOnBy, p.PassedOnTo, p.Answer))
+		}
+	}
+	return fmt.Sprint(bars)
+}
+
 // Promise: the first victim's word counts at the end of a trail, also after a correction. A "done"
 // is passed back only if the further state had given it, and it still stood. Exports of the first
 // case alone say that they cannot tell.
@@ -60,7 +71,7 @@ func TestFalseDoneOnATrail(t *testing.T) {
 			b.replyWith(onward, hotline.ResultDone)
 		}
 		s := reviewSince(t, audited(t, w.exports()...), w, began)
-		if got := fmt.Sprint(s.Stops.Bars); got != want {
+		if got := barsOf(s); got != want {
 			t.Errorf("%s: got %s", further, got)
 		}
 		if further != "done" {
@@ -96,7 +107,7 @@ func TestAnswersShortenNoBar(t *testing.T) {
 	}
 	r := audited(t, w.exports()...)
 	s, next := reviewSince(t, r, w, began), stopsOf(t, r, w.now+1, w.now+2, "XB").Period
-	if got := fmt.Sprint(s.Stops.Bars); got != "map[XB:[{traffic_continues 1  [] none} {traffic_continues 1  [] not-ours}]]" {
+	if got := barsOf(s); got != "map[XB:[{traffic_continues 1  [] none} {traffic_continues 1  [] not-ours}]]" {
 		t.Errorf("the bars are %s", got)
 	}
 	row, all := s.Stops.Parties[1].Period, s.Requests.Counts[0]
@@ -126,7 +137,7 @@ func TestTrailAfterTheVictimsEnd(t *testing.T) {
 		} else {
 			c.confirm(onward, hotline.TrafficContinues)
 		}
-		if got := fmt.Sprint(reviewSince(t, audited(t, w.exports()...), w, began).Stops.Bars); got != want {
+		if got := barsOf(reviewSince(t, audited(t, w.exports()...), w, began)); got != want {
 			t.Errorf("asks again: %v; got %s", asksAgain, got)
 		}
 	}
@@ -158,7 +169,7 @@ func TestPassingOnAgainCountsOnce(t *testing.T) {
 		c.replyWith(anew, hotline.ResultDone)
 		a.confirm(anew, says)
 		s := reviewSince(t, audited(t, w.exports()...), w, began)
-		if got := fmt.Sprint(s.Stops.Bars); got != want {
+		if got := barsOf(s); got != want {
 			t.Errorf("%s: got %s", says, got)
 		}
 		if row, all := s.Stops.Parties[1].Period, s.Requests.Counts[0]; row.New != 1 || row.Relapses != 0 || all.Count != 1 {

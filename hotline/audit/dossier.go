@@ -35,6 +35,12 @@ func CheckDossier(ctx context.Context, dir string, opt Options) (*Dossier, error
 	return dossier.Check(ctx, dir, opt)
 }
 
+// LinkedCases returns the other cases on the trail of a case, as far as the exports in dirs show
+// them. A dossier holds one case, because a whole trail would give away the first victim.
+func LinkedCases(dirs []string, id hotline.CaseID) ([]hotline.CaseID, error) {
+	return export.LinkedCases(dirs, id)
+}
+
 // Inputs expands each dossier in dirs to its exports and disclosure files. Any other directory is
 // returned as an export.
 func Inputs(dirs []string) (exports, bodies []string, err error) { return export.ExpandDossiers(dirs) }

@@ -65,7 +65,7 @@ func TestOnlyTheVictimEndsARequestThatWasPassedOn(t *testing.T) {
 	if text := conclusionOf(t, view); conductIn(t, r, inCase).AllClear || strings.Contains(text, "The victim confirms") {
 		t.Errorf("the word of XB counts as the victim's:\n%s", text)
 	}
-	if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != (StopCount{New: 1, LeadsOn: 1, Interim: 1, NotEnded: 1}) {
+	if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != (StopCount{New: 1, LeadsOn: 1, Interim: 1, NotEnded: 1, AskedUnwarned: 1}) {
 		t.Errorf("XB has %+v", got)
 	}
 	a.confirm(q, hotline.TrafficEnded)
@@ -90,7 +90,7 @@ func TestRequestAskedAnewKeepsItsAnswers(t *testing.T) {
 	h.Re, h.Requests = nil, q.Header.Requests
 	a.tell(h, &hotline.Inquiry{Questions: []string{"And this?"}}, "O1", "R1")
 	got := stopsOf(t, audited(t, w.exports()...), began, w.now+1, "XB").Period
-	if got != (StopCount{New: 1, Declined: 1, Interim: 1, NotEnded: 1}) {
+	if got != (StopCount{New: 1, Declined: 1, Interim: 1, NotEnded: 1, AnsweredDeclined: 1, AskedUnwarned: 1}) {
 		t.Errorf("XB has %+v", got)
 	}
 }
@@ -193,10 +193,10 @@ func TestReviewTellsTheEvaderFromTheUnlucky(t *testing.T) {
 	want := []PartyStops{
 		{Party: "XA", Period: StopCount{Asked: 3}, Before: StopCount{Asked: 2}},
 		{Party: "XB", Period: StopCount{CarriedOver: 1, New: 1, Open: 2, Continues: 2, Contradictions: 1, Interim: 3,
-			NotEnded: 2, OldestOpen: w.now - stalled.Header.Issued},
-			Before: StopCount{New: 1, Open: 1, Interim: 1, NotEnded: 1, OldestOpen: from - stalled.Header.Issued}},
-		{Party: "XC", Period: StopCount{New: 1, Ended: 1, MedianToEnd: slow, LongestToEnd: slow, Warnings: 1},
-			Before: StopCount{New: 1, Ended: 1, MedianToEnd: fast, LongestToEnd: fast}}}
+			NotEnded: 2, OldestOpen: w.now - stalled.Header.Issued, AskedUnwarned: 1},
+			Before: StopCount{New: 1, Open: 1, Interim: 1, NotEnded: 1, OldestOpen: from - stalled.Header.Issued, AskedUnwarned: 1}},
+		{Party: "XC", Period: StopCount{New: 1, Ended: 1, MedianToEnd: slow, LongestToEnd: slow, Warnings: 1, WarnedNoWord: 1, AskedUnwarned: 1},
+			Before: StopCount{New: 1, Ended: 1, MedianToEnd: fast, LongestToEnd: fast, AskedUnwarned: 1}}}
 	if !slices.Equal(s.Stops.Parties, want) {
 		t.Errorf("got  %+v\nwant %+v", s.Stops.Parties, want)
 	}

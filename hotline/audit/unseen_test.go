@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -62,7 +61,7 @@ func TestRefusalOutlastsItsRequest(t *testing.T) {
 		t.Errorf("%+v, %v", groups, err)
 	}
 	s := reviewSince(t, r, w, began)
-	if got := fmt.Sprint(s.Stops.Bars); got != "map[XB:[{withdrawn 1  [] declined}]]" {
+	if got := barsOf(s); got != "map[XB:[{withdrawn 1  [] declined}]]" {
 		t.Errorf("the bars are %s", got)
 	}
 	if row := s.Stops.Parties[1].Period; row.Withdrawn != 1 || row.Declined != 0 || !s.Conduct.AllClear {

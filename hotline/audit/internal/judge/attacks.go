@@ -37,11 +37,34 @@ type Attack struct {
 	PassedBack     uint64
 	LastPassedBack bool
 
+	// Dispute is set if the logs cannot tell whether the attack is that of To.
+	Dispute Dispute
+
+	// Opening says whether a warning or a request to stop came first. It is 0 if that was before the
+	// period, or if neither stands.
+	Opening Opening
+
 	// Before and Request say how the request to stop stood when the period began and ended.
 	Before, Request Stand
 	// Changes counts those of the period.
 	Changes [casefile.ChangeContradiction + 1]uint64
 }
+
+// Dispute holds two claims between which no log decides. One state has forwarded a request to
+// another, which has denied the traffic. Either the first sent a decoy, or the second hides it.
+type Dispute struct {
+	From   hotline.Party `json:"forwarded_by"`
+	To     hotline.Party `json:"forwarded_to"`
+	Answer string        `json:"answer"` // of To: "not-found" or "not-ours"
+}
+
+// Opening is how an attack came to the hotline, by the order of the log within its case.
+type Opening uint8
+
+const (
+	WarnedFirst Opening = iota + 1
+	AskedFirst
+)
 
 // Stand is how a request to stop stands at one time.
 type Stand struct {
@@ -156,7 +179,8 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 				a.PassedBack++
 			}
 		}
-		for _, further := range o.furtherOf(p.file, &x, cmp.Or(s.Until, hotline.LastTime)) {
+		onward := o.furtherOf(p.file, &x, cmp.Or(s.Until, hotline.LastTime))
+		for _, further := range onward {
 			a.PassedOnTo = append(a.PassedOnTo, further.to)
 			a.GotReply = a.GotReply || further.answer == a.Reply
 		}
@@ -166,8 +190,47 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 		if a.PassedOn {
 			o.follow(&a, rows.passesOn())
 		}
+		a.Dispute, a.Opening = disputeOf(&a, onward), openingOf(p.file, &x, s.From)
 		a.Selected = a.Selected && (s.Case == "" || s.Case == a.Case)
 		list = append(list, a)
 	}
 	return list
+}
+
+// openingOf returns the opening of an attack, or 0 if that was before from.
+func openingOf(f *casefile.File, a *casefile.Attack, from hotline.Time) Opening {
+	var asked *casefile.Statement
+	i := slices.IndexFunc(a.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeAsked })
+	if i >= 0 && a.Stop != nil {
+		asked = a.Changes[i].Statement
+	}
+	i = slices.IndexFunc(f.Statements, func(x *casefile.Statement) bool {
+		return x == asked || casefile.IsAlert(x.Kind) && x.From == a.Other && slices.Contains(x.To, a.Victim) && f.Stands(x)
+	})
+	switch {
+	case i < 0 || f.Statements[i].Time < from:
+		return 0
+	case f.Statements[i] == asked:
+		return AskedFirst
+	}
+	return WarnedFirst
+}
+
+// disputeOf finds the dispute at either end of a forwarded request. A state that declines or says
+// "done" has taken the attack for its own, whatever it has heard from others.
+func disputeOf(a *Attack, onward []furtherRequest) Dispute {
+	denies := func(answer casefile.Answer) bool { return answer == casefile.NotFound || answer == casefile.NotOurs }
+	owns := func(answer casefile.Answer) bool {
+		return answer == casefile.Declined || answer == casefile.SaidStopped
+	}
+	if owns(a.Reply) || slices.ContainsFunc(onward, func(x furtherRequest) bool { return owns(x.answer) }) {
+		return Dispute{}
+	}
+	if i := slices.IndexFunc(onward, func(x furtherRequest) bool { return denies(x.answer) }); i >= 0 {
+		return Dispute{a.To, onward[i].to, string(onward[i].answer)}
+	}
+	if a.PassedOn && denies(a.Reply) {
+		return Dispute{a.Victim, a.To, string(a.Reply)}
+	}
+	return Dispute{}
 }

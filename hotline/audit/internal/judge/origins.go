@@ -41,7 +41,7 @@ type spoken struct {
 type furtherRequest struct {
 	to                     hotline.Party
 	status                 hotline.Status
-	answer                 casefile.Answer
+	answer                 casefile.Answer // when the selected period ended
 	asked, done, doneUntil hotline.Time
 }
 
@@ -72,12 +72,12 @@ func (r *Report) findOrigins() (origins, replacedCases, error) {
 // readOrigins reads each case twice, as prepare returns it.
 func (r *Report) readOrigins(prepare func(caseRows) caseRows) (origins, error) {
 	found := origins{}
-	for _, read := range []func(caseRows){found.readFurther, func(rows caseRows) { found.read(rows, r.selection) }} {
+	for _, read := range []func(caseRows, Selection){found.readFurther, found.read} {
 		for rows, err := range fromCases(r, func(rows caseRows) []caseRows { return []caseRows{prepare(rows)} }) {
 			if err != nil {
 				return nil, err
 			}
-			read(rows)
+			read(rows, r.selection)
 		}
 	}
 	return found, nil
@@ -96,18 +96,21 @@ func (rows caseRows) passesOn() addressed {
 	return addressed{}
 }
 
-func (o origins) readFurther(rows caseRows) {
+func (o origins) readFurther(rows caseRows, s Selection) {
 	key := rows.passesOn()
 	if key.id.IsZero() || len(o) == maxOrigins {
 		return
 	}
 	o[key] = cmp.Or(o[key], new(origin))
-	f := rows.accepted()
+	f, p := rows.accepted(), rows.inPeriod(s)
 	for _, a := range f.Attacks() {
 		if !a.PassedOn || a.Stop == nil || len(o[key].further) == maxTrailItems {
 			continue
 		}
-		x := furtherRequest{to: a.Other, status: a.Stop.Status, answer: readWord(&a).Reply, asked: a.Began.Time}
+		x := furtherRequest{to: a.Other, status: a.Stop.Status, asked: a.Began.Time}
+		if p != nil {
+			x.answer = readWord(p.file.Between(a.Victim, a.Other)).Reply
+		}
 		x.done, x.doneUntil = whenDone(f, a.Stop)
 		o[key].further = append(o[key].further, x)
 	}

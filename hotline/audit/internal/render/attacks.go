@@ -256,7 +256,7 @@ func (w translator) addAnswers(a *attackText, t *tally.Trail) {
 		a.say(w, w.about(t, "conduct-unreceived-request", ""))
 	}
 	if t.Counts != t.Result && t.Counts != 0 {
-		a.say(w, w.about(t, "answered", w.book.Word("result", t.Counts.String())))
+		a.say(w, w.about(t, "answered-earlier", w.book.Word("result", t.Counts.String())))
 	}
 }
 

@@ -1,12 +1,14 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -23,6 +25,19 @@ type bar struct {
 type barPart struct {
 	tally.BarPart
 	Says, Why string
+}
+
+// Pattern names what sets a part apart from others with the same word of the victim, or is "".
+func (p barPart) Pattern() string {
+	switch {
+	case p.CannotTell.From != "":
+		return "cannot-tell"
+	case p.HadAnswered == string(casefile.Declined):
+		return "after-refusal"
+	case p.PassedOnTo != nil:
+		return "passed-on"
+	}
+	return ""
 }
 
 // describeBars returns the bars in the order of the parties, and the parties that have none.
@@ -57,6 +72,14 @@ func (w translator) describeBars(s *tally.Review) (bars []bar, unasked []string)
 
 // explain says what a party did about the attacks in one part of its bar.
 func (w translator) explain(party string, p tally.BarPart) string {
+	if d := p.CannotTell; d.From != "" {
+		// Both states get the same words, so that neither looks like the one that hides the attack.
+		return w.joinSentences(w.sayOfStops("cannot-tell", "party", string(d.From), "others", string(d.To)),
+			w.sayOfStops("said-"+d.Answer, "party", string(d.To)))
+	}
+	if p.HadAnswered != "" {
+		return w.sayOfStops("had-"+p.HadAnswered, "party", party)
+	}
 	var list []string
 	if p.PassedOnBy != "" {
 		list = append(list, w.sayOfStops("passed-by", "party", party, "others", string(p.PassedOnBy)))
@@ -78,15 +101,13 @@ func (w translator) sayOfStops(name string, slots ...string) string {
 const barWidth = 40
 
 func writeBars(out io.Writer, bars []bar) {
-	signs := map[string]string{"confirmed_ended": "=", "traffic_continues": "#", "no_word": "?", "withdrawn": "."}
+	signs := map[string]string{"confirmed_ended": "=", "traffic_continues": "#", "no_word": "?", "withdrawn": ".",
+		"cannot-tell": "/", "after-refusal": "x", "passed-on": ">"}
 	for _, b := range bars {
 		var drawn string
 		var lines []string
 		for _, p := range b.Parts {
-			sign := signs[p.Stands]
-			if p.PassedOnTo != nil {
-				sign = ">"
-			}
+			sign := signs[cmp.Or(p.Pattern(), p.Stands)]
 			drawn += strings.Repeat(sign, max(1, int(barWidth*b.Percent*p.Count/b.Total/100)))
 			lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s %d %s. %s", sign, p.Count, p.Says, p.Why)))
 		}

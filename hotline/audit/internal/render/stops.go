@@ -12,6 +12,7 @@ import (
 
 // stopsTable is tally.Stops in the words of one language. Text and HTML only lay it out.
 type stopsTable struct {
+	Warnings *warningsTable // or nil
 	Bars     []bar
 	BarNotes []string
 	Groups   []stopsGroup
@@ -53,6 +54,7 @@ func (w translator) describeStops(s *tally.Review) *stopsTable {
 	t := &stopsTable{
 		Groups: []stopsGroup{{say("received"), 2}, {say("at-end"), 6}, {say("course"), 7}, {say("apart"), 2}},
 		Notes:  []string{say("before", "from", s.Stops.BeforeFrom, "until", s.From)}}
+	t.Warnings = w.describeWarningCounts(s)
 	var unasked []string
 	t.Bars, unasked = w.describeBars(s)
 	if unasked != nil {
@@ -102,11 +104,12 @@ func (w translator) timeToEnd(c tally.StopCount) string {
 	return string(w.renderDuration(c.MedianToEnd) + " / " + w.renderDuration(c.LongestToEnd))
 }
 
-// writeStops writes the bars, and then one table for each party that has something to count.
+// writeStops writes who has warned, the bars, and then one table for each party that has something to count.
 func (w translator) writeStops(out io.Writer, t *stopsTable) {
 	if t == nil {
 		return
 	}
+	writeWarningCounts(out, t.Warnings)
 	fmt.Fprintf(out, "\n%s\n", w.book.Text("audit.stops"))
 	writeBars(out, t.Bars)
 	writeLines(out, t.BarNotes)
@@ -136,7 +139,8 @@ const stopsTitle = "Requests to stop, as the parties claim"
 // stopsCSVColumns names the cells of stopsCSVCells, with the column "export" in its released place.
 // The prefix sets them apart from the columns of all requests.
 var stopsCSVColumns = "stop_period,stop_" + strings.Join(tally.StopColumns[:], ",stop_") +
-	",stop_median_to_end_ms,stop_longest_to_end_ms,export,stop_not_ended,stop_passed_back"
+	",stop_median_to_end_ms,stop_longest_to_end_ms,export,stop_not_ended,stop_passed_back" +
+	",stop_answered_declined,stop_cannot_tell,stop_" + strings.Join(tally.WarningColumns, ",stop_")
 
 func stopsCSVCells(period string, c tally.StopCount) []string {
 	cells := []string{period}
@@ -147,5 +151,9 @@ func stopsCSVCells(period string, c tally.StopCount) []string {
 	if c.LongestToEnd != 0 {
 		median, longest = formatCount(uint64(c.MedianToEnd)), formatCount(uint64(c.LongestToEnd))
 	}
-	return append(cells, median, longest, formatCount(c.NotEnded), formatCount(c.PassedBack))
+	cells = append(cells, median, longest)
+	for _, n := range append([]uint64{c.NotEnded, c.PassedBack, c.AnsweredDeclined, c.CannotTell}, tally.WarningNumbers(c)...) {
+		cells = append(cells, formatCount(n))
+	}
+	return cells
 }

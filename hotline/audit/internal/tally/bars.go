@@ -14,7 +14,7 @@ import (
 type BarPart struct {
 	Stands string `json:"stands"` // one of barOrder
 	Count  uint64 `json:"count"`
-	// The others are empty for an attack that has ended or was withdrawn, but a refusal stays
+	// The next three are empty for an attack that has ended or was withdrawn, but a refusal stays
 	// beside a withdrawn one.
 	PassedOnBy hotline.Party   `json:"passed_on_by,omitempty"` // the asker, if it is not the victim
 	PassedOnTo []hotline.Party `json:"passed_on_to,omitempty"`
@@ -22,12 +22,21 @@ type BarPart struct {
 	// "done", "denied", "passed-back", "on-trail" or "relapse". It is "as-received" if a further
 	// state gave the same answer, and empty if PassedOnTo says it all.
 	Answer string `json:"answer,omitempty"`
+	// HadAnswered is the last answer in an attack that has ended: one of the first six values of
+	// Answer, or "declined-further" for a refusal that a further state had given.
+	HadAnswered string `json:"had_answered,omitempty"`
+	// CannotTell is set if the logs cannot tell whose attack it is. It is the same in the bars of
+	// both states.
+	CannotTell judge.Dispute `json:"cannot_tell,omitzero"`
 }
 
 var barOrder = []string{"traffic_continues", "no_word", "confirmed_ended", "withdrawn"}
 
 func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	p := BarPart{Stands: "no_word", PassedOnTo: a.PassedOnTo, Answer: string(a.Reply)}
+	if cannotTell(a) {
+		p.CannotTell = a.Dispute
+	}
 	switch {
 	case isStillSeen(a):
 		p.Stands = "traffic_continues"
@@ -36,7 +45,7 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	case !a.Request.Stands:
 		return BarPart{Stands: "withdrawn"}
 	case !a.Request.Open():
-		return BarPart{Stands: "confirmed_ended"}
+		return BarPart{Stands: "confirmed_ended", HadAnswered: answerBeforeEnd(a), CannotTell: p.CannotTell}
 	}
 	if a.PassedOn {
 		p.PassedOnBy = a.Victim
@@ -62,6 +71,22 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	return p
 }
 
+// answerBeforeEnd keeps a refusal visible after the attack has burnt out by itself.
+func answerBeforeEnd(a *judge.Attack) string {
+	switch {
+	case a.Reply == "" || a.Reply == casefile.NoResult:
+		return "none"
+	case a.Reply == casefile.Declined && a.GotReply:
+		return "declined-further"
+	}
+	return string(a.Reply)
+}
+
+// cannotTell reports whether two states dispute an attack that its victim has not taken back.
+func cannotTell(a *judge.Attack) bool {
+	return a.Dispute != judge.Dispute{} && (a.Request.Stands || isStillSeen(a))
+}
+
 func isStillSeen(a *judge.Attack) bool {
 	return a.Request.Open() && a.LastSaidContinues() || a.LeftContinuing()
 }
@@ -70,7 +95,9 @@ func isStillSeen(a *judge.Attack) bool {
 func addToBar(bar []BarPart, p BarPart) []BarPart {
 	i, found := slices.BinarySearchFunc(bar, p, func(a, b BarPart) int {
 		return cmp.Or(slices.Index(barOrder, a.Stands)-slices.Index(barOrder, b.Stands),
-			slices.Compare(a.PassedOnTo, b.PassedOnTo), cmp.Compare(a.PassedOnBy, b.PassedOnBy), cmp.Compare(a.Answer, b.Answer))
+			slices.Compare(a.PassedOnTo, b.PassedOnTo), cmp.Compare(a.PassedOnBy, b.PassedOnBy), cmp.Compare(a.Answer, b.Answer),
+			cmp.Compare(a.HadAnswered, b.HadAnswered), cmp.Compare(a.CannotTell.From, b.CannotTell.From),
+			cmp.Compare(a.CannotTell.To, b.CannotTell.To), cmp.Compare(a.CannotTell.Answer, b.CannotTell.Answer))
 	})
 	if !found {
 		bar = slices.Insert(bar, i, p)

@@ -62,6 +62,28 @@ type StopCount struct {
 	OldestOpen hotline.Time `json:"oldest_open,omitempty"`
 	// PassedBack counts the Contradictions whose "done" each further state had given first.
 	PassedBack uint64 `json:"passed_back"`
+
+	// AnsweredDeclined counts those whose last answer is a refusal, even if they have ended or were
+	// withdrawn since. CannotTell counts those of which the logs cannot tell whose they are.
+	AnsweredDeclined uint64 `json:"answered_declined"`
+	CannotTell       uint64 `json:"cannot_tell"`
+
+	// These four count the attacks that began in the period, by whether the party had warned the
+	// victim before it was asked to stop. They leave out retracted warnings and requests.
+	WarnedAndSeen uint64 `json:"warned_and_seen"` // the victim then reported traffic, or asked
+	WarnedNoWord  uint64 `json:"warned_no_word"`
+	AskedUnwarned uint64 `json:"asked_unwarned"`
+	// AskedOnTrail counts those that would be AskedUnwarned, but that another state has forwarded to
+	// the party, or of which the logs cannot tell whose they are.
+	AskedOnTrail uint64 `json:"asked_on_trail"`
+}
+
+// WarningColumns names the counts that WarningNumbers returns.
+var WarningColumns = []string{"warned_and_seen", "warned_no_word", "asked_unwarned", "asked_on_trail"}
+
+// WarningNumbers returns the counts that say whether a party has warned.
+func WarningNumbers(c StopCount) []uint64 {
+	return []uint64{c.WarnedAndSeen, c.WarnedNoWord, c.AskedUnwarned, c.AskedOnTrail}
 }
 
 // StopColumns names the counts of a StopCount, in the order of Numbers.
@@ -130,6 +152,9 @@ func countStopsIn(r *judge.Report, parties []Coverage,
 		if ok && a.Warned {
 			counts[i].Warnings++
 		}
+		if ok {
+			counts[i].addOpening(&a)
+		}
 		if !ok || !a.Requested() {
 			continue
 		}
@@ -144,6 +169,20 @@ func countStopsIn(r *judge.Report, parties []Coverage,
 	return counts, bars, delays.Visit(1, []uint64{50, 100}, func(i uint64, values []hotline.Time) {
 		counts[i].MedianToEnd, counts[i].LongestToEnd = values[0], values[1]
 	})
+}
+
+func (c *StopCount) addOpening(a *judge.Attack) {
+	switch {
+	case a.Opening == judge.WarnedFirst && (a.Asked || a.Says != 0):
+		c.WarnedAndSeen++
+	case a.Opening == judge.WarnedFirst:
+		c.WarnedNoWord++
+	case a.Opening != judge.AskedFirst || !a.Request.Stands:
+	case a.PassedOn || cannotTell(a):
+		c.AskedOnTrail++
+	default:
+		c.AskedUnwarned++
+	}
 }
 
 func (c *StopCount) add(a *judge.Attack, end hotline.Time) {
@@ -172,6 +211,12 @@ func (c *StopCount) add(a *judge.Attack, end hotline.Time) {
 	}
 	if isStillSeen(a) {
 		c.Continues++
+	}
+	if a.Reply == casefile.Declined {
+		c.AnsweredDeclined++
+	}
+	if cannotTell(a) {
+		c.CannotTell++
 	}
 	c.Contradictions += a.Changes[casefile.ChangeContradiction]
 	c.PassedBack += a.PassedBack
