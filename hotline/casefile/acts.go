@@ -130,10 +130,11 @@ func (f *File) between(a, b hotline.Party) []*Statement {
 }
 
 // Beginnings returns what began each attack to which a party can add without having warned: as its
-// victim, or as the third state that reported it.
+// victim, as the third state that reported it, or as an origin that was asked first.
 func (f *File) Beginnings(p hotline.Party) (list []*Statement) {
+	hasWarned := slices.ContainsFunc(f.Statements, func(x *Statement) bool { return x.From == p && IsAlert(x.Kind) })
 	for _, a := range f.Attacks() {
-		adds := a.Victim == p && f.line(p, a.Other).alerts == nil || a.Other == p && a.Report != nil
+		adds := a.Victim == p && f.line(p, a.Other).alerts == nil || a.Other == p && (a.Report != nil || !hasWarned)
 		if adds && !slices.Contains(list, a.Began) {
 			list = append(list, a.Began)
 		}

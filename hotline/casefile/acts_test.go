@@ -68,8 +68,8 @@ func TestTrailHasSeveralSteps(t *testing.T) {
 	for _, s := range first.AllSteps(v) {
 		got = append(got, s.Do)
 	}
-	if !slices.Equal(got, []Action{LookAgain, CorrectOnward}) || first.Steps(v)[0].Do != LookAgain ||
-		!slices.Equal(first.further(v), onward.To) {
-		t.Errorf("steps %q, further %q", got, first.further(v))
+	movers := first.AttacksFor(v, true)[0].Movers
+	if !slices.Equal(got, []Action{LookAgain, CorrectOnward}) || first.Steps(v)[0].Do != LookAgain || !slices.Equal(movers, onward.To) {
+		t.Errorf("steps %q, movers %q", got, movers)
 	}
 }

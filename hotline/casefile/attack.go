@@ -10,39 +10,42 @@ import (
 // Attack is the harmful traffic that two parties write about in a case: the asker and the asked,
 // the warned and the warner, or the addressee and the author of a third state's report.
 //
-// Statements become events (events.go), events change this state (table.go), and every list, form,
-// page and count reads the state.
+// Statements become events (events.go), and events change this state (table.go). An event that has
+// changed it is a word. The newest word says whose turn it is (turn.go). Every list, form, page and
+// count reads the result.
 //
 //	event                                     Traffic becomes     Answer becomes
 //	------------------------------------------------------------------------------------------
 //	the first warning or report               Reported, unless
 //	                                          it is Seen
-//	after an end, its author gives a new      Reported
-//	source, later traffic or a worse state
-//	its author says "ended", or gives a       ReportedEnded, if
-//	final report                              it is Reported
+//	the other state names a new source, or    Reported, unless    none
+//	traffic after its answer or the end, or   it is Seen
+//	gives a worse mark
+//	it changes its mark to "ended", or        ReportedEnded, if
+//	gives a final report with that mark       it is Reported
+//	it changes its mark to "contained" or                         Marked (*)
+//	"ended" after the victim has spoken
+//	it signs PhraseStopped                                        SaidStopped (*)
+//	a reply, also an interim one, gives an                        that outcome
+//	outcome for the newest request to stop
 //	the victim asks to stop                   Seen                Awaited
 //	the victim says "continues", or adds      Seen                Disputed, if there is one
 //	traffic after the last answer and end
-//	before the end, the victim adds a new     Seen                Awaited, if it has asked
-//	source with older times
+//	it adds any traffic after a refusal,                          Disputed
+//	"not found" or "not ours"
+//	before the end, it adds a new source      Seen                Awaited, if it has asked
+//	with older times
 //	the victim says "ended"                   Ended               none
-//	a reply to the newest request to stop                         its outcome, while Seen
-//	the victim's correction names a new                           Awaited, if there is one,
-//	source                                                        unless Declined or Disputed
+//	a correction names a new source                               Awaited, if there is one,
+//	                                                              unless Declined or Disputed
 //	any other correction                      (only the sources change)
 //	any other retraction                      (as if the statement had not been made)
 //
-// A request's confirmations fall with it. Phrases stay while their author is warned, or has another
-// inquiry. The first row that fits says who must act:
+//	(*) only while no request to stop awaits its last reply
 //
-//	it has ended, or was taken back           nobody
-//	only a third state has reported it        the victim: MoveAsk, or MoveStop if it is the origin
-//	Declined, even if Disputed                the victim: MoveDecide
-//	Seen without an answer; Disputed; or      the other state: MoveStop
-//	LeadsOn in an interim reply
-//	any other answer                          the victim: MoveConfirm
-//	Reported by a warner                      the warner: MoveReport
+// A new source or later traffic outranks the mark of the same report. A final report that cannot be
+// read counts as marked "ended". A request's confirmations fall with it. Phrases stay while their
+// author is warned, or has another inquiry.
 //
 // So nothing that the other state says ends an attack which the victim sees, fresh traffic brings
 // any attack back, and somebody must act in each one that goes on.
@@ -67,6 +70,9 @@ type Attack struct {
 	// victim's word alone. It is nil while one stands, and if there was none.
 	Retraction *Statement
 
+	// LastWords holds the last word of each side that has spoken, the newer first.
+	LastWords []LastWord
+
 	Traffic Traffic
 	Last    *Statement // the newest that has changed the traffic or the answer
 	Resumed bool       // it was Reported again after an end
@@ -85,10 +91,18 @@ type Attack struct {
 	Reply    *Statement // gives Answer; nil while there is none or it is Awaited
 	Disputed bool       // the victim has seen the traffic since Reply
 	Trail    *Statement // the newest reply which says that the trail leads on, or nil
+	// LeadsTo is the state that such a reply has last named, also before the newest request.
+	LeadsTo hotline.Party
 
-	// Movers must make Move next. Both are zero after the end, and once a party has left.
+	// Movers have the turn, and must make Move. Both are zero once a party has left, and after the
+	// end unless we have still to pass something on.
 	Movers []hotline.Party
 	Move   Move
+	// Only [File.AttacksFor] sets these two. Step is what we do with our turn. It is nil for a warner
+	// and for the addressee of a third state's report. Further holds the attack as it stands with
+	// the states to which we have passed the request on.
+	Step    *Step
+	Further []Attack
 
 	History // empty if the victim has never asked to stop
 
@@ -97,6 +111,14 @@ type Attack struct {
 	answerable          []*Request // the newest request to stop, and the corrections since
 	outdated            int        // how many of those, from the first, lack a corrected source
 	answeredAt, endedAt hotline.Time
+	owesReply           bool       // to Stop, as of the event that is being applied
+	news                *Statement // the other state's newest that says that the attack goes on
+
+	file                  *File
+	inquiries             []*Request // of the victim to the other state
+	wordAbout             *Statement // the inquiry or warning that Word is about
+	unconfirmed           *Statement // a last reply about which no confirmation is on record
+	victimStep, otherStep *Step
 }
 
 // Traffic is what is known of the traffic of an attack. It is empty if no attack has begun.
@@ -128,20 +150,11 @@ const (
 	LeadsOn     Answer = "leads-on"
 	Declined    Answer = "declined"
 	NoResult    Answer = "answered" // a last reply that gives none
+	Marked      Answer = "marked"   // a report calls the attack contained or ended
 )
 
-// Move is what an attack needs next.
-type Move string
-
-// The moves in an attack.
-const (
-	MoveStop    Move = "stop"    // stop the traffic
-	MoveReport  Move = "report"  // the warner goes on reporting; the ledger knows what is due
-	MoveConfirm Move = "confirm" // the victim says what it sees
-	MoveDecide  Move = "decide"  // the victim chooses what to do about a refusal
-	MoveAsk     Move = "ask"     // the victim asks the origin to stop, or says what it sees
-	MoveTell    Move = "tell"    // pass the end on; only a row that joins several cases has it
-)
+// isNegative reports whether the state has said that it will not or cannot stop the traffic.
+func (a Answer) isNegative() bool { return a == Declined || a == NotFound || a == NotOurs }
 
 // GoesOn reports whether the attack belongs on the lists.
 func (a *Attack) GoesOn() bool {
@@ -172,13 +185,6 @@ func (a *Attack) Gravity() int {
 	return 1
 }
 
-// IsCalmFor reports whether a party that was asked to stop has done its part, and the asker has not
-// objected since.
-func (a *Attack) IsCalmFor(p hotline.Party) bool {
-	return p == a.Other && a.Move == MoveConfirm && a.LifeAtRisk == nil &&
-		(a.Answer == SaidStopped || a.Answer == NotOurs || a.Answer == LeadsOn)
-}
-
 // Attacks returns all attacks of the case, ended ones too, in the order in which they began. It
 // uses only the statements: silence ends none, and other cases play no part.
 func (f *File) Attacks() (list []Attack) {
@@ -196,15 +202,12 @@ func (f *File) AttacksFor(v Viewpoint, dutyRuns bool) []Attack {
 	list := slices.DeleteFunc(f.Attacks(), func(a Attack) bool { return a.Victim != v.Self && a.Other != v.Self })
 	for n := range list {
 		switch a := &list[n]; {
-		case !a.GoesOn():
-		case !dutyRuns && f.isSilent(v.Now):
+		case a.GoesOn() && !dutyRuns && f.isSilent(v.Now):
 			a.Traffic, a.Movers, a.Move = EndNotConfirmed, nil, ""
 		case v.isCutOff(a):
 			a.Movers, a.Move = nil, ""
-		case a.Other == v.Self:
-			if further := f.further(v); further != nil {
-				a.Movers, a.Move = further, MoveStop
-			}
+		default:
+			a.setTurnFor(&v)
 		}
 	}
 	return list
@@ -229,7 +232,7 @@ func (f *File) Between(victim, other hotline.Party) *Attack {
 	if a := f.pairOf[direction{victim, other}]; a != nil {
 		return a
 	}
-	return &Attack{Victim: victim, Other: other}
+	return &Attack{Victim: victim, Other: other, file: f}
 }
 
 // Words returns the state of each pair with self in which a victim's word counts against the other
@@ -340,22 +343,6 @@ func (a *Attack) lastSeen() map[string]hotline.Time {
 	return seen
 }
 
-// further returns the parties to which a party has passed on a request of this case, and whose last
-// answer is still to come.
-func (f *File) further(v Viewpoint) (parties []hotline.Party) {
-	for _, further := range v.Linked {
-		if received := f.byID[further.Origin(v.Self)]; received == nil || !f.Stands(received) {
-			continue
-		}
-		for _, q := range further.forwarded() {
-			if !q.Concluded() && !q.Withdrawn() && !v.isCutOff(q.Attack()) {
-				parties = append(parties, q.Asked)
-			}
-		}
-	}
-	return sortedSet(parties)
-}
-
 // Urgency returns that of the most urgent attack in which a party takes part, or ROUTINE. Ended
 // ones count, because a complaint brings them back.
 func (f *File) Urgency(p hotline.Party) hotline.Precedence {
@@ -374,4 +361,10 @@ func (f *File) IsOver(id hotline.ID) bool {
 	x := f.byID[id]
 	return x != nil && IsReport(x.Kind) &&
 		!slices.ContainsFunc(x.To, func(p hotline.Party) bool { return !f.Between(p, x.From).hasEnded() })
+}
+
+// IsConfirmedOver is like IsOver, but each addressee must have said so itself.
+func (f *File) IsConfirmedOver(id hotline.ID) bool {
+	x := f.byID[id]
+	return f.IsOver(id) && !slices.ContainsFunc(x.To, func(p hotline.Party) bool { return f.Between(p, x.From).Traffic != Ended })
 }

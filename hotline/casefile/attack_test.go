@@ -84,7 +84,7 @@ func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
 		"done, and retracted":     {[]Statement{stop, done, goesOn, said(6, "XA", hotline.KindRetract, 4, 6)}, Seen, Awaited, "XA", ChangeContradiction},
 		"done, and confirmed":     {[]Statement{stop, done, hasEnded}, Ended, "", "", ChangeEnded},
 		"declined":                {[]Statement{stop, refused}, Seen, Declined, "XB", 0},
-		"declined, and objected":  {[]Statement{stop, refused, goesOn}, Seen, Declined, "XB", 0},
+		"declined, and objected":  {[]Statement{stop, refused, goesOn}, Seen, Declined, "XA", 0},
 		"not found":               {[]Statement{stop, reply(hotline.ResultNotFound)}, Seen, NotFound, "XB", 0},
 		"a third state":           {[]Statement{report}, Reported, "", "XB", 0},
 		"its end":                 {[]Statement{report, thirdReport(2, stateEnded)}, ReportedEnded, "", "", 0},
@@ -100,7 +100,7 @@ func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
 		"a known source with old times after done": {[]Statement{stop, done, victimAdds(7, "a", 2)}, Seen, SaidStopped, "XB", 0},
 
 		"a correction after continues":     {corrected(stop, done, confirmed), Seen, SaidStopped, "XA", ChangeContradiction},
-		"a correction after a refusal":     {corrected(stop, refused), Seen, Declined, "XB", 0},
+		"a correction after a refusal":     {corrected(stop, refused), Seen, Declined, "XA", 0},
 		"a correction after the end":       {corrected(stop, done, hasEnded), Ended, "", "", ChangeEnded},
 		"a correction without the request": {dropsStop, Seen, Awaited, "XA", 0},
 		"a correction is retracted":        {append(corrected(stop), said(10, "XB", hotline.KindRetract, 8, 10)), TakenBack, "", "", 0},
@@ -163,6 +163,9 @@ func TestAttackResumesOnNews(t *testing.T) {
 		"a copy":                {[]Statement{alert, ended(4), more(5, "a")}, Ended},
 		"a copy of the news":    {[]Statement{alert, ended(4), more(5, "b"), more(6, "b")}, Reported},
 		"overtaken":             {[]Statement{alert, ended(4), more(3, "b")}, Ended},
+		"a final that goes on":  {[]Statement{alert, final(2), report(3, hotline.KindFinal, stateOngoing, "a")}, Reported},
+		"news marked as ended":  {[]Statement{alert, final(2), report(3, hotline.KindSupplement, stateEnded, "b")}, Reported},
+		"the origin adds":       {[]Statement{requestToStop(1, "a"), ended(4), added(5, "b")}, Reported},
 		"seen before the end":   {[]Statement{alert, ended(4), seenAt(3)}, Ended},
 		"seen after the end":    {[]Statement{alert, ended(4), seenAt(5)}, Reported},
 		"news retracted":        {[]Statement{alert, ended(4), more(5, "b"), said(6, "XA", hotline.KindRetract, 5, 6)}, Ended},
@@ -251,14 +254,14 @@ func TestUrgencyOfAnAttack(t *testing.T) {
 		x.Body, x.Read = &hotline.Note{Text: words}, true
 		return x
 	}
-	lives := text("A hospital.\n" + phraseLives)
+	lives := text("A hospital.\n" + PhraseLives)
 	for name, c := range map[string]struct {
 		then    []Statement
 		urgency hotline.Precedence
 		atRisk  bool
 	}{
 		"the phrase":        {[]Statement{lives}, hotline.Flash, true},
-		"a quotation":       {[]Statement{text("Did you say: " + phraseLives)}, hotline.Flash, false},
+		"a quotation":       {[]Statement{text("Did you say: " + PhraseLives)}, hotline.Flash, false},
 		"phrase retracted":  {[]Statement{lives, said(4, "XB", hotline.KindRetract, 3, 4)}, hotline.Flash, false},
 		"request retracted": {[]Statement{lives, said(4, "XB", hotline.KindRetract, 1, 4)}, hotline.Priority, true},
 		"ended":             {[]Statement{lives, victimSays(4, hotline.TrafficEnded)}, hotline.Flash, false},

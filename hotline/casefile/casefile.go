@@ -1,12 +1,24 @@
-// Package casefile turns the statements of a case into its state: the acts of people and whether
-// they stand, its attacks and their ends, its stage, which statement names it, and what a party
-// should do next. Desks, nodes, the bridge and the auditor all ask it. Only the ledger has rules of
-// its own, because a running log cannot change them. The package is pure. [Attack] has the table
-// from which an attack follows.
+// Package casefile works out how a case stands from its statements: which of them still hold, which
+// attacks go on, what each side has said last, and what a party should do next. Desks, nodes, the
+// bridge and the auditor all ask this package, so that they agree. Only the ledger has rules of its
+// own, because a running log cannot change them. The package is pure. Begin with [Attack].
 //
-// Two orders matter. Duties follow the order of the log, as in the ledger (SPEC §6.9). What an
-// author last said follows the time of signing, because statements overtake each other on the way
-// (SPEC §6.17). A peer can fill a case, so [New] indexes it once.
+// Statements can overtake each other on the way, so two orders matter. Duties follow the order of
+// the log, as in the ledger (SPEC §6.9). The statements of one author follow the time at which they
+// were signed (SPEC §6.17). A peer can put thousands of statements into a case, so [New] indexes
+// them once.
+//
+// Whatever officers do, these laws hold between desks that can read the bodies, once all statements
+// have arrived:
+//
+//  1. The first line of an attack's row is the newest word, and the row names one turn.
+//  2. The desks of an attack never all wait.
+//  3. Whoever has the turn has a button for it. With the proposed answers, that button passes the
+//     turn, lets the row rest, ends the attack, asks the origin, or meets a deadline.
+//  4. An attack leaves a list only after a person has chosen "ended", after a retraction, or after
+//     thirty days of silence.
+//  5. On a trail, the proposed buttons alone tell each end what the other has said last, as far as
+//     labels allow.
 //
 // Public only for this module. Other programs use [example.org/hotline/ops/client].
 package casefile
@@ -49,8 +61,9 @@ type Statement struct {
 	Phrase hotline.Confirmation
 	Read   bool
 
-	at     int      // position in the file, from 1
-	listed []string // the result of Listed
+	at             int      // position in the file, from 1
+	listed         []string // the result of Listed
+	lives, stopped bool     // it has PhraseLives, and PhraseStopped
 }
 
 // Of describes a statement that was logged at the given time. body may be nil.
@@ -63,6 +76,7 @@ func Of(st *hotline.Statement, logged hotline.Time, body hotline.Body) Statement
 	if h.Re != nil {
 		x.Re = *h.Re
 	}
+	x.readPhrases()
 	return x
 }
 
@@ -152,6 +166,7 @@ func New(id hotline.CaseID, list []Statement) *File {
 			continue
 		}
 		x.at, x.listed = len(f.Statements)+1, Listed(x.Body)
+		x.readPhrases()
 		f.Statements, f.byID[x.ID] = append(f.Statements, &x), &x
 		if !x.Re.IsZero() {
 			f.about[x.Re] = append(f.about[x.Re], &x)

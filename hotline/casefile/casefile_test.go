@@ -8,11 +8,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// said returns statement number n between XA and XB, which refers to number re.
+// said returns statement number n between XA and XB, which refers to number re. A final report
+// says "ended".
 func said(n byte, from hotline.Party, k hotline.Kind, re byte, issued hotline.Time, listed ...string) Statement {
 	to := map[hotline.Party]hotline.Party{"XA": "XB", "XB": "XA"}[from]
+	facts := hotline.Facts{Indicators: listed}
+	if k == hotline.KindFinal {
+		facts.State = stateEnded
+	}
 	return Statement{ID: hotline.ID{n}, Re: hotline.ID{re}, Kind: k, From: from, To: []hotline.Party{to}, Time: issued,
-		Issued: issued, Status: hotline.Actual, Body: &hotline.Supplement{Facts: hotline.Facts{Indicators: listed}}}
+		Issued: issued, Index: uint64(n), Status: hotline.Actual, Body: &hotline.Supplement{Facts: facts}}
 }
 
 // Promise: only the asker's last word ends its request to stop, or else 30 days of silence.

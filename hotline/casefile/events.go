@@ -30,10 +30,10 @@ func (f *File) indexAttack(victim, other hotline.Party) {
 		return
 	}
 	a := &Attack{Victim: victim, Other: other, Origins: []hotline.Party{other}, Urgency: hotline.Routine,
-		PassedOn: !f.Origin(victim).IsZero()}
+		PassedOn: !f.Origin(victim).IsZero(), file: f}
 	f.pairs, f.pairOf[direction{victim, other}] = append(f.pairs, a), a
 	r := &pairReader{File: f, attack: a, unended: map[bool]bool{},
-		named: map[source]bool{}, newest: map[hotline.Party]hotline.Time{}}
+		named: map[string]bool{}, newest: map[hotline.Party]hotline.Time{}}
 	for _, e := range r.read() {
 		a.apply(e)
 	}
@@ -51,20 +51,16 @@ type pairReader struct {
 	inquiry    *Statement   // the victim's newest; one with requests comes before a mere question
 	stops      []*Request   // the victim's requests to stop, retracted ones too
 	askedAnew  []*Statement // the corrections of those
+	claimed    []event      // the other state's answers outside replies
 	direct     bool         // something that stands has begun the attack, and is no third state's report
 	retraction *Statement   // the newest of something that began it
 
-	warned  bool          // a warning or report that stands has been read
-	state   uint8         // of the event, as the other party last gave it
-	unended map[bool]bool // by whether it is a warning
-	named   map[source]bool
-	newest  map[hotline.Party]hotline.Time // of the traffic that each has named
-}
-
-// source is an address or indicator, with the party that has named it.
-type source struct {
-	value string
-	by    hotline.Party
+	isMutual bool                           // the other party calls itself a victim of the victim, in the same case
+	warned   bool                           // a warning or report that stands has been read
+	state    uint8                          // of the event, as the other party last gave it
+	unended  map[bool]bool                  // by whether it is a warning
+	named    map[string]bool                // the addresses and indicators that either party has listed
+	newest   map[hotline.Party]hotline.Time // of the traffic that each has named
 }
 
 // read returns the events in the order of signing, because statements overtake each other. But the
@@ -80,8 +76,11 @@ func (r *pairReader) read() []event {
 	slices.SortStableFunc(later, inIssuedOrder)
 	r.findRole(all)
 	for _, x := range all {
-		if r.Stands(x) && slices.Contains(phrasesIn(x.Kind, x.Body), phraseLives) && !r.correcting[x] {
+		if r.Stands(x) && x.lives && !r.correcting[x] {
 			r.add(risksLife, x)
+		}
+		if x.stopped && x.From == a.Other && !r.correcting[x] {
+			r.claimed = append(r.claimed, event{Statement: x, what: claims, answer: SaidStopped, void: !r.Stands(x)})
 		}
 		if x.From == a.Victim {
 			r.readVictim(x)
@@ -91,6 +90,9 @@ func (r *pairReader) read() []event {
 	}
 	for _, q := range r.stops {
 		r.readAnswers(q)
+	}
+	for _, e := range r.claimed {
+		r.insert(e)
 	}
 	return r.events
 }
@@ -104,8 +106,14 @@ func (r *pairReader) findRole(all []*Statement) {
 	for _, x := range warnings.alerts {
 		a.About, a.isVictim = cmp.Or(warnings.alert, x), true
 	}
+	r.isMutual = isWarner
 	for _, x := range all {
-		if x.From != a.Victim || x.Kind != hotline.KindInquiry || r.Retracted(x) {
+		r.isMutual = r.isMutual || x.From == a.Other && x.asksToStop() || x.From == a.Victim && x.isWarning()
+		if x.From != a.Victim || x.Kind != hotline.KindInquiry {
+			continue
+		}
+		a.inquiries = append(a.inquiries, r.request(x, a.Other))
+		if r.Retracted(x) {
 			continue
 		}
 		a.isVictim = a.isVictim || !isWarner || x.asksToStop()
@@ -189,10 +197,12 @@ func (r *pairReader) readRequest(x *Statement) {
 	r.add(what, x).request = q
 }
 
-// addsToReport reports whether a third state may name more sources in x. Beside a warning, an
-// information may be about another attack, in which its author is the victim.
+// addsToReport reports whether the other state may name more sources in x. That is how a third
+// state adds to an attack, and an origin that has not warned. But if each party calls itself the
+// other's victim, an information is about the attack on its author.
 func (r *pairReader) addsToReport(x *Statement) bool {
-	return x.Kind == hotline.KindInformation && x.Says() == 0 && r.attack.Report != nil && !r.direct
+	isThird := r.attack.Report != nil && !r.direct
+	return x.Kind == hotline.KindInformation && x.Says() == 0 && (isThird || r.direct && !r.isMutual)
 }
 
 // readReport reads a statement of a warner or a third state. A follow-up copies the state and the
@@ -217,23 +227,41 @@ func (r *pairReader) readReport(x *Statement) {
 		return
 	}
 	r.state = cmp.Or(stateIn(x.Body), before)
-	ends := x.Kind == hotline.KindFinal || stateIn(x.Body) == stateEnded
-	if r.correcting[x] { // its sources were meant from the beginning
-		e.news, e.seenAt, ends = false, 0, ends && before != stateEnded
+	if r.state != before {
+		e.mark, e.worse = marks[r.state], r.state < before
 	}
-	e.news = e.news || r.state < before
-	if begins && !r.warned {
+	// A final report and a new warning state their mark anew, even if it is the same.
+	isStated := x.Kind == hotline.KindFinal || begins
+	if isStated && !r.correcting[x] && (stateIn(x.Body) == stateEnded || x.Kind == hotline.KindFinal && x.Body == nil) {
+		e.mark = MarksEnded
+	}
+	isFirst := begins && !r.warned
+	switch {
+	case isFirst:
 		r.warned = true
 		r.add(warns, x)
+		e.news, e.seenAt = false, 0
+	case r.correcting[x]:
+		if e.news {
+			r.add(correctsSource, x)
+		}
+		e.news, e.seenAt = false, 0
 	}
 	// A state that has warned and also reported as a third state must end both.
+	ends := e.mark == MarksEnded
 	if begins || ends {
 		r.unended[IsReport(x.Kind)] = !ends
 	}
 	if ends && !r.unended[!IsReport(x.Kind)] {
 		e.what = reportsEnd
 	}
+	if isFirst && !ends {
+		e.mark = 0
+	}
 	r.events = append(r.events, e)
+	if x.Body != nil && !isFirst && (ends || e.mark == MarksContained) {
+		r.claimed = append(r.claimed, event{Statement: x, what: claims, answer: Marked, mark: e.mark})
+	}
 }
 
 // readSources returns an event that says what is new in the lists of a statement.
@@ -246,8 +274,8 @@ func (r *pairReader) readSources(what eventKind, x *Statement) event {
 		a.Lists = append(a.Lists, x)
 	}
 	for _, value := range x.listed {
-		e.news = e.news || !r.named[source{value, x.From}] && !r.named[source{value, a.Other}]
-		r.named[source{value, x.From}] = true
+		e.news = e.news || !r.named[value]
+		r.named[value] = true
 	}
 	for _, row := range hotline.TrafficOf(x.Body).Rows {
 		if at := max(row.First, row.Last); at > r.newest[x.From] {
@@ -285,16 +313,21 @@ func (r *pairReader) readAnswers(q *Request) {
 	}
 }
 
-// insert puts a reply after its request, and after the words and replies that were logged before
-// it.
-func (r *pairReader) insert(reply event) {
-	for i, e := range slices.Backward(r.events) {
-		isReport := e.From == reply.From && e.Kind != hotline.KindReply
-		if e.Statement == reply.request.Statement || !isReport && e.at <= reply.at {
-			r.events = slices.Insert(r.events, i+1, reply)
-			return
+// insert puts an answer after its request, after the victim's statements and the answers that were
+// logged before it, and after the reports that follow those and were signed no later.
+func (r *pairReader) insert(answer event) {
+	isReport := func(e event) bool { return e.From == answer.From && e.Kind != hotline.KindReply && e.what != claims }
+	at := 0
+	for i, e := range r.events {
+		if answer.request != nil && e.Statement == answer.request.Statement || !isReport(e) && e.at <= answer.at {
+			at = i + 1
 		}
 	}
+	for at < len(r.events) && isReport(r.events[at]) &&
+		(r.events[at].what == warns || inIssuedOrder(r.events[at].Statement, answer.Statement) <= 0) {
+		at++
+	}
+	r.events = slices.Insert(r.events, at, answer)
 }
 
 // complete adds to the state what follows from all statements together.
@@ -315,16 +348,45 @@ func (r *pairReader) complete() {
 		a.Origins = originsIn(a.Report, a.Victim)
 	}
 	a.About = cmp.Or(a.About, a.Report, a.Word)
-	// A phrase names no request, so it speaks for the newest. A confirmation follows a correction.
-	about := r.inquiry
-	if a.Word != nil && a.Word.Confirms != 0 {
-		about = r.Current(r.byID[a.Word.Re])
-	} else if about != nil && a.Says == hotline.TrafficEnded && inIssuedOrder(a.Word, about) < 0 && !r.correcting[about] {
-		return
-	}
-	if q := r.request(about, a.Other); q != nil && q.From == a.Victim && a.Word != nil {
+	a.wordAbout = a.About
+	if q := r.requestOfWord(); q != nil {
 		q.Confirmation, q.Traffic = a.Word, a.Says
+		a.wordAbout = q.Statement
 	}
+	if q := r.request(a.About, a.Other); q != nil && a.isVictim && len(q.Requests) > 0 && q.Concluded() && !r.isOnRecord(q) {
+		a.unconfirmed = q.Answer
+	}
+}
+
+// requestOfWord returns the inquiry that the victim's word is about, or nil. A phrase names none, so
+// it speaks for the newest. A confirmation follows a correction.
+func (r *pairReader) requestOfWord() *Request {
+	a, about := r.attack, r.inquiry
+	switch {
+	case a.Word == nil:
+		return nil
+	case a.Word.Confirms != 0:
+		about = r.Current(r.byID[a.Word.Re])
+	case about != nil && a.Says == hotline.TrafficEnded && inIssuedOrder(a.Word, about) < 0 && !r.correcting[about]:
+		return nil
+	}
+	if q := r.request(about, a.Other); q != nil && q.From == a.Victim {
+		return q
+	}
+	return nil
+}
+
+// isOnRecord reports whether auditors can see what the victim says after the last reply to q. They
+// cannot read a phrase. That matters only for a request to stop, and only for the true victim.
+func (r *pairReader) isOnRecord(q *Request) bool {
+	a := r.attack
+	switch {
+	case a.Word == nil:
+		return false
+	case q.Confirmation == nil && a.Word.at < q.Answer.at:
+		return false
+	}
+	return a.Word.Confirms != 0 || q.onRecord == hotline.TrafficEnded || a.Stop == nil || a.PassedOn
 }
 
 // isWarning reports whether x is an alert, or a third state's report.
@@ -341,6 +403,9 @@ func (x *Statement) isLast() bool { return x.Disposition != 0 && x.Disposition.C
 
 // stateEnded is the last code for the state of an event, after "ongoing" and "contained".
 const stateEnded = 3
+
+// marks gives the meaning of each code for the state of an event.
+var marks = map[uint8]Meaning{1: MarksOngoing, 2: MarksContained, stateEnded: MarksEnded}
 
 // stateIn returns the state of the event in a body, or 0.
 func stateIn(b hotline.Body) uint8 {

@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -12,7 +13,11 @@ import (
 const (
 	phraseContinues = "We still see the harmful traffic."
 	phraseEnded     = "We no longer see the harmful traffic."
-	phraseLives     = "Human life may be at risk. Please act at once."
+
+	PhraseLives = "Human life may be at risk. Please act at once."
+	// PhraseStopped is an answer of a state that owes no reply. Desks of version 0.9 show it as a
+	// message.
+	PhraseStopped = "We have stopped the traffic."
 )
 
 // Phrase returns the signed wording of a word on the traffic.
@@ -37,7 +42,7 @@ func PhraseIn(k hotline.Kind, body hotline.Body) (says hotline.Confirmation) {
 }
 
 var phrases = map[string]hotline.Confirmation{phraseContinues: hotline.TrafficContinues,
-	phraseEnded: hotline.TrafficEnded, phraseLives: 0}
+	phraseEnded: hotline.TrafficEnded, PhraseLives: 0, PhraseStopped: 0}
 
 // phrasesIn takes a phrase only as a line of its own, so that a quotation or a question is none.
 func phrasesIn(k hotline.Kind, body hotline.Body) (list []string) {
@@ -61,3 +66,10 @@ func phrasesIn(k hotline.Kind, body hotline.Body) (list []string) {
 
 // Says returns what a statement says of the traffic, whoever its author is, or 0.
 func (x *Statement) Says() hotline.Confirmation { return cmp.Or(x.Confirms, x.Phrase) }
+
+// readPhrases notes the phrases other than a victim's word, so that they outlast the body.
+func (x *Statement) readPhrases() {
+	list := phrasesIn(x.Kind, x.Body)
+	x.lives = x.lives || slices.Contains(list, PhraseLives)
+	x.stopped = x.stopped || slices.Contains(list, PhraseStopped)
+}

@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -100,6 +99,11 @@ func (q *Request) Result(r hotline.Request) (hotline.Result, *Statement) {
 	return 0, nil
 }
 
+// StandingAnswers returns the answers that are not retracted, in the order of signing.
+func (q *Request) StandingAnswers() []*Statement {
+	return slices.DeleteFunc(slices.Clone(q.Answers), q.file.Retracted)
+}
+
 // Stating returns the replies that give one thing asked a result, retracted ones too.
 func (q *Request) Stating(r hotline.Request, result hotline.Result) []*Statement {
 	return slices.DeleteFunc(slices.Clone(q.Answers), func(x *Statement) bool {
@@ -154,31 +158,4 @@ func (q *Request) Details(result hotline.Result) hotline.Reply {
 // last word to the asked party in the case is still that traffic continues.
 func (q *Request) NotEnded() bool {
 	return q.Traffic == hotline.TrafficContinues && !q.Withdrawn() && q.Attack().Says == hotline.TrafficContinues
-}
-
-// Continues reports whether the asker's last word to the asked party, about any request of the
-// case, is that the traffic of this one continues. Only the asker ends that.
-func (q *Request) Continues() bool {
-	return q.NotEnded() && q.Attack().Word == q.Confirmation
-}
-
-// unconfirmed reports whether the asker has had a last answer, and has still to say that the
-// traffic has ended. Its word about a later request speaks for this one too.
-func (q *Request) unconfirmed() bool {
-	a := q.Attack()
-	return len(q.Requests) > 0 && q.Concluded() && !q.Withdrawn() && a.isVictim &&
-		q.Confirmation == nil && cmp.Or(a.Word, a.FormerEnd).position() < q.Answer.at
-}
-
-// endedOffRecord reports whether a victim has told of the end only in a sealed phrase. Before a
-// reply it has no choice, but an audit counts only a confirmation.
-func (q *Request) endedOffRecord() bool {
-	a := q.Attack()
-	return a.About == q.Statement && a.Stop != nil && !a.PassedOn &&
-		a.Says == hotline.TrafficEnded && a.Word.Confirms == 0 && q.onRecord != hotline.TrafficEnded
-}
-
-// heardSince reports whether officers of the asked party have written to the asker after x.
-func (q *Request) heardSince(x *Statement) bool {
-	return q.file.line(q.Asked, q.From).words.position() > x.position()
 }

@@ -57,6 +57,10 @@ const (
 	Replace       Action = "answer-retracted" // fill a [Gap], or wait for the peer to
 	Correct       Action = "correct"          // a party still has what we corrected towards another
 	CorrectOnward Action = "correct-onward"   // so has the party to which we passed a request on
+
+	// Only a desk finds these two, because they follow from bodies.
+	PassSources Action = "pass-sources" // tell the further party of the victim's new traffic
+	PassNews    Action = "pass-on"      // tell it of a new request, or that life is at risk
 )
 
 var forms = map[Action]hotline.Kind{Reply: hotline.KindReply, Confirm: hotline.KindInformation,
@@ -64,7 +68,19 @@ var forms = map[Action]hotline.Kind{Reply: hotline.KindReply, Confirm: hotline.K
 	LookAgain:     hotline.KindText,
 	AskPermission: hotline.KindText, PassBack: hotline.KindText, Onward: hotline.KindInquiry,
 	TakeBack: hotline.KindRetract, RetractResult: hotline.KindRetract, Correct: hotline.KindSupplement,
-	AwaitEnd: hotline.KindText, CorrectOnward: hotline.KindRetract, Wait: 0, Replace: 0}
+	AwaitEnd: hotline.KindText, CorrectOnward: hotline.KindRetract, Wait: 0, Replace: 0,
+	PassSources: hotline.KindInformation, PassNews: hotline.KindText}
+
+// Passes reports whether a step carries something along a trail, or asks to be allowed to.
+func (a Action) Passes() bool {
+	return slices.Contains([]Action{Onward, AskPermission, PassBack, Relay, RelayEnd, PassSources, PassNews}, a)
+}
+
+// IsOfTurn reports whether a step follows from the turn in an attack, so that the attack's row
+// stands for it. The other steps concern single statements.
+func (a Action) IsOfTurn() bool {
+	return a.Passes() || a == Confirm || a == ConfirmEnd || a == LookAgain || a == AwaitEnd
+}
 
 // Rests reports whether a step yields to all that needs somebody now. Any state can call itself a
 // victim, and must not fill our desk by it.
@@ -87,11 +103,46 @@ type Step struct {
 	// Sealed is set if the step gives away a phrase, which only those may learn who can read
 	// bodies.
 	Sealed bool
+	// Idle is set if the turn in the attack does not ask for the step now. A node still lists it for
+	// scripts, but no screen proposes it.
+	Idle bool
+
+	Received *Request // what a reply answers
+
+	// These belong to a step that passes something along a trail.
+	Untold  Untold
+	Origin  hotline.ID // the received inquiry that the further case passes on
+	Further []*Request // whose results go back
+	// Early is set if the further state has not replied yet, so that the victim's word goes to it as
+	// a phrase.
+	Early bool
+
+	isNew bool // the released meaning of Do does not cover it
+}
+
+// Addressee returns the party to which the step's statement goes.
+func (s *Step) Addressee() hotline.Party {
+	if s.Do == PassBack {
+		return s.About.From // Party is the further state, whose word it is
+	}
+	return s.Party
+}
+
+// isListed reports whether a node lists the step. Older desks and scripts act on the name of a
+// step, so it must mean what it meant to them.
+func (s *Step) isListed() bool {
+	return !s.isNew && !s.Early && s.Do != PassSources && s.Do != PassNews
 }
 
 func newStep(do Action, p hotline.Party, about, cause *Statement) *Step {
 	return &Step{Do: do, Party: p, Form: forms[do], About: about, Since: cause.Time,
-		Sealed: cause.Confirms == 0 && (cause.Phrase != 0 || cause.Kind == hotline.KindInformation)}
+		Sealed: cause.Confirms == 0 && (cause.Phrase != 0 || cause.stopped || cause.Kind == hotline.KindInformation)}
+}
+
+func (q *Request) stepToReply() *Step {
+	s := newStep(Reply, q.From, q.Statement, q.Statement)
+	s.Received = q
+	return s
 }
 
 // Silence is how long after its last statement a case without deadlines ends. The ledger forgets
@@ -99,65 +150,76 @@ func newStep(do Action, p hotline.Party, about, cause *Statement) *Step {
 const Silence = hotline.Time(hotline.SettledMemory / time.Millisecond)
 
 // gravity orders the steps: the attack first, then what others believe wrongly, then the rest.
-var gravity = []Action{LookAgain, Relay, AwaitEnd, Onward, AskPermission, TakeBack, RetractResult, Replace, Reply,
-	Correct, CorrectOnward, PassBack, RelayEnd, ConfirmEnd, Confirm, Wait}
+var gravity = []Action{Relay, PassSources, PassNews, LookAgain, AwaitEnd, Onward, AskPermission, TakeBack, RetractResult,
+	Replace, Reply, Correct, CorrectOnward, PassBack, RelayEnd, ConfirmEnd, Confirm, Wait}
+
+func byGravity(a, b *Step) int { return slices.Index(gravity, a.Do) - slices.Index(gravity, b.Do) }
 
 // Steps returns a party's next steps for which no deadline runs, so that the ledger does not know
 // them. The gravest comes first.
 func (f *File) Steps(v Viewpoint) []Step {
 	return slices.DeleteFunc(f.AllSteps(v), func(s Step) bool {
-		return s.Do != Replace && s.Form == hotline.KindReply || f.byID[s.About.ID] == nil
+		return s.Do != Replace && s.Form == hotline.KindReply || f.byID[s.About.ID] == nil || !s.isListed()
 	})
 }
 
-// AllSteps is Steps together with the replies to requests, which the ledger knows as duties, and
-// with the steps that are taken in a linked case.
+// AllSteps is Steps together with the replies to requests, which the ledger knows as duties, with
+// the steps that are taken in a linked case, and with those that only a desk knows.
 func (f *File) AllSteps(v Viewpoint) (steps []Step) {
 	if len(f.Statements) == 0 || f.Opening().Status == hotline.Test || !v.speaks(v.Self) {
 		return nil
 	}
-	seen := map[Step]bool{}
-	add := func(s *Step) {
-		if s == nil || !v.speaks(s.Party) {
-			return
-		}
-		if key := (Step{Do: s.Do, Party: s.Party, About: s.About, Duty: s.Duty}); !seen[key] {
-			seen[key], steps = true, append(steps, *s)
-		}
-	}
+	var all []*Step
 	for _, g := range f.Gaps() {
-		add(g.step(&v))
+		all = append(all, g.step(&v))
 	}
-	for _, q := range f.requests {
-		if q.Kind != hotline.KindInquiry || q.From != v.Self && q.Asked != v.Self {
-			continue
+	for _, t := range f.trails(&v) {
+		all = append(all, t.steps()...)
+		for _, q := range t.received() {
+			if len(q.Requests) > 0 && !q.Withdrawn() && !q.Concluded() && t.copiesOf(q) == nil && t.stepToForward(q) == nil {
+				all = append(all, q.stepToReply())
+			}
 		}
-		for _, s := range q.steps(&v) {
-			add(s)
+	}
+	all = slices.Concat(all, f.stepsOfTurns(&v), f.uncorrected(v.Self))
+	all = slices.DeleteFunc(all, func(s *Step) bool { return s == nil || !v.speaks(s.Party) })
+	slices.SortStableFunc(all, byGravity)
+	type key struct {
+		do    Action
+		party hotline.Party
+		about *Statement
+		duty  hotline.Duty
+	}
+	seen := map[key]bool{}
+	for _, s := range all {
+		if k := (key{s.Do, s.Party, s.About, s.Duty}); !seen[k] {
+			seen[k] = true
+			steps = append(steps, *s)
 		}
 	}
-	for _, s := range append(f.stepsWithoutRequest(v.Self), f.uncorrected(v.Self)...) {
-		add(s)
-	}
-	slices.SortStableFunc(steps, func(a, b Step) int { return slices.Index(gravity, a.Do) - slices.Index(gravity, b.Do) })
 	return steps
 }
 
-// steps returns all that a party can do about an inquiry. While the traffic continues, one of them
-// says so.
-func (q *Request) steps(v *Viewpoint) []*Step {
-	steps := slices.DeleteFunc(q.next(v), func(s *Step) bool {
-		return s.Do == Wait || s.Do == Reply && len(q.Requests) == 0
-	})
-	switch {
-	case !q.Continues() || slices.ContainsFunc(steps, func(s *Step) bool { return s.Do == LookAgain && s.About == q.Statement }):
-		return steps
-	case q.From != v.Self:
-		return append(steps, newStep(AwaitEnd, q.From, q.Statement, q.Confirmation))
-	case q.Answers == nil: // the ledger takes no confirmation about the request yet
-		return append(steps, newStep(ConfirmEnd, q.Asked, q.Confirmation, q.Confirmation))
+// stepsOfTurns returns a party's step in each attack.
+func (f *File) stepsOfTurns(v *Viewpoint) (steps []*Step) {
+	isFurther := slices.ContainsFunc(v.Linked, func(first *File) bool { return first.byID[f.Origin(v.Self)] != nil })
+	for _, pair := range f.pairs {
+		own := pair.stepOf(v.Self)
+		if own == nil || pair.Victim != v.Self && pair.Other != v.Self {
+			continue
+		}
+		a, step := *pair, *own
+		a.setTurnFor(v)
+		step.Idle = a.GoesOn() && a.Step != own
+		if isFurther && a.Victim == v.Self { // what we say of the traffic there comes from the victim
+			if step.Do == Confirm {
+				continue
+			}
+			step.Idle = true
+		}
+		steps = append(steps, &step)
 	}
-	return append(steps, newStep(ConfirmEnd, q.Asked, q.Statement, q.Confirmation))
+	return steps
 }
 
 // ReportDuties lists the reports that follow a warning, as owed by a party and to it.
@@ -207,236 +269,62 @@ func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
 	return steps
 }
 
-// Next returns a party's next step about one inquiry, or nil.
+// Next returns a party's next step about one inquiry, or nil. Until the last reply, that is to give
+// it or to wait for it, unless something has to be passed along a trail.
 func (f *File) Next(v Viewpoint, inquiry hotline.ID) (wait *Step) {
 	for _, q := range f.RequestsOf(inquiry, v.Self) {
-		for _, s := range q.next(&v) {
-			if s.Do != Wait {
-				return s
-			}
-			wait = cmp.Or(wait, s)
+		step := q.next(&v)
+		if step != nil && step.Do != Wait {
+			return step
 		}
+		wait = cmp.Or(wait, step)
 	}
 	return wait
 }
 
-// Origin returns the id of the received inquiry that a party passes on with this case, or zero.
-func (f *File) Origin(self hotline.Party) (id hotline.ID) {
-	if x := f.byID[f.ID.ID]; x != nil && x.From == self && x.Kind == hotline.KindInquiry {
-		return x.Re
-	}
-	return id
-}
-
-// forwarded returns the requests of the inquiry that opened the case, as it was last corrected.
-func (f *File) forwarded() []*Request {
-	x := f.Current(f.byID[f.ID.ID])
-	if x == nil {
-		return nil
-	}
-	return f.requestsOf[x.ID]
-}
-
-// Link returns the value of [Viewpoint.Linked] for each file. files has the newest first.
-func Link(files []*File, self hotline.Party) map[*File][]*File {
-	asked, links := map[hotline.ID]*File{}, map[*File][]*File{}
-	for _, f := range files {
-		for _, q := range f.requests {
-			asked[q.ID] = f
-		}
-	}
-	for _, f := range files {
-		if first := asked[f.Origin(self)]; first != nil {
-			links[f], links[first] = append(links[f], first), append(links[first], f)
-		}
-	}
-	return links
-}
-
-// next returns the steps about an inquiry, in the order in which they are best taken.
-func (q *Request) next(v *Viewpoint) (steps []*Step) {
-	switch received, further := q.trail(v); {
-	case received != nil:
-		steps = received.nextAfterForwarding(further)
-	case q.From == v.Self:
-		steps = append(steps, q.nextOfAsker())
-	default:
-		steps = append(steps, q.nextOfAsked(v))
-	}
-	return slices.DeleteFunc(steps, func(s *Step) bool { return s == nil })
-}
-
-// trail returns an inquiry that we have received and our requests that pass it on, if q is one of
-// these.
-func (q *Request) trail(v *Viewpoint) (received *Request, further []*Request) {
-	for _, linked := range v.Linked {
-		if q.From != v.Self {
-			if len(q.Requests) > 0 && q.file.Current(q.file.byID[linked.Origin(v.Self)]) == q.Statement &&
-				linked.Stands(linked.Opening()) {
-				return q, linked.forwarded()
+func (q *Request) next(v *Viewpoint) *Step {
+	for _, t := range q.file.trails(v) {
+		for _, received := range t.received() {
+			if received == q || slices.Contains(t.copiesOf(received), q) {
+				return t.nextAbout(received)
 			}
-			continue
-		}
-		x := linked.request(linked.Current(linked.byID[q.file.Origin(v.Self)]), v.Self)
-		if x != nil && slices.Contains(q.file.forwarded(), q) && !q.Withdrawn() && (len(x.Requests) > 0 || x.Withdrawn()) {
-			return x, q.file.requestsOf[q.ID]
 		}
 	}
-	return nil, nil
-}
-
-func (q *Request) nextOfAsked(v *Viewpoint) *Step {
-	answered := q // a correction has the answer of what it replaces, until it gets its own
-	for _, x := range q.Versions() {
-		if x.Answer != nil {
-			answered = x
-		}
-	}
-	to := answered.Details(hotline.ResultLeadsOn).LeadsTo
-	switch leadsOn := to != "" && to != q.From && v.Convention.Member(to) != nil && q.Traffic != hotline.TrafficEnded; {
-	case q.Withdrawn():
-		return nil
-	case leadsOn && q.TLP >= hotline.TLPAmber:
-		return newStep(Onward, to, answered.Answer, answered.Answer)
-	case leadsOn && !q.heardSince(answered.Answer):
-		return newStep(AskPermission, q.From, q.Statement, answered.Answer)
-	case q.Concluded():
-		return q.lookAgain()
-	}
-	return newStep(Reply, q.From, q.Statement, q.Statement)
-}
-
-func (q *Request) nextOfAsker() *Step {
+	step := q.Attack().stepOf(v.Self)
 	switch {
 	case q.Withdrawn():
-		return nil
-	case !q.Concluded():
+	case !q.Concluded() && q.From == v.Self:
 		return newStep(Wait, q.Asked, q.Statement, q.Statement)
-	case q.Continues():
-		return newStep(ConfirmEnd, q.Asked, q.Statement, q.Confirmation)
-	case q.unconfirmed() || q.endedOffRecord():
-		return newStep(Confirm, q.Asked, q.Statement, q.Answer)
+	case !q.Concluded():
+		return q.stepToReply()
+	case step != nil && step.About == q.Statement:
+		return step
 	}
 	return nil
 }
 
-// lookAgain returns a step if the asker says after our last answer that the traffic continues, and
-// has not heard from us since.
-func (q *Request) lookAgain() *Step {
-	if !q.Concluded() || !q.Continues() || q.heardSince(q.Confirmation) {
+// nextAbout is [File.Next] for an inquiry that we have received.
+func (t *trail) nextAbout(q *Request) *Step {
+	if t.asked.file.Current(q.Statement) != q.Statement {
 		return nil
 	}
-	return newStep(LookAgain, q.From, q.Statement, q.Confirmation)
-}
-
-// nextAfterForwarding returns the steps about an inquiry that we have passed on. Some may be nil.
-func (q *Request) nextAfterForwarding(further []*Request) (steps []*Step) {
-	if len(further) == 0 {
-		return nil
+	copies, steps := t.copiesOf(q), t.stepsAbout(q)
+	for _, x := range copies {
+		steps = slices.Concat(t.passOn(x.Attack()), steps)
 	}
-	if q.Withdrawn() {
-		return []*Step{newStep(TakeBack, further[0].Asked, further[0].Statement, q.file.Retraction(q.From, q.ID))}
+	if n := slices.IndexFunc(steps, (*Step).isListed); n >= 0 {
+		return steps[n]
 	}
-	for _, x := range further {
-		if c := q.correctionUntold(x); c != nil {
-			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Main))
-		}
-		if end := q.endUntold(x); end != nil {
-			steps = append(steps, newStep(RelayEnd, x.Asked, x.Statement, end))
-		}
-		for _, answer := range x.answersToAllVersions() {
-			by := x.file.Retraction(answer.From, answer.ID)
-			if by == nil {
-				continue
-			}
-			// What we say after the retraction is our own word.
-			if ours := q.restingOn(answer, further); ours != nil && loggedAfter(by, ours) {
-				steps = append(steps, newStep(RetractResult, q.From, ours, by))
-			}
-		}
-	}
-	return append(steps, q.nextOnTrail(further))
-}
-
-// nextOnTrail returns the step that carries a word along the trail. The further parties' results go
-// back in our reply, or as a text if that was final already.
-func (q *Request) nextOnTrail(further []*Request) *Step {
-	if i := slices.IndexFunc(further, func(x *Request) bool { return !x.Concluded() }); i >= 0 {
-		return cmp.Or(q.lookAgain(), newStep(Wait, further[i].Asked, further[i].Statement, q.Statement))
-	}
-	for _, x := range further {
-		switch {
-		case q.Continues() && loggedAfter(q.Confirmation, x.Answer) && loggedAfter(q.Confirmation, x.Confirmation):
-			return newStep(Relay, x.Asked, x.Statement, q.Confirmation)
-		case q.Concluded() && !loggedAfter(q.file.line(q.Asked, q.From).words, x.Answer):
-			return newStep(PassBack, x.Asked, q.Statement, x.Answer)
-		}
-	}
-	if q.Concluded() {
-		return q.lookAgain()
-	}
-	return &Step{Do: PassBack, Party: further[0].Asked, Form: hotline.KindReply, About: q.Statement}
-}
-
-// endUntold returns the asker's word that the traffic has ended, if we have not said so to the
-// further party. The ledger takes that only after a reply.
-func (q *Request) endUntold(further *Request) *Statement {
-	theirs, ours := q.Attack(), further.Attack()
-	if theirs.Says != hotline.TrafficEnded || !theirs.Known() || ours.Says == hotline.TrafficEnded || ours.Stop == nil ||
-		further.Answers == nil {
-		return nil
-	}
-	return theirs.Word
-}
-
-// correctionUntold returns a correction whose wrong values the further request lists. Only
-// retracting or correcting that request takes them out of its addressee's exports.
-func (q *Request) correctionUntold(further *Request) *Correction {
-	for _, c := range q.file.Corrections() {
-		if wrong, _ := c.Wrong(); overlap(wrong, Listed(further.Body)) {
-			return c
-		}
+	own := t.asked.otherStep
+	open := slices.IndexFunc(copies, func(x *Request) bool { return !x.Concluded() })
+	switch {
+	case q.Withdrawn():
+	case own != nil && own.Do == LookAgain && own.About == q.Statement:
+		return own
+	case open >= 0:
+		return newStep(Wait, copies[open].Asked, copies[open].Statement, q.Statement)
+	case !q.Concluded():
+		return q.stepToReply()
 	}
 	return nil
-}
-
-// restingOn returns our standing statement that passed back a result of an answer, if no further
-// party gives that result any more. After our last reply, that is our newest text about the
-// inquiry.
-func (q *Request) restingOn(answer *Statement, further []*Request) *Statement {
-	words := q.file.line(q.Asked, q.From).words
-	for _, o := range answer.Outcomes {
-		gives := func(x *Request) bool {
-			result, _ := x.Result(o.Request)
-			return result == o.Result
-		}
-		switch result, reply := q.Result(o.Request); {
-		case slices.ContainsFunc(further, gives):
-		case result == o.Result && loggedAfter(reply, answer):
-			return reply
-		case q.Concluded() && loggedAfter(answer, q.Answer) && loggedAfter(words, answer) && words.Re == q.ID:
-			return words
-		}
-	}
-	return nil
-}
-
-// loggedAfter compares statements of different cases in one log. Each may be nil.
-func loggedAfter(a, b *Statement) bool { return a != nil && (b == nil || a.Index > b.Index) }
-
-// stepsWithoutRequest returns the steps where a victim says that the traffic continues, and has
-// asked for nothing.
-func (f *File) stepsWithoutRequest(self hotline.Party) (steps []*Step) {
-	for _, w := range f.Words(self) {
-		switch {
-		case w.Says != hotline.TrafficContinues || w.About.Kind == hotline.KindInquiry:
-		case w.Victim == self:
-			steps = append(steps, newStep(ConfirmEnd, w.Other, w.About, w.Word))
-		case f.line(self, w.Victim).words.position() > w.Word.at:
-			steps = append(steps, newStep(AwaitEnd, w.Victim, w.About, w.Word))
-		default:
-			steps = append(steps, newStep(LookAgain, w.Victim, w.About, w.Word))
-		}
-	}
-	return steps
 }

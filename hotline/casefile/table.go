@@ -18,37 +18,39 @@ type event struct {
 	void bool
 
 	request *Request // of asks, corrects and answers
-	answer  Answer   // of answers
-	// Of reports and adds: whether it names a new source or a worse state, and the time of its
-	// newest traffic if that is later than all that its author has named before.
+	answer  Answer   // of answers and claims
+	// Of reports and adds: whether it names a new source, and the time of its newest traffic if that
+	// is later than all that its author has named before.
 	news   bool
 	seenAt hotline.Time
+	// mark is set if a report changes its mark, and worse if it goes back towards "ongoing".
+	mark  Meaning
+	worse bool
 }
 
 type eventKind uint8
 
 const (
-	// of a warner, or of a third state
+	// of the other state
 	warns      eventKind = iota + 1 // for the first time
 	reports                         // more about the traffic
-	reportsEnd                      // or gives a final report
+	reportsEnd                      // with the mark "ended"
+	answers                         // a request to stop
+	delays                          // with a reply that is not the last
+	claims                          // outside a reply that it has stopped or contained the traffic
 
 	// of the victim
-	asks           // to stop
-	corrects       // a request to stop
-	correctsSource // to one that nobody has named before
-	adds           // sources or traffic
-	saysContinues  // in a confirmation or a phrase
-	saysEnded      // likewise
-	maySpeak       // in a message that was not read
-
-	// of the asked state
-	answers // a request to stop
-	delays  // with a reply that is not the last
+	asks          // to stop
+	corrects      // a request to stop
+	adds          // sources or traffic
+	saysContinues // in a confirmation or a phrase
+	saysEnded     // likewise
+	maySpeak      // in a message that was not read
 
 	// of either
-	mayAdd    // in a body that was not read
-	risksLife // says that human life may be at risk
+	correctsSource // to one that nobody has named before
+	mayAdd         // in a body that was not read
+	risksLife      // says that human life may be at risk
 )
 
 // apply changes the state by one event.
@@ -63,44 +65,51 @@ func (a *Attack) apply(e event) {
 	}
 	switch e.what {
 	case warns:
-		a.report(e)
-	case reports:
-		if a.hasEnded() && (e.news || e.seenAt > a.endedAt) {
+		if a.Traffic != Seen {
 			a.report(e)
+			a.say(e, Warns, "")
 		}
-	case reportsEnd:
-		if a.Traffic == Reported {
-			a.end(ReportedEnded, e)
-		}
+	case reports, reportsEnd:
+		a.takeReport(e)
 	case asks:
 		if a.Says == hotline.TrafficEnded {
 			a.Says, a.Word, a.FormerEnd = 0, nil, a.Word
 		}
 		a.Stop, a.Trail, a.answerable = e.request, nil, []*Request{e.request}
-		a.outdated = 0
+		a.outdated, a.owesReply = 0, true
 		a.await(e)
+		if cmp.Or(a.LastWords...).Means == SeesTraffic {
+			a.say(e, SeesTrafficAndAsks, "")
+		} else {
+			a.say(e, AsksToStop, "")
+		}
 	case corrects:
 		a.Stop, a.answerable = e.request, append(a.answerable, e.request)
+		a.owesReply = true
 	case correctsSource:
 		a.correctSource(e)
 	case adds:
-		if e.news && a.GoesOn() || e.seenAt > a.endedAt && a.Traffic == Reported {
-			a.await(e)
-		}
+		a.takeAddition(e)
 	case saysContinues:
 		a.hear(hotline.TrafficContinues, e)
 		a.Traffic, a.Last, a.Disputed = Seen, e.Statement, a.Reply != nil
+		a.say(e, SeesTraffic, "")
 	case saysEnded:
 		a.hear(hotline.TrafficEnded, e)
 		if a.Traffic != "" {
 			a.end(Ended, e)
+			a.say(e, SeesEnd, "")
 		}
 	case maySpeak:
 		a.Unread++
 	case answers:
-		if a.Traffic == Seen && a.takesAnswer(e) {
-			a.setAnswer(e.answer, e.Statement)
-			a.Last, a.answeredAt = e.Statement, e.Time
+		a.owesReply = a.owesReply && !(e.request == a.Stop && e.isLast())
+		if a.takesAnswer(e) {
+			a.answer(e)
+		}
+	case claims:
+		if a.takesClaim(e) {
+			a.answer(e)
 		}
 	case mayAdd:
 		a.MayResume = true
@@ -112,11 +121,77 @@ func (a *Attack) apply(e event) {
 
 func (a *Attack) hasEnded() bool { return a.Traffic == Ended || a.Traffic == ReportedEnded }
 
-func (a *Attack) report(e event) {
-	if a.Traffic != Seen {
-		a.Resumed = a.hasEnded()
-		a.Traffic, a.Last = Reported, e.Statement
+// say makes an event the last word of its author.
+func (a *Attack) say(e event, means Meaning, answer Answer) {
+	words := []LastWord{{e.Statement, means, answer, a.Trail != nil}}
+	for _, w := range a.LastWords {
+		if w.From != e.From {
+			words = append(words, w)
+		}
 	}
+	a.LastWords = words
+}
+
+func (a *Attack) report(e event) {
+	a.Resumed = a.hasEnded()
+	a.Traffic, a.Last = Reported, e.Statement
+}
+
+// takeReport applies what the other state says of the traffic. News that the attack goes on
+// outranks the mark, which a form may have copied from the report before.
+func (a *Attack) takeReport(e event) {
+	isLater := e.seenAt > max(a.answeredAt, a.endedAt)
+	calledOver := a.hasEnded() || a.Reply != nil && !a.Disputed
+	switch {
+	case e.news:
+		a.takeNews(e, NamesSource)
+	case isLater && (calledOver || e.mark == 0):
+		a.takeNews(e, NamesTraffic)
+	case e.worse:
+		a.takeNews(e, e.mark)
+	case e.what == reportsEnd && a.Traffic == Reported:
+		a.end(ReportedEnded, e)
+		a.say(e, MarksEnded, "")
+	case e.mark == MarksContained && a.Traffic == Reported && a.Reply == nil:
+		a.say(e, e.mark, "")
+	}
+	// What we cannot read may name a new source, or have another mark.
+	a.MayResume = a.MayResume || e.Body == nil
+}
+
+// takeNews notes that by the other state's own word the attack goes on. An answer that this state
+// has signed later still holds.
+func (a *Attack) takeNews(e event, means Meaning) {
+	if a.Reply != nil && inIssuedOrder(e.Statement, a.Reply) < 0 {
+		return
+	}
+	switch {
+	case a.hasEnded():
+		a.report(e)
+	case a.Reply != nil:
+		a.Last = e.Statement
+		a.dropAnswer()
+	}
+	a.news = e.Statement
+	a.say(e, means, "")
+}
+
+// takeAddition applies the victim's sources and traffic, if they are no later than the last answer.
+func (a *Attack) takeAddition(e event) {
+	means := NamesTraffic
+	if e.news {
+		means = NamesSource
+	}
+	switch {
+	case a.Answer == Declined && len(e.listed) > 0, a.Answer.isNegative() && !e.news && len(e.listed) > 0:
+		// The other state may have lacked just this, so it has the turn. Its ground stays.
+		a.Last, a.Disputed = e.Statement, true
+	case e.news && a.GoesOn(), e.seenAt > a.endedAt && a.Traffic == Reported:
+		a.await(e)
+	case e.seenAt == 0 || a.Traffic != Seen || a.Reply != nil:
+		return
+	}
+	a.say(e, means, "")
 }
 
 func (a *Attack) end(how Traffic, e event) {
@@ -130,20 +205,34 @@ func (a *Attack) end(how Traffic, e event) {
 // await notes that the victim sees traffic about which the other state has not answered.
 func (a *Attack) await(e event) {
 	a.Traffic, a.Last = Seen, e.Statement
-	if a.Stop != nil {
+	a.dropAnswer()
+}
+
+func (a *Attack) dropAnswer() {
+	if a.Stop != nil && a.Traffic == Seen {
 		a.setAnswer(Awaited, nil)
+	} else {
+		a.setAnswer("", nil)
 	}
 }
 
 // correctSource drops an answer that was given without knowing the right source. A refusal stays,
-// because its ground does, and so does an answer that the victim has already disputed.
+// because its ground does, and so does an answer that the victim has already disputed. The source
+// was meant from the beginning, so it brings no attack back.
 func (a *Attack) correctSource(e event) {
 	if a.Stop != nil && a.Stop.Statement == e.Statement {
 		a.outdated = len(a.answerable) - 1
 	}
-	if a.Reply != nil && a.Answer != Declined && !a.Disputed {
+	switch {
+	case !a.GoesOn():
+		return
+	case e.From != a.Victim:
+		a.takeNews(e, NamesSource)
+		return
+	case a.Reply != nil && a.Answer != Declined && !a.Disputed:
 		a.await(e)
 	}
+	a.say(e, NamesSource, "")
 }
 
 // takesAnswer reports whether a reply counts. One that has crossed the correction of a source on
@@ -155,6 +244,27 @@ func (a *Attack) takesAnswer(e event) bool {
 	return slices.Contains(a.answerable[a.outdated:], e.request)
 }
 
+// takesClaim reports whether an answer outside a reply counts. A request to stop must be answered by
+// a reply, which auditors can read. A mark answers only a victim that has spoken, and says less
+// than "stopped".
+func (a *Attack) takesClaim(e event) bool {
+	if e.answer == Marked {
+		isKnown := a.Answer == SaidStopped && !a.Disputed
+		return !a.owesReply && !isKnown && a.WordOf(a.Victim).Statement != nil
+	}
+	return !a.owesReply
+}
+
+// answer gives the victim the turn, unless the other state has signed news since.
+func (a *Attack) answer(e event) {
+	if !a.GoesOn() || a.news != nil && inIssuedOrder(e.Statement, a.news) <= 0 {
+		return
+	}
+	a.say(e, cmp.Or(e.mark, Answers), e.answer)
+	a.setAnswer(e.answer, e.Statement)
+	a.Last, a.answeredAt = e.Statement, e.Time
+}
+
 func (a *Attack) hear(says hotline.Confirmation, e event) {
 	a.Says, a.Word, a.FormerEnd, a.Unread = says, e.Statement, nil, 0
 }
@@ -163,6 +273,7 @@ func (a *Attack) setAnswer(answer Answer, reply *Statement) {
 	a.Answer, a.Reply, a.Disputed = answer, reply, false
 	if answer == LeadsOn {
 		a.Trail = reply
+		a.LeadsTo = cmp.Or(hotline.AsReply(reply.Body).LeadsTo, a.LeadsTo)
 	}
 }
 
@@ -172,26 +283,7 @@ func (a *Attack) conclude() {
 		a.Traffic = Unclear
 	}
 	a.MayResume = a.MayResume && a.hasEnded()
-	if a.GoesOn() {
-		mover, move := a.nextMove()
-		a.Movers, a.Move = []hotline.Party{mover}, move
-	}
-}
-
-func (a *Attack) nextMove() (hotline.Party, Move) {
-	switch {
-	case a.Report != nil && slices.Contains(a.Origins, a.Victim):
-		return a.Victim, MoveStop
-	case a.Report != nil:
-		return a.Victim, MoveAsk
-	case a.Answer == Declined:
-		return a.Victim, MoveDecide
-	case a.Traffic == Seen && (a.Reply == nil || a.Disputed || a.Answer == LeadsOn && !a.Reply.isLast()):
-		return a.Other, MoveStop
-	case a.Reply != nil || a.Traffic == Unclear && a.Says != 0:
-		return a.Victim, MoveConfirm
-	}
-	return a.Other, MoveReport
+	a.takeTurn()
 }
 
 // History is how an attack came to its state. An auditor counts from it, so it keeps what a party

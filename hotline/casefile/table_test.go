@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -10,17 +11,23 @@ import (
 
 // eventsAt returns every event that can come next. Fresh traffic has the time now.
 func eventsAt(a *Attack, now hotline.Time) (list []event) {
-	x := &Statement{Time: now, Issued: now, Disposition: hotline.Conclusive}
 	for what := warns; what <= risksLife; what++ {
+		x := &Statement{From: a.Victim, Time: now, Issued: now, Disposition: hotline.Conclusive, listed: []string{"a"}}
+		if what < asks {
+			x.From = a.Other
+		}
 		e := event{Statement: x, what: what, request: &Request{Statement: x}}
 		switch what {
-		case reports, adds:
+		case reports, reportsEnd, adds:
 			list = append(list, e, event{Statement: x, what: what, news: true}, event{Statement: x, what: what, seenAt: now})
+		case claims:
+			list = append(list, event{Statement: x, what: what, answer: SaidStopped},
+				event{Statement: x, what: what, answer: Marked, mark: MarksContained})
 		case answers:
 			for _, answer := range []Answer{SaidStopped, NotFound, NotOurs, LeadsOn, Declined, NoResult} {
 				list = append(list, event{Statement: x, what: what, answer: answer, request: a.Stop})
 			}
-			list = append(list, event{Statement: &Statement{Time: now}, what: what, answer: LeadsOn, request: a.Stop})
+			list = append(list, event{Statement: &Statement{From: a.Other, Time: now}, what: what, answer: LeadsOn, request: a.Stop})
 		case corrects:
 			if a.Stop != nil {
 				list = append(list, e)
@@ -56,8 +63,10 @@ func TestLawsHoldInEveryState(t *testing.T) {
 		shown
 		claim              ChangeKind
 		saidDone, reported bool
+		newest             Meaning
 	}
-	queue := []Attack{{Victim: "XB", Other: "XA"}, {Victim: "XB", Other: "XA", Report: new(Statement)}}
+	f := new(File)
+	queue := []Attack{{Victim: "XB", Other: "XA", file: f}, {Victim: "XB", Other: "XA", Report: new(Statement), file: f}}
 	visited := map[key]bool{}
 	for n := 0; n < len(queue); n++ {
 		before := queue[n]
@@ -65,7 +74,7 @@ func TestLawsHoldInEveryState(t *testing.T) {
 		for _, e := range eventsAt(&before, hotline.Time(n+1)) {
 			a := before
 			a.apply(e)
-			if k := (key{show(a), a.Claim.Kind, a.done != nil, a.Report != nil}); !visited[k] {
+			if k := (key{show(a), a.Claim.Kind, a.done != nil, a.Report != nil, cmp.Or(a.LastWords...).Means}); !visited[k] {
 				visited[k] = true
 				queue = append(queue, a)
 			}
@@ -97,10 +106,12 @@ func brokenLaw(before Attack, e event, a Attack) string {
 		return "what is retracted changes nothing"
 	case a.GoesOn() != (len(a.Movers) == 1):
 		return "one party must act in an attack that goes on"
-	case a.Answer == Declined && a.Movers[0] != a.Victim:
-		return "nobody waits for a state that has declined"
-	case a.Traffic != Seen && a.Answer != "":
-		return "an answer is about traffic that the victim sees"
+	case a.GoesOn() && a.Report == nil && (a.LastWords[0].Answer != "") != (a.Movers[0] == a.Victim):
+		return "the victim has the turn after an answer, and only then"
+	case (e.news || e.seenAt > 0) && e.From == a.Other && !e.void && a.Reply != nil:
+		return "a state's own news clears its answer"
+	case a.hasEnded() && a.Answer != "":
+		return "an answer is about traffic that goes on"
 	case a.IsCalmFor(a.Other) && (a.Disputed || a.LifeAtRisk != nil):
 		return "calm needs evidence"
 	}
@@ -205,7 +216,9 @@ func (s *story) misreading() string {
 				}
 			})
 		}
-		if a := dated(hotline.KindReply); show(a) != show(whole) || a.Claim.Kind != whole.Claim.Kind {
+		// The date decides only whether the author's own news came after its reply.
+		a := dated(hotline.KindReply)
+		if a.Traffic != whole.Traffic || a.Claim.Kind != whole.Claim.Kind || whole.news == nil && show(a) != show(whole) {
 			return fmt.Sprintf("with replies dated %d: %+v", date, show(a))
 		}
 		if a := dated(hotline.KindFinal, hotline.KindAlert); s.seen && a.Traffic != Seen {

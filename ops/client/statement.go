@@ -114,6 +114,6 @@ func (s *Statement) Render(language string) string {
 	var text strings.Builder
 	p := terminal.NewSheet(&text, codebook.Open(l))
 	p.WriteStatement(s.documents, s.Statement, s.Body)
-	p.WriteMeaning(&s.Header, s.Body, nil)
+	p.WriteMeaning(&s.Header, s.Body, new(desk.ShowView))
 	return text.String()
 }

@@ -5,9 +5,11 @@ import (
 	"context"
 	"crypto/rand"
 	"maps"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
@@ -20,6 +22,7 @@ import (
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/internal/settle"
 	"example.org/hotline/ops/officer/internal/sign"
 	"example.org/hotline/ops/officer/view"
@@ -214,7 +217,7 @@ func (s *Composer) FillDefaultAnswers(ctx context.Context, f *Form, subjectID st
 	}
 	switch {
 	case answers.Text(schema.Traffic) != "" && subjectID+answers.Text(schema.Re) != "":
-		return s.addOutcomeConfirmationDefaults(ctx, cmp.Or(subjectID, answers.Text(schema.Re)), answers)
+		return s.addOutcomeConfirmationDefaults(ctx, f, cmp.Or(subjectID, answers.Text(schema.Re)), answers)
 	case f.Kind == hotline.KindInquiry && answers.Text(schema.Onward) != "":
 		return s.answersWithDefaults(ctx, f, subjectID, answers)
 	case form.IsFollowUp(f.Kind) && answers.Text(schema.Indicator)+answers.Text(schema.Network) != "":
@@ -255,14 +258,19 @@ func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, subjectID s
 		all[q.Name] = q.Usual
 	}
 	all[schema.Precedence] = []string{g.Message.Precedence.String()} // a desk may propose a higher one
+	if questions := all[schema.Question]; questions != nil {         // and pass on that life is at risk
+		all[schema.Question] = seq.Without(questions, casefile.PhraseLives)
+	}
 	maps.Copy(all, answers)
 	return all, nil
 }
 
 // addOutcomeConfirmationDefaults adds the inquiry and the asked party to the answers of a
 // confirmation. inquiryOrReplyID names our inquiry or a reply to it. Any other statement, such as a
-// warning, only gives its case and party.
-func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, inquiryOrReplyID string, a Answers) (Answers, error) {
+// warning, only gives its case and party. So does an unanswered inquiry for a follow-up, whose word
+// then goes as a phrase.
+func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, f *Form, inquiryOrReplyID string,
+	a Answers) (Answers, error) {
 	_, st, err := s.query.Conn.Find(ctx, needs.StripPartyPrefix(inquiryOrReplyID))
 	if err != nil {
 		return nil, err
@@ -280,7 +288,15 @@ func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, inquiryOr
 	case len(h.To) == 1:
 		a = form.WithDefault(a, schema.To, string(h.To[0]))
 	}
-	if !profile.IsOwnInquiry(&s.identity, st) {
+	confirms := profile.IsOwnInquiry(&s.identity, st)
+	if confirms && f.Kind == hotline.KindSupplement {
+		q, err := s.query.ReadInquiry(ctx, st.ID)
+		if err != nil {
+			return nil, err
+		}
+		confirms = slices.ContainsFunc(q.Case.File.RequestsOf(st.ID, s.Party()), func(x *casefile.Request) bool { return x.Answers != nil })
+	}
+	if !confirms {
 		return form.WithDefault(a, schema.Case, st.ID.String()), nil
 	}
 	return form.WithDefault(a, schema.Re, st.ID.String()), nil

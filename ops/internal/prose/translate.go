@@ -19,7 +19,7 @@ var Phrases = []codebook.Key{
 	"phrase.continues", "phrase.stopped", "phrase.lives",
 	"phrase.ask-continues", "phrase.ask-details", "phrase.ask-logs", "phrase.ask-simpler",
 	"phrase.ask-call", "phrase.call-now", "phrase.no-countermeasures", "phrase.not-public",
-	"phrase.disagree", "phrase.thanks",
+	"phrase.disagree", "phrase.thanks", "phrase.we-stopped",
 }
 
 // AsksForAction reports whether a line of a text is a phrase on which its reader must act at once.
@@ -43,7 +43,9 @@ func English(k codebook.Key, args ...string) string {
 // written lists the texts that the program puts into statements in the language of its desk.
 var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
 	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question",
-	"write.adds-traffic", "write.passes-sources", "write.final-words"}
+	"write.adds-traffic", "write.passes-sources", "write.final-words", "write.refused-by", "write.asks-permission",
+	"write.passes-back", "console.word-source", "console.word-traffic", "console.word-ongoing",
+	"console.word-contained", "console.word-marks-ended", "console.word-leads-to"}
 
 // IsStock reports whether a text is one of the sentences that a desk proposes, and that say nothing
 // of their own.
@@ -108,6 +110,9 @@ func translateLine(reader *codebook.Book, from codebook.Language, line string) s
 			return reader.Text(k)
 		}
 	}
+	if text := translateCode(reader, codebook.Open(from), line); text != "" {
+		return text
+	}
 	for _, p := range patternsIn[from]() {
 		values := p.FindStringSubmatch(line)
 		if values == nil {
@@ -118,6 +123,27 @@ func translateLine(reader *codebook.Book, from codebook.Language, line string) s
 			args = append(args, name, translatePort(reader, from, values[n+1]))
 		}
 		return reader.Text(p.key, args...)
+	}
+	return ""
+}
+
+// translateCode translates a line that gives an outcome or a ground in words, or returns "".
+func translateCode(reader, from *codebook.Book, line string) string {
+	for n := range hotline.FactCodes["ground"] {
+		if line == from.Fact("ground", n+1) {
+			return reader.Fact("ground", n+1)
+		}
+	}
+	for request := range hotline.FactCodes["request"] {
+		if !strings.Contains(line, from.Fact("request", request+1)) {
+			continue
+		}
+		for result := range hotline.FactCodes["result"] {
+			outcome := []hotline.Outcome{{Request: hotline.Request(request + 1), Result: hotline.Result(result + 1)}}
+			if line == OutcomesAsText(from, outcome, 0) {
+				return OutcomesAsText(reader, outcome, 0)
+			}
+		}
 	}
 	return ""
 }

@@ -1,6 +1,9 @@
 package prose
 
 import (
+	"slices"
+	"strings"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
@@ -17,16 +20,87 @@ func Word(b *codebook.Book, w *casefile.Attack, victim string) string {
 	return b.Text(key, "party", victim)
 }
 
-// Ground says why a state, whose name is given, has declined to stop an attack, or returns "". It
-// names no state if the refusal may be a further one's.
-func Ground(b *codebook.Book, a *casefile.Attack, asked string) string {
-	reply := hotline.AsReply(a.Reply.Body)
-	if reply.Ground == 0 {
-		return ""
+var wordTexts = map[casefile.Meaning]codebook.Key{casefile.Warns: "console.word-warns",
+	casefile.NamesSource: "console.word-source", casefile.NamesTraffic: "console.word-traffic",
+	casefile.MarksOngoing: "console.word-ongoing", casefile.MarksContained: "console.word-contained",
+	casefile.MarksEnded: "console.word-marks-ended", casefile.AsksToStop: "console.word-asks",
+	casefile.SeesTraffic: "console.word-continues", casefile.SeesEnd: "console.word-ended",
+	casefile.SeesTrafficAndAsks: "console.word-continues-asks"}
+
+var answerTexts = map[casefile.Answer]codebook.Key{casefile.SaidStopped: "console.word-stopped",
+	casefile.NotFound: "console.word-not-found", casefile.NotOurs: "console.word-not-ours",
+	casefile.LeadsOn: "console.word-leads-on", casefile.Declined: "console.word-declined",
+	casefile.NoResult: "console.word-answered"}
+
+// LastWord says what a word in an attack means, for a line that already names its author. leadsTo is
+// the state to which that author has said that the trail leads, or "".
+func LastWord(b *codebook.Book, w casefile.LastWord, leadsTo hotline.Party) string {
+	reply := hotline.AsReply(w.Body)
+	switch {
+	case w.Means == casefile.Warns && w.Kind == hotline.KindThirdPartyReport:
+		return b.Text("console.word-reports")
+	case w.Means == casefile.MarksEnded && w.Body == nil:
+		return b.Text("console.word-final")
+	case w.Means != casefile.Answers:
+		return b.Text(wordTexts[w.Means])
+	case w.Answer == casefile.LeadsOn && reply.LeadsTo != "":
+		return b.Text("console.word-leads-to", "party", b.Named(string(reply.LeadsTo)))
+	case w.Answer != casefile.Declined:
+		return b.Text(answerTexts[w.Answer])
 	}
-	words := b.Fact("ground", int(reply.Ground))
-	if a.Trail != nil || PassesRefusalBack(reply) {
-		return b.Text("report.ground-on-trail", "words", words)
+	// The codes of a refusal always say "we decline", even where a state only passes one back.
+	text := b.Text("console.word-declined")
+	switch {
+	case PassesRefusalBack(reply) && leadsTo != "":
+		text = b.Text("console.word-passes-back-of", "party", b.Named(string(leadsTo)))
+	case PassesRefusalBack(reply):
+		text = b.Text("console.word-passes-back")
+	case w.OnTrail:
+		text = b.Text("console.word-declined-on-trail")
 	}
-	return b.Text("audit.ground", "party", asked, "words", words)
+	if reply.Ground != 0 {
+		text += " " + b.Text("console.word-ground", "words", b.Fact("ground", int(reply.Ground)))
+	}
+	return text
+}
+
+// PassedBack returns the text with which a state in the middle of a trail tells the victim what a
+// further state has said. It is English, in lines that the victim's desk can translate.
+func PassedBack(s *casefile.Step) string {
+	lines := []string{English("write.passes-back", "party", string(s.Party))}
+	w := s.Untold.Word
+	if w.Means != 0 && w.Answer != casefile.SaidStopped {
+		lines = append(lines, English(wordTexts[w.Means]))
+	}
+	for _, q := range s.Further {
+		lines = append(lines, outcomeLines(q)...)
+	}
+	isDone := func(q *casefile.Request) bool {
+		result, _ := q.Result(hotline.RequestStop)
+		return result == hotline.ResultDone
+	}
+	if w.Answer == casefile.SaidStopped || slices.ContainsFunc(s.Further, isDone) {
+		lines = append(lines, casefile.PhraseStopped)
+	}
+	if s.Untold.LifeAtRisk {
+		lines = append(lines, casefile.PhraseLives)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// outcomeLines returns each thing that was asked with its outcome, and the details of those.
+func outcomeLines(q *casefile.Request) (lines []string) {
+	b := codebook.Open(codebook.English)
+	for _, r := range q.Requests {
+		if result, _ := q.Result(r); result != 0 {
+			lines = append(lines, OutcomesAsText(b, []hotline.Outcome{{Request: r, Result: result}}, 0))
+		}
+	}
+	if ground := q.Details(hotline.ResultRefused).Ground; ground != 0 {
+		lines = append(lines, b.Fact("ground", int(ground)))
+	}
+	if to := q.Details(hotline.ResultLeadsOn).LeadsTo; to != "" {
+		lines = append(lines, English("console.word-leads-to", "party", string(to)))
+	}
+	return lines
 }

@@ -26,7 +26,6 @@ func (p *page) account(c *view.ReportCase) []paragraph {
 	}
 	facts := p.newestFacts(f)
 	course, others := p.course(c)
-	course = sentences(course, p.refusals(c), p.retractions(c))
 	move, stage := p.nextMove(c), ""
 	if c.State != view.CaseOpen {
 		stage = p.Text(stateNames[c.State] + "-means")
@@ -310,39 +309,6 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(words[0].Word, words[0].FormerEnd)), rest)
 }
 
-// retractions says who has taken back the warning of an attack that goes on, or returns "".
-func (p *page) retractions(c *view.ReportCase) string {
-	var list []string
-	for _, a := range c.Attacks {
-		if a.GoesOn() && a.Retraction != nil {
-			list = append(list, p.Text("console.stands-retracted", "party", p.PartyName(a.Other))+".")
-		}
-	}
-	return sentences(slices.Compact(list)...)
-}
-
-// refusals says who has declined to stop the traffic of a case and on what ground, or returns "".
-func (p *page) refusals(c *view.ReportCase) string {
-	var list []string
-	for _, a := range c.Attacks {
-		if a.Answer != casefile.Declined {
-			continue
-		}
-		to, key := p.PartyName(a.Other), codebook.Key("report.declined")
-		if a.Trail != nil {
-			key = "report.declined-on-trail"
-		}
-		text := sentences(p.Text(key, "to", to), prose.Ground(p.Book, &a, to))
-		if !slices.Contains(list, text) {
-			list = append(list, text)
-		}
-	}
-	if over := len(list) - mostRequests; over > 0 {
-		list = append(list[:mostRequests], p.Text("report.more-requests", "count", strconv.Itoa(over)))
-	}
-	return sentences(list...)
-}
-
 // reportedState returns the state of the event in the newest report that stands, or "". It names
 // the readers if they were told different states, and says if a report is older than a victim's
 // word, which may be nil.
@@ -409,20 +375,17 @@ func (p *page) passedOn(c *view.ReportCase) string {
 
 // nextMove says who must act next, and how.
 func (p *page) nextMove(c *view.ReportCase) string {
-	var what string
-	switch m := c.Move; {
+	switch {
 	case c.State != view.CaseOpen:
 		return ""
 	case c.Movers == nil:
 		return p.Text("report.now-open")
-	case m.Duty != nil:
-		what = p.owed(m.Duty.Class)
-	case m.Form != 0:
-		what = p.KindName(m.Form)
-	default:
-		what = p.Text(codebook.Key("console.move-" + m.Do))
 	}
-	return p.Text("report.move", "parties", p.PartyNames(c.Movers), "what", codebook.Sentence(what))
+	what := p.Standing(c.Case, p.report.Party).What
+	if c.Move.Duty != nil {
+		what = codebook.Sentence(p.owed(c.Move.Duty.Class))
+	}
+	return p.Text("report.move", "parties", p.PartyNames(c.Movers), "what", what)
 }
 
 // owed names a duty from the side of the party that owes it.

@@ -2,11 +2,13 @@ package report
 
 import (
 	"slices"
+	"strings"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/view"
 )
 
-// attackTable begins the report of a period. It is never cut: on a full sheet, a case leaves the
+// attackTable begins a report. It is never cut: on a full sheet, a case leaves the
 // page with its rows.
 type attackTable struct {
 	Heads       [4]string
@@ -17,13 +19,18 @@ type attackTable struct {
 type attackLine struct {
 	Lead, Title string // what is attacked
 	From        string
-	Stands      string
-	Grave       bool
+	Stands      []standsLine
 	Who, What   string
 }
 
+// standsLine is one state's last word, a remark, or how an attack has ended.
+type standsLine struct {
+	Lead, Text string
+	Grave      bool
+}
+
 // attackColumns holds the widths of the columns in report.css, as parts of the page.
-var attackColumns = [4]float64{0.33, 0.11, 0.33, 0.23}
+var attackColumns = [4]float64{0.28, 0.09, 0.44, 0.19}
 
 // mostLinesOfTitle limits the first cell, whose words are another party's.
 const mostLinesOfTitle = 3
@@ -58,13 +65,28 @@ func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 		sectors = p.List(p.TranslateCodes("sector", p.newestFacts(c.File).Sectors))
 	}
 	l := attackLine{Lead: join(p.number(&c.ID)+p.statusPrefix(c.Status)+p.Precedence(a.Precedence), text.On, sectors),
-		From: text.From, Stands: join(text.Sentence, text.Reported), Grave: a.First.Gravity() > 1,
-		Who: p.PartyNames(a.Movers), What: text.What}
+		From: text.From, Who: text.Who, What: text.What}
+	if text.Risk != "" {
+		l.Stands = append(l.Stands, standsLine{Lead: text.Risk, Grave: true})
+	}
+	remarks := []string{text.Sentence}
 	if a.First.GoesOn() {
-		l.What = join(l.What, p.owner(c))
+		l.What, remarks = join(l.What, p.owner(c)), slices.DeleteFunc(text.StepTexts, func(s string) bool { return s == text.Advice })
+		for _, w := range text.Lines {
+			l.Stands = append(l.Stands, standsLine{w.Party + " " + p.Isolate(p.shortTime(w.Word.Time)), w.Text, w.Grave})
+		}
+	}
+	if rest := join(append(remarks, text.Reported)...); rest != "" {
+		l.Stands = append(l.Stands, standsLine{Text: rest})
 	}
 	l.Title = p.shorten(l.Lead, text.Title, columnWidth(0), max(mostLinesOfTitle, linesOf(l.Lead, "", columnWidth(0))+1))
 	return l
+}
+
+// shortTime leaves out the date of the day on which the report is made.
+func (p *page) shortTime(t hotline.Time) string {
+	day, _, _ := strings.Cut(minute(p.report.Made), " ")
+	return strings.TrimPrefix(minute(t), day+" ")
 }
 
 // height returns the room that the table takes with its heading, in points.
@@ -74,8 +96,12 @@ func (t *attackTable) height() float64 {
 		lines = max(lines, rowPadding+float64(linesOf(head, "", columnWidth(n))))
 	}
 	for _, l := range slices.Concat(t.Live, t.Ended) {
+		stands := 0
+		for _, x := range l.Stands {
+			stands += linesOf(x.Lead, x.Text, columnWidth(2))
+		}
 		lines += rowPadding + float64(max(linesOf(l.Lead, l.Title, columnWidth(0)), linesOf(l.From, "", columnWidth(1)),
-			linesOf("", l.Stands, columnWidth(2)), linesOf(l.Who, l.What, columnWidth(3))))
+			stands, linesOf(l.Who, l.What, columnWidth(3))))
 	}
 	return heading + lines*recordSize*lineHeight
 }

@@ -6,7 +6,8 @@
 // wide font, and counts what it leaves out.
 //
 // A full page first loses stock sentences, then routine deadlines and old messages, and texts and
-// the timeline are shortened. The text of the warning always stays. If warnings, requests or
+// the timeline are shortened. The text of the warning and the newest words of each side always
+// stay. If warnings, requests or
 // objections still do not fit, the type shrinks to 10 points, and then the timeline is dropped.
 //
 // The report of 24 hours chooses among up to 64 cases that have changed, are disputed or late, or
@@ -71,7 +72,7 @@ type page struct {
 	Exercise                           string // set if the one case is not ACTUAL
 	Summary, SummaryBy                 string
 	About                              string       // the urgency, parties, stage and owner of the one case
-	Attacks                            *attackTable // nil in the report of one case
+	Attacks                            *attackTable // or nil
 	Lead                               []*section   // what a reader needs first
 	Timeline                           template.HTML
 	Record                             []*section // in smaller type

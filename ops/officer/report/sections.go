@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -79,7 +80,7 @@ func (p *page) addSections() {
 	}
 	p.Attacks = p.attackTable()
 	// There is room for one account only. Beside several attacks it would pass for all of them.
-	several := p.Attacks != nil && len(p.Attacks.Live)+len(p.Attacks.Ended) > 1
+	several := r.Since != 0 && p.Attacks != nil && len(p.Attacks.Live)+len(p.Attacks.Ended) > 1
 	if r.Since != 0 && len(r.Cases) > 0 && !several {
 		c := &r.Cases[0]
 		if happened.Account = p.account(c); happened.Account != nil {
@@ -119,7 +120,7 @@ func (p *page) lastLines() (lines []*line) {
 	for _, x := range slices.Backward(p.Said) {
 		if x.weight > minor && !x.Retracted && !seen[x.from] {
 			seen[x.from], x.last = true, len(lines) < mostLastWords
-			lines = append(lines, &line{Time: minute(x.at), Lead: p.PartyName(x.from), Text: x.What, Words: x.Words})
+			lines = append(lines, &line{Time: minute(x.at), Lead: p.PartyName(x.from), Text: x.What, Words: x.Words, stays: x.last})
 		}
 	}
 	return lines
@@ -153,11 +154,20 @@ func (p *page) legalLines() (lines []*line) {
 		c := &p.report.Cases[i]
 		earlier := len(lines)
 		for _, a := range c.Attacks {
-			if a.Victim == p.report.Party && a.Move == casefile.MoveDecide && hotline.AsReply(a.Reply.Body).Ground == legal {
-				prefix := p.statusPrefix(c.Status)
-				lines = append(lines, &line{routine: prefix != "", stays: prefix == "" && len(lines)-earlier < mostRequests,
-					Lead: p.number(&c.ID) + prefix + p.Text("report.decide-legal", "to", p.PartyName(a.Other))})
+			w := a.WordOf(a.Other)
+			if a.Victim != p.report.Party || !a.GoesOn() || w.Answer != casefile.Declined || hotline.AsReply(w.Body).Ground != legal {
+				continue
 			}
+			text := p.Text("report.decide-legal", "to", p.PartyName(a.Other))
+			switch isPassedBack := prose.PassesRefusalBack(hotline.AsReply(w.Body)); {
+			case isPassedBack && a.LeadsTo != "":
+				text = p.Text("report.decide-legal", "to", p.PartyName(a.LeadsTo))
+			case isPassedBack || w.OnTrail:
+				text = p.Text("report.decide-legal-on-trail", "party", p.PartyName(a.Other))
+			}
+			prefix := p.statusPrefix(c.Status)
+			lines = append(lines, &line{routine: prefix != "", stays: prefix == "" && len(lines)-earlier < mostRequests,
+				Lead: p.number(&c.ID) + prefix + text})
 		}
 	}
 	return lines

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -101,26 +102,30 @@ func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command Comma
 	for n := range o.Attacks {
 		a := &o.Attacks[n]
 		row := f.AttackText(a, v.Party)
-		p.Line("  "+p.Signed(a.Status)+" "+p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
-			p.Text("console.attack-route", "from", row.From, "on", row.On))
+		p.Line(seq.Without([]string{"  " + p.Signed(a.Status) + " " + p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
+			p.Text("console.attack-route", "from", row.From, "on", row.On), row.Risk}, "")...)
 		// The sender's words are quoted and never wrap, so that they cannot pass for our output.
 		p.Line(indent + `"` + p.Isolate(p.Short(codebook.WithoutIsolates(view.OneLine(row.Title)), len(indent)+3)) + `"`)
-		p.Line(indent + row.Sentence + " (" + p.Isolate(p.Clock(row.Source.Time)) + ")")
+		for _, l := range row.Lines {
+			p.Line(indent+l.Party, p.Isolate(p.Clock(l.Word.Time)), l.Text)
+		}
 		if row.Reported != "" {
 			p.Line(indent + row.Reported)
 		}
-		if row.Who != "" {
-			p.Line(indent + row.Who + " · " + due(row.What, row.Due))
+		for _, remark := range row.StepTexts {
+			p.Line(indent + remark)
 		}
-		for _, step := range row.StepTexts {
-			p.Line(indent + step)
+		if row.What != "" {
+			p.Line(indent + row.Who + " · " + due(row.What, row.Due))
+		} else if row.Who != "" {
+			p.Line(indent + row.Who)
 		}
 		for _, d := range row.Duties {
 			p.Line(indent + due(d.Text, d.Due))
 		}
-		commands := append([]string{"hotline show " + a.Subject.Short()}, a.Commands...)
+		commands := seq.Union([]string{"hotline show " + a.Subject.Short()}, a.Commands)
 		for _, t := range o.Tasks {
-			if line := command(&t); line != "" && t.IsToldBy(o.Attacks[n:n+1]) && !slices.Contains(commands, line) {
+			if line := command(&t); line != "" && t.Class != 0 && t.IsToldBy(o.Attacks[n:n+1]) && !slices.Contains(commands, line) {
 				commands = append(commands, line)
 			}
 		}

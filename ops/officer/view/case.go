@@ -55,6 +55,9 @@ type Case struct {
 	Next       []CaseAction // what the case needs from our party, the most urgent first
 	Awaited    []desk.Item  // what we wait for without a deadline
 	More       []CaseAction // what else this officer may do
+	// AttackRows holds the attacks as the lists show them, the gravest first and the ended ones
+	// last. On a trail, a row joins this case with the linked one.
+	AttackRows []Attack `json:"-"`
 	// Movers must act next. Move.Do is a [casefile.Move] in an attack, or to fulfil a "duty", or to
 	// fill in a "form".
 	Movers []hotline.Party
@@ -174,6 +177,7 @@ type CaseAction struct {
 	Party   hotline.Party
 	Duty    *desk.DutyView // the duty that it fulfils, or nil
 	Allowed bool           // this officer's roles and seat allow it
+	Step    *casefile.Step `json:"-"` // the step that it takes, or nil
 }
 
 // Peer is another party with its line, and with what is open between it and us.

@@ -378,7 +378,7 @@ func (p *Fields) AddDisclaimers(h *hotline.Header, body hotline.Body, v *desk.Sh
 	if h.Kind == hotline.KindAcknowledgement || v != nil && hasAcknowledgement(&v.Item) {
 		p.addFixedRemark("acknowledgement")
 	}
-	if FactsOf(body) != nil {
+	if v != nil && FactsOf(body) != nil { // it is for readers, and only puzzles the officer who signs
 		p.addFixedRemark("territory")
 	}
 	if p.Language() != codebook.English {

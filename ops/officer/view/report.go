@@ -53,7 +53,7 @@ type ReportCase struct {
 	// Rank is the place of the case in the order of importance. A full sheet drops the highest
 	// first.
 	Rank int
-	// Rows holds its attacks, ended ones too. Only the report of a period has them.
+	// Rows holds its attacks, ended ones too. The report of one case has only those that go on.
 	Rows []Attack
 }
 

@@ -112,6 +112,6 @@ func checkDisclosure(a *cli.App, path, documentsPath string) error {
 		} else {
 			p.WriteProof(proof)
 		}
-		p.WriteMeaning(&st.Header, body, nil)
+		p.WriteMeaning(&st.Header, body, new(desk.ShowView))
 	})
 }

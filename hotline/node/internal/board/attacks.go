@@ -16,14 +16,22 @@ const (
 	maxLiveCasesOfOne = 8
 )
 
+// Limits on the cases that one call reads whole, and on their statements. Others stay in doubt.
+const (
+	maxDoubtsAtOnce = 32
+	maxDoubtSize    = 64
+)
+
 // liveCases finds the remembered cases in which an attack may go on. A desk cannot: after a last
 // reply, or a third state's report, no duty leads it to the case.
 //
-// It opens no body of its own accord. Bodies can show that an attack has ended or resumed, so it
-// names a case in doubt, and the desk reads them.
+// It judges by the headers. Bodies can show that an attack has ended or resumed, so it names a case
+// in doubt, and the desk reads them. But every final report leaves such a doubt, and a month of
+// closed cases would fill the list. So it reads each small case once that has only such doubts.
 type liveCases struct {
 	size, filesSize uint64 // of the log at the last look, and when the files were read
 	seen            map[hotline.CaseID]liveCase
+	hasDoubts       bool // some of seen may be in doubt
 	chosen          []hotline.CaseID
 	more            uint64
 }
@@ -38,22 +46,28 @@ type liveCase struct {
 	calm       bool          // all such attacks are, or had ended
 	status     hotline.Status
 	precedence hotline.Precedence
-	place      int // how many cases of the peer come before it
+	doubt      *ledger.Case // set if all those attacks had ended, and the case is still to be read
+	place      int          // how many cases of the peer come before it
 }
 
 // LiveCases returns the first cases in which an attack may go on, and counts the others.
 func (b *Board) LiveCases() (ids []hotline.CaseID, more uint64) {
 	b.reading.Lock()
 	defer b.reading.Unlock()
-	b.Store.View(func(s *ledger.State) { b.live.update(s, &b.cases) })
+	var self hotline.Party
+	var changed bool
+	b.Store.View(func(s *ledger.State) { self, changed = s.Self(), b.live.update(s, &b.cases) })
+	if b.live.settleDoubts(&b.cases, self) || changed {
+		b.live.choose()
+	}
 	return b.live.chosen, b.live.more
 }
 
-func (l *liveCases) update(s *ledger.State, read *cases) {
+// update judges the cases that have changed, and reports whether any may have.
+func (l *liveCases) update(s *ledger.State, read *cases) bool {
 	if l.size == s.Size() && l.filesSize == read.size {
-		return
+		return false
 	}
-	var live []liveCase
 	seen := make(map[hotline.CaseID]liveCase, len(l.seen))
 	for _, k := range s.Cases() {
 		if len(k.Known) == 0 {
@@ -64,19 +78,47 @@ func (l *liveCases) update(s *ledger.State, read *cases) {
 			c = judgeCase(k, file, s.Self())
 		}
 		seen[k.ID] = c
+	}
+	l.size, l.filesSize, l.seen = s.Size(), read.size, seen
+	l.hasDoubts = true
+	return true
+}
+
+// settleDoubts reads some of the cases in doubt, and reports whether there were any.
+func (l *liveCases) settleDoubts(read *cases, self hotline.Party) bool {
+	if !l.hasDoubts {
+		return false
+	}
+	settled := 0
+	for id, c := range l.seen {
+		if c.doubt == nil || settled == maxDoubtsAtOnce {
+			continue
+		}
+		if file, err := read.wholeFile(c.doubt); err == nil { // or else the desk tries
+			c.judge(file, self)
+		}
+		c.doubt = nil
+		l.seen[id] = c
+		settled++
+	}
+	l.hasDoubts = settled == maxDoubtsAtOnce
+	return settled > 0
+}
+
+func (l *liveCases) choose() {
+	var live []liveCase
+	for _, c := range l.seen {
 		if c.peer != "" {
 			live = append(live, c)
 		}
 	}
-	l.size, l.filesSize, l.seen = s.Size(), read.size, seen
 	l.chosen = chooseFairly(live)
 	l.more = uint64(len(live) - len(l.chosen))
 }
 
 // judgeCase uses what the ledger remembers of a case, unless file has all its statements.
 func judgeCase(k *ledger.Case, file *casefile.File, self hotline.Party) liveCase {
-	c := liveCase{id: k.ID, newest: k.Known[len(k.Known)-1].Index, file: file, calm: true, status: k.Status,
-		precedence: hotline.Routine}
+	c := liveCase{id: k.ID, newest: k.Known[len(k.Known)-1].Index, file: file, status: k.Status}
 	if file == nil || len(file.Statements) != len(k.Known) {
 		var list []casefile.Statement
 		for _, y := range remembered(k.Known, self) {
@@ -84,15 +126,26 @@ func judgeCase(k *ledger.Case, file *casefile.File, self hotline.Party) liveCase
 		}
 		file = casefile.New(k.ID, list)
 	}
+	if goesOn := c.judge(file, self); !goesOn && c.peer != "" && len(k.Known) <= maxDoubtSize {
+		c.doubt = &ledger.Case{ID: k.ID, Status: k.Status, Known: remembered(k.Known, self)}
+	}
+	return c
+}
+
+// judge sets the verdict from the statements of the case, and reports whether they show an attack
+// that goes on.
+func (c *liveCase) judge(file *casefile.File, self hotline.Party) (goesOn bool) {
+	c.peer, c.calm, c.precedence = "", true, hotline.Routine
 	// The ledger forgets a case when silence has ended its attacks.
 	for _, a := range file.AttacksFor(casefile.Viewpoint{Self: self}, true) {
 		if a.GoesOn() || a.MayResume {
 			c.peer = cmp.Or(c.peer, a.Peer(self))
 			c.calm = c.calm && (a.MayResume || a.IsCalmFor(self))
 			c.precedence = min(c.precedence, a.Urgency, a.Last.Precedence)
+			goesOn = goesOn || a.GoesOn()
 		}
 	}
-	return c
+	return goesOn
 }
 
 // chooseFairly returns the most urgent cases of each peer, so that one cannot push out another's.

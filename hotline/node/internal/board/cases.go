@@ -112,13 +112,40 @@ func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, fa
 	return casefile.New(k.ID, list), failed
 }
 
+// wholeFile reads a case with all its bodies. A peer decides how large they are, so the caller must
+// not keep it.
+func (c *cases) wholeFile(k *ledger.Case) (*casefile.File, error) {
+	var list []casefile.Statement
+	for _, y := range k.Known {
+		x := describe(&y, k.Status)
+		if y.Kind.Rules().OpensAck {
+			st, _, _, err := c.store.Statement(y.Index)
+			if err != nil {
+				return nil, err
+			}
+			x = casefile.Of(st, y.Time, c.open(st))
+		}
+		x.Index, x.To = y.Index, y.To
+		list = append(list, x)
+	}
+	return casefile.New(k.ID, list), nil
+}
+
 // bodyOf opens our own reports and replies, which say what we have listed and where a trail leads,
-// and what may hold a victim's word. It returns nil if the key is missing, which is a finding of
-// its own.
+// and what may hold a victim's word.
 func (c *cases) bodyOf(st *hotline.Statement, self hotline.Party) hotline.Body {
-	h, sealed := &st.Header, st.SealedPart()
+	h := &st.Header
 	ours := h.From == self && (casefile.IsReport(h.Kind) || len(h.Outcomes) > 0)
-	if sealed == nil || !ours && !casefile.MayHoldPhrase(h.Kind) {
+	if !ours && !casefile.MayHoldPhrase(h.Kind) {
+		return nil
+	}
+	return c.open(st)
+}
+
+// open returns nil if the key is missing, which is a finding of its own.
+func (c *cases) open(st *hotline.Statement) hotline.Body {
+	sealed := st.SealedPart()
+	if sealed == nil {
 		return nil
 	}
 	blind, plain, err := c.keys.OpenStatement(sealed)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -59,6 +60,7 @@ type attackRow struct {
 	marks
 	*view.AttackText          // nil above the label
 	Due              timeLeft // of the next move
+	Words            []wordRow
 	Duties           []dutyRow
 	Party            string
 }
@@ -154,6 +156,9 @@ func (w *rowWriter) withoutContent(t *view.Task, trouble string) Card {
 	return Card{Heading: f.Text("mobile.at-desk")}
 }
 
+// wordRow is what one state has said last in an attack.
+type wordRow struct{ Party, Time, Text string }
+
 func (w *rowWriter) attack(a *view.Attack) attackRow {
 	self := w.state.Party()
 	text := w.format.AttackText(a, self)
@@ -164,6 +169,10 @@ func (w *rowWriter) attack(a *view.Attack) attackRow {
 	}
 	r.AttackText = &text
 	r.Label = a.TLP
+	for _, l := range text.Lines {
+		at := time.UnixMilli(int64(l.Word.Time)).UTC().Format("2006-01-02 15:04 UTC")
+		r.Words = append(r.Words, wordRow{l.Party, w.format.Isolate(at), l.Text})
+	}
 	for _, d := range text.Duties {
 		r.Duties = append(r.Duties, dutyRow{d.Text, w.timeUntil(d.Due)})
 	}

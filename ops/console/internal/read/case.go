@@ -134,6 +134,11 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 	next = slices.CompactFunc(next, func(x, y view.CaseAction) bool {
 		return x.Do == "acknowledge" && y.Do == x.Do && x.Allowed == y.Allowed
 	})
+	// A trail has one button at a time.
+	passes := func(a view.CaseAction) bool { return a.Step != nil && a.Step.Do.Passes() }
+	if n := slices.IndexFunc(next, passes); n >= 0 {
+		next = slices.Concat(next[:n+1], slices.DeleteFunc(next[n+1:], passes))
+	}
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
 		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Form == hotline.KindReply || a.Duty.Overdue || p.File.IsOver(a.About)) {
@@ -200,9 +205,9 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 				x.Text = codebook.Sentence(r.Translate("from", "kind", kind, "party", from))
 			}
 		}
-		x.Button = web.Link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.Translate("acknowledge")}
+		x.Button.Link = web.Link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.Translate("acknowledge")}
 		if n := p.Thread.Waiting(); n > 1 {
-			x.Button = web.Link{Path: p.Thread.ReviewPath, Label: r.Translate("acknowledge-all", "count", strconv.Itoa(n))}
+			x.Button.Link = web.Link{Path: p.Thread.ReviewPath, Label: r.Translate("acknowledge-all", "count", strconv.Itoa(n))}
 		} else if m := p.Thread.Unacknowledged(); m != nil && m.Parts != nil { // a correction
 			x.Text, x.Words, x.Button.Path = m.Heading, "", p.Thread.ReviewPath
 		}
@@ -211,40 +216,32 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 	case "release":
 		d := &p.Drafts[slices.IndexFunc(p.Drafts, func(d view.Draft) bool { return d.Statement.ID == a.About })]
 		x.Text = words.Headline(&d.Whole().Header, nil, i.Party())
-		x.Button = web.Link{Path: "/release/" + i.Name + "/" + a.About.String(), Label: r.Translate("release")}
+		x.Button.Link = web.Link{Path: "/release/" + i.Name + "/" + a.About.String(), Label: r.Translate("release")}
 		x.Who = r.Translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 	default:
-		x.Text, x.Button = explainSuggestedForm(r, &a), p.linkToForm(r, i, a)
-		x.Button.Label = "" // see labelFormButtons
-		x.Word = passedWords[casefile.Action(a.Do)]
-		for _, f := range append([]*casefile.File{p.File}, p.Trail...) {
-			if f.Find(a.About) != nil {
-				x.Onward = f.Origin(i.Party())
-			}
-		}
-		switch {
+		x.Text = explainSuggestedForm(r, &a)
+		x.Button.Path = p.linkToForm(r, i, a).Path // see labelFormButtons
+		switch do := casefile.Action(a.Do); {
 		case a.Form == hotline.KindFinal && p.File.IsOver(a.About):
 			x.Text += " · " + words.PartyNames(p.File.Find(a.About).To)
-			x.Button = web.Link{Path: i.ProposalURL(a.Form, a.About), Label: codebook.Sentence(r.KindName(a.Form))}
-		case a.Form == hotline.KindReply && a.Do == string(casefile.PassBack):
-			x.Other = web.Link{Path: x.Button.Path, Label: r.Translate("report-full")}
-			x.Button = web.Link{Path: i.ProposalURL(a.Form, a.About), Label: r.Translate("step-pass")}
-		case a.Form == hotline.KindReply:
-			x.Other = stoppedButton(r, i, p.File.Between(a.Party, i.Party()), a.About)
-		}
-		switch casefile.Action(a.Do) {
-		case casefile.Confirm, casefile.ConfirmEnd: // the victim's buttons follow the steps
-			x.Button = web.Link{}
+			x.Button.Link = finalReportLink(r, i, p.ID, a.About)
+		case do.Passes():
+			if a.Form == hotline.KindReply {
+				x.Other = web.Link{Path: x.Button.Path, Label: r.Translate("report-full")}
+			}
+			x.Button = passButton(r, i, a.Step)
+		case do == casefile.Confirm || do == casefile.ConfirmEnd: // the victim's buttons follow the steps
+			x.Button = button{}
 			a.Allowed = i.MaySignKind(hotline.KindText)
-		case casefile.LookAgain, casefile.AwaitEnd:
-			x.Button.Path = p.Path + "?write=text&to=" + string(a.Party)
+		case do == casefile.LookAgain || do == casefile.AwaitEnd:
+			x.Button = writeButton(r, p.Path, a.Party)
 		}
 		x.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(a.Form.Rules().Authors[0][0])))
 	}
 	if a.Allowed {
 		x.Who = ""
 	} else {
-		x.Button = web.Link{}
+		x.Button = button{}
 	}
 	return x
 }

@@ -2,7 +2,6 @@ package read
 
 import (
 	"cmp"
-	"net/url"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -26,7 +25,8 @@ type reportForm struct {
 	Subject  string
 	Changes  []shortField // the addresses to take out
 	Fields   []shortField
-	Text     string // what the officer wrote before leaving the form
+	Text     string // what the officer wrote before leaving the form, or else the proposed words
+	Language string // of those
 	Required bool   // the statement needs a text
 	// Rows is the question for further observations, or "". RowsText is the answer so far.
 	Rows, RowsText string
@@ -68,9 +68,12 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	}
 	chosen = max(0, chosen)
 	about := subjects[chosen]
+	change := unsent.ChangeNamed(r.FormValue("change"))
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
 		Title: codebook.Sentence(r.KindName(kind))}
-	change := r.FormValue("change")
+	if change != "" {
+		f.Action += "?change=" + string(change)
+	}
 	for n, e := range subjects {
 		label := r.Formatter().Headline(&e.Header, nil, i.Party()) + ", " + r.Isolate(web.UTCTime(e.Time(), r.Now()))
 		if n == chosen {
@@ -79,12 +82,15 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		if len(subjects) > 1 && (n < maxReportSubjects || n == chosen) {
 			f.Subjects = append(f.Subjects,
 				web.Tab{Path: i.CaseURL(c.ID) + "?write=" + kind.String() + "&about=" + e.ID.String() + "&change=" +
-					url.QueryEscape(change), Label: label, Current: n == chosen})
+					string(change), Label: label, Current: n == chosen})
 		}
 	}
-	asked := officer.Answers{}
-	if change == "correct" {
+	asked := officer.Answers{schema.Language: {string(r.Language())}}
+	switch change {
+	case unsent.Correct:
 		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
+	case unsent.Add:
+		asked[schema.Observation] = nil // so that the guide proposes what fits new traffic
 	}
 	g, err := i.GuideTo(r.Context(), officer.FormOf(kind), about.ID.String(), asked)
 	if err != nil {
@@ -92,7 +98,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	}
 	var stored officer.Answers
 	if u := r.Site.Unsent.FindSavedVersion(&unsent.Form{Instrument: i.Name, Kind: kind.String(),
-		About: about.ID.String()}); u != nil {
+		About: about.ID.String(), Change: change}); u != nil {
 		stored, f.Text = u.Answers, u.TypedText()
 	}
 	f.TLP = g.Message.TLP
@@ -100,17 +106,20 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
 	f.addAddressChanges(r, g, change, stored)
-	seesTraffic := func(p hotline.Party) bool { return c.File.Between(p, about.Header.From).Traffic == casefile.Seen }
-	for _, name := range []string{schema.State, schema.Reason, schema.Releaser} {
+	for _, name := range []string{schema.State, schema.Precedence, schema.Reason, schema.Releaser} {
 		for _, q := range g.Questions {
-			f.Required = f.Required || q.Name == schema.Text && q.Must
-			if q.Name == name && (q.Must || name == schema.State) {
-				if name == schema.State && kind == hotline.KindFinal && !slices.ContainsFunc(g.Message.To, seesTraffic) {
-					q.Usual = []string{"ended"}
-				}
-				answer := cmp.Or(stored.Text(name), cmp.Or(q.Usual...))
-				f.Fields = append(f.Fields, newShortFormField(r, &q, answer))
+			if q.Name == name && (q.Must || name == schema.State || name == schema.Precedence && change == unsent.Add) {
+				f.Fields = append(f.Fields, newShortFormField(r, &q, cmp.Or(stored.Text(name), cmp.Or(q.Usual...))))
 			}
+		}
+	}
+	for _, q := range g.Questions {
+		if q.Name != schema.Text {
+			continue
+		}
+		f.Required = q.Must
+		if kind == hotline.KindFinal && f.Text == "" && q.Usual != nil {
+			f.Text, f.Language = q.Usual[0], string(r.Language())
 		}
 	}
 	for _, q := range g.Questions {
@@ -122,11 +131,11 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 }
 
 // addAddressChanges adds the questions of the buttons Add and Correct, of which change names one.
-func (f *reportForm) addAddressChanges(r *web.Request, g *officer.Guide, change string, stored officer.Answers) {
-	if change != "add" && change != "correct" {
+func (f *reportForm) addAddressChanges(r *web.Request, g *officer.Guide, change unsent.Change, stored officer.Answers) {
+	if change == "" {
 		return
 	}
-	if f.Title = r.Translate("seen-add-title"); change == "correct" {
+	if f.Title = r.Translate("seen-add-title"); change == unsent.Correct {
 		f.Title = r.Translate("seen-correct-title")
 	}
 	for _, q := range g.Questions {
@@ -136,7 +145,7 @@ func (f *reportForm) addAddressChanges(r *web.Request, g *officer.Guide, change 
 		if q.Name == schema.Traffic {
 			f.Fields = append(f.Fields, newShortFormField(r, &q, stored[q.Name]...))
 		}
-		if change == "correct" && (q.Name == schema.Wrong || q.Name == schema.Remove) {
+		if change == unsent.Correct && (q.Name == schema.Wrong || q.Name == schema.Remove) {
 			x := newShortFormField(r, &q, stored[q.Name]...)
 			x.Several, x.Values = true, true
 			f.Changes = append(f.Changes, x)

@@ -16,13 +16,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// standing is the top of a case: how it stands, who has the next move, and what was said last.
+// standing is the top of a case: how it stands, whose turn it is, and what was said last.
 type standing struct {
 	view.Standing
+	Rows     []attackRow  // of the attacks that go on, in place of the sentence
 	Since    hotline.Time // of the statement that is its source; 0 if there is none
 	Class    string       // "bad" while a victim says that the traffic continues
 	Victims  []string     // the victims' words that Sentence leaves out
 	Buttons  []victimButtons
+	Stopped  []button // "We stopped it", for each victim of traffic from our side
 	Newest   *newestMessage
 	Timeline template.HTML // empty while it would show a single act
 }
@@ -60,9 +62,19 @@ type threadOfCase struct {
 func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing, error) {
 	s := &standing{Standing: r.Formatter().Standing(p.Case, i.Party())}
 	told := p.chooseSentence(r, i, s)
+	for n := range p.AttackRows {
+		if a := &p.AttackRows[n]; a.First.GoesOn() && len(s.Rows) < maxVictimLines {
+			s.Rows = append(s.Rows, newAttackRow(r, i, a))
+		}
+	}
+	isInRow := func(w *casefile.Attack) bool {
+		return slices.ContainsFunc(s.Rows, func(a attackRow) bool {
+			return a.First.Other == w.Other && slices.Contains(a.Victims, w.Victim) || w.PassedOn
+		})
+	}
 	for n := range p.Words {
 		// Silence matters once the other side calls its part done.
-		if w := &p.Words[n]; (told == nil || w.Victim != told.Victim || w.Other != told.Other) &&
+		if w := &p.Words[n]; !isInRow(w) && (told == nil || w.Victim != told.Victim || w.Other != told.Other) &&
 			(w.Says != 0 || w.Unread > 0 || p.State == view.CaseClosed || w.Reply != nil) {
 			s.Victims = append(s.Victims, prose.Word(r.Book, w, r.Formatter().PartyName(w.Victim)))
 		}
@@ -70,7 +82,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	if s.Victims = slices.Compact(s.Victims); len(s.Victims) > maxVictimLines {
 		s.Victims = append(s.Victims[:maxVictimLines], r.Translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
-	s.Buttons, s.Newest = p.victimButtons(r, i), p.newestMessage(r)
+	s.Buttons, s.Stopped, s.Newest = p.victimButtons(r, i), p.stoppedButtons(r, i), p.newestMessage(r)
 	if m := s.Newest; m != nil && told != nil && m.ID == told.Word.ID && m.Text == "" {
 		s.Newest = nil // the sentence says all of it
 	}
@@ -97,11 +109,11 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	return s, err
 }
 
-// chooseSentence puts the end of a case in place of its last word, unless a victim says that the
-// traffic continues. It returns the victim's word if that stays the sentence.
+// chooseSentence puts the end of a case in place of its last word, unless an attack goes on. It
+// returns the victim's word if that stays the sentence.
 func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *standing) (told *casefile.Attack) {
 	switch ending := describeCaseEnding(r, p.Case); {
-	case ending != "":
+	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool { return a.First.GoesOn() }):
 		s.Sentence, s.Class = ending, string(p.State)
 	case s.Source != nil:
 		s.Since = s.Source.Time
@@ -154,16 +166,34 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 	return list
 }
 
+// stoppedButtons offers "We stopped it" whoever has the turn, unless a reply to the victim waits for
+// its release. After a warning to many states, only those that have spoken get a button of their own.
+func (p threadOfCase) stoppedButtons(r *web.Request, i *session.Session) (list []button) {
+	ours := slices.DeleteFunc(slices.Clone(p.Attacks), func(a casefile.Attack) bool {
+		return a.Other != i.Party() || a.Report != nil || !a.GoesOn() || a.Movers == nil
+	})
+	for _, a := range ours {
+		isDrafted := slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
+			h := &d.Whole().Header
+			return h.Kind == hotline.KindReply && a.OwesReply() && *h.Re == a.Stop.ID
+		})
+		b := stoppedButton(r, i, &a)
+		if b.Path != "" && !isDrafted && (len(ours) <= maxVictimLines || a.Traffic == casefile.Seen) {
+			b.To = a.Victim
+			list = append(list, b)
+		}
+	}
+	return list
+}
+
 // offerRequest adds the buttons that ask to stop an attack.
 func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefile.Attack, b *victimButtons) {
 	switch {
 	case a.Answer == casefile.NotOurs && !a.PassedOn:
 		b.AskOrigin = web.Link{ID: "ask-other", Path: i.FormURL(hotline.KindInquiry, a.Reply.ID), Label: r.Translate("ask-other")}
 	case a.Report != nil && a.Traffic != casefile.TakenBack:
-		b.AskOrigin = web.Link{ID: "ask-origin", Path: i.FormURL(hotline.KindInquiry, a.Report.ID), Label: r.Translate("ask-stop")}
-		if len(a.Origins) == 1 {
-			b.AskOrigin.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))
-		}
+		b.AskOrigin = askOriginLink(r, i, a)
+		b.AskOrigin.ID = "ask-origin"
 	}
 	b.Stop = a.Report == nil && (a.Stop == nil || a.Stop.Concluded()) && !slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
 		return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, a.Other)

@@ -17,16 +17,10 @@ type nextStep struct {
 	view.CaseAction
 	Text   string
 	Words  string   // first words of the statement to acknowledge, the requests to answer, or ""
-	Button web.Link // has no path if this officer cannot take the step
+	Button button   // has no path if this officer cannot take the step
 	Other  web.Link // a second way to take the step, or zero
 	Who    string   // says who must take the step instead
-	// Word is what the button passes on to a further state, or "". Onward is the request that we
-	// have passed on to it.
-	Word   string
-	Onward hotline.ID
 }
-
-var passedWords = map[casefile.Action]string{casefile.Relay: "continues", casefile.RelayEnd: "ended", "pass-sources": "sources"}
 
 // receivedWarning is another party's warning about an attack against which we may still have to
 // defend.
@@ -70,6 +64,9 @@ func dutyDeadline(a *view.CaseAction) hotline.Time {
 // case.
 func explainSuggestedForm(r *web.Request, a *view.CaseAction) string {
 	party := r.Formatter().PartyName(a.Party)
+	if s := a.Step; s != nil && s.Untold.LifeAtRisk {
+		return r.Translate("step-risk", "party", r.Formatter().PartyName(s.Addressee()))
+	}
 	switch a.Do {
 	case "confirm":
 		return r.Translate("step-confirm", "party", party)
@@ -87,7 +84,7 @@ func labelFormButtons(r *web.Request, f *casefile.File, next []nextStep) {
 	var steps []*nextStep
 	forms := map[hotline.Kind]int{}
 	for n := range next {
-		if x := &next[n]; x.Button.Path != "" && x.Button.Label == "" && x.Word == "" {
+		if x := &next[n]; x.Button.Path != "" && x.Button.Label == "" {
 			steps = append(steps, x)
 			forms[x.Form]++
 		}

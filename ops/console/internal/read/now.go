@@ -142,13 +142,7 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 			n.Waits = append(n.Waits, newTask(r, i, t))
 		}
 	}
-	for _, a := range newAttackRows(r, i, p) {
-		a.Button = buttonOfAttack(r, i, &a, slices.Concat(soon, later))
-		if q := a.First.Stop; q != nil && a.Button.Path == i.FormURL(hotline.KindReply, q.ID) {
-			a.Other = stoppedButton(r, i, &a.First, q.ID)
-		}
-		n.Attacks = append(n.Attacks, a)
-	}
+	n.Attacks = append(n.Attacks, newAttackRows(r, i, p)...)
 	n.UnreadCases += p.UnreadCases
 	n.Reading = n.Reading || len(p.Attacks) == 0 && p.AttacksMayLag()
 	n.More += p.Agenda.More
@@ -169,27 +163,6 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	}
 	g := newGroupStatus(r, i, p)
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
-}
-
-// buttonOfAttack returns the button of the first task that a row holds, or else leads to the case
-// if the move is ours.
-func buttonOfAttack(r *web.Request, i *session.Session, a *attackRow, tasks []view.Task) web.Link {
-	row := []view.Attack{a.Attack}
-	for _, t := range tasks {
-		if a.Calm || !t.IsToldBy(row) {
-			continue
-		}
-		if held := newTask(r, i, t); held.Act != "" {
-			return web.Link{Path: held.Act, Label: held.Label}
-		}
-	}
-	if a.Untold != nil {
-		return web.Link{Path: i.CaseURL(a.Untold[0]), Label: r.Translate("open-case")}
-	}
-	if a.Ours {
-		return web.Link{Path: a.Path, Label: r.Translate("open-case")}
-	}
-	return web.Link{}
 }
 
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.

@@ -66,6 +66,13 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 		t.Report = r.Translate("owe-progress")
 	case hotline.DutyFinal:
 		t.Report = r.Translate("owe-final")
+	case hotline.DutyReply:
+		if of.Header != nil && of.Header.Kind == hotline.KindReply { // whose headline would read as done
+			t.Report = r.Translate("owe-reply", "party", p.PartyName(of.Peer))
+		}
+	}
+	if of.Action == view.Release && !of.Outdated && !t.IsHandover() {
+		t.Report = r.Translate("waits-for-you")
 	}
 	if of.Stop {
 		t.Report = p.TaskName(&of)
@@ -109,8 +116,8 @@ func addButton(r *web.Request, i *session.Session, t *task) {
 			break
 		}
 		if slices.Contains(casefile.ReportDuties, of.Class) && new(i.Cases.File(*of.Case)).Read().IsOver(of.Subject) {
-			t.Act, t.Label = i.ProposalURL(hotline.KindFinal, of.Subject), codebook.Sentence(r.KindName(hotline.KindFinal))
-			t.Report = r.Translate("owe-final")
+			final := finalReportLink(r, i, *of.Case, of.Subject)
+			t.Act, t.Label, t.Report = final.Path, final.Label, r.Translate("owe-final")
 			break
 		}
 		t.Act = i.FormURL(of.Form, of.FormSubject())

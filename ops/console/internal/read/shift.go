@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
@@ -362,11 +363,15 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 		return r.List([]string{text, summarizeDeadline(r, at)})
 	}
 	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), r.Translate("attack-route", "from", a.From, "on", a.On)}
-	lines := []string{a.Title + " (" + r.List(about) + ")", a.Sentence, a.Reported}
-	if a.Who != "" {
-		lines = append(lines, a.Who+": "+due(a.What, a.Due))
+	lines := []string{a.Title + " (" + r.List(about) + ")", a.Risk}
+	for _, l := range a.Lines {
+		lines = append(lines, l.Party+" "+web.UTCTime(l.Word.Time, r.Now())+" UTC: "+l.Text)
 	}
-	lines = slices.Concat(lines, a.StepTexts, r.Formatter().Marks(a.Marks))
+	turn := a.Who
+	if a.What != "" {
+		turn += ": " + due(a.What, a.Due)
+	}
+	lines = slices.Concat(lines, []string{a.Reported}, a.StepTexts, []string{turn}, r.Formatter().Marks(a.Marks))
 	for _, d := range a.Duties {
 		lines = append(lines, due(d.Text, d.Due))
 	}
@@ -377,19 +382,21 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 	return text + summarizeSources(r, &a.Attack) + summarizeIDs(r, a.Cases...)
 }
 
-// summarizeSources returns a line with the first sources of an attack, or "". It only counts those
+// summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
 func summarizeSources(r *web.Request, a *view.Attack) string {
-	inAttack := map[string]bool{}
+	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {
-		for _, source := range a.File.Between(victim, a.First.Other).Sources() {
-			inAttack[source] = true
+		for _, x := range a.File.Between(victim, a.First.Other).Lists {
+			for _, source := range casefile.Listed(x.Body) {
+				since[source] = cmp.Or(since[source], x.Time)
+			}
 		}
 	}
 	labels := map[string]hotline.TLP{}
 	for _, l := range a.Listings.Addresses() {
 		source := cmp.Or(l.Row.Source, l.Network, l.Indicator)
-		if inAttack[source] && l.State != indicators.Retracted {
+		if since[source] != 0 && l.State != indicators.Retracted {
 			labels[source] = hotline.StrictestTLP(labels[source], l.TLP)
 		}
 	}
@@ -397,7 +404,8 @@ func summarizeSources(r *web.Request, a *view.Attack) string {
 		return ""
 	}
 	var named []string
-	for _, source := range slices.Sorted(maps.Keys(labels)) {
+	newestFirst := func(x, y string) int { return cmp.Or(cmp.Compare(since[y], since[x]), cmp.Compare(x, y)) }
+	for _, source := range slices.SortedFunc(maps.Keys(labels), newestFirst) {
 		if len(named) < maxShiftSources && labels[source] >= hotline.StrictestTLP(a.TLP, hotline.TLPAmber) {
 			named = append(named, view.OneLine(source))
 		}

@@ -29,12 +29,13 @@ const (
 	AbandonedAfter = hotline.Time(5 * 60 * 1000) // without a change, a form then counts as left open
 )
 
-// Form is a form that an officer has started. It is stored once per kind and subject, so that
-// it survives a restart.
+// Form is a form that an officer has started. It is stored once per kind, subject and change, so
+// that it survives a restart.
 type Form struct {
 	Instrument string            `json:"instrument"`
 	Kind       string            `json:"kind"`
 	About      string            `json:"about,omitempty"`
+	Change     Change            `json:"change,omitempty"`
 	Answers    officer.Answers   `json:"answers"`
 	Preview    codebook.Language `json:"preview,omitempty"`
 	At         hotline.Time      `json:"at"`
@@ -43,6 +44,24 @@ type Form struct {
 
 	Dismissed *hotline.Hit `json:"-"` // the hit no longer waits, so the warning is planned from this copy
 	HitGone   bool         `json:"-"` // the hit no longer waits, and there is no copy
+}
+
+// Change tells the forms behind the buttons Add and Correct from a plain follow-up. All three have
+// the same kind and subject, and none may show the unsent rows of another.
+type Change string
+
+// The changes. A plain follow-up has the zero value.
+const (
+	Add     Change = "add"
+	Correct Change = "correct"
+)
+
+// ChangeNamed returns the change with this name, or else zero.
+func ChangeNamed(name string) Change {
+	if c := Change(name); c == Add || c == Correct {
+		return c
+	}
+	return ""
 }
 
 // URL returns the relative URL at which the console shows the form.
@@ -58,6 +77,9 @@ func (u *Form) URL() string {
 		// A detection without a hit needs an empty "about", or its path would open the list of hits
 		// to choose from.
 		path += "?about=" + u.About
+		if u.Change != "" {
+			path += "&change=" + string(u.Change)
+		}
 	}
 	return path
 }

@@ -34,6 +34,7 @@ type confirmation struct {
 	message     *officer.Message       // of fresh
 	after       func()                 // if set, runs once when the statement is sent
 	fresh       *officer.Unsigned      // a new statement; nil for a draft or review
+	then        *confirmation          // a second new statement under the same signature, or nil
 	draft       *view.Draft            // another officer's draft to release, or nil
 	review      *officer.Review        // statements to acknowledge together, or nil
 	corrections []*casefile.Correction // those in review

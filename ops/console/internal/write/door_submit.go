@@ -48,7 +48,8 @@ func (r *request) addToAttack(i *session.Session, from *unsent.Form) (*web.Respo
 	if err != nil {
 		return nil, err
 	}
-	to := &unsent.Form{Instrument: i.Name, Kind: hotline.KindSupplement.String(), About: st.ID.String(), At: r.Now()}
+	to := &unsent.Form{Instrument: i.Name, Kind: hotline.KindSupplement.String(), About: st.ID.String(), Change: unsent.Add,
+		At: r.Now()}
 	to.Answers = copyAnswers(cmp.Or(r.Site.Unsent.FindSavedVersion(to), to).Answers)
 	to.Answers[schema.Observation] = []string{strings.Join(slices.Concat(to.Answers[schema.Observation], a.AsText(from.Answers)), "\n")}
 	if err := r.Site.Unsent.Put(to); err != nil {

@@ -40,6 +40,9 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 			given[name] = values
 		}
 	}
+	if u.Change == unsent.Add && given[schema.Observation] == nil {
+		given[schema.Observation] = nil // so that the guide proposes what fits new traffic
+	}
 	g, err := i.GuideTo(r.Context(), f, u.About, given)
 	if err != nil {
 		return web.ErrorView(r.Request, err, u.TypedText()), nil
@@ -202,10 +205,13 @@ func formView(r *request) (*web.Response, error) {
 		return subjectPickerView(r, i, f)
 	}
 	saved := r.Site.Unsent.FindSavedVersion(u)
-	if saved == nil && r.URL.Query().Has("proposed") {
-		if r.FormValue("proposed") == "stopped" {
-			u.Answers = officer.Answers{outcomePrefix + hotline.RequestStop.String(): {hotline.ResultDone.String()}}
+	if f.Kind == hotline.KindReply && r.FormValue("proposed") == "stopped" {
+		saved = nil // the officer has chosen another answer since
+		if u.Answers, err = r.answersOfStopped(i, u.About); err != nil {
+			return nil, err
 		}
+	}
+	if saved == nil && r.URL.Query().Has("proposed") {
 		if review, err := r.reviewProposal(i, f, u); err == nil { // or else the form asks for the rest
 			return review, nil
 		}

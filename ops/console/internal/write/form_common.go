@@ -69,7 +69,8 @@ func (r *request) newUnsentForm(i *session.Session, kind string) (*unsent.Form, 
 			return nil, err
 		}
 	}
-	return &unsent.Form{Instrument: i.Name, Kind: kind, About: about, At: r.Now()}, nil
+	return &unsent.Form{Instrument: i.Name, Kind: kind, About: about, At: r.Now(),
+		Change: unsent.ChangeNamed(r.URL.Query().Get("change"))}, nil
 }
 
 // conventionsOpenToWarnings returns the names of the conventions under which the officer can begin

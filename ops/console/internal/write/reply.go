@@ -49,6 +49,37 @@ func dropAnswersOfOtherChoices(a officer.Answers) {
 	}
 }
 
+// answersOfStopped returns the reply behind the button "We stopped it". It repeats the outcomes of
+// the other requests, and is an interim reply while one of those has none.
+func (r *request) answersOfStopped(i *session.Session, about string) (officer.Answers, error) {
+	a := officer.Answers{outcomePrefix + hotline.RequestStop.String(): {hotline.ResultDone.String()}}
+	st, _, err := i.Reader().FindCase(r.Context(), about)
+	if err != nil || !slices.Contains(st.Header.Requests, hotline.RequestStop) {
+		return a, err
+	}
+	progress, err := i.Reader().InquiryRequestProgress(r.Context(), st)
+	if err != nil || len(progress.Parties) == 0 {
+		return a, err
+	}
+	ours := &progress.Parties[0]
+	for _, o := range ours.Outcomes {
+		name := outcomePrefix + o.Request.String()
+		switch {
+		case o.Request == hotline.RequestStop:
+			continue
+		case o.Result == 0 || o.Result == hotline.ResultLeadsOn:
+			a[name] = []string{"working"}
+			continue
+		case o.Result == hotline.ResultRefused:
+			a[schema.Ground] = []string{ours.Ground}
+		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
+			a[schema.PreservedUntil] = []string{view.Clock(ours.Preserved)}
+		}
+		a[name] = []string{o.Result.String()}
+	}
+	return a, nil
+}
+
 // sourcesToStop names all sources of the attack that a reply to a victim speaks of, under their own
 // label. The request lacks those that were added since. It returns "" if there are none.
 func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim hotline.Party) string {

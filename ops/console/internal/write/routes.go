@@ -10,7 +10,8 @@
 //	tasks.go    the buttons of an alarm: acknowledge, release, withdraw, "I have telephoned"
 //	rota*.go    a change of who is on call, with its own review
 //	text.go     a message, and the test of a line
-//	traffic.go  a victim's buttons: stop, continues, ended
+//	traffic.go  the buttons of an attack, such as "It goes on" and "We stopped it"
+//	trail.go    the button "Pass it on"
 //
 // A form is a list of [officer.Question], which field.go turns into controls. Some answers have a
 // file of their own: a pasted log (pasted.go), who attacks whom (ends.go), the outcomes of a reply
@@ -51,7 +52,7 @@ func (s *Signing) Routes() map[string]web.View {
 		"GET /write/{instrument}/{kind}":        formView,
 		"POST /write/{instrument}/{kind}":       submitForm,
 		"POST /talk/{instrument}":               web.WithSession(handleSendText),
-		"POST /traffic/{instrument}":            web.WithSession(handleVictimsWord),
+		"POST /traffic/{instrument}":            web.WithSession(handleTraffic),
 		"GET /report":                           doorView,
 		"GET /report/{instrument}":              doorView,
 		"POST /report/{instrument}":             submitDoor,

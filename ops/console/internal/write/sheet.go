@@ -27,7 +27,7 @@ type confirmationPage struct {
 	TakesBack *retractedStatement // nil unless a retraction is signed
 
 	Draft *view.Draft            // the draft to release, or nil
-	Parts []*web.StatementLayout // the other statements of a drafted correction
+	Parts []*web.StatementLayout // the other statements of a drafted correction, or a second new one
 }
 
 // retractedStatement names the subject of a retraction.
@@ -89,6 +89,27 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 		d.Answers = "" // The title of the case says the same.
 	}
 	return d
+}
+
+// addSecondStatement adds what the same button signs next, with its cautions. s may be nil.
+func (d *confirmationPage) addSecondStatement(r *request, s *confirmation) error {
+	if s == nil {
+		return nil
+	}
+	review, err := r.reviewToSign(s)
+	if err != nil {
+		return err
+	}
+	second := r.newConfirmationPage(s, review, d.signButton)
+	d.Says += " " + second.Says
+	d.Parts = append(d.Parts, second.Letter)
+	for _, x := range second.Cautions.List {
+		if !slices.Contains(d.Cautions.List, x) {
+			d.Cautions.List = append(d.Cautions.List, x)
+		}
+	}
+	d.Cautions.Grave = append(d.Cautions.Grave, second.Cautions.Grave...)
+	return nil
 }
 
 // reviewPage is the data of the review's template.

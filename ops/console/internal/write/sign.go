@@ -54,8 +54,11 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 		v.Name, v.Title = "acknowledge", r.Translate("sign")
 		v.Data = r.newAcknowledgementPage(s, review, button)
 	default:
-		v.Name, v.Title = "sheet", r.Translate("sign")
-		v.Data = r.newConfirmationPage(s, review, button)
+		page := r.newConfirmationPage(s, review, button)
+		if err := page.addSecondStatement(r, s.then); err != nil {
+			return web.ErrorView(r.Request, err, "")
+		}
+		v.Name, v.Title, v.Data = "sheet", r.Translate("sign"), page
 	}
 	return v
 }
@@ -91,12 +94,14 @@ func handleSignAndSend(r *request) (*web.Response, error) {
 
 // sendConfirmed signs and sends a statement or draft, and redirects to the result.
 func (r *request) sendConfirmed(s *confirmation) *web.Response {
-	sent, err := s.send(r.Context(), r.Site.Now())
-	if err != nil {
-		return renderConfirmation(r, s, officer.Explain(err))
+	for part := s; part != nil; part = part.then {
+		sent, err := part.send(r.Context(), r.Site.Now())
+		if err != nil {
+			return renderConfirmation(r, s, officer.Explain(err))
+		}
+		s.in.NoteSigning(sent)
 	}
-	s.in.NoteSigning(sent)
-	return s.markSignedAndRedirect(cmp.Or(s.back, pathAfterSigning(r.Context(), s.in, sent.Statement)))
+	return s.markSignedAndRedirect(cmp.Or(s.back, pathAfterSigning(r.Context(), s.in, s.sent.Statement)))
 }
 
 // signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at

@@ -37,8 +37,8 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 		rows = joinRows(rows, standFor)
 	}
 	for n := range rows {
-		if a := &rows[n]; !a.First.GoesOn() && (a.Untold != nil || hasStep(a, casefile.RelayEnd)) {
-			a.Movers, a.Move = []hotline.Party{v.Self}, view.CaseAction{Do: string(casefile.MoveTell)}
+		if a := &rows[n]; a.Untold != nil {
+			a.Movers, a.Move.Do = []hotline.Party{v.Self}, string(casefile.MoveTell)
 		}
 	}
 	slices.SortFunc(rows, func(a, b view.Attack) int {
@@ -64,16 +64,16 @@ func rankOfRow(a *view.Attack) int {
 func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 	type standing struct {
 		by      hotline.Party
-		resumed bool
+		word    casefile.Meaning
 		move    casefile.Move
 		traffic casefile.Traffic
 	}
 	at := map[standing]int{}
 	for _, a := range attacks {
-		key := standing{a.Other, a.Resumed, a.Move, a.Traffic}
+		key := standing{a.Other, a.WordOf(a.Other).Means, a.Move, a.Traffic}
 		n, known := at[key]
 		switch {
-		case a.Stop != nil || a.Says != 0 || a.Unread > 0 || a.Traffic == casefile.Seen || a.LifeAtRisk != nil:
+		case a.Stop != nil || a.Says != 0 || a.Unread > 0 || a.Traffic == casefile.Seen || a.LifeAtRisk != nil || a.Step != nil:
 			groups = append(groups, []casefile.Attack{a})
 		case known:
 			groups[n] = append(groups[n], a)
@@ -102,25 +102,35 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 		row.Header, row.Body = &e.Statement.Header, e.Body
 		row.TLP = hotline.StrictestTLP(row.TLP, e.Label())
 	}
-	if !row.First.GoesOn() {
-		return row
-	}
-	steps := c.File.Steps(v)
-	if s := replyToPassBack(c.File, v, alike); s != nil {
-		steps = append(steps, *s) // the ledger knows it only as the duty to reply
-	}
-	row.Steps = slices.DeleteFunc(steps, func(s casefile.Step) bool {
+	row.Steps = slices.DeleteFunc(c.File.Steps(v), func(s casefile.Step) bool {
 		return !concerns[s.Party] && !slices.Contains(s.About.To, v.Self) // on a trail, it names the further party
 	})
-	row.Movers, row.Move = nextMove(&row.CaseSummary, v, alike)
-	row.Calm = row.First.IsCalmFor(v.Self) && !slices.ContainsFunc(row.Steps, func(s casefile.Step) bool { return !s.Do.Rests() })
+	row.Movers, row.Move = moveOf(alike, row.Owed, v.Self)
+	row.Calm = row.First.IsCalmFor(v.Self)
+	if len(alike) == 1 && slices.Contains(row.Movers, v.Self) {
+		row.Commands = commandsOfTurn(&row.First, v.Self)
+	}
 	return row
+}
+
+// commandsOfTurn returns the command lines with which we take our turn. A reply has that of its duty.
+func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) {
+	if a.Step != nil && a.Step.Do != casefile.Reply {
+		commands = append(commands, history.Command(a.Step))
+	}
+	if a.Other == self && a.Move != casefile.MoveTell && !a.OwesReply() {
+		commands = append(commands, history.PhraseCommand(a.Victim, a.Began, casefile.PhraseStopped))
+	}
+	return commands
 }
 
 // labelOf returns the strictest label of the statements from which the state of an attack follows.
 // One that was not fetched counts as RED.
 func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 	told := []*casefile.Statement{a.Began, a.Last, a.Word, a.Report, a.Reply, a.Trail, a.LifeAtRisk, a.Retraction}
+	for _, w := range a.LastWords {
+		told = append(told, w.Statement)
+	}
 	if a.Report != nil { // its sources decide which other row stands for it
 		told = append(told, a.Lists...)
 	}
@@ -142,10 +152,6 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 			into.Cases = append(into.Cases, x.Cases...)
 			into.Owed, into.Steps = append(into.Owed, x.Owed...), append(into.Steps, x.Steps...)
 			into.TLP, into.Precedence = hotline.StrictestTLP(into.TLP, x.TLP), min(into.Precedence, x.Precedence)
-			into.Calm = into.Calm && x.Steps == nil
-			if x.First.PassedOn && hasStep(into, casefile.PassBack) {
-				into.Further = append(into.Further, x.First)
-			}
 			if !x.First.PassedOn && view.TitleOf(into.Body) == "" && view.TitleOf(x.Body) != "" {
 				into.Header, into.Body = x.Header, x.Body // our request must not send that title on
 			}
@@ -167,14 +173,16 @@ func hasStep(a *view.Attack, do casefile.Action) bool {
 }
 
 // rowsOfOrigin returns the row of the request that we only pass on in x, if that goes on or its
-// victim has ended it.
+// victim has ended it. After the end, x keeps a row of its own while it goes on and there is nothing
+// to pass between the two.
 func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*view.Attack {
 	if !x.First.PassedOn || x.First.Victim != self {
 		return nil
 	}
 	for n := range rows {
 		a, asked := &rows[n].First, rows[n].File.Find(x.File.Origin(self))
-		if asked != nil && a.Victim == asked.From && a.Other == self && (a.GoesOn() || a.Traffic == casefile.Ended) {
+		isOver := a.Traffic == casefile.Ended && (a.Step != nil || !x.First.GoesOn())
+		if asked != nil && a.Victim == asked.From && a.Other == self && (a.GoesOn() || isOver) {
 			return []*view.Attack{&rows[n]}
 		}
 	}
@@ -224,13 +232,13 @@ func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
 		return
 	}
 	last.Untold = append(last.Untold, earlier.ID)
-	if earlier.First.Stop != nil && (hasStep(earlier, casefile.Confirm) || hasStep(earlier, casefile.ConfirmEnd)) {
-		return // joinRows brings that step along
-	}
 	step := casefile.Step{Do: casefile.Confirm, Party: earlier.First.Other, Form: hotline.KindInformation,
 		About: cmp.Or(earlier.First.Report, earlier.First.About), Since: last.First.Last.Time}
-	last.Steps = append(last.Steps, step)
 	last.Commands = append(last.Commands, history.Command(&step))
+	if !hasStep(earlier, casefile.Confirm) && !hasStep(earlier, casefile.ConfirmEnd) { // or else joinRows brings it along
+		last.Steps = append(last.Steps, step)
+	}
+	last.Move.Step = &step
 }
 
 // rowsThatTakeUp returns the rows of our own requests that stand for a third state's report in x.

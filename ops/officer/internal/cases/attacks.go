@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -21,7 +22,7 @@ const (
 	// maxAttackCases limits the cases that are read for the list of attacks.
 	maxAttackCases = 24
 	// maxOwnRequests limits our cases that are read because they may take up a third state's
-	// report.
+	// report, or pass on a request.
 	maxOwnRequests = 8
 )
 
@@ -105,8 +106,8 @@ func (f *CaseFile) isOver(v casefile.Viewpoint) bool {
 		!slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return a.GoesOn() || a.MayResume })
 }
 
-// readWithRelatives returns the histories of some cases, of those whose requests they pass on, and
-// of our requests that may take up a third state's report, or a disowned attack, in them.
+// readWithRelatives returns the histories of some cases, of the other ends of their trails, and of
+// our requests that may take up a third state's report, or a disowned attack, in them.
 func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotline.CaseID) ([]*history.Case, error) {
 	read, err := s.readUnlessKept(ctx, index, ids)
 	if err != nil {
@@ -116,6 +117,15 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	if err != nil {
 		return nil, err
 	}
+	// Once we have passed an end on, the further case is no longer live. If the attack comes back,
+	// its row needs that case all the same.
+	onward, err := s.FurtherCases(ctx, slices.DeleteFunc(slices.Clone(read), func(c *history.Case) bool {
+		return !slices.ContainsFunc(c.File.Attacks(), s.hasComeBackOnUs)
+	})...)
+	if err != nil {
+		return nil, err
+	}
+	relatives = seq.Union(relatives, onward[:min(len(onward), maxOwnRequests)])
 	for _, c := range read {
 		origin := c.Origin()
 		if origin == nil {
@@ -136,6 +146,12 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	defer index.mu.Unlock()
 	index.live = read
 	return read, nil
+}
+
+// hasComeBackOnUs reports whether we were asked to stop an attack that goes on after a confirmed end.
+func (s *Reader) hasComeBackOnUs(a casefile.Attack) bool {
+	return a.Other == s.Party() && a.GoesOn() &&
+		slices.ContainsFunc(a.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeEnded })
 }
 
 // requestsSinceReports returns the first cases that we have opened with an inquiry since a third

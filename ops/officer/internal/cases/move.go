@@ -11,47 +11,40 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// nextMove returns who must act next in some attacks of a case, and how. Without one that needs a
-// move, the duties and steps of the case decide, and the reports that can wait for days come last.
-func nextMove(c *view.CaseSummary, v casefile.Viewpoint, attacks []casefile.Attack) ([]hotline.Party, view.CaseAction) {
-	if replyToPassBack(c.File, v, attacks) != nil {
-		return []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindReply}
+// moveOf returns who has the turn in some attacks that stand alike, and what they must do. owed holds
+// the duties of their row.
+func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party) (movers []hotline.Party, move view.CaseAction) {
+	for _, a := range attacks {
+		movers = append(movers, a.Movers...)
 	}
-	for _, m := range []casefile.Move{casefile.MoveStop, casefile.MoveDecide, casefile.MoveConfirm, casefile.MoveAsk} {
-		if parties := moversOf(attacks, m); parties != nil {
-			return parties, view.CaseAction{Do: string(m)}
+	a := &attacks[0]
+	move = view.CaseAction{Do: string(a.Move), Step: a.Step}
+	switch {
+	case movers == nil:
+		return nil, move
+	case a.Move == casefile.MoveTell && a.GoesOn():
+		move.Do, move.Form = "form", a.Step.Form
+	case a.Move == casefile.MoveReport:
+		move.Do = string(casefile.MoveStop) // for a warner of whom the terms demand no report
+		reports := slices.DeleteFunc(slices.Clone(owed), func(d desk.DutyView) bool {
+			return !isReportDuty(d) || (view.WhoOwes(d.Class) == view.Ours) != (a.Other == self)
+		})
+		if parties, report := owing(reports, self); parties != nil {
+			move = report
 		}
 	}
-	if parties, move := nextDutyOrStep(c, v); parties != nil {
-		return parties, move
-	}
-	if warners := moversOf(attacks, casefile.MoveReport); warners != nil { // of whom the terms demand no report
-		return warners, view.CaseAction{Do: string(casefile.MoveStop)}
-	}
-	return nil, view.CaseAction{}
+	return history.SortedParties(movers), move
 }
 
-// replyToPassBack returns the step of a reply that gives the victim of one of the attacks the
-// further states' answers, or nil.
-func replyToPassBack(f *casefile.File, v casefile.Viewpoint, attacks []casefile.Attack) *casefile.Step {
-	for _, a := range attacks {
-		if v.Linked == nil || !a.GoesOn() || a.Other != v.Self || a.Stop == nil {
-			continue
-		}
-		if s := f.Next(v, a.Stop.ID); s != nil && s.Do == casefile.PassBack && s.Form == hotline.KindReply {
-			return s
+// nextMove returns who must act next in a case, and how. That is the turn in its gravest attack.
+// Without one, the duties and steps of the case decide.
+func nextMove(c *view.Case, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
+	for _, row := range c.AttackRows {
+		if row.Movers != nil {
+			return row.Movers, row.Move
 		}
 	}
-	return nil
-}
-
-func moversOf(attacks []casefile.Attack, m casefile.Move) (parties []hotline.Party) {
-	for _, a := range attacks {
-		if a.Move == m {
-			parties = append(parties, a.Movers...)
-		}
-	}
-	return history.SortedParties(parties)
+	return nextDutyOrStep(&c.CaseSummary, v)
 }
 
 func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
@@ -70,9 +63,9 @@ func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party,
 			return parties, move
 		}
 	}
-	steps := c.File.AllSteps(v)
+	steps := slices.DeleteFunc(c.File.AllSteps(v), func(s casefile.Step) bool { return s.Idle })
 	if n := slices.IndexFunc(steps, func(s casefile.Step) bool { return s.Form != 0 }); n >= 0 {
-		return []hotline.Party{self}, view.CaseAction{Do: "form", Form: steps[n].Form}
+		return []hotline.Party{self}, view.CaseAction{Do: "form", Form: steps[n].Form, Step: &steps[n]}
 	}
 	if len(steps) > 0 {
 		d := &desk.DutyView{Class: steps[0].Duty, Peer: steps[0].Party}

@@ -62,7 +62,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	if c.Linked, err = s.LinkedCases(ctx, past); err != nil {
 		return nil, err
 	}
-	if err := s.addTrail(ctx, c); err != nil {
+	if err := s.addTrail(ctx, c, past, status); err != nil {
 		return nil, err
 	}
 	all := withDecidingEntries(&c.Conversation, past)
@@ -71,7 +71,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		// unreadable drafts.
 		drafts, _, _ := s.StoredDrafts(ctx)
 		c.Drafts = slices.DeleteFunc(drafts, func(d view.Draft) bool {
-			return d.Expired(s.Time()) || !isDraftOf(c.File, &d.Statement.Header)
+			return d.Expired(s.Time()) || !isDraftOf(c, &d.Statement.Header)
 		})
 	}
 	summarizeCaseEntries(c, s.Party(), all)
@@ -85,29 +85,34 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	return c, nil
 }
 
-// isDraftOf reports whether a draft belongs on the page of a case. One that forwards a request has
-// no case of its own until it is released.
-func isDraftOf(f *casefile.File, h *hotline.Header) bool {
-	if h.Case != nil {
-		return *h.Case == f.ID
+// isDraftOf reports whether a draft belongs on the page of a case. One that passes a request on has
+// no case of its own until it is released, or is in the further case.
+func isDraftOf(c *view.Case, h *hotline.Header) bool {
+	if h.Case == nil {
+		return h.Re != nil && c.File.Find(*h.Re) != nil
 	}
-	return h.Re != nil && f.Find(*h.Re) != nil
+	return *h.Case == c.ID || h.Kind == hotline.KindInquiry &&
+		slices.ContainsFunc(c.Linked, func(l view.LinkedCase) bool { return l.How == "passed-on" && l.ID == *h.Case })
 }
 
-// addTrail reads the case whose request c passes on, and those that pass on one of its own.
-func (s *Reader) addTrail(ctx context.Context, c *view.Case) error {
+// addTrail reads the case whose request c passes on, and those that pass on one of its own. It then
+// adds the rows of the attacks, which join them.
+func (s *Reader) addTrail(ctx context.Context, c *view.Case, past *history.Case, status *desk.StatusView) error {
 	c.TrailTLP = c.TLP
 	linked := slices.DeleteFunc(slices.Clone(c.Linked), func(l view.LinkedCase) bool {
 		return l.How != "passes-on" && l.How != "passed-on"
 	})
+	read := []*history.Case{past}
 	for _, l := range linked[:min(len(linked), query.MaxRequestSteps)] {
 		other, err := s.History(ctx, l.ID)
 		if err != nil {
 			return err
 		}
+		read = append(read, other)
 		c.Trail = append(c.Trail, other.File)
 		c.TrailTLP = hotline.StrictestTLP(c.TrailTLP, other.StrictestLabel())
 	}
+	c.AttackRows = slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return !slices.Contains(a.Cases, c.ID) })
 	return nil
 }
 
@@ -248,16 +253,17 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 	v := profile.Viewpoint(&s.Profile)
 	v.Linked = c.Trail
 	c.Attacks = c.File.AttacksFor(v, len(c.Owed) > 0 || c.MoreDuties > 0) // now with the trail
-	c.Movers, c.Move = nextMove(&c.CaseSummary, v, c.Attacks)
+	c.Movers, c.Move = nextMove(c, v)
 	for _, x := range past.File.AllSteps(v) {
-		if x.Form == 0 {
+		switch {
+		case x.Idle:
+		case x.Form == 0:
 			c.Awaited = append(c.Awaited, desk.Item{Cause: desk.Cause(x.Do),
 				DutyRow: desk.DutyRow{Duty: desk.DutyView{Class: x.Duty, Peer: x.Party}}})
-		} else {
-			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party})
+		default:
+			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party, Step: &x})
 		}
 	}
-	s.suggestPassingSourcesOn(c)
 	for _, q := range c.Questions {
 		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {
 			return e.Ours && !e.Retracted && e.Header.Kind.IsPosition()
@@ -278,29 +284,6 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 				action.Form = hotline.KindFinal // which also does for the other reports
 			}
 			s.suggestNextStatement(c, action)
-		}
-	}
-}
-
-// suggestPassingSourcesOn adds an action for each further state that lacks a source which the
-// victim has added since we passed its request on, unless the label keeps that source with us.
-func (s *Reader) suggestPassingSourcesOn(c *view.Case) {
-	for _, f := range c.Trail {
-		asked := c.File.Find(f.Origin(s.Party()))
-		if asked == nil {
-			continue
-		}
-		a := c.File.Between(asked.From, s.Party())
-		for _, further := range f.Attacks() {
-			isNews := func(x *casefile.Statement) bool {
-				told := slices.Concat(further.Sources(), c.File.WrongIn(x), []string{""})
-				sources := seq.Map(hotline.TrafficOf(x.Body).Rows, func(r hotline.TrafficRow) string { return r.Source })
-				return x.From == a.Victim && x.Index > further.Began.Index && x.TLP >= hotline.TLPAmber && !seq.Covers(told, sources)
-			}
-			if a.GoesOn() && further.PassedOn && slices.ContainsFunc(a.Lists, isNews) {
-				s.suggestNextStatement(c, view.CaseAction{Do: "pass-sources", Form: hotline.KindInformation,
-					About: f.Current(f.Opening()).ID, Party: further.Other})
-			}
 		}
 	}
 }
@@ -450,9 +433,15 @@ func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Reques
 		r.Next.Do, r.Next.Told = string(casefile.Confirm), true
 	}
 	if reply != nil {
-		r.Next.Command = replyShellCommand(step.About.ID, reply)
+		open := "RESULT"
+		if step.Do == casefile.PassBack && !reply.Final {
+			open = form.Working
+		}
+		r.Next.Command = replyShellCommand(step.About.ID, reply, open)
 		// A trail that still leads on does so to a state that we cannot ask.
-		if step.Do == casefile.PassBack || reply.AnyRequestHasResult(hotline.ResultLeadsOn) {
+		if open == form.Working {
+			r.Next.Command += " --disposition interim"
+		} else if step.Do == casefile.PassBack || reply.AnyRequestHasResult(hotline.ResultLeadsOn) {
 			r.Next.Command += " --disposition final"
 		}
 	}
@@ -460,12 +449,12 @@ func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Reques
 }
 
 // replyShellCommand returns a "hotline reply" command line that answers each request of an inquiry
-// with the outcome that reply holds for it.
-func replyShellCommand(inquiry hotline.ID, reply *view.ReplyState) string {
+// with the outcome that reply holds for it, or else with open.
+func replyShellCommand(inquiry hotline.ID, reply *view.ReplyState, open string) string {
 	var b strings.Builder
 	b.WriteString("hotline reply " + inquiry.Short())
 	for _, o := range reply.Outcomes {
-		result := "RESULT"
+		result := open
 		if o.Result != 0 {
 			result = o.Result.String()
 		}

@@ -22,6 +22,7 @@ const (
 	maxReportWeighed = 64 // cases whose importance is found out
 	maxReportCases   = 24
 	usualReportCases = 8 // only real cases of more than ordinary importance go beyond this
+	maxReportRows    = 3 // of the attacks in the report of one case
 	maxReportTalk    = 40
 	maxReportListed  = 20 * hotline.MaxDeskInbox
 )
@@ -43,6 +44,16 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 		return nil, err
 	}
 	c := r.Cases[0].Case
+	for _, a := range c.AttackRows {
+		switch own := &r.Cases[0]; {
+		case !a.First.GoesOn():
+		case len(own.Rows) == maxReportRows:
+			r.MoreAttacks++
+		default:
+			own.Rows = append(own.Rows, a)
+			r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
+		}
+	}
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
 		return nil, err
 	}

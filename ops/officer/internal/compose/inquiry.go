@@ -44,6 +44,10 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		// The codes say "we decline". Unless the officer has written words, these say whose it is.
 		if book := form.CodebookFor(b.Language); m.passesRefusalBack(s.From.PassBack) && b.Text == view.OutcomesAsText(book, m.Outcomes, 0) {
 			b.Text = book.Text("write.refused-further")
+			// The victim may have to turn to that state. We name it only if we have named it before.
+			if further := s.From.PassBack.Party; further == s.From.Case.File.Between(m.To[0], s.Party()).LeadsTo {
+				b.Text += "\n" + codebook.WithoutIsolates(book.Text("write.refused-by", "party", string(further)))
+			}
 		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
 			m.Body = &r

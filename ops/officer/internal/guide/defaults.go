@@ -43,16 +43,8 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	if f := view.FactsOf(subject); f != nil {
 		maps.Copy(a, form.AnswersFromFacts(f))
 	}
-	if form.IsFollowUp(g.Kind) && a.Text(schema.State) == "ended" && slices.ContainsFunc(m.To, s.seesTraffic) {
-		a[schema.State] = []string{"ongoing"} // to repeat our last report would contradict the victim
-	}
-	if g.Kind == hotline.KindFinal {
-		adjustFinalReportDefaults(a, answers)
-		if g.Subject != nil && s.From.Case.File.IsOver(g.Subject.ID) {
-			b := form.CodebookFor(answers.Text(schema.Language))
-			a[schema.Text], a[schema.Language] = []string{b.Text("write.final-words")}, []string{string(b.Language())}
-			a[schema.State], a[schema.Advice] = []string{"ended"}, nil
-		}
+	if form.IsFollowUp(g.Kind) {
+		s.adjustProposedMark(g, a, answers)
 	}
 	if note, ok := subject.(*hotline.Assessment); ok {
 		// The assessment's note was written for the parties to notify, so it is the default text.
@@ -74,15 +66,46 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	return a
 }
 
-func (s *Asker) seesTraffic(victim hotline.Party) bool {
-	return s.From.Case.File.Between(victim, s.Party()).Traffic == casefile.Seen
+// adjustProposedMark replaces the state that a report would copy from the last one. Only a person
+// says that an attack has ended, so the form proposes that only after each victim has confirmed it.
+func (s *Asker) adjustProposedMark(g *Guide, a, answers form.Answers) {
+	isFinal := g.Kind == hotline.KindFinal
+	if isFinal {
+		delete(a, schema.Measures) // the first measures would read as those against a recurrence
+	}
+	isOver := g.Subject != nil && s.From.Case.File.IsConfirmedOver(g.Subject.ID) && !reportsTraffic(answers)
+	switch mark := a.Text(schema.State); {
+	case isFinal && isOver:
+		b := form.CodebookFor(answers.Text(schema.Language))
+		a[schema.Text], a[schema.Language] = []string{b.Text("write.final-words")}, []string{string(b.Language())}
+		a[schema.State], a[schema.Advice] = []string{"ended"}, nil
+	case isFinal && answers.Text(schema.Ended) != "": // the officer has given the time of the end
+		a[schema.State] = []string{"ended"}
+	case isFinal && mark != "contained":
+		delete(a, schema.State)
+	case mark != "ended" || isOver:
+	case reportsTraffic(answers) || slices.ContainsFunc(g.Message.To, s.awaitsOurAnswer):
+		a[schema.State] = []string{"ongoing"}
+	default:
+		delete(a, schema.State) // "ongoing" would bring the attack back
+	}
 }
 
-// proposedPrecedence makes whatever asks for action as urgent as the attack, and a reply as urgent
-// as its request. Scripts keep the lower default in g.Message.
+// reportsTraffic reports whether a form has observations, or was opened to add some.
+func reportsTraffic(answers form.Answers) bool {
+	rows, isOpened := answers[schema.Observation]
+	return isOpened && rows == nil || answers.Text(schema.Observation) != ""
+}
+
+func (s *Asker) awaitsOurAnswer(victim hotline.Party) bool {
+	return slices.Contains(s.From.Case.File.Between(victim, s.Party()).Movers, s.Party())
+}
+
+// proposedPrecedence makes whatever asks for action or reports traffic as urgent as the attack, and
+// a reply as urgent as its request. Scripts keep the lower default in g.Message.
 func (s *Asker) proposedPrecedence(g *Guide, answers form.Answers) hotline.Precedence {
 	asks := g.Kind == hotline.KindInquiry || g.Kind == hotline.KindAssistanceRequest ||
-		answers.Text(schema.Traffic) == hotline.TrafficContinues.String()
+		answers.Text(schema.Traffic) == hotline.TrafficContinues.String() || form.IsFollowUp(g.Kind) && reportsTraffic(answers)
 	switch c := cmp.Or(s.From.Earlier, s.From.Case); {
 	case g.Kind == hotline.KindReply && g.Subject != nil:
 		return g.Subject.Header.Precedence
@@ -108,17 +131,6 @@ func (s *Asker) dropRestrictedCodes(a form.Answers, readers []string) {
 
 // tlpAsFormAnswer formats a TLP label as the value of the form field "tlp".
 func tlpAsFormAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }
-
-// adjustFinalReportDefaults removes the defaults that would mean something else in a final report:
-// the state "ongoing", and the initial measures, which would read as measures against a recurrence.
-func adjustFinalReportDefaults(a form.Answers, answers form.Answers) {
-	delete(a, schema.Measures)
-	if answers.Text(schema.Ended) != "" {
-		a[schema.State] = []string{"ended"}
-	} else if a.Text(schema.State) == "ongoing" {
-		delete(a, schema.State)
-	}
-}
 
 // AddHitDefaults adds the answers that a sensor's hit supports. The officer judges the rest.
 func AddHitDefaults(a form.Answers, h *hotline.Hit) {
@@ -172,6 +184,10 @@ func (s *Asker) onwardInquiryDefaults(language string) form.Answers {
 	a := form.Answers{schema.Onward: {st.ID.String()},
 		schema.Question: {codebook.WithoutIsolates(b.Text("write.onward-question"))}, schema.Language: {string(b.Language())}}
 	a[schema.Request] = seq.Map(h.Requests, hotline.Request.String)
+	x := s.From.Earlier.File.Between(h.From, s.Party()).LifeAtRisk
+	if x != nil && x.From == h.From && x.TLP >= hotline.StrictestTLP(h.TLP, hotline.TLPAmber) {
+		a[schema.Question] = append(a[schema.Question], casefile.PhraseLives)
+	}
 	if asked.PassOn {
 		_, a[schema.Indicator] = hotline.SplitTraffic(asked.Indicators)
 		a[schema.Network] = asked.Networks
@@ -184,9 +200,14 @@ func (s *Asker) onwardInquiryDefaults(language string) form.Answers {
 // command of that step has them.
 func passBackDefaults(r *view.ReplyState) form.Answers {
 	a := form.Answers{schema.Disposition: {"final"}}
+	if !r.Final {
+		a[schema.Disposition] = []string{"interim"}
+	}
 	for _, o := range r.Outcomes {
 		if o.Result != 0 {
 			a[form.OutcomePrefix+o.Request.String()] = []string{o.Result.String()}
+		} else if !r.Final {
+			a[form.OutcomePrefix+o.Request.String()] = []string{form.Working}
 		}
 		switch {
 		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:

@@ -191,6 +191,9 @@ func (s *Asker) setLimits(g *Guide, q *Question, answers form.Answers) {
 		if g.Kind == hotline.KindAssessment && slices.Contains(form.FieldsRequiredIfNotifiable, q.Name) {
 			q.Must = !form.SaysBelowThreshold(answers)
 		}
+		if q.Name == schema.State && form.IsFollowUp(g.Kind) && g.Subject != nil && q.Usual == nil {
+			q.Must = true // left open, it would repeat that of the last report unseen
+		}
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 )
 
 // Every attack offers the same acts, however it began. But only a warner can send a follow-up, so
-// for a victim or a third state the desk picks other statements: an information adds, and a
+// for any other state the desk picks other statements: an information adds, and a
 // correction retracts and says the rest anew.
 
 // unwarnedAddressee returns the party to which a follow-up would go, if we have not warned it.
@@ -49,6 +49,11 @@ func (s *Asker) fitQuestionsToUnwarned(g *Guide, to hotline.Party, answers form.
 				continue
 			}
 			q.Choices = []form.Choice{{Answer: "continues", Text: "console.step-continues"}, {Answer: "ended", Text: "console.step-ended"}}
+		case schema.Precedence:
+			if corrects {
+				continue // it is that of what the correction replaces
+			}
+			q.Usual = []string{s.From.Case.File.Urgency(to).String()}
 		case schema.Releaser:
 			q.Must = q.Must && corrects
 		case schema.TLP:

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -20,30 +21,41 @@ func (c *Case) Progress(inquiry *hotline.Statement) (list []view.ReplyState) {
 		}
 		f = casefile.New(c.ID, all)
 	}
-	for _, q := range f.RequestsOf(inquiry.ID, c.Self) {
-		x := view.ReplyState{Party: q.Asked, Final: q.Concluded(), Traffic: q.Traffic,
-			LeadsTo: q.Details(hotline.ResultLeadsOn).LeadsTo}
-		if q.Answer != nil {
-			x.Reply = &q.Answer.ID
-		}
-		if n := q.Details(hotline.ResultRefused).Ground; n != 0 {
-			x.Ground = hotline.FactCodes["ground"][n-1]
-			for _, y := range slices.DeleteFunc(slices.Clone(q.Answers), f.Retracted) {
-				said := hotline.AsReply(y.Body)
-				x.Earlier.LeadsTo = cmp.Or(said.LeadsTo, x.Earlier.LeadsTo)
-				x.Earlier.Preserved = cmp.Or(said.Preserved, x.Earlier.Preserved)
-			}
-		}
-		for _, r := range q.Requests {
-			result, reply := q.Result(r)
-			x.Outcomes = append(x.Outcomes, view.Outcome{Request: r, Result: result})
-			if r == hotline.RequestPreserve && reply != nil {
-				x.Preserved = hotline.AsReply(reply.Body).Preserved
-			}
-		}
-		list = append(list, x)
+	return seq.Map(f.RequestsOf(inquiry.ID, c.Self), progressOf)
+}
+
+func progressOf(q *casefile.Request) view.ReplyState {
+	x := view.ReplyState{Party: q.Asked, Final: q.Concluded(), Traffic: q.Traffic,
+		LeadsTo: q.Details(hotline.ResultLeadsOn).LeadsTo}
+	if q.Answer != nil {
+		x.Reply = &q.Answer.ID
 	}
-	return list
+	if n := q.Details(hotline.ResultRefused).Ground; n != 0 {
+		x.Ground = hotline.FactCodes["ground"][n-1]
+		for _, y := range q.StandingAnswers() {
+			said := hotline.AsReply(y.Body)
+			x.Earlier.LeadsTo = cmp.Or(said.LeadsTo, x.Earlier.LeadsTo)
+			x.Earlier.Preserved = cmp.Or(said.Preserved, x.Earlier.Preserved)
+		}
+	}
+	for _, r := range q.Requests {
+		result, reply := q.Result(r)
+		x.Outcomes = append(x.Outcomes, view.Outcome{Request: r, Result: result})
+		if r == hotline.RequestPreserve && reply != nil {
+			x.Preserved = hotline.AsReply(reply.Body).Preserved
+		}
+	}
+	return x
+}
+
+// ProposedReply returns the outcomes for the reply that a step asks for: those that we have given
+// so far, or those to pass back.
+func ProposedReply(s *casefile.Step) *view.ReplyState {
+	reply := progressOf(s.Received)
+	if s.Do == casefile.PassBack {
+		reply = PassBack(&reply, seq.Map(s.Further, progressOf))
+	}
+	return &reply
 }
 
 // Origin returns the id of the received inquiry that this case of ours passes on, or nil. Such an
@@ -70,9 +82,11 @@ var byWeight = []hotline.Result{0, hotline.ResultNotOurs, hotline.ResultNotFound
 
 // PassBack returns the outcomes to report once further parties have answered the requests that we
 // passed on: for each request the weightiest of all results. Our own "leads on" has been followed,
-// and so yields to any. Party is that of the first further party.
+// and so yields to any. Party is that of the first further party. The result is Final once all of
+// them have given their last reply.
 func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 	merged := view.ReplyState{Party: theirs[0].Party}
+	merged.Final = !slices.ContainsFunc(theirs, func(x view.ReplyState) bool { return !x.Final })
 	for _, o := range ours.Outcomes {
 		best, weight := ours, slices.Index(byWeight, o.Result)
 		if o.Result == hotline.ResultLeadsOn {

@@ -13,6 +13,16 @@ import (
 // Command returns the command line that takes a step other than a reply.
 func Command(s *casefile.Step) string {
 	id := s.About.ID.Short()
+	switch to := s.Addressee(); {
+	case s.Do == casefile.PassSources:
+		return fmt.Sprintf("hotline send information --case %s --to %s --onward %s --text TEXT", id, to, s.Origin.Short())
+	case s.Do == casefile.PassNews && s.Untold.LifeAtRisk:
+		return PhraseCommand(to, s.About, casefile.PhraseLives)
+	case s.Do == casefile.PassNews:
+		return fmt.Sprintf("hotline inquire --case %s --to %s --request stop --question TEXT", id, to)
+	case s.Early:
+		return "hotline send supplement " + id + " --traffic " + s.Untold.Says.String()
+	}
 	switch s.Form {
 	case hotline.KindInformation:
 		if len(s.About.To) > 1 && s.About.From != s.Party {
@@ -39,6 +49,11 @@ func Command(s *casefile.Step) string {
 		return "hotline retract " + id + " --reason mistaken --text TEXT"
 	}
 	return "hotline show " + id
+}
+
+// PhraseCommand returns the command line that sends a fixed phrase in the case of a statement.
+func PhraseCommand(to hotline.Party, about *casefile.Statement, phrase string) string {
+	return fmt.Sprintf("hotline send text --to %s --re %s --text %q", to, about.ID.Short(), phrase)
 }
 
 // NeedsCase reports whether a task may be about a follow-up or a part of a correction, so that

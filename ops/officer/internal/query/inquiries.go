@@ -43,64 +43,78 @@ func (q *Inquiry) Progress() []view.ReplyState { return q.Case.Progress(q.Statem
 // outcomes to propose.
 func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.ReplyState, error) {
 	e, v := q.Case.Find(q.ID), profile.Viewpoint(&s.Profile)
-	received, forwarded := q, q
-	var err error
 	switch origin := q.Case.Origin(); {
 	case e == nil:
 		return nil, nil, nil
 	case e.From != s.Party():
-		forwarded, err = readForwarded(ctx, s, q)
-	case origin != nil && history.Forwarded(q.Case) == e:
-		if received, err = s.ReadInquiry(ctx, *origin); failure.IsSingleStatementError(err) {
-			received, err = q, nil
+		further, err := s.furtherFiles(ctx, q.Case)
+		if err != nil {
+			return nil, nil, err
+		}
+		v.Linked = further
+	case origin != nil:
+		received, err := s.ReadInquiry(ctx, *origin)
+		if err == nil {
+			v.Linked = []*casefile.File{received.Case.File}
+		} else if !failure.IsSingleStatementError(err) {
+			return nil, nil, err
 		}
 	}
-	if err != nil {
-		return nil, nil, err
-	}
-	v.Linked = []*casefile.File{received.Case.File, forwarded.Case.File}
 	step := q.Case.File.Next(v, q.ID)
 	if step == nil || step.Form != hotline.KindReply {
 		return step, nil, nil
 	}
-	if current := received.Case.Find(step.About.ID).Statement; current != nil { // it may be a correction
-		received = &Inquiry{current, received.Case}
-	}
-	reply := received.Progress()[0]
-	if step.Do == casefile.PassBack {
-		reply = history.PassBack(&reply, forwarded.Progress())
-	}
-	return step, &reply, nil
+	return step, history.ProposedReply(step), nil
 }
 
-// readForwarded returns our newest inquiry that passes on q, or one that q corrects. If there is
-// none, it returns q.
-func readForwarded(ctx context.Context, s *Log, q *Inquiry) (*Inquiry, error) {
-	for _, e := range slices.Backward(q.Case.Entries) {
-		if f := q.Case.File; e.Kind != hotline.KindInquiry || f.Current(f.Find(e.ID)).ID != q.ID {
-			continue
+// FurtherCases returns the cases in which we pass on an inquiry of some cases, the newest first.
+func (s *Log) FurtherCases(ctx context.Context, cases ...*history.Case) (ids []hotline.CaseID, err error) {
+	var received []*desk.InboxItem
+	for _, c := range cases {
+		for _, e := range c.Entries {
+			if e.Kind == hotline.KindInquiry && e.From != s.Party() {
+				received = append(received, &e.InboxItem)
+			}
 		}
-		further, err := s.findOnwardInquiries(ctx, &e.InboxItem)
+	}
+	if received == nil {
+		return nil, nil
+	}
+	further, err := s.findOnwardInquiries(ctx, received...)
+	return seq.Map(further, func(it desk.InboxItem) hotline.CaseID { return *it.Case }), err
+}
+
+// furtherFiles reads the newest of the cases in which we pass on an inquiry of c.
+func (s *Log) furtherFiles(ctx context.Context, c *history.Case) (files []*casefile.File, err error) {
+	ids, err := s.FurtherCases(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids[:min(len(ids), MaxRequestSteps)] {
+		further, err := s.History(ctx, id)
 		if err != nil {
 			return nil, err
 		}
-		if len(further) > 0 {
-			return s.ReadInquiry(ctx, further[0].ID)
-		}
+		files = append(files, further.File)
 	}
-	return q, nil
+	return files, nil
 }
 
-// findOnwardInquiries returns our standing inquiries that pass a received one on, the newest first.
-// A correction takes the place of what it has corrected.
-func (s *Log) findOnwardInquiries(ctx context.Context, received *desk.InboxItem) (list []desk.InboxItem, err error) {
+// findOnwardInquiries returns our standing inquiries that pass on one of those received, the newest
+// first. A correction takes the place of what it has corrected.
+func (s *Log) findOnwardInquiries(ctx context.Context, received ...*desk.InboxItem) (list []desk.InboxItem, err error) {
+	since, isReceived := received[0].Time, map[hotline.ID]bool{}
+	for _, it := range received {
+		since = min(since, it.Time)
+		isReceived[it.ID] = true
+	}
 	var all []desk.InboxItem
-	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(received.Time), func(it *desk.InboxItem) (more bool, err error) {
+	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(since), func(it *desk.InboxItem) (more bool, err error) {
 		all = append(all, *it)
-		if it.From == s.Party() && it.Re != nil && *it.Re == received.ID && it.Case != nil && it.Case.ID == it.ID {
+		if it.From == s.Party() && it.Re != nil && isReceived[*it.Re] && it.Case != nil && it.Case.ID == it.ID {
 			list = append(list, *it)
 		}
-		return it.Time >= received.Time, nil
+		return it.Time >= since, nil
 	})
 	files := history.FilesOf(all...)
 	for n, opening := range list {

@@ -227,22 +227,19 @@ func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id str
 // resultToPassBack returns the reply to a received inquiry that passes a further party's result
 // back, or nil if that is none of our steps or a statement on the way cannot be read.
 func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (*view.ReplyState, error) {
-	var forwarded *Inquiry
+	v := profile.Viewpoint(&s.Profile)
 	received, err := s.ReadInquiry(ctx, id)
 	if err == nil {
-		forwarded, err = readForwarded(ctx, s.Log, received)
+		v.Linked, err = s.furtherFiles(ctx, received.Case)
 	}
 	if failure.IsSingleStatementError(err) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	v := profile.Viewpoint(&s.Profile)
-	v.Linked = []*casefile.File{forwarded.Case.File}
 	for _, step := range received.Case.File.AllSteps(v) {
 		if step.Do == casefile.PassBack && step.Form == hotline.KindReply && step.About.ID == id {
-			reply := history.PassBack(&received.Progress()[0], forwarded.Progress())
-			return &reply, nil
+			return history.ProposedReply(&step), nil
 		}
 	}
 	return nil, nil

@@ -1,0 +1,427 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// A state that is asked to stop traffic which only passes through it asks a further state, in a
+// case of its own. The victim and that further state never hear each other. This file finds what
+// the state in the middle has still to tell each of them.
+
+// Origin returns the id of the received inquiry that a party passes on with this case, or zero.
+func (f *File) Origin(self hotline.Party) (id hotline.ID) {
+	if x := f.byID[f.ID.ID]; x != nil && x.From == self && x.Kind == hotline.KindInquiry {
+		return x.Re
+	}
+	return id
+}
+
+// Link returns the value of [Viewpoint.Linked] for each file. files has the newest first.
+func Link(files []*File, self hotline.Party) map[*File][]*File {
+	asked, links := map[hotline.ID]*File{}, map[*File][]*File{}
+	for _, f := range files {
+		for _, q := range f.requests {
+			asked[q.ID] = f
+		}
+	}
+	for _, f := range files {
+		if first := asked[f.Origin(self)]; first != nil {
+			links[f], links[first] = append(links[f], first), append(links[first], f)
+		}
+	}
+	return links
+}
+
+// Untold is what one message from the middle of a trail has to carry.
+type Untold struct {
+	// The victim's word, its new traffic and its new request go to the further state.
+	Says             hotline.Confirmation
+	Traffic, Request bool
+	// Word is what the further state has said. Its Means is zero for a reply about other requests
+	// than to stop.
+	Word LastWord
+	// LifeAtRisk goes in either direction.
+	LifeAtRisk bool
+	// Label is that of the statement which is passed on. The message may have no wider one.
+	Label hotline.TLP
+}
+
+// trail is an attack as the asked state sees it, with the further states that it has asked in turn.
+type trail struct {
+	*Viewpoint
+	asked   *Attack
+	further []*Attack // the newest first; empty while nothing was passed on
+}
+
+// trailOf returns the trail of an attack in which we are the other state.
+func (v *Viewpoint) trailOf(a *Attack) *trail { return v.trailThrough(a, v.Linked) }
+
+func (v *Viewpoint) trailThrough(a *Attack, cases []*File) *trail {
+	t := &trail{Viewpoint: v, asked: a}
+	for _, f := range cases {
+		received := a.file.byID[f.Origin(v.Self)]
+		if received == nil || received.From != a.Victim || !f.Stands(f.Opening()) {
+			continue
+		}
+		for _, to := range f.Opening().To {
+			if further := f.Between(v.Self, to); !v.isCutOff(further) {
+				t.further = append(t.further, further)
+			}
+		}
+	}
+	return t
+}
+
+// trails returns the trails that begin in a case, and the one that it continues.
+func (f *File) trails(v *Viewpoint) (list []*trail) {
+	for _, a := range f.pairs {
+		if a.Other == v.Self {
+			list = append(list, v.trailOf(a))
+		}
+	}
+	for _, first := range v.Linked {
+		if x := first.request(first.byID[f.Origin(v.Self)], v.Self); x != nil {
+			list = append(list, v.trailThrough(x.Attack(), []*File{f}))
+		}
+	}
+	return list
+}
+
+// received returns the victim's inquiries to us in the order of the log, retracted ones too.
+func (t *trail) received() []*Request { return t.asked.inquiries }
+
+// passedOnBy returns the received inquiry, as last corrected, that a request of ours passes on. The
+// first of a further case names it. Each later one passes on the victim's newest earlier request
+// for the same thing.
+func (t *trail) passedOnBy(x *Request) *Statement {
+	f, first := t.asked.file, x.Versions()[0]
+	if first.ID == x.file.ID.ID {
+		return f.Current(f.byID[first.Re])
+	}
+	for _, q := range slices.Backward(t.received()) {
+		if q.Index < first.Index && overlap(q.Requests, x.Requests) {
+			return f.Current(q.Statement)
+		}
+	}
+	return nil
+}
+
+// copiesOf returns our newest request to each further state that passes on q.
+func (t *trail) copiesOf(q *Request) (list []*Request) {
+	if len(q.Requests) == 0 && !q.Withdrawn() {
+		return nil // a mere question is ours to answer
+	}
+	for _, further := range t.further {
+		for _, x := range slices.Backward(further.inquiries) {
+			if !x.Withdrawn() && t.passedOnBy(x) == q.Statement && !slices.ContainsFunc(list, x.hasSameAddressee) {
+				list = append(list, x)
+			}
+		}
+	}
+	return list
+}
+
+func (q *Request) hasSameAddressee(x *Request) bool { return q.Asked == x.Asked }
+
+// neighbours returns the further states that still deal with the attack: the newest case with each,
+// unless it has disowned the traffic and we have asked another state since.
+func (t *trail) neighbours() (list []*Attack) {
+	for _, a := range t.further {
+		isKnown := slices.ContainsFunc(list, func(b *Attack) bool { return b.Other == a.Other })
+		if !isKnown && (list == nil || a.WordOf(a.Other).Answer != NotOurs) {
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+// awaited returns the further states that have the turn.
+func (t *trail) awaited() (parties []hotline.Party) {
+	for _, a := range t.neighbours() {
+		isOpen := func(q *Request) bool { return !q.Concluded() && !q.Withdrawn() }
+		if slices.Contains(a.Movers, a.Other) || a.Traffic == "" && slices.ContainsFunc(a.inquiries, isOpen) {
+			parties = append(parties, a.Other)
+		}
+	}
+	return sortedSet(parties)
+}
+
+// nextToPass returns the gravest step that carries something along the trail, or nil.
+func (t *trail) nextToPass() *Step {
+	steps := slices.DeleteFunc(t.steps(), func(s *Step) bool { return !s.Do.Passes() || s.Idle })
+	slices.SortStableFunc(steps, byGravity)
+	return cmp.Or(steps...)
+}
+
+// steps returns all that we have to do on the trail.
+func (t *trail) steps() (steps []*Step) {
+	for _, q := range t.received() {
+		if t.asked.file.Current(q.Statement) == q.Statement {
+			steps = append(steps, t.stepsAbout(q)...)
+		}
+	}
+	repliesWait := slices.ContainsFunc(steps, func(s *Step) bool { return s.Do == PassBack })
+	for _, further := range t.further {
+		steps = append(steps, t.passOn(further)...)
+		if !repliesWait && slices.Contains(t.neighbours(), further) {
+			steps = append(steps, t.passBack(further)...)
+		}
+	}
+	return steps
+}
+
+// stepsAbout returns the steps about one received inquiry and the requests that pass it on.
+func (t *trail) stepsAbout(q *Request) (steps []*Step) {
+	copies := t.copiesOf(q)
+	if copies == nil {
+		return t.stepToForward(q)
+	}
+	if q.Withdrawn() {
+		return []*Step{newStep(TakeBack, copies[0].Asked, copies[0].Statement, q.file.Retraction(q.From, q.ID))}
+	}
+	allConcluded := true
+	var unpassed *Request
+	for _, x := range copies {
+		if c := q.correctionUntold(x); c != nil {
+			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Main))
+		}
+		steps = append(steps, q.retractedResults(x, copies)...)
+		allConcluded = allConcluded && x.Concluded()
+		told := q.Answer
+		if q.Concluded() {
+			told = q.file.line(q.Asked, q.From).words
+		}
+		if answer := x.newestResult(); loggedAfter(answer, told) {
+			unpassed = x
+		}
+	}
+	switch {
+	case !q.Concluded() && (allConcluded || unpassed != nil):
+		x := cmp.Or(unpassed, copies[0])
+		back := newStep(PassBack, x.Asked, q.Statement, x.newestResult())
+		back.Form, back.Received, back.Further = hotline.KindReply, q, copies
+		return append(steps, t.ifLabelAllows(back, x.newestResult(), x.Attack())...)
+	case unpassed != nil: // the ledger takes no second last reply, so the result goes as a text
+		answer := unpassed.newestResult()
+		back := newStep(PassBack, unpassed.Asked, q.Statement, answer)
+		back.Untold.Word, back.Further = LastWord{Statement: answer}, []*Request{unpassed}
+		return append(steps, t.ifLabelAllows(back, answer, unpassed.Attack())...)
+	}
+	return steps
+}
+
+// newestResult returns the reply that counts, if it is the last one or gives an outcome.
+func (q *Request) newestResult() *Statement {
+	for _, x := range slices.Backward(q.Answers[:slices.Index(q.Answers, q.Answer)+1]) {
+		if !q.file.Retracted(x) && (x.isLast() || len(x.Outcomes) > 0) {
+			return x
+		}
+	}
+	return nil
+}
+
+// stepToForward returns a step if we have replied that the trail leads to another member.
+func (t *trail) stepToForward(q *Request) []*Step {
+	answered := q // a correction has the answer of what it replaces, until it gets its own
+	for _, x := range q.Versions() {
+		if x.Answer != nil {
+			answered = x
+		}
+	}
+	to := answered.Details(hotline.ResultLeadsOn).LeadsTo
+	switch {
+	case q.Withdrawn() || to == "" || to == q.From || q.Traffic == hotline.TrafficEnded,
+		t.Convention == nil || t.Convention.Member(to) == nil:
+	case q.TLP >= hotline.TLPAmber:
+		onward := newStep(Onward, to, answered.Answer, answered.Answer)
+		// A second case with that state would give it two rows, so passOn asks in the first.
+		onward.Idle = q == t.asked.Stop && slices.ContainsFunc(t.neighbours(), func(a *Attack) bool { return a.Other == to })
+		return []*Step{onward}
+	case !q.file.hasWritten(q.Asked, q.From, answered.Answer):
+		return []*Step{newStep(AskPermission, q.From, q.Statement, answered.Answer)}
+	}
+	return nil
+}
+
+// passOn returns the step that tells a further state what the victim has said, if there is any.
+func (t *trail) passOn(further *Attack) []*Step {
+	a, about := t.asked, cmp.Or(further.About, further.file.Opening())
+	if !a.file.Stands(a.file.byID[further.file.Origin(t.Self)]) {
+		return nil
+	}
+	var untold Untold
+	var cause *Statement
+	do := PassNews
+	switch {
+	case a.Traffic == Ended && further.GoesOn() && (further.Says != hotline.TrafficEnded || loggedAfter(a.Word, further.Word)):
+		do, untold.Says, cause = RelayEnd, a.Says, a.Word
+	case a.GoesOn() && slices.Contains(t.neighbours(), further):
+		if x := t.untoldTraffic(further); x != nil {
+			do, untold.Traffic, cause = PassSources, true, x
+		}
+		if t.hasUntoldRequest(further) {
+			untold.Request, cause = true, cmp.Or(cause, a.Stop.Statement)
+		}
+		// A complaint that is older than the further state's answer must not contradict it.
+		isNewer := func(w LastWord) bool { return !loggedAfter(a.Word, w.Statement) }
+		if a.Says == hotline.TrafficContinues && !slices.ContainsFunc(further.LastWords, isNewer) {
+			do, untold.Says, cause = Relay, a.Says, a.Word
+		}
+		if x := a.LifeAtRisk; x != nil && x.From == a.Victim && further.LifeAtRisk == nil {
+			untold.LifeAtRisk = true
+			if untold.Says == 0 || x.TLP < cause.TLP {
+				cause = x
+			}
+		}
+	}
+	if cause == nil {
+		return nil
+	}
+	step := newStep(do, further.Other, about, cause)
+	step.Untold, step.Origin = untold, further.file.Origin(t.Self)
+	step.Early = further.file.Confirmable(t.Self, further.Other) == nil
+	if untold == (Untold{Request: true}) {
+		step.Form = hotline.KindInquiry
+	}
+	return t.ifLabelAllows(step, cause, further)
+}
+
+// untoldTraffic returns a statement of the victim with traffic that we have not passed on since, or
+// nil. Of several it returns one with the widest label, since a desk leaves stricter rows out.
+func (t *trail) untoldTraffic(further *Attack) (widest *Statement) {
+	a, told := t.asked, further.file.Opening()
+	for _, x := range further.file.Standing(hotline.KindInformation) {
+		if x.From == t.Self {
+			told = x
+		}
+	}
+	known, word := further.Sources(), a.WordOf(a.Victim)
+	for _, x := range slices.Backward(a.Lists) {
+		isNews := func(row hotline.TrafficRow) bool {
+			if x == word.Statement && word.Means == NamesTraffic {
+				return true
+			}
+			return row.Source != "" && !slices.Contains(known, row.Source) && !slices.Contains(a.file.WrongIn(x), row.Source)
+		}
+		isUntold := x.From == a.Victim && loggedAfter(x, told) && slices.ContainsFunc(hotline.TrafficOf(x.Body).Rows, isNews)
+		if isUntold && (widest == nil || x.TLP > widest.TLP) {
+			widest = x
+		}
+	}
+	return widest
+}
+
+// hasUntoldRequest reports whether the victim has asked to stop again since we last asked a further
+// state, and we have no answer of our own.
+func (t *trail) hasUntoldRequest(further *Attack) bool {
+	q := t.asked.Stop
+	if q == nil || further.Stop == nil || !loggedAfter(q.Versions()[0].Statement, further.Stop.Versions()[0].Statement) {
+		return false
+	}
+	result, _ := q.Result(hotline.RequestStop)
+	leadsTo := q.Details(hotline.ResultLeadsOn).LeadsTo
+	return result == 0 || result == hotline.ResultLeadsOn && leadsTo == further.Other
+}
+
+// passBack returns the step that tells the victim what a further state has said outside a reply, if
+// there is any.
+func (t *trail) passBack(further *Attack) []*Step {
+	a := t.asked
+	var untold Untold
+	var cause *Statement
+	told := a.file.line(t.Self, a.Victim).words
+	if w := further.WordOf(further.Other); w.Statement != nil && w.Kind != hotline.KindReply && loggedAfter(w.Statement, told) {
+		untold.Word, cause = w, w.Statement
+	}
+	if x := further.LifeAtRisk; x != nil && x.From == further.Other && a.GoesOn() && a.LifeAtRisk == nil {
+		untold.LifeAtRisk = true
+		if cause == nil || x.TLP < cause.TLP {
+			cause = x
+		}
+	}
+	if cause == nil || a.About == nil {
+		return nil
+	}
+	step := newStep(PassBack, further.Other, a.About, cause)
+	step.Untold, step.isNew = untold, true
+	return t.ifLabelAllows(step, cause, further)
+}
+
+// ifLabelAllows returns a step that passes x on. If the label of x forbids that, the step is idle
+// until we have asked its author for permission, and the author has written back.
+func (t *trail) ifLabelAllows(step *Step, x *Statement, further *Attack) []*Step {
+	// A further state's answer takes the label of our request, and the victim's later statements
+	// take that of the request which it has let us pass on. Neither is a new restriction.
+	with, allowed := t.asked, t.asked.file.byID[further.file.Origin(t.Self)].TLP
+	if x.From != t.asked.Victim {
+		with, allowed = further, further.file.Opening().TLP
+	}
+	step.Untold.Label = x.TLP
+	if x.TLP == 0 || x.TLP >= hotline.StrictestTLP(allowed, hotline.TLPAmber) {
+		return []*Step{step}
+	}
+	if !with.file.hasWritten(t.Self, x.From, x) {
+		step.Idle = true
+		ask := newStep(AskPermission, x.From, x, x)
+		ask.isNew = true
+		return []*Step{step, ask}
+	}
+	step.Idle = !with.file.hasWritten(x.From, t.Self, with.file.line(t.Self, x.From).words)
+	return []*Step{step}
+}
+
+// correctionUntold returns a correction whose wrong values the further request lists. Only
+// retracting or correcting that request takes them out of its addressee's exports. A reader without
+// the bodies takes any correction for one that was logged after the request.
+func (q *Request) correctionUntold(further *Request) *Correction {
+	for _, c := range q.file.Corrections() {
+		wrong, known := c.Wrong()
+		if overlap(wrong, Listed(further.Body)) || !known && loggedAfter(c.Main, further.Statement) {
+			return c
+		}
+	}
+	return nil
+}
+
+// retractedResults returns a step for each statement of ours that has passed back an answer to x
+// which is now retracted.
+func (q *Request) retractedResults(x *Request, copies []*Request) (steps []*Step) {
+	for _, answer := range x.answersToAllVersions() {
+		by := x.file.Retraction(answer.From, answer.ID)
+		if by == nil {
+			continue
+		}
+		// What we say after the retraction is our own word.
+		if ours := q.restingOn(answer, copies); ours != nil && loggedAfter(by, ours) {
+			steps = append(steps, newStep(RetractResult, q.From, ours, by))
+		}
+	}
+	return steps
+}
+
+// restingOn returns our standing statement that passed back a result of an answer, if no further
+// party gives that result any more. After our last reply, that is our newest text about the
+// inquiry.
+func (q *Request) restingOn(answer *Statement, further []*Request) *Statement {
+	words := q.file.line(q.Asked, q.From).words
+	for _, o := range answer.Outcomes {
+		gives := func(x *Request) bool {
+			result, _ := x.Result(o.Request)
+			return result == o.Result
+		}
+		switch result, reply := q.Result(o.Request); {
+		case slices.ContainsFunc(further, gives):
+		case result == o.Result && loggedAfter(reply, answer):
+			return reply
+		case q.Concluded() && loggedAfter(answer, q.Answer) && loggedAfter(words, answer) && words.Re == q.ID:
+			return words
+		}
+	}
+	return nil
+}
+
+// loggedAfter compares statements of different cases in one log. Each may be nil.
+func loggedAfter(a, b *Statement) bool { return a != nil && (b == nil || a.Index > b.Index) }

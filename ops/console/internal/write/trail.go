@@ -1,0 +1,84 @@
+package write
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// preparePassing prepares what the button "Pass it on" sends to a party. where names that party, and
+// the statement that the step is about. The case is read again, so that an old page passes on nothing
+// that is outdated.
+func (r *request) preparePassing(i *session.Session, where officer.Answers) (*confirmation, error) {
+	about, in, err := i.Reader().FindCase(r.Context(), where.Text(schema.Case))
+	if err != nil {
+		return nil, err
+	}
+	c, err := i.Reader().Case(r.Context(), &i.Cases, *in, 0)
+	if err != nil {
+		return nil, err
+	}
+	n := slices.IndexFunc(c.Next, func(a view.CaseAction) bool {
+		return a.Step != nil && a.Step.Do.Passes() && a.About == about.ID && string(a.Step.Addressee()) == where.Text(schema.To)
+	})
+	if n < 0 {
+		return nil, officer.Say(hotline.CodeStale, "", "nothing-to-pass")
+	}
+	step, a := c.Next[n].Step, officer.Answers{schema.To: where[schema.To], schema.Case: where[schema.Case]}
+	switch {
+	case step.Do == casefile.AskPermission:
+		return r.prepareWord(i, hotline.KindText, withEnglishText(a, prose.English("write.asks-permission")), 0)
+	case step.Do == casefile.PassBack:
+		return r.prepareForVictim(i, step, a)
+	case step.Form == hotline.KindInquiry:
+		return r.prepareRequest(i, a)
+	}
+	s, err := r.prepareForFurtherState(i, step, a)
+	if err == nil && step.Untold.Request {
+		s.then, err = r.prepareRequestUnlessDrafted(i, s.message, where)
+	}
+	return s, err
+}
+
+// prepareForFurtherState prepares the victim's word, with its new sources and the risk to life.
+func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {
+	untold, kind := &step.Untold, hotline.KindText
+	if untold.LifeAtRisk {
+		withEnglishText(a, casefile.PhraseLives)
+	}
+	switch {
+	case untold.Says != 0:
+		kind = fillVictimsWord(i, a, untold.Says)
+	case untold.Traffic:
+		kind = hotline.KindInformation
+		withEnglishText(a, prose.English("write.passes-sources"))
+	}
+	if a[schema.Language] == nil {
+		a[schema.Language] = []string{string(r.Language())}
+	}
+	if kind == hotline.KindInformation {
+		a[schema.Onward] = []string{step.Origin.String()} // which brings the victim's rows
+	}
+	return r.prepareWord(i, kind, a, untold.Label)
+}
+
+// prepareForVictim prepares what a further state has said, where no reply of ours can carry it. New
+// traffic goes as rows, so that the victim's desk drops our earlier answer. Their targets are in our
+// networks, and stay with us.
+func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {
+	kind, word := hotline.KindText, step.Untold.Word
+	isTraffic := word.Means == casefile.NamesSource || word.Means == casefile.NamesTraffic
+	if isTraffic && i.MaySignKind(hotline.KindInformation) {
+		kind = hotline.KindInformation
+		for _, row := range view.TrafficOf(word.Body).WithoutTargets().Rows {
+			a[schema.Observation] = append(a[schema.Observation], row.String())
+		}
+	}
+	return r.prepareWord(i, kind, withEnglishText(a, prose.PassedBack(step)), step.Untold.Label)
+}

@@ -1,0 +1,330 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
+)
+
+// attackNotes is what the players know of the attack between two states.
+type attackNotes struct {
+	victim, other string
+	opener        string // has named the first source
+	further       string // to which other has passed the request on, or ""
+	hearsay       bool   // other is a third state
+
+	mover    string // who has the turn; "" after the end
+	words    []word // the last of each side, the newer first
+	mark     string // that other has last reported
+	seen     bool   // the victim has asked or complained since the last end
+	owed     bool   // its newest request to stop has no last reply
+	declined bool   // the last word of other is a refusal
+	unsure   bool   // a retraction may have changed the attack, so the desks need only agree
+
+	sources  []string
+	wrong    string // the source that its first reporter has taken back
+	requests []string
+}
+
+// word is what a state has said, by the name of its text in a row.
+type word struct{ by, says string }
+
+// text returns the beginning of a line that tells the word.
+func (w word) text() string {
+	text := prose.English(codebook.Key("console.word-"+w.says), "party", "XC")
+	return strings.TrimSuffix(text, ".")
+}
+
+// meaning is what an officer means by a button.
+type meaning struct {
+	typed  string // answers, as a query, for the fields that the form leaves empty
+	choice string // the field of which each choice is an act of its own
+	urgent bool   // it asks for action
+	// note updates the notes. It is nil if the act changes nothing.
+	note func(*attackNotes, deed)
+}
+
+var detailsOfChoice = map[string]string{"refused": "ground=needs-legal-request", "leads-on": "leads-to=XC"}
+
+var meanings = map[string]meaning{
+	"stop":           {urgent: true, note: (*attackNotes).ask},
+	"continues":      {urgent: true, note: (*attackNotes).insist},
+	"say-continues":  {urgent: true, note: (*attackNotes).complain},
+	"ended":          {note: (*attackNotes).end},
+	"say-stopped":    {note: (*attackNotes).end},
+	"add":            {choice: "traffic", note: (*attackNotes).add},
+	"correct":        {note: (*attackNotes).correct},
+	"reply":          {choice: "outcome-stop", note: (*attackNotes).reply},
+	"proposed-reply": {note: (*attackNotes).reply},
+	"stopped":        {note: (*attackNotes).claim},
+	"say-we-stopped": {note: (*attackNotes).claim},
+	"final":          {typed: "text=Over.", choice: "state", note: (*attackNotes).report},
+	"supplement":     {typed: "text=News.", note: (*attackNotes).report},
+	"progress":       {typed: "text=News.", note: (*attackNotes).report},
+	"retract":        {typed: "text=Wrong.&reason=mistaken", note: (*attackNotes).retract},
+	"inquiry":        {typed: "question=Logs?&request=preserve-logs", urgent: true, note: (*attackNotes).askForLogs},
+
+	"onward":             {urgent: true},
+	"pass":               {},
+	"pass-reply":         {},
+	"ask-origin":         {urgent: true, note: func(*attackNotes, deed) {}},
+	"ask-other":          {typed: "to=XC", urgent: true},
+	"say-lives":          {urgent: true},
+	"message":            {},
+	"evidence":           {typed: "text=See this.&obtained=sensors"},
+	"detection":          {typed: "text=Ours."},
+	"assistance-request": {typed: "text=Help us.&form=technical", urgent: true},
+}
+
+// say notes a word that is no answer.
+func (a *attackNotes) say(by, says string) {
+	a.words = slices.Insert(slices.DeleteFunc(a.words, func(w word) bool { return w.by == by }), 0, word{by, says})
+	a.mover = a.other
+	if a.hearsay {
+		a.mover = a.victim
+	}
+	a.declined = a.declined && by != a.other
+}
+
+func (a *attackNotes) answer(says string) {
+	if a.mover != "" {
+		a.say(a.other, says)
+		a.mover, a.declined = a.victim, says == "declined"
+	}
+}
+
+func (a *attackNotes) ask(deed) {
+	says := "asks"
+	if cmp.Or(a.words...).says == "continues" {
+		says = "continues"
+	}
+	a.say(a.victim, says)
+	a.seen, a.owed = true, true
+	a.requests = []string{"stop"}
+}
+
+func (a *attackNotes) askForLogs(d deed) {
+	if d.by == a.victim {
+		a.requests = append(a.requests, "preserve-logs")
+	}
+}
+
+func (a *attackNotes) complain(d deed) {
+	if d.by == a.victim {
+		a.say(a.victim, "continues")
+		a.seen = true
+	}
+}
+
+// insist is the button "It goes on", which asks again after a last reply.
+func (a *attackNotes) insist(d deed) {
+	a.complain(d)
+	if d.by == a.victim && a.requests != nil && !a.owed {
+		a.ask(d)
+	}
+}
+
+func (a *attackNotes) end(d deed) {
+	if d.by == a.victim {
+		a.say(a.victim, "ended")
+		a.seen, a.mover = false, ""
+	}
+}
+
+func (a *attackNotes) add(d deed) {
+	switch {
+	case d.by != a.victim:
+		a.mark = cmp.Or(d.mark, a.mark)
+		a.say(a.other, "source")
+	case d.choice == "ended":
+		a.end(d)
+	default:
+		a.sources = append(a.sources, d.host)
+		a.complain(d)
+	}
+}
+
+func (a *attackNotes) correct(d deed) {
+	a.sources = slices.DeleteFunc(a.sources, func(s string) bool { return s == d.wrong })
+	if d.by == a.opener {
+		a.wrong = d.wrong
+	}
+	if d.by == a.victim {
+		a.sources = append(a.sources, d.host)
+	}
+	if a.mover != "" {
+		a.say(d.by, "source")
+	}
+}
+
+var wordOfOutcome = map[string]string{"": "stopped", "done": "stopped", "refused": "declined", "not-found": "not-found",
+	"not-our-network": "not-ours", "leads-on": "leads-to"}
+
+func (a *attackNotes) reply(d deed) {
+	if d.by == a.other && d.choice != "working" {
+		a.answer(wordOfOutcome[d.choice])
+		a.owed = !d.isLast
+	}
+}
+
+// claim is the phrase "We have stopped the traffic."
+func (a *attackNotes) claim(d deed) {
+	if d.by == a.other && !a.owed && !a.hearsay {
+		a.answer("stopped")
+	}
+}
+
+// report is a follow-up or a final report that names nothing new.
+func (a *attackNotes) report(d deed) {
+	order := []string{"ongoing", "contained", "ended"}
+	change := slices.Index(order, d.mark) - slices.Index(order, a.mark)
+	says := strings.Replace(d.mark, "ended", "marks-ended", 1)
+	hasSpoken := slices.ContainsFunc(a.words, func(w word) bool { return w.by == a.victim })
+	a.mark = d.mark
+	switch {
+	case change < 0:
+		a.say(a.other, says)
+	case change == 0 && (d.button != "final" || d.mark != "ended"), a.mover == "":
+	case d.mark == "ended" && !a.seen:
+		a.say(a.other, says)
+		a.mover = ""
+	case a.words[0].says == "stopped":
+	case hasSpoken && !a.owed:
+		a.answer(says)
+	case !a.seen && a.mover == a.other:
+		a.say(a.other, says)
+	}
+}
+
+func (a *attackNotes) retract(d deed) {
+	a.unsure = true
+	a.seen = a.seen && d.by != a.victim
+}
+
+// checkProposedMark checks the state of the event that a form proposes.
+func (p *play) checkProposedMark(d *deed, proposed string) {
+	isConfirmed := slices.ContainsFunc(p.notes, func(a *attackNotes) bool {
+		return a.mover == "" && slices.Contains(a.words, word{a.victim, "ended"})
+	})
+	if proposed == "ended" && (!isConfirmed || d.button == "add") {
+		p.Errorf("law 4: the form of %s proposes that the attack has ended", d.button)
+	}
+}
+
+// row is an attack as one desk lists it. The zero value stands for none.
+type row struct {
+	element
+	turn  string   // the state that has it
+	lines []string // each begins with a state
+}
+
+// rowIn returns the row of the attack on a victim in a state's list.
+func rowIn(page element, state, victim string) (r row) {
+	for _, r.element = range page.all("li", "id=attack-") {
+		if _, victims, _ := strings.Cut(r.first("class=meta").text(), "against"); !strings.Contains(victims, victim) {
+			continue
+		}
+		turn := r.first("class=move").first("b").text()
+		r.turn = strings.TrimPrefix(turn, "Waiting for ")
+		if turn == prose.English("console.move-ours") {
+			r.turn = state
+		}
+		for _, line := range r.first("class=last-words").all("li") {
+			r.lines = append(r.lines, line.text())
+		}
+		return r
+	}
+	return row{}
+}
+
+// rowAt returns the row of an attack on a state's Now. Its other lists must say the same.
+func (p *play) rowAt(state, victim string) row {
+	desk := p.desks[state].refreshed()
+	r, shift := rowIn(desk.open("/", nil), state, victim), desk.open("/shift", nil)
+	if same := rowIn(shift, state, victim); same.turn != r.turn || !slices.Equal(same.lines, r.lines) {
+		p.Errorf("%s: Now says %q, and Shift %q", state, r.text(), same.text())
+	}
+	return r
+}
+
+func (r row) tells(w word) bool {
+	return slices.ContainsFunc(r.lines, func(line string) bool {
+		return strings.HasPrefix(line, w.by) && strings.Contains(line, w.text())
+	})
+}
+
+// takesTurn lists the buttons that a row may put first when the turn is ours.
+var takesTurn = []string{"continues", "proposed-reply", "stopped", "ask-origin", "inquiry", "onward", "pass", "pass-reply"}
+
+// checkLaws compares the lists and forms of both states of each attack with the notes. The laws are
+// those of the package comment of casefile.
+func (p *play) checkLaws() {
+	for _, a := range p.notes {
+		ours, theirs := p.rowAt(a.victim, a.victim), p.rowAt(a.other, a.victim)
+		switch {
+		case a.seen && (ours.turn == "" || theirs.turn == ""):
+			p.Errorf("law 4: %s sees an attack that is not listed: turns %q and %q", a.victim, ours.turn, theirs.turn)
+		case ours.turn == a.other && theirs.turn == a.victim:
+			p.Errorf("law 2: %s and %s wait for each other", a.victim, a.other)
+		case a.further != "": // see checkTrail
+		case a.hearsay && ours.turn == "XA": // the victim has asked the origin
+		case a.unsure && ours.turn == theirs.turn:
+		case ours.turn != a.mover || theirs.turn != a.mover && !a.isToPassOn():
+			p.Errorf("laws 1 and 4: the turn is %q at %s and %q at %s, want %q", ours.turn, a.victim, theirs.turn, a.other, a.mover)
+		case a.mover != "":
+			p.checkRow(a.victim, ours, a)
+			p.checkRow(a.other, theirs, a)
+		}
+		if a.unsure || !a.seen {
+			continue
+		}
+		if _, controls := p.buttons(a.other); controls["reply"].Node != nil {
+			form := p.desks[a.other].press(controls["reply"], nil)
+			p.wantAll("the form of the reply", form.text(), a.sources)
+		}
+	}
+}
+
+// isToPassOn reports whether the other state has named a further one, and has not asked it yet.
+func (a *attackNotes) isToPassOn() bool { return slices.Contains(a.words, word{a.other, "leads-to"}) }
+
+// checkRow checks the row of an attack that goes on, and the other places that tell it.
+func (p *play) checkRow(state string, r row, a *attackNotes) {
+	first := row{lines: r.lines[:min(1, len(r.lines))]}
+	if len(r.lines) != len(a.words) || !first.tells(a.words[0]) || !r.tells(a.words[len(a.words)-1]) {
+		p.Errorf("law 1: %s reads %q, want %v", state, r.lines, a.words)
+	}
+	_, controls := p.buttons(state)
+	always := []string{"continues", "ended"}
+	if state == a.other && a.owed {
+		always = []string{"proposed-reply"}
+	} else if state == a.other {
+		always = []string{"stopped"}
+	}
+	for _, name := range always {
+		if controls[name].Node == nil && !(a.hearsay && state == a.other) {
+			p.Errorf("law 3: the case of %s lacks the button %s", state, name)
+		}
+	}
+	isShared := len(p.notes) > 1 && state == a.other // a row of several victims leads to the case
+	if names, _ := buttonsIn(r.element); r.turn == state && !isShared && !slices.Contains(takesTurn, cmp.Or(names...)) {
+		p.Errorf("law 3: %s has the turn, and its row offers %q", state, names)
+	}
+
+	l := p.desks[state].liaison.refreshed()
+	told := []string{a.words[0].text()}
+	if a.declined {
+		told = append(told, "legal")
+	}
+	p.wantAll("the handover of "+state, l.open("/shift", nil).first("textarea").text(), told)
+	if l.open("/cases?show=open", nil).first("href="+p.cases[state]).Node == nil {
+		p.Errorf("%s: Cases does not call the case open", state)
+	}
+	if *allOffers {
+		l.shows("status", told...)
+		l.shows("/print/hotline", told...)
+	}
+}

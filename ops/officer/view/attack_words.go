@@ -1,0 +1,102 @@
+package view
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/internal/prose"
+)
+
+// wordLine is the line of one state in the row of an attack.
+type wordLine struct {
+	Party string
+	Word  *casefile.Statement
+	Text  string
+	Grave bool // the victim still sees the traffic, or the other state declines to stop it
+}
+
+// wordLines returns the last word of each side, the newer first. In the middle of a trail, those are
+// our two neighbours, as soon as the further one has spoken.
+func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
+	add := func(of *casefile.Attack, w casefile.LastWord) {
+		lines = append(lines, wordLine{p.PartyName(w.From), w.Statement, prose.LastWord(p.Book, w, of.LeadsTo),
+			of.GoesOn() && (w.Means == casefile.SeesTraffic || w.Means == casefile.SeesTrafficAndAsks || w.Answer == casefile.Declined)})
+	}
+	for _, further := range a.Further {
+		w := further.WordOf(further.Other)
+		if w.Statement != nil && !slices.ContainsFunc(lines, func(l wordLine) bool { return l.Word.From == w.From }) {
+			add(&further, w)
+		}
+	}
+	isTrail := lines != nil
+	for _, w := range a.LastWords {
+		if !isTrail || w.From == a.Victim {
+			add(a, w)
+		}
+	}
+	if isTrail {
+		slices.SortFunc(lines, func(x, y wordLine) int { return cmp.Compare(y.Word.Index, x.Word.Index) })
+	}
+	for n := 1; n < len(lines); n++ {
+		lines[n].Grave = false // it has been answered, or overtaken
+	}
+	return lines
+}
+
+func isLifeAtRisk(a *casefile.Attack) bool {
+	return a.GoesOn() && a.LifeAtRisk != nil ||
+		slices.ContainsFunc(a.Further, func(x casefile.Attack) bool { return isLifeAtRisk(&x) })
+}
+
+// remarksOn returns what the reader of a row must know besides the last words.
+func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
+	if a.GoesOn() && a.Retraction != nil {
+		remarks = append(remarks, p.Text("console.stands-retracted", "party", p.PartyName(a.Other)))
+	}
+	if a.Unread > 0 && !a.Known() {
+		return append(remarks, p.Text("attention.word-unknown", "party", p.PartyName(a.Victim)))
+	}
+	newest := a.NewerMessage()
+	for _, further := range a.Further {
+		x := further.NewerMessage()
+		if newest != nil && newest.From == further.Victim {
+			newest = nil // on a trail, our own messages only pass the words on
+		}
+		if x != nil && x.From == further.Other && (newest == nil || x.Index > newest.Index) {
+			newest = x
+		}
+	}
+	if newest != nil {
+		remarks = append(remarks, p.Text("console.attack-newer", "party", p.PartyName(newest.From)))
+	}
+	return remarks
+}
+
+// sentenceOn says in one sentence how an attack has ended, or else what each side has said last. It
+// also returns the newest statement that this tells.
+func (p *Formatter) sentenceOn(a *casefile.Attack, victims string) (string, *casefile.Statement) {
+	other := p.PartyName(a.Other)
+	switch a.Traffic {
+	case casefile.Ended:
+		return p.Text("attention.ended", "party", p.PartyName(a.Victim)), a.Last
+	case casefile.ReportedEnded:
+		if a.Last.Kind == hotline.KindFinal {
+			return p.Text("console.stands-final", "party", other, "parties", victims), a.Last
+		}
+		return p.Text("console.stands-reported-ended", "party", other), a.Last
+	case casefile.TakenBack:
+		return p.Text("console.case-retracted"), a.Last
+	case casefile.EndNotConfirmed:
+		return p.Text("console.case-unconfirmed"), a.Last
+	}
+	var parts []string
+	var newest *casefile.Statement
+	for _, l := range p.wordLines(a) {
+		parts = append(parts, l.Party+cmp.Or(colons[p.Language()], ": ")+l.Text)
+		newest = cmp.Or(newest, l.Word)
+	}
+	return strings.Join(parts, " "), cmp.Or(newest, a.Last)
+}
