@@ -66,6 +66,9 @@ func Parse(data []byte) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(bytes.TrimSpace(text)) == 0 {
+		return nil, errors.New("the file is empty, as after a failed download: if it is to name nothing, write a line with # into it")
+	}
 	b := &builder{List: List{domains: map[string]bool{}, exact: map[string]bool{}, forced: map[string]bool{}}}
 	if bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
 		err = b.readWarningList(text)

@@ -74,7 +74,7 @@ func TestFaultyListIsRefused(t *testing.T) {
 		"198.51.100.1\n\n198.51.100.300": "line 3", "address\n198.51.100.1": "line 1", "a.example\n198.51.100.9/24": "line 2",
 		"198.51.100.1 our resolver": "line 1", "198.51.100.1,our resolver": "line 1", "block": "line 1", "https://a.example/": "line 1",
 		"{\"type\": \"cidr\", \"list\": [\n\"198.51.100.1\",\n\"a.example\"]}": "line 3", "{\"list\": [\n\"a.example\",\n]}": "line 3",
-		`{"type": "regex", "list": []}`: "regex", `{"Event": {}}`: "no MISP warning list",
+		"": "empty", `{"type": "regex", "list": []}`: "regex", `{"Event": {}}`: "no MISP warning list",
 	} {
 		if _, err := Parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
