@@ -97,9 +97,9 @@ func TestSparingEndsAnEarlierBlock(t *testing.T) {
 	}
 }
 
-// Promise: a tool that keeps one indicator for each pattern blocks what the case blocks, in
-// whichever order it imports the objects of the case, or of the retracted warning alone.
-func TestNoPatternIsBothRevokedAndValid(t *testing.T) {
+// Promise: no revocation outranks a valid indicator with the same pattern, in the export of the
+// case or of the retracted warning alone. Each indicator of that warning is revoked all the same.
+func TestValidIndicatorOutranksItsRevokedTwin(t *testing.T) {
 	wrong := copiedCase()[0]
 	anew := wrong
 	anew.ID, anew.Time, anew.Traffic.Rows = "03", wrong.Time.Add(time.Hour), wrong.Traffic.Rows[:1]
@@ -112,8 +112,13 @@ func TestNoPatternIsBothRevokedAndValid(t *testing.T) {
 	} {
 		data, err := write()
 		revoked := slices.DeleteFunc(indicatorsIn(t, data, err), func(o stixObject) bool { return !o.Revoked })
-		if len(revoked) != 1 || revoked[0].Name != "198.51.100.11" {
+		if len(revoked) != 4 {
 			t.Errorf("the %s revokes %+v", name, revoked)
+		}
+		for _, o := range revoked {
+			if outranked := o.Confidence == stixOutranked; outranked == (o.Name == "198.51.100.11") {
+				t.Errorf("in the %s, %s has the confidence %d", name, o.Name, o.Confidence)
+			}
 		}
 	}
 }

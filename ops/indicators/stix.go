@@ -19,6 +19,7 @@ type stixObject struct {
 	Created        string                  `json:"created,omitempty"`
 	Modified       string                  `json:"modified,omitempty"`
 	Revoked        bool                    `json:"revoked,omitempty"`
+	Confidence     int                     `json:"confidence,omitempty"`
 	Name           string                  `json:"name,omitempty"`
 	Description    string                  `json:"description,omitempty"`
 	IdentityClass  string                  `json:"identity_class,omitempty"`
@@ -66,6 +67,9 @@ type stixBundle struct {
 }
 
 const (
+	// stixOutranked is the lowest confidence that no tool takes for a missing one.
+	stixOutranked = 1
+
 	stixVersion = "2.1"
 	stixTime    = "2006-01-02T15:04:05.000Z"
 	// stixMarkedAt and stixExtension are the time and the extension of the marking definitions that
@@ -116,8 +120,9 @@ func blockedPatterns(reports []Report) map[string]bool {
 // stixObjects returns the author, the marking, an indicator for each value that STIX has a pattern
 // for, the observations, and a report that refers to them and has all texts.
 //
-// It leaves out a revoked indicator while its pattern is in standing. Tools such as OpenCTI keep
-// one indicator for each pattern, whatever its id, and would unblock the value.
+// A revoked indicator gets the lowest confidence while its pattern is in standing. OpenCTI keeps
+// one indicator for each pattern, whatever its id, and lets no object with a lower confidence change
+// it. So the valid one wins in any order, and other tools still get the revocation of each id.
 func (r *Report) stixObjects(standing map[string]bool) []stixObject {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion,
@@ -150,9 +155,6 @@ func (r *Report) stixObjects(standing map[string]bool) []stixObject {
 			report.Description = strings.TrimSpace(report.Description + "\n\nIndicator: " + o.value)
 			continue
 		}
-		if standing[o.pattern] && r.revokes(o) {
-			continue
-		}
 		i := own("indicator", o.value)
 		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, r.remarkOn(o, o.remark), o.pattern, "stix", at
 		i.IndicatorTypes = []string{"malicious-activity"}
@@ -163,6 +165,9 @@ func (r *Report) stixObjects(standing map[string]bool) []stixObject {
 		}
 		r.dropped.markSTIX(o.key(), &i)
 		i.Revoked, i.Modified = r.revokes(o), max(i.Modified, r.targeted[o.row].UTC().Format(stixTime))
+		if i.Revoked && standing[o.pattern] {
+			i.Confidence = stixOutranked
+		}
 		if r.spares(o) { // an earlier release, or an earlier list, may have exported it as valid
 			modified, _ := time.Parse(stixTime, i.Modified)
 			i.Modified = modified.Add(time.Millisecond).Format(stixTime)
