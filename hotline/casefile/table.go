@@ -230,7 +230,8 @@ func (a *Attack) correctSource(e event) {
 		a.takeNews(e, NamesSource)
 		return
 	case a.Reply != nil && a.Answer != Declined && !a.Disputed:
-		a.await(e)
+		a.Last = e.Statement
+		a.dropAnswer()
 	}
 	a.say(e, NamesSource, "")
 }

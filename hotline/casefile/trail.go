@@ -353,14 +353,13 @@ func (t *trail) passBack(further *Attack) []*Step {
 // ifLabelAllows returns a step that passes x on. If the label of x forbids that, the step is idle
 // until we have asked its author for permission, and the author has written back.
 func (t *trail) ifLabelAllows(step *Step, x *Statement, further *Attack) []*Step {
-	// A further state's answer takes the label of our request, and the victim's later statements
-	// take that of the request which it has let us pass on. Neither is a new restriction.
-	with, allowed := t.asked, t.asked.file.byID[further.file.Origin(t.Self)].TLP
+	with := t.asked
 	if x.From != t.asked.Victim {
-		with, allowed = further, further.file.Opening().TLP
+		with = further
 	}
+	allowed := with.file.labelBeforeRestriction(t.Self, with.file.byID[further.file.Origin(t.Self)])
 	step.Untold.Label = x.TLP
-	if x.TLP == 0 || x.TLP >= hotline.StrictestTLP(allowed, hotline.TLPAmber) {
+	if x.TLP == 0 || x.TLP >= allowed {
 		return []*Step{step}
 	}
 	if !with.file.hasWritten(t.Self, x.From, x) {
@@ -371,6 +370,23 @@ func (t *trail) ifLabelAllows(step *Step, x *Statement, further *Attack) []*Step
 	}
 	step.Idle = !with.file.hasWritten(x.From, t.Self, with.file.line(t.Self, x.From).words)
 	return []*Step{step}
+}
+
+// labelBeforeRestriction returns the strictest label that a neighbour's statements in a case can have
+// without restricting us. They inherit the labels of our own statements, and that of the request
+// which the victim has let us pass on. passed is that request, or nil.
+func (f *File) labelBeforeRestriction(self hotline.Party, passed *Statement) hotline.TLP {
+	label := hotline.StrictestTLP(hotline.TLPAmber, cmp.Or(passed, new(Statement)).TLP)
+	for _, x := range f.Statements {
+		switch {
+		case x.TLP == 0 || x.TLP >= label:
+		case x.From != self:
+			return label // our later statements only inherit this one's
+		default:
+			label = x.TLP
+		}
+	}
+	return label
 }
 
 // correctionUntold returns a correction whose wrong values the further request lists. Only

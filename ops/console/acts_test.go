@@ -1,6 +1,7 @@
 package console
 
 import (
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -83,7 +84,7 @@ func TestVictimAddsAndCorrects(t *testing.T) {
 			"tlp=AMBER+STRICT", "observation="+rowFrom(firstHost))
 		path, id := casePathOf(q), q.ID.String()
 		xb.shows(path, `id="add-address"`, `id="correct-address"`)
-		xa.shows(path, `!id="add-address"`)
+		xa.shows(path, `id="add-address"`, `!id="correct-address"`)
 		xb.signForm(action, []string{"about", id, "observation", rowFrom(secondHost)}, "Information to XA")
 		xb.shows(path+"?write=supplement&change=correct", `name="wrong" value="`+firstHost, `name="wrong" value="`+secondHost)
 		xb.signForm(action, []string{"about", id, "wrong", firstHost, "observation", rowFrom(thirdHost)},
@@ -100,7 +101,7 @@ func TestVictimAddsAndCorrects(t *testing.T) {
 			thirdHost+"</a></span>")
 
 		xa.send(hotline.KindReply, &hotline.Statement{ID: xa.caseOf(q).Words[0].Stop.ID}, "outcome=stop=done")
-		xa.shows(path, "We answer what XB asked")
+		xa.shows(path, "Our reply to XB")
 		xb.shows(path, "XA answers what we asked")
 	})
 }
@@ -202,4 +203,60 @@ func TestAddressInNoRowIsNamedAtOnce(t *testing.T) {
 	b := newDoorBed(t, true)
 	b.Browser.Post("/report/hotline", "observation", "Also seen: a probe of 192.0.2.77, we think.\n2026-01-01 00:00:00Z TCP "+
 		hosts["XB"]+":4000 -> "+hosts["XA"]+":22", "do", "keep").Has(`id="rows-unused"`)
+}
+
+// Promise: the rows of an abandoned Add wait in that form, and appear in no other.
+func TestAbandonedAddStaysInItsForm(t *testing.T) {
+	after(t, (*play).warn, nil, func(p *play) {
+		xa := p.desks["XA"]
+		_, controls := p.buttons("XA")
+		xa.press(xa.press(controls["add"], nil).reviewButton(), url.Values{"observation": {rowFrom(thirdHost)}})
+		for button, want := range map[string]bool{"add": true, "correct": false, "supplement": false} {
+			if form := xa.press(controls[button], nil).first("form", "id=report"); strings.Contains(form.text(), thirdHost) != want {
+				p.Errorf("the form behind %s: %s", button, form.text())
+			}
+		}
+	})
+}
+
+// Promise: a victim's follow-up says that the traffic continues also before any reply, as a phrase.
+func TestFollowUpSaysContinuesBeforeAReply(t *testing.T) {
+	after(t, (*play).ask, nil, func(p *play) {
+		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "traffic=continues")
+		if e := p.newest("XA", hotline.KindInformation); casefile.PhraseIn(e.Header.Kind, e.Body) != hotline.TrafficContinues {
+			p.Errorf("it says %+v", e.Body)
+		}
+	})
+}
+
+// Promise: a victim that insists after a refusal cannot fill our desk. The main button writes to
+// it, and the row then rests, although the turn stays ours.
+func TestRowRestsAfterWeHaveWritten(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=refused", "XB say-continues"}, func(p *play) {
+		before := p.rowAt("XA", "XB")
+		if main := before.first("class=row-end").first("a"); !strings.Contains(main.attr("href"), "write=text") || before.has("class") {
+			p.Errorf("the row is %s", before.text())
+		}
+		p.do("XA message")
+		if rested := p.rowAt("XA", "XB"); rested.turn != "XA" || rested.attr("class") != "calm" {
+			p.Errorf("after our message, the row is %s", rested.text())
+		}
+	})
+}
+
+// Promise: a word whose label forbids passing it on makes the button ask for permission.
+func TestStrictWordNeedsPermission(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=leads-on", "XA onward"}, func(p *play) {
+		q := p.newest("XB", hotline.KindInquiry)
+		p.desks["XB"].send(hotline.KindText, nil, "to=XA", "re="+q.ID.String(), "tlp=RED", "text="+casefile.PhraseLives)
+		p.acknowledge()
+		p.wantRows("XA", 1, "Ask for permission")
+		p.do("XA pass")
+		p.desks["XB"].shows(p.cases["XB"], "send it again under TLP:AMBER")
+		p.desks["XC"].refreshed().shows("/", "!Life at risk")
+		p.desks["XB"].send(hotline.KindText, nil, "to=XA", "re="+q.ID.String(), "tlp=AMBER", "text="+casefile.PhraseLives)
+		p.acknowledge()
+		p.do("XA pass")
+		p.desks["XC"].refreshed().shows("/", "Life at risk")
+	})
 }

@@ -45,10 +45,10 @@ func TestAskingAgainKeepsTheCase(t *testing.T) {
 // state too knows of the end.
 func TestAskingAnotherStateKeepsTheRow(t *testing.T) {
 	after(t, (*play).ask, []string{"XB add=continues", "XA reply=not-our-network", "XB ask-other"}, func(p *play) {
-		p.cases["XB"] = p.wantRows("XB", 1, playTitle, "XC must")
+		p.cases["XB"] = p.wantRows("XB", 1, playTitle, "Waiting for XC")
 		p.cases["XC"] = p.wantRows("XC", 1)
 		p.doAll("XC reply=done", "XB ended")
-		p.wantRows("XB", 1, playTitle, "Pass on the news of the end", "told XA")
+		p.wantRows("XB", 1, playTitle, "Tell XA that it has ended")
 		p.desks["XB"].shows("/print/hotline", playTitle, `!<tbody id="live">`)
 		p.cases["XB"] = p.cases["XA"]
 		p.do("XB ended")

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -73,12 +74,12 @@ func TestResumedAttackReturns(t *testing.T) {
 		xa.send(hotline.KindSupplement, alert, "text=Nothing new.")
 		listed("!Attacks that go on")
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "indicator=192.0.2.91", "text=From a new host.")
-		listed("XA reports that the attack has resumed")
+		listed("Names a new source")
 		xa.send(hotline.KindFinal, alert, "state=ended", "text=Both are off.")
 		xa.send(hotline.KindSupplement, alert, "text=For the record.")
 		listed("!Attacks that go on")
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "text=They are on again.")
-		listed("XA reports that the attack has resumed")
+		listed("Reports that the attack goes on again")
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
 		listed("!Attacks that go on")
 	})
@@ -102,17 +103,15 @@ func refuseOnTrail(xa, xb, xc *watch) (asked, onward *hotline.Statement) {
 func TestRefusalThatIsPassedBack(t *testing.T) {
 	playAmongThree(t, func(xa, xb, xc *watch) {
 		for _, c := range []struct{ text, want string }{
-			{"text=", "XA passes back the refusal of the further state"},
-			{"text=We are sorry.", "XA reports a refusal, which may be that of the further state"},
+			{"text=", "Passes back a refusal from XC"},
+			{"text=We are sorry.", "Reports a refusal, which may be that of the further state"},
 		} {
 			asked, _ := refuseOnTrail(xa, xb, xc)
 			xa.send(hotline.KindReply, asked, "outcome=stop=refused", "ground=law-forbids", "disposition=final", c.text)
 			xb.acknowledge(asked)
-			for _, side := range []*watch{xa, xb} {
-				side.hasStep(c.want)
-				side.shows("/print/hotline", c.want, "The trail leads to XC", "Our law does not", "!XA declines", "!XA gives")
-				side.shows("/print/hotline/"+asked.InCase().Key(), "Our law does not", "!XA declined", "!XA gives")
-			}
+			xb.hasStep(c.want)
+			xb.shows("/print/hotline", c.want, "Our law does not", "!Declines")
+			xb.shows("/print/hotline/"+asked.InCase().Key(), c.want, "Our law does not", "!XA declined", "!Declines")
 		}
 	})
 }
@@ -122,10 +121,9 @@ func TestRefusalThatIsPassedBack(t *testing.T) {
 func TestRowTellsTheFurtherAnswer(t *testing.T) {
 	playAmongThree(t, func(xa, xb, xc *watch) {
 		refuseOnTrail(xa, xb, xc)
-		xa.hasStep("XC declines to stop the traffic")
-		xa.hasStep("Pass its result back")
-		xa.shows("status", "The next move is ours · Reply")
-		xa.shows("/print/hotline", "XC declines to stop the traffic", "XC gives this ground")
+		xa.hasStep("Declines to stop the traffic")
+		xa.hasStep("Pass the news on to XB")
+		xa.shows("/print/hotline", "<b>XC ", "Declines to stop the traffic", "Our law does not")
 	})
 }
 
@@ -137,20 +135,20 @@ func TestEndReachesEveryList(t *testing.T) {
 		xa.send(hotline.KindReply, asked, "outcome=stop=refused", "ground=law-forbids", "disposition=final")
 		xb.send(hotline.KindInformation, nil, "re="+asked.ID.String(), "traffic=ended")
 		xa.acknowledge(asked)
-		xa.hasStep("Pass on the news of the end")
-		xa.shows("status", "A flood of packets.", "Tell XC.")
-		xa.shows("/print/hotline", "Pass on the news of the end", `!<tbody id="live">`)
+		xa.hasStep("Tell XC that it has ended")
+		xa.shows("status", "A flood of packets.", "--traffic ended")
+		xa.shows("/print/hotline", "Tell XC that it has ended", `!<tbody id="live">`)
 		xa.send(hotline.KindInformation, nil, "re="+onward.ID.String(), "traffic=ended")
 
 		report := endReportedAttack(xa, xb, xc)
-		xb.hasStep("Tell XC whether the traffic has ended")
+		xb.hasStep("Tell XC that it has ended")
 		xb.shows("status", "hotline confirm "+report.ID.Short())
 		xb.shows("/", casePathOf(report))
 		xb.send(hotline.KindInformation, nil, "case="+report.ID.String(), "to=XC", "traffic=ended")
 		for _, side := range []*watch{xa, xb, xc} {
 			side.shows("status", "!Attacks that go on")
 		}
-		xb.shows("/print/hotline", "Reported by XC", "!Pass on the news of the end")
+		xb.shows("/print/hotline", "Reported by XC", "!Tell XC")
 	})
 }
 
@@ -234,7 +232,7 @@ func TestWaitingForTheEndIsNotUrgent(t *testing.T) {
 	h.Confirms = hotline.TrafficContinues
 	send(b.XA, h, &hotline.Information{Text: "We have looked."}, "O1")
 	b.catchUp()
-	b.Browser.Get("/").Has("says that the traffic continues").Lacks(`id="for-colleague"`, `id="calm"`)
+	b.Browser.Get("/").Has("Says that the traffic continues").Lacks(`id="for-colleague"`, `id="calm"`)
 }
 
 // Promise: a slow fetch that began before an attack does not take that attack off the desk again.
@@ -310,4 +308,37 @@ func TestCasesFollowAThirdStatesReports(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Promise: a node lists a step when the victim corrects a request that we have passed on, although
+// it does not read which address was wrong.
+func TestNodeListsACorrectionOnTheTrail(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=leads-on", "XA onward", "XB correct"}, func(p *play) {
+		time.Sleep(5 * time.Second)
+		status, err := p.desks["XA"].session().Reader().StatusWithAllDuties(p.Context())
+		p.desks["XA"].must(err)
+		if !slices.ContainsFunc(status.Attention.Items, func(it desk.Item) bool { return it.Cause == "correct-onward" }) {
+			p.Errorf("the status lists %+v", status.Attention.Items)
+		}
+	})
+}
+
+// Promise: a node reads a final report before it calls the case closed, so that one which says
+// "ongoing" stays on the list, and closed cases do not fill it.
+func TestNodeReadsWhetherAFinalReportEnds(t *testing.T) {
+	for mark, want := range map[string]int{"ongoing": 1, "ended": 0} {
+		t.Run(mark, func(t *testing.T) {
+			after(t, (*play).warn, []string{"XA final=" + mark}, func(p *play) {
+				live := 0
+				for _, state := range []string{"XB", "XC"} {
+					status, err := p.desks[state].session().Reader().StatusWithAllDuties(p.Context())
+					p.desks[state].must(err)
+					live += len(status.Attention.Live)
+				}
+				if live != 1+want { // one of the two victims has no final report
+					p.Errorf("%d cases are live", live)
+				}
+			})
+		})
+	}
 }

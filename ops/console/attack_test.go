@@ -139,7 +139,7 @@ func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
 		xb.hasStep("whether the traffic has ended")
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=continues")
 		xa.acknowledge(q)
-		for side, step := range map[*watch]string{xa: "Look again", xb: "XA must make the next move"} {
+		for side, step := range map[*watch]string{xa: "Our turn", xb: "Waiting for XA"} {
 			side.hasStep(step)
 			side.shows("/", "!Nothing needs you")
 			side.shows("/cases?show=open", "A flood of packets.", "says that the traffic continues")
@@ -147,8 +147,8 @@ func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
 		}
 		xa.send(hotline.KindText, nil, "re="+q.ID.String(), "to=XB", "text=We have blocked another host.")
 		xb.acknowledge(q)
-		xa.hasStep("The next move is ours")
-		xa.shows("/", "!Look again")
+		xa.hasStep("There is a newer message from XA")
+		xa.shows(casePathOf(q), "Our turn", "!Look again")
 
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
 		xa.acknowledge(q)
@@ -184,14 +184,14 @@ func TestVictimHasTheLastWord(t *testing.T) {
 			if h := press(b, "continues"); h.Confirms != 0 {
 				xb.Errorf("%s has signed a confirmation before any reply", b.session().Self.Name)
 			}
-			xb.hasStep("XA must make the next move")
-			xa.hasStep("Look again")
+			xb.hasStep("Waiting for XA")
+			xa.shows(path, "Look again")
 			xa.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XB", "text=We no longer see the harmful traffic.")
 			xb.acknowledge(alert)
-			xa.hasStep("The next move is ours")
+			xa.hasStep("Our turn")
 		}
-		xa.shows(path, `standing bad`, "The next move is ours")
-		xb.shows(path, `standing bad`, "must make the next move", "Auditors cannot read")
+		xa.shows(path, `standing bad`, "Our turn")
+		xb.shows(path, `standing bad`, "Waiting for XA", "Auditors cannot read")
 
 		if h := press(xb.farBrowser, "stop"); h.Kind != hotline.KindInquiry || len(h.Requests) != 1 || h.Precedence != hotline.Immediate {
 			xb.Fatalf("the request: %+v", h)
@@ -229,7 +229,7 @@ func TestVictimsPhraseKeepsItsLabel(t *testing.T) {
 		// An auditor's desk is fit for a wall: it has the attack, and none of its words.
 		auditor := openFarConsole(t, w, 0, "U1")
 		time.Sleep(5 * time.Second)
-		auditor.shows("/", "XA has warned XB", "!traffic continues", "!A worm")
+		auditor.shows("/", "Warns of the attack", "!traffic continues", "!A worm")
 		openFarConsole(t, w, 0, "L1").shows("/shift", "traffic continues", `name="quoted" value="TLP:RED"`)
 	})
 }
@@ -241,7 +241,7 @@ func TestRequestToStopIsNotDueLater(t *testing.T) {
 	playAttack(t, 2, func(xa, xb *watch) {
 		xa.acknowledge(xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets."))
 		for _, path := range []string{"/", "status"} {
-			xa.shows(path, "XB has asked XA to stop the traffic", "The next move is ours", "!Nothing needs you", "!Due later")
+			xa.shows(path, "Asks to stop the traffic", "Our turn", "!Nothing needs you", "!Due later")
 			xa.liaison.shows(path, "We owe", "!We wait for")
 		}
 		alert := xa.warn([]string{"XB"})[0]
@@ -362,8 +362,8 @@ func TestAttacksThatGoOnAreListed(t *testing.T) {
 		alert := xa.warn([]string{"XB"})[0]
 		xb.acknowledge(alert)
 		for _, path := range []string{"/", "status"} {
-			xb.shows(path, "Attacks that go on", "IMMEDIATE", "A worm in clinics.", "XA has warned XB",
-				"XA must make the next move", "!Nothing needs you", "!ROUTINE", "!We wait for")
+			xb.shows(path, "Attacks that go on", "IMMEDIATE", "A worm in clinics.", "Warns of the attack",
+				"Waiting for XA", "!Nothing needs you", "!ROUTINE", "!We wait for")
 		}
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
 		xa.acknowledge(alert)
@@ -412,8 +412,8 @@ func TestTrailIsOneAttack(t *testing.T) {
 			xa.shows(path, "XB to XA", "XA to XC", `With the linked case <b class="badge"><bdi>TLP:RED`, "!No one owes", "!Nothing owed")
 		}
 		xa.shows(casePathOf(q), `name="tlp" value="TLP:AMBER"`, "Write to XB")
-		xa.shows("status", "XC must make the next move")
-		if xa.shows("/", "XC must make the next move"); strings.Count(xa.page, `id="attack-`) != 1 {
+		xa.shows("status", "Waiting for XC")
+		if xa.shows("/", "Waiting for XC"); strings.Count(xa.page, `id="attack-`) != 1 {
 			xa.Errorf("not one row:\n%s", xa.page)
 		}
 	})
@@ -432,14 +432,14 @@ func TestReportAndRequestAreOneAttack(t *testing.T) {
 		xb.acknowledge(xc.send(hotline.KindThirdPartyReport, nil, "to=XB", "concerned=XA", row, "text=A scan of clinics.",
 			"nature=attack", "category=other", "relation=origin", "state=ongoing"))
 		for _, path := range []string{"/", "status"} {
-			xb.shows(path, "A scan of clinics.", "from XA against XB", "XC has told XB", "The next move is ours", "!Nothing needs you")
+			xb.shows(path, "A scan of clinics.", "from XA against XB", "Tells of an attack", "Our turn", "!Nothing needs you")
 		}
 		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", row, "question=Stop the scan.")
 		xa.acknowledge(q)
 		xa.send(hotline.KindReply, q, "outcome=stop=refused", "ground=needs-legal-request")
 		xb.acknowledge(q)
 		for _, side := range []*watch{xa, xb} {
-			side.hasStep("XA declines to stop the traffic")
+			side.hasStep("Declines to stop the traffic")
 		}
 		if xb.shows("/", "Reported by XC", "!A scan of clinics.", `!id="tasks"`); strings.Count(xb.page, `id="attack-`) != 1 {
 			xb.Errorf("not one row:\n%s", xb.page)
@@ -447,7 +447,7 @@ func TestReportAndRequestAreOneAttack(t *testing.T) {
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
 		xa.acknowledge(q)
 		xa.shows("status", "Nothing needs you")
-		xb.shows("status", "XB says that the traffic has ended", "Tell XC", "!A scan of clinics.")
+		xb.shows("status", "Says that the traffic has ended", "Tell XC", "!A scan of clinics.")
 		xb.shows("/print/hotline", `<tbody id="ended">`, "XB says that the traffic has ended", `!<tbody id="live">`, "!Nothing owed")
 	})
 }

@@ -25,6 +25,7 @@ func TestAddAndCorrectAddresses(t *testing.T) {
 		path := casePathOf(alert) + "?write=supplement&about=" + alert.ID.String() + "&change=" + button
 		b.Browser.Get(casePathOf(alert)).Has("change=" + button)
 		answers = append(answers, "do", "review", "text", "News.", "state", "ongoing", "releaser", "XA-R1")
+		action := action + "?change=" + button
 		sheet := b.Browser.Post(action, append(b.Browser.Get(path).hiddenFields(action), answers...)...)
 		b.Browser.Post(sheet.Link("/sheet/"))
 		draft := releaser.Browser.Get(releaser.Until("/", `href="/release/`).Link("/release/"))

@@ -49,12 +49,14 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 		b.Group.Receipt(ack.ID)
 	}
 	b.Group.Take(alert)
-	page := b.Browser.Get(casePathOf(alert)).Has("XB warns", "Next step", "verified", "The next move is ours").
+	page := b.Browser.Get(casePathOf(alert)).Has("XB warns", "Next step", "verified", "Waiting for XB").
 		Lacks("\ufffd")
 	sheet := b.Browser.Get(page.Link("/acknowledge/"))
-	b.Browser.Post(sheet.Link("/sheet/")).Has("Read by XA-L1", "XB must make the next move").Lacks(`href="/acknowledge/`)
+	b.Browser.Post(sheet.Link("/sheet/")).Has("Read by XA-L1", "Waiting for XB").Lacks(`href="/acknowledge/`)
 
-	final := report(hotline.KindFinal, &hotline.Final{Facts: hotlinetest.Facts(), Text: "It is over.", Cause: "A weak password"})
+	ended := hotlinetest.Facts()
+	ended.State = 3
+	final := report(hotline.KindFinal, &hotline.Final{Facts: ended, Text: "It is over.", Cause: "A weak password"})
 	b.Browser.Get(casePathOf(alert)).Has("It is over.", "A weak password").Lacks("This case is closed")
 	b.Group.Receipt(b.Group.Signed()[0].ID)
 	acknowledge(final)

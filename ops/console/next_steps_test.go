@@ -93,8 +93,8 @@ func TestPassedOnRequestIsCorrected(t *testing.T) {
 		if rows := hotline.TrafficOf(anew); rows.HasTargets() || !slices.Equal(casefile.Listed(anew), []string{sources[1], p.lastHost()}) {
 			p.Errorf("the correction lists %v", rows)
 		}
-		xa.shows("status", "XC must make the next move", "!--onward")
-		xa.shows(first, "XC must make the next move", "!step-onward")
+		xa.shows("status", "Waiting for XC", "!--onward")
+		xa.shows(first, "Waiting for XC", "!step-onward")
 		p.do("XC reply=refused")
 		proposal := xa.session().ProposalURL(hotline.KindReply, p.newest("XA", hotline.KindInquiry).ID)
 		sheet := xa.open(proposal, nil)
@@ -103,9 +103,9 @@ func TestPassedOnRequestIsCorrected(t *testing.T) {
 		}
 		xa.press(sheet.signButton(), nil)
 		p.acknowledge()
-		p.doAll("XB add=continues", "XA relay")
+		p.doAll("XB add=continues", "XA pass")
 		p.desks["XC"].shows(p.cases["XC"], p.lastHost())
-		p.doAll("XB ended", "XA relay-end")
+		p.doAll("XB ended", "XA pass")
 		p.desks["XC"].shows("status", "!Attacks that go on")
 	})
 }

@@ -179,7 +179,7 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 	b.catchUp()
 	now := b.Browser.Get("/").Has(`Now</span> <span class="counter">1<`).Lacks("Follow-up:")
 	rows := wordsOf(now.Text, `id="attacks".*?</section>`)
-	if !strings.Contains(rows, "ours · Progress report") || !strings.Contains(rows, "XB must make the next move · Progress report") ||
+	if !strings.Contains(rows, "Our turn · Progress report") || !strings.Contains(rows, "Waiting for XB") ||
 		strings.Count(wordsOf(now.Text, `<main.*</main>`), "Final report") != 1 {
 		t.Errorf("wrong rows in %s", now.Text)
 	}

@@ -62,6 +62,7 @@ var meanings = map[string]meaning{
 	"stopped":        {note: (*attackNotes).claim},
 	"say-we-stopped": {note: (*attackNotes).claim},
 	"final":          {typed: "text=Over.", choice: "state", note: (*attackNotes).report},
+	"proposed-final": {note: (*attackNotes).report},
 	"supplement":     {typed: "text=News.", note: (*attackNotes).report},
 	"progress":       {typed: "text=News.", note: (*attackNotes).report},
 	"retract":        {typed: "text=Wrong.&reason=mistaken", note: (*attackNotes).retract},
@@ -138,7 +139,9 @@ func (a *attackNotes) add(d deed) {
 	switch {
 	case d.by != a.victim:
 		a.mark = cmp.Or(d.mark, a.mark)
-		a.say(a.other, "source")
+		if d.isNews {
+			a.say(a.other, "source")
+		}
 	case d.choice == "ended":
 		a.end(d)
 	default:
@@ -154,8 +157,9 @@ func (a *attackNotes) correct(d deed) {
 	}
 	if d.by == a.victim {
 		a.sources = append(a.sources, d.host)
+		a.owed = a.requests != nil
 	}
-	if a.mover != "" {
+	if a.mover != "" && d.isNews {
 		a.say(d.by, "source")
 	}
 }
@@ -187,7 +191,7 @@ func (a *attackNotes) report(d deed) {
 	switch {
 	case change < 0:
 		a.say(a.other, says)
-	case change == 0 && (d.button != "final" || d.mark != "ended"), a.mover == "":
+	case change == 0 && (!strings.HasSuffix(d.button, "final") || d.mark != "ended"), a.mover == "":
 	case d.mark == "ended" && !a.seen:
 		a.say(a.other, says)
 		a.mover = ""

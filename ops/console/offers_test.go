@@ -230,6 +230,7 @@ type deed struct {
 	by, button, choice string
 	host, wrong        string // the address that it has added, and the one that it has taken back
 	mark               string // the state of the event that it has reported, or ""
+	isNews             bool   // its addressee was told of host
 	isLast             bool   // of a reply: it leaves no request open
 }
 
@@ -271,6 +272,10 @@ func (p *play) doWith(act string, button element) {
 	if review := page.reviewButton(); review.Node != nil {
 		page = desk.press(review, p.fill(&d, m, review.form()))
 	}
+	if d.button == "proposed-final" && d.mark == "" {
+		d.mark = "ended"
+		p.checkProposedMark(&d, d.mark)
+	}
 	if page.signButton().Node != nil {
 		d.isLast = !strings.Contains(page.text(), prose.English("disposition.interim"))
 		desk.press(page.signButton(), nil)
@@ -281,6 +286,7 @@ func (p *play) doWith(act string, button element) {
 	}
 	for to, read := range received {
 		p.checkReceived(d, m, read)
+		d.isNews = strings.Contains(read.text(), d.host) // a victim gets no rows about another
 		for _, a := range p.notes {
 			if m.note != nil && (a.victim == d.by && a.other == to || a.victim == to && a.other == d.by) {
 				m.note(a, d)

@@ -102,10 +102,12 @@ func TestAddedSourcesArePassedOn(t *testing.T) {
 		p.do("XA onward")
 		add("RED", secondHost)
 		add("AMBER", thirdHost)
-		p.do("XA pass-sources")
+		p.do("XA pass")
 		p.desks["XC"].shows(p.cases["XC"], thirdHost, "!"+firstHost, "!"+secondHost, "!203.0.113.60")
 		xa.shows(p.cases["XA"], "!step-pass-sources")
-		p.doAll("XC reply=done", "XA proposed-reply", "XB ended", "XA relay-end")
+		p.doAll("XC reply=done", "XA pass-reply")
+		p.desks["XB"].send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended", "tlp=AMBER")
+		p.do("XA pass")
 		if p.newest("XC", hotline.KindInformation).Header.Confirms != hotline.TrafficEnded {
 			p.Error("XC has not heard of the end")
 		}
@@ -133,7 +135,7 @@ func TestReportersTitleStaysWithUs(t *testing.T) {
 
 // Promise: Final report goes to the victim that has seen the end, and then to one that lacks it.
 func TestFinalReportFindsItsAddressee(t *testing.T) {
-	after(t, (*play).warn, []string{"XC ended", "XA proposed-final", "XA final"}, func(p *play) {
+	after(t, (*play).warn, []string{"XC ended", "XA proposed-final", "XA final=ended"}, func(p *play) {
 		for _, state := range []string{"XB", "XC"} {
 			if b := p.newest(state, hotline.KindFinal).Body; view.TitleOf(b) != playTitle || len(casefile.Listed(b)) == 0 {
 				p.Errorf("%s is told %+v", state, b)
@@ -234,5 +236,25 @@ func TestOriginClosesAnAttackInFewSteps(t *testing.T) {
 			t.Errorf("%d clicks and fields", spent)
 		}
 		t.Logf("%d clicks and fields", spent)
+	})
+}
+
+// Promise: words that are typed on the review of a filled-in final report replace its text, and are
+// shown before anything is signed.
+func TestFilledInFinalReportTakesWords(t *testing.T) {
+	after(t, (*play).warn, []string{"XB ended", "XC ended"}, func(p *play) {
+		const words = "The server is rebuilt."
+		xa := p.desks["XA"]
+		_, controls := p.buttons("XA")
+		sheet := xa.press(controls["proposed-final"], nil)
+		if sheet.first("textarea", "name=text").Node == nil {
+			p.Fatalf("no field: %s", sheet.text())
+		}
+		sheet = xa.press(sheet.signButton(), url.Values{"text": {words}})
+		p.wantAll("the second review", sheet.text(), []string{words})
+		xa.press(sheet.signButton(), nil)
+		if got := view.TextOf(p.newest("XA", hotline.KindFinal).Body); got != words {
+			p.Errorf("the report says %q", got)
+		}
 	})
 }

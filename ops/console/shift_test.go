@@ -51,8 +51,8 @@ func TestBothOfficersSignTheHandover(t *testing.T) {
 			Closes: hotlinetest.Epoch + 1e9, Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
 	b.Until("/shift", "Open questions\n- XB: Do we meet? (by ")
 	b.Until("/shift", "- XB: How are you? (Not acknowledged)")
-	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, from XB against XA)\n  XB has warned XA\n"+
-		"  The next move is ours: Acknowledgement, by ")
+	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, from XB against XA)\n  XB ").
+		Has(" UTC: Warns of the attack.\n  Waiting for XB\n")
 	sheet := b.Browser.Post(form.Link("/shift/"), "to", "XA-L2", "text",
 		"One text waits.\r\nAll else is quiet.").Has("I, XA-L1, hand over the desk to XA-L2.", "All else is quiet.")
 	draft := b.Browser.Post(sheet.Link("/sheet/")).Has("waits for XA-L2")
@@ -105,17 +105,20 @@ func TestHandoverLeavesOutGoodLineTests(t *testing.T) {
 	b.Until("/shift", "- XB: How are you?").Lacks("Test of the line.")
 }
 
-// Promise: a handover gives the case and the sources of an attack. It names no target and nothing
-// that was taken back, and only counts a source with a stricter label than its own.
+// Promise: a handover gives the case and the newest sources of an attack. It names no target and
+// nothing that was taken back, and only counts a source with a stricter label than its own.
 func TestHandoverNamesCaseAndSources(t *testing.T) {
 	after(t, func(*play) {}, nil, func(p *play) {
 		xa := p.desks["XA"]
 		alert := xa.warn([]string{"XB"}, "observation="+rowFrom(firstHost), "observation="+rowFrom(secondHost))[0]
 		xa.send(hotline.KindSupplement, alert, "wrong="+secondHost, "text=A typo.")
 		xa.send(hotline.KindSupplement, alert, "observation="+rowFrom(thirdHost), "tlp=RED", "text=One more.")
+		for range 3 {
+			xa.send(hotline.KindSupplement, alert, "observation="+p.freshRow(), "text=And another.")
+		}
 		p.acknowledge()
 		box := p.desks["XB"].liaison.refreshed().open("/shift", nil).first("textarea")
-		p.wantAll(box.text(), box.text(), []string{alert.InCase().ID.Short(), firstHost, "More: 1"})
+		p.wantAll(box.text(), box.text(), []string{alert.InCase().ID.Short(), p.lastHost(), "More: 2"})
 		for _, hidden := range []string{secondHost, thirdHost, "203.0.113.60"} {
 			if strings.Contains(box.text(), hidden) {
 				p.Errorf("%s is in %s", hidden, box.text())

@@ -87,7 +87,7 @@ func (p *play) available(state string, acts ...string) (list []string) {
 func (p *play) doInRow(act, victim string) {
 	d := parseAct(act)
 	_, controls := buttonsIn(rowIn(p.desks[d.by].refreshed().open("/", nil), d.by, victim).element)
-	if controls[d.button].Node == nil || d.button == "final" { // which leads to the case
+	if controls[d.button].Node == nil {
 		_, controls = p.buttons(d.by)
 	}
 	p.doWith(act, controls[d.button])
@@ -212,8 +212,11 @@ func (p *trailPlay) checkEnds(act string, said word, middle row) {
 		p.Errorf("law 5: after %s, XC reads %q", act, further.lines)
 	case said.by == "XB":
 	case said.says == "declined": // in a reply or in a message, with the state and its ground
-		p.wantAll("law 5: the newest message of XB's case", p.desks["XB"].open(p.cases["XB"], nil).first("id=newest").text(),
-			[]string{"XC", "legal assistance"})
+		told := victim.text() + p.desks["XB"].open(p.cases["XB"], nil).first("id=newest").text()
+		p.wantAll("law 5: "+told, told, []string{"legal assistance"})
+		if !strings.Contains(told, "a refusal from XC") && !strings.Contains(told, prose.English("write.passes-back", "party", "XC")) {
+			p.Errorf("law 5: XB is not told who has declined: %s", told)
+		}
 	case !victim.tells(word{"XA", said.says}):
 		told := p.desks["XB"].open(p.cases["XB"], nil).first("id=newest").text()
 		if said.says != "not-found" || !strings.Contains(told, prose.English("result.not-found")) {

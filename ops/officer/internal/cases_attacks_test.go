@@ -54,7 +54,7 @@ func TestRequestTakesUpAReport(t *testing.T) {
 	d.expectRows("XA<XC: [XC] stop, XA<XB: [XA] ask")
 	d.addSource(request, secondSource)
 	if a := d.expectRows("XA<XC+: [XC] stop")[0]; view.TitleOf(a.Body) != reportTitle || a.TLP != hotline.TLPRed ||
-		!slices.Equal(a.Reporters, []hotline.Party{"XB"}) || a.Further != nil || a.Untold != nil {
+		!slices.Equal(a.Reporters, []hotline.Party{"XB"}) || a.First.Further != nil || a.Untold != nil {
 		t.Errorf("%+v", a)
 	}
 	d.tell(request, hotline.TrafficEnded)
@@ -97,8 +97,8 @@ func TestRowFollowsATrail(t *testing.T) {
 	received, onward := d.passOn()
 	d.expectRows("XB<XA+: [XC] stop")
 	d.answer(onward, hotline.ResultDone)
-	if a := d.expectRows("XB<XA+: [XA] form")[0]; len(a.Further) != 1 || a.Calm {
-		t.Errorf("further states: %d, calm: %v", len(a.Further), a.Calm)
+	if a := d.expectRows("XB<XA+: [XA] form")[0]; len(a.First.Further) != 1 || a.Calm {
+		t.Errorf("further states: %d, calm: %v", len(a.First.Further), a.Calm)
 	}
 	d.answer(received, hotline.ResultDone)
 	if !d.expectRows("XB<XA+: [XB] confirm")[0].Calm {

@@ -57,7 +57,7 @@ func TestSilentVictimsShareARow(t *testing.T) {
 	}
 	d.owe(first, hotline.DutyFinal)
 	d.hear(second, hotline.TrafficContinues)
-	if rows := d.expectRows("XB<XA: [XA] stop, XC<XA: [XA] form"); len(rows[0].Owed) != 0 || len(rows[1].Owed) != 1 ||
+	if rows := d.expectRows("XB<XA: [XA] stop, XC<XA: [XA] duty"); len(rows[0].Owed) != 0 || len(rows[1].Owed) != 1 ||
 		!slices.Equal(rows[0].Continues, []hotline.Party{"XB"}) {
 		t.Errorf("%+v", rows)
 	}

@@ -393,7 +393,7 @@ func TestRefusalsOutlastWaiting(t *testing.T) {
 	}
 	page := pageOf(t, r)
 	list := textOf(page, "attacks")
-	if strings.Count(list, "XA declines") != declined || textOf(page, "wait") != "" ||
+	if strings.Count(list, "Declines") != declined || textOf(page, "wait") != "" ||
 		strings.Count(textOf(page, "decide"), "legal assistance") != declined {
 		t.Errorf("the page has:\n%s%s%s", list, textOf(page, "decide"), textOf(page, "wait"))
 	}
@@ -428,11 +428,11 @@ func TestRefusalIsSeen(t *testing.T) {
 	r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, Cases: []view.ReportCase{closed, a.inReport()}}
 	page := pageOf(t, r)
 	wantMatch(t, textOf(page, "attacks"),
-		`\[1\][^\n]*Hospital[^\n]*XA declines to stop the traffic[^\n]*legal assistance[^\n]*XB Decide.*\[2\][^\n]*Water[^\n]*has ended`)
+		`\[1\][^\n]*Hospital[^\n]*XA [\d:]+ Declines to stop the traffic[^\n]*legal assistance[^\n]*Our turn Decide.*\[2\][^\n]*Water[^\n]*has ended`)
 	wantMatch(t, textOf(page, "decide"), `\[1\] Decide whether to send XA a formal request for legal assistance`)
 	r.Since, r.Cases = 0, r.Cases[1:]
 	page = pageOf(t, r)
-	wantMatch(t, textOf(page, "happened"), `XA declined to stop the traffic.*legal assistance.*XB must act next`)
+	wantMatch(t, textOf(page, "attacks"), `XA [\d:]+ Declines to stop the traffic.*legal assistance.*Our turn`)
 	wantMatch(t, textOf(page, "decide"), `legal assistance`)
 	a.confirm(hotline.TrafficEnded)
 	r.Cases[0] = a.inReport()

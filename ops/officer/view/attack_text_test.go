@@ -1,7 +1,6 @@
 package view_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,45 +13,30 @@ import (
 
 func inEnglish() *view.Formatter { return &view.Formatter{Book: codebook.Open(codebook.English)} }
 
-// Promise: the last word of an attack hides neither a complaint, a refusal nor a risk to life, and
-// says whose word an end is.
+// Promise: the line of a state says whose refusal it gives, as far as that is known, and keeps the
+// ground. An end says whose word it is.
 func TestLastWordOfAnAttack(t *testing.T) {
-	const seen, continues = casefile.Seen, hotline.TrafficContinues
 	type attack = casefile.Attack
 	f := inEnglish()
-	victim := func(k codebook.Key) string { return f.Text(k, "party", "XB", "other", "XA") }
-	other := func(k codebook.Key) string { return f.Text("console.stands-"+k, "party", "XA", "parties", "XB") }
-	reply := func(r hotline.Reply) *casefile.Statement { return &casefile.Statement{Body: &r} }
-	plain := reply(hotline.Reply{})
-	for _, c := range []struct {
-		attack
-		want []string
-	}{
-		{attack{Traffic: casefile.Reported}, []string{other("warned")}},
-		{attack{Traffic: casefile.Reported, Report: plain}, []string{other("reported")}},
-		{attack{Traffic: casefile.Reported, Resumed: true}, []string{other("resumed")}},
-		{attack{Traffic: casefile.ReportedEnded, Last: plain}, []string{other("reported-ended")}},
-		{attack{Traffic: casefile.ReportedEnded, Last: &casefile.Statement{Kind: hotline.KindFinal}}, []string{other("final")}},
-		{attack{Traffic: casefile.Ended}, []string{victim("attention.ended")}},
-		{attack{Traffic: casefile.Unclear, Unread: 1}, []string{victim("attention.word-unknown")}},
-		{attack{Traffic: seen, Answer: casefile.Awaited, LifeAtRisk: &casefile.Statement{From: "XB"}},
-			[]string{"XB: " + f.Text("phrase.lives"), victim("console.stands-asked")}},
-		{attack{Traffic: seen, Answer: casefile.SaidStopped, Reply: plain}, []string{other("stopped")}},
-		{attack{Traffic: seen, Answer: casefile.SaidStopped, Reply: plain, Says: continues, Disputed: true},
-			[]string{victim("attention.continues")}},
-		{attack{Traffic: seen, Answer: casefile.Declined, Reply: plain, Says: continues, Disputed: true},
-			[]string{victim("attention.continues"), other("declined")}},
-		{attack{Traffic: seen, Answer: casefile.Declined, Reply: reply(hotline.Reply{Ground: 1})},
-			[]string{other("declined"), f.Text("audit.ground", "party", "XA", "words", f.Fact("ground", 1))}},
-		{attack{Traffic: seen, Answer: casefile.Declined, Reply: plain, Trail: reply(hotline.Reply{LeadsTo: "XC"})},
-			[]string{other("declined-on-trail"), f.Text("console.stands-trail", "party", "XC")}},
-		{attack{Traffic: seen, Answer: casefile.Declined, Reply: reply(hotline.Reply{Text: f.Text("write.refused-further")})},
-			[]string{other("passed-back")}},
+	word := func(k codebook.Key, args ...string) string { return "XA: " + f.Text("console.word-"+k, args...) }
+	declines := func(r hotline.Reply, onTrail bool, leadsTo hotline.Party) attack {
+		return attack{Traffic: casefile.Seen, LeadsTo: leadsTo, LastWords: []casefile.LastWord{{Means: casefile.Answers,
+			Statement: &casefile.Statement{From: "XA", Body: &r}, Answer: casefile.Declined, OnTrail: onTrail}}}
+	}
+	passedBack := hotline.Reply{Text: f.Text("write.refused-further")}
+	for want, a := range map[string]attack{
+		word("declined") + " " + f.Text("console.word-ground", "words", f.Fact("ground", 1)): declines(hotline.Reply{Ground: 1}, false, ""),
+
+		word("declined-on-trail"):             declines(hotline.Reply{}, true, "XC"),
+		word("passes-back"):                   declines(passedBack, false, ""),
+		word("passes-back-of", "party", "XC"): declines(passedBack, true, "XC"),
+
+		f.Text("attention.ended", "party", "XB"):               {Traffic: casefile.Ended},
+		f.Text("console.stands-reported-ended", "party", "XA"): {Traffic: casefile.ReportedEnded, Last: new(casefile.Statement)},
 	} {
-		c.Victim, c.Other = "XB", "XA"
-		s := f.Standing(&view.Case{CaseSummary: view.CaseSummary{Attacks: []attack{c.attack}}}, "XA")
-		isWord := c.Says == continues || c.Traffic == casefile.Ended
-		if want := strings.Join(c.want, " · "); s.Sentence != want || (s.Word != nil) != isWord || s.Who != "" {
+		a.Victim, a.Other = "XB", "XA"
+		s := f.Standing(&view.Case{CaseSummary: view.CaseSummary{Attacks: []attack{a}}}, "XA")
+		if s.Sentence != want || s.Who != "" {
 			t.Errorf("%+v, want %q", s, want)
 		}
 	}
@@ -98,20 +82,22 @@ func rowWithDuties() view.Attack {
 	return a
 }
 
-// Promise: a row has the first deadline of each side, and says nothing twice. It names no victim
-// that no statement names.
+// Promise: a row has our first deadline, and none of the other state's tasks. On a trail it has a
+// line for each neighbour. It names no victim that no statement names.
 func TestRowOfAnAttackSaysEachThingOnce(t *testing.T) {
 	f, a := inEnglish(), rowWithDuties()
-	if got := f.AttackText(&a, "XA"); len(got.Duties) != 2 || got.Duties[0].Due != 30 || got.Duties[1].Due != 20 ||
-		got.On != "XB" || got.Reported != "" || !slices.Equal(got.StepTexts, []string{f.Text("console.attack-look-again", "party", "XB")}) {
+	a.Movers, a.Move.Do = []hotline.Party{"XB"}, string(casefile.MoveConfirm)
+	if got := f.AttackText(&a, "XA"); len(got.Duties) != 1 || got.Duties[0].Due != 30 || got.What != "" ||
+		got.On != "XB" || got.Reported != "" || len(got.Lines) != 1 {
 		t.Errorf("%+v", got)
 	}
-	a.Move.Duty = &a.Owed[1]
+	a.Movers, a.Move.Duty = []hotline.Party{"XA"}, &a.Owed[1]
 	a.First.PassedOn = true
 	a.Reporters = []hotline.Party{"XD"}
-	a.Further = []casefile.Attack{{Other: "XC", Answer: casefile.SaidStopped, Reply: &casefile.Statement{Time: 6}}}
-	if got := f.AttackText(&a, "XA"); len(got.Duties) != 1 || got.Due != 30 || got.On != "?" || got.Source.Time != 6 ||
-		!strings.Contains(got.Reported, "XD") || !strings.Contains(got.Sentence, "XC") {
+	a.First.Further = []casefile.Attack{{Other: "XC", LastWords: []casefile.LastWord{{Means: casefile.Answers,
+		Statement: &casefile.Statement{From: "XC", Index: 1, Time: 6}, Answer: casefile.SaidStopped}}}}
+	if got := f.AttackText(&a, "XA"); len(got.Duties) != 0 || got.Due != 30 || got.On != "?" || got.Source.Time != 6 ||
+		!strings.Contains(got.Reported, "XD") || len(got.Lines) != 2 || got.Lines[0].Party != "XC" {
 		t.Errorf("with a move and a further state: %+v", got)
 	}
 }
@@ -124,7 +110,8 @@ func TestWhichTasksARowTells(t *testing.T) {
 		change func(*view.Task)
 	}{
 		"the reply":            {true, func(*view.Task) {}},
-		"the reply about logs": {false, func(x *view.Task) { x.Subject = hotline.ID{2} }},
+		"the reply about logs": {false, func(x *view.Task) { x.Subject, x.Peer = hotline.ID{2}, "XC" }},
+		"a retraction":         {false, func(x *view.Task) { x.Item.Cause = desk.Cause(casefile.TakeBack) }},
 		"both replies":         {false, func(x *view.Task) { x.Count = 2 }},
 		"another case":         {false, func(x *view.Task) { x.Case = new(hotline.CaseID) }},
 		"an exercise":          {false, func(x *view.Task) { x.Status = hotline.Exercise }},

@@ -197,7 +197,7 @@ func TestWatchListsAttacks(t *testing.T) {
 		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: view.CaseAction{Do: string(a.Move)}}
 	for want, list := range map[string]attackList{
 		"from XB against XA":         {rows: []view.Attack{row}},
-		"XB must make the next move": {rows: []view.Attack{row}},
+		"Waiting for XB": {rows: []view.Attack{row}},
 		"…  hotline status":          {rows: slices.Repeat([]view.Attack{row}, 24)},
 		"More attacks may go on":     {unread: 1},
 		desk.ErrNoAnswer.Error():     {err: desk.ErrNoAnswer},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
@@ -17,7 +18,13 @@ type attackRow struct {
 	Path       string
 	Buttons    []button  // the first takes our turn, if this officer can
 	Line       *caseLine // on Shift, has the marks, the notes and all our duties in its case
+
+	isDrafted bool // a draft takes our turn once it is released
+	opensCase bool // the last button does
 }
+
+// maxRowButtons keeps a row short. The page of its case has all buttons.
+const maxRowButtons = 2
 
 func newAttackRow(r *web.Request, i *session.Session, a *view.Attack) attackRow {
 	return attackRow{Attack: *a, AttackText: r.Formatter().AttackText(a, i.Party()), Instrument: i.Name, Path: i.CaseURL(a.ID)}
@@ -26,13 +33,50 @@ func newAttackRow(r *web.Request, i *session.Session, a *view.Attack) attackRow 
 // newAttackRows returns the rows of a list, with their buttons.
 func newAttackRows(r *web.Request, i *session.Session, p *session.CachedStatus) (rows []attackRow) {
 	agenda := cmp.Or(p.Agenda, new(view.Agenda))
-	tasks := slices.Concat(agenda.Alarms, session.KeepFirstReportPerCase(agenda.Tasks), agenda.Waits)
+	tasks := slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits)
 	for n := range p.Attacks {
 		row := newAttackRow(r, i, &p.Attacks[n])
 		row.addButtons(r, i, tasks)
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// addButtons offers what takes our turn, unless a draft among the tasks does, and then the case.
+func (a *attackRow) addButtons(r *web.Request, i *session.Session, tasks []view.Task) {
+	open := web.Link{Path: a.Path, Label: r.Translate("open-case")}
+	switch n := slices.IndexFunc(tasks, a.isTurnDraftedIn); {
+	case n >= 0:
+		a.StepTexts = append(a.StepTexts, r.Translate("wait-signature", "officer", tasks[n].Signer))
+		a.isDrafted = true
+	case a.Untold != nil:
+		open.Path = i.CaseURL(a.Untold[0])
+	case a.Ours && len(a.Victims) == 1:
+		a.Buttons = turnButtons(r, i, &a.Attack)
+	}
+	if len(a.Buttons) < maxRowButtons {
+		a.Buttons = append(a.Buttons, button{Link: open})
+		a.opensCase = true
+	}
+}
+
+// offerForm puts the form of a duty before the button that opens the case, or in its place.
+func (a *attackRow) offerForm(form web.Link) {
+	if a.opensCase && !a.isDrafted && !a.Calm {
+		a.Buttons = slices.Insert(a.Buttons, len(a.Buttons)-1, button{Link: form})[:maxRowButtons]
+	}
+}
+
+// isTurnDraftedIn reports whether a task is a draft that takes our turn once it is released.
+func (a *attackRow) isTurnDraftedIn(t view.Task) bool {
+	step, h := a.First.Step, t.Header
+	if t.Signer == "" || h == nil || step == nil || h.Kind != step.Form || !slices.Contains(h.To, step.Addressee()) {
+		return false
+	}
+	if h.Kind == hotline.KindReply {
+		return *h.Re == step.About.ID
+	}
+	return h.Case != nil && slices.Contains(a.Cases, *h.Case) || h.Re != nil && a.File.Find(*h.Re) != nil
 }
 
 // compareAttackRows merges the rows of several conventions.

@@ -134,11 +134,7 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 	next = slices.CompactFunc(next, func(x, y view.CaseAction) bool {
 		return x.Do == "acknowledge" && y.Do == x.Do && x.Allowed == y.Allowed
 	})
-	// A trail has one button at a time.
-	passes := func(a view.CaseAction) bool { return a.Step != nil && a.Step.Do.Passes() }
-	if n := slices.IndexFunc(next, passes); n >= 0 {
-		next = slices.Concat(next[:n+1], slices.DeleteFunc(next[n+1:], passes))
-	}
+	next = withOnePassing(next)
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
 		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Form == hotline.KindReply || a.Duty.Overdue || p.File.IsOver(a.About)) {
@@ -224,7 +220,7 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 		switch do := casefile.Action(a.Do); {
 		case a.Form == hotline.KindFinal && p.File.IsOver(a.About):
 			x.Text += " · " + words.PartyNames(p.File.Find(a.About).To)
-			x.Button.Link = finalReportLink(r, i, p.ID, a.About)
+			x.Button.Link = web.Link{Path: i.ProposalURL(a.Form, a.About), Label: codebook.Sentence(r.KindName(a.Form))}
 		case do.Passes():
 			if a.Form == hotline.KindReply {
 				x.Other = web.Link{Path: x.Button.Path, Label: r.Translate("report-full")}

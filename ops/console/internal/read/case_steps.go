@@ -43,6 +43,24 @@ func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *recei
 // maxNextSteps limits the next steps at the top of a case. Now has the others.
 const maxNextSteps = 5
 
+// withOnePassing keeps only the first action that passes something along a trail, because a trail has
+// one button at a time. A later one that would also meet a duty stays as that duty.
+func withOnePassing(actions []view.CaseAction) (kept []view.CaseAction) {
+	found := false
+	for _, a := range actions {
+		passes := a.Step != nil && a.Step.Do.Passes()
+		if passes && found {
+			if a.Duty == nil {
+				continue
+			}
+			a.Do, a.Party, a.Step = "duty", a.Duty.Peer, nil
+		}
+		found = found || passes
+		kept = append(kept, a)
+	}
+	return kept
+}
+
 // rankAction returns a sort key that puts this officer's actions before those of colleagues.
 func rankAction(a *view.CaseAction) int {
 	if a.Allowed || a.Do == "release" {

@@ -142,7 +142,12 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 			n.Waits = append(n.Waits, newTask(r, i, t))
 		}
 	}
-	n.Attacks = append(n.Attacks, newAttackRows(r, i, p)...)
+	for _, a := range newAttackRows(r, i, p) {
+		if form := formOfDuty(r, i, &a.Attack, slices.Concat(soon, later)); form.Path != "" {
+			a.offerForm(form)
+		}
+		n.Attacks = append(n.Attacks, a)
+	}
 	n.UnreadCases += p.UnreadCases
 	n.Reading = n.Reading || len(p.Attacks) == 0 && p.AttacksMayLag()
 	n.More += p.Agenda.More
@@ -163,6 +168,19 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	}
 	g := newGroupStatus(r, i, p)
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
+}
+
+// formOfDuty returns the button of the first duty that a row stands for, or zero.
+func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, tasks []view.Task) web.Link {
+	for _, t := range tasks {
+		if t.Class == 0 || !t.IsToldBy([]view.Attack{*a}) {
+			continue
+		}
+		if held := newTask(r, i, t); held.Act != "" {
+			return web.Link{Path: held.Act, Label: held.Label}
+		}
+	}
+	return web.Link{}
 }
 
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.

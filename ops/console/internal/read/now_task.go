@@ -116,8 +116,8 @@ func addButton(r *web.Request, i *session.Session, t *task) {
 			break
 		}
 		if slices.Contains(casefile.ReportDuties, of.Class) && new(i.Cases.File(*of.Case)).Read().IsOver(of.Subject) {
-			final := finalReportLink(r, i, *of.Case, of.Subject)
-			t.Act, t.Label, t.Report = final.Path, final.Label, r.Translate("owe-final")
+			t.Act, t.Label = i.ProposalURL(hotline.KindFinal, of.Subject), codebook.Sentence(r.KindName(hotline.KindFinal))
+			t.Report = r.Translate("owe-final")
 			break
 		}
 		t.Act = i.FormURL(of.Form, of.FormSubject())

@@ -17,6 +17,7 @@
 //
 //	thread.go   a conversation, with its marks of delivery
 //	attack.go   an attack as one row of a list
+//	buttons.go  the buttons of an attack
 //	summary.go  a case as one row of a list, with what each side owes
 //	party.go    a party as one row of a list
 //	notes.go    our officers' notes on a case

@@ -97,12 +97,13 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		k := slices.IndexFunc(s.Cases, func(c caseLine) bool { return c.ID == a.ID })
 		if k >= 0 && !slices.ContainsFunc(s.Attacks[:n], func(x attackRow) bool { return x.ID == a.ID }) {
 			a.addLine(s.Cases[k])
+			s.addStepsBesideRow(r, i, a, p.Attacks)
 		}
 	}
 	for _, it := range view.AttentionFromStatus(p.Status).Items {
 		switch {
 		case !isPressing(&it):
-		case len(s.Pressing) == maxShiftRows:
+		case len(s.Pressing) >= maxShiftRows:
 			s.Omitted++
 		default:
 			s.Pressing = append(s.Pressing, summarizeItem(r, &it)+s.quoteSubject(r, i, &it))
@@ -116,6 +117,18 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		s.Failure = officer.Explain(err)
 	}
 	return s
+}
+
+// addStepsBesideRow adds the steps in the cases of a row that concern single statements, such as a
+// retraction to pass on. No row tells those.
+func (s *shift) addStepsBesideRow(r *web.Request, i *session.Session, a *attackRow, rows []view.Attack) {
+	for _, id := range a.Cases {
+		for _, t := range stepsIn(i, id) {
+			if !t.IsToldBy(rows) {
+				s.Pressing = append(s.Pressing, r.Isolate(a.Title)+": "+r.Formatter().TaskName(&t))
+			}
+		}
+	}
 }
 
 // isPressing reports whether the next shift must know of an item that no row of a case tells: a

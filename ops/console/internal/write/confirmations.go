@@ -42,6 +42,10 @@ type confirmation struct {
 	subject *session.DecryptedStatement // the statement that fresh acknowledges, if its body can be read
 	back    string                      // where signing leads; "" for the usual place
 
+	// proposal holds the answers of a final report that the desk has filled in, or is nil. Its review
+	// has a field for the officer's own words.
+	proposal *unsent.Form
+
 	warning *plannedWarning // a warning of several statements, or nil
 	rota    *plannedRota    // a change of one or more ladders, or nil
 
@@ -105,6 +109,9 @@ func (l *confirmations) add(s *confirmation) *confirmation {
 		}
 	}
 	s.Key, s.made = rand.Text(), l.now()
+	if s.then != nil {
+		s.then.made = s.made
+	}
 	l.list = append(l.list, s)
 	l.list = slices.Clone(l.list[max(0, len(l.list)-maxConfirmations):])
 	return s

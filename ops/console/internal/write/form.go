@@ -236,5 +236,31 @@ func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.
 	if err != nil {
 		return nil, err
 	}
-	return r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
+	unsigned, err := i.Composer().Prepare(r.Context(), m)
+	if err != nil {
+		return nil, err
+	}
+	s := &confirmation{in: i, Says: r.signingSummary(i, m), fresh: unsigned, message: m}
+	if f.Kind == hotline.KindFinal {
+		s.proposal = &unsent.Form{Instrument: u.Instrument, Kind: u.Kind, About: u.About, Answers: a}
+	}
+	return r.storeConfirmationAndRedirect(s), nil
+}
+
+// reviewWithWords puts an officer's words in place of the proposed text of a final report, and leads
+// to a new review. If they are refused, it shows them in the form.
+func (r *request) reviewWithWords(i *session.Session, proposal *unsent.Form, words string) (*web.Response, error) {
+	f, u := officer.FormOf(hotline.KindFinal), *proposal
+	u.Answers, u.At = copyAnswers(u.Answers), r.Now()
+	u.Answers[schema.Text] = []string{words}
+	delete(u.Answers, schema.Language)
+	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
+	var review *web.Response
+	if err == nil {
+		review, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
+	}
+	if err != nil {
+		return r.renderForm(i, f, &u, officer.Explain(err))
+	}
+	return review, nil
 }

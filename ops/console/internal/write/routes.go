@@ -11,7 +11,7 @@
 //	rota*.go    a change of who is on call, with its own review
 //	text.go     a message, and the test of a line
 //	traffic.go  the buttons of an attack, such as "It goes on" and "We stopped it"
-//	trail.go    the button "Pass it on"
+//	trail.go    the button "Pass it on"; words.go makes the statements of both
 //
 // A form is a list of [officer.Question], which field.go turns into controls. Some answers have a
 // file of their own: a pasted log (pasted.go), who attacks whom (ends.go), the outcomes of a reply

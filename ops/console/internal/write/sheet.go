@@ -15,14 +15,15 @@ import (
 // confirmationPage is the data of sheet.html.
 type confirmationPage struct {
 	signButton
-	Says     string
-	Act      string // the words of the button
-	Letter   *web.StatementLayout
-	InCase   *web.Link // nil for an alert, and outside a case
-	Answers  string    // first words of the other party's statement that this one answers
-	Sources  string    // of the attack that a reply speaks of, or ""
-	Readers  []string  // who may come to read the content, and when
-	Cautions cautions
+	Says      string
+	Act       string // the words of the button
+	Letter    *web.StatementLayout
+	InCase    *web.Link // nil for an alert, and outside a case
+	Answers   string    // first words of the other party's statement that this one answers
+	Sources   string    // of the attack that a reply speaks of, or ""
+	Readers   []string  // who may come to read the content, and when
+	Cautions  cautions
+	AsksWords bool // the page has a field whose words replace the proposed text
 
 	TakesBack *retractedStatement // nil unless a retraction is signed
 
@@ -65,6 +66,7 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 		InCase:  r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
 		Readers: r.CapitalizeAndShortenTimes(review.Readers), Cautions: r.showReview(s, review),
 	}
+	d.AsksWords = s.proposal != nil
 	d.Status, d.Act = h.Status, r.Translate("sign-and-send")
 	if s.draft == nil && len(h.Authors) > 1 {
 		d.Act = r.Translate("sign-as-draft")

@@ -3,6 +3,7 @@ package write
 import (
 	"cmp"
 	"maps"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
@@ -69,6 +70,9 @@ func handleSignAndSend(r *request) (*web.Response, error) {
 	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
 	if err != nil {
 		return nil, err
+	}
+	if words := officer.Typed(r.PostFormValue(schema.Text)); s.proposal != nil && strings.TrimSpace(words) != "" {
+		return r.reviewWithWords(s.in, s.proposal, words) // the officer signs only what was shown
 	}
 	if r.Site.Lock.IsLockedForConvention(s.in.Name) {
 		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {

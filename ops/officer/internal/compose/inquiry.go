@@ -42,7 +42,9 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 			return failure.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
 		}
 		// The codes say "we decline". Unless the officer has written words, these say whose it is.
-		if book := form.CodebookFor(b.Language); m.passesRefusalBack(s.From.PassBack) && b.Text == view.OutcomesAsText(book, m.Outcomes, 0) {
+		book := form.CodebookFor(b.Language)
+		isProposed := b.Text == view.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating")
+		if m.passesRefusalBack(s.From.PassBack) && isProposed {
 			b.Text = book.Text("write.refused-further")
 			// The victim may have to turn to that state. We name it only if we have named it before.
 			if further := s.From.PassBack.Party; further == s.From.Case.File.Between(m.To[0], s.Party()).LeadsTo {

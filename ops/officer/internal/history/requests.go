@@ -52,10 +52,17 @@ func progressOf(q *casefile.Request) view.ReplyState {
 // so far, or those to pass back.
 func ProposedReply(s *casefile.Step) *view.ReplyState {
 	reply := progressOf(s.Received)
-	if s.Do == casefile.PassBack {
-		reply = PassBack(&reply, seq.Map(s.Further, progressOf))
+	if s.Do != casefile.PassBack {
+		return &reply
 	}
-	return &reply
+	for n, o := range reply.Outcomes {
+		// What we have only passed back before is no result of our own, and yields to the newer one.
+		gave := func(x *casefile.Request) bool { return len(x.Stating(o.Request, o.Result)) > 0 }
+		if slices.ContainsFunc(s.Further, gave) {
+			reply.Outcomes[n].Result = 0
+		}
+	}
+	return new(PassBack(&reply, seq.Map(s.Further, progressOf)))
 }
 
 // Origin returns the id of the received inquiry that this case of ours passes on, or nil. Such an

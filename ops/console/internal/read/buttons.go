@@ -2,11 +2,9 @@ package read
 
 import (
 	"cmp"
-	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
@@ -23,47 +21,6 @@ type button struct {
 
 func wordButton(i *session.Session, label, word string, to hotline.Party, about *casefile.Statement) button {
 	return button{web.Link{Path: "/traffic/" + i.Name, Label: label}, word, to, about.ID}
-}
-
-// maxRowButtons keeps a row short. The page of its case has all buttons.
-const maxRowButtons = 2
-
-// addButtons offers what takes our turn, then the form of a duty that the row stands for, and then
-// the case. tasks holds all of this officer's agenda.
-func (a *attackRow) addButtons(r *web.Request, i *session.Session, tasks []view.Task) {
-	if n := slices.IndexFunc(tasks, a.isTurnDraftedIn); n >= 0 {
-		a.StepTexts = append(a.StepTexts, r.Translate("wait-signature", "officer", tasks[n].Signer))
-		tasks = nil
-	} else if a.Ours && len(a.Victims) == 1 && a.Untold == nil {
-		a.Buttons = turnButtons(r, i, &a.Attack)
-	}
-	for _, t := range tasks {
-		if t.Class == 0 || t.Action == 0 || a.Calm || !t.IsToldBy([]view.Attack{a.Attack}) {
-			continue
-		}
-		if held := newTask(r, i, t); held.Act != "" {
-			a.Buttons = append(a.Buttons, button{Link: web.Link{Path: held.Act, Label: held.Label}})
-			break
-		}
-	}
-	open := web.Link{Path: a.Path, Label: r.Translate("open-case")}
-	if a.Untold != nil {
-		open.Path = i.CaseURL(a.Untold[0])
-	}
-	a.Buttons = append(a.Buttons, button{Link: open})
-	a.Buttons = a.Buttons[:min(len(a.Buttons), maxRowButtons)]
-}
-
-// isTurnDraftedIn reports whether a task is a draft that takes our turn once it is released.
-func (a *attackRow) isTurnDraftedIn(t view.Task) bool {
-	step, h := a.First.Step, t.Header
-	if t.Signer == "" || h == nil || step == nil || h.Kind != step.Form || !slices.Contains(h.To, step.Addressee()) {
-		return false
-	}
-	if h.Kind == hotline.KindReply {
-		return *h.Re == step.About.ID
-	}
-	return h.Case != nil && slices.Contains(a.Cases, *h.Case) || h.Re != nil && a.File.Find(*h.Re) != nil
 }
 
 // turnButtons returns the buttons with which this officer can take our turn, the main one first.
@@ -137,10 +94,4 @@ func askOriginLink(r *web.Request, i *session.Session, a *casefile.Attack) web.L
 		link.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))
 	}
 	return link
-}
-
-// finalReportLink leads to the short form of the final report on a warning.
-func finalReportLink(r *web.Request, i *session.Session, in hotline.CaseID, warning hotline.ID) web.Link {
-	return web.Link{Path: i.CaseURL(in) + "?write=final&about=" + warning.String(),
-		Label: codebook.Sentence(r.KindName(hotline.KindFinal))}
 }
