@@ -104,7 +104,7 @@ func TestALateAndDisputedCase(t *testing.T) {
 		d.run("XA-L1", "send", "text", "--to", "XB", "--case", alert, "--tlp", "RED", "--text", "<i>Call us.</i>")
 		const marks = "DISPUTED by XA; FLASH deadline missed by XA"
 		d.shows(d.run("XA-L1", "status"), marks, alert)
-		d.shows(d.run("XB-O1", "status"), "We owe: Follow-up", " days)", marks)
+		d.shows(d.run("XB-O1", "status"), "Our turn · Follow-up", " days)", marks)
 		d.shows(d.run("XB-L1", "inbox"), "\u20682001:db8:a::/48\u2069", "\u2068198.51.100[.]45\u2069")
 		d.shows(d.run("XB-L1", "ack", alert, "--case"), "\u20682001:db8:a::/48\u2069", "Call us.", "statements from XA: 2.")
 		d.shows(d.try(nil, "XB-L1", "ack", alert, "--case"), "nothing in this case waits")

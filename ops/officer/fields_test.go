@@ -111,8 +111,12 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 			}
 		}
 	}
-	if q := question(body); inFacts && !slices.Equal(q.Usual, []string{word}) {
-		t.Errorf("a follow-up proposes %q, want %s", q.Usual, word)
+	usual := []string{word}
+	if word == "ended" { // only a person says so
+		usual = nil
+	}
+	if q := question(body); inFacts && !slices.Equal(q.Usual, usual) {
+		t.Errorf("a follow-up proposes %q, want %q", q.Usual, usual)
 	}
 	if row.Suite != 0 && (&hotline.Convention{Suite: row.Suite - 1}).CheckBody(&hotline.Header{Kind: f.Kind}, body) == nil {
 		t.Errorf("suite %d accepts the field", row.Suite-1)

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -102,8 +101,12 @@ func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command Comma
 	for n := range o.Attacks {
 		a := &o.Attacks[n]
 		row := f.AttackText(a, v.Party)
-		p.Line(seq.Without([]string{"  " + p.Signed(a.Status) + " " + p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
-			p.Text("console.attack-route", "from", row.From, "on", row.On), row.Risk}, "")...)
+		head := []string{"  " + p.Signed(a.Status) + " " + p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
+			p.Text("console.attack-route", "from", row.From, "on", row.On)}
+		if row.Risk != "" {
+			head = append(head, row.Risk)
+		}
+		p.Line(head...)
 		// The sender's words are quoted and never wrap, so that they cannot pass for our output.
 		p.Line(indent + `"` + p.Isolate(p.Short(codebook.WithoutIsolates(view.OneLine(row.Title)), len(indent)+3)) + `"`)
 		for _, l := range row.Lines {
@@ -123,7 +126,9 @@ func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command Comma
 		for _, d := range row.Duties {
 			p.Line(indent + due(d.Text, d.Due))
 		}
-		commands := seq.Union([]string{"hotline show " + a.Subject.Short()}, a.Commands)
+		show := "hotline show " + a.Subject.Short()
+		others := slices.DeleteFunc(slices.Clone(a.Commands), func(line string) bool { return line == show })
+		commands := append([]string{show}, others...)
 		for _, t := range o.Tasks {
 			if line := command(&t); line != "" && t.Class != 0 && t.IsToldBy(o.Attacks[n:n+1]) && !slices.Contains(commands, line) {
 				commands = append(commands, line)

@@ -196,11 +196,11 @@ func TestWatchListsAttacks(t *testing.T) {
 	row := view.Attack{CaseSummary: view.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
 		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: view.CaseAction{Do: string(a.Move)}}
 	for want, list := range map[string]attackList{
-		"from XB against XA":         {rows: []view.Attack{row}},
-		"Waiting for XB": {rows: []view.Attack{row}},
-		"…  hotline status":          {rows: slices.Repeat([]view.Attack{row}, 24)},
-		"More attacks may go on":     {unread: 1},
-		desk.ErrNoAnswer.Error():     {err: desk.ErrNoAnswer},
+		"from XB against XA":     {rows: []view.Attack{row}},
+		"Waiting for XB":         {rows: []view.Attack{row}},
+		"…  hotline status":      {rows: slices.Repeat([]view.Attack{row}, 24)},
+		"More attacks may go on": {unread: 1},
+		desk.ErrNoAnswer.Error(): {err: desk.ErrNoAnswer},
 	} {
 		w.attacks = list
 		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {

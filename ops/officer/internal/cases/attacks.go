@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -119,7 +120,7 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	}
 	// Once we have passed an end on, the further case is no longer live. If the attack comes back,
 	// its row needs that case all the same.
-	onward, err := s.FurtherCases(ctx, slices.DeleteFunc(slices.Clone(read), func(c *history.Case) bool {
+	onward, err := query.FurtherCases(ctx, s.Log, slices.DeleteFunc(slices.Clone(read), func(c *history.Case) bool {
 		return !slices.ContainsFunc(c.File.Attacks(), s.hasComeBackOnUs)
 	})...)
 	if err != nil {

@@ -47,7 +47,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 	case e == nil:
 		return nil, nil, nil
 	case e.From != s.Party():
-		further, err := s.furtherFiles(ctx, q.Case)
+		further, err := furtherFiles(ctx, s, q.Case)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -68,7 +68,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 }
 
 // FurtherCases returns the cases in which we pass on an inquiry of some cases, the newest first.
-func (s *Log) FurtherCases(ctx context.Context, cases ...*history.Case) (ids []hotline.CaseID, err error) {
+func FurtherCases(ctx context.Context, s *Log, cases ...*history.Case) (ids []hotline.CaseID, err error) {
 	var received []*desk.InboxItem
 	for _, c := range cases {
 		for _, e := range c.Entries {
@@ -85,8 +85,8 @@ func (s *Log) FurtherCases(ctx context.Context, cases ...*history.Case) (ids []h
 }
 
 // furtherFiles reads the newest of the cases in which we pass on an inquiry of c.
-func (s *Log) furtherFiles(ctx context.Context, c *history.Case) (files []*casefile.File, err error) {
-	ids, err := s.FurtherCases(ctx, c)
+func furtherFiles(ctx context.Context, s *Log, c *history.Case) (files []*casefile.File, err error) {
+	ids, err := FurtherCases(ctx, s, c)
 	if err != nil {
 		return nil, err
 	}

@@ -230,7 +230,7 @@ func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (*view.R
 	v := profile.Viewpoint(&s.Profile)
 	received, err := s.ReadInquiry(ctx, id)
 	if err == nil {
-		v.Linked, err = s.furtherFiles(ctx, received.Case)
+		v.Linked, err = furtherFiles(ctx, s.Log, received.Case)
 	}
 	if failure.IsSingleStatementError(err) {
 		return nil, nil
