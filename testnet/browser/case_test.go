@@ -116,16 +116,16 @@ func reportAndClose(a *attempt) {
 	path := a.bed.warnByCommand("Attack on a hospital portal")
 	operator := a.desk("XA-O1")
 	operator.open(path)
-	for _, report := range []struct{ kind, text, reason, state string }{
+	for _, report := range []struct{ kind, text, choice, state string }{
 		{"supplement", "The provider is told.", "", `#standing #move`},
-		{"final", "The server is offline.", "", ".standing.closed"},
-		{"retract", "It was a test of the hospital.", "mistaken", ".standing.retracted"},
+		{"final", "The server is offline.", `[name=state][value=ended]`, ".standing.closed"},
+		{"retract", "It was a test of the hospital.", `[name=reason][value=mistaken]`, ".standing.retracted"},
 	} {
 		before := a.spent.actions
 		operator.activate("#do-" + report.kind)
 		operator.typeAtFocus("#report #text", report.text)
-		if report.reason != "" {
-			operator.activate(`[name=reason][value=` + report.reason + `]`)
+		if report.choice != "" {
+			operator.activate(report.choice)
 		}
 		if report.kind == "retract" && !a.keyboard {
 			operator.checkReportSurvives(report.text)
