@@ -29,6 +29,8 @@ type exchange struct {
 	pending []chain.File                          // early directories, not yet verified
 
 	parcels         []*parcel.Parcel // what this run has received
+	below           []*parcel.Parcel // those of them that were searched for, and not named as a folder
+	mayLackParties  bool             // a search has skipped files that could be a party's
 	lateDirectories []string         // first directories of other parties that came after our setup
 	// arrived is set if the draft came with this run. If drafter is not empty, that party sent it.
 	arrived  bool

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 	"example.org/hotline/testnet/quick"
 )
@@ -113,5 +114,73 @@ func TestDraftWithoutALatePartyIsNamed(t *testing.T) {
 	}
 	if warns(a, late) || warns(late, a) {
 		t.Error("the new draft still leaves XC out")
+	}
+}
+
+// Promise: a script that polls a folder signs nothing with keys that it has put aside in there, and
+// is not stopped by them.
+func TestScriptTakesNoKeysFromDeepInAFolder(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
+	a, b := filepath.Dir(impostor(t, "XA")), impostor(t, "XB")
+	folder := filesOf(os.DirFS(b))
+	archive := string(zipOf(folder))
+	in := func(dirs ...string) map[string]string {
+		files := map[string]string{}
+		for _, dir := range dirs {
+			for name, content := range folder {
+				files[filepath.Join(dir, name)] = content
+			}
+		}
+		return files
+	}
+	besideDamage, besideDeep := in("XB"), in("XB")
+	besideDamage["XC.zip"] = archive[:len(archive)/2]
+	besideDeep["old/XC.zip"] = string(zipOf(filesOf(os.DirFS(impostor(t, "XC")))))
+	for name, c := range map[string]struct {
+		files  map[string]string
+		drafts bool
+	}{
+		"in an archive":            {map[string]string{"XB.zip": archive}, true},
+		"in a subfolder":           {in("XB"), true},
+		"in a party's folder":      {in("XB/public", "XB/send/copy"), true},
+		"put aside":                {in("rejected/XB"), false},
+		"an archive put aside":     {map[string]string{"rejected/XB.zip": archive}, false},
+		"beside a damaged archive": {besideDamage, false},
+		"beside a deep party":      {besideDeep, false},
+	} {
+		ours, inbox := t.TempDir(), t.TempDir()
+		if err := os.CopyFS(ours, os.DirFS(a)); err != nil {
+			t.Fatal(err)
+		}
+		writeFiles(t, inbox, c.files)
+		_, err := runWithYes(t, ours, from(inbox))
+		if drafts := must(exists(filepath.Join(ours, PublicDir, DraftFile))); err != nil || drafts != c.drafts {
+			t.Errorf("%s: drafted: %t, %v", name, drafts, err)
+		}
+	}
+}
+
+// Promise: a script takes a complete convention that its party has signed without setup. It still
+// refuses one that it has given up.
+func TestScriptTakesAConventionSignedElsewhere(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
+	a, b := filepath.Dir(impostor(t, "XA")), filepath.Dir(impostor(t, "XB"))
+	twinOf := func(dir string) string { return (&state{world: &world{t: t}, dir: dir}).twin().dir }
+	otherA, otherB := twinOf(a), twinOf(b)
+	must(runWithYes(t, otherB, Answers{From: []string{a}, Name: "Agreed"}))
+	gaveUp := twinOf(otherB)
+	must(runWithYes(t, otherA, from(otherB)))
+
+	if err := os.Remove(filepath.Join(gaveUp, PublicDir, DraftFile)); err != nil {
+		t.Fatal(err)
+	}
+	must(runWithYes(t, gaveUp, from(a)))
+	_, err := runWithYes(t, gaveUp, from(otherA))
+	if err == nil || officer.Explain(err).Code != string(hotline.CodeConvention) {
+		t.Errorf("a convention that was given up: %v", err)
+	}
+	must(runWithYes(t, b, from(a)))
+	if r, err := runWithYes(t, b, from(otherA)); err != nil || r.Waits != "" {
+		t.Errorf("a convention that was signed elsewhere: %+v, %v", r, err)
 	}
 }

@@ -28,6 +28,7 @@ func (x *exchange) receive() error {
 			return err
 		}
 	}
+	x.dropKeysInDoubt()
 	if err := x.takeDocuments(); err != nil {
 		return err
 	}
@@ -80,17 +81,13 @@ func (x *exchange) findParcels(from string) error {
 		}
 	}
 	if len(search.Found) == 0 {
-		search = parcel.Search{Skip: search.Skip}
+		search = parcel.Search{Skip: search.Skip, Unattended: !x.asksBriefly()}
 		if err := search.All(from); err != nil {
 			return err
 		}
+		x.below = append(x.below, search.Found...)
 	}
-	for _, err := range search.Skipped {
-		x.People.Tell("    WARNING: skipped %s", view.OneLine(err.Error()))
-	}
-	if search.MoreSkipped > 0 {
-		x.People.Tell("    WARNING: skipped %d more.", search.MoreSkipped)
-	}
+	x.warnOfSkipped(&search)
 	if len(search.Found) == 0 {
 		return x.reportNothingFound(from)
 	}
@@ -102,6 +99,39 @@ func (x *exchange) findParcels(from string) error {
 	}
 	x.parcels = append(x.parcels, search.Found...)
 	return nil
+}
+
+// warnOfSkipped says what a search has left out.
+func (x *exchange) warnOfSkipped(search *parcel.Search) {
+	for _, err := range search.Skipped {
+		x.People.Tell("    WARNING: skipped %s", view.OneLine(err.Error()))
+	}
+	if search.MoreSkipped > 0 {
+		x.People.Tell("    WARNING: skipped %d more.", search.MoreSkipped)
+	}
+	x.mayLackParties = x.mayLackParties || search.IsDamaged
+	// A party's whole folder has copies of its files for each node and officer.
+	for _, p := range search.Deep {
+		if slices.ContainsFunc(search.Found, func(found *parcel.Parcel) bool { return found.Covers(p) }) {
+			continue
+		}
+		x.mayLackParties = true
+		x.People.Tell("    WARNING: skipped %s, which lies deep in the folder. To use it, name it with --from.", p.Path)
+	}
+}
+
+// dropKeysInDoubt keeps a script from drafting with some of the parties that it may have meant. A
+// signature cannot be withdrawn.
+func (x *exchange) dropKeysInDoubt() {
+	if !x.mayLackParties {
+		return
+	}
+	for _, p := range x.below {
+		if p.HasOnlyKeys() {
+			x.parcels = slices.DeleteFunc(x.parcels, func(q *parcel.Parcel) bool { return q == p })
+			x.People.Tell("    WARNING: %s is not used, because other files were skipped. Name each party's files with --from.", p.Path)
+		}
+	}
 }
 
 // isOurs reports whether a parcel is one that this folder has sent.
@@ -153,11 +183,18 @@ func (x *exchange) takeDocuments() error {
 	for _, v := range all.Conventions[len(x.docs.Conventions):] {
 		// A newcomer has no say in an amendment that comes before its admission.
 		beforeUs := v.Version > 1 && x.ourDirectory() == nil && v.Member(x.party) == nil
-		if x.notes.signedAnother(v.Version, v.Hash) && !beforeUs {
+		if beforeUs || !x.notes.signedAnother(v.Version, v.Hash) {
+			continue
+		}
+		// A first version that names us has our signature, and an amendment binds us without it.
+		bindsUs := v.Version > 1 || v.Member(x.party) != nil
+		if x.asksBriefly() || !bindsUs || slices.Contains(x.notes.GivenUp, v.Hash.String()) {
 			return officer.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",
 				"version %d arrived complete with the hash %s, but the draft that %s signed last has %s",
 				v.Version, v.Hash, x.party, x.notes.SignedHash)
 		}
+		x.People.Tell("    WARNING: version %d arrived complete, but %s has also signed the draft %s. Two signed versions "+
+			"may exist: call the other parties (CONVENTION.md, Two drafts).", v.Version, x.party, x.notes.SignedHash)
 	}
 	for _, p := range all.Parties() {
 		if x.wasSetUp && x.docs.Directory(p) == nil {

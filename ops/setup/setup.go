@@ -12,7 +12,7 @@ import (
 const (
 	PageFile       = "party.toml"
 	NetworksFile   = "networks.txt"
-	PublicDir      = "public"
+	PublicDir      = parcel.PublicDir
 	DraftFile      = parcel.DraftFile
 	ChecklistFile  = "checklist.txt"
 	keysDir        = "keys"

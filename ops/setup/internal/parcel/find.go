@@ -34,10 +34,15 @@ const (
 type Search struct {
 	// Skip reports whether to leave out a folder or file that lies below the searched one.
 	Skip func(fs.FileInfo) bool
+	// Unattended is set if no person sees what is found before it is used. The search then goes on
+	// past damaged parcels, and sets aside those that lie deep in a folder.
+	Unattended bool
 
 	Found       []*Parcel
-	Skipped     []error // unreadable files that no parcel depends on
-	MoreSkipped int     // how many of those are not listed
+	Deep        []*Parcel // see isDeep
+	IsDamaged   bool      // Skipped has an archive or a folder that could hold a parcel
+	Skipped     []error   // unreadable files that no parcel depends on
+	MoreSkipped int       // how many of those are not listed
 
 	entries, bytes, draftBytes int
 }
@@ -56,7 +61,15 @@ func (s *Search) skip(err error) {
 type place struct {
 	fs.FS
 	name    string
-	nesting int // the number of archives around its files
+	nesting int  // the number of archives around its files
+	deep    bool // it is an archive in a subfolder, or lies in one
+}
+
+// isDeep reports whether a folder lies where a script might keep what it has not accepted. These
+// are not deep: the searched folder, an archive in it, its subfolders, and their public folders.
+func (p place) isDeep(dir string) bool {
+	_, below, ok := strings.Cut(dir, "/")
+	return p.deep || p.nesting == 0 && ok && below != PublicDir
 }
 
 func (p place) pathOf(name string) string { return view.OneLine(filepath.Join(p.name, name)) }
@@ -119,7 +132,11 @@ func (s *Search) walk(in place, dir string) error {
 	} else if err != nil { // such as a folder with a key of SSH
 		s.skip(err)
 	}
-	s.keep(p)
+	if s.Unattended && in.isDeep(dir) && !p.isEmpty() {
+		s.Deep = append(s.Deep, p)
+	} else {
+		s.keep(p)
+	}
 	for _, name := range names {
 		info, err := fs.Lstat(in.FS, name)
 		switch {
@@ -130,7 +147,10 @@ func (s *Search) walk(in place, dir string) error {
 		case isZIP(name):
 			err = s.walkArchive(in, name)
 		}
-		if err != nil {
+		if err != nil && s.Unattended && in.nesting == 0 {
+			s.IsDamaged = true
+			s.skip(err)
+		} else if err != nil {
 			return err
 		}
 	}
@@ -153,7 +173,8 @@ func (s *Search) walkArchive(in place, name string) error {
 	if err != nil {
 		return fmt.Errorf("%w; if a party has sent this file, ask for it again", err)
 	}
-	return s.walk(place{archive, shown, in.nesting + 1}, ".")
+	deep := in.deep || in.nesting == 0 && path.Dir(name) != "."
+	return s.walk(place{archive, shown, in.nesting + 1, deep}, ".")
 }
 
 // checkEntries refuses an archive that no honest sender makes. Nothing is unpacked to the disk

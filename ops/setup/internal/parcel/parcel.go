@@ -34,6 +34,9 @@ const (
 	PendingDir  = "pending"
 )
 
+// PublicDir is the name of the parcel in a party's folder.
+const PublicDir = "public"
+
 // Parcel is the content of one public folder.
 type Parcel struct {
 	Path      string  // where it was found, fit for a terminal
@@ -53,6 +56,19 @@ func (p *Parcel) Holds(raw []byte) bool {
 	same := func(f chain.File) bool { return bytes.Equal(f.Statement.Raw, raw) }
 	return slices.ContainsFunc(p.Documents, same) || slices.ContainsFunc(p.Pending, same)
 }
+
+// Covers reports whether other has no draft, and no root key or document that p lacks.
+func (p *Parcel) Covers(other *Parcel) bool {
+	lacksRoot := func(k *ceremony.PublicKey) bool {
+		return !slices.ContainsFunc(p.Roots, func(own *ceremony.PublicKey) bool { return own.Signing == k.Signing })
+	}
+	lacksDocument := func(f chain.File) bool { return !p.Holds(f.Statement.Raw) }
+	return other.Drafts == nil && !slices.ContainsFunc(other.Roots, lacksRoot) &&
+		!slices.ContainsFunc(other.Documents, lacksDocument)
+}
+
+// HasOnlyKeys reports whether the parcel is a party's first, which leads its reader to draft.
+func (p *Parcel) HasOnlyKeys() bool { return len(p.Drafts)+len(p.Documents) == 0 }
 
 // MaxProgramFile limits ProgramFile, in bytes.
 const MaxProgramFile = 4 << 10
