@@ -52,7 +52,8 @@ type App struct {
 	book  *codebook.Book // see ReaderCodebook
 	lines *bufio.Reader  // buffered standard input, created at the first prompt
 
-	sessionPassphrase string // the source of an open session's passphrase, from the flag or the settings
+	hasSession bool // a session has opened the officer's key
+	hasAsked   bool // somebody has typed a passphrase or PIN for that session
 }
 
 // NewApp returns an App with the real clock, which asks for passphrases at the terminal.

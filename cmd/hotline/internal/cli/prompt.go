@@ -158,10 +158,17 @@ func (a *App) IsInteractive() bool {
 	return !a.JSON
 }
 
+// AskOfficer prompts for the passphrase or PIN of a session's key.
+func (a *App) AskOfficer(label string) ([]byte, error) {
+	a.hasAsked = true
+	return a.AskSecret(label)
+}
+
 // IsAttended reports whether a command that scripts run too may stop for a question. A script can
-// inherit a terminal, so the key must also be one whose passphrase a person types.
+// inherit a terminal and an unlocked key, so only a passphrase that is typed in this run shows that
+// a person is there. A root key is never left unlocked, so its passphrase may still be to come.
 func (a *App) IsAttended() bool {
-	return a.IsInteractive() && cmp.Or(a.sessionPassphrase, a.Passphrase) == "prompt"
+	return a.IsInteractive() && (a.hasAsked || !a.hasSession && a.Passphrase == "prompt")
 }
 
 // PromptLine prompts for one line. At end of input it returns an error, so that nothing is signed.

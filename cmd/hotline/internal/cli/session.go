@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -43,8 +42,11 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 	return func(cmd *cobra.Command, args []string) error {
 		ctx, stop := InterruptibleContext(cmd)
 		defer stop()
-		o := officer.Options{Home: a.Home, Known: true, Brought: a.Brought, Ask: a.AskSecret, Keep: a.startKeyAgent,
+		o := officer.Options{Home: a.Home, Known: true, Brought: a.Brought, Keep: a.startKeyAgent,
 			Now: a.Clock, Warn: a.PrintWarning, Dialer: a.Dialer}
+		if a.AskSecret != nil {
+			o.Ask = a.AskOfficer
+		}
 		if needs != nil {
 			ctx, a.act = desk.BeginAct(ctx)
 			defer a.act.End()
@@ -61,7 +63,7 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 			}
 			defer s.Close()
 		}
-		a.sessionPassphrase = cmp.Or(o.Passphrase, s.Settings.Passphrase)
+		a.hasSession = true
 		own := &Session{a, s}
 		s.Record = func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
 			return a.AuditDuties(ctx, own, of, from, until)
