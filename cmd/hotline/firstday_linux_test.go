@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -154,19 +153,67 @@ func TestFirstDay(t *testing.T) {
 // Promise: at login, a path stays one word, whatever characters it has.
 func TestLoginFilesQuotePaths(t *testing.T) {
 	for system, want := range map[string]string{
-		"linux":   `Exec="hotline" "a \\$b\\\\ 5%%&"`,
+		"linux":   `"sh" "hotline" "a \\$b\\\\ 5%%&"`,
 		"darwin":  `exec "hotline" "a \$b\\ 5%&"`,
 		"windows": `"hotline" "a $b\ 5%%&"` + "\r",
 	} {
 		text := firstday.LoginFiles(system, "config", "name", []string{"hotline", `a $b\ 5%&`})[0].Text
-		if !slices.Contains(strings.Split(text, "\n"), want) {
-			t.Errorf("%s: no line %s in:\n%s", system, want, text)
+		if !strings.Contains(text, want+"\n") {
+			t.Errorf("%s: no line ends with %s in:\n%s", system, want, text)
 		}
 	}
 }
 
-// typed marks a person. The settings of the test's officers name a file with the passphrase.
-const typed = "--passphrase=prompt"
+// Promise: after an upgrade, each login starts the new program. The entry of another home stays.
+func TestLoginFollowsTheProgram(t *testing.T) {
+	for _, system := range []string{"linux", "darwin", "windows"} {
+		entry := func(program string) string {
+			return firstday.LoginFiles(system, "config", "name", []string{program, "console", "--home", "/a $b", "--port=1"})[0].Text
+		}
+		const old, current = "/old 5%/hotline", "/new $1/hotline"
+		for home, want := range map[string]string{"/a $b": current, "/a": old} {
+			if got := firstday.WithProgram(system, entry(old), current, home); got != entry(want) {
+				t.Errorf("%s, at the desk of %s:\n%s", system, home, got)
+			}
+		}
+	}
+}
+
+// Promise: an officer of a party without nodes can remove its sealing keys from the stick, and
+// keeps them at home.
+func TestFirstDayLeavesNoSealingKey(t *testing.T) {
+	quick.Omit(t, "passphrases at their full cost")
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	folder, home := onStick(t, startParties(t, 2).Party("XA").Officer("O1")), t.TempDir()
+	settings, err := os.ReadFile(filepath.Join(folder, officer.SettingsFile))
+	must(t, err)
+	settings = append(settings, "sealing = 'sealing.key'\nsealing_passphrase = 'file:passphrase'\n"...)
+	must(t, os.WriteFile(filepath.Join(folder, officer.SettingsFile), settings, 0o600))
+	must(t, os.Mkdir(filepath.Join(folder, "keyring"), 0o700))
+	secrets := []string{"sealing.key", "passphrase", "keyring/sealing-1.key"}
+	for _, name := range secrets {
+		must(t, os.WriteFile(filepath.Join(folder, name), []byte(name), 0o600))
+	}
+	must(t, playFirstDay(t, folder, home, "y\ny\nn\nn\n", testnet.Passphrase, chosenPassphrase, chosenPassphrase))
+	for _, name := range secrets {
+		_, onStick := os.Stat(filepath.Join(folder, name))
+		_, atHome := os.Stat(filepath.Join(home, name))
+		if !errors.Is(onStick, fs.ErrNotExist) || atHome != nil {
+			t.Errorf("%s: on the stick: %v; at home: %v", name, onStick, atHome)
+		}
+	}
+}
+
+// prompted is the source of a passphrase that a person has typed, in this run or an earlier one.
+const prompted = "--passphrase=prompt"
+
+// personAtTerminal is appAtTerminal for an officer who has typed the passphrase in this run.
+func personAtTerminal(t *testing.T, answers string) *cli.App {
+	a := appAtTerminal(t, answers, testnet.Passphrase)
+	_, err := a.AskOfficer("passphrase")
+	must(t, err)
+	return a
+}
 
 // Promise: an old copy of a list does not undo a colleague's change in silence. A person is asked,
 // even one who may not read the list, and a script is told.
@@ -190,30 +237,33 @@ func TestOldCopyOfAListIsNoticed(t *testing.T) {
 				t.Errorf("%s of %s: exit code %d, want %d", kind, name, exit, wantExit)
 			}
 		}
-		send(appAtTerminal(t, ""), "L1", old, 0, typed)
-		send(appAtTerminal(t, ""), "A1", old, 0, typed)
-		send(appAtTerminal(t, ""), "A1", current, 0, typed)
-		send(appAtTerminal(t, "\n"), "L1", old, 1, typed)
-		send(appAtTerminal(t, "\n"), "T1", old, 1, typed)
+		send(personAtTerminal(t, ""), "L1", old, 0, prompted)
+		send(personAtTerminal(t, ""), "A1", old, 0, prompted)
+		send(personAtTerminal(t, ""), "A1", current, 0, prompted)
+		send(personAtTerminal(t, "\n"), "L1", old, 1, prompted)
+		send(personAtTerminal(t, "\n"), "T1", old, 1, prompted)
 		wantLogged(t, log, 3, kind)
 		var out, told strings.Builder
 		send(cli.NewApp(strings.NewReader(""), &out, &told), "L1", old, 0)
 		if !strings.Contains(told.String(), current) || !strings.Contains(told.String(), "XA-A1") {
 			t.Errorf("%s: a script is told %q", kind, &told)
 		}
-		send(appAtTerminal(t, "y\n"), "A1", current, 0, typed)
-		send(appAtTerminal(t, ""), "L1", old, 0) // a script that has inherited a terminal
+		send(personAtTerminal(t, "y\n"), "A1", current, 0, prompted)
+		send(appAtTerminal(t, ""), "L1", old, 0, prompted) // a script has inherited a terminal and an unlocked key
 	}
 }
 
 // Promise: a person can refuse a ladder's changes, and an amendment with a distant date. A script
-// that has inherited a terminal is not asked.
+// that has inherited a terminal and an unlocked key is not asked.
 func TestOnlyPeopleAreAskedBeforeSigning(t *testing.T) {
 	authority := startParties(t, 2).Party("XA").Officer("A1")
 	s := openSession(t, authority)
 	run := func(wantExit int, answers string, args ...string) {
 		t.Helper()
 		a := appAtTerminal(t, answers, testnet.Passphrase)
+		if args[0] == "ladder" && answers != "" {
+			a = personAtTerminal(t, answers)
+		}
 		a.Opened = s
 		if exit := execute(a, newRootCmdOf(a), append(args, "--home", authority.Home)); exit != wantExit {
 			t.Errorf("%v after %q: exit code %d, want %d", args, answers, exit, wantExit)
@@ -224,9 +274,9 @@ func TestOnlyPeopleAreAskedBeforeSigning(t *testing.T) {
 		text := strings.NewReplacer("ntfy", channel, "XA-R1", "XA-L1", `["XA-O1"]`, `["XA-O1", "XA-L2"]`).Replace(technician.SmallLadder)
 		must(t, os.WriteFile(channel, []byte(text+"\n[[officer]]\nname = 'XA-L2'\nchannels = ['"+channel+"']"), 0o600))
 	}
-	run(1, "\n", "ladder", "submit", "app", typed)
-	run(0, "y\n", "ladder", "submit", "app", typed)
-	run(0, "", "ladder", "submit", "sms")
+	run(1, "\n", "ladder", "submit", "app", prompted)
+	run(0, "y\n", "ladder", "submit", "app", prompted)
+	run(0, "", "ladder", "submit", "sms", prompted)
 	wantLogged(t, s, 2, hotline.KindLadder)
 
 	run(0, "", "convention", "new", "--amends=XA/public", "-o", "usual")

@@ -180,6 +180,7 @@ func (d *Day) Finish(ctx context.Context, open []*officer.Session, flags []strin
 		}
 	}
 	check(d.offerToDeleteKey(open[i].Settings.Key))
+	check(d.offerToDeleteSealingKeys(open[i].Settings.Home))
 	check(d.offerLogin(flags))
 	check(d.offerToAnnounce(ctx, open[i]))
 	if finished {
@@ -208,6 +209,31 @@ func (d *Day) offerToDeleteKey(installed string) error {
 		return err
 	}
 	return keys.SyncDir(filepath.Dir(path)) // the stick may be pulled out next
+}
+
+// offerToDeleteSealingKeys concerns a party without nodes. Its officers get the keys that open its
+// envelopes, with their passphrase beside them.
+func (d *Day) offerToDeleteSealingKeys(home string) error {
+	f := d.source
+	if f.zip != "" { // offerToDeleteKey has offered the whole archive
+		return nil
+	}
+	names := slices.DeleteFunc(f.sealingFiles(), func(name string) bool {
+		return !isCopyOf(filepath.Join(f.Home, name), filepath.Join(home, name))
+	})
+	if len(names) == 0 {
+		return nil
+	}
+	if yes, err := d.agree("terminal.first-delete-sealing", "folder", f.Home, "files", strings.Join(names, ", ")); !yes {
+		return err
+	}
+	for _, name := range names {
+		path := filepath.Join(f.Home, name)
+		if err := errors.Join(os.Remove(path), keys.SyncDir(filepath.Dir(path))); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (d *Day) say(text codebook.Key, args ...string) {

@@ -1,6 +1,7 @@
 package firstday
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"os"
@@ -70,6 +71,40 @@ func (f *folder) isKeyAt(place string) bool {
 	}
 	k, private, err := ceremony.InspectKey(place)
 	return err == nil && private && k.Signing == f.public
+}
+
+// sealingFiles returns the names in the folder of the party's sealing keys, and of their passphrase.
+func (f *folder) sealingFiles() (names []string) {
+	if f.Sealing == "" {
+		return nil
+	}
+	paths := []string{f.Sealing}
+	if file, ok := strings.CutPrefix(f.SealingPassphrase, "file:"); ok {
+		paths = append(paths, file)
+	}
+	keyring := filepath.Join(filepath.Dir(f.Sealing), ceremony.KeyringDir)
+	older, _ := os.ReadDir(keyring) // there is none before the first rotation
+	for _, e := range older {
+		paths = append(paths, filepath.Join(keyring, e.Name()))
+	}
+	for _, path := range paths {
+		if name, inside := f.nameOf(path); inside {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// isCopyOf reports whether two key files have the same content, and are not one file.
+func isCopyOf(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	if errA != nil || errB != nil || os.SameFile(infoA, infoB) {
+		return false
+	}
+	dataA, errA := ceremony.ReadFile(a, keys.MaxFile)
+	dataB, errB := ceremony.ReadFile(b, keys.MaxFile)
+	return errA == nil && errB == nil && bytes.Equal(dataA, dataB)
 }
 
 // isInstalledIn reports whether home holds this folder already. It refuses a home with anything

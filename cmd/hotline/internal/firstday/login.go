@@ -58,32 +58,81 @@ const launchAgent = `<?xml version="1.0" encoding="UTF-8"?>
 </dict></plist>
 `
 
+// inTerminal is a script that runs its arguments in a terminal. KDE starts the entries of a login
+// through systemd, which gives them none, and the desk could not ask for the passphrase.
+const inTerminal = `test -t 0 || for t in xdg-terminal-exec "konsole -e" "x-terminal-emulator -e" "xterm -e"; ` +
+	`do command -v ${t% -e} && exec $t "$@"; done; exec "$@"`
+
 // LoginFiles returns the files with which a system runs a command in a terminal at each login. The
-// system looks for the last one. config is the user's configuration directory.
+// first has the command, and the system looks for the last. config is the user's configuration
+// directory.
 func LoginFiles(system, config, name string, command []string) []LoginFile {
+	line := quoteAll(system, command...)
 	switch system {
 	case "windows":
-		line := quoteAll(command, "%", "%%")
 		// Without chcp, the file is not read as UTF-8.
 		return []LoginFile{{filepath.Join(config, "Microsoft/Windows/Start Menu/Programs/Startup", name+".cmd"),
 			"@echo off\r\nchcp 65001 >nul\r\n" + line + "\r\nif errorlevel 1 pause\r\n", 0o600}}
 	case "darwin":
-		line := quoteAll(command, `\`, `\\`, `"`, `\"`, "`", "\\`", "$", `\$`)
 		script := filepath.Join(config, name+".command")
 		return []LoginFile{{script, "#!/bin/sh\nexec " + line + "\n", 0o700},
 			{filepath.Join(config, "../LaunchAgents", name+".plist"), fmt.Sprintf(launchAgent, name, html.EscapeString(script)), 0o600}}
 	}
-	// A desktop entry is unescaped twice: as a string, and then as a command line.
-	line := quoteAll(command, `\`, `\\\\`, `"`, `\\"`, "`", "\\\\`", "$", `\\$`, "%", "%%", "\n", `\n`)
+	line = quoteAll(system, "/bin/sh", "-c", inTerminal, "sh") + " " + line
 	return []LoginFile{{filepath.Join(config, "autostart", name+".desktop"),
 		"[Desktop Entry]\nType=Application\nName=Hotline\nTerminal=true\nExec=" + line + "\n", 0o600}}
 }
 
-// quoteAll puts each word in double quotes. escapes holds pairs of a character and its replacement.
-func quoteAll(words []string, escapes ...string) string {
+// quoteAll puts each word in double quotes, as a system's file for a login needs them.
+func quoteAll(system string, words ...string) string {
+	// A desktop entry is unescaped twice: as a string, and then as a command line.
+	escaper := strings.NewReplacer(`\`, `\\\\`, `"`, `\\"`, "`", "\\\\`", "$", `\\$`, "%", "%%", "\n", `\n`)
+	switch system {
+	case "windows":
+		escaper = strings.NewReplacer("%", "%%")
+	case "darwin":
+		escaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "`", "\\`", "$", `\$`)
+	}
 	var quoted []string
 	for _, word := range words {
-		quoted = append(quoted, `"`+strings.NewReplacer(escapes...).Replace(word)+`"`)
+		quoted = append(quoted, `"`+escaper.Replace(word)+`"`)
 	}
 	return strings.Join(quoted, " ")
+}
+
+// UpdateLogin makes the next login start this program, if the officer has chosen to open the desk
+// of home at each login. Each version's archive unpacks into a folder of its own, so the program
+// moves with an upgrade.
+func UpdateLogin(officer, home string) error {
+	program, programErr := os.Executable()
+	config, configErr := os.UserConfigDir()
+	home, homeErr := filepath.Abs(home)
+	if errors.Join(programErr, configErr, homeErr) != nil {
+		return nil // then no login was offered either
+	}
+	f := LoginFiles(runtime.GOOS, config, "hotline-"+officer, nil)[0]
+	old, err := os.ReadFile(f.Path)
+	if err != nil {
+		return nil
+	}
+	text := WithProgram(runtime.GOOS, string(old), program, home)
+	if text == string(old) {
+		return nil
+	}
+	if err := keys.Replace(f.Path, []byte(text), f.Mode); err != nil {
+		return fmt.Errorf("each login still starts another program: correct %s: %w", f.Path, err)
+	}
+	return nil
+}
+
+// WithProgram returns the text of a file for a login, with program in the place of the one that
+// opens the desk of home. The rest stays as it is, because people may have edited it.
+func WithProgram(system, text, program, home string) string {
+	arguments := `" ` + quoteAll(system, "console", "--home", home)
+	before, after, found := strings.Cut(text, arguments)
+	start := strings.LastIndex(before, `"`)
+	if !found || start < 1 || before[start-1] == '\\' {
+		return text
+	}
+	return before[:start] + quoteAll(system, program) + arguments[1:] + after
 }

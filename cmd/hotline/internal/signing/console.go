@@ -61,6 +61,9 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		}
 		for _, s := range open {
 			defer s.Close()
+			if err := firstday.UpdateLogin(s.Settings.Officer, a.Home); err != nil {
+				warn(err)
+			}
 		}
 		for _, err := range failed {
 			fmt.Fprint(a.Err, hotline.ErrorLine("hotline", err.Error()))
