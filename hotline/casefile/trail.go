@@ -418,6 +418,16 @@ func (q *Request) retractedResults(x *Request, copies []*Request) (steps []*Step
 	return steps
 }
 
+// PassedBackAs returns the result of our own that reports a further state's. In our reply, its "not
+// our network" would disown the addresses in our networks. We can only say that the trail has led to
+// nothing.
+func PassedBackAs(r hotline.Result) hotline.Result {
+	if r == hotline.ResultNotOurs {
+		return hotline.ResultNotFound
+	}
+	return r
+}
+
 // restingOn returns our standing statement that passed back a result of an answer, if no further
 // party gives that result any more. After our last reply, that is our newest text about the
 // inquiry.
@@ -430,7 +440,7 @@ func (q *Request) restingOn(answer *Statement, further []*Request) *Statement {
 		}
 		switch result, reply := q.Result(o.Request); {
 		case slices.ContainsFunc(further, gives):
-		case result == o.Result && loggedAfter(reply, answer):
+		case (result == o.Result || result == PassedBackAs(o.Result)) && loggedAfter(reply, answer):
 			return reply
 		case q.Concluded() && loggedAfter(answer, q.Answer) && loggedAfter(words, answer) && words.Re == q.ID:
 			return words

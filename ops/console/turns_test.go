@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -270,4 +271,42 @@ func TestTrailKeepsTheLaws(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Promise: the state in the middle is not made to say what only the further state has said, and its
+// next shift learns what it owes to either neighbour.
+func TestTrailKeepsItsStatesApart(t *testing.T) {
+	long.Test(t, "plays several cases among three states")
+	t.Parallel()
+	t.Run("not our network", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "interim", func(p *trailPlay) {
+			p.doInRow("XC reply=not-our-network", "?")
+			p.doInRow("XA pass-reply", "XB")
+			p.desks["XB"].refreshed().shows(p.cases["XB"], prose.English("write.disowned-further"), "!id=\"ask-other\"")
+		})
+	})
+	t.Run("a refusal in the second round", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "interim", func(p *trailPlay) {
+			p.act("XC proposed-reply")
+			p.act("XB continues")
+			p.act("XC reply=refused")
+			p.desks["XB"].shows("/print/hotline", prose.English("report.answer-refused-by", "to", "XA", "further", "XC"),
+				"!"+prose.English("report.answer-refused", "to", "XA"))
+		})
+	})
+	t.Run("an acknowledgement for the further state", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "interim", func(p *trailPlay) {
+			p.desks["XC"].send(hotline.KindReply, p.newest("XC", hotline.KindInquiry).Statement, "disposition=interim", "text=Soon.")
+			time.Sleep(time.Second)
+			shift := p.desks["XA"].liaison.refreshed().open("/shift", nil)
+			for _, text := range []string{rowIn(shift, "XA", "XB").text(), shift.first("textarea").text()} {
+				if !regexp.MustCompile(`Acknowledgement\W+XC`).MatchString(text) {
+					p.Errorf("the next shift reads %q", text)
+				}
+			}
+		})
+	})
 }

@@ -11,7 +11,7 @@ import (
 // caseTasks runs the tasks in conversations, cases and the shift.
 func (b *bed) caseTasks(t *testing.T) {
 	t.Run("Talk", func(t *testing.T) { b.task(t, effort{actions: 8, screens: 6}, talk) })
-	t.Run("Reports", func(t *testing.T) { b.task(t, effort{actions: 10, screens: 6}, reportAndClose) })
+	t.Run("Reports", func(t *testing.T) { b.task(t, effort{actions: 11, screens: 6}, reportAndClose) })
 	t.Run("Stop", func(t *testing.T) { b.task(t, effort{actions: 2, screens: 2}, askToStop) })
 	t.Run("Handover", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 6}, handOver) })
 }

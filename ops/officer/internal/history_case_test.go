@@ -143,7 +143,8 @@ func TestWeightiestResultIsPassedBack(t *testing.T) {
 			{Request: hotline.RequestStop, Result: stop}, {Request: hotline.RequestPreserve, Result: hotline.ResultDone}}}
 	}
 	for _, c := range []struct{ ours, second, third, want hotline.Result }{
-		{hotline.ResultLeadsOn, hotline.ResultNotOurs, hotline.ResultNotOurs, hotline.ResultNotOurs},
+		{hotline.ResultLeadsOn, hotline.ResultNotOurs, hotline.ResultNotOurs, hotline.ResultNotFound},
+		{hotline.ResultNotOurs, hotline.ResultNotOurs, hotline.ResultNotOurs, hotline.ResultNotOurs},
 		{hotline.ResultLeadsOn, hotline.ResultNotFound, hotline.ResultDone, hotline.ResultDone},
 		{hotline.ResultLeadsOn, hotline.ResultRefused, hotline.ResultDone, hotline.ResultRefused},
 		{hotline.ResultRefused, hotline.ResultDone, hotline.ResultDone, hotline.ResultRefused},

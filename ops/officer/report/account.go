@@ -251,10 +251,13 @@ func repeats(q *casefile.Request, earlier []*casefile.Request) bool {
 
 func (p *page) request(key codebook.Key, q *casefile.Request, result hotline.Result, what string) string {
 	answer, to, further := "open", p.PartyName(q.Asked), q.Details(hotline.ResultLeadsOn).LeadsTo
+	isPassedBack := prose.PassesRefusalBack(q.Details(hotline.ResultRefused))
 	switch {
 	case result == hotline.ResultLeadsOn && further != "":
 		answer = "leads-to"
-	case result == hotline.ResultRefused && slices.ContainsFunc(q.Requests, q.LedOn):
+	case result == hotline.ResultRefused && isPassedBack && q.Attack().LeadsTo != "":
+		answer, further = "refused-by", q.Attack().LeadsTo
+	case result == hotline.ResultRefused && (isPassedBack || slices.ContainsFunc(q.Requests, q.LedOn)):
 		answer = "refused-on-trail" // the codes cannot say whether the refusal is the further state's
 	case result != 0:
 		answer = result.String()

@@ -96,7 +96,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		s.quote(a.TLP)
 		k := slices.IndexFunc(s.Cases, func(c caseLine) bool { return c.ID == a.ID })
 		if k >= 0 && !slices.ContainsFunc(s.Attacks[:n], func(x attackRow) bool { return x.ID == a.ID }) {
-			a.addLine(s.Cases[k])
+			a.addLine(s.withJoinedDebts(r, s.Cases[k], a.Cases))
 			s.addStepsBesideRow(r, i, a, p.Attacks)
 		}
 	}
@@ -117,6 +117,26 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		s.Failure = officer.Explain(err)
 	}
 	return s
+}
+
+// withJoinedDebts adds to a case what we owe in the other cases of its row, such as the one in
+// which we have passed a request on. Those have no line of their own.
+func (s *shift) withJoinedDebts(r *web.Request, c caseLine, joined []hotline.CaseID) caseLine {
+	if len(joined) == 1 {
+		return c
+	}
+	c.WeOwe = nil
+	for _, x := range s.Cases {
+		if !slices.Contains(joined, x.ID) {
+			continue
+		}
+		for _, d := range x.WeOwe {
+			d.Who = cmp.Or(d.Who, r.Formatter().PartyNames(x.Parties))
+			c.WeOwe = append(c.WeOwe, d)
+		}
+	}
+	slices.SortStableFunc(c.WeOwe, func(a, b debt) int { return cmp.Compare(a.Deadline, b.Deadline) })
+	return c
 }
 
 // addStepsBesideRow adds the steps in the cases of a row that concern single statements, such as a

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -41,15 +42,9 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		if r.LeadsTo == s.Party() {
 			return failure.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
 		}
-		// The codes say "we decline". Unless the officer has written words, these say whose it is.
 		book := form.CodebookFor(b.Language)
-		isProposed := b.Text == view.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating")
-		if m.passesRefusalBack(s.From.PassBack) && isProposed {
-			b.Text = book.Text("write.refused-further")
-			// The victim may have to turn to that state. We name it only if we have named it before.
-			if further := s.From.PassBack.Party; further == s.From.Case.File.Between(m.To[0], s.Party()).LeadsTo {
-				b.Text += "\n" + codebook.WithoutIsolates(book.Text("write.refused-by", "party", string(further)))
-			}
+		if b.Text == view.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
+			b.Text = cmp.Or(s.sayWhoseResult(m, book), b.Text) // the officer has written no words
 		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
 			m.Body = &r
@@ -150,7 +145,25 @@ func (m *Message) sayAsPhrase() {
 	m.Confirms = 0
 }
 
-// passesRefusalBack reports whether a reply has a refusal, and only those of a further party.
+// sayWhoseResult returns the words for a reply whose codes would make a further party's "no" ours,
+// and otherwise "".
+func (s *Composer) sayWhoseResult(m *Message, book *codebook.Book) string {
+	var lines []string
+	back := s.From.PassBack
+	if form.HasOutcomeWithResult(m.Outcomes, hotline.ResultRefused) && m.passesRefusalBack(back) {
+		// The victim may have to turn to that state. We name it only if we have named it before.
+		if back.Party == s.From.Case.File.Between(m.To[0], s.Party()).LeadsTo {
+			lines = append(lines, codebook.WithoutIsolates(book.Text("write.refused-by", "party", string(back.Party))))
+		}
+		lines = append(lines, book.Text("write.refused-further"))
+	}
+	if back != nil && back.Disowned && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultNotFound) {
+		lines = append(lines, book.Text("write.disowned-further"))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// passesRefusalBack reports whether all refusals in a reply are those of a further party.
 func (m *Message) passesRefusalBack(back *view.ReplyState) bool {
 	return back != nil && !back.OwnRefusal && !slices.ContainsFunc(m.Outcomes, func(o hotline.Outcome) bool {
 		return o.Result == hotline.ResultRefused && !slices.Contains(back.Outcomes, view.Outcome{Request: o.Request, Result: o.Result})

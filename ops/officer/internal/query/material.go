@@ -46,7 +46,7 @@ func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.M
 		from.Linked, err = s.LinkedHistories(ctx, from.Case)
 	case in.Refers.Onward != "":
 		err = s.addOnward(ctx, &from, in.Refers.Onward)
-	case form.HasOutcomeWithResult(in.Outcomes, hotline.ResultRefused):
+	case form.HasOutcomeWithResult(in.Outcomes, hotline.ResultRefused), form.HasOutcomeWithResult(in.Outcomes, hotline.ResultNotFound):
 		from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
 	case in.Kind == hotline.KindTally:
 		_, _, _, from.Count, err = s.CountQuestion(ctx, from.Subject.ID.String())
