@@ -116,7 +116,7 @@ func (h *httpChannel) Send(ctx context.Context, n *Notice) error {
 	if h.over != nil && n.Event == Over {
 		return h.sendToAll(ctx, h.over, n)
 	}
-	if h.over != nil && n.Event == Test && len(n.Targets) == 0 {
+	if h.over != nil && n.isDailyTest() {
 		return h.openAndEnd(ctx, n)
 	}
 	return h.sendToAll(ctx, h.template, n)
@@ -191,6 +191,9 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 		"from": h.from, "user": h.user, "password": h.password, "secret": h.secret})
 	if err != nil {
 		return err
+	}
+	if h.queued.isFurtherTest(n) {
+		r.URL.RawQuery += t.ShortLived
 	}
 	r.Header.Set("User-Agent", cmp.Or(r.Header.Get("User-Agent"), "hotlined"))
 	answer, err := h.client.Do(r)
@@ -275,7 +278,7 @@ func redactTransportError(err error) error {
 // that names officers rings as a real page does, so that they can check their settings.
 func (n *Notice) urgencyLevel() int {
 	switch {
-	case n.Event == Test && len(n.Targets) == 0:
+	case n.isDailyTest():
 		return 1
 	case n.Event == Test || n.Overdue || n.Precedence <= hotline.Immediate:
 		return 5

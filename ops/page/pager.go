@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/page/internal/contain"
 )
 
 // Limits on the attempts to deliver a page.
@@ -238,6 +239,9 @@ func (n *Notice) isUrgent() bool {
 	return hotline.Urgency{Status: n.Status, Precedence: n.Precedence}.IsUrgent()
 }
 
+// isDailyTest tells the node's own test from a technician's, which names officers.
+func (n *Notice) isDailyTest() bool { return n.Event == Test && len(n.Targets) == 0 }
+
 func (n *Notice) isActualFlash() bool {
 	return n.Status == hotline.Actual && n.Precedence == hotline.Flash
 }
@@ -269,7 +273,7 @@ func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, releaseSlo
 	p.wg.Go(func() {
 		defer releaseSlot()
 		defer cancel()
-		answer <- l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n)
+		answer <- contain.Panic(func() error { return l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n) })
 	})
 	var err error
 	select {

@@ -57,6 +57,22 @@ func note(list *[]string) func(Attempt) {
 	return func(a Attempt) { *list = append(*list, a.Channel+" "+a.Result.String()) }
 }
 
+// Promise: a channel that panics has failed an attempt. It keeps its slots, the next channel gets
+// the page, and the error quotes nothing that the channel may have put into the panic.
+func TestPanicOfAChannelIsAFailedAttempt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := fakes(&fake{send: func(context.Context, *Notice) error { panic("token s3cret") }}, &fake{send: takes})
+		defer p.Close()
+		for range attemptsAtOnce + flashAtOnce + 1 {
+			var attempts []Attempt
+			by := p.Deliver(t.Context(), nil, alarm(), []string{"a", "b"}, func(a Attempt) { attempts = append(attempts, a) })
+			if a := attempts[0]; by != "b" || a.Result != hotline.PageRefused || strings.Contains(a.Err.Error(), "s3cret") {
+				t.Fatalf("taken by %q after %+v", by, a)
+			}
+		}
+	})
+}
+
 // Promise: after a failed attempt the next channel is tried at once, in the order of the page.
 func TestNextChannelIsTriedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -19,6 +19,17 @@ var errQueued = errors.New("the gateway has only queued the message: check its l
 type queuedMessages struct {
 	mu  sync.Mutex
 	ids []string // the oldest first
+	// hasTest is set from a daily test that was queued until the service next sends a message.
+	hasTest bool
+}
+
+// isFurtherTest reports whether n is a daily test while an earlier one waits in the queue. A
+// failing channel is tested again and again, and the technician should not get all those tests when
+// the link returns.
+func (q *queuedMessages) isFurtherTest(n *Notice) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.hasTest && n.isDailyTest()
 }
 
 // submitOnce runs submit, unless the service has queued this message. A test is always submitted,
@@ -32,9 +43,14 @@ func (q *queuedMessages) submitOnce(n *Notice, to recipient, submit func() error
 		return notReachedError{errQueued}
 	}
 	err := submit()
-	if err == errQueued && n.Event != Test {
-		q.mu.Lock()
-		defer q.mu.Unlock()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	switch {
+	case err == nil:
+		q.hasTest = false
+	case err == errQueued && n.isDailyTest():
+		q.hasTest = true
+	case err == errQueued && n.Event != Test:
 		q.ids = append(q.ids[max(0, len(q.ids)+1-maxQueued):], id)
 	}
 	return err

@@ -35,3 +35,27 @@ func TestQueuedMessageIsSubmittedOnce(t *testing.T) {
 		}
 	}
 }
+
+// Promise: while the gateway's link is down, only the first daily test stays in its queue. No page
+// expires there, nor does the test of a gateway that works.
+func TestFurtherTestsExpireInTheQueue(t *testing.T) {
+	var isUp, expires atomic.Bool
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		expires.Store(r.URL.Query().Has("validity"))
+		_, _ = io.WriteString(w, map[bool]string{true: "0: Accepted", false: "3: Queued"}[isUp.Load()])
+	}))
+	defer s.Close()
+	p := openForOfficers(t, config.Page{Kind: "http", Preset: "kannel", URL: s.URL, User: "hotline",
+		Password: "file:" + write(t, "password", []byte("word"))}, "+999 555 0101", "+999 555 0102")
+	test := Notice{Event: Test, Status: hotline.Test, Precedence: hotline.Routine}
+	for i, step := range []struct {
+		notice        Notice
+		isUp, expires bool
+	}{{test, false, false}, {test, false, true}, {alarmFor("XB-L1"), false, false}, {test, true, true}, {test, true, false}} {
+		isUp.Store(step.isUp)
+		p.Try(t.Context(), step.notice, p.Names()[0])
+		if expires.Load() != step.expires {
+			t.Errorf("step %d: the message expires: %v", i, expires.Load())
+		}
+	}
+}

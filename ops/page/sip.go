@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page/internal/call"
+	"example.org/hotline/ops/page/internal/contain"
 )
 
 const (
@@ -113,7 +114,7 @@ func (t *telephone) widenLimits(l *channelState) {
 
 func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	switch {
-	case n.Event == Test && len(n.Targets) == 0:
+	case n.isDailyTest():
 		return t.unlessRefused(n, "", func() error { return t.exchange.Probe(ctx) })
 	case n.Event == Fault:
 		// It would wake the first officer every hour, and could not say which channel fails.
@@ -128,7 +129,9 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	errs := make([]error, len(numbers))
 	var wg sync.WaitGroup
 	for i, number := range numbers {
-		wg.Go(func() { errs[i] = t.callIfDue(ctx, n, number) })
+		wg.Go(func() {
+			errs[i] = contain.Panic(func() error { return t.callIfDue(ctx, n, number) })
+		})
 	}
 	wg.Wait()
 	if !slices.ContainsFunc(errs, func(e error) bool { return e != errCalledOnce }) {
@@ -231,7 +234,8 @@ func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 		if err := t.exchange.AwaitTurn(ctx, n.isActualFlash()); err != nil {
 			return err
 		}
-		return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual)
+		// After a panic the call must still be marked as done, or the number would stay busy.
+		return contain.Panic(func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) })
 	}
 	c.err = t.unlessRefused(n, number, dial)
 	if call.Missed(c.err) && (n.isUrgent() || n.Event == Test) && sleep.For(ctx, redialPause) {

@@ -73,7 +73,7 @@ var presets = map[string]Template{
 	"kannel": {Method: http.MethodGet,
 		URL: "/cgi-bin/sendsms?username={user}&password={password}&from={from}&to={address}" +
 			"&charset=UTF-8&coding=2&text={text}",
-		Expect: "0:", Queued: "3:",
+		Expect: "0:", Queued: "3:", ShortLived: "&validity=1",
 		Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
 			pattern: lazy.Regexp(`^\+?\d{3,15}$`), ignored: lazy.Regexp(`[\p{Zs}\p{Pd}.()]`)}},

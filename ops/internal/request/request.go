@@ -36,6 +36,7 @@ type Template struct {
 	Expired     string // what the status 401 usually means; "" if nothing special is known
 	Limited     string // what the status 429 means, if the service exempts nobody from its limit
 	Queued      string // prefix of a response which says that the message may go out later
+	ShortLived  string // added to the URL's query, it makes the service drop a queued message soon
 	Unreached   string // words with which a successful response says that nobody got the message
 	Address     AddressForm
 	// Confirmation is the field of a JSON response that the service fills once it has the message,

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+
+	"example.org/hotline/ops/page/internal/contain"
 )
 
 const (
@@ -67,11 +69,15 @@ func (x *Exchange) dial(ctx context.Context, name string) (s *session, err error
 		return nil, fmt.Errorf("the exchange cannot be reached: %w", err)
 	}
 	s.local, _ = netip.ParseAddrPort(s.LocalAddr().String()) // that of a socket
+	s.startReading()
+	return s, nil
+}
+
+func (s *session) startReading() {
 	s.wg.Go(func() {
-		s.err = s.readLoop()
+		s.err = contain.Panic(s.readLoop)
 		close(s.ended)
 	})
-	return s, nil
 }
 
 func (s *session) close() {

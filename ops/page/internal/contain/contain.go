@@ -1,0 +1,27 @@
+// Package contain turns a panic in a page channel into an error. Channels read answers from outside
+// with large libraries. A fault in one must cost an attempt, and not the node, because every other
+// node would then send the same page and stop too.
+package contain
+
+import (
+	"fmt"
+	"runtime"
+)
+
+// Panic calls f, and returns its error, or one that reports its panic. Each goroutine of a channel
+// needs its own call.
+func Panic(f func() error) (err error) {
+	defer func() {
+		value := recover()
+		if value == nil {
+			return
+		}
+		// Other values may quote a request, with its secrets and addresses.
+		cause := fmt.Sprintf("panic with a %T", value)
+		if e, ok := value.(runtime.Error); ok {
+			cause = e.Error()
+		}
+		err = fmt.Errorf("the channel's code has a fault (%s): tell the makers of Hotline", cause)
+	}()
+	return f()
+}
