@@ -1,8 +1,10 @@
 package node_test
 
 import (
+	"flag"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -17,22 +19,73 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
+var pagesSeed = flag.Uint64("pages.seed", 1, "seed of the faults in TestSamePagesOverEachChannel")
+
 // pagingFault is what is wrong with XB's nodes for a whole night. XB-1 leads.
 type pagingFault struct {
-	refusing, hanging []string                       // the nodes whose channel does that
-	channels          func(*testing.T) []config.Page // of the leader, in place of the phone
+	refusing, hanging []string                       // the nodes on which every channel does that
+	refusingOn        map[string][]string            // by channel: the nodes on which only it refuses
+	channels          func(*testing.T) []config.Page // of the leader, in place of the usual ones
 	frozen            bool                           // the leader's loops that page stand still
 	later             time.Duration                  // how much later a page may come
 }
 
-// nightPages holds the times of a night's pages, by item, event, office and officer.
+// nightPages holds the times of a night's pages over one channel, by item, event, office and
+// officer.
 type nightPages map[string][]time.Duration
+
+func isTimely(got, want, later time.Duration) bool {
+	return got > want-2*time.Second && got <= want+later
+}
+
+// expectSame checks that a channel has got the wanted pages, and no others.
+func (got nightPages) expectSame(t *testing.T, want nightPages, later time.Duration) {
+	t.Helper()
+	for page, times := range want {
+		same := slices.EqualFunc(got[page], times, func(got, want time.Duration) bool { return isTimely(got, want, later) })
+		if more := len(got[page]) - len(times); strings.HasPrefix(page, "flood") {
+			same = len(got[page]) > 0 && -1 <= more && more <= 1
+		}
+		if !same {
+			t.Errorf("%s: at %v, but from a healthy leader at %v", page, got[page], times)
+		}
+	}
+	for page, times := range got {
+		if want[page] == nil {
+			t.Errorf("%s: at %v, but never from a healthy leader", page, times)
+		}
+	}
+}
+
+// expectBetween checks that a channel has got all the pages of least, and none more often than in
+// most. Each node merges a flood at its own times, so only the number of those pages counts.
+func (got nightPages) expectBetween(t *testing.T, channel string, least, most nightPages, later time.Duration) {
+	t.Helper()
+	for page, times := range least {
+		for _, want := range times {
+			stands := func(at time.Duration) bool { return strings.HasPrefix(page, "flood") || isTimely(at, want, later) }
+			if !slices.ContainsFunc(got[page], stands) {
+				t.Errorf("%s over %s: at %v, but from a healthy leader at %v", page, channel, got[page], times)
+			}
+		}
+	}
+	for page, times := range got {
+		limit := len(most[page])
+		if strings.HasPrefix(page, "flood") {
+			limit++
+		}
+		if len(times) > limit {
+			t.Errorf("%s over %s: at %v, but it is due only at %v", page, channel, times, most[page])
+		}
+	}
+}
 
 // Promise: an officer gets the same pages at the same times, whichever node's channel works.
 func TestSamePagesFromAnyNode(t *testing.T) {
 	long.Test(t, "runs several groups for a long virtual time")
 	t.Parallel()
-	want := playPagedNight(t, pagingFault{})
+	team := []string{"team"}
+	want := playPagedNight(t, team, pagingFault{})["team"]
 	for page, count := range map[string]int{"flash page desk XB-L1": 3, "flash page deputy XB-L2": 1,
 		"flash page director XB-A1": 1, "flash page reminder XB-L1": 2, "exercise page desk XB-L1": 3,
 		"priority page desk XB-L1": 3, "routine page desk XB-L1": 1, "draft draft releaser XB-R2": 3,
@@ -42,7 +95,7 @@ func TestSamePagesFromAnyNode(t *testing.T) {
 			t.Errorf("a healthy leader sends %q at %v, want %d pages", page, want[page], count)
 		}
 	}
-	const timeout = 2 * time.Second // of the phone
+	const timeout = 2 * time.Second // of the channel
 	leader, allButLast := []string{"XB-1"}, []string{"XB-1", "XB-2"}
 	none := func(*testing.T) []config.Page { return nil }
 	for name, fault := range map[string]pagingFault{
@@ -56,23 +109,61 @@ func TestSamePagesFromAnyNode(t *testing.T) {
 		"frozen and one refuses": {frozen: true, refusing: allButLast, later: 20 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := playPagedNight(t, fault)
-			isTimely := func(got, want time.Duration) bool { return got > want-2*time.Second && got <= want+fault.later }
-			for page, times := range want {
-				same := slices.EqualFunc(got[page], times, isTimely)
-				if more := len(got[page]) - len(times); strings.HasPrefix(page, "flood") {
-					same = len(got[page]) > 0 && -1 <= more && more <= 1
+			playPagedNight(t, team, fault)["team"].expectSame(t, want, fault.later)
+		})
+	}
+}
+
+// Promise: the same holds for each of several channels, in any order, whichever of them fails on
+// whichever node. The first channel gets every page. A further one on which the officer has an
+// address gets those that go over every channel. No channel gets a page twice.
+func TestSamePagesOverEachChannel(t *testing.T) {
+	long.Test(t, "runs several groups for a long virtual time")
+	t.Parallel()
+	healthy := playPagedNight(t, []string{"phone", "mail"}, pagingFault{})
+	all, everywhere := healthy["phone"], healthy["mail"]
+	for _, officer := range []string{"XB-L1", "XB-L2"} {
+		if page := "flash page desk " + officer; len(all[page]) != 3 || len(everywhere[page]) != 1 {
+			t.Fatalf("a healthy leader sends %q at %v, and by mail at %v", page, all[page], everywhere[page])
+		}
+	}
+	play := func(order []string, refusingOn map[string][]string) {
+		t.Run(fmt.Sprint(order, refusingOn), func(t *testing.T) {
+			const later = 15 * time.Second
+			got := playPagedNight(t, order, pagingFault{refusingOn: refusingOn})
+			got[order[0]].expectSame(t, all, later)
+			for _, channel := range order[1:] {
+				least := everywhere
+				if channel == "team" {
+					least = nil
 				}
-				if !same {
-					t.Errorf("%s: at %v, but from a healthy leader at %v", page, got[page], times)
-				}
-				delete(got, page)
-			}
-			if len(got) > 0 {
-				t.Errorf("a healthy leader does not send %v", got)
+				got[channel].expectBetween(t, channel, least, all, later)
 			}
 		})
 	}
+	play([]string{"phone", "mail"}, map[string][]string{"phone": {"XB-1"}})
+	// Each channel works on some node, and at least one fails on the leader.
+	faults := [][]string{nil, {"XB-1"}, {"XB-1", "XB-2"}, {"XB-1", "XB-3"}, {"XB-2"}, {"XB-2", "XB-3"}}
+	draw := rand.New(rand.NewPCG(*pagesSeed, 0))
+	for _, order := range ordersOf([]string{"phone", "mail", "team"}) {
+		refusingOn := map[string][]string{}
+		for _, channel := range order {
+			refusingOn[channel] = faults[draw.IntN(len(faults))]
+		}
+		refusingOn[order[draw.IntN(len(order))]] = faults[1+draw.IntN(3)]
+		play(order, refusingOn)
+	}
+}
+
+// ordersOf returns each order of one or more of the names.
+func ordersOf(names []string) (orders [][]string) {
+	for i, first := range names {
+		orders = append(orders, []string{first})
+		for _, rest := range ordersOf(slices.Delete(slices.Clone(names), i, i+1)) {
+			orders = append(orders, append([]string{first}, rest...))
+		}
+	}
+	return orders
 }
 
 func onlySyslog(t *testing.T) []config.Page {
@@ -88,17 +179,16 @@ func onlySyslog(t *testing.T) []config.Page {
 }
 
 // playPagedNight gives XB one item of each kind, and then a flood. Its officers sleep throughout.
-func playPagedNight(t *testing.T, fault pagingFault) nightPages {
-	pages := nightPages{}
+// They have an address on each channel but "team". The result holds the pages by channel.
+func playPagedNight(t *testing.T, channels []string, fault pagingFault) map[string]nightPages {
+	pages := map[string]nightPages{}
 	simulate(t, func(t *testing.T) {
 		terms := hotlinetest.Terms("crisis")
 		terms.Acknowledge[0] = (250 * time.Second).Milliseconds()
 		terms.Acknowledge[2] = (40 * time.Minute).Milliseconds()
-		w, phone := prepare(t, terms, 3, "XA", "XB", "XC"), newOnCall(t, "phone")
+		w := prepare(t, terms, 3, "XA", "XB", "XC")
 		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
-		for _, cfg := range b.cfgs {
-			cfg.Pages = []config.Page{phone.Page}
-		}
+		services := b.subscribe(t, channels)
 		if fault.channels != nil {
 			b.cfgs[0].Pages = fault.channels(t)
 		}
@@ -122,19 +212,22 @@ func playPagedNight(t *testing.T, fault pagingFault) nightPages {
 
 		var mu sync.Mutex
 		began, taken := time.Now(), map[*receivedPage]time.Duration{}
-		phone.refuse(func(x receivedPage) bool {
-			if slices.Contains(fault.hanging, x.Node) {
-				<-t.Context().Done()
-				return true
-			}
-			if slices.Contains(fault.refusing, x.Node) {
-				return true
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			taken[&x] = time.Since(began).Round(time.Second)
-			return false
-		})
+		for _, service := range services {
+			service.refuse(func(x receivedPage) bool {
+				if slices.Contains(fault.hanging, x.Node) {
+					<-t.Context().Done()
+					return true
+				}
+				if slices.Contains(fault.refusing, x.Node) || slices.Contains(fault.refusingOn[service.Name], x.Node) {
+					return true
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				x.Channel = service.Name
+				taken[&x] = time.Since(began).Round(time.Second)
+				return false
+			})
+		}
 		items := w.raiseEachKindOfItem()
 		for i := range 12 {
 			st := c.Text(now(), "XB", fmt.Sprint("again ", i), flash)
@@ -153,15 +246,42 @@ func playPagedNight(t *testing.T, fault pagingFault) nightPages {
 
 		mu.Lock()
 		defer mu.Unlock()
+		for _, channel := range channels {
+			pages[channel] = nightPages{}
+		}
 		for x, at := range taken {
+			over := pages[x.Channel]
 			for _, officer := range x.Targets {
 				page := strings.Join([]string{items[x.Statement], x.Event, x.Office, officer}, " ")
-				pages[page] = append(pages[page], at)
-				slices.Sort(pages[page])
+				over[page] = append(over[page], at)
+				slices.Sort(over[page])
 			}
 		}
 	})
 	return pages
+}
+
+// subscribe gives each node of the party these channels, and each officer an address on all of them
+// but "team".
+func (p *party) subscribe(t *testing.T, channels []string) (services []*onCall) {
+	for _, channel := range channels {
+		services = append(services, newOnCall(t, channel))
+	}
+	for _, cfg := range p.cfgs {
+		for _, service := range services {
+			cfg.Pages = append(cfg.Pages, service.Page)
+		}
+		for _, o := range p.page.Officers {
+			addresses := map[string]string{}
+			for _, channel := range channels {
+				if channel != "team" {
+					addresses[channel] = o.Name
+				}
+			}
+			cfg.Officers = append(cfg.Officers, config.Officer{Name: o.Name, Addresses: addresses})
+		}
+	}
+	return services
 }
 
 // raiseEachKindOfItem makes XB page for various reasons, and returns their names by statement.

@@ -67,7 +67,10 @@ func (n *Node) openServices() (err error) {
 	}
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
 		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now, Pulse: &n.pulse,
-		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
+		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes, Group: n.group,
+		Able: func(duty hotline.Duty, isAvailable func(string) bool) []string {
+			return n.roster.Get().Able(duty, n.now(), isAvailable)
+		},
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
@@ -79,7 +82,7 @@ func (n *Node) openServices() (err error) {
 		ListsLost: n.local.checker.ListsLost, Pulse: &n.pulse,
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Keys:     n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
-	n.local.standIn = pager.StandIn{Pager: n.local.pager, Group: n.group, Calls: n.local.board.Calls}
+	n.local.standIn = pager.StandIn{Pager: n.local.pager, Calls: n.local.board.Calls}
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,

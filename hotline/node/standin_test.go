@@ -2,8 +2,11 @@ package node_test
 
 import (
 	"fmt"
+	"io"
 	"net/http"
+	"path"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -321,4 +324,70 @@ func TestFollowersSpareAServiceInTrouble(t *testing.T) {
 			t.Errorf("the officer has got %+v", pages)
 		}
 	})
+}
+
+// Promise: if nobody on an urgent first rung has an address, those who can act are paged as well,
+// also if only a follower's channel works. The log does not call the rung's page delivered. A page
+// that can wait, or whose channel merely fails, wakes nobody else.
+func TestRungWithoutAnAddressWakesOthers(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
+	t.Parallel()
+	for name, c := range map[string]struct {
+		addressed, want []string
+		refusedOn       []string // officers, or "leader"
+	}{
+		"another liaison":          {addressed: []string{"XB-L2", "XB-O1"}, want: []string{"XB-L2"}},
+		"from a follower":          {addressed: []string{"XB-L2"}, refusedOn: []string{"leader"}, want: []string{"XB-L2"}},
+		"no liaison has one":       {addressed: []string{"XB-O1"}, want: []string{"XB-O1"}},
+		"the channel merely fails": {addressed: []string{"XB-L1", "XB-L2"}, refusedOn: []string{"XB-L1"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(t *testing.T) {
+				w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+				a, b := w.parties["XA"], w.parties["XB"]
+				var mu sync.Mutex
+				var got []string
+				phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+					body, _ := io.ReadAll(r.Body)
+					node, officer := path.Split(r.URL.Path[1:])
+					mu.Lock()
+					defer mu.Unlock()
+					if slices.Contains(c.refusedOn, officer) || slices.Contains(c.refusedOn, node) {
+						w.WriteHeader(http.StatusBadGateway)
+					} else if strings.Contains(string(body), "acknowledge") {
+						got = append(got, officer)
+					}
+				})
+				for _, cfg := range b.cfgs {
+					cfg.Pages = []config.Page{{Name: "app", Kind: "http", Method: "POST", Body: "{text}",
+						Headers: map[string]string{"Content-Type": "text/plain"}, URL: phones.URL + "/" + cfg.Node + "/{address}"}}
+					for _, name := range c.addressed {
+						cfg.Officers = append(cfg.Officers, config.Officer{Name: name, Addresses: map[string]string{"app": name}})
+					}
+				}
+				leader := w.startPagedGroup()
+				mu.Lock()
+				if slices.Contains(c.refusedOn, "leader") {
+					c.refusedOn = []string{leader + "/"}
+				}
+				mu.Unlock()
+				ladder := b.Rungs(1)
+				ladder.Receiving[0].Targets = []string{"XB-L1"}
+				b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
+				w.sendFlashes(1)
+				a.submit(t, 0, a.Text(now(), "XB", "can wait", routine))
+				time.Sleep(20 * time.Second)
+				for _, x := range untilPages(t, b, 0, 2) {
+					if x.End == hotline.PageDelivered || x.End == hotline.PagePartly {
+						t.Errorf("the log says %+v", x)
+					}
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				if !slices.Equal(got, c.want) {
+					t.Errorf("paged: %v, want %v", got, c.want)
+				}
+			})
+		})
+	}
 }

@@ -148,7 +148,9 @@ func (pg *Pager) describeCall(c *attention.Call, p *ledger.Paging) *openPage {
 	case p.Page.Duty == hotline.DutyAwait:
 		n.Event = page.Telephone
 	}
-	return &openPage{Paging: *p, notice: n, reminds: c.Reminds}
+	x := &openPage{Paging: *p, notice: n, reminds: c.Reminds}
+	x.alsoPaged = pg.othersToWake(x)
+	return x
 }
 
 func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {

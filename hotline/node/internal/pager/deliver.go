@@ -18,12 +18,15 @@ type openPage struct {
 	notice page.Notice // without targets
 	// substitutes are paged in place of the targets, none of whom has a valid key; otherwise nil
 	substitutes []string
+	alsoPaged   []string           // see Pager.othersToWake
 	officers    []*hotline.Officer // only these get a message, whoever else a rung names
 	reminds     bool               // see attention.Call
 	// everywhere is set if every channel gets the page, whatever the others answer.
 	everywhere    bool
-	withoutSpares bool // another node's spare has taken it
+	withoutSpares bool   // another node's spare has taken it
+	onlyOver      string // if set, no other channel gets the page
 	progress      *progress
+	need          *need // says how other nodes report the same page
 }
 
 // officersToPage returns the officers who get a message.
@@ -31,7 +34,7 @@ func (p *openPage) officersToPage() []string {
 	if p.substitutes != nil {
 		return p.substitutes
 	}
-	return p.stillListed(p.Page.Targets)
+	return slices.Concat(p.stillListed(p.Page.Targets), p.alsoPaged)
 }
 
 // stillListed returns the officers who may be paged, or all if that leaves none.
@@ -59,20 +62,21 @@ func (p *openPage) noticeForRoute(route int) page.Notice {
 	return x
 }
 
+// usesEveryChannel reports whether all channels get the page at once. That holds for substitute
+// officers too, since each may be reachable on a different channel.
+func (p *openPage) usesEveryChannel() bool { return p.everywhere || p.substitutes != nil }
+
 // orders returns the lists of channels that are tried concurrently, each until one takes the page.
-// Substitute officers are paged on every channel, since each may be reachable on a different one.
 func (p *openPage) orders(channels []string) [][]string {
-	if p.everywhere || p.substitutes != nil {
+	if p.usesEveryChannel() {
 		return slices.Collect(slices.Chunk(channels, 1))
 	}
 	return [][]string{channels}
 }
 
-// deliverPage tries all routes of a page concurrently, and returns the outcome and the attempts.
-func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.PageAttempt) {
+// deliverPage tries all routes of a page concurrently, and returns the attempts.
+func (pg *Pager) deliverPage(j *job, p *openPage) (attempts []hotline.PageAttempt) {
 	var mu sync.Mutex
-	var attempts []hotline.PageAttempt
-	taken := map[int]bool{} // indexes of the routes that were delivered
 	var wg sync.WaitGroup
 	p.progress.begin(p)
 	p.progress.setRunning(true)
@@ -90,28 +94,37 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 					defer mu.Unlock()
 					attempts = tallyPageAttempt(attempts, uint64(i), &a)
 				})
-				if by == "" {
-					return
-				}
-				if p.substitutes == nil {
+				if by != "" && p.substitutes == nil {
 					stopRetries()
 				}
-				mu.Lock()
-				defer mu.Unlock()
-				taken[i] = true
 			})
 		}
 	}
 	wg.Wait()
-	switch {
-	case len(taken) == len(p.Routes):
-		return hotline.PageDelivered, attempts
-	case j.ctx.Err() != nil:
-		return hotline.PageStopped, attempts
-	case len(taken) > 0:
-		return hotline.PagePartly, attempts
+	return attempts
+}
+
+// endOf returns the outcome of a page with so many routes, and the officers whom no channel of
+// those routes has reached.
+func (p *openPage) endOf(routes int, attempts []hotline.PageAttempt, stopped bool) (hotline.PageEnd, []string) {
+	untaken := untakenRoutes(&ledger.Paging{Routes: p.Routes[:routes], Taken: takenAttempts(attempts)})
+	var officers []string
+	for _, i := range untaken {
+		officers = append(officers, p.noticeForRoute(int(i)).Targets...)
 	}
-	return hotline.PageFailed, attempts
+	switch {
+	case len(untaken) == 0:
+		return hotline.PageDelivered, nil
+	case stopped:
+		return hotline.PageStopped, officers
+	case len(untaken) < routes:
+		return hotline.PagePartly, officers
+	}
+	return hotline.PageFailed, officers
+}
+
+func takenAttempts(all []hotline.PageAttempt) []hotline.PageAttempt {
+	return slices.DeleteFunc(slices.Clone(all), func(a hotline.PageAttempt) bool { return a.Result != hotline.PageTaken })
 }
 
 // recordAttempt notes an attempt to deliver a notice of a page.

@@ -57,6 +57,7 @@ func TestWhatANodeReports(t *testing.T) {
 			"taken":                      {all, []page.Attempt{took("phone")}, time.Hour, reached},
 			"refused":                    {all, []page.Attempt{refused("phone", nil)}, 0, failed},
 			"taken by a spare":           {all, []page.Attempt{refused("phone", nil), took("log")}, 0, spared},
+			"a spare has the address":    {[]string{"team", "phone"}, []page.Attempt{refused("team", nil), took("phone")}, 0, spared},
 			"taken for the team":         {all[1:], []page.Attempt{took("team")}, 0, shared},
 			"rang":                       {all, []page.Attempt{refused("phone", missedCall{})}, 0, reached},
 			"rang before":                {all[:1], []page.Attempt{silent}, 0, reached},

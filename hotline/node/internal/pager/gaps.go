@@ -9,44 +9,190 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 )
 
-// This file holds the rules by which a follower compares a need with what the nodes report.
+// This file reads the facts for followersRule out of the nodes' reports, and lets the followers
+// take turns.
 
-const (
-	// maxSilence is how long the leader may say nothing about a page that is due. It outlasts the
-	// time until all nodes know that an officer has telephoned, and the page is no longer due.
-	maxSilence = 12 * time.Second
-	// turn is how long a follower waits for each one ahead of it to begin the page.
-	turn = 3 * time.Second
-)
+// turn is how long a follower waits for each one ahead of it to begin the page.
+const turn = 3 * time.Second
 
 // reports holds the pages of some nodes by name.
 type reports map[string][]pageReport
 
 // survey is what a follower has learnt from its group in one check.
 type survey struct {
-	now   hotline.Time
-	reach func(officer string) reach // of this node
+	now hotline.Time
+	// reach and channelUse describe this node's channels.
+	reach      func(officer string) reach
+	channelUse func(channel, officer string) channelUse
 
-	leader     reports
-	reportsAll bool // see allPages
-	oddClock   bool // our clock is so far from the leader's that we disagree on what is due
+	leader               reports
+	reportsAll, oddClock bool // see facts
 
-	others, own reports // of the other nodes, and of this one
+	others, own reports // of the other nodes, and of this one; empty until the followers are asked
 	ahead       int     // how many followers have their turn before this node
 }
 
-// watch is what a follower remembers about a need from one check to the next.
-type watch struct {
+// gap holds the officers to whom this node should send a repetition of a page.
+//
+// A node cannot tell the service's fault from its own, so each follower tries each repetition. But
+// only one node retries within seconds, or a service in trouble would get each page many times.
+type gap struct {
 	*need
-	// met is set once this repetition has gone out to all its officers. It is then not sent again,
-	// also if the node that has sent it stops or freezes.
-	met bool
-	gap map[string]outcome // the officers whom the leader has not reached
+	// channel is "" for the page as the leader would send it. Otherwise the page has gone over every
+	// channel, and only this one has failed.
+	channel  string
+	officers []string
+	failed   []string // those of officers for whom this node's own try has failed
 
-	silent     stopwatch // runs while the leader reports nothing about this repetition
-	uncovered  stopwatch // runs while no other node has reached an officer
-	hadTurn    bool
-	leaderBusy bool // the leader has begun the page, and so makes its own retries
+	needsSpare bool
+	everywhere bool         // another node sends this repetition over every channel
+	retries    bool         // this is the node that retries within seconds
+	retryAfter hotline.Time // the pause between two tries of any other
+}
+
+// comparison collects the gaps of one need.
+type comparison struct {
+	*survey
+	need       *need
+	fromLeader *pageReport     // nil if the leader is silent
+	gaps       map[string]*gap // by channel
+	mayChange  bool            // a later check may find another gap
+}
+
+// findGaps applies followersRule to each officer of a need, and notes whether the need is met.
+func (s *survey) findGaps(n *need) map[string]*gap {
+	c := &comparison{survey: s, need: n, fromLeader: s.leadersReport(n), gaps: map[string]*gap{}, mayChange: s.oddClock}
+	f := facts{reportsAll: s.reportsAll, oddClock: s.oddClock, urgent: n.urgent, logged: n.logged}
+	f.longSilence = n.silence.hasRun(c.fromLeader == nil && f.verdict() != excuseLeader, s.now, maxSilence)
+	outcomes := map[string]outcome{}
+	switch {
+	case c.fromLeader != nil:
+		outcomes = c.fromLeader.Officers
+	case f.longSilence:
+		for _, officer := range n.describe().officersToPage() {
+			outcomes[officer] = silent
+		}
+	}
+	for _, officer := range slices.Sorted(maps.Keys(outcomes)) {
+		f.leader, f.here = outcomes[officer], s.reach(officer)
+		c.compareOfficer(officer, f)
+	}
+	n.met = !c.mayChange && (len(outcomes) > 0 || c.leaderHasEnded())
+	if len(c.gaps) == 0 {
+		clear(n.turns)
+	}
+	return c.gaps
+}
+
+// leaderHasEnded reports whether the leader's last word about this repetition is in.
+func (c *comparison) leaderHasEnded() bool {
+	return c.fromLeader != nil && c.need.isAnsweredBy(c.fromLeader) && !c.fromLeader.isOpen()
+}
+
+// compareOfficer first asks whether the page has reached an officer at all. If it goes over every
+// channel, it then asks the same for each channel that has failed on some node.
+func (c *comparison) compareOfficer(officer string, f facts) {
+	others, own := c.need.standIns(c.others, "", officer), c.need.standIns(c.own, "", officer)
+	elsewhere := slices.Clone(others)
+	// A report that is still running may be about the repetition before, with its channels.
+	if r := c.fromLeader; r != nil && (c.need.isAnsweredBy(r) || !r.Running) {
+		elsewhere = append(elsewhere, *r)
+	}
+	channels := bestByChannel(elsewhere, officer)
+	isSpared := func(r pageReport) bool { return r.Officers[officer] == spared }
+	f.spareHasIt = f.leader == spared || slices.ContainsFunc(slices.Concat(others, own), isSpared)
+	for _, o := range channels {
+		f.spareHasIt = f.spareHasIt || o != failed
+		c.mayChange = c.mayChange || o == underWay
+	}
+	if g := c.apply(f, "", officer); g != nil {
+		g.everywhere = g.everywhere || len(channels) > 0
+		if len(own) == 0 {
+			return // our report will show which channels that page has used
+		}
+	}
+	for channel, o := range channels {
+		use := c.channelUse(channel, officer)
+		// A page that names no channels goes at least over the officer's own.
+		usesOwn := func(r pageReport) bool {
+			return use == personalOwn && r.Channels[officer] == nil && r.Officers[officer].suffices(f.here)
+		}
+		isOurs := bestByChannel(own, officer)[channel] != silent
+		if o == failed && use != notPersonal && !isOurs && !slices.ContainsFunc(slices.Concat(others, own), usesOwn) {
+			c.apply(facts{leader: failed, here: wokenInPerson, urgent: f.urgent}, channel, officer)
+		}
+	}
+}
+
+// bestByChannel returns how far any of the pages has got over each of an officer's channels.
+func bestByChannel(pages []pageReport, officer string) map[string]outcome {
+	best := map[string]outcome{}
+	for _, r := range pages {
+		for channel, o := range r.Channels[officer] {
+			if best[channel] != reached && (o != failed || best[channel] == silent) {
+				best[channel] = o
+			}
+		}
+	}
+	return best
+}
+
+// apply completes the facts from the followers' reports, and acts on the verdict. It returns the
+// gap to which it has added the officer, or nil.
+func (c *comparison) apply(f facts, channel, officer string) *gap {
+	others, own := c.need.standIns(c.others, channel, officer), c.need.standIns(c.own, channel, officer)
+	suffices := func(r pageReport) bool { return r.Officers[officer].suffices(f.here) }
+	f.followerHasIt = slices.ContainsFunc(others, suffices)
+	c.mayChange = c.mayChange || slices.ContainsFunc(slices.Concat(others, own), pageReport.isOpen)
+	v := f.verdict()
+	switch v {
+	case excuseLeader, wait:
+		c.mayChange = true
+		return nil
+	case leaveToLeader:
+		c.mayChange = c.mayChange || !c.leaderHasEnded()
+		return nil
+	case leaveToFollower:
+		return nil
+	}
+	g := c.gaps[channel]
+	if g == nil {
+		g = &gap{need: c.need, channel: channel, retries: c.fromLeader == nil && c.ahead == 0,
+			retryAfter: group.Millis(pageRetryPause) * hotline.Time(c.ahead+1)}
+		c.gaps[channel] = g
+	}
+	g.officers = append(g.officers, officer)
+	g.needsSpare = g.needsSpare || v == sendOverAll
+	isSent := slices.ContainsFunc(own, suffices)
+	if len(own) > 0 && !isSent {
+		g.failed = append(g.failed, officer)
+	}
+	// Our own urgent page stays wanted, because it may still be on its way over further channels.
+	c.mayChange = c.mayChange || !isSent || f.urgent
+	return g
+}
+
+// turnWait is a follower's wait for its turn to fill one gap.
+type turnWait struct {
+	stopwatch
+	isOver bool
+}
+
+// gapsInTurn returns the gaps of a need that the followers ahead of this one have left open for
+// long enough.
+func (s *survey) gapsInTurn(n *need) (list []*gap) {
+	gaps := s.findGaps(n)
+	before := n.turns
+	n.turns = map[string]turnWait{}
+	for channel, g := range gaps {
+		w := before[channel]
+		w.isOver = w.hasRun(true, s.now, time.Duration(s.ahead)*turn)
+		n.turns[channel] = w
+		if w.isOver {
+			list = append(list, g)
+		}
+	}
+	return list
 }
 
 // stopwatch holds since when a condition has been true, or 0.
@@ -64,20 +210,17 @@ func (s *stopwatch) hasRun(holds bool, now hotline.Time, d time.Duration) bool {
 	return now-hotline.Time(*s) >= group.Millis(d)
 }
 
-// follow takes the need's current state. The leader's silence runs on from one repetition to the
-// next, and so does the wait for a turn, because repetitions may come faster than either ends.
-func (w *watch) follow(n *need) {
-	if w.need != nil && w.due != n.due {
-		w.met = false
-		if w.hadTurn {
-			w.uncovered, w.hadTurn = 0, false
+// leadersReport returns the leader's report about a need, or nil if it has none that is up to date.
+func (s *survey) leadersReport(n *need) *pageReport {
+	for _, name := range n.names {
+		for _, r := range s.leader[name] {
+			if n.isAnsweredBy(&r) || n.isKeptUpBy(&r) || s.oddClock {
+				return &r
+			}
 		}
 	}
-	w.need = n
+	return nil
 }
-
-// beganSince reports whether a reported page began at t or later, by our clock.
-func (r pageReport) beganSince(t hotline.Time) bool { return r.began >= t-clockSlack }
 
 // isAnsweredBy reports whether a report of the leader is about this repetition, or a later one.
 func (n *need) isAnsweredBy(r *pageReport) bool {
@@ -99,106 +242,16 @@ func (n *need) isKeptUpBy(r *pageReport) bool {
 	return r.beganSince(pages.From) && (pages.Every == 0 || r.Age <= pages.Every)
 }
 
-// leadersReport returns the leader's report about a need, or nil if it has none that is up to date.
-func (s *survey) leadersReport(n *need) *pageReport {
+// standIns returns the followers' pages to an officer that count for this repetition. channel is as
+// in gap. Where nodes may be out of step, a page counts for the repetition that is nearest to it.
+func (n *need) standIns(all reports, channel, officer string) (list []pageReport) {
 	for _, name := range n.names {
-		for _, r := range s.leader[name] {
-			if n.isAnsweredBy(&r) || n.isKeptUpBy(&r) || s.oddClock {
-				return &r
-			}
-		}
-	}
-	return nil
-}
-
-// findGap sets w.gap from the leader's reports, and reports whether there is one.
-func (s *survey) findGap(w *watch) bool {
-	r := s.leadersReport(w.need)
-	w.gap, w.leaderBusy = map[string]outcome{}, r != nil
-	silenceCounts := !s.oddClock && (w.urgent || s.reportsAll && !w.logged)
-	if w.silent.hasRun(r == nil && silenceCounts, s.now, maxSilence) {
-		for _, officer := range w.describe().officersToPage() {
-			w.gap[officer] = failed
-		}
-	}
-	if r != nil {
-		for officer, o := range r.Officers {
-			if !o.suffices(s.reach(officer)) {
-				w.gap[officer] = o
-			}
-		}
-		w.met = len(w.gap) == 0 && w.isAnsweredBy(r) && !r.isOpen() && !s.oddClock
-	}
-	maps.DeleteFunc(w.gap, func(officer string, _ outcome) bool {
-		// A leader of version 0.8 reports a message to a chat as failed while it is under way.
-		return s.reach(officer) == unreachable || s.reach(officer) == informed && !s.reportsAll
-	})
-	if len(w.gap) == 0 {
-		w.uncovered = 0
-	}
-	return len(w.gap) > 0
-}
-
-// suffices reports whether a node with this reach can leave an officer to another node's page.
-func (o outcome) suffices(here reach) bool {
-	switch o {
-	case shared:
-		return here < wokenInPerson
-	case spared:
-		return here < woken
-	}
-	return o == reached || o == underWay
-}
-
-// standIns returns the followers' pages that count for this repetition. Where nodes may be out of
-// step, a page counts for the repetition that is nearest to it.
-func (n *need) standIns(all reports) (list []pageReport) {
-	for _, name := range n.names {
-		for _, r := range all[standInName(name)] {
+		for _, r := range all[standInNameOver(name, channel)] {
 			stillCalls := r.Running && !r.has(failed) // that node sends this repetition next
-			if r.beganSince(n.due-n.pace/2) || stillCalls {
+			if r.Officers[officer] != silent && (r.beganSince(n.due-n.pace/2) || stillCalls) {
 				list = append(list, r)
 			}
 		}
 	}
 	return list
-}
-
-// decide returns the page that this node should send for a gap, or nil if it leaves that to others.
-func (s *survey) decide(w *watch) *standInRequest {
-	r := &standInRequest{need: w.need, page: w.describe(),
-		retryAfter: group.Millis(pageRetryPause) * hotline.Time(s.ahead+1)}
-	others, own := w.standIns(s.others), w.standIns(s.own)
-	for _, officer := range slices.Sorted(maps.Keys(w.gap)) {
-		covers := func(x pageReport) bool { return x.Officers[officer].suffices(s.reach(officer)) }
-		hasSpare := func(x pageReport) bool { return x.Officers[officer] == spared }
-		if slices.ContainsFunc(others, covers) {
-			continue
-		}
-		r.officers = append(r.officers, officer)
-		if w.gap[officer] != spared && !slices.ContainsFunc(slices.Concat(others, own), hasSpare) {
-			r.needsSpare = true
-		}
-		if len(own) > 0 && !slices.ContainsFunc(own, covers) {
-			r.failed = append(r.failed, officer)
-		}
-	}
-	// Our own urgent page stays wanted, because it may still be on its way over further channels.
-	isSent := len(r.officers) == 0 || !w.urgent && len(own) > 0 && len(r.failed) == 0
-	// While the gap lacks one of the officers, the leader's page may yet fail for that one.
-	isWhole := len(w.gap) >= len(r.page.officersToPage())
-	w.met = isSent && isWhole && !s.oddClock && !slices.ContainsFunc(slices.Concat(others, own), pageReport.isOpen)
-	if !w.uncovered.hasRun(len(r.officers) > 0, s.now, time.Duration(s.ahead)*turn) {
-		return nil
-	}
-	w.hadTurn = true
-	r.retries = !w.leaderBusy && s.ahead == 0
-	return r
-}
-
-// isOpen reports whether the outcome of a page may still get worse.
-func (r pageReport) isOpen() bool { return r.Running || r.has(underWay) }
-
-func (r pageReport) has(o outcome) bool {
-	return slices.Contains(slices.Collect(maps.Values(r.Officers)), o)
 }

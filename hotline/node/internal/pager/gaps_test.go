@@ -1,6 +1,7 @@
 package pager
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -74,20 +75,71 @@ func TestWhenAFollowerSends(t *testing.T) {
 		"a call has gone out once": {leader: said("rung", 0, 0, reached), change: call(0, 0), want: met},
 	} {
 		s := &survey{leader: c.leader, others: c.others, reportsAll: true, reach: func(string) reach { return wokenInPerson }}
-		w := &watch{need: secondRepeat()}
+		n := secondRepeat()
 		if c.change != nil {
-			c.change(s, w.need)
+			c.change(s, n)
 		}
 		got := hotline.Time(waits)
 		for s.now = dueAt; s.now < dueAt+30*second && got == waits; s.now += second {
-			if s.findGap(w) && s.decide(w) != nil {
+			if s.gapsInTurn(n) != nil {
 				got = (s.now - dueAt) / second
-			} else if w.met {
+			} else if n.met {
 				got = met
 			}
 		}
 		if got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+// Promise: if a page goes over every channel, a follower sends it over those with the officer's
+// address that have failed, unless another page uses them. It uses no other channel.
+func TestWhichChannelsAFollowerUses(t *testing.T) {
+	type over = map[string]outcome
+	said := func(name string, o outcome, channels over) reports {
+		return reports{name: {{Name: name, Repeat: 2, began: dueAt, Officers: map[string]outcome{"L1": o},
+			Channels: map[string]over{"L1": channels}}}}
+	}
+	mailFails := said("rung", reached, over{"phone": reached, "mail": failed})
+	bothFail := said("rung", failed, over{"phone": failed, "mail": failed})
+	for name, c := range map[string]struct {
+		leader, others, own reports
+		want                string // "own" or "all" for the whole page, or a channel
+	}{
+		"all work":                {leader: said("rung", reached, over{"phone": reached, "mail": reached}), want: "met"},
+		"a spare is under way":    {leader: said("rung", reached, over{"phone": reached, "mail": underWay})},
+		"a spare fails":           {leader: mailFails, want: "mail"},
+		"it has no address here":  {leader: said("rung", reached, over{"phone": reached, "fax": failed}), want: "met"},
+		"a follower has sent it":  {leader: mailFails, others: said("for rung over mail", reached, nil), want: "met"},
+		"a follower fails too":    {leader: mailFails, others: said("for rung over mail", failed, nil), want: "mail"},
+		"the own channel fails":   {leader: said("rung", spared, over{"phone": failed, "mail": reached}), want: "own"},
+		"while mail is under way": {leader: said("rung", failed, over{"phone": failed, "mail": underWay}), want: "own"},
+		"both fail":               {leader: bothFail, want: "all"},
+		"we send over both":       {leader: bothFail, own: said("for rung", underWay, over{"phone": underWay, "mail": failed}), want: "all"},
+		"mail is not the phone":   {leader: bothFail, others: said("for rung over mail", reached, nil), want: "all"},
+		"a follower has only one": {leader: bothFail, others: said("for rung", reached, over{"phone": reached, "mail": failed}), want: "mail"},
+		"a follower of 0.9 calls": {leader: bothFail, others: said("for rung", reached, nil), want: "mail"},
+	} {
+		s := &survey{now: dueAt, leader: c.leader, others: c.others, own: c.own,
+			reach: func(string) reach { return wokenInPerson },
+			channelUse: func(channel, _ string) channelUse {
+				return map[string]channelUse{"phone": personalOwn, "mail": personalSpare}[channel]
+			}}
+		n := secondRepeat()
+		n.urgent = true
+		got := ""
+		for _, g := range s.gapsInTurn(n) {
+			got += cmp.Or(g.channel, map[bool]string{true: "all", false: "own"}[g.needsSpare])
+			if g.channel == "" && !g.everywhere {
+				t.Errorf("%s: the follower would stop at the first channel", name)
+			}
+		}
+		if n.met {
+			got += "met"
+		}
+		if got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 }
@@ -109,8 +161,8 @@ func TestHowOftenAFollowerTries(t *testing.T) {
 		s := &standInPages{Pager: newTestPager(t, func() hotline.Time { return now })}
 		var got []uint64
 		for ; now < dueAt+1200*second; now += second {
-			r := &standInRequest{need: secondRepeat(), officers: []string{"L1"}, retryAfter: 60 * second}
-			r.urgent, r.page = c.urgent, r.describe()
+			r := &gap{need: secondRepeat(), officers: []string{"L1"}, retryAfter: 60 * second}
+			r.urgent = c.urgent
 			if c.repeatEvery > 0 {
 				r.due = now - (now-dueAt)%c.repeatEvery
 			}
@@ -118,7 +170,7 @@ func TestHowOftenAFollowerTries(t *testing.T) {
 			if !c.taken {
 				result, r.failed = hotline.PageRefused, r.officers
 			}
-			s.request([]*standInRequest{r})
+			s.request([]*gap{r})
 			startAllDue(s.open(now), func(p *ledger.Paging) bool {
 				got = append(got, p.Repeat)
 				s.record(t.Context(), &hotline.Page{Due: p.Page.Index, Repeat: p.Repeat, Routes: make([]hotline.PageRoute, 1)})

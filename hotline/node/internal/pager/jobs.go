@@ -2,11 +2,13 @@ package pager
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/sleep"
 )
@@ -16,6 +18,11 @@ const (
 	flashSlots     = 64                     // delivery slots reserved for ACTUAL FLASH pages
 	pausePerPage   = 100 * time.Microsecond // pause between scans of the source, per open page
 	pageRetryPause = time.Minute            // pause after a failed delivery or commit
+
+	// minStall is the time between two turns of the loop from which the process may have been paused.
+	minStall = 3 * time.Second
+	// catchUpTimeout limits how long pages then wait for the group.
+	catchUpTimeout = 3 * time.Second
 )
 
 // source keeps the state of open pages, which it identifies by Page.Index. Only record is called
@@ -43,11 +50,17 @@ func (pg *Pager) run(ctx context.Context, name string, from source, changed <-ch
 		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}, everywhere: everywhereTimes{},
 		progress: map[uint64]*progress{}, newest: map[string]*progress{},
 		seenReloads: pg.reloads.Load(), seenChannels: pg.Channels.Names()}
+	defer d.logWaitingFailures()
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	defer pg.incidents.setOpen(from, nil)
 	defer pg.evidence.set(from, nil)
-	for ctx.Err() == nil {
+	d.wg.Go(func() { d.settleFailures(ctx) })
+	for turned := pg.Now(); ctx.Err() == nil; {
 		loop.Turn()
+		if pg.Now()-turned >= group.Millis(minStall) && !pg.catchUpAfterPause(ctx) {
+			return
+		}
+		turned = pg.Now()
 		pauseAfterReading(ctx, loop, d.reconcileJobs(ctx))
 		select {
 		case <-ctx.Done():
@@ -57,6 +70,18 @@ func (pg *Pager) run(ctx context.Context, name string, from source, changed <-ch
 			d.finishPageJob(ctx, x)
 		}
 	}
+}
+
+// catchUpAfterPause asks the group what has happened meanwhile, and reports false if ctx ends. A
+// leader whose machine was paused still believes that it leads, and would page for what an officer
+// has long done under its successor. Without an answer it pages all the same.
+func (pg *Pager) catchUpAfterPause(ctx context.Context) bool {
+	catching, cancel := context.WithTimeout(ctx, catchUpTimeout)
+	defer cancel()
+	if err := pg.Group.CatchUp(catching); err != nil {
+		pg.Log.Debug("this node pages without having caught up after a pause", "why", err)
+	}
+	return ctx.Err() == nil
 }
 
 // pauseAfterReading waits longer the more pages are open, because reading them locks the ledger's
@@ -80,6 +105,7 @@ type pageJobs struct {
 	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
 	everywhere everywhereTimes
 
+	failed   failures
 	progress map[uint64]*progress // by index
 	newest   map[string]*progress // of the page that was last sent to each audience
 
@@ -204,8 +230,11 @@ func (d *pageJobs) startPageJob(ctx context.Context, next *ledger.Paging) (start
 	}
 	p, j := d.source.describe(next), &job{reloads: d.seenReloads}
 	p.progress = d.progressOf(next)
-	if p.Stage != ledger.PageBreak && p.isUrgentAgain() {
-		p.everywhere = d.everywhere.isDue(p.Page.Index, d.Now(), d.term(&p.notice))
+	if p.need == nil {
+		p.need = &need{names: d.source.names(next).list(), due: d.Now()}
+	}
+	if p.Stage != ledger.PageBreak && p.isUrgentAgain() && d.everywhere.isDue(p.Page.Index, d.Now(), d.term(&p.notice)) {
+		p.everywhere = true
 	}
 	j.ctx, j.stop = context.WithCancel(ctx)
 	j.retrying, j.stopRetries = context.WithCancel(j.ctx)
@@ -233,8 +262,20 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) jobResul
 		}
 	}
 	entry.Node, entry.End = d.Node, hotline.PageStopped
+	var attempts []hotline.PageAttempt
+	var unreached []string
 	if p.Stage != ledger.PageBreak {
-		entry.End, entry.Attempts = d.deliverPage(j, p)
+		// The ledger takes routes only to the rung's officers, so the result is theirs alone.
+		recorded := len(p.Routes)
+		if len(p.alsoPaged) > 0 {
+			d.Log.Warn("no officer of the first rung has an address, so others are paged too",
+				"targets", p.Page.Targets, "others", p.alsoPaged)
+			p.Routes = slices.Concat(p.Routes, d.groupOfficersByChannels(p.alsoPaged))
+		}
+		attempts = d.deliverPage(j, p)
+		entry.End, unreached = p.endOf(recorded, attempts, j.ctx.Err() != nil)
+		entry.Attempts = slices.DeleteFunc(slices.Clone(attempts),
+			func(a hotline.PageAttempt) bool { return a.Route >= uint64(recorded) })
 	}
 	if ctx.Err() != nil {
 		return x
@@ -246,14 +287,12 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) jobResul
 	}
 	d.Ends.WithLabelValues(entry.End.String()).Inc()
 	if entry.End == hotline.PageFailed || entry.End == hotline.PagePartly {
-		d.Log.Error("a page did not reach all officers: call them", "office", p.Page.Office, "targets",
-			p.Page.Targets, "end", entry.End,
-			"duty", p.Page.Duty, "statement", p.Page.ID.Short(), "status", p.Page.Status)
+		d.noteFailure(failure{page: p, end: entry.End, officers: unreached, at: time.Now()})
 	}
 	if entry.End == hotline.PageStopped {
-		x.unresolved = d.unresolvedPageFromAttempts(p, possibleAttempts(p, entry.Attempts))
+		x.unresolved = d.unresolvedPageFromAttempts(p, possibleAttempts(p, attempts))
 	} else {
-		x.attempts, x.unresolved = entry.Attempts, d.unresolvedPageFromAttempts(p, entry.Attempts)
+		x.attempts, x.unresolved = attempts, d.unresolvedPageFromAttempts(p, attempts)
 	}
 	return x
 }

@@ -80,6 +80,7 @@ func (pg *Pager) describeRung(p *ledger.Paging, waiting int) *openPage {
 		x.notice.Rung = attention.RungNumber(d, p.Page.Time)
 	}
 	x.notice.Key, x.notice.Repeat, x.notice.Waiting = rungName(p), p.Repeat, waiting
+	x.alsoPaged = pg.othersToWake(x)
 	return x
 }
 

@@ -1,6 +1,7 @@
 package pager
 
 import (
+	"maps"
 	"math"
 
 	"example.org/hotline/hotline"
@@ -16,7 +17,7 @@ import (
 // clockSlack is how much earlier another node may find that a page is due.
 var clockSlack = group.Millis(hotline.MaxClockSkew)
 
-// need is the newest repetition of an open page.
+// need is the newest repetition of a page that is due, with what a follower remembers about it.
 type need struct {
 	id  string // the same for all repetitions
 	own string // see pageNames
@@ -33,10 +34,36 @@ type need struct {
 	replaced bool // a later merged page has taken over
 	logged   bool // the log shows that a channel took this repetition on each route
 	describe func() *openPage
+
+	// met is set once this repetition has gone out to all its officers. It is then not sent again,
+	// also if the node that has sent it stops or freezes.
+	met     bool
+	silence stopwatch           // runs while the leader reports nothing about this repetition
+	turns   map[string]turnWait // by the channel of a gap
+}
+
+// inherit takes over what the last check remembered about the same page. The leader's silence runs
+// on from one repetition to the next, and so does the wait for a turn, because repetitions may come
+// faster than either ends.
+func (n *need) inherit(before *need) {
+	n.met, n.silence, n.turns = before.met, before.silence, before.turns
+	if n.due != before.due {
+		n.met = false
+		maps.DeleteFunc(n.turns, func(_ string, w turnWait) bool { return w.isOver })
+	}
 }
 
 // standInName returns the name under which followers report what they send in place of a page.
 func standInName(name string) string { return "for " + name }
+
+// standInNameOver is standInName for a gap's channel. A page over a single channel has a name of
+// its own, so that no node takes it for the whole page.
+func standInNameOver(name, channel string) string {
+	if channel == "" {
+		return standInName(name)
+	}
+	return standInName(name) + " over " + channel
+}
 
 func urgencyOf(e *ledger.Effect) hotline.Urgency {
 	return hotline.Urgency{Status: e.Status, Precedence: e.Precedence}

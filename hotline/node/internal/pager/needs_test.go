@@ -44,18 +44,23 @@ func TestMergedPageReplacesTheOneBefore(t *testing.T) {
 	}
 }
 
+func leaderHasFailed() reports {
+	return reports{"rung": {{Name: "rung", Repeat: 2, Officers: map[string]outcome{"L1": failed}}}}
+}
+
 // Promise: a follower waits for its turn anew for each repetition, unless it still waits for the
 // last one.
 func TestTurnIsAwaitedForEachRepetition(t *testing.T) {
-	s := &survey{ahead: 1, reach: func(string) reach { return wokenInPerson }}
-	w := &watch{gap: map[string]outcome{"L1": failed}}
+	s := &survey{ahead: 1, leader: leaderHasFailed(), reach: func(string) reach { return wokenInPerson }}
+	last := new(need)
 	var sends []int
 	for at, due := range []hotline.Time{0, 0, 2, 2, 2, 5, 5, 5, 5} {
 		s.now = dueAt + hotline.Time(at)*second
 		n := secondRepeat()
 		n.due += due * second
-		w.follow(n)
-		if s.decide(w) != nil {
+		n.inherit(last)
+		last = n
+		if s.gapsInTurn(n) != nil {
 			sends = append(sends, at)
 		}
 	}
@@ -70,13 +75,13 @@ func TestSpareGetsAPageOnce(t *testing.T) {
 	for own, want := range map[outcome]struct{ spare, failed bool }{
 		"": {spare: true}, underWay: {spare: true}, failed: {spare: true, failed: true}, spared: {failed: true},
 	} {
-		s := &survey{now: dueAt, reach: func(string) reach { return wokenInPerson }}
+		s := &survey{now: dueAt, leader: leaderHasFailed(), reach: func(string) reach { return wokenInPerson }}
 		if own != "" {
 			// That is the earliest begin which still counts.
 			began := dueAt - group.Millis(hotline.MaxClockSkew)
 			s.own = reports{"for rung": {{began: began, Officers: map[string]outcome{"L1": own}}}}
 		}
-		r := s.decide(&watch{need: secondRepeat(), gap: map[string]outcome{"L1": failed}})
+		r := s.gapsInTurn(secondRepeat())[0]
 		if r.needsSpare != want.spare || (r.failed != nil) != want.failed {
 			t.Errorf("after %q: %+v", own, r)
 		}

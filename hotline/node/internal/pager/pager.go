@@ -1,33 +1,42 @@
-// Package pager wakes officers over the node's page channels (SPEC §6.10). It has one way to send a
-// page (jobs.go), with one set of rules for routes, retries and spares. Pages come from three
-// sources: the ledger, which logs the intent and the outcome of each (logged.go), the list of what
-// needs a person (calls.go), and a follower's check of its leader (standin.go). The channels
-// themselves are in ops/page.
+// Package pager wakes officers. Other packages decide that a page is due, and package ops/page has
+// the channels, such as a telephone exchange or a mail server. This package chooses the channels,
+// retries, and makes sure that some node of the group sends the page (SPEC §6.10 and §6.19).
 //
-// Pages of rungs leave only after their record. State.Pagings returns the open pages, and the
-// leader compares them with its running attempts after each change and every second. The leader
-// keeps no other memory that matters: a new leader finds the intents without a result and tries
-// them again under the same key. Each channel has its own limited slots, so a hanging channel does
-// not stop the others. A node keeps the names of its failing channels in its data directory,
-// outside the ledger (failing.go), so that a restart does not clear their alarm.
+// # Sending a page
 //
-// The ledger keeps the state of its own pages, and calls.go keeps the same state in memory for the
-// others. So routes, retries, spares and resolving cannot differ.
+// An officer's own channels are those that the ladder names, or else the node's first. All other
+// channels are spares. The pager tries the own channels and then the spares, until one takes the
+// page (routes.go, deliver.go). If none does, it tries again for about eight minutes. If only a
+// spare does, it keeps trying the own channels, because a spare may wake nobody (spare.go). An
+// urgent page that nobody has answered goes over every channel at once (everywhere.go).
 //
-// An officer gets the same pages at the same times, whichever node's channel works. Every node
-// derives the pages that are due (needs.go), and reports how far its own have got (evidence.go). A
-// follower sends a page to each officer for whom no report shows that it went out (gaps.go). A
-// second call is better than none, but without a fault nobody is paged twice.
+// One loop does this for every page (jobs.go). It reads the open pages from a source, and starts a
+// job for each one that is due. There are three sources:
 //
-// Followers take turns, three seconds apart, and each makes one try. The rounds below are left to
-// the leader, or to the first follower if the leader is silent. The node that makes them may be the
-// one at fault, so the first follower tries again each minute, the second every two, and so on.
+//   - The rungs of ladders (logged.go). The leader logs its intent before it sends such a page, and
+//     the result afterwards. So a new leader finds in the log what is unfinished.
+//   - Calls, which are all other reasons to wake somebody, such as a draft that waits (calls.go).
+//     They are not logged, so a new leader sends each open one again.
+//   - The pages that a follower sends in the leader's place (standin_pages.go).
 //
-// When all channels fail, the next rounds follow after 5, 10, 20, 40 and then every 60 seconds,
-// twelve in all. A page beyond the ladder begins again a minute after the last. An officer's own
-// channels get twelve more rounds after a spare took the page, and so does a channel that fails
-// when an urgent page goes over all. A channel without an address for the officer, such as syslog,
-// is always a spare.
+// # When the leader's page fails
+//
+// A channel may fail on the leader alone, for example because its site has lost the telephone line.
+// So each follower checks the leader once a second (standin.go):
+//
+//  1. It works out from its own copy of the ledger which pages are due (needs.go).
+//  2. It asks the other nodes how far their pages have got for each officer (evidence.go).
+//  3. It looks up each officer in one table, which says whether to send (rule.go, gaps.go).
+//  4. It waits for its turn, so that two followers do not call at once, and then sends.
+//
+// In doubt a follower sends, because a second call is better than none. Without a fault, nobody is
+// paged twice.
+//
+// # Upkeep
+//
+// An on-call service keeps a page open as an incident. The pager refreshes and ends those
+// (unresolved.go), also after the node that opened them has stopped (incidents.go). It tests each
+// channel daily (selftest.go), and remembers across restarts which ones fail (failing.go).
 package pager
 
 import (
@@ -42,6 +51,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
@@ -56,6 +66,7 @@ type Config struct {
 	Channels *page.Pager
 	Settings []config.Page // from which Channels was first opened
 	Store    *store.Store
+	Group    *group.Group
 	Log      *slog.Logger
 	Now      func() hotline.Time
 	Pulse    *pulse.Monitor
@@ -64,6 +75,8 @@ type Config struct {
 	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
 	// nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
+	// Able returns the officers who can act on a duty, among those who are available.
+	Able func(duty hotline.Duty, isAvailable func(officer string) bool) []string
 	// Officers returns our officers, except those who are removed, revoked or suspended.
 	Officers func() []*hotline.Officer
 

@@ -89,7 +89,7 @@ func TestRungIsKnownToEveryNode(t *testing.T) {
 		}
 		n.Submit(w.A.Acknowledgement(nodetest.Now(), text))
 		if needs := follower.unmetNeeds(); len(needs) != 0 {
-			t.Errorf("after the acknowledgement: %+v", needs[0].need)
+			t.Errorf("after the acknowledgement: %+v", needs[0])
 		}
 	})
 }

@@ -45,6 +45,39 @@ func (pg *Pager) reachOf(officer string) reach {
 	return unreachable
 }
 
+// channelUse says what one of this node's channels is to an officer.
+type channelUse int
+
+const (
+	notPersonal   channelUse = iota // it does not wake the officer at an address of their own
+	personalSpare                   // it does, but is a spare
+	personalOwn                     // it does, and is among ownChannels
+)
+
+func (pg *Pager) channelUse(channel, officer string) channelUse {
+	all := hotline.PageRoute{Targets: []string{officer}, Channels: pg.Channels.Names()}
+	switch {
+	case !pg.wakesInPerson(channel, officer):
+		return notPersonal
+	case slices.Contains(pg.ownChannels(all), channel):
+		return personalOwn
+	}
+	return personalSpare
+}
+
+// othersToWake returns whom to page besides the officers of an urgent first rung, if this node
+// could wake none of those even with working channels. The next rung may be minutes away.
+func (pg *Pager) othersToWake(p *openPage) []string {
+	canWake := func(officer string) bool {
+		return slices.ContainsFunc(pg.Channels.Names(), func(channel string) bool { return pg.wakes(channel, officer) })
+	}
+	if p.notice.Rung != 1 || !isUrgent(&p.notice) || p.substitutes != nil ||
+		slices.ContainsFunc(p.stillListed(p.Page.Targets), canWake) {
+		return nil
+	}
+	return pg.Able(p.Page.Duty, canWake)
+}
+
 // wakingChannels returns the channels that would wake one of our officers, if they worked.
 func (pg *Pager) wakingChannels() []string {
 	officers := pg.Officers()

@@ -10,6 +10,13 @@ import (
 
 // routesFor returns the officers of a page with the channels to try for them.
 func (pg *Pager) routesFor(p *openPage) []hotline.PageRoute {
+	if p.onlyOver != "" {
+		var routes []hotline.PageRoute
+		for _, officer := range p.Page.Targets {
+			routes = append(routes, hotline.PageRoute{Targets: []string{officer}, Channels: []string{p.onlyOver}})
+		}
+		return routes
+	}
 	if p.substitutes != nil || len(p.Page.Targets) == 0 {
 		return []hotline.PageRoute{{Targets: p.Page.Targets, Channels: pg.Channels.Names()}}
 	}

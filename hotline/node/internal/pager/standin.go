@@ -28,18 +28,17 @@ const (
 // why: there is no end to the ways in which a living leader can fail to wake somebody.
 type StandIn struct {
 	Pager *Pager
-	Group *group.Group
 	Calls func() []attention.Call // those of the leader, as this node derives them
 
 	behind atomic.Bool
 
 	// Only Run's goroutine uses these.
-	pages   *standInPages
-	rungs   rungSchedule
-	watches map[string]*watch // by the id of the need
-	open    []hotline.PageKey // of all pages that some node may have sent for what is open
-	leader  string
-	survey  survey
+	pages  *standInPages
+	rungs  rungSchedule
+	needs  map[string]*need  // by id
+	open   []hotline.PageKey // of all pages that some node may have sent for what is open
+	leader string
+	survey survey
 }
 
 // CannotCatchUp reports whether this node has a leader, but cannot learn from it what is still
@@ -65,9 +64,9 @@ func (s *StandIn) Run(ctx context.Context) {
 }
 
 // unmetNeeds derives the needs anew, and returns those that this node may have to send.
-func (s *StandIn) unmetNeeds() (unmet []*watch) {
-	before := s.watches
-	s.watches, s.open = map[string]*watch{}, nil
+func (s *StandIn) unmetNeeds() (unmet []*need) {
+	before := s.needs
+	s.needs, s.open = map[string]*need{}, nil
 	if len(s.Pager.Channels.Names()) == 0 {
 		return nil
 	}
@@ -76,32 +75,30 @@ func (s *StandIn) unmetNeeds() (unmet []*watch) {
 	s.Pager.Store.View(func(st *ledger.State) { rungs = openRungs(st, now) })
 	s.open = openPageKeys(rungs, calls)
 	for _, n := range append(s.rungs.update(rungs, now, s.Pager.describeRung), s.Pager.callNeeds(calls)...) {
-		w := before[n.id]
-		if w == nil {
-			w = new(watch)
+		if last := before[n.id]; last != nil {
+			n.inherit(last)
 		}
-		w.follow(n)
-		s.watches[n.id] = w
-		if !w.met && !w.replaced {
-			unmet = append(unmet, w)
+		s.needs[n.id] = n
+		if !n.met && !n.replaced {
+			unmet = append(unmet, n)
 		}
 	}
 	return unmet
 }
 
-// check returns the pages that this node should send or go on sending.
-func (s *StandIn) check(ctx context.Context) (list []*standInRequest) {
+// check returns the gaps that this node should fill, or go on filling.
+func (s *StandIn) check(ctx context.Context) (list []*gap) {
 	unmet := s.unmetNeeds()
-	leader, known := s.Group.Leader()
+	leader, known := s.Pager.Group.Leader()
 	isCurrent := known && !s.behind.Load()
 	s.Pager.incidents.setNeeded(s.open, isCurrent)
 	if isCurrent {
-		s.pages.keepOnly(s.watches)
+		s.pages.keepOnly(s.needs)
 	}
 	if leader != s.leader {
-		s.leader, s.survey = leader, survey{reach: s.Pager.reachOf}
-		for _, w := range s.watches {
-			w.silent, w.uncovered = 0, 0
+		s.leader, s.survey = leader, survey{reach: s.Pager.reachOf, channelUse: s.Pager.channelUse}
+		for _, n := range s.needs {
+			n.silence, n.turns = 0, nil
 		}
 	}
 	if !known || leader == s.Pager.Node {
@@ -109,39 +106,43 @@ func (s *StandIn) check(ctx context.Context) (list []*standInRequest) {
 		return nil
 	}
 	// Most often the leader has it all in hand, and one question shows that.
-	if !s.behind.Load() && len(s.gaps(ctx, unmet)) == 0 {
+	if !s.behind.Load() && !s.leaderLeavesGap(ctx, unmet) {
 		return nil
 	}
 	catching, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 	defer cancel()
-	s.behind.Store(s.Group.CatchUp(catching) != nil)
+	s.behind.Store(s.Pager.Group.CatchUp(catching) != nil)
 	if s.behind.Load() {
 		return nil
 	}
-	gaps := s.gaps(ctx, s.unmetNeeds())
+	unmet = s.unmetNeeds()
+	if len(unmet) == 0 || !s.askLeader(ctx) {
+		return nil
+	}
 	s.askFollowers(ctx)
-	for _, w := range gaps {
-		if r := s.survey.decide(w); r != nil {
-			list = append(list, r)
-		}
+	for _, n := range unmet {
+		list = append(list, s.survey.gapsInTurn(n)...)
 	}
 	return list
 }
 
-// gaps returns the needs for which the leader reports a failure, or has been silent for too long.
-func (s *StandIn) gaps(ctx context.Context, unmet []*watch) []*watch {
+// leaderLeavesGap reports whether there would be a gap if no follower had sent anything.
+func (s *StandIn) leaderLeavesGap(ctx context.Context, unmet []*need) (found bool) {
 	if len(unmet) == 0 || !s.askLeader(ctx) {
-		return nil
+		return false
 	}
-	return slices.DeleteFunc(unmet, func(w *watch) bool { return !s.survey.findGap(w) })
+	for _, n := range unmet {
+		found = len(s.survey.findGaps(n)) > 0 || found
+	}
+	return found
 }
 
 // askLeader puts the leader's pages into the survey, or none if it does not answer. A leader before
 // version 0.8 is not reporting, and its silence must not count: every page would go out twice.
 func (s *StandIn) askLeader(ctx context.Context) (reporting bool) {
 	v, sent := &s.survey, s.Pager.Now()
-	reply, pages := s.ask(ctx, s.leader)
-	v.now, v.leader = s.Pager.Now(), reports{}
+	reply, pages := s.Pager.ask(ctx, s.leader)
+	v.now, v.leader, v.others, v.own = s.Pager.Now(), reports{}, nil, nil
 	if err := reply.Err(); err != nil {
 		return group.IsTransient(err)
 	}
@@ -154,13 +155,8 @@ func (s *StandIn) askLeader(ctx context.Context) (reporting bool) {
 
 // askFollowers completes the survey. The turns go by name, but a node with an odd clock comes last.
 func (s *StandIn) askFollowers(ctx context.Context) {
-	names := slices.DeleteFunc(s.Group.OtherNodes(), func(name string) bool { return name == s.leader })
-	replies, pages := make([]*group.Reply, len(names)), make([][]pageReport, len(names))
-	var wg sync.WaitGroup
-	for i, name := range names {
-		wg.Go(func() { replies[i], pages[i] = s.ask(ctx, name) })
-	}
-	wg.Wait()
+	names := slices.DeleteFunc(s.Pager.Group.OtherNodes(), func(name string) bool { return name == s.leader })
+	replies, pages := s.Pager.askNodes(ctx, names)
 	v := &s.survey
 	v.now, v.others, v.own, v.ahead = s.Pager.Now(), reports{}, reports{}, 0
 	v.own.add(s.Pager.pageReports())
@@ -181,15 +177,26 @@ func (s *StandIn) askFollowers(ctx context.Context) {
 	}
 }
 
+// askNodes asks several nodes concurrently.
+func (pg *Pager) askNodes(ctx context.Context, names []string) ([]*group.Reply, [][]pageReport) {
+	replies, pages := make([]*group.Reply, len(names)), make([][]pageReport, len(names))
+	var wg sync.WaitGroup
+	for i, name := range names {
+		wg.Go(func() { replies[i], pages[i] = pg.ask(ctx, name) })
+	}
+	wg.Wait()
+	return replies, pages
+}
+
 // ask returns a node's reply and its pages. A reply that cannot be read is no evidence.
-func (s *StandIn) ask(ctx context.Context, node string) (reply *group.Reply, pages []pageReport) {
+func (pg *Pager) ask(ctx context.Context, node string) (reply *group.Reply, pages []pageReport) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	reply = s.Group.AskNode(ctx, node, &group.Request{Pages: true})
+	reply = pg.Group.AskNode(ctx, node, &group.Request{Pages: true})
 	if json.Unmarshal(reply.Pages, &pages) != nil {
 		return reply, nil
 	}
-	now := s.Pager.Now()
+	now := pg.Now()
 	for i := range pages {
 		pages[i].began = now - pages[i].Age
 	}

@@ -1,6 +1,7 @@
 package pager
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -19,20 +20,6 @@ const (
 	maxTries = 12
 )
 
-// standInRequest asks for a page in the leader's place.
-//
-// A node cannot tell the service's fault from its own, so each follower tries each repetition. But
-// only one node retries within seconds, or a service in trouble would get each page many times.
-type standInRequest struct {
-	*need
-	page       *openPage // as the leader would send it
-	officers   []string
-	failed     []string // those of officers for whom this node's own try has failed
-	needsSpare bool
-	retries    bool         // this is the node that retries within seconds
-	retryAfter hotline.Time // the pause between two tries of any other
-}
-
 // isEndless reports whether a page is tried for as long as it is open.
 func (n *need) isEndless() bool { return n.urgent || n.call != nil }
 
@@ -47,68 +34,105 @@ type standInPages struct {
 	count uint64
 }
 
+// standInPage is this node's page for some officers of a need.
 type standInPage struct {
-	standInRequest // the one that began the newest try
+	gap // the one that began the newest try
 	delivery
-	number  uint64 // in place of the index of a Due entry
-	serial  uint64 // the number of its repetition, as the channels get it
-	tries   int    // of that repetition
-	pending bool   // the newest try has not begun
-	wanted  bool   // the last check has asked for one of its officers
-	single  bool   // the newest try makes no further rounds
-	absent  int    // checks in a row that have missed its need
+	page   *openPage // as the leader would send it
+	number uint64    // in place of the index of a Due entry
+	serial uint64    // the number of its repetition, as the channels get it
+	tries  int       // of that repetition
+	try    tryState  // of the newest try
+	absent int       // checks in a row that have missed its need
+}
+
+// tryState says whether a try has begun, and whether the follower's check still wants it.
+type tryState int
+
+const (
+	tryDue       tryState = iota // it begins at the next chance
+	tryWithdrawn                 // it has not begun, and does so only if it is wanted again
+	tryRetrying                  // it has begun, and makes the usual rounds if its channels fail
+	trySingle                    // it has begun, and makes no further round
+)
+
+func (s tryState) hasBegun() bool { return s == tryRetrying || s == trySingle }
+
+// after returns the state after a check that has wanted the try, or has not.
+func (s tryState) after(wanted bool) tryState {
+	switch {
+	case s.hasBegun() && wanted:
+		return s
+	case s.hasBegun():
+		return trySingle
+	case wanted:
+		return tryDue
+	}
+	return tryWithdrawn
 }
 
 // request takes the result of a check, and reports whether a page has become due.
-func (s *standInPages) request(list []*standInRequest) (due bool) {
+func (s *standInPages) request(list []*gap) (due bool) {
 	now := s.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	byNeed := map[string][]*standInPage{}
+	byGap, wanted := map[string][]*standInPage{}, map[*standInPage]bool{}
 	for _, x := range s.pages {
-		x.wanted = false
 		if x.absent < absentChecks {
-			byNeed[x.id] = append(byNeed[x.id], x)
+			byGap[x.name()] = append(byGap[x.name()], x)
 		}
 	}
-	for _, r := range list {
-		untried, tries := slices.Clone(r.officers), 0
-		for _, x := range byNeed[r.id] {
-			if x.due == r.due {
-				untried = slices.DeleteFunc(untried, func(officer string) bool { return x.keeps(officer, r, now) })
+	for _, g := range list {
+		untried, tries := slices.Clone(g.officers), 0
+		for _, x := range byGap[g.name()] {
+			if x.due == g.due {
+				wanted[x] = x.isWantedFor(g)
+				untried = slices.DeleteFunc(untried, func(officer string) bool { return x.keeps(officer, g, now) })
 				tries = max(tries, x.tries)
 			}
 		}
 		if len(untried) > 0 {
-			s.pageFor(untried, byNeed[r.id]).begin(*r, untried, tries)
+			x := s.pageFor(untried, byGap[g.name()])
+			x.begin(*g, untried, tries)
 			s.Log.Warn("the leader's page has not gone out, so this node sends it", "targets", untried,
-				"statement", r.page.Page.ID.Short(), "peer", r.page.Page.Peer)
-			s.Pages.WithLabelValues(r.page.Page.Office, r.page.Page.Status.String()).Inc()
-			due = true
+				"statement", x.page.Page.ID.Short(), "peer", x.page.Page.Peer, "channel", cmp.Or(g.channel, "any"))
+			s.Pages.WithLabelValues(x.page.Page.Office, x.page.Page.Status.String()).Inc()
+			wanted[x], due = true, true
 		}
 	}
 	for _, x := range s.pages {
-		x.single = x.single || !x.wanted && !x.pending
+		x.try = x.try.after(wanted[x])
 	}
 	return due
 }
 
-// keeps reports whether x has an officer of r in hand, so that no new try is due. It notes whether
-// x should go on with its rounds.
-func (x *standInPage) keeps(officer string, r *standInRequest, now hotline.Time) bool {
+// name is the same for the gaps of all repetitions of a page.
+func (g *gap) name() string { return g.id + g.channel }
+
+func (x *standInPage) hasFailedFor(officer string, g *gap) bool {
+	return x.try.hasBegun() && slices.Contains(g.failed, officer)
+}
+
+// isWantedFor reports whether x should begin, or go on with its rounds. A telephone that rings
+// unanswered has not failed, and is called again as by the leader.
+func (x *standInPage) isWantedFor(g *gap) bool {
+	return slices.ContainsFunc(g.officers, func(officer string) bool {
+		return slices.Contains(x.officers, officer) && (g.retries || !x.hasFailedFor(officer, g))
+	})
+}
+
+// keeps reports whether x has an officer of g in hand, so that no new try is due.
+func (x *standInPage) keeps(officer string, g *gap, now hotline.Time) bool {
 	if !slices.Contains(x.officers, officer) {
 		return false
 	}
-	hasFailed := slices.Contains(r.failed, officer) && !x.pending
-	// A telephone that rings unanswered has not failed, and is called again as by the leader.
-	x.wanted = x.wanted || !hasFailed || r.retries
-	mayRetry := x.single && !x.isUnderWay() && (x.isEndless() || x.tries < maxTries)
-	return !hasFailed || !mayRetry || x.endedAt <= now && now < x.endedAt+r.retryAfter
+	mayRetry := x.try == trySingle && !x.isUnderWay() && (x.isEndless() || x.tries < maxTries)
+	return !x.hasFailedFor(officer, g) || !mayRetry || x.endedAt <= now && now < x.endedAt+g.retryAfter
 }
 
-// pageFor returns the page among those of one need that goes to these officers, or a new one.
-func (s *standInPages) pageFor(officers []string, ofNeed []*standInPage) *standInPage {
-	for _, x := range ofNeed {
+// pageFor returns the page among those of one gap that goes to these officers, or a new one.
+func (s *standInPages) pageFor(officers []string, ofGap []*standInPage) *standInPage {
+	for _, x := range ofGap {
 		if slices.Equal(x.officers, officers) {
 			return x
 		}
@@ -120,18 +144,17 @@ func (s *standInPages) pageFor(officers []string, ofNeed []*standInPage) *standI
 
 // begin asks for the next try. One of the same repetition keeps its number, so that a service can
 // drop the duplicate.
-func (x *standInPage) begin(r standInRequest, officers []string, earlierTries int) {
-	if x.need != nil && x.due != r.due {
+func (x *standInPage) begin(g gap, officers []string, earlierTries int) {
+	if x.need != nil && x.due != g.due {
 		x.serial++
 	}
-	x.serial = max(x.serial, r.repeat)
-	r.officers = officers
-	x.standInRequest, x.tries = r, earlierTries+1
-	x.pending, x.wanted, x.single = true, true, false
+	x.serial = max(x.serial, g.repeat)
+	g.officers = officers
+	x.gap, x.page, x.tries, x.try = g, g.describe(), earlierTries+1, tryDue
 }
 
 // keepOnly ends the pages whose needs have ended.
-func (s *standInPages) keepOnly(open map[string]*watch) {
+func (s *standInPages) keepOnly(open map[string]*need) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, x := range s.pages {
@@ -155,14 +178,14 @@ func (s *standInPages) open(now hotline.Time) (list []ledger.Paging) {
 		case x.absent == absentChecks:
 			p.Stage = ledger.PageBreak
 		case p.Stage == ledger.PageTry:
-		case x.pending && x.wanted:
+		case x.try == tryDue:
 			p.Stage, p.Repeat = ledger.PageIntend, x.serial
 		case x.routes == nil:
 			continue
-		case x.pending || x.single || !x.isEndless():
+		case x.try != tryRetrying || !x.isEndless():
 			p.Stage, p.Repeat = ledger.PageRest, x.delivery.repeat
 		}
-		p.Again = p.Stage != ledger.PageIntend && (x.pending || x.single) // stops the retries
+		p.Again = p.Stage != ledger.PageIntend && x.try != tryRetrying // stops the retries
 		p.Page, p.Key = x.page.Page, pageKeyOf(standInName(x.own))
 		p.Page.Index, p.Page.Targets = x.number, x.officers
 		list = append(list, p)
@@ -188,10 +211,11 @@ func (s *standInPages) describe(p *ledger.Paging) *openPage {
 	defer s.mu.Unlock()
 	x := s.find(p.Page.Index)
 	n := x.page.notice
-	key := pageKeyOf(fmt.Sprint(s.Node, x.id, n.Statement, x.officers))
+	key := pageKeyOf(fmt.Sprint(s.Node, x.name(), n.Statement, x.officers))
 	n.Key, n.Repeat = hex.EncodeToString(key[:]), p.Repeat
-	sent := &openPage{Paging: *p, notice: n, reminds: x.page.reminds, withoutSpares: !x.needsSpare}
-	if x.page.substitutes != nil && x.needsSpare {
+	sent := &openPage{Paging: *p, notice: n, reminds: x.page.reminds, need: x.need,
+		withoutSpares: !x.needsSpare, everywhere: x.everywhere, onlyOver: x.channel}
+	if x.page.substitutes != nil && x.needsSpare && x.channel == "" {
 		sent.substitutes = x.officers
 	}
 	return sent
@@ -200,7 +224,8 @@ func (s *standInPages) describe(p *ledger.Paging) *openPage {
 func (s *standInPages) names(p *ledger.Paging) pageNames {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return pageNames{own: standInName(s.find(p.Page.Index).names[0])}
+	x := s.find(p.Page.Index)
+	return pageNames{own: standInNameOver(x.names[0], x.channel)}
 }
 
 func (s *standInPages) record(_ context.Context, e *hotline.Page) bool {
@@ -212,8 +237,8 @@ func (s *standInPages) record(_ context.Context, e *hotline.Page) bool {
 		return !e.Intent()
 	}
 	x.note(e, now)
-	if e.Intent() && e.Repeat == x.serial {
-		x.pending = false
+	if e.Intent() && e.Repeat == x.serial && !x.try.hasBegun() {
+		x.try = tryRetrying
 	}
 	return true
 }

@@ -88,6 +88,7 @@ func pagerAt(t *testing.T, n *nodetest.Node) (*Pager, *services) {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: "count"}, labels)
 	}
 	pg := New(Config{Party: "XA", Node: n.Name, DataDir: t.TempDir(), Channels: channels, Store: n.Store, Log: nodetest.Log,
+		Group: n.Group, Able: func(hotline.Duty, func(string) bool) []string { return nil },
 		Now: wholeSeconds, Pulse: new(pulse.Monitor), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
 		Substitutes: func(hotline.Duty, []string) []string { return nil },
 		Pages:       counter("office", "status"), Attempts: counter("channel", "result"), Ends: counter("end"),
@@ -164,7 +165,7 @@ func TestFollowerStandsIn(t *testing.T) {
 			nodes[2].Answer(c.follower.answer)
 			pg, outside := pagerAt(t, nodes[c.self])
 			call := urgentCall()
-			s := &StandIn{Pager: pg, Group: nodes[c.self].Group, Calls: func() []attention.Call { return []attention.Call{call} }}
+			s := &StandIn{Pager: pg, Calls: func() []attention.Call { return []attention.Call{call} }}
 			stop := nodetest.Go(t, s.Run)
 			time.Sleep(15 * time.Second)
 			stop()
@@ -188,7 +189,7 @@ func TestStandInTriesAgainUntilTheNeedEnds(t *testing.T) {
 		call := urgentCall()
 		var open atomic.Pointer[[]attention.Call]
 		open.Store(&[]attention.Call{call})
-		nodetest.Go(t, (&StandIn{Pager: pg, Group: nodes[1].Group, Calls: func() []attention.Call { return *open.Load() }}).Run)
+		nodetest.Go(t, (&StandIn{Pager: pg, Calls: func() []attention.Call { return *open.Load() }}).Run)
 		time.Sleep(4 * time.Second)
 		if r := reported(t, pg, "for queue"); r.Officers["XA-L1"] != failed {
 			t.Errorf("the leader's spare has the page, so ours should not: %+v", r)
@@ -217,7 +218,7 @@ func TestStandInKnowsWhenItIsBehind(t *testing.T) {
 		cancel()
 		for _, n := range w.Group(2) {
 			pg, _ := pagerAt(t, n)
-			s := &StandIn{Pager: pg, Group: n.Group, Calls: func() []attention.Call { return nil }, pages: &standInPages{Pager: pg}}
+			s := &StandIn{Pager: pg, Calls: func() []attention.Call { return nil }, pages: &standInPages{Pager: pg}}
 			s.behind.Store(true)
 			if s.check(ended) != nil || s.CannotCatchUp() == n.Group.IsLeader() || pg.incidents.current {
 				t.Errorf("%s without an answer: behind is %v", n.Name, s.CannotCatchUp())
@@ -235,11 +236,13 @@ func TestStandInKnowsWhenItIsBehind(t *testing.T) {
 // ended gets a new page, and an ended page begins no try.
 func TestStandInPagesFollowTheirNeeds(t *testing.T) {
 	s := &standInPages{Pager: newTestPager(t, func() hotline.Time { return dueAt })}
-	request := func(p hotline.Precedence) *standInRequest {
-		return &standInRequest{need: &need{id: p.String()}, officers: []string{"L1"}, needsSpare: p == hotline.Flash,
-			page: &openPage{substitutes: []string{"L1"}, Paging: ledger.Paging{Page: ledger.Effect{Precedence: p}}}}
+	request := func(p hotline.Precedence) *gap {
+		describe := func() *openPage {
+			return &openPage{substitutes: []string{"L1"}, Paging: ledger.Paging{Page: ledger.Effect{Precedence: p}}}
+		}
+		return &gap{need: &need{id: p.String(), describe: describe}, officers: []string{"L1"}, needsSpare: p == hotline.Flash}
 	}
-	both := []*standInRequest{request(hotline.Routine), request(hotline.Flash)}
+	both := []*gap{request(hotline.Routine), request(hotline.Flash)}
 	if !s.request(both) || s.request(both) {
 		t.Error("the pages should be due once")
 	}
@@ -267,7 +270,7 @@ func TestStandInPagesFollowTheirNeeds(t *testing.T) {
 
 // Promise: a try stays due until its own repetition begins, whatever else is recorded meanwhile.
 func TestTryIsPendingUntilItBegins(t *testing.T) {
-	x := &standInPage{number: 1, serial: 2, pending: true}
+	x := &standInPage{number: 1, serial: 2, try: tryDue}
 	s := &standInPages{Pager: new(Pager), pages: []*standInPage{x}}
 	s.Now = nodetest.Now
 	for _, step := range []struct {
@@ -278,8 +281,8 @@ func TestTryIsPendingUntilItBegins(t *testing.T) {
 		{hotline.Page{Due: 1, Repeat: 2, End: hotline.PageFailed}, true},
 		{hotline.Page{Due: 1, Repeat: 2}, false},
 	} {
-		if !s.record(t.Context(), &step.record) || x.pending != step.pending {
-			t.Errorf("after %+v, pending is %v", step.record, x.pending)
+		if !s.record(t.Context(), &step.record) || x.try.hasBegun() == step.pending {
+			t.Errorf("after %+v, the state is %v", step.record, x.try)
 		}
 	}
 }

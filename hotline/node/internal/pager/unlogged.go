@@ -1,8 +1,6 @@
 package pager
 
 import (
-	"slices"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
@@ -38,8 +36,7 @@ func (x *delivery) note(e *hotline.Page, now hotline.Time) {
 		*x = delivery{repeat: e.Repeat, routes: e.Routes}
 		return
 	}
-	untaken := func(a hotline.PageAttempt) bool { return a.Result != hotline.PageTaken }
-	x.endedAt, x.taken = now, slices.DeleteFunc(slices.Clone(e.Attempts), untaken)
+	x.endedAt, x.taken = now, takenAttempts(e.Attempts)
 }
 
 func startAllDue(open []ledger.Paging, start func(*ledger.Paging) bool) {

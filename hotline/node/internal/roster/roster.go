@@ -112,10 +112,19 @@ func (r *Roster) Substitutes(duty hotline.Duty, targets []string, t hotline.Time
 	if len(targets) == 0 || slices.ContainsFunc(r.Officers, valid) {
 		return nil
 	}
-	if names := r.ActiveOfficers(t, hotline.Liaison); duty == hotline.DutyAcknowledge && len(names) > 0 {
+	return r.Able(duty, t, func(string) bool { return true })
+}
+
+// Able returns the available officers who can act on a duty at t: the liaisons for an
+// acknowledgement. For any other duty, or if no liaison is available, it returns the whole watch.
+func (r *Roster) Able(duty hotline.Duty, t hotline.Time, isAvailable func(officer string) bool) []string {
+	with := func(roles ...hotline.Role) []string {
+		return slices.DeleteFunc(r.ActiveOfficers(t, roles...), func(name string) bool { return !isAvailable(name) })
+	}
+	if names := with(hotline.Liaison); duty == hotline.DutyAcknowledge && len(names) > 0 {
 		return names
 	}
-	return r.ActiveOfficers(t, hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
+	return with(hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
 }
 
 // setOwnNodeAddressesAndKeys takes addresses and keys of our nodes from a directory that the ledger

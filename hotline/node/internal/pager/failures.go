@@ -1,0 +1,100 @@
+package pager
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/sleep"
+)
+
+// When a page fails, the node's log tells the technician to call the officers. That would be a
+// false alarm if another node has reached them, so the node first gives the others a moment.
+
+// failure is a page of this node that has not reached some officers.
+type failure struct {
+	page     *openPage
+	end      hotline.PageEnd
+	officers []string
+	at       time.Time
+}
+
+// failures holds the failed pages that are not in the node's log yet.
+type failures struct {
+	mu   sync.Mutex
+	list []failure
+}
+
+// noteFailure has a failed page logged: at once if no other node can report it, or if too many
+// wait.
+func (d *pageJobs) noteFailure(f failure) {
+	d.failed.mu.Lock()
+	defer d.failed.mu.Unlock()
+	if len(f.officers) == 0 || len(f.page.need.names) == 0 || len(d.failed.list) >= maxJobs ||
+		len(d.Group.OtherNodes()) == 0 {
+		d.logFailure(f)
+		return
+	}
+	d.failed.list = append(d.failed.list, f)
+}
+
+// settleFailures asks the other nodes each second about the failed pages, until ctx ends. It logs
+// those whose officers no node has reached after maxSilence.
+func (d *pageJobs) settleFailures(ctx context.Context) {
+	for sleep.Second(ctx) {
+		d.failed.mu.Lock()
+		waiting := len(d.failed.list)
+		d.failed.mu.Unlock()
+		if waiting == 0 {
+			continue
+		}
+		elsewhere := reports{}
+		_, pages := d.askNodes(ctx, d.Group.OtherNodes())
+		elsewhere.add(slices.Concat(pages...))
+		d.failed.mu.Lock()
+		d.failed.list = slices.DeleteFunc(d.failed.list, func(f failure) bool {
+			switch {
+			case f.isMadeUpFor(elsewhere):
+				d.Log.Warn("a page failed on this node, but another node has reached the officers",
+					"targets", f.officers, "statement", f.page.Page.ID.Short())
+			case time.Since(f.at) >= maxSilence:
+				d.logFailure(f)
+			default:
+				return false
+			}
+			return true
+		})
+		d.failed.mu.Unlock()
+	}
+}
+
+// isMadeUpFor reports whether other nodes have reached each officer with this repetition.
+func (f failure) isMadeUpFor(elsewhere reports) bool {
+	n := f.page.need
+	for _, officer := range f.officers {
+		pages := n.standIns(elsewhere, "", officer)
+		for _, name := range n.names {
+			pages = append(pages, elsewhere[name]...)
+		}
+		hasReached := func(r pageReport) bool { return r.beganSince(n.due-n.pace/2) && r.Officers[officer].isReached() }
+		if !slices.ContainsFunc(pages, hasReached) {
+			return false
+		}
+	}
+	return true
+}
+
+// logWaitingFailures logs the failures that settleFailures has left. Call it after all jobs end.
+func (d *pageJobs) logWaitingFailures() {
+	for _, f := range d.failed.list {
+		d.logFailure(f)
+	}
+}
+
+func (pg *Pager) logFailure(f failure) {
+	e := &f.page.Page
+	pg.Log.Error("a page did not reach all officers: call them", "office", e.Office, "targets", e.Targets,
+		"end", f.end, "duty", e.Duty, "statement", e.ID.Short(), "status", e.Status)
+}
