@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/coreos/go-systemd/v22/daemon"
+	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -452,6 +453,8 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 	if err != nil {
 		return nil, fmt.Errorf("metrics: cannot listen on %s: %w", addr, err)
 	}
+	// The node does not register these, because a test network runs many nodes in one process.
+	n.Registry().MustRegister(collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), collectors.NewGoCollector())
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(n.Registry(), promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
@@ -169,6 +170,9 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 			lines <- s.Text()
 		}
 	}()
+	if first := <-lines; !strings.Contains(first, hotline.ThisBuild().Version) {
+		t.Errorf("the log's first line lacks the version: %s", first)
+	}
 	for line := range lines {
 		if strings.Contains(line, "this node leads its group") {
 			break
@@ -180,9 +184,13 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 	wantNotReady(t, path, `"code": "line-down"`) // the other party was not started
 	wantNotReady(t, path, `"oldest_release": "e95e8a1"`)
 	wantNotReady(t, path, "no recovery kit")
-	if body, _ := get(t, "http://"+addr+"/metrics"); !strings.Contains(body, "hotline_leader 1") ||
-		!strings.Contains(body, "hotline_ledger_entries") {
-		t.Errorf("metrics:\n%s", body)
+	metrics, _ := get(t, "http://"+addr+"/metrics")
+	for _, want := range []string{`hotline_leader 1`, `hotline_ledger_entries [1-9]`, `hotline_build_info\{.*version="v`,
+		`hotline_leader_changes_total 0`, `hotline_disk_sync_seconds_count [1-9]`, `hotline_commit_seconds_count [1-9]`,
+		`process_open_fds [1-9]`, `go_goroutines [1-9]`} {
+		if !regexp.MustCompile("(?m)^" + want).MatchString(metrics) {
+			t.Errorf("the metrics lack %s:\n%s", want, metrics)
+		}
 	}
 	if out, _ := daemonCommand("ready", "--config", path).Output(); strings.Contains(string(out), "going back") {
 		t.Errorf("ready without an upgrade:\n%s", out)

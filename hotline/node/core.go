@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -32,7 +35,8 @@ func (n *Node) initComponentsBeforeStore() {
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,
-		Started: n.awaitStarted, Prepare: n.commands.checkAndAnchorCommand, CountUnproven: n.metrics.unproven.Inc})
+		Started: n.awaitStarted, Prepare: n.commands.checkAndAnchorCommand, CountUnproven: n.metrics.unproven.Inc,
+		Committed: func(took time.Duration) { n.metrics.commits.Observe(took.Seconds()) }})
 }
 
 // initSigning builds the components that decide whether and what the group signs. The store and the
@@ -89,9 +93,12 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 }
 
 func (n *Node) beginLogWrite() (end func()) {
-	end = n.pulse.Disk.BeginWrite()
+	endWrite, timer := n.pulse.Disk.BeginWrite(), prometheus.NewTimer(n.metrics.syncs)
 	n.delayWrite()
-	return end
+	return func() {
+		endWrite()
+		timer.ObserveDuration()
+	}
 }
 
 // writeTestFile makes a synced write in the data directory, and leaves nothing there.

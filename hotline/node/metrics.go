@@ -1,6 +1,7 @@
 package node
 
 import (
+	"runtime"
 	"slices"
 	"strconv"
 
@@ -19,7 +20,9 @@ import (
 // busy, so they are served on loopback only.
 type metrics struct {
 	registry *prometheus.Registry
-	unproven prometheus.Counter
+
+	unproven, leaderChanges prometheus.Counter
+	syncs, commits          prometheus.Histogram
 
 	events, refused, attempts, lineTests *prometheus.CounterVec
 	witnessed, cosignatures, record      *prometheus.CounterVec
@@ -78,9 +81,24 @@ func newMetrics(n *Node) *metrics {
 		func() float64 { return float64(n.logQueue.Dropped()) }))
 	gauge("start_seconds", "When this node started, in seconds since 1970. Its counters begin then.").
 		WithLabelValues().Set(float64(n.opt.Now().UnixMilli()) / 1000)
+	build := hotline.ThisBuild()
+	gauge("build_info", "Always 1. The labels name the program that this node runs.", "version", "commit", "goversion").
+		WithLabelValues(build.Version, build.Commit, runtime.Version()).Set(1)
+	m.leaderChanges = counter("leader_changes_total", "Leaders that this node has seen after its first.").WithLabelValues()
+	m.syncs = m.newDurations("disk_sync_seconds", "Time of a synced write to this node's Raft log.")
+	m.commits = m.newDurations("commit_seconds",
+		"Time from this node's proposal of a command, as leader, until it is committed and applied.")
 	m.registerGauges(n)
 	m.precreateLabelledCounters(n.cfg)
 	return m
+}
+
+// newDurations registers a histogram of times from a millisecond to eight seconds.
+func (m *metrics) newDurations(name, help string) prometheus.Histogram {
+	h := prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: "hotline", Name: name, Help: help,
+		Buckets: prometheus.ExponentialBuckets(0.001, 2, 14)})
+	m.registry.MustRegister(h)
+	return h
 }
 
 // precreateLabelledCounters creates the counters whose labels are known in advance, so that

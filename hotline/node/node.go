@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"runtime"
 	"sync"
 	"time"
 
@@ -117,6 +118,8 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	opt.Now = clock.Now
 	n := &Node{cfg: cfg, opt: opt, clock: clock, started: make(chan struct{})}
 	n.log, n.logQueue = logqueue.New(opt.Logger.With("node", cfg.Node))
+	n.log.Info("node starts", "version", hotline.ThisBuild().String(), "go", runtime.Version(),
+		"platform", runtime.GOOS+"/"+runtime.GOARCH)
 	n.pulse.Hook = opt.Turned
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.stop = sync.OnceValue(n.shutdown)
@@ -217,6 +220,7 @@ func (n *Node) start() {
 	n.applyRoster()
 	n.startGoroutine(n.pulse.Run)
 	n.startGoroutine(func(ctx context.Context) { group.WatchCommits(ctx, &n.pulse, n.group.Stats, n.quorumNeedsSlowDisk) })
+	n.startGoroutine(func(ctx context.Context) { group.WatchLeaders(ctx, n.group.Stats, n.metrics.leaderChanges.Inc) })
 	n.startGoroutine(func(ctx context.Context) { n.pulse.Disk.Retest(ctx, n.writeTestFile) })
 	n.startGoroutine(n.local.handOver.RunWhileStuck)
 	n.startGoroutine(n.local.handOver.RunWhileDiskIsSlow)

@@ -22,3 +22,19 @@ func WatchCommits(ctx context.Context, m *pulse.Monitor, stats func() replica.St
 		applied = s.Applied
 	}
 }
+
+// WatchLeaders calls changed for each leader that this node sees after its first, until ctx ends. A
+// node that wins another election counts again. It looks once a second, so it may miss a shorter
+// term.
+func WatchLeaders(ctx context.Context, stats func() replica.Stats, changed func()) {
+	for term := uint64(0); sleep.Second(ctx); {
+		s := stats()
+		if s.Leader == "" {
+			continue
+		}
+		if term != 0 && s.Term != term {
+			changed()
+		}
+		term = s.Term
+	}
+}

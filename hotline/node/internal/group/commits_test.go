@@ -1,6 +1,7 @@
 package group
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -38,4 +39,26 @@ func TestLeaderThatCommitsNothingIsStuck(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Promise: each new leader counts once. The first does not, nor does an election that nobody wins.
+func TestChangesOfLeaderAreCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		seen := []replica.Stats{{Term: 1}, {Leader: "A", Term: 2}, {Term: 3}, {Term: 4}, {Leader: "B", Term: 4},
+			{Term: 4}, {Leader: "B", Term: 4}, {Leader: "B", Term: 5}}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		changes := 0
+		WatchLeaders(ctx, func() replica.Stats {
+			next := seen[0]
+			seen = seen[1:]
+			if len(seen) == 0 {
+				cancel()
+			}
+			return next
+		}, func() { changes++ })
+		if changes != 2 {
+			t.Errorf("%d changes", changes)
+		}
+	})
 }

@@ -30,6 +30,8 @@ type Config struct {
 	Prepare func(*ledger.Command) error
 	// CountUnproven increments the metric of commands whose time no quorum of clocks confirmed.
 	CountUnproven func()
+	// Committed, if set, learns how long Raft took to commit and apply a command.
+	Committed func(time.Duration)
 }
 
 // Group is this node's membership in its Raft group. Before StartRaft only the gates and Leading
@@ -172,9 +174,13 @@ func (g *Group) Propose(ctx context.Context, c *ledger.Command) (*ledger.Result,
 	}
 	same.TakeParts(c)
 	defer g.store.Expect(b, same)()
+	began := time.Now()
 	result, err := g.Member.Propose(ctx, b)
 	if err != nil {
 		return nil, RefusalFromReplicaError(err)
+	}
+	if g.cfg.Committed != nil {
+		g.cfg.Committed(time.Since(began))
 	}
 	r := result.(*ledger.Result)
 	g.recordWhetherTimeConfirmed(c, r)
