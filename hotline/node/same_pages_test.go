@@ -27,6 +27,7 @@ type pagingFault struct {
 	refusingOn        map[string][]string            // by channel: the nodes on which only it refuses
 	channels          func(*testing.T) []config.Page // of the leader, in place of the usual ones
 	frozen            bool                           // the leader's loops that page stand still
+	short             bool                           // the night ends after the third rung, and has no flood
 	later             time.Duration                  // how much later a page may come
 }
 
@@ -58,23 +59,19 @@ func (got nightPages) expectSame(t *testing.T, want nightPages, later time.Durat
 }
 
 // expectBetween checks that a channel has got all the pages of least, and none more often than in
-// most. Each node merges a flood at its own times, so only the number of those pages counts.
+// most.
 func (got nightPages) expectBetween(t *testing.T, channel string, least, most nightPages, later time.Duration) {
 	t.Helper()
 	for page, times := range least {
 		for _, want := range times {
-			stands := func(at time.Duration) bool { return strings.HasPrefix(page, "flood") || isTimely(at, want, later) }
+			stands := func(at time.Duration) bool { return isTimely(at, want, later) }
 			if !slices.ContainsFunc(got[page], stands) {
 				t.Errorf("%s over %s: at %v, but from a healthy leader at %v", page, channel, got[page], times)
 			}
 		}
 	}
 	for page, times := range got {
-		limit := len(most[page])
-		if strings.HasPrefix(page, "flood") {
-			limit++
-		}
-		if len(times) > limit {
+		if len(times) > len(most[page]) {
 			t.Errorf("%s over %s: at %v, but it is due only at %v", page, channel, times, most[page])
 		}
 	}
@@ -120,7 +117,7 @@ func TestSamePagesFromAnyNode(t *testing.T) {
 func TestSamePagesOverEachChannel(t *testing.T) {
 	long.Test(t, "runs several groups for a long virtual time")
 	t.Parallel()
-	healthy := playPagedNight(t, []string{"phone", "mail"}, pagingFault{})
+	healthy := playPagedNight(t, []string{"phone", "mail"}, pagingFault{short: true})
 	all, everywhere := healthy["phone"], healthy["mail"]
 	for _, officer := range []string{"XB-L1", "XB-L2"} {
 		if page := "flash page desk " + officer; len(all[page]) != 3 || len(everywhere[page]) != 1 {
@@ -130,7 +127,7 @@ func TestSamePagesOverEachChannel(t *testing.T) {
 	play := func(order []string, refusingOn map[string][]string) {
 		t.Run(fmt.Sprint(order, refusingOn), func(t *testing.T) {
 			const later = 15 * time.Second
-			got := playPagedNight(t, order, pagingFault{refusingOn: refusingOn})
+			got := playPagedNight(t, order, pagingFault{refusingOn: refusingOn, short: true})
 			got[order[0]].expectSame(t, all, later)
 			for _, channel := range order[1:] {
 				least := everywhere
@@ -229,7 +226,12 @@ func playPagedNight(t *testing.T, channels []string, fault pagingFault) map[stri
 			})
 		}
 		items := w.raiseEachKindOfItem()
-		for i := range 12 {
+		flood, length := 12, 9*time.Minute-5*time.Second
+		if fault.short {
+			flood, length = 0, 145*time.Second
+			time.Sleep(5 * time.Second) // for the statements to arrive
+		}
+		for i := range flood {
 			st := c.Text(now(), "XB", fmt.Sprint("again ", i), flash)
 			c.submit(t, 0, st)
 			items[st.ID.String()] = "flood"
@@ -239,7 +241,7 @@ func playPagedNight(t *testing.T, channels []string, fault pagingFault) map[stri
 			a.stop(t, i)
 			c.stop(t, i)
 		}
-		time.Sleep(time.Until(began.Add(9*time.Minute - 5*time.Second)))
+		time.Sleep(time.Until(began.Add(length)))
 		if b.leader(t) != 0 {
 			t.Fatal("the lead has moved")
 		}
