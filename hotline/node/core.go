@@ -60,6 +60,8 @@ func (n *Node) initLeader() {
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log, LacksKeys: n.lacksKeysOfAnotherVoter}
 	n.moves = membership.AddressCheck{Self: n.cfg.Node, Roster: n.roster, Dial: n.peers.endpoint.RaftNetwork().Probe}
+	n.joining = membership.ObstacleCheck{Self: n.cfg.Node, Roster: n.roster, Group: n.group, Log: n.log,
+		Try: n.peers.endpoint.RaftNetwork().Try}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
 		checker: &n.local.checker, log: n.log, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
 	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,

@@ -89,6 +89,7 @@ type Node struct {
 	heads    *heads.Guard
 	members  *membership.Manager
 	moves    membership.AddressCheck
+	joining  membership.ObstacleCheck
 	composer *composer.Composer
 	commands commandHandler
 	leader   *leader
@@ -230,6 +231,7 @@ func (n *Node) start() {
 	n.startGoroutine(n.fetchHistoryFlushStoreLoop)
 	n.startGoroutine(n.members.FollowNodeChanges)
 	n.startGoroutine(n.moves.Run)
+	n.startGoroutine(n.joining.Run)
 	n.startGoroutine(n.members.OfferDirectoryLoop)
 	if !n.heads.Recovery.InProgress() { // only the lost log knew what needs a key
 		n.startGoroutine(n.rotation.DestroyLoop)

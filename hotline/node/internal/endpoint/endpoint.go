@@ -337,23 +337,31 @@ func (e *Endpoint) RaftNetwork() GroupNetwork { return GroupNetwork{e} }
 // Dial connects to a node of our group. It uses the address in the directory, because the one in
 // Raft's configuration may be stale.
 func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, error) {
-	n, ok := g.e.cfg.Roster.GroupNodeByName(member)
-	if !ok {
-		return nil, fmt.Errorf("node %s is not in the directory in force", member)
-	}
-	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
-	defer cancel()
-	conn, err := g.e.routeTo(n, []string{replica.ALPN}).Dial(ctx, replica.QUICConfig())
+	conn, key, err := g.connect(ctx, member)
 	if err != nil {
 		return nil, err
 	}
-	g.e.trackConn(conn, peerKey{alpn: replica.ALPN, key: n.Key})
 	g.e.watchForRefusal(conn, member)
-	if now, _ := g.e.cfg.Roster.GroupNodeByName(member); now.Key != n.Key {
+	if now, _ := g.e.cfg.Roster.GroupNodeByName(member); now.Key != key {
 		_ = conn.CloseWithError(closeUnknown, "this key is not in force any more")
 		return nil, fmt.Errorf("the key of node %s has just changed", member)
 	}
 	return conn, nil
+}
+
+// connect returns a new connection to a node of our group, and the key that the node has proven.
+func (g GroupNetwork) connect(ctx context.Context, member string) (*quic.Conn, keys.Public, error) {
+	n, ok := g.e.cfg.Roster.GroupNodeByName(member)
+	if !ok {
+		return nil, n.Key, fmt.Errorf("node %s is not in the directory in force", member)
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	conn, err := g.e.routeTo(n, []string{replica.ALPN}).Dial(ctx, replica.QUICConfig())
+	if err == nil {
+		g.e.trackConn(conn, peerKey{alpn: replica.ALPN, key: n.Key})
+	}
+	return conn, n.Key, err
 }
 
 // Probe dials a node of our group, and closes the connection.

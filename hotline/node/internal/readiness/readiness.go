@@ -18,8 +18,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -49,6 +51,9 @@ type Checker struct {
 	MustSend   []string // see config.Config
 	// RefusingNodes counts the nodes of our group that run, and refuse this node's key.
 	RefusingNodes func() int
+	// Obstacles says, by node, why this node cannot talk to others of its group.
+	Obstacles func() map[string]string
+	DiskWait  time.Duration // see config.Group
 
 	Technicians reminder.Technicians
 
@@ -73,8 +78,30 @@ func (ch *Checker) Check() ready.Report {
 			"have not been told what was lost: have an authority run hotline recover finish recovery-%s.json; "+
 			"if that file is gone, tell them in a PRIORITY text", ch.Docs.Party))
 	}
+	ch.addObstacles(r.Findings)
+	if len(ch.Docs.NewestOwnDirectory().Nodes) == 1 && ch.DiskWait < minDiskWaitAlone {
+		r.Advice = append(r.Advice, fmt.Sprintf("%s is the only node, and stops if one write to its disk takes more than %v: "+
+			`set disk_wait = "1m" under [group] in hotlined.toml, and restart it`, ch.Node, ch.DiskWait))
+	}
 	r.Party = ch.Docs.Party
 	return r
+}
+
+// minDiskWaitAlone is the shortest disk_wait that suits a party's only node. A node stops after a
+// slow write so that another can lead, which is of no use if there is no other.
+const minDiskWaitAlone = 10 * time.Second
+
+// addObstacles adds the cause to the findings about a node that is not part of its group.
+func (ch *Checker) addObstacles(findings []ready.Finding) {
+	obstacles := ch.Obstacles()
+	for i := range findings {
+		f := &findings[i]
+		for _, name := range slices.Sorted(maps.Keys(obstacles)) {
+			if f.Code == ready.NoLeader || f.Code == ready.NodeNotVoting && slices.Contains(f.About, name) {
+				f.Text += "; " + obstacles[name]
+			}
+		}
+	}
 }
 
 func (ch *Checker) owesReportOfLoss() (owes bool) {
