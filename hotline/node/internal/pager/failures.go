@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -23,8 +24,9 @@ type failure struct {
 
 // failures holds the failed pages that are not in the node's log yet.
 type failures struct {
-	mu   sync.Mutex
-	list []failure
+	mu    sync.Mutex
+	list  []failure
+	added chan struct{}
 }
 
 // noteFailure has a failed page logged: at once if no other node can report it, or if too many
@@ -38,36 +40,44 @@ func (d *pageJobs) noteFailure(f failure) {
 		return
 	}
 	d.failed.list = append(d.failed.list, f)
+	wake.Up(d.failed.added)
 }
 
-// settleFailures asks the other nodes each second about the failed pages, until ctx ends. It logs
-// those whose officers no node has reached after maxSilence.
+// settleFailures asks the other nodes each second while failures wait, until ctx ends.
 func (d *pageJobs) settleFailures(ctx context.Context) {
-	for sleep.Second(ctx) {
-		d.failed.mu.Lock()
-		waiting := len(d.failed.list)
-		d.failed.mu.Unlock()
-		if waiting == 0 {
-			continue
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-d.failed.added:
 		}
-		elsewhere := reports{}
-		_, pages := d.askNodes(ctx, d.Group.OtherNodes())
-		elsewhere.add(slices.Concat(pages...))
-		d.failed.mu.Lock()
-		d.failed.list = slices.DeleteFunc(d.failed.list, func(f failure) bool {
-			switch {
-			case f.isMadeUpFor(elsewhere):
-				d.Log.Warn("a page failed on this node, but another node has reached the officers",
-					"targets", f.officers, "statement", f.page.Page.ID.Short())
-			case time.Since(f.at) >= maxSilence:
-				d.logFailure(f)
-			default:
-				return false
-			}
-			return true
-		})
-		d.failed.mu.Unlock()
+		for waiting := true; waiting && sleep.Second(ctx); {
+			_, pages := d.askNodes(ctx, d.Group.OtherNodes())
+			elsewhere := reports{}
+			elsewhere.add(slices.Concat(pages...))
+			waiting = d.logSettledFailures(elsewhere)
+		}
 	}
+}
+
+// logSettledFailures logs the failures that other nodes have made up for, and those that have
+// waited for maxSilence. It reports whether others still wait.
+func (d *pageJobs) logSettledFailures(elsewhere reports) (waiting bool) {
+	d.failed.mu.Lock()
+	defer d.failed.mu.Unlock()
+	d.failed.list = slices.DeleteFunc(d.failed.list, func(f failure) bool {
+		switch {
+		case f.isMadeUpFor(elsewhere):
+			d.Log.Warn("a page failed on this node, but another node has reached the officers",
+				"targets", f.officers, "statement", f.page.Page.ID.Short())
+		case time.Since(f.at) >= maxSilence:
+			d.logFailure(f)
+		default:
+			return false
+		}
+		return true
+	})
+	return len(d.failed.list) > 0
 }
 
 // isMadeUpFor reports whether other nodes have reached each officer with this repetition.

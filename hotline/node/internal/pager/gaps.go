@@ -101,8 +101,8 @@ func (c *comparison) compareOfficer(officer string, f facts) {
 	channels := bestByChannel(elsewhere, officer)
 	isSpared := func(r pageReport) bool { return r.Officers[officer] == spared }
 	f.spareHasIt = f.leader == spared || slices.ContainsFunc(slices.Concat(others, own), isSpared)
-	for _, o := range channels {
-		f.spareHasIt = f.spareHasIt || o != failed
+	for channel, o := range channels {
+		f.spareHasIt = f.spareHasIt || o != failed && c.channelUse(channel, officer) != personalOwn
 		c.mayChange = c.mayChange || o == underWay
 	}
 	if g := c.apply(f, "", officer); g != nil {

@@ -115,6 +115,7 @@ func TestWhichChannelsAFollowerUses(t *testing.T) {
 		"a follower fails too":    {leader: mailFails, others: said("for rung over mail", failed, nil), want: "mail"},
 		"the own channel fails":   {leader: said("rung", spared, over{"phone": failed, "mail": reached}), want: "own"},
 		"while mail is under way": {leader: said("rung", failed, over{"phone": failed, "mail": underWay}), want: "own"},
+		"the phone hangs again":   {leader: said("rung", failed, over{"phone": underWay}), want: "all"},
 		"both fail":               {leader: bothFail, want: "all"},
 		"we send over both":       {leader: bothFail, own: said("for rung", underWay, over{"phone": underWay, "mail": failed}), want: "all"},
 		"mail is not the phone":   {leader: bothFail, others: said("for rung over mail", reached, nil), want: "all"},

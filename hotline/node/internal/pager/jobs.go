@@ -48,7 +48,7 @@ func (pg *Pager) run(ctx context.Context, name string, from source, changed <-ch
 	d := &pageJobs{Pager: pg, source: from, ended: make(chan jobResult, maxJobs),
 		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
 		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}, everywhere: everywhereTimes{},
-		progress: map[uint64]*progress{}, newest: map[string]*progress{},
+		progress: map[uint64]*progress{}, newest: map[string]*progress{}, failed: failures{added: make(chan struct{}, 1)},
 		seenReloads: pg.reloads.Load(), seenChannels: pg.Channels.Names()}
 	defer d.logWaitingFailures()
 	defer d.wg.Wait() // the jobs stop because ctx has ended

@@ -44,6 +44,16 @@ func (o *officerProgress) hasFailed() bool {
 	return len(o.untried) == 0 && !o.taken.isReached() && (len(o.own) > 0 || o.taken == "")
 }
 
+// carryFailure keeps the officer failed, and also each channel if none took the last repetition.
+func (o *officerProgress) carryFailure(before *officerProgress) {
+	o.untried = nil
+	if before.taken == silent {
+		for channel := range o.channels {
+			o.channels[channel] = failed
+		}
+	}
+}
+
 // begin starts a repetition. An officer for whom the last one failed stays failed until an attempt
 // succeeds. Otherwise a channel that hangs until the next repetition would always look busy.
 func (x *progress) begin(p *openPage) {
@@ -61,7 +71,7 @@ func (x *progress) begin(p *openPage) {
 	defer x.mu.Unlock()
 	for name, before := range x.officers {
 		if o := officers[name]; o != nil && before.hasFailed() {
-			o.untried = nil
+			o.carryFailure(before)
 		}
 	}
 	x.officers, x.repeat, x.began, x.moved = officers, p.Repeat, now, time.Now()

@@ -2,6 +2,7 @@ package pager
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -155,6 +156,38 @@ func TestFailureOutlastsARepetition(t *testing.T) {
 				t.Errorf("%+v: first %v, then %v", c, first.Officers, next.Officers)
 			}
 		}
+	})
+}
+
+// Promise: a page over every channel reports each one with the officer's address. If none took the
+// last repetition, they count as failed until one works, so that a follower uses them all at once.
+func TestReportNamesTheChannels(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		pg := newTestPager(t, wholeSeconds)
+		pg.Store = w.Alone().Store
+		p := &openPage{everywhere: true,
+			Paging: ledger.Paging{Routes: []hotline.PageRoute{{Targets: []string{"L1"}, Channels: pg.Channels.Names()}}}}
+		x := &progress{pager: pg}
+		expect := func(when string, want outcome) {
+			t.Helper()
+			if r, _ := x.report("", 0); !maps.Equal(r.Channels["L1"], map[string]outcome{"phone": want}) {
+				t.Errorf("%s: %v, want %q", when, r.Channels, want)
+			}
+		}
+		try := func(result hotline.PageResult) {
+			x.note(new(p.noticeForRoute(0)), &page.Attempt{Channel: "phone", Result: result})
+		}
+		x.begin(p)
+		expect("at first", underWay)
+		try(hotline.PageTimedOut)
+		expect("after a timeout", failed)
+		x.begin(p)
+		expect("at the next repetition", failed)
+		try(hotline.PageTaken)
+		expect("after a success", reached)
+		x.begin(p)
+		time.Sleep(maxUnderWay)
+		expect("without any result", failed)
 	})
 }
 
