@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"runtime"
 	"sync"
 	"time"
 
@@ -88,6 +89,7 @@ type Node struct {
 	heads    *heads.Guard
 	members  *membership.Manager
 	moves    membership.AddressCheck
+	joining  membership.ObstacleCheck
 	composer *composer.Composer
 	commands commandHandler
 	leader   *leader
@@ -117,6 +119,8 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	opt.Now = clock.Now
 	n := &Node{cfg: cfg, opt: opt, clock: clock, started: make(chan struct{})}
 	n.log, n.logQueue = logqueue.New(opt.Logger.With("node", cfg.Node))
+	n.log.Info("node starts", "version", hotline.ThisBuild().String(), "go", runtime.Version(),
+		"platform", runtime.GOOS+"/"+runtime.GOARCH)
 	n.pulse.Hook = opt.Turned
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.stop = sync.OnceValue(n.shutdown)
@@ -217,6 +221,7 @@ func (n *Node) start() {
 	n.applyRoster()
 	n.startGoroutine(n.pulse.Run)
 	n.startGoroutine(func(ctx context.Context) { group.WatchCommits(ctx, &n.pulse, n.group.Stats, n.quorumNeedsSlowDisk) })
+	n.startGoroutine(func(ctx context.Context) { group.WatchLeaders(ctx, n.group.Stats, n.metrics.leaderChanges.Inc) })
 	n.startGoroutine(func(ctx context.Context) { n.pulse.Disk.Retest(ctx, n.writeTestFile) })
 	n.startGoroutine(n.local.handOver.RunWhileStuck)
 	n.startGoroutine(n.local.handOver.RunWhileDiskIsSlow)
@@ -226,6 +231,7 @@ func (n *Node) start() {
 	n.startGoroutine(n.fetchHistoryFlushStoreLoop)
 	n.startGoroutine(n.members.FollowNodeChanges)
 	n.startGoroutine(n.moves.Run)
+	n.startGoroutine(n.joining.Run)
 	n.startGoroutine(n.members.OfferDirectoryLoop)
 	if !n.heads.Recovery.InProgress() { // only the lost log knew what needs a key
 		n.startGoroutine(n.rotation.DestroyLoop)
