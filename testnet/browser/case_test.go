@@ -173,7 +173,7 @@ func handOver(a *attempt) {
 	leaves.signShown()
 	comes.activate("#nav-shift")
 	comes.activate(`.handover a[href^="/release/"]`)
-	comes.see(`blockquote:has-text("` + title + `"):has-text("Final report")`)
+	comes.see(`blockquote:has-text("` + title + `"):has-text("Waiting for XA")`)
 	comes.signShown()
 	leaves.open("/shift")
 	leaves.see(`#posts-hotline :text-is("XB-L2")`)

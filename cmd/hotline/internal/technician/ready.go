@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -127,9 +128,24 @@ func reportForUnreachableGroup(a *cli.App, err error) *ready.Report {
 		return nil
 	}
 	f.Fix = "run hotlined ready on a node's machine"
-	report := &ready.Report{Findings: []ready.Finding{f}}
-	if settings, _, err := officer.Load(a.Home); err == nil {
+	report := new(ready.Report)
+	if settings, documents, err := officer.Load(a.Home); err == nil {
 		report.Party = hotline.Party(settings.Party)
+		if d := documents.Directory(report.Party); d != nil && failure.Effect == officer.Unreachable {
+			f.Fix += adviceOnAddresses(d.Nodes)
+		}
 	}
+	report.Findings = []ready.Finding{f}
 	return report
+}
+
+// adviceOnAddresses names the addresses at which desks look for the nodes. A node with a mistyped
+// one still works, because it listens on all addresses and dials the other parties itself.
+func adviceOnAddresses(nodes []hotline.Node) string {
+	var list []string
+	for _, n := range nodes {
+		list = append(list, n.Name+" at "+n.Addr)
+	}
+	return "; if the node works, check the firewall, and the addresses in the directory: " + strings.Join(list, ", ") +
+		"; to correct one, run hotline node replace --move NODE=ADDRESS in the party's folder"
 }
