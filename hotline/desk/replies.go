@@ -112,6 +112,9 @@ type EnvelopeItem struct {
 // DocumentsView carries raw documents, as many as fit one message.
 type DocumentsView struct {
 	Raw [][]byte `cbor:"1,keyasint" json:"raw"`
+	// LongKnown holds, for a party whose root key was replaced, the version of the convention that
+	// did so, once our log has held a directory under that key for 90 days (SPEC §5.1 rule 16).
+	LongKnown map[hotline.Party]uint64 `cbor:"2,keyasint,omitempty" json:"-"`
 }
 
 // SubmitView says at which index and time a submitted statement was logged.

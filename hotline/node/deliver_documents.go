@@ -2,6 +2,8 @@ package node
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"strings"
@@ -143,6 +145,41 @@ func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 	}
 	x.trackAmendmentRefusal(raw, a)
 	return a.Code == "", nil
+}
+
+// handOverTimeout limits how long a line stays open for handOverRemoval.
+const handOverTimeout = 5 * time.Second
+
+// handOverRemoval tries once to give a peer the amendment that closes our line to it. If that
+// amendment applies at once, the peer would otherwise see only a line that is down.
+func (dl *deliverer) handOverRemoval(ctx context.Context, peer hotline.Party) {
+	var versions []*hotline.SignedConvention
+	dl.store.View(func(s *ledger.State) {
+		if c := cmp.Or(s.Left(peer, dl.now()), s.Left(s.Self(), dl.now())); c != nil {
+			versions = s.Conventions()[1:c.Version]
+		}
+	})
+	if len(versions) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, handOverTimeout)
+	defer cancel()
+	offer := func(c *hotline.SignedConvention) (*link.Answer, error) {
+		a, _, err := dl.line.AskAny(ctx, peer, 0, false, &link.Question{Document: c.Raw})
+		return a, err
+	}
+	a, err := offer(versions[len(versions)-1])
+	if err == nil && a.Code == hotline.CodeNeed { // the peer lacks earlier amendments too
+		for _, c := range versions {
+			if a, err = offer(c); err != nil {
+				break
+			}
+		}
+	}
+	if err != nil || a.Code != "" {
+		dl.log.Warn("a line closes, and the peer may not have the amendment: tell it by telephone", "peer", peer,
+			"why", describeFailedAnswer(a, err))
+	}
 }
 
 // amendmentRefusal records that a peer refused a version of the convention, and why. The zero value

@@ -221,7 +221,7 @@ func (n *Node) start() {
 	n.startGoroutine(n.local.handOver.RunWhileStuck)
 	n.startGoroutine(n.local.handOver.RunWhileDiskIsSlow)
 	n.startGoroutine(n.leader.run)
-	n.startGoroutine(n.roster.Run)
+	n.startGoroutine(func(ctx context.Context) { n.roster.Run(ctx, n.peers.deliverer.handOverRemoval) })
 	n.startGoroutine(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
 	n.startGoroutine(n.fetchHistoryFlushStoreLoop)
 	n.startGoroutine(n.members.FollowNodeChanges)

@@ -15,6 +15,8 @@ type Amendment struct {
 	Changes   []string     // in English
 	// ReplacesOurRoot is set if it names a root key for us that our former key has not signed for.
 	ReplacesOurRoot bool
+	// Urgent is set if we have not signed it, and it changes our rights or leaves us little time.
+	Urgent bool
 	// RaisesSuiteTo is its suite, if that is later than the one before; otherwise 0.
 	RaisesSuiteTo uint64
 }

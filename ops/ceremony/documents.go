@@ -30,6 +30,9 @@ type Documents struct {
 	Directories map[hotline.Party][]*hotline.SignedDirectory
 	// files that OpenDocuments rejected; each error starts with the path
 	Refused []error
+	// LongKnown holds, for each party, the last version that replaced its root key so long ago that
+	// a desk no longer mentions it. Only a node can tell; Add forgets it.
+	LongKnown map[hotline.Party]uint64
 
 	bounds chain.Bounds
 	unread *lazyDirectories // set by LoadKnown; if nil, Directories is complete

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/lineage"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/profile"
@@ -81,7 +83,23 @@ func (s *Session) Update(ctx context.Context) (err error) {
 		text, _ := json.Marshal(newest)
 		_ = keys.Replace(filepath.Join(s.Settings.Home, acceptedFile), text, 0o600)
 	}
+	if lineage.Any(s.Documents.Conventions) {
+		s.noteLongKnownKeys(ctx, err == nil && held.KeepsLog())
+	}
 	return err
+}
+
+// noteLongKnownKeys notes which replaced root keys the desk need not mention: our own, because our
+// people have imported the directory under it, and those that a node names. An older node names none.
+func (s *Session) noteLongKnownKeys(ctx context.Context, askNode bool) {
+	known := map[hotline.Party]uint64{s.Party(): s.Documents.Convention().Version}
+	if askNode {
+		r, err := s.Client.Do(ctx, &desk.Request{Documents: &desk.DocumentsRequest{LongKnown: true}})
+		if err == nil && r.Documents != nil {
+			maps.Copy(known, r.Documents.LongKnown)
+		}
+	}
+	s.Documents.LongKnown = known
 }
 
 // compareWithGroup is like req, but also asks for the convention and our directory, and makes the

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/terms"
 )
 
 // receivedDraftFile holds a draft that people may read, but have not yet compared. Setup never
@@ -117,7 +118,7 @@ func (x *exchange) showDraft() error {
 			return err
 		}
 	}
-	x.People.Tell("    Read the terms in a second terminal:\n        hotline convention show %s", strict.Shell(path))
+	x.People.Tell("    Read all articles in a second terminal:\n        hotline convention show %s", strict.Shell(path))
 	if a := ceremony.UnverifiedAmendment(x.docs.Conventions, c, d.SigningKeys()); a != nil {
 		for _, change := range a.Changes(codebook.Open(codebook.English)) {
 			x.People.Tell("    %s", view.OneLine(change))
@@ -157,6 +158,7 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 	if err != nil {
 		return err
 	}
+	x.showTerms()
 	if err := x.askToSign(directory != nil); err != nil {
 		return err
 	}
@@ -174,6 +176,23 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 	}
 	x.signed = true
 	return errors.Join(x.save(), os.RemoveAll(x.pathInFolder(receivedDraftFile)))
+}
+
+// scriptWarner is implemented by People whose output a script may read, and who have another place
+// for what a person should see.
+type scriptWarner interface{ TellAside(text string) }
+
+// showTerms sums up the draft that the root key is about to sign.
+func (x *exchange) showTerms() {
+	var text string
+	for _, line := range terms.Summary(codebook.Open(codebook.English), &x.draft.Convention) {
+		text += "\n    " + hotline.Printable(line)
+	}
+	if p, ok := x.People.(scriptWarner); ok && !x.asksBriefly() {
+		p.TellAside(text)
+		return
+	}
+	x.People.Tell("%s\n", text)
 }
 
 func (x *exchange) askToSign(withDirectory bool) error {

@@ -36,6 +36,12 @@ func (x *exchange) draftFirstVersion() (err error) {
 	if p.Name, p.Profile, err = x.askNameAndProfile(); err != nil {
 		return err
 	}
+	if err := x.askShare(&p); err != nil {
+		return err
+	}
+	if err := x.askAboutWarnings(&p); err != nil {
+		return err
+	}
 	return x.writeDraft(p, nil)
 }
 
@@ -130,6 +136,11 @@ func (x *exchange) redraftForNewKeys() error {
 	p := x.proposeFounders()
 	p.ValidFrom = x.draft.Convention.ValidFrom
 	p.Suite = min(p.Suite, x.draft.Convention.Suite)
+	if len(x.draft.Convention.Voters()) < 3 { // so the drafter has not been asked yet
+		if err := x.askShare(&p); err != nil {
+			return err
+		}
+	}
 	return x.writeDraft(p, &hotline.SignedConvention{Convention: x.draft.Convention})
 }
 

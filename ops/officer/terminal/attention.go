@@ -38,8 +38,11 @@ func (p *Sheet) itemLine(it *desk.Item, now hotline.Time) string {
 	case it.Cause == desk.CauseDraft:
 		return p.itemMarks(it) + "  " + p.Text("attention.draft", "officers", view.OneLine(strings.Join(it.Who, " ")))
 	case it.Version != 0:
-		return p.Text("attention.amendment", "version", decimal(it.Version), "time", p.Clock(it.ValidFrom)) + "  " +
-			p.Text("attention.amendment-command", "command", "hotline documents")
+		text := p.Text("attention.amendment", "version", decimal(it.Version), "time", p.Clock(it.ValidFrom))
+		if isUrgentAmendment(*it) {
+			text = p.Precedence(it.Duty.Precedence) + "  " + text + "  " + p.Text("attention.amendment-urgent")
+		}
+		return text + "  " + p.Text("attention.amendment-command", "command", "hotline documents")
 	case trouble != "" && it.Duty.Subject.IsZero():
 		return trouble
 	case trouble != "":
@@ -47,6 +50,8 @@ func (p *Sheet) itemLine(it *desk.Item, now hotline.Time) string {
 	}
 	return ""
 }
+
+func isUrgentAmendment(it desk.Item) bool { return it.Version != 0 && it.Duty.Urgency().IsUrgent() }
 
 // writeAdvice prints what to do about an item. told holds the peers whose numbers were printed.
 func (p *Sheet) writeAdvice(indent string, it *desk.Item, told *[]hotline.Party) {

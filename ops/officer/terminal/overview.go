@@ -44,6 +44,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	}
 	switch {
 	case len(mine) > 0:
+	case slices.ContainsFunc(view.AttentionFromStatus(v).Items, isUrgentAmendment) && !o.ForColleague:
 	case o.ForColleague:
 		p.Line(p.Text("attention.for-colleague"))
 	case !o.Stale && !o.Named && o.More == 0 && len(o.Attacks)+len(o.Unread)+o.UnreadCases == 0:
@@ -153,7 +154,8 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 		if !t.Subject.IsZero() {
 			p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
 		}
-		for _, line := range append(prose.Correction(f.Book, t.Correction), prose.Added(f.Book, t.Added)...) {
+		for _, line := range slices.Concat(prose.KeyNamed(f.Book, t.Header, t.KeyNamers),
+			prose.Correction(f.Book, t.Correction), prose.Added(f.Book, t.Added)) {
 			p.Line(indent + view.OneLine(line))
 		}
 		if t.Corrected {

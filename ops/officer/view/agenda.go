@@ -45,8 +45,10 @@ type Task struct {
 	// how many similar duties the task represents, and how many of them are overdue
 	Count, Late uint64
 	// header of the statement that the task is about; nil if it was not read
-	Header    *hotline.Header
-	Body      hotline.Body // body of that statement; nil if it was not read
+	Header *hotline.Header
+	Body   hotline.Body // body of that statement; nil if it was not read
+	// KeyNamers lists the parties that have lately named the root key behind that statement.
+	KeyNamers []hotline.Party
 	Action    Action
 	Form      hotline.Kind
 	Signer    string // for a draft, the officer who has to sign it

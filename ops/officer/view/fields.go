@@ -63,6 +63,9 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 		p.addUntranslatedValue("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
 	}
 	p.addUntranslatedValue("from", p.PartyName(h.From))
+	for _, notice := range prose.KeyNamed(p.Book, h, signers.KeyNamers(docs, h)) {
+		p.addLabelledRow("root-key", notice)
+	}
 	if len(h.To) > 0 {
 		p.addLabelledRow("to", p.Parties(h.To))
 	}

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/terms"
 )
 
 // findEarlierVersions returns documents with the predecessor of c, from before or from near one of
@@ -47,9 +48,10 @@ func writeChanges(w io.Writer, b *codebook.Book, a *ceremony.Amendment) {
 	}
 }
 
-// writeTerms prints what a version agrees: its changes if a is not nil, and its articles if all is
-// set or the changes are not known.
+// writeTerms prints what a version agrees: its summary, its changes if a is not nil, and its articles
+// if all is set or the changes are not known.
 func writeTerms(w io.Writer, b *codebook.Book, c *hotline.Convention, a *ceremony.Amendment, all bool) {
+	fmt.Fprintf(w, "%s\n\n", strings.Join(terms.Summary(b, c), "\n"))
 	switch {
 	case a != nil:
 		writeChanges(w, b, a)

@@ -51,8 +51,8 @@ func newConventionShowCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show FILE",
 		Short: "Show a convention or a draft of one as numbered terms, without verifying it",
-		Long: "Shows the terms in the language of --lang. For an amendment it first shows what changes; it looks for the versions\n" +
-			"before in --before, beside the file, and in the folders documents and public there.",
+		Long: "Shows the terms in the language of --lang, after a summary. For an amendment it also shows what changes; it looks for\n" +
+			"the versions before in --before, beside the file, and in the folders documents and public there.",
 		Args: cobra.ExactArgs(1),
 	}
 	before := cmd.Flags().StringArray("before", nil, "the versions before: files, or a directory of documents (repeat)")

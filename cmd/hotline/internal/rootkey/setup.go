@@ -31,6 +31,9 @@ For scripts, --yes asks nothing: it takes the flags, the usual answer of each qu
 The checklist then says that no key was compared. At a terminal, setup proposes the officers, their first passphrases and ntfy's topics.
 Answers that come through a pipe get a question for each.
 
+Before the root key signs a convention, setup sums up its terms; scripts get that on standard error. Only a drafter at a terminal is asked
+to choose them. For other terms in a script, write DIR/public/convention.toml with hotline convention new.
+
 --wake-set answers the questions that follow --wake. Its keys are SERVICE.url, .user, .from, .password, .secret and .ca (the last three
 name files); phone.server and phone.transport; mail.server, mail.to and mail.maildir; heartbeat.url and heartbeat.ca (files);
 OFFICER.language; and OFFICER.SERVICE for an address.
@@ -143,6 +146,9 @@ func (p *prompter) Tell(format string, args ...any) {
 	}
 	fmt.Fprintln(w, p.wrapToTerminal(fmt.Sprintf(format, args...)))
 }
+
+// TellAside prints on standard error.
+func (p *prompter) TellAside(text string) { fmt.Fprintln(p.Err, text) }
 
 // wrapToTerminal wraps text to the terminal's width, keeping each line's indentation. Commands are
 // not wrapped, so that they can be copied.

@@ -2,12 +2,16 @@ package signing
 
 import (
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/unwarned"
+	"example.org/hotline/ops/officer/view"
 )
 
 func newWithdrawCmd(a *cli.App) *cobra.Command {
@@ -15,7 +19,7 @@ func newWithdrawCmd(a *cli.App) *cobra.Command {
 		Use:   "withdraw ID",
 		Short: "Take a draft back before it is released, as one of its two officers",
 		Long: "Takes a draft that waits for its second officer out of the group: the draft is not sent. The officers on watch see it.\n" +
-			"The duty to alert goes on, and the group may still send the automatic alert.\n" +
+			"The duty to alert goes on. If the group will send the assessment by itself, the command shows when, and its words.\n" +
 			"A statement that was sent is taken back with hotline retract.",
 		Args:    cobra.ExactArgs(1),
 		PreRunE: cli.NormalizeAndCheckIDs,
@@ -31,19 +35,41 @@ func newWithdrawCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return s.PrintJSONOrSheet(map[string]string{"withdrawn": id.String()}, func(p *terminal.Sheet) {
-			var overtaken []string
-			for i := range drafts {
-				if d := &drafts[i]; d.Statement.ID == id && d.Statement.Header.Kind == hotline.KindAlert {
-					overtaken = s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")
-				}
-			}
-			if overtaken == nil {
+			i := slices.IndexFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == id })
+			if i < 0 || drafts[i].Statement.Header.Kind != hotline.KindAlert {
 				p.Line(p.Say("draft-withdrawn", "id", id.Short()))
 				return
 			}
-			p.Line(p.Say("draft-withdrawn-late", "id", id.Short()))
-			cli.WriteWrappedText(p, overtaken...)
+			writeWithdrawnWarning(ctx, s, p, &drafts[i])
 		})
 	})
 	return cmd
+}
+
+// writeWithdrawnWarning says that a warning's draft is withdrawn, and what has left or will leave all
+// the same.
+func writeWithdrawnWarning(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft) {
+	overtaken := s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")
+	c, err := s.Reader().Case(ctx, new(officer.Cases), *d.Statement.Header.Case, 0)
+	if err == nil && overtaken == nil && c.Unwarned == nil {
+		p.Line(p.Say("draft-withdrawn", "id", d.Statement.ID.Short()))
+		return
+	}
+	p.Line(p.Say("draft-withdrawn-late", "id", d.Statement.ID.Short()))
+	if overtaken != nil {
+		cli.WriteWrappedText(p, overtaken...)
+		return
+	}
+	cli.WriteWrappedText(p, p.Text("console.assessment-stays"))
+	if err != nil {
+		if s.Profile().SendsAutomaticAlerts() {
+			cli.WriteWrappedText(p, p.Text("write.readers-automatic-undated", "parties",
+				p.Formatter().PartyNames(d.Statement.Header.To)))
+		}
+		return
+	}
+	for _, n := range unwarned.Notices(ctx, s.Reader(), p.Formatter(), c) {
+		cli.WriteWrappedText(p, n.Text)
+		p.WriteRows(n.Leaves...)
+	}
 }

@@ -299,6 +299,9 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 		if errBefore == nil {
 			writeLadderChanges(&changes, before, l, now)
 		}
+		if changes.Len() > 0 && len(l.Rotas) > 0 {
+			fmt.Fprintf(&changes, "every export of our log will show who is on call, and when, up to %s\n", view.Clock(l.Until))
+		}
 		if changes.Len() > 0 && a.IsAttended() {
 			if err := a.PromptForYes(changes.String() + "Sign this ladder? [y/N] "); err != nil {
 				return err

@@ -191,6 +191,9 @@ func (c *crossCheck) reportAdmittedLapses(lapses *spill.Sorter[dutyRow]) error {
 				"%s missed the deadline to %s; its own signature proves it: its %s is in entry %d of %s",
 				v.Party, v.describe(), a.Kind, a.Entry, a.Log)
 			o.Status, o.Due, o.Done = v.Status, a.Due, v.Ended
+			for _, holder := range c.exportsOfLog(logID{a.Log, a.Generation}) {
+				o = withDoubt(o, holder.docs.doubts.at(v.Party, a.Entry))
+			}
 			c.addObservation(o)
 		}
 	}

@@ -21,8 +21,8 @@ func (j *logAudit) checkStatementInArchive(it *decodedLeaf) {
 		j.report.addCaveat(endsEarly, h.From, "statements of %s after %s: the given archive ends there",
 			h.From, human.Time(a.Last))
 	case h.Issued <= a.Last:
-		j.addObservation(NewObservation(NotInArchive, h.From, it.Index,
+		j.addObservation(withDoubt(NewObservation(NotInArchive, h.From, it.Index,
 			"entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",
-			it.Index, j.Party, statementTitle(st), j.chronology.signerNames(st), h.From))
+			it.Index, j.Party, statementTitle(st), j.chronology.signerNames(st), h.From), j.docs.doubts.latest(h.From)))
 	}
 }

@@ -183,6 +183,9 @@ func (j *logAudit) deferClockSkewObservation(o Observation) {
 		j.more[Protocol]++
 		return
 	}
+	if o.Party != j.Party {
+		o = withDoubt(o, j.docs.doubts.latest(o.Party))
+	}
 	j.clockConflicts = append(j.clockConflicts, o)
 }
 

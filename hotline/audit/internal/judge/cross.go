@@ -374,7 +374,12 @@ func (c *crossCheck) compareProofWithSignerLog(holderExport, signerExport int, p
 	if err != nil {
 		return err
 	}
+	doubt := c.logs[holderExport].docs.doubts.at(p.Party, p.Own)
+	observe := func(o Observation) { of.addObservation(withDoubt(o, doubt)) }
 	if k.root == p.Root {
+		if doubt == 0 && p.Kind != headProof {
+			of.signedByEarlierKeys = max(of.signedByEarlierKeys, p.Index+1)
+		}
 		c.order.recordLargestProvenTree(holderExport, signerExport, p)
 		if err := c.setUpperTimeBound(holderExport, signerExport, p, k); err != nil {
 			return err
@@ -393,15 +398,15 @@ func (c *crossCheck) compareProofWithSignerLog(holderExport, signerExport int, p
 		if p.Kind == receiptProof {
 			code, what = ReceiptNotInLog, "receipted"
 		}
-		of.addObservation(NewObservation(code, p.Party, p.Index,
+		observe(NewObservation(code, p.Party, p.Index,
 			"%s signed that it %s statement %s in this place; another entry stands here (the signature is in entry %d of %s)",
 			p.Party, what, p.Statement.Short(), p.Own, self))
-		if err := c.checkSequenceReuse(of, self, p); err != nil {
+		if err := c.checkSequenceReuse(of, self, p, doubt); err != nil {
 			return err
 		}
 	}
 	if k.leaf == p.Leaf && !k.shown && export.ScopeCovers(&of.export.Head, self, p.Case) {
-		of.addObservation(NewObservation(NotShown, p.Party, p.Index,
+		observe(NewObservation(NotShown, p.Party, p.Index,
 			"%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
 			p.Party, p.Statement.Short(), p.Own, self))
 	}
@@ -410,7 +415,7 @@ func (c *crossCheck) compareProofWithSignerLog(holderExport, signerExport int, p
 			return err
 		}
 	}
-	c.reportMissingCaseOpening(of, self, p)
+	c.reportMissingCaseOpening(of, self, p, doubt)
 	if p.Kind == tenderProof && k.leaf == p.Leaf {
 		of.chronology.markReceived(p.Statement, self, p.OwnTime, p.Rejected)
 	}
@@ -418,16 +423,16 @@ func (c *crossCheck) compareProofWithSignerLog(holderExport, signerExport int, p
 }
 
 // checkSequenceReuse reports two statements with the same sequence number.
-func (c *crossCheck) checkSequenceReuse(senderLog *logAudit, receiver hotline.Party, tender *proof) error {
+func (c *crossCheck) checkSequenceReuse(senderLog *logAudit, receiver hotline.Party, tender *proof, doubt uint64) error {
 	s := senderLog.sequences[receiver]
 	if tender.Kind != tenderProof || s == nil || tender.Sequence == 0 || tender.Sequence > s.Size {
 		return nil
 	}
 	here, err := s.At(tender.Sequence - 1)
 	if err == nil && here.id != tender.Statement {
-		senderLog.addObservation(NewObservation(SequenceReused, tender.Party, here.index,
+		senderLog.addObservation(withDoubt(NewObservation(SequenceReused, tender.Party, here.index,
 			"sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
-			tender.Sequence, receiver, here.id.Short(), tender.Statement.Short(), tender.Own, receiver))
+			tender.Sequence, receiver, here.id.Short(), tender.Statement.Short(), tender.Own, receiver), doubt))
 	}
 	return err
 }

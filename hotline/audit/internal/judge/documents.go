@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lineage"
 )
 
 // documents holds the convention versions and directories of one log that were verified against
@@ -22,11 +23,13 @@ type documents struct {
 	// contradicts it.
 	closings     map[logID][]generationEnd
 	moreClosings uint64 // closing heads dropped because of maxClosings
+	doubts       keyDoubts
 }
 
 func newDocuments(self hotline.Party) *documents {
 	return &documents{self: self, directories: map[hotline.Party][]*hotline.SignedDirectory{},
-		loggedAt: map[*hotline.SignedDirectory]uint64{}, closings: map[logID][]generationEnd{}}
+		loggedAt: map[*hotline.SignedDirectory]uint64{}, closings: map[logID][]generationEnd{},
+		doubts: keyDoubts{map[partyKey]uint64{}, map[hotline.Party][]doubtSince{}}}
 }
 
 // add verifies a convention or directory against the root keys and stores it. An invalid document
@@ -52,7 +55,9 @@ func (c *documents) add(entry uint64, raw []byte) error {
 	if err != nil {
 		return err
 	}
-	c.recordGenerationEnd(d)
+	doubt := lineage.Last(c.conventions, d.Party).Version
+	c.doubts.add(entry, d, doubt)
+	c.recordGenerationEnd(d, doubt)
 	list := c.directories[d.Party]
 	if slices.ContainsFunc(list, func(x *hotline.SignedDirectory) bool { return x.Number == d.Number }) {
 		return nil

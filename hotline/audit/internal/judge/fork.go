@@ -20,21 +20,23 @@ import (
 type logPair struct{ holderExport, signerExport int }
 
 // forkEvidence summarizes the signatures that contradict an export's tree: the one with the lowest
-// index, and their number.
+// index among those with the least doubt, and their number.
 type forkEvidence struct {
 	least proof
+	doubt uint64
 	count uint64
 }
 
 // recordFork records a signature that does not fit the tree in the signer's export.
 func (c *crossCheck) recordFork(holderExport, signerExport int, p *proof) error {
 	f := c.forks[logPair{holderExport, signerExport}]
+	doubt := c.logs[holderExport].docs.doubts.at(p.Party, p.Own)
 	if f == nil {
-		f = &forkEvidence{least: *p}
+		f = &forkEvidence{least: *p, doubt: doubt}
 		c.forks[logPair{holderExport, signerExport}] = f
 	}
-	if p.Index < f.least.Index {
-		f.least = *p
+	if doubt < f.doubt || doubt == f.doubt && p.Index < f.least.Index {
+		f.least, f.doubt = *p, doubt
 	}
 	f.count++
 	c.markForked(p.signerLogID(), p.Index)
@@ -72,7 +74,7 @@ func (c *crossCheck) reportForks() error {
 				return err
 			}
 			o.Text += remark
-			of.addObservation(o)
+			of.addObservation(withDoubt(o, f.doubt))
 		}
 	}
 	return nil
@@ -116,7 +118,7 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 				return err
 			}
 			o.Text += remark
-			y.addObservation(o)
+			y.addObservation(withDoubt(o, c.doubtOfEntry(x, size-1)))
 		}
 	}
 	return nil

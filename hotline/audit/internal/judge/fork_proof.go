@@ -75,12 +75,14 @@ func addProvenForks(r *Report, c *crossCheck, files []string, convention hotline
 		inLogs := slices.ContainsFunc(r.conventions, func(c *hotline.SignedConvention) bool {
 			return c.Hash == f.Convention.Hash
 		})
+		doubt := c.doubtOfForkProof(f, r.conventions[:min(f.Convention.Version, uint64(len(r.conventions)))])
+		isReported := func(o Observation) bool { return o.Code == Fork && o.Party == f.Party && o.KeyNamedIn <= doubt }
 		switch {
 		case !inLogs:
 			r.addCaveat(unjudgedSignatures, f.Party,
 				"the fork of %s that %s shows: it rests on a version %d of the convention that none of these logs holds",
 				f.Party, name, f.Convention.Version)
-		case !slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.Code == Fork && o.Party == f.Party }):
+		case !slices.ContainsFunc(r.Observations, isReported):
 			remark, err := c.remarkOnRetiredKeys(logID{f.Party, f.Generation}, f.Older, f.Newer)
 			if err != nil {
 				return err
@@ -89,7 +91,7 @@ func addProvenForks(r *Report, c *crossCheck, files []string, convention hotline
 				"%s signed two histories of its log, generation %d, which differ at size %d or before; %s proves it%s",
 				f.Party, f.Generation, f.Older.Size, name, remark)
 			o.Proof = name
-			r.Observations = append(r.Observations, o)
+			r.Observations = append(r.Observations, withDoubt(o, doubt))
 		}
 	}
 	return nil

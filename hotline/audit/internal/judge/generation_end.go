@@ -17,16 +17,17 @@ type generationEnd struct {
 	root      tlog.Hash
 	directory uint64 // number of the directory
 	holder    hotline.Party
+	doubt     uint64 // about the root key of the directory
 }
 
 // recordGenerationEnd stores the final head that a directory declares for the previous generation:
 // the first one seen, and the first that differs from it.
-func (c *documents) recordGenerationEnd(d *hotline.SignedDirectory) {
+func (c *documents) recordGenerationEnd(d *hotline.SignedDirectory, doubt uint64) {
 	if d.Closed == nil {
 		return
 	}
 	log := logID{d.Party, d.Generation - 1}
-	list, x := c.closings[log], generationEnd{d.Closed.Size, tlog.Hash(d.Closed.Root), d.Number, c.self}
+	list, x := c.closings[log], generationEnd{d.Closed.Size, tlog.Hash(d.Closed.Root), d.Number, c.self, doubt}
 	switch {
 	case len(list) == 0 && len(c.closings) >= maxClosings:
 		c.moreClosings++
@@ -49,6 +50,8 @@ type closedGeneration struct {
 	at    uint64 // lowest index that contradicts the head
 	text  string // describes the contradiction in English; empty if there is none
 	count uint64
+	// leastDoubt is that of the contradiction in text. One with less doubt replaces it.
+	leastDoubt uint64
 }
 
 // compareDeclaredFinalHeads gathers the final head that directories declare for each closed log
@@ -61,7 +64,7 @@ func (c *crossCheck) compareDeclaredFinalHeads() {
 				if f := c.closed[log]; f == nil {
 					c.closed[log] = &closedGeneration{generationEnd: *x}
 				} else if !f.equal(x) {
-					f.recordContradiction(x.size-1,
+					f.recordContradiction(x.size-1, x.doubt,
 						fmt.Sprintf("%s names another head of size %d", x.describe(), x.size))
 				}
 			}
@@ -74,9 +77,11 @@ func (c *crossCheck) compareDeclaredFinalHeads() {
 	}
 }
 
-func (f *closedGeneration) recordContradiction(index uint64, description string) {
-	if f.count++; f.text == "" || index < f.at {
-		f.at, f.text = index, description
+func (f *closedGeneration) recordContradiction(index, doubt uint64, description string) {
+	f.count++
+	doubt = max(doubt, f.doubt)
+	if f.text == "" || doubt < f.leastDoubt || doubt == f.leastDoubt && index < f.at {
+		f.at, f.text, f.leastDoubt = index, description, doubt
 	}
 }
 
@@ -89,8 +94,9 @@ func (c *crossCheck) checkAgainstGenerationEnd(holderExport int, p *proof) {
 	}
 	f.shown = true
 	if at := p.Index + 1; at > f.size || p.Root != f.root {
-		f.recordContradiction(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at,
-			c.describeProofLocation(&proofInExport{uint64(holderExport), *p})))
+		found := &proofInExport{uint64(holderExport), *p}
+		f.recordContradiction(p.Index, c.doubtOfProof(found),
+			fmt.Sprintf("it signed another head of size %d (%s)", at, c.describeProofLocation(found)))
 	}
 }
 
@@ -108,16 +114,17 @@ func (c *crossCheck) reportGenerationEndConflicts() error {
 		case err != nil:
 			return err
 		case k.root != f.root:
-			f.recordContradiction(f.size-1, "the log that it shows has another root there")
+			f.recordContradiction(f.size-1, c.doubtOfEntry(j, f.size-1), "the log that it shows has another root there")
 		case j.leaves.Size > f.size:
-			f.recordContradiction(f.size, fmt.Sprintf("the log that it shows goes on to size %d", j.leaves.Size))
+			f.recordContradiction(f.size, c.doubtOfEntry(j, f.size),
+				fmt.Sprintf("the log that it shows goes on to size %d", j.leaves.Size))
 		}
 	}
 	for log, f := range c.closed {
 		if f.count > 0 {
-			c.addObservation(NewObservation(ClosedOtherwise, log.Party, f.at,
+			c.addObservation(withDoubt(NewObservation(ClosedOtherwise, log.Party, f.at,
 				"the root key of %s closed generation %d of its log at size %d (%s), but %s (%d such in all)",
-				log.Party, log.Generation, f.size, f.describe(), f.text, f.count))
+				log.Party, log.Generation, f.size, f.describe(), f.text, f.count), f.leastDoubt))
 			continue
 		}
 		if !f.shown {

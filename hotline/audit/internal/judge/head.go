@@ -107,9 +107,10 @@ func (c *crossCheck) reportMismatchedHeads() error {
 		case forked && at <= p.Index:
 			passed[key]++
 		default:
-			c.logs[p.Holder].addObservation(NewObservation(HeadNotInLog, p.By, p.Stated,
+			holder := c.logs[p.Holder]
+			holder.addObservation(withDoubt(NewObservation(HeadNotInLog, p.By, p.Stated,
 				"statement %s of %s names a checkpoint of %s at size %d that its log, as it is shown, cannot have had; which of the two is false, the statement or that log, is not shown",
-				p.Statement.Short(), p.By, p.Party, p.Index+1))
+				p.Statement.Short(), p.By, p.Party, p.Index+1), holder.docs.doubts.at(p.By, p.Own)))
 		}
 	}
 	for key, n := range passed {
@@ -125,7 +126,7 @@ func (c *crossCheck) reportMismatchedHeads() error {
 // statement, so it cannot contain the statement.
 func (c *crossCheck) reportStatementCitingLaterHead(signed, p *proofInExport) {
 	c.forked[p.signerLogID()] = min(p.Own, p.Index)
-	c.logs[p.Holder].addObservation(NewObservation(Fork, p.Party, p.Own,
+	c.logs[p.Holder].addObservation(withDoubt(NewObservation(Fork, p.Party, p.Own,
 		"%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
-		p.Party, p.Index+1, c.describeProofLocation(signed), p.Statement.Short()))
+		p.Party, p.Index+1, c.describeProofLocation(signed), p.Statement.Short()), c.doubtOfProof(signed)))
 }

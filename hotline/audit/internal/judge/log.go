@@ -62,6 +62,8 @@ type logAudit struct {
 	// cover.
 	earlyCosignatures map[treeCosignature]bool
 	latest            timedEntry // the shown entry with the latest proven time
+	// size of the largest tree of this export that was signed without a replaced root key
+	signedByEarlierKeys uint64
 
 	observations   []Observation
 	clockConflicts []Observation      // queued observations about conflicting clocks

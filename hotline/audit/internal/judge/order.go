@@ -63,9 +63,9 @@ func (c *crossCheck) reportEntriesAfterLaterSignatures() {
 				continue
 			}
 			c.markForked(log, k.Own)
-			of.addObservation(NewObservation(Fork, log.Party, k.Own,
+			of.addObservation(withDoubt(NewObservation(Fork, log.Party, k.Own,
 				"%s signed a tree of size %d (%s), and shows here, before its end, an entry that rests on the log of %s up to entry %d, which has that signature in it: these are two histories",
-				log.Party, p.Index+1, c.describeProofLocation(p), by.Party, k.Index))
+				log.Party, p.Index+1, c.describeProofLocation(p), by.Party, k.Index), c.doubtOfProof(p)))
 		}
 	}
 }

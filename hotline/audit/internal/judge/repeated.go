@@ -66,10 +66,11 @@ func (c *crossCheck) reportStatementsLoggedTwice() error {
 		if one.Index > two.Index {
 			one, two = two, one
 		}
-		c.addObservation(NewObservation(StatementRepeated, log.Party, two.Index,
+		doubtOf := func(x tenderedAt) uint64 { return c.logs[x.Holder].docs.doubts.at(log.Party, x.Own) }
+		c.addObservation(withDoubt(NewObservation(StatementRepeated, log.Party, two.Index,
 			"%s signed that statement %s stands in this place and in entry %d of its log (the tenders are in entry %d of %s and entry %d of %s; %d such in all)",
 			log.Party, two.Statement.Short(), one.Index, two.Own, c.logs[two.Holder].Party,
-			one.Own, c.logs[one.Holder].Party, f.count))
+			one.Own, c.logs[one.Holder].Party, f.count), doubtOf(one), doubtOf(two)))
 	}
 	return nil
 }

@@ -165,6 +165,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	if err := cross.compareExchanges(sides); err != nil {
 		return err
 	}
+	cross.markDoubtfulEntries()
 	for _, j := range cross.logs {
 		if err := addLogFindings(r, j); err != nil {
 			return err
@@ -174,6 +175,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		addProvenForks(r, cross, opt.Forks, open[0].Convention)); err != nil {
 		return err
 	}
+	cross.explainDoubts()
 	r.sortFindings()
 	r.Provable, err = summarizeAlertTimeBounds(r, rows.notifications)
 	return err
@@ -181,6 +183,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 
 // addDocuments keeps those of one log that are newer than the report's.
 func (r *Report) addDocuments(docs *documents) {
+	r.chains = append(r.chains, docs.conventions)
 	if len(docs.conventions) > len(r.conventions) {
 		r.conventions = docs.conventions
 	}

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/lineage"
 )
 
 // proofInExport is a proof together with the number of the export in which it was found.
@@ -35,18 +36,21 @@ func (c *crossCheck) recordProofBeyondExports(holderExport int, p *proof) error 
 type beyondExportsScan struct {
 	last, newest *proofInExport // the previous proof, and the earlier proof with the latest time
 	forks, back  contradiction
+	doubtOf      func(*proofInExport) uint64
 }
 
-// contradiction holds the first two signatures of a party that contradict each other, and the
-// number of such pairs.
+// contradiction holds the first two signatures of a party that contradict each other, among those
+// with the least doubt, and the number of such pairs.
 type contradiction struct {
 	a, b  proofInExport
+	doubt uint64
 	count uint64
 }
 
-func (f *contradiction) addConflictingProofs(first, second *proofInExport) {
-	if f.count++; f.count == 1 {
-		f.a, f.b = *first, *second
+func (f *contradiction) addConflictingProofs(first, second *proofInExport, doubtOf func(*proofInExport) uint64) {
+	f.count++
+	if doubt := max(doubtOf(first), doubtOf(second)); f.count == 1 || doubt < f.doubt {
+		f.a, f.b, f.doubt = *first, *second, doubt
 	}
 }
 
@@ -66,6 +70,7 @@ func (c *crossCheck) checkProofsBeyondExports() error {
 			log = beyondExportsScan{}
 		}
 		if log.last == nil {
+			log.doubtOf = c.doubtOfProof
 			log.newest = c.newestExportedEntry(p.signerLogID())
 		}
 		log.compareProofWithEarlierOnes(&p)
@@ -76,7 +81,7 @@ func (c *crossCheck) checkProofsBeyondExports() error {
 func (l *beyondExportsScan) compareProofWithEarlierOnes(p *proofInExport) {
 	if x := l.last; x != nil && x.Index == p.Index &&
 		(x.Root != p.Root || x.isTenderOrReceipt() && p.isTenderOrReceipt() && x.Leaf != p.Leaf) {
-		l.forks.addConflictingProofs(x, p)
+		l.forks.addConflictingProofs(x, p, l.doubtOf)
 	}
 	l.last = p
 	if !p.isTenderOrReceipt() || p.Unproven {
@@ -86,7 +91,7 @@ func (l *beyondExportsScan) compareProofWithEarlierOnes(p *proofInExport) {
 	case x == nil || p.Time >= x.Time:
 		l.newest = p
 	case x.Index < p.Index && isMisorderedBeyondSkew(p.Time, x.Time):
-		l.back.addConflictingProofs(x, p)
+		l.back.addConflictingProofs(x, p, l.doubtOf)
 	}
 }
 
@@ -99,13 +104,13 @@ func (c *crossCheck) reportConflictsBeyondExports(l *beyondExportsScan) error {
 		if err := c.proveForkBeyondExports(&o, &f.a, &f.b); err != nil {
 			return err
 		}
-		c.addObservation(o)
+		c.addObservation(withDoubt(o, f.doubt))
 	}
 	if f := &l.back; f.count > 0 {
-		c.addObservation(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
+		c.addObservation(withDoubt(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
 			"%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
 			f.b.Party, human.Time(f.b.Time), f.a.Index, human.Time(f.a.Time), human.Duration(f.a.Time-f.b.Time),
-			c.describeProofLocation(&f.b), c.describeProofLocation(&f.a), f.count))
+			c.describeProofLocation(&f.b), c.describeProofLocation(&f.a), f.count), f.doubt))
 	}
 	return nil
 }
@@ -162,10 +167,14 @@ func (j *logAudit) checkKeyInForce(it *decodedLeaf, c *hotline.Received) {
 	}
 	f := &it.preverified
 	h, number := &f.st.Header, f.sender.Sent.Directory
-	j.addObservation(NewObservation(KeyNotInForce, h.From, f.place.index,
+	var doubt uint64
+	if d := j.docs.directoryByNumber(h.From, number); d != nil {
+		doubt = lineage.OfDirectory(j.docs.conventions, d).Version
+	}
+	j.addObservation(withDoubt(NewObservation(KeyNotInForce, h.From, f.place.index,
 		"statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
 		f.st.ID.Short(), human.Time(f.sender.Time), j.nameOfAuthorNotInForce(f), number, h.From, c.Code,
-		it.Index, j.Party))
+		it.Index, j.Party), doubt))
 }
 
 // nameOfAuthorNotInForce returns the role name of a statement's first author whose key was not in
@@ -201,11 +210,11 @@ func (j *logAudit) recordCaseWithoutOpening(it *decodedLeaf) {
 
 // reportMissingCaseOpening reports a party that receipted a statement in its own case although
 // its log never opens the case.
-func (c *crossCheck) reportMissingCaseOpening(signerLogID *logAudit, holder hotline.Party, p *proof) {
+func (c *crossCheck) reportMissingCaseOpening(signerLogID *logAudit, holder hotline.Party, p *proof, doubt uint64) {
 	if p.Kind == receiptProof && signerLogID.caseWithoutOpening.Party != "" &&
 		p.Case == signerLogID.caseWithoutOpening.Key() {
-		signerLogID.addObservation(NewObservation(OpeningNotInLog, p.Party, p.Index,
+		signerLogID.addObservation(withDoubt(NewObservation(OpeningNotInLog, p.Party, p.Index,
 			"%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
-			p.Party, p.What, p.Statement.Short(), signerLogID.caseWithoutOpening, p.Own, holder))
+			p.Party, p.What, p.Statement.Short(), signerLogID.caseWithoutOpening, p.Own, holder), doubt))
 	}
 }

@@ -93,6 +93,9 @@ func (w translator) describeBrokenRules(r *judge.Report) (list []string) {
 		if o.Other != "" {
 			who = w.book.Text("audit.or", "party", string(o.Party), "other", string(o.Other))
 		}
+		if o.KeyNamedIn != 0 {
+			who = w.book.Text("audit.or-key-holder", "party", who, "others", w.partyNames(r.KeyNamers(&o)))
+		}
 		list = append(list, "  "+who+": "+string(w.renderCode("observation", o.Code)))
 	}
 	slices.Sort(list)
@@ -109,6 +112,7 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 			f := &findings[i]
 			broken := f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack
 			out.Broken = out.Broken || broken
+			broken = broken && !tally.RestsOnReplacedKey(f)
 			unended := slices.Contains(unendedCodes, f.Code) && !isEndUnseen(f)
 			if unended {
 				out.Legend = w.book.Text("audit.marks")
@@ -199,6 +203,8 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	} else if count := f.Count - f.Replaced; f.Replaced == 0 || count > 0 {
 		if isEndUnseen(f) {
 			say("end-unseen", 0)
+		} else if tally.RestsOnReplacedKey(f) {
+			say("broken-replaced-key", 0)
 		} else {
 			say(string(f.Code), 0)
 		}

@@ -29,11 +29,14 @@ type lead struct {
 	alleged bool
 	// relayed takes the findings that rest only on states in the middle of a trail.
 	relayed bool
+	// replacedKey takes the broken rules that rest on a root key which other parties named.
+	replacedKey bool
 }
 
 var (
 	brokenLeads = []lead{
 		{key: "audit.lead-broken", codes: []tally.FindingCode{tally.Broken}},
+		{key: "audit.lead-replaced-key", codes: []tally.FindingCode{tally.Broken}, replacedKey: true},
 		{key: "audit.lead-either", codes: []tally.FindingCode{tally.BrokenByEither}},
 		{key: "audit.lead-set-back", codes: []tally.FindingCode{tally.ClockSetBack}},
 	}
@@ -72,7 +75,7 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 			parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
 				return slices.ContainsFunc(tally.AllFindings(p), func(f tally.Finding) bool {
 					return slices.Contains(l.codes, f.Code) && l.alleged == (f.Source == tally.OthersWord) &&
-						l.relayed == tally.IsOnlyRelayed(&f) &&
+						l.relayed == tally.IsOnlyRelayed(&f) && l.replacedKey == tally.RestsOnReplacedKey(&f) &&
 						cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) == status
 				})
 			})

@@ -30,6 +30,10 @@ func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
 	if !p.Pinned {
 		fmt.Fprintf(&b, "  That id comes from the file itself. Compare it with one known from elsewhere, or give that with --convention.\n")
 	}
+	if p.Version > 1 {
+		fmt.Fprintf(&b, "  If an amendment named a root key for %s without the former one, the holder of that key can make such a proof too.\n"+
+			"  Beside the exports, hotline-audit replay says whether that is so.\n", p.Party)
+	}
 	fmt.Fprintf(&b, "  Which of the two histories is true, who made them, and why is not shown: a log that was restored from a copy too old and written on is forked too.\n"+
 		"  A copy of a retired key can make such a proof too. Beside the exports, hotline-audit replay says whether these keys are retired.\n"+
 		"  It attributes nothing and is no legal determination.\n")

@@ -39,6 +39,7 @@ type findingKey struct {
 	status, duty, precedence string
 	before                   string
 	source                   Source
+	keyNamedIn               uint64
 }
 
 // conductCounter collects the findings of a report.
@@ -447,6 +448,9 @@ func (c *conductCounter) countBrokenRules() {
 	for _, o := range c.report.Observations {
 		switch {
 		case o.Class != judge.Protocol:
+		case o.Other == "" && o.KeyNamedIn != 0:
+			f := c.add(o.Party, findingKey{code: Broken, keyNamedIn: o.KeyNamedIn}, "", "")
+			f.Versions, f.Others = []uint64{o.KeyNamedIn}, c.report.KeyNamers(&o)
 		case o.Other == "" && o.Skew > 0:
 			addSkew(o.Party, ClockSetBack, "", o.Skew)
 		case o.Other == "":
@@ -609,7 +613,7 @@ func (c *conductCounter) conclude() *Conduct {
 			return cmp.Or(cmp.Compare(slices.Index(FindingCodes, a.Code), slices.Index(FindingCodes, b.Code)),
 				CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Duty, b.Duty),
 				comparePrecedence(a.Precedence, b.Precedence), comparePrecedence(a.Before, b.Before),
-				cmp.Compare(a.Source, b.Source))
+				cmp.Compare(a.Source, b.Source), slices.Compare(a.Versions, b.Versions))
 		})
 		for _, f := range all {
 			p.Clear = p.Clear && !f.Withholds

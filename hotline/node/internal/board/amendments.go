@@ -2,12 +2,15 @@ package board
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
@@ -69,11 +72,29 @@ func (x *amendments) read(now hotline.Time) (list []ready.Amendment, err error) 
 			if c.Suite > versions[c.Version-2].Suite {
 				a.RaisesSuiteTo = c.Suite
 			}
+			a.Urgent = !x.isSignedByUs(c, versions[c.Version-2]) &&
+				needsAttentionNow(&versions[c.Version-2].Convention, &c.Convention, self, a.Arrived)
 			a.Changes = signed.Changes(codebook.Open(codebook.English))
 		}
 		list = append(list, *a)
 	}
 	return list, err
+}
+
+// isSignedByUs reports whether the root key that we held before an amendment has signed it. A key
+// that others have named for us is not ours until our people have imported a directory under it.
+func (x *amendments) isSignedByUs(c, before *hotline.SignedConvention) bool {
+	var us *hotline.Member
+	var replacedBy uint64
+	x.store.View(func(s *ledger.State) {
+		us = cmp.Or(before.Member(s.Self()), c.Member(s.Self()))
+		replacedBy = documents.RootReplacedBy(s)
+	})
+	st, err := hotline.Parse(c.Raw)
+	if err != nil || us == nil || replacedBy != 0 && replacedBy <= c.Version {
+		return false
+	}
+	return slices.Contains(st.Header.Authors, us.Root.ID())
 }
 
 func (x *amendments) entry(version uint64) *ready.Amendment {
@@ -108,7 +129,8 @@ func (x *amendments) readEntries(self hotline.Party, recoveries map[hotline.Part
 			case err != nil:
 				return err
 			case st.Header.Kind == hotline.KindConvention && !x.founding:
-				x.entry(st.Header.ConventionVersion).Arrived = e.Time
+				// A new value, because what read has concluded so far lacked this time.
+				x.recent[st.Header.ConventionVersion] = &ready.Amendment{Version: st.Header.ConventionVersion, Arrived: e.Time}
 			case st.Header.Kind == hotline.KindDirectory && st.Header.From == self:
 				x.founding = false
 			case bytes.Equal(d.Raw, recoveries[st.Header.From]):

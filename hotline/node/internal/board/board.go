@@ -68,6 +68,7 @@ type Board struct {
 	reading    sync.Mutex // held while the log is read
 	setbacks   setbacks
 	amendments amendments
+	rootKeys   rootKeys
 	cases      cases
 	live       liveCases
 	leads      attention.Leads
@@ -90,7 +91,7 @@ type Board struct {
 // Open returns the board of a node.
 func Open(c Config) *Board {
 	b := &Board{Config: c, due: make(chan struct{}, 1), setbacks: setbacks{store: c.Store},
-		cases: cases{store: c.Store, keys: c.Keys},
+		cases: cases{store: c.Store, keys: c.Keys}, rootKeys: rootKeys{store: c.Store},
 		amendments: amendments{store: c.Store, recent: map[uint64]*ready.Amendment{},
 			recoveries: map[hotline.Party]hotline.Time{}}}
 	raw, err := os.ReadFile(filepath.Join(c.DataDir, SharedFile))
@@ -138,6 +139,7 @@ func (b *Board) readLog() {
 	b.setbacks.noticeDroppedDrafts(b.Now())
 	b.setbacks.noticeUnanswerable(b.Now())
 	news, newsErr := b.amendments.read(b.Now())
+	newsErr = cmp.Or(newsErr, b.rootKeys.read(b.Now()))
 	casesErr := b.cases.read()
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -141,6 +141,8 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 		return d.Reader.listDecryptedBodies(ctx, r.Bodies, send)
 	case r.CacheKey != nil:
 		return d.Reader.sendSearchCacheKey(who, send)
+	case r.Documents != nil && r.Documents.LongKnown:
+		return send(&desk.Reply{Documents: &desk.DocumentsView{LongKnown: d.Status.Board.LongKnownKeys()}})
 	case r.Documents != nil:
 		d.noteRequestForDocuments(who, r.Documents)
 		return d.Reader.listDocuments(r.Documents, send)

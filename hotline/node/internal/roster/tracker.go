@@ -31,6 +31,9 @@ type Tracker struct {
 	mu       sync.Mutex
 	listed   *Roster        // the current roster without the nodes added by AdmitUnlistedNodes
 	unlisted []hotline.Node // nodes of our group that the documents in force do not list
+	// While Run runs, an open line closes only after Run has listed its party in parted.
+	running bool
+	parted  []hotline.Party
 }
 
 // InstallInitialRoster puts the roster of the documents folder in force.
@@ -120,14 +123,29 @@ func partiesClosedByDeparture(s *ledger.State, t hotline.Time) (parties []hotlin
 }
 
 // Run updates the roster when the line to a party that has left the convention must close. No
-// document announces that moment, so Run polls the clock.
-func (t *Tracker) Run(ctx context.Context) {
+// document announces that moment, so Run polls the clock. Before an open line closes, Run calls
+// takeLeave with its party, concurrently for all such lines, and waits.
+func (t *Tracker) Run(ctx context.Context, takeLeave func(context.Context, hotline.Party)) {
+	t.mu.Lock()
+	t.running = true
+	t.mu.Unlock()
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		var closed []hotline.Party
 		t.Docs.Store.View(func(s *ledger.State) { closed = partiesClosedByDeparture(s, t.Docs.Now()) })
-		if !slices.Equal(closed, t.Get().closed) {
-			t.RebuildRoster()
+		if slices.Equal(closed, t.Get().closed) {
+			continue
 		}
+		var wg sync.WaitGroup
+		for _, p := range closed {
+			if t.Get().NodesOf(p) != nil {
+				wg.Go(func() { takeLeave(ctx, p) })
+			}
+		}
+		wg.Wait()
+		t.mu.Lock()
+		t.parted = closed
+		t.mu.Unlock()
+		t.RebuildRoster()
 	}
 }
 
@@ -160,6 +178,10 @@ func (t *Tracker) rebuildFromLedger() bool {
 			list[i] = d
 		}
 	}
+	t.parted = slices.DeleteFunc(t.parted, func(p hotline.Party) bool { return !slices.Contains(closed, p) })
+	closed = slices.DeleteFunc(closed, func(p hotline.Party) bool {
+		return t.running && t.Get().NodesOf(p) != nil && !slices.Contains(t.parted, p)
+	})
 	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return slices.Contains(closed, d.Party) })
 	r := New(t.Docs.Party, list)
 	r.closed = closed

@@ -17,6 +17,7 @@ const maxChanges = 8
 type amendment struct {
 	Title   string
 	Changes []string
+	Urgent  bool // it was made without us, and our authorities must read it now
 	Folded  bool // a part of the changes would mislead, so they are all behind one click
 }
 
@@ -29,6 +30,7 @@ func newAmendments(b *codebook.Book, v *desk.StatusView, documents *ceremony.Doc
 		}
 		x := amendment{Title: b.Text("attention.amendment", "version", fmt.Sprint(it.Version),
 			"time", time.UnixMilli(int64(it.ValidFrom)).UTC().Format("2006-01-02 15:04 UTC"))}
+		x.Urgent = it.Duty.Urgency().IsUrgent()
 		if a := ceremony.SignedAmendment(documents.Conventions, it.Version); a != nil {
 			x.Changes = a.Changes(b)
 		}

@@ -107,7 +107,10 @@ func (n *nowPage) IsCalm() bool {
 
 // hasUnlisted reports whether something may need the officer that is no task and no attack.
 func (n *nowPage) hasUnlisted() bool {
-	return n.Unknown || n.Reading || n.Unread != nil || n.Hits != nil || n.MoreHits > 0
+	return n.Unknown || n.Reading || n.Unread != nil || n.Hits != nil || n.MoreHits > 0 ||
+		slices.ContainsFunc(n.Groups, func(g groupStatus) bool {
+			return slices.ContainsFunc(g.Amendments, func(a amendment) bool { return a.Urgent })
+		})
 }
 
 // cardOfCase returns the card that already asks us to acknowledge something in the case of a

@@ -75,6 +75,7 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	}
 	addButton(r, i, &t)
 	addChanges(r, i, &t)
+	t.Corrects = append(prose.KeyNamed(r.Book, t.Header, t.KeyNamers), t.Corrects...)
 	return t
 }
 

@@ -57,6 +57,8 @@ func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body h
 	f.Traffic = web.StrikeWrong(view.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
 	for _, row := range f.Letter.Fields {
 		switch {
+		case row.Label == "root-key":
+			f.Letter.Notes = append(f.Letter.Notes, row.Value)
 		case row.Neutral:
 			f.Neutral = append(f.Neutral, row)
 		case slices.Contains(technicalLabels, row.Label):

@@ -247,6 +247,7 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 		web.NewCardFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
 	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
 		File: attachmentProgress(r, i, body)}
+	card.Notes = append(prose.KeyNamed(r.Book, h, i.Profile().KeyNamers(h)), card.Notes...)
 	if h.Kind != hotline.KindText {
 		m.Heading = r.Formatter().Headline(h, body, i.Party())
 	}

@@ -41,6 +41,8 @@ func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body h
 		switch {
 		case row.Name == "":
 			x.Meaning = append(x.Meaning, row.Value)
+		case row.Label == "root-key":
+			x.Notes = append(x.Notes, row.Value)
 		case slices.Contains(protocolLabels, row.Label), row.Neutral, row.Label == "observations" && !split:
 			x.Protocol = append(x.Protocol, row)
 		case row.Label == "acknowledge":

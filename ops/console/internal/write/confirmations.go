@@ -78,6 +78,16 @@ type plannedRota struct {
 	ladders   []*confirmation // one for each ladder that changes
 }
 
+// ShownUntil returns the end of the rotas that are to be signed, or 0 if there are none.
+func (p *plannedRota) ShownUntil() (until hotline.Time) {
+	for _, c := range p.Changes {
+		if c.Ladder.Ladder != nil {
+			until = max(until, c.Until)
+		}
+	}
+	return until
+}
+
 // signer returns the signer that allows what the officer has seen on the page.
 func (s *confirmation) signer() *officer.Signer {
 	if seen := s.shown.Load(); seen != nil {

@@ -98,6 +98,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
 			history.DescribeTask(&list[i], status.Clock)
+			list[i].KeyNamers = s.KeyNamers(list[i].Header)
 		}
 	}
 	slices.SortStableFunc(a.Tasks, func(x, y view.Task) int { return x.Rank - y.Rank })

@@ -196,6 +196,12 @@ func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
 	return string(of)
 }
 
+// KeyNamers returns the parties that have lately named the root key behind another party's statement.
+// h may be nil.
+func (s *Profile) KeyNamers(h *hotline.Header) []hotline.Party {
+	return signers.KeyNamers(s.Documents, h)
+}
+
 // SignatureStatus returns view.Verified, or why the signatures of a statement are invalid.
 func (s *Profile) SignatureStatus(st *hotline.Statement) string {
 	return signers.VerificationText(s.Documents, st)

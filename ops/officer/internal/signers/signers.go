@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/lineage"
 	"example.org/hotline/ops/ceremony"
 )
 
@@ -52,6 +53,29 @@ func AuthorName(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, 
 		return b.Say("group", "party", string(from))
 	}
 	return b.Say("key", "key", id.String()[:16])
+}
+
+// KeyNamers returns the parties that named the root key behind a statement, if they did so lately
+// and without the sender's former key.
+func KeyNamers(docs *ceremony.Documents, h *hotline.Header) []hotline.Party {
+	if docs == nil || h == nil || len(h.Authors) == 0 || lineage.Last(docs.Conventions, h.From).Version == 0 {
+		return nil
+	}
+	directory := docs.Directory(h.From)
+	for _, d := range docs.Of(h.From) {
+		// The number is the author's word. It counts only if that directory has the author's key.
+		if d.Number == h.Directory && (d.Service.ID() == h.Authors[0] || d.Officer(h.Authors[0]) != nil) {
+			directory = d
+		}
+	}
+	if directory == nil {
+		return nil
+	}
+	r := lineage.OfDirectory(docs.Conventions, directory)
+	if r.Version <= docs.LongKnown[h.From] {
+		return nil
+	}
+	return r.By
 }
 
 // Verified is the result of VerificationText for valid signatures.

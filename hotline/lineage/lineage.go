@@ -1,0 +1,80 @@
+// Package lineage says who named a party's root key.
+//
+// An amendment may name a new root key without the signature of the former one (SPEC §5.1 rule
+// 16). That is the repair of a lost key, and also the way for other parties to take a party's
+// place. Nothing signed tells the two apart, so desks and audits accuse nobody: they say who named
+// the key.
+//
+// Public only for this module.
+package lineage
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// Replacement is an amendment that named a root key for a party without its former key. The zero
+// value means that there is none.
+type Replacement struct {
+	Version uint64
+	By      []hotline.Party // the other parties that signed it
+}
+
+// Last returns the newest replacement of the root key of p. A later key for which the replacing key
+// has signed is no more certain than that key, so it does not end the replacement. versions are
+// verified, and begin with version 1.
+func Last(versions []*hotline.SignedConvention, p hotline.Party) Replacement {
+	for i, c := range slices.Backward(versions) {
+		if changed, _ := c.RootChange(p, versions[:i], nil); !changed {
+			continue
+		}
+		st, err := hotline.Parse(c.Raw)
+		if err != nil {
+			continue // a verified version parses
+		}
+		if _, byFormer := c.RootChange(p, versions[:i], st.Header.Authors); byFormer {
+			continue
+		}
+		r := Replacement{Version: c.Version}
+		for _, m := range versions[i-1].Parties {
+			if slices.Contains(st.Header.Authors, m.Root.ID()) {
+				r.By = append(r.By, m.Party)
+			}
+		}
+		return r
+	}
+	return Replacement{}
+}
+
+// OfDirectory returns the replacement on which the root key that signed d rests.
+func OfDirectory(versions []*hotline.SignedConvention, d *hotline.SignedDirectory) Replacement {
+	newest := Last(versions, d.Party)
+	if newest.Version == 0 {
+		return newest
+	}
+	st, err := hotline.Parse(d.Raw)
+	if err != nil {
+		return newest // a verified directory parses
+	}
+	// The version in a directory's header is its signer's word, so look for the key itself.
+	for i, c := range slices.Backward(versions) {
+		if m := c.Member(d.Party); m != nil && slices.Contains(st.Header.Authors, m.Root.ID()) {
+			return Last(versions[:i+1], d.Party)
+		}
+	}
+	return newest
+}
+
+// Any reports whether the root key of any party was ever replaced.
+func Any(versions []*hotline.SignedConvention) bool {
+	for i, c := range versions {
+		for _, m := range c.Parties {
+			changed, _ := c.RootChange(m.Party, versions[:i], nil)
+			if changed && Last(versions[:i+1], m.Party).Version != 0 {
+				return true
+			}
+		}
+	}
+	return false
+}

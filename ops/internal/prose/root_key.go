@@ -1,0 +1,15 @@
+package prose
+
+import (
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// KeyNamed returns the sentences that say who named the root key behind a statement, or nil if
+// namers is empty.
+func KeyNamed(b *codebook.Book, h *hotline.Header, namers []hotline.Party) []string {
+	if len(namers) == 0 {
+		return nil
+	}
+	return []string{b.Text("attention.key-named", "party", string(h.From), "others", b.List(hotline.Strings(namers)))}
+}
