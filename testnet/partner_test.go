@@ -125,7 +125,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 			t.Fatal("the line to the partner never worked")
 		}
 	}
-	if _, err := os.Stat(filepath.Join(home, "lists-sent")); err != nil || len(people.prompts)-inVain > 14 {
+	if _, err := os.Stat(filepath.Join(home, "lists-sent")); err != nil || len(people.prompts)-inVain > 15 {
 		t.Errorf("%d prompts, %v:\n%s", len(people.prompts), err, strings.Join(people.prompts, "\n"))
 	}
 	s, err := officer.Open(ctx,

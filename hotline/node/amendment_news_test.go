@@ -56,6 +56,22 @@ func TestAmendmentReachesTheAuthority(t *testing.T) {
 	})
 }
 
+// Promise: a party that the others expel at once gets the amendment before its lines close, and its
+// authority is woken.
+func TestExpelledPartyIsPaged(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w, pages := startWithPagesAtXA(t)
+		b, c := w.parties["XB"], w.parties["XC"]
+		next := b.Convention.Convention
+		next.Version, next.Previous, next.Parties, next.Overlap = 2, b.Convention.Hash, next.Parties[1:], 0
+		b.publish(t, hotlinetest.SignConvention(b.Convention, &next, b.Party, c.Party))
+		if page := pages.next(t, "amendment"); !strings.Contains(page.Summary, "IMMEDIATE") {
+			t.Errorf("the page is %+v", page)
+		}
+	})
+}
+
 // Promise: a party whose root key the others replace is paged, and has a finding. They cannot hand
 // its group a directory under that key. After a real loss its own people can, which ends the
 // finding.

@@ -2,6 +2,7 @@ package console
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,7 +33,11 @@ func TestWithdrawnWarningSaysWhatStillLeaves(t *testing.T) {
 
 	draft := b.Browser.Get("/statement/hotline/" + b.Group.Drafts()[0].ID.String()).Has("cannot be cancelled")
 	page = b.Browser.Post(draft.Link("/withdraw/")).
-		Has("The draft is withdrawn", "our group sends this assessment to XB", "cannot be cancelled", "Wrong state?")
+		Has("The draft is withdrawn", "our group sends this assessment to XB", "cannot be cancelled", "Wrong state?",
+			`<details id="leaves" open>`)
+	if _, leaves, _ := strings.Cut(page.Text, `id="leaves"`); !strings.Contains(strings.Split(leaves, "</details>")[0], "203.0.113.60") {
+		t.Errorf("the page lacks what will leave:\n%s", leaves)
+	}
 	b.Browser.Get(page.Link("/warn/hotline?about=")).Has("The case is open already")
 	b.Until("/board", "Write the warning")
 }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/officer/view"
 )
 
 const rotaPath = "/rota/hotline"
@@ -109,6 +110,14 @@ func TestRotaIllnessWithAFlashOpen(t *testing.T) {
 	}
 	b.signRota(b.cover("XA-L1", "XA-L2", 0, 12).Has(`id="open-duties"`, `data-code="still-woken"`))
 	b.wantOnCall(0, "L2 L2 L1", 5, 12, 24)
+}
+
+// Promise: before an authority signs a rota, the desk says how far ahead exports will show it.
+func TestRotaReviewSaysWhatExportsShow(t *testing.T) {
+	b := newRotaBed(t)
+	review := b.cover("XA-L1", "XA-L2", 24, 36)
+	b.signRota(review)
+	review.Has("in every export of our log", "up to "+view.Clock(b.ladder(0).Until))
 }
 
 // Promise: two covers make a swap, and a cover is taken back by another.

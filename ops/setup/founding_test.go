@@ -53,6 +53,9 @@ type state struct {
 	declines  string // a part of a question that they answer with no
 	dateError error  // their answer to the date of a draft
 	typos     int    // how many of their next passphrases are wrong
+
+	share, warnings string // their answers about the terms, if they draft
+	beforeSigning   string // their screen when they were asked to sign a convention
 }
 
 var (
@@ -65,7 +68,7 @@ func newWorld(t *testing.T, n int) (*world, []*state) {
 	w := &world{t: t, states: map[string]*state{}, random: rand.New(rand.NewPCG(1, uint64(n))), clock: time.Now()}
 	var list []*state
 	for i := range n {
-		s := &state{world: w, code: fmt.Sprintf("X%c", 'A'+i)}
+		s := &state{world: w, code: fmt.Sprintf("X%c", 'A'+i), share: "two-thirds"}
 		s.dir = filepath.Join(t.TempDir(), s.code)
 		w.states[s.code] = s
 		list = append(list, s)
@@ -89,6 +92,12 @@ func (s *state) Answer(q Question) (string, error) {
 	s.prompts++
 	answers := map[string]string{"party": s.code, "node": fmt.Sprint("192.0.2.", s.code[1]), "wake": "ntfy",
 		"wake-set ntfy.url": "https://ntfy.example.org", "telephone": "+00 0 0100"}
+	switch {
+	case strings.HasPrefix(q.Text, "Who must sign"):
+		return cmp.Or(s.share, q.Usual), nil
+	case strings.HasPrefix(q.Text, "Keep these two terms"):
+		return cmp.Or(s.warnings, q.Usual), nil
+	}
 	return cmp.Or(answers[q.Flag], q.Usual), nil
 }
 
@@ -119,6 +128,9 @@ func (s *state) Agree(question string) (bool, error) {
 			}
 		}
 		return heard > 0, nil
+	}
+	if strings.Contains(question, "sign the convention") {
+		s.beforeSigning = s.screen
 	}
 	if question == "Are all groups the same?" {
 		m := keyOnScreen.FindStringSubmatch(s.screen)
@@ -326,7 +338,7 @@ func TestStatesFollowTheirScreens(t *testing.T) {
 			}
 			w.deliver()
 			w.checkAgreed(1, founders)
-			if w.mails != c.mails || w.sittings != c.sittings || w.prompts > 13*c.states+3*(c.states-2) {
+			if w.mails != c.mails || w.sittings != c.sittings || w.prompts > 13*c.states+3*(c.states-2)+2 {
 				t.Errorf("%d mails, %d sittings, %d prompts", w.mails, w.sittings, w.prompts)
 			}
 

@@ -125,7 +125,7 @@ type Observation struct {
 	Proof string `json:"proof,omitempty"`
 	// KeyNamedIn is set if the observation needs a signature under a root key that other parties named
 	// for Party: the version of the convention that did so. Either Party or the holder of that key is
-	// then at fault (SPEC §10.2 rule 12).
+	// then at fault (SPEC §10.2 rule 14).
 	KeyNamedIn uint64 `json:"key_named_in,omitempty"`
 }
 

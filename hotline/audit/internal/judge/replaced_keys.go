@@ -12,7 +12,7 @@ import (
 
 // Other parties can name a new root key for a party, and then sign in its name. So an observation
 // that needs a signature under such a key is the fault of the party or of the key's holder (SPEC
-// §10.2 rule 12). In this file, a *doubt* is the version of the convention that named the key, and
+// §10.2 rule 14). In this file, a *doubt* is the version of the convention that named the key, and
 // 0 means that the party's earlier keys suffice.
 
 // partyKey is a log key of a party.
