@@ -35,7 +35,8 @@ func TestWithdrawnWarningSaysWhatStillLeaves(t *testing.T) {
 	page = b.Browser.Post(draft.Link("/withdraw/")).
 		Has("The draft is withdrawn", "our group sends this assessment to XB", "cannot be cancelled", "Wrong state?",
 			`<details id="leaves" open>`)
-	if _, leaves, _ := strings.Cut(page.Text, `id="leaves"`); !strings.Contains(strings.Split(leaves, "</details>")[0], "203.0.113.60") {
+	_, leaves, _ := strings.Cut(page.Text, `id="leaves"`)
+	if leaves, _, _ = strings.Cut(leaves, "</details>"); !strings.Contains(leaves, "A worm spreads.") {
 		t.Errorf("the page lacks what will leave:\n%s", leaves)
 	}
 	b.Browser.Get(page.Link("/warn/hotline?about=")).Has("The case is open already")

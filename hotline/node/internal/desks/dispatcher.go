@@ -106,6 +106,15 @@ func (d *Dispatcher) staleMark() *desk.Stale {
 	return desk.NewStale(d.Node, asOf, d.Now())
 }
 
+// sendDocuments answers a request for documents, or for the replaced root keys that are long known.
+func (d *Dispatcher) sendDocuments(who *desk.Officer, r *desk.DocumentsRequest, send sendFunc) error {
+	if r.LongKnown {
+		return send(&desk.Reply{Documents: &desk.DocumentsView{LongKnown: d.Status.Board.LongKnownKeys()}})
+	}
+	d.noteRequestForDocuments(who, r)
+	return d.Reader.listDocuments(r, send)
+}
+
 // noteRequestForDocuments records what the readiness check learns about a desk from the request.
 func (d *Dispatcher) noteRequestForDocuments(who *desk.Officer, r *desk.DocumentsRequest) {
 	d.Store.View(func(s *ledger.State) { d.Progress.note(s, who.Name, r, d.Now()) })
@@ -141,11 +150,8 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 		return d.Reader.listDecryptedBodies(ctx, r.Bodies, send)
 	case r.CacheKey != nil:
 		return d.Reader.sendSearchCacheKey(who, send)
-	case r.Documents != nil && r.Documents.LongKnown:
-		return send(&desk.Reply{Documents: &desk.DocumentsView{LongKnown: d.Status.Board.LongKnownKeys()}})
 	case r.Documents != nil:
-		d.noteRequestForDocuments(who, r.Documents)
-		return d.Reader.listDocuments(r.Documents, send)
+		return d.sendDocuments(who, r.Documents, send)
 	case r.Drafts != nil:
 		return d.Reader.listDrafts(who, send)
 	case r.Triage != nil:
