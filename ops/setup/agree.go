@@ -119,12 +119,19 @@ func (x *exchange) showDraft() error {
 		}
 	}
 	x.People.Tell("    Read all articles in a second terminal:\n        hotline convention show %s", strict.Shell(path))
-	if a := ceremony.UnverifiedAmendment(x.docs.Conventions, c, d.SigningKeys()); a != nil {
+	if !x.mustSign(d) {
+		x.showChanges()
+	}
+	return nil
+}
+
+// showChanges says what the draft changes, if it is an amendment.
+func (x *exchange) showChanges() {
+	if a := ceremony.UnverifiedAmendment(x.docs.Conventions, &x.draft.Convention, x.draft.SigningKeys()); a != nil {
 		for _, change := range a.Changes(codebook.Open(codebook.English)) {
 			x.People.Tell("    %s", view.OneLine(change))
 		}
 	}
-	return nil
 }
 
 // dateConfirmer is implemented by People who check from when a draft is valid, as they do before
@@ -159,6 +166,7 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 		return err
 	}
 	x.showTerms()
+	x.showChanges() // last, so that they are on the screen with the question
 	if err := x.askToSign(directory != nil); err != nil {
 		return err
 	}
