@@ -17,16 +17,10 @@ type nextStep struct {
 	view.CaseAction
 	Text   string
 	Words  string   // first words of the statement to acknowledge, the requests to answer, or ""
-	Button web.Link // has no path if this officer cannot take the step
+	Button button   // has no path if this officer cannot take the step
 	Other  web.Link // a second way to take the step, or zero
 	Who    string   // says who must take the step instead
-	// Word is what the button passes on to a further state, or "". Onward is the request that we
-	// have passed on to it.
-	Word   string
-	Onward hotline.ID
 }
-
-var passedWords = map[casefile.Action]string{casefile.Relay: "continues", casefile.RelayEnd: "ended", "pass-sources": "sources"}
 
 // receivedWarning is another party's warning about an attack against which we may still have to
 // defend.
@@ -49,6 +43,24 @@ func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *recei
 // maxNextSteps limits the next steps at the top of a case. Now has the others.
 const maxNextSteps = 5
 
+// withOnePassing keeps only the first action that passes something along a trail, because a trail has
+// one button at a time. A later one that would also meet a duty stays as that duty.
+func withOnePassing(actions []view.CaseAction) (kept []view.CaseAction) {
+	found := false
+	for _, a := range actions {
+		passes := a.Step != nil && a.Step.Do.Passes()
+		if passes && found {
+			if a.Duty == nil {
+				continue
+			}
+			a.Do, a.Party, a.Step = "duty", a.Duty.Peer, nil
+		}
+		found = found || passes
+		kept = append(kept, a)
+	}
+	return kept
+}
+
 // rankAction returns a sort key that puts this officer's actions before those of colleagues.
 func rankAction(a *view.CaseAction) int {
 	if a.Allowed || a.Do == "release" {
@@ -70,6 +82,9 @@ func dutyDeadline(a *view.CaseAction) hotline.Time {
 // case.
 func explainSuggestedForm(r *web.Request, a *view.CaseAction) string {
 	party := r.Formatter().PartyName(a.Party)
+	if s := a.Step; s != nil && s.Untold.LifeAtRisk {
+		return r.Translate("step-risk", "party", r.Formatter().PartyName(s.Addressee()))
+	}
 	switch a.Do {
 	case "confirm":
 		return r.Translate("step-confirm", "party", party)
@@ -87,7 +102,7 @@ func labelFormButtons(r *web.Request, f *casefile.File, next []nextStep) {
 	var steps []*nextStep
 	forms := map[hotline.Kind]int{}
 	for n := range next {
-		if x := &next[n]; x.Button.Path != "" && x.Button.Label == "" && x.Word == "" {
+		if x := &next[n]; x.Button.Path != "" && x.Button.Label == "" {
 			steps = append(steps, x)
 			forms[x.Form]++
 		}

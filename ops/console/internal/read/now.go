@@ -146,9 +146,8 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 		}
 	}
 	for _, a := range newAttackRows(r, i, p) {
-		a.Button = buttonOfAttack(r, i, &a, slices.Concat(soon, later))
-		if q := a.First.Stop; q != nil && a.Button.Path == i.FormURL(hotline.KindReply, q.ID) {
-			a.Other = stoppedButton(r, i, &a.First, q.ID)
+		if form := formOfDuty(r, i, &a.Attack, slices.Concat(soon, later)); form.Path != "" {
+			a.offerForm(form)
 		}
 		n.Attacks = append(n.Attacks, a)
 	}
@@ -174,23 +173,15 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
 }
 
-// buttonOfAttack returns the button of the first task that a row holds, or else leads to the case
-// if the move is ours.
-func buttonOfAttack(r *web.Request, i *session.Session, a *attackRow, tasks []view.Task) web.Link {
-	row := []view.Attack{a.Attack}
+// formOfDuty returns the button of the first duty that a row stands for, or zero.
+func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, tasks []view.Task) web.Link {
 	for _, t := range tasks {
-		if a.Calm || !t.IsToldBy(row) {
+		if t.Class == 0 || !t.IsToldBy([]view.Attack{*a}) {
 			continue
 		}
 		if held := newTask(r, i, t); held.Act != "" {
 			return web.Link{Path: held.Act, Label: held.Label}
 		}
-	}
-	if a.Untold != nil {
-		return web.Link{Path: i.CaseURL(a.Untold[0]), Label: r.Translate("open-case")}
-	}
-	if a.Ours {
-		return web.Link{Path: a.Path, Label: r.Translate("open-case")}
 	}
 	return web.Link{}
 }

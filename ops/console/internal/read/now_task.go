@@ -66,6 +66,13 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 		t.Report = r.Translate("owe-progress")
 	case hotline.DutyFinal:
 		t.Report = r.Translate("owe-final")
+	case hotline.DutyReply:
+		if of.Header != nil && of.Header.Kind == hotline.KindReply { // whose headline would read as done
+			t.Report = r.Translate("owe-reply", "party", p.PartyName(of.Peer))
+		}
+	}
+	if of.Action == view.Release && !of.Outdated && !t.IsHandover() {
+		t.Report = r.Translate("waits-for-you")
 	}
 	if of.Stop {
 		t.Report = p.TaskName(&of)

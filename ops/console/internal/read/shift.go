@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
@@ -96,12 +97,13 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		k := slices.IndexFunc(s.Cases, func(c caseLine) bool { return c.ID == a.ID })
 		if k >= 0 && !slices.ContainsFunc(s.Attacks[:n], func(x attackRow) bool { return x.ID == a.ID }) {
 			a.addLine(s.Cases[k])
+			s.addStepsBesideRow(r, i, a, p.Attacks)
 		}
 	}
 	for _, it := range view.AttentionFromStatus(p.Status).Items {
 		switch {
 		case !isPressing(&it):
-		case len(s.Pressing) == maxShiftRows:
+		case len(s.Pressing) >= maxShiftRows:
 			s.Omitted++
 		default:
 			s.Pressing = append(s.Pressing, summarizeItem(r, &it)+s.quoteSubject(r, i, &it))
@@ -115,6 +117,18 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		s.Failure = officer.Explain(err)
 	}
 	return s
+}
+
+// addStepsBesideRow adds the steps in the cases of a row that concern single statements, such as a
+// retraction to pass on. No row tells those.
+func (s *shift) addStepsBesideRow(r *web.Request, i *session.Session, a *attackRow, rows []view.Attack) {
+	for _, id := range a.Cases {
+		for _, t := range stepsIn(i, id) {
+			if !t.IsToldBy(rows) {
+				s.Pressing = append(s.Pressing, r.Isolate(a.Title)+": "+r.Formatter().TaskName(&t))
+			}
+		}
+	}
 }
 
 // isPressing reports whether the next shift must know of an item that no row of a case tells: a
@@ -362,11 +376,15 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 		return r.List([]string{text, summarizeDeadline(r, at)})
 	}
 	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), r.Translate("attack-route", "from", a.From, "on", a.On)}
-	lines := []string{a.Title + " (" + r.List(about) + ")", a.Sentence, a.Reported}
-	if a.Who != "" {
-		lines = append(lines, a.Who+": "+due(a.What, a.Due))
+	lines := []string{a.Title + " (" + r.List(about) + ")", a.Risk}
+	for _, l := range a.Lines {
+		lines = append(lines, l.Party+" "+web.UTCTime(l.Word.Time, r.Now())+" UTC: "+l.Text)
 	}
-	lines = slices.Concat(lines, a.StepTexts, r.Formatter().Marks(a.Marks))
+	turn := a.Who
+	if a.What != "" {
+		turn += ": " + due(a.What, a.Due)
+	}
+	lines = slices.Concat(lines, []string{a.Reported}, a.StepTexts, []string{turn}, r.Formatter().Marks(a.Marks))
 	for _, d := range a.Duties {
 		lines = append(lines, due(d.Text, d.Due))
 	}
@@ -377,19 +395,21 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 	return text + summarizeSources(r, &a.Attack) + summarizeIDs(r, a.Cases...)
 }
 
-// summarizeSources returns a line with the first sources of an attack, or "". It only counts those
+// summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
 func summarizeSources(r *web.Request, a *view.Attack) string {
-	inAttack := map[string]bool{}
+	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {
-		for _, source := range a.File.Between(victim, a.First.Other).Sources() {
-			inAttack[source] = true
+		for _, x := range a.File.Between(victim, a.First.Other).Lists {
+			for _, source := range casefile.Listed(x.Body) {
+				since[source] = cmp.Or(since[source], x.Time)
+			}
 		}
 	}
 	labels := map[string]hotline.TLP{}
 	for _, l := range a.Listings.Addresses() {
 		source := cmp.Or(l.Row.Source, l.Network, l.Indicator)
-		if inAttack[source] && l.State != indicators.Retracted {
+		if since[source] != 0 && l.State != indicators.Retracted {
 			labels[source] = hotline.StrictestTLP(labels[source], l.TLP)
 		}
 	}
@@ -397,7 +417,8 @@ func summarizeSources(r *web.Request, a *view.Attack) string {
 		return ""
 	}
 	var named []string
-	for _, source := range slices.Sorted(maps.Keys(labels)) {
+	newestFirst := func(x, y string) int { return cmp.Or(cmp.Compare(since[y], since[x]), cmp.Compare(x, y)) }
+	for _, source := range slices.SortedFunc(maps.Keys(labels), newestFirst) {
 		if len(named) < maxShiftSources && labels[source] >= hotline.StrictestTLP(a.TLP, hotline.TLPAmber) {
 			named = append(named, view.OneLine(source))
 		}

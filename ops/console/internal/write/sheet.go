@@ -15,19 +15,20 @@ import (
 // confirmationPage is the data of sheet.html.
 type confirmationPage struct {
 	signButton
-	Says     string
-	Act      string // the words of the button
-	Letter   *web.StatementLayout
-	InCase   *web.Link // nil for an alert, and outside a case
-	Answers  string    // first words of the other party's statement that this one answers
-	Sources  string    // of the attack that a reply speaks of, or ""
-	Readers  []string  // who may come to read the content, and when
-	Cautions cautions
+	Says      string
+	Act       string // the words of the button
+	Letter    *web.StatementLayout
+	InCase    *web.Link // nil for an alert, and outside a case
+	Answers   string    // first words of the other party's statement that this one answers
+	Sources   string    // of the attack that a reply speaks of, or ""
+	Readers   []string  // who may come to read the content, and when
+	Cautions  cautions
+	AsksWords bool // the page has a field whose words replace the proposed text
 
 	TakesBack *retractedStatement // nil unless a retraction is signed
 
 	Draft *view.Draft            // the draft to release, or nil
-	Parts []*web.StatementLayout // the other statements of a drafted correction
+	Parts []*web.StatementLayout // the other statements of a drafted correction, or a second new one
 }
 
 // retractedStatement names the subject of a retraction.
@@ -65,6 +66,7 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 		InCase:  r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
 		Readers: r.CapitalizeAndShortenTimes(review.Readers), Cautions: r.showReview(s, review),
 	}
+	d.AsksWords = s.proposal != nil
 	d.Status, d.Act = h.Status, r.Translate("sign-and-send")
 	if s.draft == nil && len(h.Authors) > 1 {
 		d.Act = r.Translate("sign-as-draft")
@@ -89,6 +91,27 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 		d.Answers = "" // The title of the case says the same.
 	}
 	return d
+}
+
+// addSecondStatement adds what the same button signs next, with its cautions. s may be nil.
+func (d *confirmationPage) addSecondStatement(r *request, s *confirmation) error {
+	if s == nil {
+		return nil
+	}
+	review, err := r.reviewToSign(s)
+	if err != nil {
+		return err
+	}
+	second := r.newConfirmationPage(s, review, d.signButton)
+	d.Says += " " + second.Says
+	d.Parts = append(d.Parts, second.Letter)
+	for _, x := range second.Cautions.List {
+		if !slices.Contains(d.Cautions.List, x) {
+			d.Cautions.List = append(d.Cautions.List, x)
+		}
+	}
+	d.Cautions.Grave = append(d.Cautions.Grave, second.Cautions.Grave...)
+	return nil
 }
 
 // reviewPage is the data of the review's template.

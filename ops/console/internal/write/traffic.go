@@ -3,75 +3,74 @@ package write
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 )
 
-// handleVictimsWord prepares what a victim's buttons say: "stop", "continues" or "ended". Along a
-// trail it also passes on new "sources". It keeps no unsent form, and so overwrites none.
-func handleVictimsWord(r *request, i *session.Session) (*web.Response, error) {
+// handleTraffic prepares what the buttons of an attack say. A victim's are "stop", "continues" and
+// "ended". The other state's is "stopped", and "pass" carries news along a trail. It keeps no unsent
+// form, and so overwrites none.
+func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	a := officer.Answers{schema.Language: {string(r.Language())}}
-	for _, name := range []string{schema.To, schema.Case, schema.Releaser, schema.Onward} {
+	for _, name := range []string{schema.To, schema.Case, schema.Onward} {
 		if value := r.PostFormValue(name); value != "" {
 			a[name] = []string{value}
 		}
 	}
-	kind, hasCodes := hotline.KindInformation, i.Convention().Suite >= hotline.Suite3
-	says := map[string]hotline.Confirmation{"continues": hotline.TrafficContinues, "ended": hotline.TrafficEnded}
-	switch word := r.PostFormValue(schema.Traffic); {
-	case word == "stop":
-		kind, a[schema.Question] = hotline.KindInquiry, []string{codebook.WithoutIsolates(r.TranslateFormText("stop-question"))}
-		if hasCodes {
-			a[schema.Request] = []string{hotline.RequestStop.String()}
-		}
-	case word == "sources":
+	var s *confirmation
+	var err error
+	switch word := r.PostFormValue(schema.Traffic); word {
+	case "stop":
+		s, err = r.prepareRequest(i, a)
+	case "stopped":
+		s, err = r.prepareWord(i, hotline.KindText, withEnglishText(a, casefile.PhraseStopped), 0)
+	case "pass":
+		s, err = r.preparePassing(i, a)
+	case "sources":
 		a[schema.Text] = []string{r.TranslateFormText("passes-sources")}
-	case says[word] == 0:
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
-	case hasCodes && i.MaySignKind(kind):
-		a[schema.Traffic] = []string{word}
+		s, err = r.prepareWord(i, hotline.KindInformation, a, 0)
+	case "ended":
+		s, err = r.prepareWord(i, fillVictimsWord(i, a, hotline.TrafficEnded), a, 0)
+	case "continues":
+		return r.sayItGoesOn(i, a)
 	default:
-		a[schema.Text], a[schema.Language] = []string{casefile.Phrase(says[word])}, []string{"en"}
-		if !r.PostForm.Has(schema.StillSeen) { // only an information can list the answer
-			kind = hotline.KindText
-		}
-	}
-	if kind != hotline.KindInquiry {
-		delete(a, schema.Releaser)
-	}
-	f := officer.FormOf(kind)
-	i.Reader().Expect(r.Context(), f.Needs("", a))
-	if seen, answered := r.PostForm[schema.StillSeen]; answered {
-		a[schema.StillSeen] = seen
-	} else if says[r.PostFormValue(schema.Traffic)] == hotline.TrafficContinues && i.MaySignKind(hotline.KindInformation) {
-		if question, err := r.askWhatIsStillSeen(i, a); question != nil || err != nil {
-			return question, err
-		}
-	}
-	m, err := i.Composer().Fill(r.Context(), f, "", a)
-	if err == nil && says[r.PostFormValue(schema.Traffic)] != hotline.TrafficEnded {
-		err = r.makeAsUrgentAsAttack(i, m)
+		err = officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	if err != nil {
 		return nil, err
 	}
-	return r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
+	return r.storeConfirmationAndRedirect(s), nil
 }
 
-// makeAsUrgentAsAttack raises the precedence of a message that asks one state for action, and has
-// no form in which the guide could propose that.
-func (r *request) makeAsUrgentAsAttack(i *session.Session, m *officer.Message) error {
-	if m.Case == nil || len(m.To) != 1 {
-		return nil
+// sayItGoesOn prepares the victim's word that the traffic continues. After a last reply it also asks
+// to stop again, because only a request starts a deadline.
+func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Response, error) {
+	where := copyAnswers(a)
+	kind := fillVictimsWord(i, a, hotline.TrafficContinues)
+	i.Reader().Expect(r.Context(), officer.FormOf(kind).Needs("", a))
+	if seen, answered := r.PostForm[schema.StillSeen]; answered {
+		kind, a[schema.StillSeen] = hotline.KindInformation, seen // only an information can list them
+	} else if i.MaySignKind(hotline.KindInformation) {
+		if question, err := r.askWhatIsStillSeen(i, a); question != nil || err != nil {
+			return question, err
+		}
 	}
-	f, err := i.Reader().FileOfCase(r.Context(), *m.Case)
-	if err == nil {
-		m.Precedence = min(m.Precedence, f.Urgency(m.To[0]))
+	s, err := r.prepareWord(i, kind, a, 0)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	f, err := i.Reader().FileOfCase(r.Context(), *s.message.Case)
+	if err != nil {
+		return nil, err
+	}
+	if attack := f.Between(i.Party(), s.message.To[0]); attack.Stop != nil && !attack.OwesReply() && a[schema.Onward] == nil {
+		if s.then, err = r.prepareRequestUnlessDrafted(i, s.message, where); err != nil {
+			return nil, err
+		}
+	}
+	return r.storeConfirmationAndRedirect(s), nil
 }
 
 // stillSeenPage is the data of still-seen.html.

@@ -1,0 +1,97 @@
+package read
+
+import (
+	"cmp"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer/view"
+)
+
+// button is the data of the template "button". It follows its Path, unless it has a Word. Then it
+// posts that word there, for one party in the case of a statement.
+type button struct {
+	web.Link
+	Word  string
+	To    hotline.Party
+	About hotline.ID
+}
+
+func wordButton(i *session.Session, label, word string, to hotline.Party, about *casefile.Statement) button {
+	return button{web.Link{Path: "/traffic/" + i.Name, Label: label}, word, to, about.ID}
+}
+
+// turnButtons returns the buttons with which this officer can take our turn, the main one first.
+func turnButtons(r *web.Request, i *session.Session, row *view.Attack) (list []button) {
+	a := &row.First
+	add := func(needs hotline.Kind, b button) {
+		if i.MaySignKind(needs) {
+			list = append(list, b)
+		}
+	}
+	about := cmp.Or(a.Report, a.About, a.Began)
+	switch {
+	case a.Move == casefile.MoveTell:
+		add(a.Step.Form, passButton(r, i, a.Step))
+	case a.Move == casefile.MoveAsk:
+		add(hotline.KindInquiry, button{Link: askOriginLink(r, i, a)})
+		add(hotline.KindText, wordButton(i, r.Translate("step-ended"), "ended", a.Other, about))
+	case a.Report != nil: // it says that the traffic comes from our networks
+		add(hotline.KindText, wordButton(i, r.Translate("step-ended"), "ended", a.Other, about))
+	case a.Victim == i.Party():
+		add(hotline.KindText, wordButton(i, r.Translate("step-continues"), "continues", a.Other, about))
+		add(hotline.KindText, wordButton(i, r.Translate("step-ended"), "ended", a.Other, about))
+	default:
+		if a.IsInsisted() {
+			add(hotline.KindText, writeButton(r, i.CaseURL(row.ID), a.Victim))
+		}
+		if b := stoppedButton(r, i, a); b.Path != "" {
+			list = append(list, b)
+		}
+	}
+	return list
+}
+
+// stoppedButton returns the button "We stopped it", or zero if this officer cannot sign what it
+// says. That is a reply while we owe one, and otherwise a phrase.
+func stoppedButton(r *web.Request, i *session.Session, a *casefile.Attack) button {
+	label := r.TranslateFormText("reply-done-stop")
+	switch {
+	case a.OwesReply() && i.MaySignKind(hotline.KindReply):
+		return button{Link: web.Link{Path: i.ProposalURL(hotline.KindReply, a.Stop.ID) + "=stopped", Label: label}}
+	case !a.OwesReply() && i.MaySignKind(hotline.KindText):
+		return wordButton(i, label, "stopped", a.Victim, a.Began)
+	}
+	return button{}
+}
+
+// passButton returns the button of a step that carries something along a trail.
+func passButton(r *web.Request, i *session.Session, s *casefile.Step) button {
+	label := r.Translate("step-pass")
+	switch {
+	case s.Do == casefile.Onward:
+		return button{Link: web.Link{Path: i.FormURL(s.Form, s.About.ID), Label: label}}
+	case s.Form == hotline.KindReply:
+		return button{Link: web.Link{Path: i.ProposalURL(s.Form, s.About.ID), Label: label}}
+	case s.Do == casefile.AskPermission:
+		label = r.Translate("step-permission")
+	}
+	return wordButton(i, label, "pass", s.Addressee(), s.About)
+}
+
+// writeButton leads to the message box on the page of a case.
+func writeButton(r *web.Request, page string, to hotline.Party) button {
+	return button{Link: web.Link{Path: page + "?write=text&to=" + string(to),
+		Label: r.Translate("step-write-to", "party", r.Formatter().PartyName(to))}}
+}
+
+// askOriginLink leads to the request to stop what a third state has reported.
+func askOriginLink(r *web.Request, i *session.Session, a *casefile.Attack) web.Link {
+	link := web.Link{Path: i.FormURL(hotline.KindInquiry, a.Report.ID), Label: r.Translate("ask-stop")}
+	if len(a.Origins) == 1 {
+		link.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))
+	}
+	return link
+}
