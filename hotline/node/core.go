@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -32,7 +35,8 @@ func (n *Node) initComponentsBeforeStore() {
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,
-		Started: n.awaitStarted, Prepare: n.commands.checkAndAnchorCommand, CountUnproven: n.metrics.unproven.Inc})
+		Started: n.awaitStarted, Prepare: n.commands.checkAndAnchorCommand, CountUnproven: n.metrics.unproven.Inc,
+		Committed: func(took time.Duration) { n.metrics.commits.Observe(took.Seconds()) }})
 }
 
 // initSigning builds the components that decide whether and what the group signs. The store and the
@@ -56,6 +60,8 @@ func (n *Node) initLeader() {
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log, LacksKeys: n.lacksKeysOfAnotherVoter}
 	n.moves = membership.AddressCheck{Self: n.cfg.Node, Roster: n.roster, Dial: n.peers.endpoint.RaftNetwork().Probe}
+	n.joining = membership.ObstacleCheck{Self: n.cfg.Node, Roster: n.roster, Group: n.group, Log: n.log,
+		Try: n.peers.endpoint.RaftNetwork().Try}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
 		checker: &n.local.checker, log: n.log, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
 	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,
@@ -89,9 +95,12 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 }
 
 func (n *Node) beginLogWrite() (end func()) {
-	end = n.pulse.Disk.BeginWrite()
+	endWrite, timer := n.pulse.Disk.BeginWrite(), prometheus.NewTimer(n.metrics.syncs)
 	n.delayWrite()
-	return end
+	return func() {
+		endWrite()
+		timer.ObserveDuration()
+	}
 }
 
 // writeTestFile makes a synced write in the data directory, and leaves nothing there.
