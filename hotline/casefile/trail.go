@@ -189,6 +189,10 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Main))
 		}
 		steps = append(steps, q.retractedResults(x, copies)...)
+		if result, _ := x.Result(hotline.RequestStop); result == hotline.ResultDone && t.isDoneOutdated(x.Attack()) {
+			allConcluded = false
+			continue
+		}
 		allConcluded = allConcluded && x.Concluded()
 		told := q.Answer
 		if q.Concluded() {
@@ -211,6 +215,14 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 		return append(steps, t.ifLabelAllows(back, answer, unpassed.Attack())...)
 	}
 	return steps
+}
+
+// isDoneOutdated reports whether a neighbour has reported traffic since a further state last said
+// that it had stopped it. Passed on now, that claim would pass for the newest word.
+func (t *trail) isDoneOutdated(further *Attack) bool {
+	w, victim := further.WordOf(further.Other), t.asked.WordOf(t.asked.Victim)
+	return t.asked.GoesOn() && w.Statement != nil &&
+		(w.Means == NamesSource || w.Means == NamesTraffic || loggedAfter(victim.Statement, w.Statement))
 }
 
 // newestResult returns the reply that counts, if it is the last one or gives an outcome.
@@ -269,6 +281,8 @@ func (t *trail) passOn(further *Attack) []*Step {
 		isNewer := func(w LastWord) bool { return !loggedAfter(a.Word, w.Statement) }
 		if a.Says == hotline.TrafficContinues && !slices.ContainsFunc(further.LastWords, isNewer) {
 			do, untold.Says, cause = Relay, a.Says, a.Word
+			// The victim's request is still open, so the further state needs a deadline too.
+			untold.Request = untold.Request || a.OwesReply() && further.Stop != nil && !further.OwesReply()
 		}
 		if x := a.LifeAtRisk; x != nil && x.From == a.Victim && further.LifeAtRisk == nil {
 			untold.LifeAtRisk = true
@@ -333,7 +347,8 @@ func (t *trail) passBack(further *Attack) []*Step {
 	var untold Untold
 	var cause *Statement
 	told := a.file.line(t.Self, a.Victim).words
-	if w := further.WordOf(further.Other); w.Statement != nil && w.Kind != hotline.KindReply && loggedAfter(w.Statement, told) {
+	w := further.WordOf(further.Other)
+	if loggedAfter(w.Statement, told) && w.Kind != hotline.KindReply && (w.Answer != SaidStopped || !t.isDoneOutdated(further)) {
 		untold.Word, cause = w, w.Statement
 	}
 	if x := further.LifeAtRisk; x != nil && x.From == further.Other && a.GoesOn() && a.LifeAtRisk == nil {

@@ -41,7 +41,7 @@ func TestSecondRoundsKeepTheLaws(t *testing.T) {
 			p.acknowledge()
 			p.notes[0].say("XB", "source")
 			p.checkLaws()
-			p.desks["XB"].refreshed().shows("/", `!id="tasks"`)
+			p.desks["XB"].refreshed().shows("/", `!id="tasks"`, prose.English("console.attack-no-deadline", "party", "XA"))
 		})
 	})
 }
@@ -294,6 +294,17 @@ func TestTrailKeepsItsStatesApart(t *testing.T) {
 			p.act("XC reply=refused")
 			p.desks["XB"].shows("/print/hotline", prose.English("report.answer-refused-by", "to", "XA", "further", "XC"),
 				"!"+prose.English("report.answer-refused", "to", "XA"))
+		})
+	})
+	t.Run("done, but it goes on before we pass that back", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "interim", func(p *trailPlay) {
+			p.doInRow("XC proposed-reply", "?")
+			p.act("XB continues")
+			if victim, middle := p.rowAt("XB", "XB"), p.rowAt("XA", "XB"); victim.tells(word{"XA", "stopped"}) || middle.turn != "XC" {
+				p.Errorf("XB reads %q, and XA %q", victim.text(), middle.text())
+			}
+			p.act("XC reply=refused") // it has been asked again
 		})
 	})
 	t.Run("an acknowledgement for the further state", func(t *testing.T) {

@@ -91,6 +91,9 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	if t.StepTexts = p.remarksOn(&a.First); t.Advice != "" {
 		t.StepTexts = append(t.StepTexts, t.Advice)
 	}
+	if x := &a.First; x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !x.OwesReply() {
+		t.StepTexts = append(t.StepTexts, p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other)))
+	}
 	if !t.Ours {
 		t.What = ""
 	} else if a.Move.Duty != nil {
