@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// attackTable begins a report. It is never cut: on a full sheet, a case leaves the
-// page with its rows.
+// attackTable begins a report. It is never cut. On a full sheet of a period, a case leaves the page
+// with its rows. A full sheet of one case goes without the table.
 type attackTable struct {
 	Heads       [4]string
 	Live, Ended []attackLine

@@ -102,7 +102,7 @@ type leftOut struct {
 type format struct {
 	points  int  // the size of the lead's type
 	columns int  // the most in the timeline
-	repeats bool // the table of statements has each side's last words again
+	repeats bool // the tables have each side's last words again
 	terse   bool // it has no stock sentences
 }
 
@@ -213,6 +213,9 @@ func newPage(r *view.Report, b *codebook.Book, f format) (*page, error) {
 	p.addSections()
 	if !f.repeats {
 		p.Said = slices.DeleteFunc(p.Said, func(x *saying) bool { return x.last && x.weight != essential })
+	}
+	if !f.repeats && r.Since == 0 { // the account and the last words of one case tell the same
+		p.Attacks = nil
 	}
 	picture := p.picture(f.columns)
 	p.fit(picture)
