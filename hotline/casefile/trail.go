@@ -165,7 +165,7 @@ func (t *trail) steps() (steps []*Step) {
 	}
 	repliesWait := slices.ContainsFunc(steps, func(s *Step) bool { return s.Do == PassBack })
 	for _, further := range t.further {
-		steps = append(steps, t.passOn(further)...)
+		steps = slices.Concat(steps, t.passOn(further), t.retractedPhrase(further))
 		if !repliesWait && slices.Contains(t.neighbours(), further) {
 			steps = append(steps, t.passBack(further)...)
 		}
@@ -425,12 +425,34 @@ func (q *Request) retractedResults(x *Request, copies []*Request) (steps []*Step
 		if by == nil {
 			continue
 		}
-		// What we say after the retraction is our own word.
-		if ours := q.restingOn(answer, copies); ours != nil && loggedAfter(by, ours) {
+		if ours := q.restingOn(answer, copies); ours != nil && isWrittenBefore(ours, by) {
 			steps = append(steps, newStep(RetractResult, q.From, ours, by))
 		}
 	}
 	return steps
+}
+
+// isWrittenBefore reports whether a statement of ours was written before a retraction arrived. What
+// we write later is our own word. A draft may wait for its releaser meanwhile.
+func isWrittenBefore(ours, retraction *Statement) bool {
+	return loggedAfter(retraction, ours) || ours.Signed() < retraction.Time
+}
+
+// retractedPhrase returns a step if a further state has retracted its message that it has stopped the
+// traffic, and we have passed that back.
+func (t *trail) retractedPhrase(further *Attack) []*Step {
+	a, by := t.asked, further.RetractedAnswer()
+	if by == nil || !a.GoesOn() {
+		return nil
+	}
+	phrase := further.file.byID[by.Re]
+	for _, ours := range slices.Backward(a.file.Standing(hotline.KindText, hotline.KindReply)) {
+		if phrase.stopped && ours.From == t.Self && slices.Contains(ours.To, a.Victim) && ours.givesOutcomeOfStop() &&
+			loggedAfter(ours, phrase) && isWrittenBefore(ours, by) {
+			return []*Step{newStep(RetractResult, a.Victim, ours, by)}
+		}
+	}
+	return nil
 }
 
 // PassedBackAs returns the result of our own that reports a further state's. In our reply, its "not

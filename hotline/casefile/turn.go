@@ -198,3 +198,22 @@ func (a *Attack) NewerMessage() *Statement {
 	}
 	return newest
 }
+
+// RetractedAnswer returns the retraction of an answer that the other state gave after its last word,
+// or nil. That word is then an older one, which the state may no longer mean.
+func (a *Attack) RetractedAnswer() *Statement {
+	if a.file == nil {
+		return nil
+	}
+	since := a.WordOf(a.Other).Statement.position()
+	for _, x := range slices.Backward(a.file.Statements[since:]) {
+		if x.From == a.Other && slices.Contains(x.To, a.Victim) && x.givesOutcomeOfStop() && a.file.Retracted(x) {
+			return a.file.Retraction(x.From, x.ID)
+		}
+	}
+	return nil
+}
+
+func (x *Statement) givesOutcomeOfStop() bool {
+	return x.stopped || slices.ContainsFunc(x.Outcomes, func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop })
+}

@@ -245,6 +245,11 @@ func TestTrailKeepsTheLaws(t *testing.T) {
 			p.act("XB say-lives")
 			p.act("XC reply=refused")
 			p.desks["XB"].shows("/print/hotline", prose.English("report.decide-legal", "to", "XC"))
+			for range 3 { // which fills the sheet
+				p.act("XB continues")
+				p.act("XC reply=refused")
+			}
+			p.desks["XA"].shows("/print/hotline/"+p.id.Key(), `id="left-out"`, prose.English("console.attack-risk"))
 		})
 	})
 	for _, disposition := range []string{"interim", "final"} {
@@ -319,5 +324,59 @@ func TestTrailKeepsItsStatesApart(t *testing.T) {
 				}
 			}
 		})
+	})
+}
+
+// Promise: if the further state takes its answer back, the state in the middle sees that, and is
+// told to take back what it has passed on. That holds for a draft that waited meanwhile too.
+func TestRetractionTravelsAlongATrail(t *testing.T) {
+	long.Test(t, "plays several cases among three states")
+	t.Parallel()
+	retract := func(p *trailPlay, kind hotline.Kind) {
+		time.Sleep(time.Second)
+		p.desks["XC"].send(hotline.KindRetract, p.newest("XC", kind).Statement, "reason=mistaken", "text=Wrong host.")
+		p.acknowledge()
+	}
+	check := func(p *trailPlay) {
+		p.desks["XA"].refreshed().shows("/", prose.English("console.attack-answer-retracted", "party", "XC"),
+			"Retract what we passed back")
+	}
+	t.Run("a message", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "final", func(p *trailPlay) {
+			p.act("XC reply=refused")
+			p.act("XC stopped")
+			retract(p, hotline.KindText)
+			check(p)
+		})
+	})
+	t.Run("a reply, while our draft waits", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "interim", func(p *trailPlay) {
+			p.doInRow("XC proposed-reply", "?")
+			draft := p.desks["XA"].send(hotline.KindReply, p.newest("XB", hotline.KindInquiry).Statement,
+				"outcome=stop=done", "disposition=interim", "releaser=XA-R1")
+			retract(p, hotline.KindReply)
+			releaser := openIdleConsole(p.T, p.network, 0, "R1")
+			page := releaser.open("/release/hotline/"+draft.ID.String(), nil)
+			p.wantAll("the release", page.text(), []string{prose.English("write.check-news-retracted", "party", "XC")})
+			releaser.press(page.signButton(), nil)
+			p.acknowledge()
+			check(p)
+		})
+	})
+}
+
+// Promise: the releaser of a request to stop learns that the attack has ended meanwhile.
+func TestReleaserLearnsOfTheEnd(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=done"}, func(p *play) {
+		draft := p.desks["XB"].send(hotline.KindInquiry, nil, "to=XA", "case="+p.id.ID.String(), "request=stop",
+			"question=Stop it.", "releaser=XB-R1")
+		time.Sleep(time.Second)
+		p.do("XB ended")
+		page := openIdleConsole(p.T, p.network, 1, "R1").open("/release/hotline/"+draft.ID.String(), nil)
+		if page.first("data-code=victim-news").Node == nil {
+			p.Errorf("no caution: %s", page.text())
+		}
 	})
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // attackTable begins a report. It is never cut. On a full sheet of a period, a case leaves the page
-// with its rows. A full sheet of one case goes without the table.
+// with its rows. A full sheet of one case may go without the table.
 type attackTable struct {
 	Heads       [4]string
 	Live, Ended []attackLine
@@ -56,6 +56,14 @@ func (p *page) attackTable() *attackTable {
 		return nil
 	}
 	return t
+}
+
+// needsTable reports whether the rows of a case say more than its account and its last words: that
+// life is at risk, or what a further state has said.
+func (p *page) needsTable(c *view.ReportCase) bool {
+	return slices.ContainsFunc(c.Rows, func(a view.Attack) bool {
+		return a.First.GoesOn() && (a.First.Further != nil || a.First.LifeAtRisk != nil)
+	})
 }
 
 func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {

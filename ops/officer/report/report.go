@@ -214,7 +214,7 @@ func newPage(r *view.Report, b *codebook.Book, f format) (*page, error) {
 	if !f.repeats {
 		p.Said = slices.DeleteFunc(p.Said, func(x *saying) bool { return x.last && x.weight != essential })
 	}
-	if !f.repeats && r.Since == 0 { // the account and the last words of one case tell the same
+	if !f.repeats && r.Since == 0 && !p.needsTable(&r.Cases[0]) {
 		p.Attacks = nil
 	}
 	picture := p.picture(f.columns)

@@ -56,6 +56,11 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 	if a.GoesOn() && a.Retraction != nil {
 		remarks = append(remarks, p.Text("console.stands-retracted", "party", p.PartyName(a.Other)))
 	}
+	for _, x := range append([]casefile.Attack{*a}, a.Further...) {
+		if a.GoesOn() && x.RetractedAnswer() != nil {
+			remarks = append(remarks, p.Text("console.attack-answer-retracted", "party", p.PartyName(x.Other)))
+		}
+	}
 	if a.Unread > 0 && !a.Known() {
 		return append(remarks, p.Text("attention.word-unknown", "party", p.PartyName(a.Victim)))
 	}

@@ -33,6 +33,7 @@ type Check struct {
 	relisted  []string              // values that we have taken back as wrong
 	draft     *view.Draft           // what was checked, if it is a draft
 	news      []news                // from victims, since a draft was written
+	later     []laterWord
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -74,6 +75,9 @@ func (c *Check) addTo(all *cautions) {
 	}
 	for _, n := range c.news {
 		all.addNews(n)
+	}
+	for _, w := range c.later {
+		all.addLaterWord(w)
 	}
 	for _, id := range c.waiting {
 		all.say(DraftWaits, "write.check-waiting", "id", id.Short())
@@ -248,7 +252,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 		return nil, err
 	}
 	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m),
-		draft: d, news: newsSince(known.Case.File, d)}
+		draft: d, news: newsSince(known.Case.File, d), later: laterWords(known, d)}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if !draft.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)

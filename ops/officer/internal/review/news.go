@@ -7,7 +7,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -56,13 +58,18 @@ func (n news) isPartOf(other news) bool {
 		len(seq.Without(n.sources, other.sources...)) == 0
 }
 
+func writtenAt(d *view.Draft) hotline.Time {
+	issued := d.Whole().Header.Issued
+	return min(issued, cmp.Or(d.Since, issued)) // the author's clock may be ahead
+}
+
 // newsSince returns the news from each addressee of a draft that answers their traffic.
 func newsSince(f *casefile.File, d *view.Draft) (list []news) {
 	h := &d.Whole().Header
 	if !answersTraffic(h) {
 		return nil
 	}
-	written := min(h.Issued, cmp.Or(d.Since, h.Issued)) // the author's clock may be ahead
+	written := writtenAt(d)
 	for _, victim := range h.To {
 		a, n := f.Between(victim, h.From), news{draft: d.Statement.ID, victim: victim}
 		if a.Traffic != casefile.Seen {
@@ -107,4 +114,45 @@ func (c *cautions) addNews(n news) {
 	c.drawOn(n.label)
 	c.list = append(c.list, Caution{VictimNews, strings.Join(append(sentences, c.Text("next.victim-news")), " "),
 		"hotline withdraw " + n.draft.Short() + " removes the draft"})
+}
+
+// laterWord is a word other than a victim's complaint that may have made a draft untrue.
+type laterWord struct {
+	code  Code
+	text  codebook.Key
+	party hotline.Party
+	label hotline.TLP
+}
+
+// laterWords returns, for a request to stop, the word since it was written that the traffic is over.
+// For an answer, it returns the further states that have retracted theirs.
+func laterWords(known *history.Known, d *view.Draft) (list []laterWord) {
+	h, written := &d.Whole().Header, writtenAt(d)
+	if slices.Contains(h.Requests, hotline.RequestStop) {
+		for _, to := range h.To {
+			switch w := cmp.Or(known.Case.File.Between(h.From, to).LastWords...); {
+			case w.Statement == nil || w.Time <= written:
+			case w.Means == casefile.SeesEnd:
+				list = append(list, laterWord{VictimNews, "write.check-news-ended", w.From, w.TLP})
+			case w.Answer == casefile.SaidStopped:
+				list = append(list, laterWord{VictimNews, "write.check-news-stopped", w.From, w.TLP})
+			}
+		}
+	}
+	for _, c := range known.Trail()[1:] {
+		if origin := c.Origin(); !answersTraffic(h) || origin == nil || known.Case.Find(*origin) == nil {
+			continue
+		}
+		for _, to := range c.File.Opening().To {
+			if by := c.File.Between(h.From, to).RetractedAnswer(); by != nil && by.Time > written {
+				list = append(list, laterWord{FurtherAnswers, "write.check-news-retracted", to, by.TLP})
+			}
+		}
+	}
+	return list
+}
+
+func (c *cautions) addLaterWord(w laterWord) {
+	c.drawOn(w.label)
+	c.add(w.code, c.Text(w.text, "party", string(w.party))+" "+c.Text("next.victim-news"))
 }
