@@ -149,9 +149,12 @@ func (t *trail) awaited() (parties []hotline.Party) {
 	return sortedSet(parties)
 }
 
-// nextToPass returns the gravest step that carries something along the trail, or nil.
+// nextToPass returns the gravest step that carries something along the trail, or nil. While the attack
+// goes on, so does retracting an answer: the victim still believes it.
 func (t *trail) nextToPass() *Step {
-	steps := slices.DeleteFunc(t.steps(), func(s *Step) bool { return !s.Do.Passes() || s.Idle })
+	steps := slices.DeleteFunc(t.steps(), func(s *Step) bool {
+		return s.Idle || !s.Do.Passes() && (s.Do != RetractResult || !t.asked.GoesOn())
+	})
 	slices.SortStableFunc(steps, byGravity)
 	return cmp.Or(steps...)
 }
@@ -281,8 +284,10 @@ func (t *trail) passOn(further *Attack) []*Step {
 		isNewer := func(w LastWord) bool { return !loggedAfter(a.Word, w.Statement) }
 		if a.Says == hotline.TrafficContinues && !slices.ContainsFunc(further.LastWords, isNewer) {
 			do, untold.Says, cause = Relay, a.Says, a.Word
-			// The victim's request is still open, so the further state needs a deadline too.
-			untold.Request = untold.Request || a.OwesReply() && further.Stop != nil && !further.OwesReply()
+			// Its "done" cannot answer the victim's open request any more, so it needs a new deadline. Any
+			// other answer still goes back.
+			isDisputed := further.Stop != nil && !further.OwesReply() && further.WordOf(further.Other).Answer == SaidStopped
+			untold.Request = untold.Request || isDisputed && a.OwesReply()
 		}
 		if x := a.LifeAtRisk; x != nil && x.From == a.Victim && further.LifeAtRisk == nil {
 			untold.LifeAtRisk = true
@@ -441,7 +446,8 @@ func isWrittenBefore(ours, retraction *Statement) bool {
 // retractedPhrase returns a step if a further state has retracted its message that it has stopped the
 // traffic, and we have passed that back.
 func (t *trail) retractedPhrase(further *Attack) []*Step {
-	a, by := t.asked, further.RetractedAnswer()
+	a := t.asked
+	by, _ := further.RetractedAnswer()
 	if by == nil || !a.GoesOn() {
 		return nil
 	}

@@ -200,18 +200,20 @@ func (a *Attack) NewerMessage() *Statement {
 }
 
 // RetractedAnswer returns the retraction of an answer that the other state gave after its last word,
-// or nil. That word is then an older one, which the state may no longer mean.
-func (a *Attack) RetractedAnswer() *Statement {
+// or nil. That word is then an older one, which the state may no longer mean. saidStopped reports
+// whether the retracted answer was that it had stopped the traffic.
+func (a *Attack) RetractedAnswer() (by *Statement, saidStopped bool) {
 	if a.file == nil {
-		return nil
+		return nil, false
 	}
 	since := a.WordOf(a.Other).Statement.position()
 	for _, x := range slices.Backward(a.file.Statements[since:]) {
 		if x.From == a.Other && slices.Contains(x.To, a.Victim) && x.givesOutcomeOfStop() && a.file.Retracted(x) {
-			return a.file.Retraction(x.From, x.ID)
+			done := hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultDone}
+			return a.file.Retraction(x.From, x.ID), x.stopped || slices.Contains(x.Outcomes, done)
 		}
 	}
-	return nil
+	return nil, false
 }
 
 func (x *Statement) givesOutcomeOfStop() bool {

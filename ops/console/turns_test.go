@@ -312,6 +312,14 @@ func TestTrailKeepsItsStatesApart(t *testing.T) {
 			p.act("XC reply=refused") // it has been asked again
 		})
 	})
+	t.Run("not our network, and it goes on before we pass that back", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "interim", func(p *trailPlay) {
+			p.doInRow("XC reply=not-our-network", "?")
+			p.act("XB continues")
+			p.desks["XB"].refreshed().shows(p.cases["XB"], prose.English("write.disowned-further"))
+		})
+	})
 	t.Run("an acknowledgement for the further state", func(t *testing.T) {
 		t.Parallel()
 		playTrail(t, "interim", func(p *trailPlay) {
@@ -338,8 +346,11 @@ func TestRetractionTravelsAlongATrail(t *testing.T) {
 		p.acknowledge()
 	}
 	check := func(p *trailPlay) {
-		p.desks["XA"].refreshed().shows("/", prose.English("console.attack-answer-retracted", "party", "XC"),
-			"Retract what we passed back")
+		middle := p.rowAt("XA", "XB")
+		p.wantAll("the row", middle.text(), []string{prose.English("console.attack-stop-retracted", "party", "XC")})
+		if middle.turn != "XA" || middle.first("href=/write/hotline/retract").Node == nil {
+			p.Errorf("no button to retract: %s", middle.text())
+		}
 	}
 	t.Run("a message", func(t *testing.T) {
 		t.Parallel()

@@ -225,6 +225,8 @@ func (p *Formatter) moveText(a *casefile.Attack, move *CaseAction) string {
 		return p.OwedName(move.Duty)
 	case step.Do == casefile.AskPermission:
 		return p.Text("console.move-permission", "party", party)
+	case step.Do == casefile.RetractResult:
+		return p.Text("console.move-retract", "party", party)
 	case move.Do == string(casefile.MoveTell) && step.Do != casefile.PassBack:
 		return p.Text("console.move-relay-end", "party", party)
 	case step.Do == casefile.Onward:

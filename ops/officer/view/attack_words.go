@@ -57,7 +57,11 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 		remarks = append(remarks, p.Text("console.stands-retracted", "party", p.PartyName(a.Other)))
 	}
 	for _, x := range append([]casefile.Attack{*a}, a.Further...) {
-		if a.GoesOn() && x.RetractedAnswer() != nil {
+		switch by, saidStopped := x.RetractedAnswer(); {
+		case by == nil || !a.GoesOn():
+		case saidStopped:
+			remarks = append(remarks, p.Text("console.attack-stop-retracted", "party", p.PartyName(x.Other)))
+		default:
 			remarks = append(remarks, p.Text("console.attack-answer-retracted", "party", p.PartyName(x.Other)))
 		}
 	}

@@ -144,7 +144,7 @@ func laterWords(known *history.Known, d *view.Draft) (list []laterWord) {
 			continue
 		}
 		for _, to := range c.File.Opening().To {
-			if by := c.File.Between(h.From, to).RetractedAnswer(); by != nil && by.Time > written {
+			if by, _ := c.File.Between(h.From, to).RetractedAnswer(); by != nil && by.Time > written {
 				list = append(list, laterWord{FurtherAnswers, "write.check-news-retracted", to, by.TLP})
 			}
 		}
