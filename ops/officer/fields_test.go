@@ -112,7 +112,7 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 		}
 	}
 	usual := []string{word}
-	if word == "ended" { // only a person says so
+	if word == "ended" && (f.Kind == hotline.KindSupplement || f.Kind == hotline.KindFinal) { // only a person says so
 		usual = nil
 	}
 	if q := question(body); inFacts && !slices.Equal(q.Usual, usual) {

@@ -151,3 +151,9 @@ func (r *partyRecord) endWithVisit(it *item) {
 		it.open.until = min(it.open.until, r.n.visit.until)
 	}
 }
+
+// tellsOfRemoval reports whether a page tells the guest of the amendment that removes it. The guest
+// has not signed that, so its authorities are woken.
+func (r *partyRecord) tellsOfRemoval(x *world.SentPage) bool {
+	return r.Party == r.n.guest && x.Event == string(desk.CauseAmendment)
+}

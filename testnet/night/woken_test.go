@@ -209,7 +209,7 @@ func (r *partyRecord) checkRungs() (list []breach) {
 // checkPagesStop checks that each urgent page has a reason.
 func (r *partyRecord) checkPagesStop() (list []breach) {
 	for _, x := range r.Pages {
-		if atLeast(x, hotline.Immediate) && !r.isRung(&x) && !r.replacesRung(&x) &&
+		if atLeast(x, hotline.Immediate) && !r.isRung(&x) && !r.replacesRung(&x) && !r.tellsOfRemoval(&x) &&
 			!slices.ContainsFunc(r.items, func(it *item) bool { return r.explains(it, &x) }) {
 			list = append(list, breach{"needless page", r.Party, x.At,
 				fmt.Sprintf("%v were paged for what has ended or is taken: %s", x.Targets, x.Summary)})

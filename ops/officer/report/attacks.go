@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -59,10 +60,11 @@ func (p *page) attackTable() *attackTable {
 }
 
 // needsTable reports whether the rows of a case say more than its account and its last words: that
-// life is at risk, or what a further state has said.
+// life is at risk, what a further state has said, or whose refusal it is.
 func (p *page) needsTable(c *view.ReportCase) bool {
 	return slices.ContainsFunc(c.Rows, func(a view.Attack) bool {
-		return a.First.GoesOn() && (a.First.Further != nil || a.First.LifeAtRisk != nil)
+		x := &a.First
+		return x.GoesOn() && (x.LifeAtRisk != nil || x.Further != nil || x.WordOf(x.Other).Answer == casefile.Declined)
 	})
 }
 

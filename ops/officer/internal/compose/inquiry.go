@@ -44,7 +44,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		}
 		book := form.CodebookFor(b.Language)
 		if b.Text == view.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
-			b.Text = cmp.Or(s.sayWhoseResult(m, book), b.Text) // the officer has written no words
+			b.Text = cmp.Or(sayWhoseResult(s, m, book), b.Text) // the officer has written no words
 		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
 			m.Body = &r
@@ -147,7 +147,7 @@ func (m *Message) sayAsPhrase() {
 
 // sayWhoseResult returns the words for a reply whose codes would make a further party's "no" ours,
 // and otherwise "".
-func (s *Composer) sayWhoseResult(m *Message, book *codebook.Book) string {
+func sayWhoseResult(s *Composer, m *Message, book *codebook.Book) string {
 	var lines []string
 	back := s.From.PassBack
 	if form.HasOutcomeWithResult(m.Outcomes, hotline.ResultRefused) && m.passesRefusalBack(back) {
