@@ -139,7 +139,7 @@ func TestMissingListStopsAnExport(t *testing.T) {
 func BenchmarkSparedList(b *testing.B) {
 	for _, size := range []int{0, 100_000} {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {
-			var text []byte
+			text := []byte("# networks\n")
 			for i := range size {
 				text = fmt.Appendf(text, "%d.%d.%d.0/25\n", 20+i%100, i/100%250, i/25_000*2)
 			}
