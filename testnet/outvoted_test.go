@@ -154,7 +154,8 @@ func (x *outvoted) publishAtXA(raw []byte) {
 	x.must(err)
 }
 
-// amend has XA and XB change the convention at once, and returns the item that XC's nodes then list.
+// amend has XA and XB change the convention at once, and returns the item that XC's nodes then
+// list.
 func (x *outvoted) amend(edit func(*hotline.Convention)) desk.Item {
 	c, err := x.Net.SignAmendment(edit, x.XA, x.XB)
 	x.must(err)

@@ -72,8 +72,8 @@ func TestTakenOverPartyIsNotAccused(t *testing.T) {
 	}
 }
 
-// Promise: a party that has signed two histories is not excused when its root key is repaired later,
-// even if it changes its log key too.
+// Promise: a party that has signed two histories is not excused when its root key is repaired
+// later, even if it changes its log key too.
 func TestRepairExcusesNoEarlierFork(t *testing.T) {
 	t.Parallel()
 	for _, newLogKey := range []bool{false, true} {

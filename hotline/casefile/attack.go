@@ -98,9 +98,9 @@ type Attack struct {
 	// end unless we have still to pass something on.
 	Movers []hotline.Party
 	Move   Move
-	// Only [File.AttacksFor] sets these two. Step is what we do with our turn. It is nil for a warner
-	// and for the addressee of a third state's report. Further holds the attack as it stands with
-	// the states to which we have passed the request on.
+	// Only [File.AttacksFor] sets these two. Step is what we do with our turn. It is nil for a
+	// warner and for the addressee of a third state's report. Further holds the attack as it stands
+	// with the states to which we have passed the request on.
 	Step    *Step
 	Further []Attack
 

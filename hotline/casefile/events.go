@@ -358,8 +358,8 @@ func (r *pairReader) complete() {
 	}
 }
 
-// requestOfWord returns the inquiry that the victim's word is about, or nil. A phrase names none, so
-// it speaks for the newest. A confirmation follows a correction.
+// requestOfWord returns the inquiry that the victim's word is about, or nil. A phrase names none,
+// so it speaks for the newest. A confirmation follows a correction.
 func (r *pairReader) requestOfWord() *Request {
 	a, about := r.attack, r.inquiry
 	switch {

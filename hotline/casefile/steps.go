@@ -103,8 +103,8 @@ type Step struct {
 	// Sealed is set if the step gives away a phrase, which only those may learn who can read
 	// bodies.
 	Sealed bool
-	// Idle is set if the turn in the attack does not ask for the step now. A node still lists it for
-	// scripts, but no screen proposes it.
+	// Idle is set if the turn in the attack does not ask for the step now. A node still lists it
+	// for scripts, but no screen proposes it.
 	Idle bool
 
 	Received *Request // what a reply answers
@@ -113,8 +113,8 @@ type Step struct {
 	Untold  Untold
 	Origin  hotline.ID // the received inquiry that the further case passes on
 	Further []*Request // whose results go back
-	// Early is set if the further state has not replied yet, so that the victim's word goes to it as
-	// a phrase.
+	// Early is set if the further state has not replied yet, so that the victim's word goes to it
+	// as a phrase.
 	Early bool
 
 	isNew bool // the released meaning of Do does not cover it

@@ -19,8 +19,8 @@ type event struct {
 
 	request *Request // of asks, corrects and answers
 	answer  Answer   // of answers and claims
-	// Of reports and adds: whether it names a new source, and the time of its newest traffic if that
-	// is later than all that its author has named before.
+	// Of reports and adds: whether it names a new source, and the time of its newest traffic if
+	// that is later than all that its author has named before.
 	news   bool
 	seenAt hotline.Time
 	// mark is set if a report changes its mark, and worse if it goes back towards "ongoing".
@@ -245,8 +245,8 @@ func (a *Attack) takesAnswer(e event) bool {
 	return slices.Contains(a.answerable[a.outdated:], e.request)
 }
 
-// takesClaim reports whether an answer outside a reply counts. A request to stop must be answered by
-// a reply, which auditors can read. A mark answers only a victim that has spoken, and says less
+// takesClaim reports whether an answer outside a reply counts. A request to stop must be answered
+// by a reply, which auditors can read. A mark answers only a victim that has spoken, and says less
 // than "stopped".
 func (a *Attack) takesClaim(e event) bool {
 	if e.answer == Marked {

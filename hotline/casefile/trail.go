@@ -149,8 +149,8 @@ func (t *trail) awaited() (parties []hotline.Party) {
 	return sortedSet(parties)
 }
 
-// nextToPass returns the gravest step that carries something along the trail, or nil. While the attack
-// goes on, so does retracting an answer: the victim still believes it.
+// nextToPass returns the gravest step that carries something along the trail, or nil. While the
+// attack goes on, so does retracting an answer: the victim still believes it.
 func (t *trail) nextToPass() *Step {
 	steps := slices.DeleteFunc(t.steps(), func(s *Step) bool {
 		return s.Idle || !s.Do.Passes() && (s.Do != RetractResult || !t.asked.GoesOn())
@@ -284,8 +284,8 @@ func (t *trail) passOn(further *Attack) []*Step {
 		isNewer := func(w LastWord) bool { return !loggedAfter(a.Word, w.Statement) }
 		if a.Says == hotline.TrafficContinues && !slices.ContainsFunc(further.LastWords, isNewer) {
 			do, untold.Says, cause = Relay, a.Says, a.Word
-			// Its "done" cannot answer the victim's open request any more, so it needs a new deadline. Any
-			// other answer still goes back.
+			// Its "done" cannot answer the victim's open request any more, so it needs a new
+			// deadline. Any other answer still goes back.
 			isDisputed := further.Stop != nil && !further.OwesReply() && further.WordOf(further.Other).Answer == SaidStopped
 			untold.Request = untold.Request || isDisputed && a.OwesReply()
 		}
@@ -392,9 +392,9 @@ func (t *trail) ifLabelAllows(step *Step, x *Statement, further *Attack) []*Step
 	return []*Step{step}
 }
 
-// labelBeforeRestriction returns the strictest label that a neighbour's statements in a case can have
-// without restricting us. They inherit the labels of our own statements, and that of the request
-// which the victim has let us pass on. passed is that request, or nil.
+// labelBeforeRestriction returns the strictest label that a neighbour's statements in a case can
+// have without restricting us. They inherit the labels of our own statements, and that of the
+// request which the victim has let us pass on. passed is that request, or nil.
 func (f *File) labelBeforeRestriction(self hotline.Party, passed *Statement) hotline.TLP {
 	label := hotline.StrictestTLP(hotline.TLPAmber, cmp.Or(passed, new(Statement)).TLP)
 	for _, x := range f.Statements {
@@ -443,8 +443,8 @@ func isWrittenBefore(ours, retraction *Statement) bool {
 	return loggedAfter(retraction, ours) || ours.Signed() < retraction.Time
 }
 
-// retractedPhrase returns a step if a further state has retracted its message that it has stopped the
-// traffic, and we have passed that back.
+// retractedPhrase returns a step if a further state has retracted its message that it has stopped
+// the traffic, and we have passed that back.
 func (t *trail) retractedPhrase(further *Attack) []*Step {
 	a := t.asked
 	by, _ := further.RetractedAnswer()
@@ -462,8 +462,8 @@ func (t *trail) retractedPhrase(further *Attack) []*Step {
 }
 
 // PassedBackAs returns the result of our own that reports a further state's. In our reply, its "not
-// our network" would disown the addresses in our networks. We can only say that the trail has led to
-// nothing.
+// our network" would disown the addresses in our networks. We can only say that the trail has led
+// to nothing.
 func PassedBackAs(r hotline.Result) hotline.Result {
 	if r == hotline.ResultNotOurs {
 		return hotline.ResultNotFound

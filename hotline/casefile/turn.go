@@ -199,9 +199,9 @@ func (a *Attack) NewerMessage() *Statement {
 	return newest
 }
 
-// RetractedAnswer returns the retraction of an answer that the other state gave after its last word,
-// or nil. That word is then an older one, which the state may no longer mean. saidStopped reports
-// whether the retracted answer was that it had stopped the traffic.
+// RetractedAnswer returns the retraction of an answer that the other state gave after its last
+// word, or nil. That word is then an older one, which the state may no longer mean. saidStopped
+// reports whether the retracted answer was that it had stopped the traffic.
 func (a *Attack) RetractedAnswer() (by *Statement, saidStopped bool) {
 	if a.file == nil {
 		return nil, false

@@ -77,8 +77,8 @@ type DocumentsRequest struct {
 	Convention uint64 `cbor:"1,keyasint"`
 	// directories the client has, sorted by party; at most hotline.MaxParties
 	Have []Directory `cbor:"2,keyasint,omitempty"`
-	// LongKnown asks for DocumentsView.LongKnown in place of documents. An older node refuses it with
-	// CodeMalformed.
+	// LongKnown asks for DocumentsView.LongKnown in place of documents. An older node refuses it
+	// with CodeMalformed.
 	LongKnown bool `cbor:"3,keyasint,omitempty"`
 }
 

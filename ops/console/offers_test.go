@@ -95,7 +95,8 @@ type play struct {
 	id      hotline.CaseID    // of the first case
 	notes   []*attackNotes
 	hosts   int // how many addresses were made up
-	// logsOpen makes a reply say that we are still working on the logs, so that it is an interim one.
+	// logsOpen makes a reply say that we are still working on the logs, so that it is an interim
+	// one.
 	logsOpen bool
 }
 

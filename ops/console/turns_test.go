@@ -151,7 +151,8 @@ func playTrail(t *testing.T, disposition string, then func(*trailPlay)) {
 var wordOfButton = map[string]string{"continues": "continues", "say-continues": "continues", "ended": "ended",
 	"stopped": "stopped", "proposed-reply": "stopped"}
 
-// act has one end press a button, and XA then press "Pass it on" for as long as its row offers that.
+// act has one end press a button, and XA then press "Pass it on" for as long as its row offers
+// that.
 func (p *trailPlay) act(act string) {
 	d := parseAct(act)
 	p.doInRow(act, map[string]string{"XB": "XB", "XC": "?"}[d.by])

@@ -170,7 +170,8 @@ var (
 	toASCII = idna.New(idna.MapForLookup(), idna.StrictDomainName(false), idna.CheckHyphens(false))
 )
 
-// domainIn returns the domain of an entry such as Example.org, .example.org or *.example.org, or "".
+// domainIn returns the domain of an entry such as Example.org, .example.org or *.example.org, or
+// "".
 func domainIn(entry string) string {
 	name, err := toASCII.ToASCII(strings.Trim(strings.TrimPrefix(entry, "*."), "."))
 	if err != nil || !domain().MatchString(name) {

@@ -71,7 +71,8 @@ func differences(b *codebook.Book, c *hotline.Convention) []string {
 		p.Parties = append(p.Parties, ceremony.PartyRoot{Party: m.Party, Root: m.Root})
 	}
 	articles := ceremony.Articles(b, c)
-	// The first article has the name, the suite and the profile, for which no value is the usual one.
+	// The first article has the name, the suite and the profile, for which no value is the usual
+	// one.
 	lines := []string{articles[0].Text}
 	heading := b.Text("convention.all-articles")
 	var usual []ceremony.Article

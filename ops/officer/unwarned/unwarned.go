@@ -16,12 +16,13 @@ import (
 // Notice says what happens at the deadline of one assessment.
 type Notice struct {
 	Text string
-	// Leaves is what the group then sends by itself. It is empty if nothing leaves, or if this officer
-	// cannot read the assessment.
+	// Leaves is what the group then sends by itself. It is empty if nothing leaves, or if this
+	// officer cannot read the assessment.
 	Leaves []view.Row
 }
 
-// Notices returns a notice for each assessment in c whose parties have neither a warning nor a draft.
+// Notices returns a notice for each assessment in c whose parties have neither a warning nor a
+// draft.
 func Notices(ctx context.Context, r *officer.Reader, f *view.Formatter, c *view.Case) (list []Notice) {
 	var told []hotline.ID
 	for _, duty := range c.Unwarned {

@@ -51,8 +51,8 @@ type Standing struct {
 	Advice string
 }
 
-// AttackText is the row of an attack in the reader's words. Every screen shows its parts in the same
-// order: the title, a line for each state, the remarks, the turn and our next deadline.
+// AttackText is the row of an attack in the reader's words. Every screen shows its parts in the
+// same order: the title, a line for each state, the remarks, the turn and our next deadline.
 type AttackText struct {
 	Standing // What is "" unless the turn is ours
 	Title    string
@@ -116,9 +116,9 @@ func (a *Attack) firstDuty() (first *desk.DutyView) {
 	return first
 }
 
-// holdsDuty reports whether a row stands for a duty of its case: a report, or the reply to a request
-// to stop. The row does not name those of the other state, so it stands for them only until they are
-// overdue.
+// holdsDuty reports whether a row stands for a duty of its case: a report, or the reply to a
+// request to stop. The row does not name those of the other state, so it stands for them only until
+// they are overdue.
 func (a *Attack) holdsDuty(d *desk.DutyView) bool {
 	if d.Class != hotline.DutyReply {
 		isHeld := slices.Contains(casefile.ReportDuties, d.Class) || d.Class == hotline.DutyAwaitReply

@@ -18,8 +18,8 @@ type wordLine struct {
 	Grave bool // the victim still sees the traffic, or the other state declines to stop it
 }
 
-// wordLines returns the last word of each side, the newer first. In the middle of a trail, those are
-// our two neighbours, as soon as the further one has spoken.
+// wordLines returns the last word of each side, the newer first. In the middle of a trail, those
+// are our two neighbours, as soon as the further one has spoken.
 func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 	add := func(of *casefile.Attack, w casefile.LastWord) {
 		lines = append(lines, wordLine{p.PartyName(w.From), w.Statement, prose.LastWord(p.Book, w, of.LeadsTo),

@@ -73,7 +73,8 @@ func (f *folder) isKeyAt(place string) bool {
 	return err == nil && private && k.Signing == f.public
 }
 
-// sealingFiles returns the names in the folder of the party's sealing keys, and of their passphrase.
+// sealingFiles returns the names in the folder of the party's sealing keys, and of their
+// passphrase.
 func (f *folder) sealingFiles() (names []string) {
 	if f.Sealing == "" {
 		return nil

@@ -40,8 +40,8 @@ type Attack struct {
 	// Dispute is set if the logs cannot tell whether the attack is that of To.
 	Dispute Dispute
 
-	// Opening says whether a warning or a request to stop came first. It is 0 if that was before the
-	// period, or if neither stands.
+	// Opening says whether a warning or a request to stop came first. It is 0 if that was before
+	// the period, or if neither stands.
 	Opening Opening
 
 	// Before and Request say how the request to stop stood when the period began and ended.

@@ -23,8 +23,8 @@ type partyKey struct {
 
 // keyDoubts holds what one log shows of keys under replaced root keys.
 type keyDoubts struct {
-	// logKeys holds the doubt of the first directory that lists each key. A repair that keeps the log
-	// key therefore excuses nothing.
+	// logKeys holds the doubt of the first directory that lists each key. A repair that keeps the
+	// log key therefore excuses nothing.
 	logKeys map[partyKey]uint64
 	// since holds, in the log's order, the entries that bring a party a key with a doubt.
 	since map[hotline.Party][]doubtSince

@@ -104,7 +104,8 @@ func (w translator) timeToEnd(c tally.StopCount) string {
 	return string(w.renderDuration(c.MedianToEnd) + " / " + w.renderDuration(c.LongestToEnd))
 }
 
-// writeStops writes who has warned, the bars, and then one table for each party that has something to count.
+// writeStops writes who has warned, the bars, and then one table for each party that has something
+// to count.
 func (w translator) writeStops(out io.Writer, t *stopsTable) {
 	if t == nil {
 		return

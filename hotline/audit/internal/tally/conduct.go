@@ -241,8 +241,8 @@ var (
 		RootChanged, Amended, Warned, InTime})
 )
 
-// RestsOnReplacedKey reports whether a broken rule may be the fault of the holder of a root key that
-// f.Others named for the party.
+// RestsOnReplacedKey reports whether a broken rule may be the fault of the holder of a root key
+// that f.Others named for the party.
 func RestsOnReplacedKey(f *Finding) bool { return f.Code == Broken && f.Versions != nil }
 
 // PartiesWith returns the parties about which there is a finding with a code.

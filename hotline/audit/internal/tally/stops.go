@@ -73,8 +73,8 @@ type StopCount struct {
 	WarnedAndSeen uint64 `json:"warned_and_seen"` // the victim then reported traffic, or asked
 	WarnedNoWord  uint64 `json:"warned_no_word"`
 	AskedUnwarned uint64 `json:"asked_unwarned"`
-	// AskedOnTrail counts those that would be AskedUnwarned, but that another state has forwarded to
-	// the party, or of which the logs cannot tell whose they are.
+	// AskedOnTrail counts those that would be AskedUnwarned, but that another state has forwarded
+	// to the party, or of which the logs cannot tell whose they are.
 	AskedOnTrail uint64 `json:"asked_on_trail"`
 }
 

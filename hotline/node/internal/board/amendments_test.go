@@ -103,8 +103,9 @@ func TestNamedKeyDoesNotSignForUs(t *testing.T) {
 	})
 }
 
-// Promise: desks mention a replaced root key for 90 days from the entry of the first directory under
-// it. No date in a document shortens that, a later directory or a restart does not prolong it.
+// Promise: desks mention a replaced root key for 90 days from the entry of the first directory
+// under it. No date in a document shortens that, a later directory or a restart does not prolong
+// it.
 func TestReplacedKeyIsLongKnownAfter90Days(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
 		n := w.Alone()

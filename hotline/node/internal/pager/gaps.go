@@ -38,8 +38,8 @@ type survey struct {
 // only one node retries within seconds, or a service in trouble would get each page many times.
 type gap struct {
 	*need
-	// channel is "" for the page as the leader would send it. Otherwise the page has gone over every
-	// channel, and only this one has failed.
+	// channel is "" for the page as the leader would send it. Otherwise the page has gone over
+	// every channel, and only this one has failed.
 	channel  string
 	officers []string
 	failed   []string // those of officers for whom this node's own try has failed

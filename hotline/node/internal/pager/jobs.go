@@ -19,7 +19,8 @@ const (
 	pausePerPage   = 100 * time.Microsecond // pause between scans of the source, per open page
 	pageRetryPause = time.Minute            // pause after a failed delivery or commit
 
-	// minStall is the time between two turns of the loop from which the process may have been paused.
+	// minStall is the time between two turns of the loop from which the process may have been
+	// paused.
 	minStall = 3 * time.Second
 	// catchUpTimeout limits how long pages then wait for the group.
 	catchUpTimeout = 3 * time.Second

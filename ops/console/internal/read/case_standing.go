@@ -166,8 +166,9 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 	return list
 }
 
-// stoppedButtons offers "We stopped it" whoever has the turn, unless a reply to the victim waits for
-// its release. After a warning to many states, only those that have spoken get a button of their own.
+// stoppedButtons offers "We stopped it" whoever has the turn, unless a reply to the victim waits
+// for its release. After a warning to many states, only those that have spoken get a button of
+// their own.
 func (p threadOfCase) stoppedButtons(r *web.Request, i *session.Session) (list []button) {
 	ours := slices.DeleteFunc(slices.Clone(p.Attacks), func(a casefile.Attack) bool {
 		return a.Other != i.Party() || a.Report != nil || !a.GoesOn() || a.Movers == nil

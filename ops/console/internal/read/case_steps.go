@@ -43,8 +43,8 @@ func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *recei
 // maxNextSteps limits the next steps at the top of a case. Now has the others.
 const maxNextSteps = 5
 
-// withOnePassing keeps only the first action that passes something along a trail, because a trail has
-// one button at a time. A later one that would also meet a duty stays as that duty.
+// withOnePassing keeps only the first action that passes something along a trail, because a trail
+// has one button at a time. A later one that would also meet a duty stays as that duty.
 func withOnePassing(actions []view.CaseAction) (kept []view.CaseAction) {
 	found := false
 	for _, a := range actions {

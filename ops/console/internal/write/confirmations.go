@@ -42,8 +42,8 @@ type confirmation struct {
 	subject *session.DecryptedStatement // the statement that fresh acknowledges, if its body can be read
 	back    string                      // where signing leads; "" for the usual place
 
-	// proposal holds the answers of a final report that the desk has filled in, or is nil. Its review
-	// has a field for the officer's own words.
+	// proposal holds the answers of a final report that the desk has filled in, or is nil. Its
+	// review has a field for the officer's own words.
 	proposal *unsent.Form
 
 	warning *plannedWarning // a warning of several statements, or nil

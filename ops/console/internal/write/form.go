@@ -247,8 +247,8 @@ func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.
 	return r.storeConfirmationAndRedirect(s), nil
 }
 
-// reviewWithWords puts an officer's words in place of the proposed text of a final report, and leads
-// to a new review. If they are refused, it shows them in the form.
+// reviewWithWords puts an officer's words in place of the proposed text of a final report, and
+// leads to a new review. If they are refused, it shows them in the form.
 func (r *request) reviewWithWords(i *session.Session, proposal *unsent.Form, words string) (*web.Response, error) {
 	f, u := officer.FormOf(hotline.KindFinal), *proposal
 	u.Answers, u.At = copyAnswers(u.Answers), r.Now()

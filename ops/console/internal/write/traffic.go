@@ -10,8 +10,8 @@ import (
 )
 
 // handleTraffic prepares what the buttons of an attack say. A victim's are "stop", "continues" and
-// "ended". The other state's is "stopped", and "pass" carries news along a trail. It keeps no unsent
-// form, and so overwrites none.
+// "ended". The other state's is "stopped", and "pass" carries news along a trail. It keeps no
+// unsent form, and so overwrites none.
 func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	a := officer.Answers{schema.Language: {string(r.Language())}}
 	for _, name := range []string{schema.To, schema.Case, schema.Onward} {
@@ -44,8 +44,8 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	return r.storeConfirmationAndRedirect(s), nil
 }
 
-// sayItGoesOn prepares the victim's word that the traffic continues. After a last reply it also asks
-// to stop again, because only a request starts a deadline.
+// sayItGoesOn prepares the victim's word that the traffic continues. After a last reply it also
+// asks to stop again, because only a request starts a deadline.
 func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Response, error) {
 	where := copyAnswers(a)
 	kind := fillVictimsWord(i, a, hotline.TrafficContinues)

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// preparePassing prepares what the button "Pass it on" sends to a party. where names that party, and
-// the statement that the step is about. The case is read again, so that an old page passes on nothing
-// that is outdated.
+// preparePassing prepares what the button "Pass it on" sends to a party. where names that party,
+// and the statement that the step is about. The case is read again, so that an old page passes on
+// nothing that is outdated.
 func (r *request) preparePassing(i *session.Session, where officer.Answers) (*confirmation, error) {
 	about, in, err := i.Reader().FindCase(r.Context(), where.Text(schema.Case))
 	if err != nil {
@@ -69,8 +69,8 @@ func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step
 }
 
 // prepareForVictim prepares what a further state has said, where no reply of ours can carry it. New
-// traffic goes as rows, so that the victim's desk drops our earlier answer. Their targets are in our
-// networks, and stay with us.
+// traffic goes as rows, so that the victim's desk drops our earlier answer. Their targets are in
+// our networks, and stay with us.
 func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {
 	kind, word := hotline.KindText, step.Untold.Word
 	isTraffic := word.Means == casefile.NamesSource || word.Means == casefile.NamesTraffic

@@ -113,7 +113,8 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 	return row
 }
 
-// commandsOfTurn returns the command lines with which we take our turn. A reply has that of its duty.
+// commandsOfTurn returns the command lines with which we take our turn. A reply has that of its
+// duty.
 func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) {
 	if a.Step != nil && a.Step.Do != casefile.Reply {
 		commands = append(commands, history.Command(a.Step))
@@ -173,8 +174,8 @@ func hasStep(a *view.Attack, do casefile.Action) bool {
 }
 
 // rowsOfOrigin returns the row of the request that we only pass on in x, if that goes on or its
-// victim has ended it. After the end, x keeps a row of its own while it goes on and there is nothing
-// to pass between the two.
+// victim has ended it. After the end, x keeps a row of its own while it goes on and there is
+// nothing to pass between the two.
 func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*view.Attack {
 	if !x.First.PassedOn || x.First.Victim != self {
 		return nil

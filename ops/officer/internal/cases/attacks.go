@@ -149,7 +149,8 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	return read, nil
 }
 
-// hasComeBackOnUs reports whether we were asked to stop an attack that goes on after a confirmed end.
+// hasComeBackOnUs reports whether we were asked to stop an attack that goes on after a confirmed
+// end.
 func (s *Reader) hasComeBackOnUs(a casefile.Attack) bool {
 	return a.Other == s.Party() && a.GoesOn() &&
 		slices.ContainsFunc(a.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeEnded })

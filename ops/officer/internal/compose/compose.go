@@ -356,8 +356,8 @@ func (s *Composer) inheritStrictestTLP(m *Message) {
 	label := s.From.Case.SourceLabel(m.Hit, s.From.Find(*cmp.Or(m.Re, new(hotline.ID))))
 	// In the conversation, an officer may put anything of the case into other words. A report keeps
 	// the label of its alert, or one RED message would hide all later addresses from the sensors.
-	// The retractions of a correction do not come here: they have no typed words, and keep the label
-	// of what they retract, because a stricter retraction stops the bridges of release 0.9.
+	// The retractions of a correction do not come here: they have no typed words, and keep the
+	// label of what they retract, because a stricter retraction stops the bridges of release 0.9.
 	if f := form.Of(m.Kind); f != nil && (f.To == form.Chosen || f.To == form.Sender ||
 		m.Kind == hotline.KindEvidence || m.Kind == hotline.KindRetract) {
 		label = hotline.StrictestTLP(label, m.known.Case.StrictestLabel())

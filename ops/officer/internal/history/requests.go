@@ -56,7 +56,8 @@ func ProposedReply(s *casefile.Step) *view.ReplyState {
 		return &reply
 	}
 	for n, o := range reply.Outcomes {
-		// What we have only passed back before is no result of our own, and yields to the newer one.
+		// What we have only passed back before is no result of our own, and yields to the newer
+		// one.
 		gave := func(x *casefile.Request) bool { return len(x.Stating(o.Request, o.Result)) > 0 }
 		if slices.ContainsFunc(s.Further, gave) {
 			reply.Outcomes[n].Result = 0

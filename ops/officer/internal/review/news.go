@@ -124,8 +124,8 @@ type laterWord struct {
 	label hotline.TLP
 }
 
-// laterWords returns, for a request to stop, the word since it was written that the traffic is over.
-// For an answer, it returns the further states that have retracted theirs.
+// laterWords returns, for a request to stop, the word since it was written that the traffic is
+// over. For an answer, it returns the further states that have retracted theirs.
 func laterWords(known *history.Known, d *view.Draft) (list []laterWord) {
 	h, written := &d.Whole().Header, writtenAt(d)
 	if slices.Contains(h.Requests, hotline.RequestStop) {
