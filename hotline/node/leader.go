@@ -154,6 +154,7 @@ func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 			// Open this gate before bootstrapLedger: a leader that may not sign can still report
 			// the log's size.
 			l.group.CaughtUp.Open()
+			l.group.Replayed.Open()
 			if l.clock.HandOverIfWrong(ctx) {
 				continue // the term is about to end
 			}

@@ -104,6 +104,7 @@ func (n *Node) openServices() (err error) {
 
 // startServices starts the loops that run on every node, leader or not.
 func (n *Node) startServices() {
+	n.startGoroutine(n.replay)
 	n.startGoroutine(n.local.verifier.Run)
 	n.startGoroutine(n.local.scrubber.Run)
 	n.startGoroutine(n.local.desks.Visitors.Run)
@@ -154,15 +155,24 @@ func (n *Node) startChannelTests() {
 // startAfterReplay starts a loop that pages from the state, once this node has caught up with its
 // group. Until then the state is that of the last snapshot, whose duties may have been done months
 // ago.
+//
+// It does not matter who has asked the node to catch up. If only our own request counted, a node
+// could show a FLASH to a desk, lose its group before our next try, and then never page for it.
 func (n *Node) startAfterReplay(loop func(context.Context)) {
 	n.startGoroutine(func(ctx context.Context) {
-		for n.group.CatchUp(ctx) != nil {
-			if !sleep.Second(ctx) {
+		for !n.group.Replayed.Await(ctx) {
+			if ctx.Err() != nil {
 				return
 			}
 		}
 		loop(ctx)
 	})
+}
+
+// replay tries to catch up with the group until it succeeds once, or ctx ends.
+func (n *Node) replay(ctx context.Context) {
+	for n.group.CatchUp(ctx) != nil && sleep.Second(ctx) {
+	}
 }
 
 // lacksLeader reports whether this node should have a leader, and has none. One that has left the

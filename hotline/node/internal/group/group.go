@@ -40,6 +40,8 @@ type Group struct {
 	*replica.Member
 	// Leading is true from the start of a term as leader to its end.
 	Leading atomic.Bool
+	// Replayed opens when this node has first caught up with a leader, and stays open.
+	Replayed Gate
 	// CaughtUp is open while this node leads and has applied all entries of earlier terms.
 	CaughtUp Gate
 	// LeaderReady is open while this node leads and accepts commands from officers and peers.
@@ -53,6 +55,15 @@ type Group struct {
 // New returns a Group that has not joined yet.
 func New(cfg Config) *Group {
 	return &Group{cfg: cfg, clocks: clocks{lock: make(chan struct{}, 1)}}
+}
+
+// CatchUp is Member.CatchUp, and opens Replayed if it succeeds.
+func (g *Group) CatchUp(ctx context.Context) error {
+	err := g.Member.CatchUp(ctx)
+	if err == nil {
+		g.Replayed.Open()
+	}
+	return err
 }
 
 // StartRaft starts Raft with s as its state machine.
