@@ -19,15 +19,20 @@
 //     They are not logged, so a new leader sends each open one again.
 //   - The pages that a follower sends in the leader's place (standin_pages.go).
 //
+// Every source lists its pages as ledger.Paging, which says what the next step is. The job adds the
+// message and the officers (openPage), and gives each channel a page.Notice. The two sources that
+// write no log remember in a delivery what the ledger would remember for them.
+//
 // # When the leader's page fails
 //
 // A channel may fail on the leader alone, for example because its site has lost the telephone line.
 // So each follower checks the leader once a second (standin.go):
 //
-//  1. It works out from its own copy of the ledger which pages are due (needs.go).
-//  2. It asks the other nodes how far their pages have got for each officer (evidence.go).
-//  3. It looks up each officer in one table, which says whether to send (rule.go, gaps.go).
-//  4. It waits for its turn, so that two followers do not call at once, and then sends.
+//  1. It works out from its own copy of the ledger which pages are due (need).
+//  2. It asks the other nodes how far their pages have got for each officer (pageReport).
+//  3. It looks up each officer in one table (followersRule). Those for whom the table says to send
+//     make a gap.
+//  4. It waits for its turn, so that two followers do not call at once, and then fills the gap.
 //
 // In doubt a follower sends, because a second call is better than none. Without a fault, nobody is
 // paged twice.
