@@ -53,11 +53,17 @@ type session struct {
 	transactions map[string]*sip.ClientTx
 }
 
-func (x *Exchange) dial(ctx context.Context, name string) (s *session, err error) {
-	s = &session{exchange: x, id: sip.CallIDHeader(rand.Text()), deadline: time.Now().Add(x.Timeout),
+// newSession returns a session that has no connection yet. The telephone will show name.
+func (x *Exchange) newSession(name string) *session {
+	s := &session{exchange: x, id: sip.CallIDHeader(rand.Text()), deadline: time.Now().Add(x.Timeout),
 		from:  sip.FromHeader{DisplayName: name, Address: x.uri(x.From)},
 		ended: make(chan struct{}), transactions: map[string]*sip.ClientTx{}}
 	s.from.Params.Add("tag", rand.Text())
+	return s
+}
+
+func (x *Exchange) dial(ctx context.Context, name string) (s *session, err error) {
+	s = x.newSession(name)
 	d := &net.Dialer{Deadline: s.deadline}
 	if x.Transport == "tls" {
 		secure := tls.Dialer{NetDialer: d, Config: x.TLS}
