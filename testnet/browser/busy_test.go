@@ -54,16 +54,28 @@ func (b *bed) busyCase(t *testing.T) {
 			}
 		}
 		if officer == "XA-O1" {
-			p.click("#correct-address")
-			p.see("#report:focus")
-			if top := eval[float64](p, `document.getElementById('report').getBoundingClientRect().top`); top < 0 || top > 700 {
-				t.Errorf("the form to correct begins at %v pixels", top)
-			}
-			p.picture("busy-correct")
+			p.correctionOpensInSight(path)
 		}
 		p.sound()
 	}
 	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "ended"))
+}
+
+// correctionOpensInSight opens the form to correct an address of the case at path, on a telephone
+// and on a laptop.
+func (p *page) correctionOpensInSight(path string) {
+	p.t.Helper()
+	for _, width := range []int{390, 1366} {
+		p.must(p.Size(width, 768))
+		p.open(path)
+		p.click("#correct-address")
+		p.see("#report:focus")
+		top := eval[float64](p, `document.getElementById('report').getBoundingClientRect().top`)
+		if top < 0 || top > 700 {
+			p.t.Errorf("at a width of %d, the form to correct begins at %v pixels", width, top)
+		}
+		p.picture(fmt.Sprint("busy-correct-", width))
+	}
 }
 
 // Promise: with five attacks and nothing ringing, all five are on the first screen of a laptop,
