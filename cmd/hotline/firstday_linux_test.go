@@ -308,9 +308,11 @@ func TestFirstDayFromZIP(t *testing.T) {
 	if install(folder+"/", zip.FileHeader{Name: "x"}) == nil {
 		t.Fatal("the shared archive lies in a temporary folder")
 	}
-	err := install("../", zip.FileHeader{Name: "x", UncompressedSize64: 1 << 30})
-	if err == nil || officer.Explain(err).Code != string(hotline.CodeTooLarge) {
-		t.Errorf("with a gigabyte: %v", err)
+	for _, h := range []zip.FileHeader{{Name: "x", UncompressedSize64: 1 << 30}, {Name: strings.Repeat("a/", 100)}} {
+		err := install("../", h)
+		if err == nil || officer.Explain(err).Code != string(hotline.CodeTooLarge) {
+			t.Errorf("with %d bytes in %.20s: %v", h.UncompressedSize64, h.Name, err)
+		}
 	}
 	must(t, install("", zip.FileHeader{Name: `..\outside`}))
 	left, _ := os.ReadDir(temp)

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/chain"
-	"example.org/hotline/ops/internal/docfs"
+	"example.org/hotline/ops/docfs"
 )
 
 // Gathered is one unverified document found by GatherDocuments.

@@ -267,7 +267,7 @@ func TestHarmfulArchivesAreRefused(t *testing.T) {
 	link := zip.FileHeader{Name: "x"}
 	link.SetMode(fs.ModeSymlink | 0o777)
 	a.refuses(hotline.CodeMalformed, with(link))
-	a.refuses(hotline.CodeTooLarge, with(zip.FileHeader{Name: "x", UncompressedSize64: 32 << 20}))
+	a.refuses(hotline.CodeTooLarge, with(zip.FileHeader{Name: "x", UncompressedSize64: 64 << 20}))
 	a.refuses(hotline.CodeTooLarge, with(zip.FileHeader{Name: strings.Repeat("x", 2000)}))
 	twice := zipOf(map[string]string{"a.zip": string(good)})
 	a.refuses(hotline.CodeTooLarge, w.saved(zipOf(map[string]string{"b.zip": string(twice)})))

@@ -1,12 +1,13 @@
 package firstday
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/packed"
+	"example.org/hotline/ops/docfs"
 	"example.org/hotline/ops/officer"
 )
 
@@ -19,25 +20,11 @@ func unpack(path string, size int64, dir string) error {
 		return err
 	}
 	defer file.Close()
-	archive, err := packed.OpenZIP(file, size, maxFiles)
-	if err != nil {
+	archive, err := docfs.OpenWholeZIP("it", file, size)
+	if refusal, ok := errors.AsType[*hotline.Refusal](err); ok && refusal.Code == hotline.CodeMalformed {
+		return officer.Refuse(officer.CodeFile, unpackHint, "%s", refusal.Text)
+	} else if err != nil {
 		return err
-	}
-	const encrypted = 1 // a bit of the flags
-	const maxName = 256
-	left := uint64(maxBytes)
-	for _, f := range archive.File {
-		// Windows writes backslashes, and names in its local encoding. An fs.FS can open neither.
-		f.Name = hotline.Printable(strings.ReplaceAll(f.Name, `\`, "/"))
-		switch {
-		case f.UncompressedSize64 > left || len(f.Name) > maxName:
-			return officer.Refuse(hotline.CodeTooLarge, unpackHint, "it holds more than %d MiB, or a very long name", maxBytes>>20)
-		case f.Flags&encrypted != 0:
-			return officer.Refuse(officer.CodeFile, unpackHint, "it has a password")
-		case !f.Mode().IsRegular() && !f.Mode().IsDir():
-			return officer.Refuse(officer.CodeFile, unpackHint, "it holds a link or a device")
-		}
-		left -= f.UncompressedSize64
 	}
 	return os.CopyFS(dir, archive)
 }

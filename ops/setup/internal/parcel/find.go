@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/chain"
-	"example.org/hotline/ops/internal/docfs"
+	"example.org/hotline/ops/docfs"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -24,7 +24,6 @@ import (
 const (
 	maxRead    = 256 << 20 // bytes of all files
 	maxDrafts  = 32 << 20  // bytes of all drafts, which are slow to parse
-	maxName    = 1024      // bytes of a path in an archive
 	maxSkipped = 16
 	// maxNesting allows an archive of archives: mail programs save several attachments that way.
 	maxNesting = 2
@@ -166,9 +165,9 @@ func (s *Search) walkArchive(in place, name string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w: name only the files of the other parties", shown, err)
 	}
-	archive, err := docfs.OpenZIP(shown, bytes.NewReader(data), int64(len(data)))
+	archive, err := docfs.OpenWholeZIP(shown, bytes.NewReader(data), int64(len(data)))
 	if err == nil {
-		err = checkEntries(shown, archive)
+		err = checkPaths(shown, archive)
 	}
 	if err != nil {
 		return fmt.Errorf("%w; if a party has sent this file, ask for it again", err)
@@ -177,25 +176,13 @@ func (s *Search) walkArchive(in place, name string) error {
 	return s.walk(place{archive, shown, in.nesting + 1, deep}, ".")
 }
 
-// checkEntries refuses an archive that no honest sender makes. Nothing is unpacked to the disk
-// here, but somebody might do that later.
-func checkEntries(name string, archive *zip.Reader) error {
-	const encrypted = 1 // a bit of the flags
-	left := uint64(docfs.MaxUnpacked)
+// checkPaths refuses a path that no honest sender writes. Nothing is unpacked to the disk here, but
+// somebody might do that later.
+func checkPaths(name string, archive *zip.Reader) error {
 	for _, f := range archive.File {
-		switch {
-		case len(f.Name) > maxName:
-			return hotline.Refuse(hotline.CodeTooLarge, "%s holds a path of more than %d bytes", name, maxName)
-		case !fs.ValidPath(path.Clean(f.Name)) || strings.Index(f.Name, ":") == 1:
+		if !fs.ValidPath(path.Clean(f.Name)) || strings.Index(f.Name, ":") == 1 {
 			return hotline.Refuse(hotline.CodeMalformed, "%s holds a path outside its folder: %.80q", name, f.Name)
-		case !f.Mode().IsRegular() && !f.Mode().IsDir():
-			return hotline.Refuse(hotline.CodeMalformed, "%s holds a link or a device: %.80q", name, f.Name)
-		case f.Flags&encrypted != 0:
-			return hotline.Refuse(hotline.CodeMalformed, "%s has a password, which setup cannot take", name)
-		case f.UncompressedSize64 > left:
-			return hotline.Refuse(hotline.CodeTooLarge, "%s unpacks to more than %d MiB", name, docfs.MaxUnpacked>>20)
 		}
-		left -= f.UncompressedSize64
 	}
 	return nil
 }

@@ -5,16 +5,13 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"testing/fstest"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/internal/docfs"
+	"example.org/hotline/ops/docfs"
 )
 
 const sender = `{"party": "XB", "suite": 1}`
@@ -80,24 +77,6 @@ func TestSearchTellsClutterFromDamage(t *testing.T) {
 		err := s.walk(place{FS: c.files.folder()}, ".")
 		if len(s.Found) != c.found || len(s.Skipped) != c.skipped || (err != nil) != c.refused {
 			t.Errorf("%s: %d parcels, skipped %v: %v", name, len(s.Found), s.Skipped, err)
-		}
-	}
-}
-
-// Promise: an archive is refused if unpacking it could do harm.
-func TestArchiveIsSafeToUnpack(t *testing.T) {
-	link := zip.FileHeader{Name: "link"}
-	link.SetMode(fs.ModeSymlink)
-	for want, headers := range map[hotline.Code][]zip.FileHeader{
-		"":                    {{Name: strings.Repeat("x", maxName)}, {Name: "full", UncompressedSize64: docfs.MaxUnpacked - 1}},
-		hotline.CodeTooLarge:  {{Name: strings.Repeat("x", maxName+1)}, {Name: "over", UncompressedSize64: docfs.MaxUnpacked}},
-		hotline.CodeMalformed: {{Name: "../x"}, {Name: "/x"}, {Name: "C:x"}, {Name: "encrypted", Flags: 1}, link},
-	} {
-		for _, h := range headers {
-			list := []*zip.File{{FileHeader: zip.FileHeader{Name: "one byte", UncompressedSize64: 1}}, {FileHeader: h}}
-			if err := checkEntries("XB.zip", &zip.Reader{File: list}); hotline.CodeOf(err) != want {
-				t.Errorf("%.20s: %v, want %q", h.Name, err, want)
-			}
 		}
 	}
 }

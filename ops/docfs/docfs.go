@@ -1,5 +1,7 @@
 // Package docfs opens the folders and ZIP archives in which people carry documents, within limits.
-// It reads an archive in memory, so no name in one ever becomes a path on the disk.
+// It writes nothing to the disk.
+//
+// Public only for this module.
 package docfs
 
 import (
@@ -19,11 +21,39 @@ import (
 // Limits on a folder or an archive.
 const (
 	MaxFiles    = 100_000  // files and folders
-	MaxDepth    = 16       // levels of folders
-	MaxUnpacked = 32 << 20 // bytes of all documents in one archive
+	MaxUnpacked = 64 << 20 // bytes in one archive
+
+	maxFolders = 10_000 // in one archive
+	maxDepth   = 16     // levels of folders
+	maxName    = 1024   // bytes of a path
 )
 
-// OpenZIP opens an archive, which errors call name.
+// OpenWholeZIP is like OpenZIP, for an archive that may be unpacked. All its files count towards
+// MaxUnpacked, and none may be a link or have a password.
+func OpenWholeZIP(name string, r io.ReaderAt, size int64) (*zip.Reader, error) {
+	archive, err := OpenZIP(name, r, size)
+	if err != nil {
+		return nil, err
+	}
+	const encrypted = 1 // a bit of the flags
+	left := uint64(MaxUnpacked)
+	for _, f := range archive.File {
+		switch {
+		case len(f.Name) > maxName:
+			return nil, hotline.Refuse(hotline.CodeTooLarge, "%s holds a path of more than %d bytes", name, maxName)
+		case !f.Mode().IsRegular() && !f.Mode().IsDir():
+			return nil, hotline.Refuse(hotline.CodeMalformed, "%s holds a link or a device: %.80q", name, f.Name)
+		case f.Flags&encrypted != 0:
+			return nil, hotline.Refuse(hotline.CodeMalformed, "%s has a password", name)
+		case f.UncompressedSize64 > left:
+			return nil, hotline.Refuse(hotline.CodeTooLarge, "%s unpacks to more than %d MiB", name, MaxUnpacked>>20)
+		}
+		left -= f.UncompressedSize64
+	}
+	return archive, nil
+}
+
+// OpenZIP opens an archive for reading its documents. Errors call it name.
 func OpenZIP(name string, r io.ReaderAt, size int64) (*zip.Reader, error) {
 	archive, err := packed.OpenZIP(r, size, MaxFiles)
 	if errors.Is(err, packed.ErrTooManyEntries) {
@@ -51,17 +81,18 @@ func checkLimits(name string, archive *zip.Reader) error {
 	folders := map[string]bool{}
 	for _, f := range archive.File {
 		file := f.Name
-		if strings.Count(file, "/") > MaxDepth {
+		if strings.Count(file, "/") > maxDepth {
 			return hotline.Refuse(hotline.CodeTooLarge,
-				"%s has folders more than %d levels deep: unpack it, and name the directory with the documents", name, MaxDepth)
+				"%s has folders more than %d levels deep: unpack it, and name the directory with the documents", name, maxDepth)
 		}
 		for i := range len(file) {
 			if file[i] == '/' {
 				folders[file[:i]] = true
 			}
 		}
-		if len(folders) > MaxFiles {
-			return TooManyFiles(name)
+		if len(folders) > maxFolders {
+			return hotline.Refuse(hotline.CodeTooLarge,
+				"%s holds more than %d folders: unpack it, and name the directory with the documents", name, maxFolders)
 		}
 		if chain.IsDocument(path.Base(file)) {
 			size += min(f.UncompressedSize64, hotline.MaxDocument)

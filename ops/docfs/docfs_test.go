@@ -14,20 +14,30 @@ import (
 	"example.org/hotline/ops/chain"
 )
 
-// openArchive opens an archive whose files all claim one size.
-func openArchive(t *testing.T, size uint64, names ...string) (*zip.Reader, error) {
+func pack(t *testing.T, headers ...zip.FileHeader) *bytes.Reader {
 	t.Helper()
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
-	for _, name := range names {
-		if _, err := w.CreateRaw(&zip.FileHeader{Name: name, UncompressedSize64: size}); err != nil {
+	for _, h := range headers {
+		if _, err := w.CreateRaw(&h); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	return OpenZIP("mail.zip", bytes.NewReader(b.Bytes()), int64(b.Len()))
+	return bytes.NewReader(b.Bytes())
+}
+
+// openArchive opens an archive whose files all claim one size.
+func openArchive(t *testing.T, size uint64, names ...string) (*zip.Reader, error) {
+	t.Helper()
+	var headers []zip.FileHeader
+	for _, name := range names {
+		headers = append(headers, zip.FileHeader{Name: name, UncompressedSize64: size})
+	}
+	r := pack(t, headers...)
+	return OpenZIP("mail.zip", r, r.Size())
 }
 
 func numbered(count int, suffix string) (names []string) {
@@ -40,13 +50,13 @@ func numbered(count int, suffix string) (names []string) {
 // Promise: an archive opens up to each limit, and is refused just beyond it.
 func TestLimitsOfAnArchive(t *testing.T) {
 	const size = 1 << 15
-	deepest := strings.Repeat("/a", MaxDepth)
+	deepest := strings.Repeat("/a", maxDepth)
 	for name, c := range map[string]struct {
 		fits   []string
 		beyond string
 	}{
 		"depth":     {[]string{"a" + deepest}, `a\a` + deepest},
-		"folders":   {numbered(MaxFiles/MaxDepth, deepest), "one/more"},
+		"folders":   {numbered(maxFolders/maxDepth, deepest), "one/more"},
 		"documents": {append(numbered(MaxUnpacked/size, chain.Ext), "photo.jpg"), "more" + chain.Ext},
 	} {
 		if _, err := openArchive(t, size, c.fits...); err != nil {
@@ -65,6 +75,25 @@ func TestArchiveThatDoesNotOpen(t *testing.T) {
 	}
 	if _, err := OpenZIP("mail.zip", strings.NewReader("text"), 4); !errors.Is(err, zip.ErrFormat) {
 		t.Errorf("no archive: %v", err)
+	}
+}
+
+// Promise: an archive is refused if unpacking it could do harm.
+func TestArchiveIsSafeToUnpack(t *testing.T) {
+	link := zip.FileHeader{Name: "link"}
+	link.SetMode(fs.ModeSymlink)
+	for want, headers := range map[hotline.Code][]zip.FileHeader{
+		"": {{Name: strings.Repeat("x", maxName)}, {Name: "full", UncompressedSize64: MaxUnpacked - 1}},
+		hotline.CodeTooLarge: {{Name: strings.Repeat("x", maxName+1)}, {Name: "over", UncompressedSize64: MaxUnpacked},
+			{Name: strings.Repeat("a/", maxDepth+1)}},
+		hotline.CodeMalformed: {{Name: "encrypted", Flags: 1}, link},
+	} {
+		for _, h := range headers {
+			r := pack(t, zip.FileHeader{Name: "one byte", UncompressedSize64: 1}, h)
+			if _, err := OpenWholeZIP("XB.zip", r, r.Size()); hotline.CodeOf(err) != want {
+				t.Errorf("%.20s: %v, want %q", h.Name, err, want)
+			}
+		}
 	}
 }
 
