@@ -70,7 +70,7 @@ func ntfyServer(t *testing.T) string {
 }
 
 // Promise: the people of a new party practise with a partner that follows their steps and
-// acknowledges their first TEST. With one node, two officers and ntfy they answer at most 14
+// acknowledges their first TEST. With one node, two officers and ntfy they answer at most 16
 // prompts, without any option but --from.
 func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
@@ -125,7 +125,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 			t.Fatal("the line to the partner never worked")
 		}
 	}
-	if _, err := os.Stat(filepath.Join(home, "lists-sent")); err != nil || len(people.prompts)-inVain > 15 {
+	if _, err := os.Stat(filepath.Join(home, "lists-sent")); err != nil || len(people.prompts)-inVain > 16 {
 		t.Errorf("%d prompts, %v:\n%s", len(people.prompts), err, strings.Join(people.prompts, "\n"))
 	}
 	s, err := officer.Open(ctx,

@@ -23,40 +23,25 @@ func splitChanges(line string) (answer string, changes []string) {
 	return strings.TrimSpace(line), changes
 }
 
-// proposeOfficersAndAskNodes settles the first officers and nodes with one question, or with two
-// for a party without nodes. It fills Given with the answers.
-func (k *keyMaker) proposeOfficersAndAskNodes() error {
+// askNodesOrPost asks for the addresses of the first nodes, and only a party without nodes for that
+// of its envelopes. It fills Given with the answers.
+func (k *keyMaker) askNodesOrPost() error {
 	g := &k.Given
 	if len(g.Nodes) > 0 || g.Post != "" {
 		return nil
 	}
-	text := nodesQuestion + ". A party without nodes writes " + none
-	proposed := len(g.Officers) == 0
-	if proposed {
-		k.People.Tell("    Proposed officers (%s):\n        %s\n    For other officers or roles, write the whole list in this form "+
-			"after your next answer.", twoPeople, strings.Join(parseOfficerList(k.defaultOfficers()), "\n        "))
-	}
-	line, err := k.People.Answer(Question{Flag: "node", Usual: localNodeAddress(), Text: text, Check: func(line string) error {
-		nodes, officers := splitChanges(line)
-		if len(officers) > 0 && !proposed {
-			return errors.New("--officer has named the officers: write only the addresses")
-		}
-		if equalOrBothNone(nodes, "") {
-			return k.checkOfficers(strings.Join(officers, " "))
-		}
-		return cmp.Or(checkNodeAddressList(nodes), k.checkOfficers(strings.Join(officers, " ")))
-	}})
+	nodes, err := k.People.Answer(Question{Flag: "node", Usual: localNodeAddress(),
+		Text: nodesQuestion + ". A party without nodes writes " + none,
+		Check: func(answer string) error {
+			if strings.EqualFold(answer, none) {
+				return nil
+			}
+			return checkNodeAddressList(answer)
+		}})
 	if err != nil {
 		return err
 	}
-	nodes, officers := splitChanges(line)
-	if proposed {
-		g.Officers = parseOfficerList(cmp.Or(strings.Join(officers, " "), k.defaultOfficers()))
-	}
-	switch {
-	case nodes == "": // the line held only officers
-		return k.proposeOfficersAndAskNodes()
-	case !strings.EqualFold(nodes, none):
+	if !strings.EqualFold(nodes, none) {
 		g.Nodes = splitList(nodes)
 		return nil
 	}

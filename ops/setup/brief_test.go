@@ -75,8 +75,9 @@ func TestProposalsCanBeChanged(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &typists{terminal: true, lines: map[string][]string{
-		"node": {"192.0.2.1 XB-O1=operator",
-			"XA-O1=operator, liaison,technician XA-R1=releaser,authority,auditor xa-l2=liaison", "192.0.2.1"},
+		"officer": {"192.0.2.1", "XB-O1=operator",
+			"XA-O1=operator, liaison,technician XA-R1=releaser,authority,auditor xa-l2=liaison"},
+		"node":              {"192.0.2.1 XA-O1=operator", "192.0.2.1"},
 		"wake":              {"ntfy"},
 		"wake-set ntfy.url": {"https://ntfy.xa.test token=" + token, "https://ntfy.xa.test ntfy.secret=" + token},
 		"wake-set OFFICER.language": {"ru XA-O9.language=fr", "klingon",

@@ -338,7 +338,7 @@ func TestStatesFollowTheirScreens(t *testing.T) {
 			}
 			w.deliver()
 			w.checkAgreed(1, founders)
-			if w.mails != c.mails || w.sittings != c.sittings || w.prompts > 13*c.states+3*(c.states-2)+2 {
+			if w.mails != c.mails || w.sittings != c.sittings || w.prompts > 14*c.states+3*(c.states-2)+2 {
 				t.Errorf("%d mails, %d sittings, %d prompts", w.mails, w.sittings, w.prompts)
 			}
 

@@ -225,13 +225,14 @@ func (k *keyMaker) makeOfficersAndNodes() error {
 // makePartyFile generates the keys of the first officers and nodes, and writes party.toml.
 func (k *keyMaker) makePartyFile(path string) error {
 	page := partyText{Party: string(k.party), Number: 1, Group: ceremony.GroupDir}
-	if k.asksBriefly() {
-		if err := k.proposeOfficersAndAskNodes(); err != nil {
-			return err
-		}
+	officers, err := k.askOfficers()
+	if err == nil && k.asksBriefly() { // before any key is made, so that people can still start over
+		err = k.askNodesOrPost()
 	}
-	var err error
-	if page.Officers, err = k.makeOfficers(); err != nil {
+	if err != nil {
+		return err
+	}
+	if page.Officers, err = k.makeOfficers(officers); err != nil {
 		return err
 	}
 	if page.Post, err = k.askEnvelopeAddress(); err == nil && page.Post == "" {
@@ -314,24 +315,24 @@ func (k *keyMaker) defaultOfficers() (namesAndRoles string) {
 	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=%[2]s", k.party, second)
 }
 
-const (
-	twoPeople     = "an alert needs two people: an operator writes it, a releaser releases it"
-	nodesQuestion = "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"
-)
+const nodesQuestion = "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"
 
-func (k *keyMaker) makeOfficers() (list []officerText, err error) {
-	given, err := k.givenAnswerOrAsk(strings.Join(k.Given.Officers, " "),
+// askOfficers returns the first officers, each as NAME=ROLE,ROLE.
+func (k *keyMaker) askOfficers() ([]string, error) {
+	answer, err := k.givenAnswerOrAsk(strings.Join(k.Given.Officers, " "),
 		Question{Flag: "officer", Usual: k.defaultOfficers(), Check: k.checkOfficers,
-			Text: "Officers with their roles, parted by blanks (" + twoPeople + ")"})
-	if err != nil {
-		return nil, err
-	}
+			Text: "Officers with their roles, parted by blanks " +
+				"(an alert needs two people: an operator writes it, a releaser releases it)"})
+	return parseOfficerList(answer), err
+}
+
+func (k *keyMaker) makeOfficers(officers []string) (list []officerText, err error) {
 	if k.asksBriefly() && k.Given.Source == "" {
-		if err := k.proposePassphrases(parseOfficerList(given)); err != nil {
+		if err := k.proposePassphrases(officers); err != nil {
 			return nil, err
 		}
 	}
-	for _, text := range parseOfficerList(given) {
+	for _, text := range officers {
 		name, duties, _ := strings.Cut(text, "=")
 		name = strict.Party(name)
 		roles, seat, err := ceremony.ParseDuties(duties)
