@@ -22,6 +22,9 @@ type card struct {
 	twin   bool         // every token has the officer's label
 	hidden string       // label of a token that is not connected
 	logins int
+
+	protected bool         // it refuses a session for writing
+	noNewKey  pkcs11.Error // if set, its answer to a request for a key
 }
 
 // asCard wraps the module of a for the rest of the test.
@@ -39,6 +42,21 @@ func (c *card) Sign(s pkcs11.SessionHandle, input []byte) ([]byte, error) {
 		return nil, c.code
 	}
 	return sig, err
+}
+
+func (c *card) OpenSession(slot, flags uint) (pkcs11.SessionHandle, error) {
+	if c.protected && flags&pkcs11.CKF_RW_SESSION != 0 {
+		return 0, pkcs11.Error(pkcs11.CKR_TOKEN_WRITE_PROTECTED)
+	}
+	return c.library.OpenSession(slot, flags)
+}
+
+func (c *card) GenerateKeyPair(s pkcs11.SessionHandle, m []*pkcs11.Mechanism,
+	public, private []*pkcs11.Attribute) (pkcs11.ObjectHandle, pkcs11.ObjectHandle, error) {
+	if c.noNewKey != 0 {
+		return 0, 0, c.noNewKey
+	}
+	return c.library.GenerateKeyPair(s, m, public, private)
 }
 
 func (c *card) Login(s pkcs11.SessionHandle, user uint, pin string) error {
@@ -138,4 +156,27 @@ func TestChangedPINIsTriedOnce(t *testing.T) {
 	}
 	defer k.Close()
 	mustSign(t, open[1], 100)
+}
+
+// Promise: a token that makes no key for its user signs with a key that it has. Asked for a new
+// one, it is refused with a hint.
+func TestTokenThatMakesNoKey(t *testing.T) {
+	a := addressOf(t)
+	create(t, a, keys.ES256)
+	c, other := asCard(t, a), a
+	other.Object += " 2"
+	for c.protected, c.noNewKey = range map[bool]pkcs11.Error{true: 0, false: pkcs11.CKR_USER_TYPE_INVALID} {
+		k, err := OpenAndTestSigning(a, pin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer k.Close()
+		mustSign(t, k, 100)
+		if _, err := Create(a, 0, pin); !errors.Is(err, ErrExists) { // setup then takes that key
+			t.Errorf("write-protected: %t; the same label: %v", c.protected, err)
+		}
+		if _, err := Create(other, 0, pin); !errors.Is(err, ErrNoKey) {
+			t.Errorf("write-protected: %t; a new label: %v", c.protected, err)
+		}
+	}
 }

@@ -178,6 +178,12 @@ func (s *session) generateKeyPair(alg keys.Algorithm) (p keyPair, err error) {
 	private := append(common, attr(pkcs11.CKA_SIGN, true), attr(pkcs11.CKA_PRIVATE, true),
 		attr(pkcs11.CKA_SENSITIVE, true), attr(pkcs11.CKA_EXTRACTABLE, false))
 	p.public, p.private, err = s.GenerateKeyPair(s.handle, mechanismList(mechanism), public, private)
+	// A YubiKey's module lets only the security officer make a key.
+	if isPKCS11Error(err, pkcs11.CKR_USER_TYPE_INVALID) || isPKCS11Error(err, pkcs11.CKR_SESSION_READ_ONLY) ||
+		isPKCS11Error(err, pkcs11.CKR_TOKEN_WRITE_PROTECTED) {
+		return p, fmt.Errorf("%w: %q in %q, and the PIN may not make one (%v): make it with the program of the "+
+			"token's maker, and name its label; hotline officer new then needs --existing", ErrNoKey, a.Object, a.Token, err)
+	}
 	return p, a.wrapWithHint(err)
 }
 

@@ -121,6 +121,9 @@ func (s *session) open(want *identity) error {
 		return a.notConnectedError()
 	}
 	s.handle, err = s.OpenSession(s.slot, pkcs11.CKF_SERIAL_SESSION|pkcs11.CKF_RW_SESSION)
+	if isPKCS11Error(err, pkcs11.CKR_TOKEN_WRITE_PROTECTED) { // such a token still signs
+		s.handle, err = s.OpenSession(s.slot, pkcs11.CKF_SERIAL_SESSION)
+	}
 	return a.wrapWithHint(err)
 }
 
