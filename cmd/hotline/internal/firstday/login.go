@@ -15,15 +15,15 @@ import (
 
 func (d *Day) offerLogin(flags []string) error {
 	program, programErr := os.Executable()
-	config, configErr := os.UserConfigDir()
-	if err := errors.Join(programErr, configErr); err != nil {
+	dir, dirErr := loginDir()
+	if err := errors.Join(programErr, dirErr); err != nil {
 		return err
 	}
 	home := d.home
 	if isHome(filepath.Dir(home)) { // the console of that home serves this convention too
 		home = filepath.Dir(home)
 	}
-	files := LoginFiles(runtime.GOOS, config, "hotline-"+d.source.Officer,
+	files := LoginFiles(runtime.GOOS, dir, "hotline-"+d.source.Officer,
 		append([]string{program, "console", "--home", home, "--lang", d.app.Lang}, flags...))
 	if !slices.ContainsFunc(files, LoginFile.differs) {
 		return nil
@@ -64,22 +64,22 @@ const inTerminal = `test -t 0 || for t in xdg-terminal-exec "konsole -e" "x-term
 	`do command -v ${t% -e} && exec $t "$@"; done; exec "$@"`
 
 // LoginFiles returns the files with which a system runs a command in a terminal at each login. The
-// first has the command, and the system looks for the last. config is the user's configuration
-// directory.
-func LoginFiles(system, config, name string, command []string) []LoginFile {
+// first has the command, and the system looks for the last. dir is the folder Startup on Windows,
+// and elsewhere the user's configuration directory.
+func LoginFiles(system, dir, name string, command []string) []LoginFile {
 	line := quoteAll(system, command...)
 	switch system {
 	case "windows":
 		// Without chcp, the file is not read as UTF-8.
-		return []LoginFile{{filepath.Join(config, "Microsoft/Windows/Start Menu/Programs/Startup", name+".cmd"),
+		return []LoginFile{{filepath.Join(dir, name+".cmd"),
 			"@echo off\r\nchcp 65001 >nul\r\n" + line + "\r\nif errorlevel 1 pause\r\n", 0o600}}
 	case "darwin":
-		script := filepath.Join(config, name+".command")
+		script := filepath.Join(dir, name+".command")
 		return []LoginFile{{script, "#!/bin/sh\nexec " + line + "\n", 0o700},
-			{filepath.Join(config, "../LaunchAgents", name+".plist"), fmt.Sprintf(launchAgent, name, html.EscapeString(script)), 0o600}}
+			{filepath.Join(dir, "../LaunchAgents", name+".plist"), fmt.Sprintf(launchAgent, name, html.EscapeString(script)), 0o600}}
 	}
 	line = quoteAll(system, "/bin/sh", "-c", inTerminal, "sh") + " " + line
-	return []LoginFile{{filepath.Join(config, "autostart", name+".desktop"),
+	return []LoginFile{{filepath.Join(dir, "autostart", name+".desktop"),
 		"[Desktop Entry]\nType=Application\nName=Hotline\nTerminal=true\nExec=" + line + "\n", 0o600}}
 }
 
@@ -105,12 +105,12 @@ func quoteAll(system string, words ...string) string {
 // moves with an upgrade.
 func UpdateLogin(officer, home string) error {
 	program, programErr := os.Executable()
-	config, configErr := os.UserConfigDir()
+	dir, dirErr := loginDir()
 	home, homeErr := filepath.Abs(home)
-	if errors.Join(programErr, configErr, homeErr) != nil {
+	if errors.Join(programErr, dirErr, homeErr) != nil {
 		return nil // then no login was offered either
 	}
-	f := LoginFiles(runtime.GOOS, config, "hotline-"+officer, nil)[0]
+	f := LoginFiles(runtime.GOOS, dir, "hotline-"+officer, nil)[0]
 	old, err := os.ReadFile(f.Path)
 	if err != nil {
 		return nil
