@@ -188,7 +188,7 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 		Long: "Shows the ladder in force, or the one that a file means. With --at it lists the people who would be woken, with time and channels, for\n" +
 			"each duty and precedence on both sides, if the duty opened at that time and stayed undone. A statement without a receipt wakes\n" +
-			"the operators of the directory, with any ladder.",
+			"the operators of the directory, with any ladder. For a past time before the ladder's first watch, it names nobody.",
 	}
 	watches := addListShiftsFlag(cmd)
 	seat := addSeatFlag(cmd, "the ladder of this seat: diplomatic or technical")
@@ -260,12 +260,29 @@ func showLadder(a *cli.App, l *hotline.Ladder, terms *hotline.Terms, previewTime
 		return err
 	}
 	climbs := ladder.Preview(l, terms, t)
+	now := a.NowMillis()
+	forgetEarlierWatches(climbs, min(l.From, now))
 	return a.PrintJSONOrText(view.JSONValue(climbs), func(w io.Writer) {
 		fmt.Fprintf(w, "duties that open at %s and stay undone\n", view.Clock(t))
+		if t < now-hotline.Time(time.Minute.Milliseconds()) {
+			fmt.Fprintln(w, "that time is past, and another ladder may have been in force: this does not show who was paged")
+		}
 		for i := range climbs {
 			writeEscalationPreview(w, &climbs[i])
 		}
 	})
+}
+
+// forgetEarlierWatches names nobody for the steps before a time. A ladder has no watches before its
+// beginning, and would name all people of its rotas.
+func forgetEarlierWatches(climbs []ladder.Climb, before hotline.Time) {
+	for _, c := range climbs {
+		for i, step := range c.Steps {
+			if step.Due < before {
+				c.Steps[i].Wakes = []hotline.Reach{}
+			}
+		}
+	}
 }
 
 func newLadderSubmitCmd(a *cli.App) *cobra.Command {
@@ -405,6 +422,9 @@ func writeEscalationPreview(w io.Writer, c *ladder.Climb) {
 				name += " (" + strings.Join(x.Channels, ", ") + ")"
 			}
 			people = append(people, name)
+		}
+		if len(people) == 0 {
+			people = []string{"not known"}
 		}
 		fmt.Fprintf(w, "  %s  %-12s %s", view.Clock(s.Due), view.OneLine(s.Office), strings.Join(people, ", "))
 		if s.Again > 0 {
