@@ -165,6 +165,8 @@ func formatBackupTime(t hotline.Time) string {
 func warnOfLaterSuspensions(out io.Writer, asOf hotline.Time) {
 	fmt.Fprintf(out, "The backup holds the log as of %s. A key that was suspended later works again: "+
 		"an authority must repeat each such suspension with hotline officer suspend NAME.\n", formatBackupTime(asOf))
+	fmt.Fprintln(out, "Covers and watches that were entered later are lost, so an absent officer may be on call again: "+
+		"an authority must enter them again at the desk, under Shift.")
 }
 
 // handleBackups adds the routes of hotlined backup to the control socket.

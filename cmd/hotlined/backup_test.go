@@ -132,9 +132,9 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 	}
 	dated := fmt.Sprintf("as of %d-", time.Now().UTC().Year())
 	wantOutput(t, "restore --config kit/XA-1/hotlined.toml --from backups/XA-1", exitOK, dated, "suspended later",
-		"changed later", "sms=4711")
+		"changed later", "sms=4711", "Covers")
 	const again = "recover --config kit/XA-1/hotlined.toml --documents kit/public --wait 1ms"
-	wantOutput(t, again+" --from backups/XA-1", exitStopped, dated, "suspended later", "no answer from XB")
+	wantOutput(t, again+" --from backups/XA-1", exitStopped, dated, "suspended later", "Covers", "no answer from XB")
 	if _, err := newCeremony("kit", setup.Answers{RootKey: "root.key"}).CloseLog("recovery-XA.json",
 		[]hotline.Party{"XB"}); err != nil {
 		t.Fatal(err)

@@ -289,7 +289,8 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 			"hotline officer suspend " + strict.Shell(name)})
 	}
 	if r.Record.Backup == nil {
-		list = append(list, step{"The authority submits the ladder's file. If the party never had one, run " +
+		list = append(list, step{"The authority submits the ladder's file, and enters all covers and watches of " +
+			"the desk again: they are lost. If the party never had a ladder, run " +
 			"hotlined recover --no-ladder here instead:", "hotline ladder submit FILE"})
 	}
 	return append(list, pages, check, step{"Take a backup of the new generation, unless the packaged timer does:",

@@ -196,6 +196,8 @@ func restoreLadders(ctx context.Context, s *cli.Session, p *prompter, r *recover
 		var text strings.Builder
 		technician.WriteLadder(&text, l, false)
 		p.Tell("%s", text.String())
+		p.Tell("Covers and watches that were entered after the backup are lost, so an absent officer may be " +
+			"on call again. Enter them again at the desk, under Shift.")
 		if err := p.requireConsent("This is the ladder of the backup. Do you put it in force again?"); err != nil {
 			return err
 		}
