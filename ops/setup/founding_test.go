@@ -201,7 +201,7 @@ func (s *state) refuses(code hotline.Code, from ...string) {
 
 func (s *state) checkNoSecret(archive []byte) {
 	pass := strings.TrimSpace(string(must(os.ReadFile(filepath.Join(s.dir, "group", "passphrase")))))
-	allowed := regexp.MustCompile(`^(X.\.pub|version\.json|convention\.toml|convention-\d\.cbor|(pending/)?directory-X.-\d\.cbor)$`)
+	allowed := regexp.MustCompile(`^(X.\.pub|sender-key\.txt|version\.json|convention\.toml|convention-\d\.cbor|(pending/)?directory-X.-\d\.cbor)$`)
 	for name, text := range unzip(archive) {
 		if !allowed.MatchString(name) || strings.Contains(text, "-----BEGIN") || strings.Contains(text, pass) {
 			s.t.Errorf("%s mails %s", s.code, name)
@@ -399,4 +399,85 @@ func TestFoundingWithRelease08(t *testing.T) {
 		}
 		w.checkAgreed(1, all)
 	}
+}
+
+// Promise: setup asks for no mail that brings its reader nothing: neither a signature that the
+// drafter has, nor the reader's own directory.
+func TestNoMailForWhatTheReaderHas(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
+	w, all := newWorld(t, 3)
+	a, b := all[0], all[1]
+	withSignature := a.run(b.run(a.run(w.mailKeys(a, all[1:]...))))
+	if !strings.Contains(b.next, ".zip to XA") {
+		t.Errorf("the drafter lacks the signature of XB, which is told:\n%s", b.next)
+	}
+	for _, from := range [][]string{{withSignature}, nil} {
+		b.run(from...)
+		if strings.Contains(b.next, ".zip") {
+			t.Errorf("the drafter has the signature of XB, which is told:\n%s", b.next)
+		}
+	}
+
+	w, all = newWorld(t, 2)
+	a, b = all[0], all[1]
+	a.run(b.run(a.run(w.mailKeys(a, b))))
+	added := doJob(t, b.dir, w.clock, func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XB-L3=liaison", "") })
+	a.run(added.File)
+	if strings.Contains(a.next, ".zip") {
+		t.Errorf("XB has signed the new directory itself, but XA is told:\n%s", a.next)
+	}
+}
+
+// Promise: a complete amendment is mailed to those who wait for it. A party with nodes that had no
+// part in it gets it over the line.
+func TestNoMailForWhatTheLineBrings(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
+	w, all := newWorld(t, 4)
+	a, b, newcomer := all[0], all[1], all[3]
+	a.run(w.mailKeys(a, all[1:3]...))
+	w.deliver()
+	a.declines = "sign the convention"
+	if err := a.try(newcomer.run()); err == nil {
+		t.Fatal("XA has signed")
+	}
+	path := filepath.Join(a.dir, PublicDir, DraftFile)
+	d := must(loadDraft(path))
+	d.Signers = slices.DeleteFunc(d.Signers, func(s ceremony.ConventionSigner) bool { return s.Party == "XC" })
+	if err := d.Save(path, ceremony.ReplaceDraft); err != nil {
+		t.Fatal(err)
+	}
+	must(runWithYes(t, a.dir, Answers{}))
+	must(runWithYes(t, b.dir, from(a.dir)))
+	must(runWithYes(t, newcomer.dir, from(a.dir)))
+	next := must(runWithYes(t, a.dir, Answers{From: []string{b.dir, newcomer.dir}})).Next
+	if !strings.Contains(next, "XA-convention-2.zip to XB, XD.") {
+		t.Errorf("the drafter is told:\n%s", next)
+	}
+}
+
+// Promise: a party's key arrives although a mail filter removes files that end in .pub. If it does
+// not, setup says so, and does not wait for it.
+func TestMailFilterRemovesTheKey(t *testing.T) {
+	w, all := newWorld(t, 2)
+	a, b := all[0], all[1]
+	filtered := func(mail string) map[string]string {
+		files := unzip(must(os.ReadFile(mail)))
+		maps.DeleteFunc(files, func(name, _ string) bool { return path.Ext(name) == ".pub" })
+		return files
+	}
+	a.run()
+	keys := filtered(b.run())
+	ofOlderProgram := w.saved(zipOf(map[string]string{"version.json": keys["version.json"]}))
+	a.refuses(hotline.CodeNeed, ofOlderProgram)
+	// In a folder, it may be a person or a script that has taken the key away.
+	for _, from := range []string{ofOlderProgram, writeFiles(t, t.TempDir(), keys)} {
+		r, err := runWithYes(t, a.dir, Answers{From: []string{from}})
+		if err != nil || !strings.Contains(r.Next, "XA-keys.zip") {
+			t.Errorf("a script: %+v, %v", r, err)
+		}
+	}
+	draft := filtered(a.run(w.saved(zipOf(keys))))
+	signed := filtered(b.run(w.saved(zipOf(draft))))
+	a.run(w.saved(zipOf(signed)))
+	w.checkAgreed(1, all)
 }

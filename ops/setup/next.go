@@ -36,6 +36,7 @@ type progress struct {
 	drafter  hotline.Party // empty if we collect the signatures ourselves
 	drafted  bool          // a draft is open
 	unsigned []hotline.Party
+	owes     bool // the drafter may lack our signature
 
 	member           bool            // a signed version has admitted us
 	unserved         []hotline.Party // members that may lack a document of this round
@@ -54,8 +55,10 @@ func (p progress) next() move {
 	switch {
 	case p.drafted && p.drafter == "":
 		return move{stageDraft, p.unsigned, p.unsigned}
-	case p.drafted:
+	case p.drafted && p.owes:
 		return move{stageSigned, drafter, drafter}
+	case p.drafted:
+		return move{stageSigned, nil, drafter}
 	case !p.member:
 		return move{stage: stageKeys}
 	case p.drafter == "":
@@ -83,23 +86,18 @@ func (x *exchange) progress(tested []string) progress {
 				p.unsigned = append(p.unsigned, s.Party)
 			}
 		}
+		p.owes = p.drafter != "" && x.hasSigned(x.draft) &&
+			!x.isServed(p.drafter, "signature of "+hashOf(x.draft).String(), x.holdsOurSignature)
 		return p
 	}
-	documents := x.documentsOfRound()
-	if documents == nil {
+	if x.documentsOfRound("") == nil {
 		return p
-	}
-	digest := fmt.Sprintf("%x", sha256.Sum256(bytes.Join(documents, nil)))
-	for _, from := range x.parcels {
-		if from.Sender.Party != "" && !slices.ContainsFunc(documents, func(raw []byte) bool { return !from.Holds(raw) }) {
-			x.notes.Served[string(from.Sender.Party)] = digest
-		}
 	}
 	v := x.docs.Convention()
 	for _, m := range v.Parties {
 		// A working line shows only that its two ends know each other.
-		served := x.notes.Served[string(m.Party)] == digest || len(v.Parties) == 2 && v.Version == 1 && len(tested) > 0
-		if m.Party != x.party && !served {
+		connected := len(v.Parties) == 2 && v.Version == 1 && len(tested) > 0
+		if m.Party != x.party && !x.holdsRound(m.Party) && !connected && !x.getsAmendmentOverLine(m) {
 			p.unserved = append(p.unserved, m.Party)
 		}
 		if x.isNewMember(m.Party) && x.docs.Directory(m.Party) == nil {
@@ -107,6 +105,43 @@ func (x *exchange) progress(tested []string) progress {
 		}
 	}
 	return p
+}
+
+// isServed reports whether a party has sent us, now or earlier, a parcel that holds something. The
+// notes remember that thing by its digest.
+func (x *exchange) isServed(party hotline.Party, digest string, holds func(*parcel.Parcel) bool) bool {
+	if slices.ContainsFunc(x.parcels, func(p *parcel.Parcel) bool { return p.Sender.Party == party && holds(p) }) {
+		x.notes.Served[string(party)] = digest
+	}
+	return x.notes.Served[string(party)] == digest
+}
+
+func (x *exchange) holdsOurSignature(p *parcel.Parcel) bool {
+	return slices.ContainsFunc(p.Drafts, func(d *ceremony.ConventionDraft) bool {
+		return isSameDraft(d, x.draft) && x.hasSigned(d)
+	})
+}
+
+// holdsRound reports whether a party is known to have the documents of this round.
+func (x *exchange) holdsRound(party hotline.Party) bool {
+	documents := x.documentsOfRound(party)
+	digest := fmt.Sprintf("%x", sha256.Sum256(bytes.Join(documents, nil)))
+	return x.isServed(party, digest, func(p *parcel.Parcel) bool {
+		return !slices.ContainsFunc(documents, func(raw []byte) bool { return !p.Holds(raw) })
+	})
+}
+
+// getsAmendmentOverLine reports whether our nodes will bring the newest version to a member that
+// waits for no file. One that has signed it does wait: its folder still has the draft.
+func (x *exchange) getsAmendmentOverLine(m hotline.Member) bool {
+	for _, p := range []hotline.Party{x.party, m.Party} {
+		if d := x.docs.Directory(p); d == nil || !d.KeepsLog() || x.isNewMember(p) {
+			return false
+		}
+	}
+	st, err := hotline.Parse(x.docs.Convention().Raw)
+	before := x.docs.Conventions[len(x.docs.Conventions)-2].Member(m.Party)
+	return err == nil && before.Root == m.Root && !slices.Contains(st.Header.Authors, m.Root.ID())
 }
 
 // currentVersion returns the version of the open draft, or else the newest signed one.
@@ -123,10 +158,10 @@ func (f *folder) isNewMember(p hotline.Party) bool {
 	return n == 1 || f.docs.Conventions[n-2].Member(p) == nil
 }
 
-// documentsOfRound returns what every party must get: the newest version, and the directories of
-// its new members. It returns nil if we had no part in that version, or have since gone on to
-// other jobs.
-func (x *exchange) documentsOfRound() [][]byte {
+// documentsOfRound returns what reader, or with "" every party, must get: the newest version, and
+// the directories of its new members. It returns nil if we had no part in that version, or have
+// since gone on to other jobs.
+func (x *exchange) documentsOfRound(reader hotline.Party) [][]byte {
 	v := x.docs.Convention()
 	if x.ourDirectory() == nil || x.notes.Version != v.Version && !x.isNewMember(x.party) {
 		return nil
@@ -137,7 +172,9 @@ func (x *exchange) documentsOfRound() [][]byte {
 	}
 	list := [][]byte{v.Raw}
 	for _, d := range x.docs.AllDirectories() {
-		if x.isNewMember(d.Party) && v.Member(d.Party) != nil {
+		// The reader's later directories must not undo the note that it has the others.
+		ownLater := d.Party == reader && d.Number > x.docs.Of(reader)[0].Number
+		if x.isNewMember(d.Party) && v.Member(d.Party) != nil && !ownLater {
 			list = append(list, d.Raw)
 		}
 	}
@@ -215,7 +252,7 @@ func (x *exchange) stepsToSend(file string, to []hotline.Party, isNew bool) []St
 
 // stepsToImport says how a complete amendment reaches the running nodes.
 func (x *exchange) stepsToImport(s stage) []Step {
-	documents, v := x.documentsOfRound(), x.docs.Convention()
+	documents, v := x.documentsOfRound(""), x.docs.Convention()
 	if documents == nil || v.Version == 1 {
 		return nil
 	}

@@ -40,7 +40,8 @@ type notes struct {
 	// FirstDirectory is the number of the directory with which the nodes first start; 0 means 1.
 	FirstDirectory uint64 `toml:"first_directory,omitempty"`
 
-	// Served has, for each party, the digest of the documents that it is known to hold.
+	// Served has, for each party, the digest of what it is known to hold: the documents of this
+	// round, or our signature of the draft.
 	Served map[string]string `toml:"served,omitempty"`
 }
 

@@ -28,6 +28,9 @@ func (x *exchange) receive() error {
 			return err
 		}
 	}
+	if err := x.checkKeysHaveArrived(); err != nil {
+		return err
+	}
 	x.dropKeysInDoubt()
 	if err := x.takeDocuments(); err != nil {
 		return err
@@ -118,6 +121,25 @@ func (x *exchange) warnOfSkipped(search *parcel.Search) {
 		x.mayLackParties = true
 		x.People.Tell("    WARNING: skipped %s, which lies deep in the folder. To use it, name it with --from.", p.Path)
 	}
+}
+
+// checkKeysHaveArrived reports a party's first file if it lacks the key that it was sent for.
+func (x *exchange) checkKeysHaveArrived() error {
+	for _, p := range x.parcels {
+		sender := p.Sender.Party
+		isSenders := func(k *ceremony.PublicKey) bool { return k.Name == string(sender) }
+		if sender == "" || !p.HasOnlyKeys() || slices.ContainsFunc(append(x.rootKeys(), x.receivedKeys()...), isSenders) {
+			continue
+		}
+		err := x.onlyWarnScripts(officer.Refuse(hotline.CodeNeed,
+			"name the ZIP file as it came; if that fails too, ask for the key on a stick, or renamed to end in .txt, "+
+				"and add it with --from under its old name",
+			"%s lacks %s%s, which a mail filter may have removed", p.Path, sender, ceremony.PublicExt))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // dropKeysInDoubt keeps a script from drafting with some of the parties that it may have meant. A
@@ -227,7 +249,9 @@ func (x *exchange) takeDraft() error {
 			case x.isGivenUp(p, d):
 				x.People.Tell("    WARNING: skipped the draft in %s: it was given up for a later one.", p.Path)
 			case other == nil:
-				other, source = d, p
+				// A copy, because the parcel must go on showing which signatures its sender has.
+				other, source = new(*d), p
+				other.Signers = slices.Clone(d.Signers)
 			case isSameDraft(d, other):
 				err = mergeSignatures(other, d)
 			default:

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"example.org/hotline/crypto/keys"
@@ -229,6 +230,8 @@ func (s *Search) addFile(p *Parcel, in place, name string) error {
 		add, limit, needed = p.setSender, MaxProgramFile, false
 	case path.Ext(base) == ceremony.PublicExt:
 		add, limit = p.addRoot, ceremony.MaxPublicFile
+	case base == senderKeyFile && in.nesting > 0: // in a folder, people may have taken the key away
+		add, limit, needed = p.addRoot, ceremony.MaxPublicFile, false
 	case path.Ext(base) == ".toml": // a draft may have any name
 		add, needed = p.addDraft, base == DraftFile
 	case chain.IsDocument(base):
@@ -272,7 +275,8 @@ func (p *Parcel) setSender(data []byte) (err error) {
 
 func (p *Parcel) addRoot(data []byte) error {
 	k, err := ceremony.ParsePublicKey(data)
-	if err == nil && k.Purpose == keys.PurposeRoot {
+	isCopy := func(held *ceremony.PublicKey) bool { return held.Name == k.Name && held.Signing == k.Signing }
+	if err == nil && k.Purpose == keys.PurposeRoot && !slices.ContainsFunc(p.Roots, isCopy) {
 		p.Roots = append(p.Roots, k)
 	}
 	return err

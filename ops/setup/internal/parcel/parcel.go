@@ -2,6 +2,7 @@
 // convention. A parcel is a party's public folder, or a ZIP archive with the same files:
 //
 //	XA.pub           root keys
+//	sender-key.txt   in an archive, a copy of the sender's key: some mail filters remove *.pub
 //	convention.toml  the draft, with its signatures so far
 //	*.cbor           signed documents
 //	pending/*.cbor   directories that count only once the draft has all signatures
@@ -32,6 +33,8 @@ const (
 	DraftFile   = "convention.toml"
 	ProgramFile = "version.json"
 	PendingDir  = "pending"
+
+	senderKeyFile = "sender-key.txt"
 )
 
 // PublicDir is the name of the parcel in a party's folder.
@@ -138,6 +141,9 @@ func (o *Outgoing) files() (files map[string][]byte, err error) {
 	texts := map[string]func() ([]byte, error){ProgramFile: ThisProgram(o.Sender).Encode}
 	for _, k := range o.Roots {
 		texts[k.Name+ceremony.PublicExt] = k.Encode
+		if k.Name == string(o.Sender) {
+			texts[senderKeyFile] = k.Encode
+		}
 	}
 	if o.Draft != nil {
 		texts[DraftFile] = o.Draft.Encode
