@@ -280,6 +280,7 @@ func (r *recoverer) replaceDataDir(ctx context.Context, b *openedBackup, record 
 	if err := os.RemoveAll(next); err != nil { // remove what an interrupted run left behind
 		return err
 	}
+	defer os.RemoveAll(next) // after a failure, so that nobody takes it for the node's data
 	if b == nil {
 		state, err := ledger.New().Snapshot()
 		if err != nil {

@@ -17,6 +17,7 @@
 //	send/                the same as one ZIP archive, named after the step
 //	exchange.toml        what the party has compared and signed
 //	XA-1/                everything that a node's machine needs
+//	.new-nodes/          such folders while the step that makes them can still fail
 //	XA-O1/               an officer's home
 //	recovery-kit/        a copy of this folder without the root key and the officers
 //	checklist.txt        the record that both people sign

@@ -88,9 +88,9 @@ func (j *nodeJobs) readNodeTemplate(folderOrConfigPath string) (*nodeTemplate, e
 	return m, nil
 }
 
-// inheritConfig writes the configuration of a new node from a template, and copies the files that
-// it names from the template's folder.
-func (j *nodeJobs) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPort) error {
+// inheritConfig writes the configuration of a new node into dir, and copies the files that the
+// template names from the template's folder.
+func (j *nodeJobs) inheritConfig(m *nodeTemplate, dir, name string, addr netip.AddrPort) error {
 	own := j.handout.newNodeConfig(name, addr)
 	j.keepValidTemplateAddresses(m, &own, addr)
 	t := m.tree
@@ -100,7 +100,7 @@ func (j *nodeJobs) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 		t["listen_tcp"] = own.ListenTCP
 	}
 	ensureSubtable(t, "group")["join"] = true
-	if err := m.copyFiles(j.pathInFolder(name), name); err != nil {
+	if err := m.copyFiles(dir, name); err != nil {
 		return err
 	}
 	body, err := toml.Marshal(t)
@@ -122,7 +122,7 @@ func (j *nodeJobs) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 	j.People.Tell("    %s takes the settings of %s from %s\n    page channels: %s; sensors: %d", name,
 		m.cfg.Node, m.file,
 		cmp.Or(strings.Join(channels, ", "), none), len(cfg.Sensors))
-	return keys.Replace(j.pathInFolder(name, ConfigFile), text, 0o600)
+	return keys.Replace(filepath.Join(dir, ConfigFile), text, 0o600)
 }
 
 // keepValidTemplateAddresses keeps those of the template's addresses that are still valid on the

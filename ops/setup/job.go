@@ -29,8 +29,8 @@ type job struct {
 	name string
 	// edit changes directoryFile in memory, and may make keys. directoryFile.Number is already
 	// the new number. Until the people confirm, nothing else is saved and every run calls edit
-	// again, so it must reuse the files of an earlier run and destroy none. errNoChange ends the
-	// job without a new directory.
+	// again, so it must reuse the files of an earlier run and destroy none. It makes a new node in
+	// newNodeFolder. errNoChange ends the job without a new directory.
 	edit func() error
 	// signed, if set, runs once the directory is stored and before the folders are filled. It must
 	// be idempotent.
@@ -128,13 +128,17 @@ func (e *editor) isJobEditSaved(j job) (bool, error) {
 // trace.
 func (e *editor) editAndSignDirectory(j job) error {
 	e.directoryFile.Number = max(e.directoryFile.Number, e.ourDirectory().Number+1)
-	if err := j.edit(); err != nil {
+	var signed *hotline.SignedDirectory
+	err := e.stageNodes(func() (err error) {
+		if err := j.edit(); err != nil {
+			return err
+		}
+		if err := e.checkRolesStaffed(); err != nil {
+			return err
+		}
+		signed, err = e.signer.confirmAndSign()
 		return err
-	}
-	if err := e.checkRolesStaffed(); err != nil {
-		return err
-	}
-	signed, err := e.signer.confirmAndSign()
+	})
 	if err != nil {
 		return err
 	}

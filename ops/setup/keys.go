@@ -236,7 +236,10 @@ func (k *keyMaker) makePartyFile(path string) error {
 		return err
 	}
 	if page.Post, err = k.askEnvelopeAddress(); err == nil && page.Post == "" {
-		page.Nodes, err = k.generateNodeKeys()
+		err = k.stageNodes(func() (err error) {
+			page.Nodes, err = k.generateNodeKeys()
+			return err
+		})
 	}
 	if err != nil {
 		return err
@@ -284,7 +287,7 @@ func (k *keyMaker) makeKeysForNewEntries() error {
 		if err != nil {
 			return err
 		}
-		if err := k.makeNode(name, addr); err != nil {
+		if err := k.makeNode(k.pathInFolder(name), name, addr); err != nil {
 			return err
 		}
 	}
@@ -295,8 +298,11 @@ func (k *keyMaker) makeKeysForNewEntries() error {
 func officerPublicKeyPath(name string) string { return filepath.Join(name, name+ceremony.PublicExt) }
 
 // nodePublicKeyPath returns the path of a node's public file in the party's folder.
-func nodePublicKeyPath(name string) string {
-	return filepath.Join(name, keysDir, name+ceremony.PublicExt)
+func nodePublicKeyPath(name string) string { return publicKeyOfNode(name, name) }
+
+// publicKeyOfNode returns the path of the public file in a node's folder dir.
+func publicKeyOfNode(dir, name string) string {
+	return filepath.Join(dir, keysDir, name+ceremony.PublicExt)
 }
 
 // roleNameFromPath returns the role name in the path of a public file.
@@ -431,34 +437,34 @@ func (k *keyMaker) generateNodeKeys() (publicKeyPaths []string, err error) {
 	for i, addr := range splitList(given) {
 		name := fmt.Sprintf("%s-%d", k.party, i+1)
 		publicKeyPaths = append(publicKeyPaths, nodePublicKeyPath(name))
-		if err := k.makeNode(name, addr); err != nil {
+		if err := k.makeNode(k.newNodeFolder(name), name, addr); err != nil {
 			return nil, err
 		}
 	}
 	return publicKeyPaths, nil
 }
 
-// makeNode makes the keys of a node, unless they exist.
-func (k *keyMaker) makeNode(name, addr string) error {
-	if there, err := exists(k.pathInFolder(nodePublicKeyPath(name))); err != nil || there {
+// makeNode makes the keys of a node in its folder dir, unless they exist.
+func (k *keyMaker) makeNode(dir, name, addr string) error {
+	if there, err := exists(publicKeyOfNode(dir, name)); err != nil || there {
 		return err
 	}
 	pass, err := k.groupPassphrase()
 	if err != nil {
 		return err
 	}
-	_, err = ceremony.NewNode(k.pathInFolder(name, keysDir), name, withDefaultPort(addr), k.currentKeysDir(),
+	_, err = ceremony.NewNode(filepath.Join(dir, keysDir), name, withDefaultPort(addr), k.currentKeysDir(),
 		pass, k.Cost)
 	return err
 }
 
 // ensureNewNodeKeys is makeNode for a node that no directory lists yet. An earlier run may have
 // made its keys with another address.
-func (k *keyMaker) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
-	if err := k.makeNode(name, addr.String()); err != nil {
+func (k *keyMaker) ensureNewNodeKeys(dir, name string, addr netip.AddrPort) error {
+	if err := k.makeNode(dir, name, addr.String()); err != nil {
 		return err
 	}
-	path := k.pathInFolder(nodePublicKeyPath(name))
+	path := publicKeyOfNode(dir, name)
 	public, err := ceremony.LoadPublicKey(path, keys.PurposeTLS)
 	if err != nil || public.Address == addr.String() {
 		return err
@@ -476,7 +482,7 @@ func (k *keyMaker) correctNodeAddresses() error {
 	for i, file := range k.directoryFile.Nodes {
 		addr, err := parseNodeAddress(given[i])
 		if name := roleNameFromPath(file); err == nil && file == k.pathInFolder(nodePublicKeyPath(name)) {
-			err = k.ensureNewNodeKeys(name, addr)
+			err = k.ensureNewNodeKeys(k.pathInFolder(name), name, addr)
 		}
 		if err != nil {
 			return err

@@ -251,6 +251,7 @@ func moveRecoveredData(from, to string) error {
 	if err := os.RemoveAll(next); err != nil {
 		return err
 	}
+	defer os.RemoveAll(next) // after a failure; the whole data is still in from
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}

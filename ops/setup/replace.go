@@ -69,10 +69,11 @@ func (j *nodeJobs) replaceNodeInDraft(r Replacement) error {
 		return err
 	}
 	name := j.unusedNodeName()
-	if err := j.maker.ensureNewNodeKeys(name, addr); err != nil {
+	dir := j.newNodeFolder(name)
+	if err := j.maker.ensureNewNodeKeys(dir, name, addr); err != nil {
 		return err
 	}
-	if err := j.inheritConfig(model, name, addr); err != nil {
+	if err := j.inheritConfig(model, dir, name, addr); err != nil {
 		return err
 	}
 	// Identify the old node by each file's content, because a public key file made elsewhere may
@@ -87,7 +88,7 @@ func (j *nodeJobs) replaceNodeInDraft(r Replacement) error {
 			kept = append(kept, file)
 		}
 	}
-	j.directoryFile.Nodes = append(kept, j.pathInFolder(nodePublicKeyPath(name)))
+	j.directoryFile.Nodes = append(kept, publicKeyOfNode(dir, name))
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -150,5 +151,25 @@ func TestSettingsNameTheToken(t *testing.T) {
 	run(t, a, Answers{}, false)
 	if settings, _, err := officer.Load(home); err != nil || settings.Key != address {
 		t.Errorf("%+v, %v", settings, err)
+	}
+}
+
+// Promise: a job that fails before it has signed leaves no folder that looks like a node's.
+func TestFailedJobLeavesNoNode(t *testing.T) {
+	_, b := setUp(t, false)
+	before := names(t, b)
+	for _, c := range []*Ceremony{staying(t, b, Answers{RootKey: filepath.Join(b, "missing.key")}),
+		{Dir: b, People: &fakePeople{t: t, leave: 1}, Now: time.Now, Cost: keys.TestnetCost()}} {
+		_, err := c.ReplaceNode(Replacement{Node: "XB-1", Address: "192.0.2.9", Settings: filepath.Join(b, "XB-2"),
+			WithoutChannels: true})
+		if after := names(t, b); err == nil || !slices.Equal(before, after) {
+			t.Errorf("%v: the folder holds %q", err, after)
+		}
+	}
+
+	c := filepath.Join(t.TempDir(), "XC")
+	_, err := runWithYes(t, c, Answers{Party: "XC", Nodes: []string{"192.0.2.1", "192.0.2.2", "192.0.2.3:0"}})
+	if left := names(t, c); err == nil || slices.Contains(left, "XC-1") {
+		t.Errorf("%v: the folder holds %q", err, left)
 	}
 }

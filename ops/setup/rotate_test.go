@@ -61,7 +61,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 		e := newEditor(c)
 		return e.runDirectoryChange(job{name: "test", edit: func() error {
 			e.directoryFile.Nodes = []string{e.pathInFolder(nodePublicKeyPath("XA-2"))}
-			return e.maker.makeNode("XA-2", "192.0.2.9")
+			return e.maker.makeNode(e.pathInFolder("XA-2"), "XA-2", "192.0.2.9")
 		}})
 	})
 	holds("XA-2/keys", own[1:]...)

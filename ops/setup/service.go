@@ -59,22 +59,12 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	if err := moveRecoveredData(cfg.Data, data); err != nil {
 		return err
 	}
-	if !there {
-		if err := installNodeFolder(n.Dir, dir, data); err != nil {
-			return err
-		}
-		n.Tell("    %s is the folder of the service; remove %s", dir, n.Dir)
+	if there {
+		err = n.checkServiceFolder(ctx, dir, data, places.user)
+	} else {
+		err = n.installService(ctx, dir, data, places.user)
 	}
-	for _, owned := range []string{dir, data} {
-		if err := chownTree(owned, places.user); err != nil {
-			return err
-		}
-	}
-	if cfg, err := config.Load(filepath.Join(dir, ConfigFile)); err == nil { // or else hotlined check says why
-		n.warnOf(n.closeSecrets(dir, cfg))
-	}
-	// No second chown is needed: hotlined makes the service user the owner of what it writes.
-	if err := n.checkFolderAndInitGroup(ctx, dir); err != nil {
+	if err != nil {
 		return err
 	}
 	if first && !joins {
@@ -98,6 +88,46 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	}
 	n.Tell("    node %s runs as the service %s: systemctl status %s, journalctl -u %s", cfg.Node, unit, unit, unit)
 	return nil
+}
+
+// installService copies the node's folder to dir, and checks it there. After a failure it takes the
+// copy away again: otherwise the next start would use that, and not the corrected folder.
+func (n *Node) installService(ctx context.Context, dir, data, owner string) error {
+	made := filepath.Join(dir, ConfigFile) // in a folder that exists, people may have put files
+	if _, err := os.Lstat(dir); errors.Is(err, fs.ErrNotExist) {
+		made = dir
+	}
+	_, noData := os.Lstat(data)
+	err := installNodeFolder(n.Dir, dir, data)
+	if err == nil {
+		err = n.checkServiceFolder(ctx, dir, data, owner)
+	}
+	if err == nil {
+		n.Tell("    %s is the folder of the service; remove %s", dir, n.Dir)
+		return nil
+	}
+	if noData != nil {
+		_ = os.Remove(data) // only if it is still empty
+	}
+	if failure := os.RemoveAll(made); failure != nil {
+		return errors.Join(err, failure)
+	}
+	n.Tell("    The node is not installed. Correct its files in %s, and run the same command again.", n.Dir)
+	return err
+}
+
+// checkServiceFolder gives a service's folder and data to its user, and has hotlined check them.
+func (n *Node) checkServiceFolder(ctx context.Context, dir, data, owner string) error {
+	for _, owned := range []string{dir, data} {
+		if err := chownTree(owned, owner); err != nil {
+			return err
+		}
+	}
+	if cfg, err := config.Load(filepath.Join(dir, ConfigFile)); err == nil { // or else hotlined check says why
+		n.warnOf(n.closeSecrets(dir, cfg))
+	}
+	// No second chown is needed: hotlined makes the service user the owner of what it writes.
+	return n.checkFolderAndInitGroup(ctx, dir)
 }
 
 // lastErrorInJournal returns the error with which hotlined has ended since a time, or "". systemctl

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -61,15 +62,31 @@ func TestNodeBecomesAService(t *testing.T) {
 		os.WriteFile(filepath.Join(cfg.Data, "restored"), nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	// The first run ends in the middle of its copy, and the second must finish that.
-	unreadable := filepath.Join(from, keysDir, "middle")
-	if err := os.Symlink("nowhere", unreadable); err != nil {
+	// A run that fails to copy the data or the folder, or whose check fails, installs nothing.
+	failsCleanly := func(n Node, wantData ...string) {
+		t.Helper()
+		err := n.startService(t.Context(), cfg, places)
+		if folders, data := names(t, places.folders), names(t, places.data); err == nil || len(folders) > 0 ||
+			!slices.Equal(data, wantData) {
+			t.Fatalf("%v: the services have the folders %q and the data %q", err, folders, data)
+		}
+	}
+	inData, inKeys := filepath.Join(cfg.Data, "unreadable"), filepath.Join(from, keysDir, "middle")
+	if err := os.Symlink("nowhere", inData); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.startService(t.Context(), cfg, places); !errors.Is(err, os.ErrNotExist) {
-		t.Fatalf("the first run ended with %v", err)
+	failsCleanly(n)
+	if err := os.Rename(inData, inKeys); err != nil {
+		t.Fatal(err)
 	}
-	if err := errors.Join(os.Remove(unreadable), n.startService(t.Context(), cfg, places)); err != nil {
+	failsCleanly(n, "XA-1")
+	if err := os.Remove(inKeys); err != nil {
+		t.Fatal(err)
+	}
+	failsCleanly(Node{Dir: from, Program: filepath.Join(dir, "missing"), Tell: t.Logf}, "XA-1")
+	// A run that was killed has left a part of its copy, and the next must finish that.
+	if err := errors.Join(os.CopyFS(filepath.Join(places.folders, "XA-1", documentsDir), os.DirFS(cfg.Documents)),
+		n.startService(t.Context(), cfg, places)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(places.folders, "XA-1", keysDir, "tls.key")); err != nil {
