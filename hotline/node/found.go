@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/config"
@@ -21,7 +22,7 @@ import (
 const foundMark = "found"
 
 // Found marks the data directory of a node in a new group. It refuses a directory with any other
-// file.
+// file, unless the mark is still there: those files are then of a first start that failed.
 func Found(cfg *config.Config) error {
 	if err := keys.MkdirAll(cfg.Data, 0o700); err != nil {
 		return fmt.Errorf("data directory: %w", err)
@@ -30,11 +31,10 @@ func Found(cfg *config.Config) error {
 	if err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
-	for _, e := range list {
-		if e.Name() != foundMark {
-			return fmt.Errorf("data directory %s is not empty: only a node that was never started can found a group",
-				cfg.Data)
-		}
+	isMark := func(e fs.DirEntry) bool { return e.Name() == foundMark }
+	if len(list) > 0 && !slices.ContainsFunc(list, isMark) {
+		return fmt.Errorf("data directory %s is not empty: only a node that was never started can found a group",
+			cfg.Data)
 	}
 	return os.WriteFile(filepath.Join(cfg.Data, foundMark), nil, 0o600)
 }

@@ -72,6 +72,9 @@ func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 				if err := os.Remove(log); err != nil {
 					t.Fatal(err)
 				}
+				if err := node.Found(c); err != nil { // people repeat hotline node start --new-group
+					t.Errorf("a group of %d cannot be marked as new again: %v", size, err)
+				}
 			}
 			w.startAll(p)
 			for limit := time.Now().Add(deadline); p.nodes[0].Healthy() != nil; pause(t) {
