@@ -21,11 +21,12 @@ import (
 // Limits on a folder or an archive.
 const (
 	MaxFiles    = 100_000  // files and folders
-	MaxUnpacked = 64 << 20 // bytes in one archive
+	MaxUnpacked = 64 << 20 // bytes of all files in an archive that may be unpacked
 
-	maxFolders = 10_000 // in one archive
-	maxDepth   = 16     // levels of folders
-	maxName    = 1024   // bytes of a path
+	maxDocuments = 32 << 20 // bytes of all documents in any archive
+	maxDepth     = 16       // levels of folders
+	maxFolders   = 10_000   // in an archive that may be unpacked, where each costs a write
+	maxName      = 1024     // bytes of a path in such an archive
 )
 
 // OpenWholeZIP is like OpenZIP, for an archive that may be unpacked. All its files count towards
@@ -34,6 +35,9 @@ func OpenWholeZIP(name string, r io.ReaderAt, size int64) (*zip.Reader, error) {
 	archive, err := OpenZIP(name, r, size)
 	if err != nil {
 		return nil, err
+	}
+	if countFolders(archive) > maxFolders {
+		return nil, hotline.Refuse(hotline.CodeTooLarge, "%s holds more than %d folders", name, maxFolders)
 	}
 	const encrypted = 1 // a bit of the flags
 	left := uint64(MaxUnpacked)
@@ -78,31 +82,40 @@ func TooManyFiles(root string) error {
 // folder in each name, and archive/zip refuses a file that is longer than declared.
 func checkLimits(name string, archive *zip.Reader) error {
 	var size uint64
-	folders := map[string]bool{}
 	for _, f := range archive.File {
 		file := f.Name
 		if strings.Count(file, "/") > maxDepth {
 			return hotline.Refuse(hotline.CodeTooLarge,
 				"%s has folders more than %d levels deep: unpack it, and name the directory with the documents", name, maxDepth)
 		}
-		for i := range len(file) {
-			if file[i] == '/' {
-				folders[file[:i]] = true
-			}
-		}
-		if len(folders) > maxFolders {
-			return hotline.Refuse(hotline.CodeTooLarge,
-				"%s holds more than %d folders: unpack it, and name the directory with the documents", name, maxFolders)
-		}
 		if chain.IsDocument(path.Base(file)) {
 			size += min(f.UncompressedSize64, hotline.MaxDocument)
 		}
-		if size > MaxUnpacked {
+		if size > maxDocuments {
 			return hotline.Refuse(hotline.CodeTooLarge,
-				"%s holds more than %d MiB of documents: unpack it, and name the directory", name, MaxUnpacked>>20)
+				"%s holds more than %d MiB of documents: unpack it, and name the directory", name, maxDocuments>>20)
 		}
 	}
+	if countFolders(archive) > MaxFiles {
+		return TooManyFiles(name)
+	}
 	return nil
+}
+
+// countFolders counts the folders in all names, but stops soon after MaxFiles.
+func countFolders(archive *zip.Reader) int {
+	folders := map[string]bool{}
+	for _, f := range archive.File {
+		for i := range len(f.Name) {
+			if f.Name[i] == '/' {
+				folders[f.Name[:i]] = true
+			}
+		}
+		if len(folders) > MaxFiles {
+			break
+		}
+	}
+	return len(folders)
 }
 
 // ReadFile reads a regular file of at most limit bytes. With an error it returns what it has read,

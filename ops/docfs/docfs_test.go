@@ -56,8 +56,8 @@ func TestLimitsOfAnArchive(t *testing.T) {
 		beyond string
 	}{
 		"depth":     {[]string{"a" + deepest}, `a\a` + deepest},
-		"folders":   {numbered(maxFolders/maxDepth, deepest), "one/more"},
-		"documents": {append(numbered(MaxUnpacked/size, chain.Ext), "photo.jpg"), "more" + chain.Ext},
+		"folders":   {numbered(MaxFiles/maxDepth, deepest), "one/more"},
+		"documents": {append(numbered(maxDocuments/size, chain.Ext), "photo.jpg"), "more" + chain.Ext},
 	} {
 		if _, err := openArchive(t, size, c.fits...); err != nil {
 			t.Errorf("%s, at the limit: %v", name, err)
@@ -93,6 +93,20 @@ func TestArchiveIsSafeToUnpack(t *testing.T) {
 			if _, err := OpenWholeZIP("XB.zip", r, r.Size()); hotline.CodeOf(err) != want {
 				t.Errorf("%.20s: %v, want %q", h.Name, err, want)
 			}
+		}
+	}
+}
+
+// Promise: an archive that may be unpacked makes no more folders than the limit.
+func TestWideTreeIsRefused(t *testing.T) {
+	for over, want := range []hotline.Code{"", hotline.CodeTooLarge} {
+		var headers []zip.FileHeader
+		for _, name := range numbered(maxFolders+over, "/file") {
+			headers = append(headers, zip.FileHeader{Name: name})
+		}
+		r := pack(t, headers...)
+		if _, err := OpenWholeZIP("XB.zip", r, r.Size()); hotline.CodeOf(err) != want {
+			t.Errorf("%d over the limit: %v", over, err)
 		}
 	}
 }
