@@ -225,17 +225,21 @@ func (k *keyMaker) makeOfficersAndNodes() error {
 // makePartyFile generates the keys of the first officers and nodes, and writes party.toml.
 func (k *keyMaker) makePartyFile(path string) error {
 	page := partyText{Party: string(k.party), Number: 1, Group: ceremony.GroupDir}
-	if k.asksBriefly() {
-		if err := k.proposeOfficersAndAskNodes(); err != nil {
-			return err
-		}
+	officers, err := k.askOfficers()
+	if err == nil && k.asksBriefly() { // before any key is made, so that people can still start over
+		err = k.askNodesOrPost()
 	}
-	var err error
-	if page.Officers, err = k.makeOfficers(); err != nil {
+	if err != nil {
+		return err
+	}
+	if page.Officers, err = k.makeOfficers(officers); err != nil {
 		return err
 	}
 	if page.Post, err = k.askEnvelopeAddress(); err == nil && page.Post == "" {
-		page.Nodes, err = k.generateNodeKeys()
+		err = k.stageNodes(func() (err error) {
+			page.Nodes, err = k.generateNodeKeys()
+			return err
+		})
 	}
 	if err != nil {
 		return err
@@ -283,7 +287,7 @@ func (k *keyMaker) makeKeysForNewEntries() error {
 		if err != nil {
 			return err
 		}
-		if err := k.makeNode(name, addr); err != nil {
+		if err := k.makeNode(k.pathInFolder(name), name, addr); err != nil {
 			return err
 		}
 	}
@@ -294,8 +298,11 @@ func (k *keyMaker) makeKeysForNewEntries() error {
 func officerPublicKeyPath(name string) string { return filepath.Join(name, name+ceremony.PublicExt) }
 
 // nodePublicKeyPath returns the path of a node's public file in the party's folder.
-func nodePublicKeyPath(name string) string {
-	return filepath.Join(name, keysDir, name+ceremony.PublicExt)
+func nodePublicKeyPath(name string) string { return publicKeyOfNode(name, name) }
+
+// publicKeyOfNode returns the path of the public file in a node's folder dir.
+func publicKeyOfNode(dir, name string) string {
+	return filepath.Join(dir, keysDir, name+ceremony.PublicExt)
 }
 
 // roleNameFromPath returns the role name in the path of a public file.
@@ -314,24 +321,24 @@ func (k *keyMaker) defaultOfficers() (namesAndRoles string) {
 	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=%[2]s", k.party, second)
 }
 
-const (
-	twoPeople     = "an alert needs two people: an operator writes it, a releaser releases it"
-	nodesQuestion = "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"
-)
+const nodesQuestion = "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"
 
-func (k *keyMaker) makeOfficers() (list []officerText, err error) {
-	given, err := k.givenAnswerOrAsk(strings.Join(k.Given.Officers, " "),
+// askOfficers returns the first officers, each as NAME=ROLE,ROLE.
+func (k *keyMaker) askOfficers() ([]string, error) {
+	answer, err := k.givenAnswerOrAsk(strings.Join(k.Given.Officers, " "),
 		Question{Flag: "officer", Usual: k.defaultOfficers(), Check: k.checkOfficers,
-			Text: "Officers with their roles, parted by blanks (" + twoPeople + ")"})
-	if err != nil {
-		return nil, err
-	}
+			Text: "Officers with their roles, parted by blanks " +
+				"(an alert needs two people: an operator writes it, a releaser releases it)"})
+	return parseOfficerList(answer), err
+}
+
+func (k *keyMaker) makeOfficers(officers []string) (list []officerText, err error) {
 	if k.asksBriefly() && k.Given.Source == "" {
-		if err := k.proposePassphrases(parseOfficerList(given)); err != nil {
+		if err := k.proposePassphrases(officers); err != nil {
 			return nil, err
 		}
 	}
-	for _, text := range parseOfficerList(given) {
+	for _, text := range officers {
 		name, duties, _ := strings.Cut(text, "=")
 		name = strict.Party(name)
 		roles, seat, err := ceremony.ParseDuties(duties)
@@ -430,34 +437,34 @@ func (k *keyMaker) generateNodeKeys() (publicKeyPaths []string, err error) {
 	for i, addr := range splitList(given) {
 		name := fmt.Sprintf("%s-%d", k.party, i+1)
 		publicKeyPaths = append(publicKeyPaths, nodePublicKeyPath(name))
-		if err := k.makeNode(name, addr); err != nil {
+		if err := k.makeNode(k.newNodeFolder(name), name, addr); err != nil {
 			return nil, err
 		}
 	}
 	return publicKeyPaths, nil
 }
 
-// makeNode makes the keys of a node, unless they exist.
-func (k *keyMaker) makeNode(name, addr string) error {
-	if there, err := exists(k.pathInFolder(nodePublicKeyPath(name))); err != nil || there {
+// makeNode makes the keys of a node in its folder dir, unless they exist.
+func (k *keyMaker) makeNode(dir, name, addr string) error {
+	if there, err := exists(publicKeyOfNode(dir, name)); err != nil || there {
 		return err
 	}
 	pass, err := k.groupPassphrase()
 	if err != nil {
 		return err
 	}
-	_, err = ceremony.NewNode(k.pathInFolder(name, keysDir), name, withDefaultPort(addr), k.currentKeysDir(),
+	_, err = ceremony.NewNode(filepath.Join(dir, keysDir), name, withDefaultPort(addr), k.currentKeysDir(),
 		pass, k.Cost)
 	return err
 }
 
 // ensureNewNodeKeys is makeNode for a node that no directory lists yet. An earlier run may have
 // made its keys with another address.
-func (k *keyMaker) ensureNewNodeKeys(name string, addr netip.AddrPort) error {
-	if err := k.makeNode(name, addr.String()); err != nil {
+func (k *keyMaker) ensureNewNodeKeys(dir, name string, addr netip.AddrPort) error {
+	if err := k.makeNode(dir, name, addr.String()); err != nil {
 		return err
 	}
-	path := k.pathInFolder(nodePublicKeyPath(name))
+	path := publicKeyOfNode(dir, name)
 	public, err := ceremony.LoadPublicKey(path, keys.PurposeTLS)
 	if err != nil || public.Address == addr.String() {
 		return err
@@ -475,7 +482,7 @@ func (k *keyMaker) correctNodeAddresses() error {
 	for i, file := range k.directoryFile.Nodes {
 		addr, err := parseNodeAddress(given[i])
 		if name := roleNameFromPath(file); err == nil && file == k.pathInFolder(nodePublicKeyPath(name)) {
-			err = k.ensureNewNodeKeys(name, addr)
+			err = k.ensureNewNodeKeys(k.pathInFolder(name), name, addr)
 		}
 		if err != nil {
 			return err
