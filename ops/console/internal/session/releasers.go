@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/suspended"
@@ -13,15 +14,39 @@ import (
 // Suspended returns our suspended officers, as of the cached status.
 func (i *Session) Suspended() suspended.Officers { return suspended.In(i.CurrentStatus().Findings) }
 
-// Releasers returns the colleagues who can release this officer's drafts.
+// Releasers returns the colleagues who can release this officer's drafts, those on call first.
 func (i *Session) Releasers() []string {
-	return slices.DeleteFunc(i.OfficersWith(hotline.Releaser), func(name string) bool { return name == i.Self.Name })
+	able := rota.Without(i.OfficersWith(hotline.Releaser), i.Self.Name)
+	onCall := i.onCallAmong(able)
+	return append(onCall, rota.Without(able, onCall...)...)
 }
 
-// ProposedReleaser returns the first of these who can release: the one who has released a statement
-// and so knows its case, the one on duty, and the only one. about may be nil, and the result "".
+// onCallAmong returns those of the officers who have a planned watch now, by the cached ladder.
+func (i *Session) onCallAmong(officers []string) (names []string) {
+	p := i.CurrentStatus()
+	if p.Ladder == nil {
+		return nil
+	}
+	now := i.Time() + p.Drift
+	for _, r := range rota.Unpack(p.Ladder, now) {
+		for _, w := range r.Between(now, now+1) {
+			if !w.Unplanned {
+				names = append(names, w.Officers...)
+			}
+		}
+	}
+	return slices.DeleteFunc(rota.Names(names), func(name string) bool { return !slices.Contains(officers, name) })
+}
+
+// ProposedReleaser returns a releaser who is on call, if there is one. Beyond that it prefers the
+// one who has released a statement and so knows its case, then the one on duty, then the only one.
+// about may be nil, and the result "".
 func (i *Session) ProposedReleaser(about *hotline.Statement) string {
 	able := i.Releasers()
+	onCall := i.onCallAmong(able)
+	if len(onCall) > 0 {
+		able = onCall
+	}
 	if about != nil {
 		authors := about.Header.Authors
 		if name := i.Profile().OfficerName(i.Party(), authors[len(authors)-1]); slices.Contains(able, name) {
@@ -33,10 +58,29 @@ func (i *Session) ProposedReleaser(about *hotline.Statement) string {
 			return post.Officer
 		}
 	}
-	if len(able) == 1 {
+	if len(able) == 1 || len(onCall) > 0 {
 		return able[0]
 	}
 	return ""
+}
+
+// ArrangeReleasers drops the suspended officers from a question for the releaser, and puts those on
+// call first. It leaves other questions as they are.
+func (i *Session) ArrangeReleasers(q *officer.Question) {
+	if q.Name != schema.Releaser {
+		return
+	}
+	i.Suspended().DropFrom(q)
+	onCall := i.onCallAmong(i.Releasers())
+	var first, others []officer.Choice
+	for _, c := range q.Choices {
+		if slices.Contains(onCall, c.Answer) {
+			first = append(first, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	q.Choices = append(first, others...)
 }
 
 // GuideTo returns the questions of a form, with the releasers who can sign now.
@@ -47,7 +91,7 @@ func (i *Session) GuideTo(ctx context.Context, f *officer.Form, about string, a 
 	}
 	for n := range g.Questions {
 		if q := &g.Questions[n]; q.Name == schema.Releaser {
-			i.Suspended().DropFrom(q)
+			i.ArrangeReleasers(q)
 			if name := i.ProposedReleaser(g.Subject); q.Must && slices.Contains(q.Choices, officer.Choice{Answer: name}) {
 				q.Usual = []string{name}
 			}

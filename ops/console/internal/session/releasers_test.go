@@ -7,6 +7,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/rota"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/desktest"
 )
 
@@ -37,6 +40,27 @@ func TestWhichReleaserIsProposed(t *testing.T) {
 		releaser.Self = s.Directory().OfficerByName("XB-R1")
 		if releaser.IsOnlyReleaser(hotline.KindFinal, hotline.Actual) != alone || releaser.IsOnlyReleaser(hotline.KindFinal, hotline.Exercise) {
 			t.Errorf("%+v: want XB-R1 to be the only releaser: %v", c, alone)
+		}
+	}
+}
+
+// Promise: a form names the releaser on call first, and proposes that one, also before the one who
+// knows the case. Time without a plan puts nobody first.
+func TestReleaserOnCallComesFirst(t *testing.T) {
+	s, _, xb := desktest.Offline(t)
+	s.Self = s.Directory().OfficerByName("XB-O1")
+	released := &hotline.Statement{Header: hotline.Header{Authors: []keys.ID{xb.Officer("R1").Public().ID()}}}
+	for unplanned, want := range map[bool]string{false: "XB-R2", true: "XB-R1"} {
+		i := New(s, func() {}).Load()
+		w := rota.Watch{From: i.Time() - rota.Minute, Until: i.Time() + 60*rota.Minute,
+			Officers: []string{"XB-L1", "XB-R2"}, Unplanned: unplanned}
+		i.cached.Ladder = &hotline.Ladder{From: w.From, Until: w.Until,
+			Rotas: []hotline.Rota{rota.Pack(&rota.Rota{Name: "desk", Watches: []rota.Watch{w}})}}
+		q := &officer.Question{Choices: []officer.Choice{{Answer: "XB-R1"}, {Answer: "XB-R2"}}}
+		q.Name = schema.Releaser
+		i.ArrangeReleasers(q)
+		if proposed := i.ProposedReleaser(released); proposed != want || i.Releasers()[0] != want || q.Choices[0].Answer != want {
+			t.Errorf("proposed %s, listed %v and %v; want %s first", proposed, i.Releasers(), q.Choices, want)
 		}
 	}
 }

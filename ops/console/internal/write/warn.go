@@ -114,7 +114,7 @@ func (r *request) planWarning(i *session.Session, u *unsent.Form,
 	w, err := i.Composer().WithFallbackHit(u.Dismissed).PlanWarningWithDefaults(r.Context(), u.HitOrStatementID(), given,
 		i.ProposedReleaser(nil))
 	for n := range w.Questions {
-		i.Suspended().DropFrom(&w.Questions[n])
+		i.ArrangeReleasers(&w.Questions[n])
 	}
 	if err == nil {
 		return w, nil
