@@ -2,6 +2,7 @@ package ladder
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -12,7 +13,8 @@ import (
 
 // Calendar returns the watches of a ladder's rotas as an iCalendar file (RFC 5545), made at the
 // time now. All times are in UTC, as they were signed, so no reader's time zone rules can move a
-// watch. A watch keeps its UID in a later ladder as long as its start stays the same. uidSuffix
+// watch. A watch keeps its UID in a later ladder as long as its start stays the same, and its
+// SEQUENCE is the ladder's number, so that a reader can tell which version is newer. uidSuffix
 // tells the ladders of different parties and seats apart.
 func Calendar(l *hotline.Ladder, uidSuffix string, now hotline.Time) []byte {
 	var b strings.Builder
@@ -25,6 +27,7 @@ func Calendar(l *hotline.Ladder, uidSuffix string, now hotline.Time) []byte {
 		for _, w := range r.Watches {
 			line("BEGIN:VEVENT")
 			line("UID:%s", escapeText.Replace(fmt.Sprintf("%s-%s@%s.hotline", r.Name, stamp(w.From), uidSuffix)))
+			line("SEQUENCE:%d", min(l.Number, math.MaxInt32))
 			line("DTSTAMP:%s", stamp(now))
 			line("DTSTART:%s", stamp(w.From))
 			line("DTEND:%s", stamp(w.Until))

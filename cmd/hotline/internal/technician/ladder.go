@@ -193,7 +193,7 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 	watches := addListShiftsFlag(cmd)
 	seat := addSeatFlag(cmd, "the ladder of this seat: diplomatic or technical")
 	at := cmd.Flags().String("at", "", "the time at which the duties open, as 2026-12-24T22:00:00Z, or now")
-	ical := cmd.Flags().Bool("ical", false, "print the watches as an iCalendar file, for a calendar program")
+	ical := cmd.Flags().Bool("ical", false, "print the watches as an iCalendar file; import it into an empty calendar")
 	desked := a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 		l, err := s.Connection().LadderOf(ctx, hotline.SeatsByName(*seat))
 		if err != nil {
