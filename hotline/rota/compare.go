@@ -12,7 +12,7 @@ type Difference struct {
 	Rota, Zone string
 	Watch
 	Replaces    []string // who was on call; nil if that time had neither a plan nor a cover
-	UndoesCover bool     // it may put an absent officer on call
+	UndoesCover bool     // it changes who is on call in the time of a cover
 }
 
 // Compare returns what changes in the rotas of after, from now until they end, the earliest first.
@@ -28,7 +28,7 @@ func Compare(before, after *hotline.Ladder, now hotline.Time) (list []Difference
 					continue
 				}
 				d := Difference{Rota: r.Name, Zone: r.Zone, Watch: w, Replaces: was.Officers,
-					UndoesCover: len(was.MaybeAbsent(w.Officers)) > 0}
+					UndoesCover: was.LosesCoverTo(w)}
 				d.From, d.Until = was.From, was.Until
 				if was.Unplanned && !was.Covered && !w.Unplanned && len(was.Officers) == len(old.People) {
 					d.Replaces = nil

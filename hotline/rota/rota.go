@@ -7,7 +7,7 @@
 //
 // All rotas of a ladder share one period, and may have no gap. So time that nobody has planned is
 // filled with all people of the rota, as if it had run out. The signed form has no field to say so,
-// nor one to say that an officer is absent. Pack therefore signs such a watch as two with the same
+// nor one for the time of a cover. Pack therefore signs such a watch as two with the same
 // officers. The length of the first, one to three minutes, is the mark. Earlier releases joined all
 // equal neighbours, so their ladders have no marks. A mark changes no page.
 //
@@ -28,7 +28,7 @@ type Watch struct {
 	From, Until hotline.Time
 	Officers    []string // sorted; copies of a watch share them
 	Unplanned   bool
-	Covered     bool // a cover says that one of the rota's other people is absent
+	Covered     bool // it lies in the time of a cover; the ladder does not say who is absent
 }
 
 // The bits of a mark's length in minutes.
@@ -52,13 +52,10 @@ func (w Watch) staffedLike(other Watch) bool {
 	return w.Unplanned == other.Unplanned && slices.Equal(w.Officers, other.Officers)
 }
 
-// MaybeAbsent returns those of the officers whom a cover may have taken off the watch. A mark does
-// not say who is absent, so that is anybody who is not on call.
-func (w Watch) MaybeAbsent(officers []string) []string {
-	if !w.Covered {
-		return nil
-	}
-	return Without(officers, w.Officers...)
+// LosesCoverTo reports whether the watch lies in the time of a cover, and has other officers than
+// next.
+func (w Watch) LosesCoverTo(next Watch) bool {
+	return w.Covered && !slices.Equal(w.Officers, next.Officers)
 }
 
 // Rota is a rota whose watches have absolute times.

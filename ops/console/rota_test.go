@@ -162,14 +162,15 @@ func TestRotaLeaver(t *testing.T) {
 	b.wantOnCall(0, "L1 L1 L3 L1+L3", 12, 24, 36, 999)
 }
 
-// Promise: a rota that has run out says so, and can be covered and planned again.
+// Promise: a rota that has run out says so, and takes a cover once it is planned again.
 func TestRotaThatHasRunOut(t *testing.T) {
 	b := newRotaBed(t)
 	b.Pass(200 * time.Hour)
 	b.Browser.Get(rotaPath).Has(`id="run-out"`)
-	b.signRota(b.cover("XA-L1", "XA-L2", 200, 205)).Has(`id="run-out"`)
+	b.cover("XA-L1", "XA-L2", 210, 215).Has(`required aria-invalid="true"`)
 	b.signRota(b.turns(210, "officer", "XA-L1", "officer", "XA-L2").Has(`data-code="has-unplanned"`)).Has("watch unplanned")
-	b.wantOnCall(0, "L2 L1+L2 L1 L2", 200, 205, 210, 222)
+	b.signRota(b.cover("XA-L1", "XA-L2", 210, 215))
+	b.wantOnCall(0, "L1+L2 L2 L1 L2", 200, 210, 215, 222)
 }
 
 // Promise: extending one rota does not silence the warning that another runs out.
@@ -250,7 +251,7 @@ func TestRotaTableComesBack(t *testing.T) {
 	b.Browser.Get(review.Link(rotaPath + "/table")).Has("XA-L2 XA-L1")
 	b.signRota(review)
 	b.wantOnCall(0, "L1 L1+L2 L1 L2", 0, 12, 24, 36)
-	b.Browser.Get(rotaPath+"?save=ics").Has("@xa.hotline", `SUMMARY:XA-L1\, XA-L2`)
+	b.Browser.Get(rotaPath+"?save=ics").Has("@xa.hotline", `SUMMARY:XA-L1\, XA-L2`, "SEQUENCE:2\r\n")
 }
 
 // Promise: other officers see their watches and whom to ask, and cannot change the rota.
@@ -278,12 +279,11 @@ func TestRotaNameIsOneShift(t *testing.T) {
 	offers(calendar, "XA-L2", hourField(60), hourField(72))
 }
 
-// Promise: further turns are proposed without a stand-in. Their review names an officer who was
-// covered for beyond the old end, and folds no replaced watch away.
+// Promise: further turns are proposed without a stand-in. A review folds no replaced watch away.
 func TestRotaIsExtendedAfterCovers(t *testing.T) {
 	b := newRotaBed(t)
 	b.editDirectory(b.addThirdLiaison)
-	b.signRota(b.cover("XA-L1", "XA-L3", 144, 240))
+	b.signRota(b.cover("XA-L1", "XA-L3", 144, 168)).Has(`class="covered"`)
 	var proposed []string
 	for _, m := range regexp.MustCompile(`<option selected>(XA-..)`).FindAllStringSubmatch(b.Browser.Get(rotaPath+"/turns").Text, -1) {
 		proposed = append(proposed, m[1])
@@ -294,10 +294,12 @@ func TestRotaIsExtendedAfterCovers(t *testing.T) {
 	if review := b.turns(0, "officer", "XA-L2", "officer", "XA-L1", "covers", "2"); strings.Count(review.Text, "rows differences") != 1 {
 		t.Error("the review folds replaced watches away")
 	}
-	b.turns(168, "officer", "XA-L1", "officer", "XA-L2", "covers", "2").Has(`data-code="was-absent"`)
+	b.Browser.Get(rotaPath + "/turns").Has(`value="12" required checked`)
+	b.signRota(b.turns(48, "officer", "XA-L2", "covers", "2"))
+	b.Browser.Get(rotaPath + "/turns").Has(`id="no-order"`)
 }
 
-// Promise: turns and tables put an absent officer back on call only if the authority chooses that,
+// Promise: turns and tables change the time of a cover only if the authority chooses that,
 // also in a colleague's watch. The choice does not hold for a cover that comes later.
 func TestRotaKeepsCovers(t *testing.T) {
 	b := newRotaBed(t)
@@ -319,14 +321,21 @@ func TestRotaKeepsCovers(t *testing.T) {
 	b.wantOnCall(0, "L1 L1", 36, 60)
 }
 
-// Promise: a successor takes a leaver's place also on the rungs that have other officers.
+// Promise: the calendar marks a leaver, and offers a successor. That officer takes the leaver's
+// place also on the rungs that have other officers.
 func TestRotaSuccessor(t *testing.T) {
 	b := newRotaBed(t)
 	b.editDirectory(func(d *hotline.Directory) {
 		b.addThirdLiaison(d)
 		d.OfficerByName("XA-L2").Revoked = b.Time()
 	})
-	b.signRota(b.cover("XA-L2", "XA-L3", 0, 168, "replacement", "XA-L3"))
+	calendar := b.Browser.Get(rotaPath).Has(`class="has-left"`)
+	b.Browser.Get(calendar.Link(rotaPath + "/successor")).Has(`name="replacement"`)
+	calendar = b.signRota(b.Browser.Post(rotaPath+"/successor", "zone", "UTC", "replacement", "XA-L3"))
+	if strings.Contains(calendar.Text, "has-left") || strings.Contains(calendar.Text, `class="covered"`) {
+		t.Error("the successor's watches are marked")
+	}
+	b.wantOnCall(0, "L1 L3", 0, 12)
 	if got := b.ladder(0).Receiving[1].Targets; !slices.Contains(got, "XA-L3") || !slices.Contains(got, "XA-L1") {
 		t.Errorf("the second rung wakes %v", got)
 	}

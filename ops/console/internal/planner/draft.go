@@ -34,14 +34,21 @@ func (p *Party) newDraft(l Ladder, until hotline.Time) *draft {
 }
 
 // cover replaces one name in each watch of a period, and reports whether any had that name. It
-// marks the colleagues' watches too, since later turns could give those to the absent officer.
-func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool) {
+// marks the colleagues' watches too, so that later turns change nothing in the period unasked.
+//
+// Only a rota in which the officer has such a watch must be planned for the whole period. Otherwise
+// a forgotten rota would hold up an urgent cover in another.
+func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool, err error) {
 	for _, r := range d.rotas {
 		if !slices.Contains(r.People, absent) {
 			continue
 		}
-		for _, w := range r.Between(from, until) {
+		end := max(d.party.Now, r.RunsOut(hotline.LastTime))
+		for _, w := range r.Between(from, min(until, end)) {
 			if slices.Contains(w.Officers, absent) {
+				if end < until {
+					return false, pastTheEnd(r, end)
+				}
 				w.Officers = rota.Names(append(rota.Without(w.Officers, absent), by))
 				found = true
 			}
@@ -49,32 +56,38 @@ func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool) 
 			r.Set(w)
 		}
 	}
-	return found
+	return found, nil
 }
 
-// plan puts watches into a rota. Where that may undo a cover, the authority must have chosen.
+// pastTheEnd refuses a cover for time without a plan. The ladder does not say whom a stand-in
+// replaces, so the turns that are planned later could not keep that cover.
+func pastTheEnd(r *rota.Rota, end hotline.Time) error {
+	zone, _ := rota.LoadZone(r.Zone)
+	return officer.SayWrong("until", "rota-past-end", "time", formatCell(end, zone))
+}
+
+// plan puts watches into a rota. Where that changes the time of a cover, the authority must have
+// chosen.
 func (d *draft) plan(r *rota.Rota, watches []rota.Watch, a Answers) error {
-	var undone rota.Watch // from the first to the last, with all who may be absent
+	var from, until hotline.Time // of the changes in the time of covers
 	for _, planned := range watches {
 		for _, w := range r.Between(planned.From, planned.Until) {
-			if absent := w.MaybeAbsent(planned.Officers); len(absent) > 0 {
+			if w.LosesCoverTo(planned) {
 				if a.KeepCovers {
 					continue
 				}
-				undone.From, undone.Until = cmp.Or(undone.From, w.From), w.Until
-				undone.Officers = rota.Names(append(absent, undone.Officers...))
+				from, until = cmp.Or(from, w.From), w.Until
+				w.Covered = false
 			}
 			w.Officers = planned.Officers
 			w.Unplanned = false
 			r.Set(w)
 		}
 	}
-	if undone.Officers != nil && a.ReplaceCoversOf != d.old.Number {
+	if until != 0 && a.ReplaceCoversOf != d.old.Number {
 		zone, _ := rota.LoadZone(r.Zone)
-		return officer.SayWrong("covers", "rota-covers", "officers", strings.Join(undone.Officers, ", "),
-			"from", formatCell(undone.From, zone), "until", formatCell(undone.Until, zone))
+		return officer.SayWrong("covers", "rota-covers", "from", formatCell(from, zone), "until", formatCell(until, zone))
 	}
-	d.note("was-absent", undone.Officers)
 	return nil
 }
 
@@ -110,17 +123,22 @@ func tooLarge() error {
 		"watches", hotline.MaxWatches, "officers", hotline.MaxTargets, "channels", hotline.MaxChannels)
 }
 
-// removeLeavers drops the officers whom the ledger would refuse.
+// removeLeavers drops the officers whom the ledger would refuse. A replacement takes all their
+// watches and rungs, and must be named if one of those would be empty.
 func (d *draft) removeLeavers(replacement string) error {
 	gone := d.party.Leavers(d.old)
 	d.note("dropped", gone)
 	instead, needed := []string{replacement}, false
 	for _, r := range d.rotas {
-		for _, w := range r.Remove(gone) {
-			w.Officers = instead
-			r.Set(w)
-			needed = true
+		for _, w := range slices.Clone(r.Watches) {
+			staying := rota.Without(w.Officers, gone...)
+			if len(staying) == 0 || replacement != "" && len(staying) < len(w.Officers) {
+				w.Officers = rota.Names(append(staying, replacement))
+				r.Set(w)
+				needed = true
+			}
 		}
+		r.Remove(gone)
 	}
 	for _, rungs := range [][]hotline.Rung{d.next.Owing, d.next.Receiving} {
 		for i := range rungs {

@@ -1,11 +1,15 @@
 // Package planner turns what an authority asks for at the desk into the next ladders. It reads no
 // clock and asks no node.
 //
-//	planner.go   a cover, turns, and any other watches
-//	draft.go     makes a changed ladder one that the ledger accepts
-//	cautions.go  what the authority should know before signing
-//	shifts.go    the shifts and turns that a rota seems to have
-//	table.go     watches to and from a spreadsheet
+//	planner.go       a cover, a successor, and any other watches
+//	draft.go         makes a changed ladder one that the ledger accepts
+//	cautions.go      what the authority should know before signing
+//	turns.go         makes turns, and finds their order again in a signed rota
+//	shifts.go        the shifts that the calendar shows
+//	table.go         watches to and from a spreadsheet
+//	table_layout.go  a table's headings, rows and columns
+//	table_values.go  the dates, times and names in a row
+//	table_zones.go   the time zone that a heading names
 package planner
 
 import (
@@ -38,11 +42,11 @@ type Party struct {
 
 // Answers settle what a change cannot decide by itself.
 type Answers struct {
-	Replacement string              // takes the leavers' rungs, and each watch that they empty
+	Replacement string              // takes the leavers' rungs and watches
 	Channels    map[string][]string // of officers who are new to a ladder that lists channels
 	AddLiaisons bool                // puts the liaisons who are on no rung on the second
 
-	KeepCovers bool // skips the planned watches that may undo a cover
+	KeepCovers bool // leaves the watches in the time of a cover as they are
 	// ReplaceCoversOf is the number of the ladder whose covers may be undone. The answer does not
 	// hold for a colleague's newer ladder, which may have another cover.
 	ReplaceCoversOf uint64
@@ -123,14 +127,17 @@ func (p *Party) Cover(absent, by string, from, until hotline.Time, a Answers) (l
 		return nil, officer.SayWrong("until", "rota-period")
 	}
 	for _, l := range p.Ladders {
-		d := p.newDraft(l, until)
 		c := Change{Ladder: Ladder{Seat: l.Seat}}
-		if p.MayChange(l.Seat) && d.cover(absent, by, from, until) {
-			c, err = d.finish(a)
+		if p.MayChange(l.Seat) {
+			d := p.newDraft(l, l.Until)
+			found, err := d.cover(absent, by, from, until)
+			if found {
+				c, err = d.finish(a)
+				l = c.Ladder
+			}
 			if err != nil {
 				return nil, err
 			}
-			l = c.Ladder
 		}
 		if offices := officesWaking(l.Ladder, absent, from, until); offices != nil {
 			c.Cautions = append(c.Cautions, Caution{Code: "still-woken", Officers: []string{absent}, Offices: offices})
@@ -138,9 +145,30 @@ func (p *Party) Cover(absent, by string, from, until hotline.Time, a Answers) (l
 		list = append(list, c)
 	}
 	if !slices.ContainsFunc(list, func(c Change) bool { return c.Differences != nil }) {
-		return nil, officer.SayWrong("absent", "rota-no-watch", "officer", absent)
+		return nil, p.nothingToCover(absent, until)
 	}
 	return list, nil
+}
+
+// nothingToCover says why a cover has found no watch of an officer.
+func (p *Party) nothingToCover(absent string, until hotline.Time) error {
+	for _, l := range p.Ladders {
+		for _, r := range rota.Unpack(l.Ladder, p.Now) {
+			end := max(p.Now, r.RunsOut(hotline.LastTime))
+			if end < until && p.MayChange(l.Seat) && slices.Contains(r.People, absent) {
+				return pastTheEnd(r, end)
+			}
+		}
+	}
+	return officer.SayWrong("absent", "rota-no-watch", "officer", absent)
+}
+
+// Succeed gives the watches and rungs of the officers who have left to the replacement, and changes
+// no other watch. The ladder must have a rota.
+func (p *Party) Succeed(l Ladder, a Answers) ([]Change, error) {
+	// A ladder must have some time for its rotas, also if they have run out.
+	c, err := p.newDraft(l, p.Now+60*rota.Minute).finish(a)
+	return []Change{c}, err
 }
 
 // Plan puts watches, which are in order, into the rota with a name. If the ladder has no rota, it
@@ -168,17 +196,12 @@ func (p *Party) Plan(l Ladder, name string, zone *time.Location, watches []rota.
 	return []Change{c}, err
 }
 
-// Turns returns watches in which officers follow each other, for some weeks. start is a time on the
-// clocks of the zone, held as if it were UTC. Handovers keep their local hour when the clocks
-// change.
-func Turns(officers []string, start time.Time, each time.Duration, weeks int, zone *time.Location) (list []rota.Watch) {
-	for wall := start; wall.Before(start.AddDate(0, 0, 7*weeks)); wall = wall.Add(each) {
-		from, _, _ := rota.Resolve(wall, zone)
-		until, _, _ := rota.Resolve(wall.Add(each), zone)
-		list = append(list, rota.Watch{From: from, Until: until, Officers: []string{officers[len(list)%len(officers)]}})
-	}
-	return list
-}
-
 // Local returns a time by the clocks of a zone.
 func Local(t hotline.Time, zone *time.Location) time.Time { return time.UnixMilli(int64(t)).In(zone) }
+
+// wallClock returns what the clocks of a zone show at a time, held as if it were UTC.
+func wallClock(t hotline.Time, zone *time.Location) time.Time {
+	local := Local(t, zone)
+	_, offset := local.Zone()
+	return local.UTC().Add(time.Duration(offset) * time.Second)
+}

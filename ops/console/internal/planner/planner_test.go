@@ -84,6 +84,11 @@ func changeAtRandom(random *rand.Rand, p *Party, notes map[minuteOf]string) (cha
 			Answers{ReplaceCoversOf: p.Ladders[0].Number})
 	}
 	found := false
+	for _, r := range rota.Unpack(p.Ladders[0].Ladder, p.Now) {
+		if r.RunsOut(hotline.LastTime) < until {
+			return changeAtRandom(random, p, notes)
+		}
+	}
 	for m, names := range notes {
 		if max(from, p.Now) <= m.at && m.at < until && strings.Contains(names, one) {
 			list := strings.Fields(strings.Replace(names, one, other, 1))
@@ -161,7 +166,7 @@ func TestTurnsFollowSummerTime(t *testing.T) {
 				t.Errorf("at %s UTC %s hands over to %s", text, before, after)
 			}
 		}
-		read, err := p.ReadTable(string(WriteTable(rota.Unpack(c.Ladder.Ladder, 0)[0])), zurich, "")
+		read, err := p.ReadTable(string(WriteTable(rota.Unpack(c.Ladder.Ladder, 0)[0])), zurich, TableAnswers{})
 		if !reflect.DeepEqual(read, turns) {
 			t.Errorf("from %s the saved table reads as %v, %v", start, read, err)
 		}
@@ -188,15 +193,16 @@ func TestReviewNamesWhoMayNotAnswer(t *testing.T) {
 	}
 }
 
-// Promise: the signed ladder remembers each minute of an absence, also beyond its planned end, and
-// if the stand-in's own watch ends within minutes.
-func TestAbsenceIsRemembered(t *testing.T) {
+// Promise: a plan asks before it changes any minute of a cover, also in a colleague's watch, and if
+// the stand-in's own watch ends within minutes.
+func TestCoverIsRemembered(t *testing.T) {
 	for lead := range hotline.Time(6) {
 		p := newParty()
 		from := p.Now + lead*rota.Minute
 		until := from + 2*hour
 		p.plan(t, rota.Watch{From: p.Now, Until: from, Officers: liaisons[1:2]},
-			rota.Watch{From: from, Until: from + hour, Officers: liaisons[:1]})
+			rota.Watch{From: from, Until: from + hour, Officers: liaisons[:1]},
+			rota.Watch{From: from + hour, Until: until + hour, Officers: liaisons[1:2]})
 		changes, err := p.Cover("XA-L1", "XA-L2", from, until, Answers{})
 		if err != nil {
 			t.Fatal(err)
@@ -205,10 +211,53 @@ func TestAbsenceIsRemembered(t *testing.T) {
 			for _, name := range liaisons[:2] {
 				w := rota.Watch{From: at, Until: at + rota.Minute, Officers: []string{name}}
 				_, err := p.Plan(changes[0].Ladder, "desk", zurich, []rota.Watch{w}, Answers{})
-				if absent := name == "XA-L1" && at < until; absent != (err != nil) {
+				if asks := name == "XA-L1" && at < until; asks != (asksFor(err) == "covers") {
 					t.Errorf("with %d minutes' notice, %s in minute %d: %v", lead, name, (at-from)/rota.Minute, err)
 				}
 			}
+		}
+	}
+}
+
+// Promise: a cover ends with its rota's plan, so that later turns cannot lose the stand-in. Another
+// rota that has run out does not hold it up.
+func TestCoverEndsWithThePlan(t *testing.T) {
+	p := newParty()
+	end := p.Now + 2*hour
+	p.plan(t, rota.Watch{From: p.Now, Until: end, Officers: liaisons[:1]})
+	l := p.Ladders[0]
+	spare := &rota.Rota{Name: "spare", Zone: "UTC", People: liaisons[:1]}
+	spare.Extend(l.From, l.Until)
+	l.Rotas = append(l.Rotas, rota.Pack(spare))
+	for _, c := range []struct {
+		from, until hotline.Time
+		field       string
+	}{{p.Now, end, ""}, {p.Now, end + rota.Minute, "until"}, {end, end + hour, "until"}} {
+		if _, err := p.Cover("XA-L1", "XA-L2", c.from, c.until, Answers{}); asksFor(err) != c.field {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+// Promise: a successor takes each watch of a leaver, also a shared one, and also after the rota has
+// run out.
+func TestSuccessorTakesEveryWatch(t *testing.T) {
+	p := newParty()
+	start := p.Now
+	p.plan(t, rota.Watch{From: start, Until: start + hour, Officers: liaisons[:1]},
+		rota.Watch{From: start + hour, Until: start + 2*hour, Officers: liaisons[:2]})
+	p.Directory.OfficerByName("XA-L1").Revoked = start
+	if _, err := p.Succeed(p.Ladders[0], Answers{}); asksFor(err) != "replacement" {
+		t.Errorf("without a successor: %v", err)
+	}
+	for hours, want := range map[hotline.Time]string{0: "XA-L3", 1: "XA-L2 XA-L3", 9: "XA-L2 XA-L3"} {
+		p.Now = start + hours*hour
+		changes, err := p.Succeed(p.Ladders[0], Answers{Replacement: "XA-L3"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(rota.Names(changes[0].OnCall([]string{"desk"}, p.Now)), " "); got != want {
+			t.Errorf("after %d hours %s is on call, want %s", hours, got, want)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -11,7 +10,7 @@ import (
 )
 
 // A signed rota joins the neighbouring shifts of one officer, and keeps no pattern. This file finds
-// shifts and turns again, for what the calendar and the forms propose.
+// the shifts again, for the calendar and the covers that it offers.
 
 // maxOverlap is the longest time that two shifts share for their handover.
 const maxOverlap = 60 * rota.Minute
@@ -46,7 +45,9 @@ func Shifts(r *rota.Rota, zone *time.Location) (list []rota.Watch) {
 			for _, at := range handovers {
 				cut, _, _ = rota.Resolve(time.Date(year, month, day, 0, 0, 0, 0, time.UTC).Add(at), zone)
 				if w.From < cut && cut < w.Until {
-					list = append(list, rota.Watch{From: w.From, Until: cut, Officers: w.Officers, Unplanned: w.Unplanned})
+					shift := w
+					shift.Until = cut
+					list = append(list, shift)
 					w.From = cut
 				}
 			}
@@ -78,31 +79,14 @@ func WholeShift(shifts []rota.Watch, officer string, t hotline.Time) rota.Watch 
 	return whole
 }
 
-// NextTurns returns the last usual handover up to the end of a rota's plan, and who takes turns
-// from then on: whoever has rested longest comes first. It leaves out officers with far less time
-// than the others, who have only stood in.
-func NextTurns(r *rota.Rota, zone *time.Location, end hotline.Time) (from hotline.Time, officers []string) {
+// lastUsualHandover returns the last time up to end at which a shift ends at a usual hour, or else
+// end.
+func lastUsualHandover(r *rota.Rota, zone *time.Location, end hotline.Time) hotline.Time {
 	handovers := usualHandovers(r, zone)
-	total, last := map[string]hotline.Time{}, map[string]hotline.Time{}
-	var most hotline.Time
-	for _, w := range Shifts(r, zone) {
-		if w.Unplanned || w.Until > end {
-			continue
-		}
-		if slices.Contains(handovers, timeOfDay(w.Until, zone)) {
-			from = w.Until
-		}
-		for _, name := range w.Officers {
-			total[name] += w.Until - w.From
-			last[name] = w.Until
-			most = max(most, total[name])
+	for _, w := range slices.Backward(Shifts(r, zone)) {
+		if w.Until <= end && slices.Contains(handovers, timeOfDay(w.Until, zone)) {
+			return w.Until
 		}
 	}
-	officers = slices.Clone(r.People)
-	// With only a few watches left, regular officers may have none either.
-	if len(r.Between(0, end)) >= 2*len(officers) {
-		officers = slices.DeleteFunc(officers, func(name string) bool { return 3*total[name] < most })
-	}
-	slices.SortStableFunc(officers, func(a, b string) int { return cmp.Compare(last[a], last[b]) })
-	return cmp.Or(from, end), officers
+	return end
 }

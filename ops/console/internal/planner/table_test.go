@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/officer"
@@ -13,16 +14,26 @@ import (
 func TestSpreadsheetsGiveTheSameRota(t *testing.T) {
 	want := []rota.Watch{{From: utc("2027-04-03 18:00"), Until: utc("2027-04-04 06:00"), Officers: liaisons[:2]}}
 	for text, order := range map[string]DateOrder{
-		"from (Europe/Zurich),until,officers\r\n2027-04-03 20:00,2027-04-04 08:00,XA-L1 XA-L2\r\n":         "",
-		"\ufeffsep=;\rApril 2027;;\r;;\rvon;bis;wer\r03.04.2027 20:00;04.04.2027 08:00;xa-l2, xa-l1":       "",
-		`"XA-L1/XA-L2","2027/4/3","20:00:00","2027/4/4","8:00:00"`:                                         "",
-		"2027-04-03\t20:00-08:00\tXA-L1\n\n2027-04-03\t20:00\t08:00\tＸＡ－Ｌ２\u00a0":                          "",
-		"2027-04-03T18:00:00Z,2027-04-04T08:00+02:00,XA-L1+XA-L2":                                          "",
-		"2027-01-01 08:00 20:00 XA-L9\n2027-04-03 20:00 24:00 XA-L1 XA-L2\n4/4/2027 0:00 8:00 XA-L1 XA-L2": "",
-		"4/3/27 8:00\u202fPM\t4/4/27 8:00 am\tXA-L1 XA-L2":                                                 MonthFirst,
-		"03/04/2027 20:00\t04/04/2027 08:00\tXA-L1 XA-L2":                                                  DayFirst,
+		"from (Europe/Zurich),until,officers\r\n2027-04-03 20:00,2027-04-04 08:00,XA-L1 XA-L2\r\n":                              "",
+		"\ufeffsep=;\rApril 2027;;\r;;\rvon;bis;wer\r03.04.2027 20:00;04.04.2027 08:00;xa-l2, xa-l1":                            "",
+		`"XA-L1/XA-L2","2027/4/3","20:00:00","2027/4/4","8:00:00"`:                                                              "",
+		"2027-04-03\t20:00-08:00\tXA-L1\n\n2027-04-03\t20:00 08:00\tＸＡ－Ｌ２\u00a0":                                               "",
+		"2027-04-03T18:00:00Z,2027-04-04T08:00+02:00,XA-L1+XA-L2":                                                               "",
+		"2027-01-01 08:00 20:00 XA-L9\n2027-04-03 20:00 24:00 XA-L1 XA-L2\n4/4/2027 0:00 8:00 XA-L1 XA-L2":                      "",
+		"4/3/27 8:00\u202fPM\t4/4/27 8:00 am\tXA-L1 XA-L2":                                                                      MonthFirst,
+		"03/04/2027 20:00\t04/04/2027 08:00\tXA-L1 XA-L2":                                                                       DayFirst,
+		"2027-04-03,20:00,08:00,l1 L2":                                                                                          "",
+		"From,Until,Who\n2027-04-03 20:00,2027-04-04 08:00,\"XA-L1\nXA-L2\"":                                                    "",
+		"From,Until,Who\n2027-04-03 20:00,2027-04-04 08:00,XA-L1; XA-L2":                                                        "",
+		"Rota from 2027-04-01 08:00 to 2027-05-01 08:00, by XA-A1;;\nAs of;2027-03-01\nday;time;who\n3.4.2027;20.00-8.00;L1 L2": "",
+		"DATE ET HEURE (CET);Fin, CEST;Qui est de garde\n2027-04-03 20h00;8h00;L1 L2":                                           "",
+		"3/4/2027 8:00\u00a0p.\u00a0m.\t4/4/2027 8:00 a. m.\tL1 L2":                                                             DayFirst,
+		"2027. 04. 03. 20:00\t2027. 04. 04. 8:00\tL1 L2":                                                                        "",
+		"3. 4. 2027 20:00\t4. 4. 2027 8:00\tL1 L2":                                                                              "",
+		"\u200f٣\u200f/٤\u200f/٢٠٢٧ ٨:٠٠ م\t4\u200f/4\u200f/2027 8:00 ص\tL1 L2":                                                 DayFirst,
+		"2027年4月3日 下午8:00\t2027年4月4日 上午8:00\tL1 L2":                                                                             "",
 	} {
-		if got, err := newParty().ReadTable(text, zurich, order); !reflect.DeepEqual(got, want) {
+		if got, err := newParty().ReadTable(text, zurich, TableAnswers{Order: order}); !reflect.DeepEqual(got, want) {
 			t.Errorf("%q reads as %v, %v", text, got, err)
 		}
 	}
@@ -35,26 +46,35 @@ func TestUnclearRowsAreRefused(t *testing.T) {
 		{"27/04/28 08:00,20:00,XA-L1", "order", "order", "27/04/28"},
 		{"03/04 08:00,20:00,XA-L1", "table", "word", "03/04"},
 		{"46480.33,46480.83,XA-L1", "table", "word", "46480.33"},
-		{"2027-04-03 08:00,20:00,XA-L1,not XA-L2", "table", "word", "NOT"},
+		{"2027-04-03 08:00,20:00,XA-L1 not XA-L2", "table", "word", "NOT"},
 		{"2027-04-03 08:00,20:00,XA-L9", "table", "word", "XA-L9"},
 		{"2027-04-03 08:00,20:00,", "table", "form", ""},
-		{"2027-04-03,XA-L1,XA-L2", "table", "form", ""},
-		{"2027-04-03,08:00,XA-L1,20:00,XA-L2", "table", "form", ""},
+		{"2027-04-03,2027-04-05,XA-L1", "table", "form", ""},
+		{"2027-04-03,08:00,XA-L1", "table", "form", ""},
+		{"2027-04-03,08:00,20:00,XA-L1,✓", "table", "word", "✓"},
+		{"2027-04-03,L9\n2027-04-04,L1", "table", "word", "L9"},
+		{"2027-04-03,08:00,20:00,XA-L9\nMay\n2027-05-04,08:00,20:00,L1", "table", "word", "XA-L9"},
 		{",,XA-L1", "table", "form", ""},
 		{"2027-04-31 08:00,20:00,XA-L1", "table", "time", "2027-04-31"},
 		{"2027-04-03 08:00,25:00,XA-L1", "table", "time", "25:00"},
 		{"2027-04-03 20:00,2027-04-03 08:00,XA-L1", "table", "backwards", ""},
 		{"2027-10-31 02:30,08:00,XA-L1", "table", "clocks", "02:30"},
 		{"from (UTC),until,officers", "table", "zone", "UTC"},
+		{"from EET,until,officers", "table", "zone", "EET"},
+		{"from (msk),until,officers", "table", "zone", "msk"},
+		{"from (CST),until,officers", "table", "zone", "CST"},
+		{"from UTC+1,until,officers", "table", "zone", "UTC+1"},
+		{"from (+03:00),until,officers", "table", "zone", "+03:00"},
+		{"All times in Asia/Tokyo\nfrom,until,officers", "table", "zone", "Asia/Tokyo"},
 	} {
 		want := officer.SayWrong(c.field, "rota-row-"+c.cause, "row", 3, "value", c.value, "zone", zurich,
 			"time", "2027-10-31T02:30+02:00")
-		_, err := newParty().ReadTable("Rota\n\n"+c.row, zurich, "")
+		_, err := newParty().ReadTable("Rota\n\n"+c.row, zurich, TableAnswers{})
 		if err == nil || err.Error() != want.Error() || officer.Explain(err).Field != c.field {
 			t.Errorf("%s: got %v, want %v", c.row, err, want)
 		}
 	}
-	if _, err := newParty().ReadTable(strings.Repeat("2027-04-03 08:00,20:00,XA-L1\n", maxRows+1), zurich, ""); err == nil {
+	if _, err := newParty().ReadTable(strings.Repeat("2027-04-03 08:00,20:00,XA-L1\n", maxRows+1), zurich, TableAnswers{}); err == nil {
 		t.Error("a table may have any length")
 	}
 }
@@ -63,9 +83,96 @@ func TestUnclearRowsAreRefused(t *testing.T) {
 func TestWrongYearIsNamed(t *testing.T) {
 	const good, early, late = "2027-04-03 08:00 20:00 XA-L1\n", "2026-04-04 08:00 20:00 XA-L2\n", "2028-04-14 08:00 20:00 XA-L2\n"
 	for text, row := range map[string]int{good + early: 2, early + good: 1, good + late: 2} {
-		_, err := newParty().ReadTable(text, zurich, "")
+		_, err := newParty().ReadTable(text, zurich, TableAnswers{})
 		if want := officer.SayWrong("table", "rota-row-year", "row", row); err == nil || err.Error() != want.Error() {
 			t.Errorf("%q: got %v, want %v", text, err, want)
+		}
+	}
+}
+
+// Promise: a heading's zone refuses the table unless it is the rota's own.
+func TestZoneOfAHeading(t *testing.T) {
+	for _, c := range []struct {
+		rota, heading string
+		refused       bool
+	}{
+		{"UTC", "CET", true}, {"UTC", "UTC+1", true}, {"UTC", "GMT", false}, {"Europe/London", "GMT", true},
+		{"Europe/London", "BST", false}, {"Europe/Istanbul", "UTC+3", false}, {"Etc/GMT+5", "Etc/GMT+5", false},
+	} {
+		zone, _ := rota.LoadZone(c.rota)
+		_, err := newParty().ReadTable("From "+c.heading+",Until,Who\n2027-04-03 08:00,20:00,L1", zone, TableAnswers{})
+		if (err != nil) != c.refused {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+func asksFor(err error) string {
+	if err == nil {
+		return ""
+	}
+	return officer.Explain(err).Field
+}
+
+// Promise: no officer of a second column is put on call unless a person chooses that column.
+func TestPersonChoosesTheColumns(t *testing.T) {
+	const text = "Day,From,Until,On leave,On call\n2027-04-03,08:00,20:00,,XA-L1\n2027-04-04,08:00,20:00,XA-L1 (ill),XA-L2"
+	p := newParty()
+	for _, separator := range []string{",", ";", "\t", " | "} {
+		text := strings.ReplaceAll(text, ",", separator)
+		columns := p.OfficerColumns(text)
+		if want := []Column{{4, "On leave", "XA-L1"}, {5, "On call", "XA-L1"}}; !reflect.DeepEqual(columns, want) {
+			t.Fatalf("%q has the columns %v", text, columns)
+		}
+		if _, err := p.ReadTable(text, time.UTC, TableAnswers{}); asksFor(err) != "column" {
+			t.Errorf("%q without a choice: %v", text, err)
+		}
+		chosen := TableAnswers{Columns: []string{columns[1].Key()}}
+		got, err := p.ReadTable(text, time.UTC, chosen)
+		if len(got) != 2 || !reflect.DeepEqual(got[1].Officers, liaisons[1:2]) {
+			t.Errorf("%q reads as %v, %v", text, got, err)
+		}
+		swapped := strings.NewReplacer("On leave", "On call", "On call", "On leave").Replace(text)
+		if _, err := p.ReadTable(swapped, time.UTC, chosen); asksFor(err) != "column" {
+			t.Errorf("the choice passes to another column: %v", err)
+		}
+	}
+	if _, err := p.ReadTable("2027-04-03  08:00  20:00  XA-L1   XA-L2", time.UTC, TableAnswers{}); asksFor(err) != "column" {
+		t.Errorf("columns that are aligned with spaces: %v", err)
+	}
+}
+
+// Promise: with one row a day, a person names the handover. It keeps its hour when the clocks
+// change.
+func TestOneRowADay(t *testing.T) {
+	const text = "Duty from 27.03.2027\nDay\tOfficer\n27.03.2027\tL1\n28.03.2027\tL2"
+	if _, err := newParty().ReadTable(text, zurich, TableAnswers{}); asksFor(err) != "handover" {
+		t.Errorf("without a handover: %v", err)
+	}
+	got, err := newParty().ReadTable(text, zurich, TableAnswers{Handover: "07:30"})
+	want := []rota.Watch{{From: utc("2027-03-27 06:30"), Until: utc("2027-03-28 05:30"), Officers: liaisons[:1]},
+		{From: utc("2027-03-28 05:30"), Until: utc("2027-03-29 05:30"), Officers: liaisons[1:2]}}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
+// Promise: a layout in which a row is not one watch is refused as that.
+func TestGridsAreRefused(t *testing.T) {
+	for _, text := range []string{
+		"Officer,2027-04-03,2027-04-04,2027-04-05\nXA-L1,day,night,\nXA-L2,night,,day",
+		"Officer,2027-04-03,2027-04-04,2027-04-05\nL1,08:00-20:00,,\nD is day",
+		"April,1,2,3,4,5,6,7\nL1,x,,x,,x,,x",
+		"Day,XA-L1,XA-L2\n2027-04-03,x,\n2027-04-04,,x",
+		"Shift,Mon,Tue\n08:00-20:00,L1,L2",
+		"Day,08:00-20:00,20:00-08:00\n2027-04-03,L1,L2",
+		"Week,Mon,Tue,Wed,Thu,Fri,Sat,Sun\n2027-04-05,L1,L2,L3,L4,L1,L2,L3",
+		"Week,Officer\n2027-04-05,L1\n2027-04-12,L2",
+		"2027-04-03,08:00,XA-L1,20:00,XA-L2",
+	} {
+		_, err := newParty().ReadTable(text, zurich, TableAnswers{Handover: "08:00"})
+		if err == nil || err.Error() != unreadLayout().Error() {
+			t.Errorf("%q: %v", text, err)
 		}
 	}
 }

@@ -16,7 +16,8 @@ func (r *request) newRotaForm(i *session.Session, way string, answers url.Values
 	switch {
 	case err != nil:
 		return nil, err
-	case !slices.Contains([]string{"cover", "turns", "table"}, way):
+	case !slices.Contains([]string{"cover", "successor", "turns", "table"}, way),
+		way == "successor" && p.Rota.Name == "":
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	case !p.MayChange(p.Ladder.Seat):
 		return nil, officer.Say(hotline.CodeRole, "", "rota-role")

@@ -19,26 +19,32 @@ const localMinute = "2006-01-02T15:04"
 // rotaForm is the data of rota-form.html.
 type rotaForm struct {
 	*web.RotaPage
-	Way     string // cover, turns or table
+	Way     string // cover, successor, turns or table
 	Form    url.Values
 	Failure *officer.Failure
+	NoOrder bool // the rota shows no order in which turns could go on
 }
 
-// proposeTurns goes on where the rota runs out, with the next officer. Without coming watches it
-// begins this morning.
+// proposeTurns goes on where the rota runs out, in the order that its watches show. A first rota
+// has the liaisons, and begins this morning.
 func (f *rotaForm) proposeTurns() {
-	officers := f.Rota.People
-	if officers == nil {
-		officers = f.Liaisons(f.Ladder.Seat)
+	next := planner.Proposal{Officers: f.Liaisons(f.Ladder.Seat)}
+	if whole := rota.Find(rota.Unpack(f.Ladder.Ladder, 0), f.Rota.Name); whole != nil {
+		next = planner.NextTurns(whole, f.Zone, f.Now)
 	}
-	from := planner.Local(f.Now, f.Zone).Add(-8*time.Hour).Format(time.DateOnly) + "T08:00"
-	if end := f.Rota.RunsOut(f.Now); end != 0 {
-		end, officers = planner.NextTurns(f.Rota, f.Zone, end)
-		from = planner.Local(end, f.Zone).Format(localMinute)
+	f.Form["officer"] = next.Officers
+	f.NoOrder = next.Officers == nil
+	f.Form.Set("from", planner.Local(f.Now, f.Zone).Add(-8*time.Hour).Format(time.DateOnly)+"T08:00")
+	if next.From != 0 {
+		f.Form.Set("from", planner.Local(next.From, f.Zone).Format(localMinute))
 	}
-	f.Form.Set("from", from)
-	f.Form["officer"] = officers
+	if next.Each != 0 {
+		f.Form.Set("hours", strconv.Itoa(int(next.Each/time.Hour)))
+	}
 }
+
+// Columns returns the table's columns of officers, if a person must choose from them.
+func (f *rotaForm) Columns() []planner.Column { return f.OfficerColumns(f.Form.Get("table")) }
 
 // Places returns the officers who take turns, and empty places for more.
 func (f *rotaForm) Places() []string {
@@ -83,10 +89,13 @@ func (f *rotaForm) changes() ([]planner.Change, error) {
 	switch f.Way {
 	case "cover":
 		return f.cover(zone, a)
+	case "successor":
+		return f.Succeed(f.Ladder, a)
 	case "turns":
 		watches, err = f.turns(zone)
 	default:
-		watches, err = f.ReadTable(f.Form.Get("table"), zone, planner.DateOrder(f.Form.Get("order")))
+		watches, err = f.ReadTable(f.Form.Get("table"), zone, planner.TableAnswers{
+			Order: planner.DateOrder(f.Form.Get("order")), Columns: f.Form["column"], Handover: f.Form.Get("handover")})
 	}
 	if err != nil {
 		return nil, err

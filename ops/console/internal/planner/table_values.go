@@ -1,0 +1,180 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
+)
+
+// Values are known by their form, and not by their column. So the language of the headings and the
+// order of the columns do not matter. Any other word or symbol refuses its row: a remark such as
+// "not XA-L2" must put nobody on call.
+const (
+	exactPattern = `\d{4}-\d\d-\d\dT\d\d:\d\d(?::00(?:\.0+)?)?(?:Z|[+-]\d\d:?\d\d)`
+	datePattern  = `\d{4}\. ?\d\d?\. ?\d\d?\.?|\d\d?\. ?\d\d?\. ?\d{4}|\d{4}年\d\d?月\d\d?日` +
+		`|\d+-\d+-\d+|\d+/\d+/\d+|\d+\.\d+\.\d+`
+	// The last group keeps the "AM" of an officer such as AM-L1 from being read as the morning.
+	clockPattern = `(?:(上午|下午) ?)?(\d\d?)[:.H](\d\d)(?::00(?:\.0+)?)?(?: ?([AP]\.? ?M|ص|م)(?:$|[^\pL\pN-]))?`
+	wordPattern  = `[\pL\pN\p{So}#?][\pL\pN.:-]*(?:/\d+)*`
+)
+
+var (
+	valuePattern = lazy.Regexp(`(` + exactPattern + `)|(` + datePattern + `)T?|` + clockPattern + `|` + wordPattern)
+	halfOfDay    = strings.NewReplacer("上午", "AM", "下午", "PM", "ص", "AM", "م", "PM", ".", "", " ", "")
+)
+
+// plainCell returns a cell in upper case, with the digits 0 to 9, and without the invisible marks
+// of direction that surround the parts of an Arabic date.
+func plainCell(cell string) string {
+	return strict.Party(strings.Map(func(r rune) rune {
+		switch {
+		case unicode.Is(unicode.Cf, r):
+			return -1
+		case '٠' <= r && r <= '٩':
+			return '0' + r - '٠'
+		case '۰' <= r && r <= '۹':
+			return '0' + r - '۰'
+		}
+		return r
+	}, cell))
+}
+
+// row holds the values of one row of a table, by their form.
+type row struct {
+	number               int
+	cells                []string
+	exact, dates, clocks []string
+	officers, unknown    []string // the words that name an officer in force, and the others
+	officerCells         []int    // the columns that have officers, in order
+	exactFirst           bool     // the watch's beginning has an offset
+	interleaved          bool     // as in "08:00 XA-L1 20:00 XA-L2", which are two watches
+}
+
+func (t *table) newRow(number int, cells []string) row {
+	r := row{number: number, cells: cells}
+	for column, cell := range cells {
+		for _, m := range valuePattern().FindAllStringSubmatch(plainCell(cell), -1) {
+			switch name := t.names[m[0]]; {
+			case m[1] != "":
+				r.exact = append(r.exact, m[1])
+				r.exactFirst = r.clocks == nil
+			case m[2] != "":
+				r.dates = append(r.dates, m[2])
+			case m[4] != "":
+				r.clocks = append(r.clocks, m[4]+":"+m[5]+halfOfDay.Replace(m[3]+m[6]))
+			case name != "":
+				r.officers = append(r.officers, name)
+				r.officerCells = append(r.officerCells, column)
+				r.interleaved = r.interleaved || r.times() == 1
+			default:
+				r.unknown = append(r.unknown, m[0])
+			}
+		}
+	}
+	r.officerCells = slices.Compact(r.officerCells)
+	return r
+}
+
+func (r row) times() int      { return len(r.exact) + len(r.clocks) }
+func (r row) isDated() bool   { return len(r.exact)+len(r.dates) > 0 }
+func (r row) hasWords() bool  { return len(r.officers)+len(r.unknown) > 0 }
+func (r row) hasValues() bool { return r.isDated() || r.times() > 0 || r.hasWords() }
+
+// dayWatch reads a row that has a day and no times.
+func (r row) dayWatch(zone *time.Location, a TableAnswers) (rota.Watch, error) {
+	if len(r.dates) != 1 || !r.hasWords() {
+		return rota.Watch{}, officer.SayWrong("table", "rota-row-form", "row", r.number)
+	}
+	if _, err := time.Parse("15:04", a.Handover); err != nil {
+		return rota.Watch{}, officer.SayWrong("handover", "rota-handover")
+	}
+	r.clocks = []string{a.Handover, a.Handover}
+	return r.watch(zone, a)
+}
+
+// watch reads a row that has a beginning and an end.
+func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error) {
+	oneDate := len(r.dates) == 1 && len(r.clocks) == 2
+	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate || !r.hasWords() || r.interleaved {
+		return w, officer.SayWrong("table", "rota-row-form", "row", r.number)
+	}
+	var ends []hotline.Time
+	var previous time.Time
+	for i, clock := range r.clocks {
+		wall, err := r.wallTime(r.dates[i%len(r.dates)], clock, a.Order)
+		if err != nil {
+			return w, err
+		}
+		if oneDate && !wall.After(previous) {
+			wall = wall.AddDate(0, 0, 1) // A night ends on the next day.
+		}
+		previous = wall
+		first, last, exists := rota.Resolve(wall, zone)
+		if !exists || first != last {
+			return w, officer.SayWrong("table", "rota-row-clocks", "row", r.number, "value", clock,
+				"time", formatCell(first, zone))
+		}
+		ends = append(ends, first)
+	}
+	for _, text := range r.exact {
+		t, _, err := strict.Time(text)
+		if err != nil {
+			return w, r.noTime(text)
+		}
+		ends = append(ends, hotline.Time(t.UnixMilli()))
+	}
+	if r.exactFirst && r.clocks != nil {
+		slices.Reverse(ends)
+	}
+	if ends[1] <= ends[0] {
+		return w, officer.SayWrong("table", "rota-row-backwards", "row", r.number)
+	}
+	return rota.Watch{From: ends[0], Until: ends[1], Officers: rota.Names(r.officers)}, nil
+}
+
+// wallTime returns a date and a time of day as if they were UTC.
+func (r row) wallTime(date, clock string, order DateOrder) (time.Time, error) {
+	numbers := strings.FieldsFunc(date, func(r rune) bool { return !unicode.IsDigit(r) })
+	parse := func(layout string) time.Time {
+		t, _ := time.Parse(layout, strings.Join(numbers, "-")) // zero if it does not fit
+		return t
+	}
+	day, byDay, byMonth := parse("2006-1-2"), parse("2-1-2006"), parse("1-2-2006")
+	switch {
+	case !day.IsZero():
+	case order == DayFirst:
+		day = cmp.Or(byDay, parse("2-1-06"))
+	case order == MonthFirst:
+		day = cmp.Or(byMonth, parse("1-2-06"))
+	case !byDay.IsZero() && (byMonth.IsZero() || byMonth.Equal(byDay) || strings.Contains(date, ".")):
+		day = byDay
+	case !cmp.Or(byDay, parse("2-1-06"), parse("1-2-06")).IsZero():
+		return day, officer.SayWrong("order", "rota-row-order", "row", r.number, "value", date)
+	default:
+		day = byMonth
+	}
+	if day.IsZero() {
+		return day, r.noTime(date)
+	}
+	if clock == "24:00" {
+		return day.AddDate(0, 0, 1), nil
+	}
+	for _, layout := range []string{"15:04", time.Kitchen} {
+		if t, err := time.Parse(time.DateOnly+" "+layout, day.Format(time.DateOnly)+" "+clock); err == nil {
+			return t, nil
+		}
+	}
+	return day, r.noTime(clock)
+}
+
+func (r row) noTime(value string) error {
+	return officer.SayWrong("table", "rota-row-time", "row", r.number, "value", value)
+}
