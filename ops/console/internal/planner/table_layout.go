@@ -156,7 +156,7 @@ func (t *table) isGrid() bool {
 	if !some(func(r row) bool { return r.times() > 0 }) {
 		return columns >= week || columns > 1 && t.headings().times() > 1
 	}
-	return columns > hotline.MaxTargets || some(func(r row) bool { return r.times() > 3 || r.interleaved && r.times() > 1 })
+	return columns > hotline.MaxTargets || some(func(r row) bool { return r.times() > 3 || r.interleaved })
 }
 
 // Column is a column of a table that has officers.

@@ -60,6 +60,7 @@ type row struct {
 
 func (t *table) newRow(number int, cells []string) row {
 	r := row{number: number, cells: cells}
+	between := 0 // officers after the first time, and before the second
 	for column, cell := range cells {
 		for _, m := range valuePattern().FindAllStringSubmatch(plainCell(cell), -1) {
 			switch name := t.names[m[0]]; {
@@ -73,12 +74,15 @@ func (t *table) newRow(number int, cells []string) row {
 			case name != "":
 				r.officers = append(r.officers, name)
 				r.officerCells = append(r.officerCells, column)
-				r.interleaved = r.interleaved || r.times() == 1
+				if r.times() == 1 {
+					between++
+				}
 			default:
 				r.unknown = append(r.unknown, m[0])
 			}
 		}
 	}
+	r.interleaved = r.times() > 1 && 0 < between && between < len(r.officers)
 	r.officerCells = slices.Compact(r.officerCells)
 	return r
 }
@@ -103,7 +107,7 @@ func (r row) dayWatch(zone *time.Location, a TableAnswers) (rota.Watch, error) {
 // watch reads a row that has a beginning and an end.
 func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error) {
 	oneDate := len(r.dates) == 1 && len(r.clocks) == 2
-	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate || !r.hasWords() || r.interleaved {
+	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate || !r.hasWords() {
 		return w, officer.SayWrong("table", "rota-row-form", "row", r.number)
 	}
 	var ends []hotline.Time
