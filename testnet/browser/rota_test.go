@@ -108,6 +108,11 @@ func (b *bed) rotaViews(t *testing.T) {
 	p.click(`label:has-text("On call") [name=column]`)
 	p.click("#preview")
 	p.see(`#handover[aria-invalid="true"]`)
+	faults, err := p.Faults() // The browser logs the status of each of the two questions.
+	p.must(err)
+	if len(faults) != 2 || strings.Count(strings.Join(faults, ""), "status of 422") != 2 {
+		t.Errorf("the browser logs %q", faults)
+	}
 	p.inspect("rota-table-questions")
 	p.must(p.Eval(`document.getElementById('handover').value = '08:00'`, nil))
 	p.click("#preview")
