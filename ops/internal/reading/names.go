@@ -112,7 +112,7 @@ func Label(texts ...string) hotline.TLP      { return values.Label(texts...) }
 func StatusOfTitle(text string) string       { return values.StatusOfTitle(text) }
 func IsExerciseTag(tag string) bool          { return values.IsExerciseTag(tag) }
 func IsBenignTag(tag string) bool            { return values.IsBenignTag(tag) }
-func ZoneAtStart(text string) values.Zone { return values.ZoneAtStart(text) }
+func ZoneAtStart(text string) values.Zone    { return values.ZoneAtStart(text) }
 func ZoneOfTitle(text string) *time.Location { return values.ZoneOfTitle(text) }
 
 func Time(text string, now time.Time) (time.Time, Guess, *Problem) { return values.Time(text, now) }
