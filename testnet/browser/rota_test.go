@@ -57,6 +57,7 @@ func TestRota(t *testing.T) {
 		u.activate("#preview")
 		u.activate("#act")
 		u.see(`#on-call:has-text("-L2")`)
+		u.see(`.calendar [aria-current] .covered`)
 	})
 	b.flash(t, "An attack during the cover.")
 	if paged := b.firstPaged(t); !slices.Equal(paged, []string{"XB-L2"}) {
@@ -101,8 +102,21 @@ func (b *bed) rotaViews(t *testing.T) {
 	p := b.enter(t, "XB-A1", b.console("XB-A1"), browser.Look{})
 	p.see(silent)
 	p.open(calendar + "/table")
-	p.write("#rota-table", time.Now().AddDate(0, 0, 90).Format(time.DateOnly)+" 08:00 20:00 XB-L1 XB-O1")
+	day := time.Now().AddDate(0, 0, 90).Format(time.DateOnly)
+	p.write("#rota-table", "Duty on "+day+"\nDay;On call;On leave\n"+day+";L1 O1;L2")
 	p.click("#preview")
+	p.click(`label:has-text("On call") [name=column]`)
+	p.click("#preview")
+	p.see(`#handover[aria-invalid="true"]`)
+	faults, err := p.Faults() // The browser logs the status of each of the two questions.
+	p.must(err)
+	if len(faults) != 2 || strings.Count(strings.Join(faults, ""), "status of 422") != 2 {
+		t.Errorf("the browser logs %q", faults)
+	}
+	p.inspect("rota-table-questions")
+	p.must(p.Eval(`document.getElementById('handover').value = '08:00'`, nil))
+	p.click("#preview")
+	p.see(`.differences b:has-text("XB-O1"):not(:has-text("XB-L2"))`)
 	p.signSlowly()
 	p.see(`[data-code="has-unplanned"]`)
 	p.click(`.calendar [aria-current] .watch:first-of-type a`)
