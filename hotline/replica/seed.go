@@ -43,9 +43,12 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(self.Address))
 	// The transport has no open connection, so Close cannot fail.
 	defer func() { _ = trans.Close() }()
-	// A group's first entry has index 1 and term 1.
+	// Raft takes two logs for equal if they have an entry with the same index and term. A member
+	// that founds a group writes entry 1 in term 1, and all later ones in higher terms. So the
+	// snapshot ends at entry 2 of term 1: no founder can believe that it has this state already.
+	const index, term = 2, 1
 	self.Voter = true
-	sink, err := snapshots.Create(raft.SnapshotVersionMax, 1, 1, raftMembershipOf([]Server{self}), 1, trans)
+	sink, err := snapshots.Create(raft.SnapshotVersionMax, index, term, raftMembershipOf([]Server{self}), index, trans)
 	if err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}

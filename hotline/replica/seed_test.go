@@ -4,29 +4,57 @@ import (
 	"io"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
+
+// seed prepares a member whose saved state holds one command.
+func (g *group) seed(name, command string) *node {
+	g.t.Helper()
+	source := newJournal()
+	source.Apply([]Command{{Index: 1, Data: []byte(command)}})
+	save, err := source.Snapshot()
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	r, w := io.Pipe()
+	go func() { _ = w.CloseWithError(save(w)) }()
+	n := g.prepare(name)
+	if err := Seed(n.cfg.Dir, Server{ID: n.cfg.ID, Address: n.cfg.Address}, r, slog.New(slog.DiscardHandler)); err != nil {
+		g.t.Fatal(err)
+	}
+	return n
+}
+
+// Promise: a member that was told by mistake to found a new group still gets the state of the
+// seeded group that adds it.
+func TestFounderGetsTheSeededState(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	g := newGroup(t)
+	seeded, founder := g.seed("a", "kept"), g.prepare("b")
+	founder.cfg.Bootstrap = []Server{{"a", seeded.cfg.Address, true}, {"b", founder.cfg.Address, true}}
+	g.open(seeded)
+	g.leader(ctx, seeded)
+	g.open(founder)
+	if err := seeded.AddNonvoter(ctx, "b", founder.cfg.Address); err != nil {
+		t.Fatal(err)
+	}
+	seeded.mustPropose(t, ctx, "new")
+	if got := founder.journal.wait(t, ctx, has("new")); !slices.Equal(got, []string{"kept", "new"}) {
+		t.Errorf("the founder has the commands %q", got)
+	}
+}
 
 // Promise: a seeded member leads a group of its own with the saved state, adds commands, and keeps
 // them over a restart. A directory in use cannot be seeded.
 func TestSeededMemberGoesOn(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
-	source := newJournal()
-	source.Apply([]Command{{Index: 1, Data: []byte("kept")}})
-	save, err := source.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, w := io.Pipe()
-	go func() { _ = w.CloseWithError(save(w)) }()
 	g := newGroup(t)
-	n := g.prepare("a")
+	n := g.seed("a", "kept")
 	log := slog.New(slog.DiscardHandler)
-	if err := Seed(n.cfg.Dir, Server{ID: n.cfg.ID, Address: n.cfg.Address}, r, log); err != nil {
-		t.Fatal(err)
-	}
 	if err := Seed(n.cfg.Dir, Server{ID: n.cfg.ID, Address: n.cfg.Address}, strings.NewReader(""), log); err == nil {
 		t.Errorf("%s was seeded twice", filepath.Base(n.cfg.Dir))
 	}
