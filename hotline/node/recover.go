@@ -114,23 +114,10 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	return stage, nil
 }
 
-// importDocuments adds verified documents to the node's folder.
+// importDocuments adds verified documents to the node's folder, and reads that folder anew.
 func (r *recoverer) importDocuments(paths ...string) (err error) {
-	if err := os.MkdirAll(r.cfg.Documents, 0o755); err != nil {
+	if err := storeDocuments(r.cfg, paths...); err != nil {
 		return err
-	}
-	if len(paths) > 0 {
-		all, err := ceremony.LoadChain(append(paths, r.cfg.Documents), r.cfg.Pin())
-		if err == nil {
-			err = all.Store(r.cfg.Documents)
-		}
-		if hotline.CodeOf(err) == hotline.CodeOldNumber {
-			return fmt.Errorf("documents: %w: if that comes from an old copy of the party's folder, carry %s there, "+
-				"and run hotline directory update documents", err, r.cfg.Documents)
-		}
-		if err != nil {
-			return fmt.Errorf("documents: %w", err)
-		}
 	}
 	if r.docs, err = ceremony.OpenDocuments(r.cfg.Documents, r.cfg.Pin()); err != nil {
 		return fmt.Errorf("documents: %w", err)
@@ -211,7 +198,7 @@ func (r *recoverer) initFromBackup(ctx context.Context, dir string, documents []
 	if r.record != nil && r.record.Backup != nil && slices.Equal(note, r.record.Backup.Checkpoint) {
 		return nil
 	}
-	if err := r.importBackupDocuments(dir); err != nil {
+	if err := importBackupDocuments(r.cfg, dir); err != nil {
 		return err
 	}
 	if err := r.importDocuments(documents...); err != nil {

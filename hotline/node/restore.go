@@ -29,8 +29,9 @@ import (
 )
 
 // Restore makes a node's data directory from the backup in dir. It starts no node. It verifies the
-// whole backup before it writes, and an error names the bad file. The data directory must be absent
-// or empty.
+// whole backup before it writes there, and an error names the bad file. The data directory must be
+// absent or empty. If the backup has a newer directory than the node's folder, its documents are
+// copied to that folder first.
 //
 // The node starts a new group of one, and the other nodes of a larger group join with empty
 // directories. The node signs nothing until its peers have said which head of the log they hold
@@ -62,8 +63,9 @@ func requireGroupStopped(ctx context.Context, cfg *config.Config, own *hotline.S
 		return err
 	}
 	return fmt.Errorf("other nodes of %s run (%s), and this node would have another log than they: while a majority "+
-		"of the nodes has its disk, run hotline node replace %s where the root key is; if not, stop those nodes, "+
-		"move their data away, and run this command again", cfg.Party, strings.Join(running, ", "), cfg.Node)
+		"of the nodes has its disk, run hotline node replace %s where the root key is; if one of them has just "+
+		"been recovered, run hotlined recover --join here; otherwise stop those nodes, move their data away, "+
+		"and run this command again", cfg.Party, strings.Join(running, ", "), cfg.Node)
 }
 
 // restore writes the data directory if mayWrite accepts our newest directory.
@@ -77,6 +79,16 @@ func restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 	if err != nil {
 		return nil, fmt.Errorf("documents: %w; the backup holds a copy in %s", err,
 			filepath.Join(dir, hotline.BackupDocuments))
+	}
+	// A running node keeps newer documents only in its log, so the folder may lack the key that has
+	// signed the backup.
+	if requireEmptyDir(cfg.Data) == nil && hasNewerDirectory(dir, docs, hotline.Party(cfg.Party)) {
+		if err := importBackupDocuments(cfg, dir); err != nil {
+			log.Warn("the newer documents of the backup cannot be copied to the node's folder", "why", err)
+		}
+		if docs, err = ceremony.OpenDocuments(cfg.Documents, cfg.Pin()); err != nil {
+			return nil, fmt.Errorf("documents: %w", err)
+		}
 	}
 	if err := docs.Fault(); err != nil {
 		log.Warn(err.Error())

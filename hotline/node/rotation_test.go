@@ -255,3 +255,25 @@ func TestRecoveringNodeDestroysNoKey(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Promise: a backup restores after a rotation, also if the node's folder still has the directory
+// from before it.
+func TestRestoreAfterRotation(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, before := w.parties["XA"], t.TempDir()
+		if err := os.CopyFS(before, os.DirFS(w.docs)); err != nil {
+			t.Fatal(err)
+		}
+		d, give := a.nextKeys(t)
+		give(0)
+		a.publish(t, a.SignDirectory(d))
+		a.Log = a.Key(d.Log.Algorithm(), "next "+keys.PurposeLog)
+		backup := w.backUp(a)
+		a.lose(t)
+		a.cfgs[0].Documents = before
+		a.restore(t, backup)
+	})
+}
