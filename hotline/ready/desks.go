@@ -32,10 +32,21 @@ func (c *readinessChecker) listDesks() (list []visits.Desk) {
 	all, _ := c.mergedVisits()
 	for _, o := range c.Directory.Officers {
 		if isOfficerActive(&o, c.Now) {
-			list = append(list, visits.Desk{Officer: o.Name, LastConnected: all.Last[o.Name].At})
+			list = append(list, visits.Desk{Officer: o.Name, LastConnected: c.lastConnected(&all, &o)})
 		}
 	}
 	return list
+}
+
+// lastConnected returns when a desk last connected with the key that an officer has now, or 0.
+func (c *readinessChecker) lastConnected(all *visits.Record, o *hotline.Officer) hotline.Time {
+	visit := all.Last[o.Name]
+	then := c.directoryFrom(visit.Directory)
+	isSame := func(old hotline.Officer) bool { return old.Name == o.Name && old.Key == o.Key }
+	if then != nil && !slices.ContainsFunc(then.Officers, isSame) {
+		return 0
+	}
+	return visit.At
 }
 
 // checkDesksFoundNodes reports the tasks of a FLASH that only such officers could do whose desks
@@ -45,34 +56,74 @@ func (c *readinessChecker) checkDesksFoundNodes() {
 	if !complete {
 		return
 	}
-	found := slices.DeleteFunc(slices.Clone(c.Directory.Officers), func(o hotline.Officer) bool {
+	names, tasks := c.urgentTasksLostWithout(func(o hotline.Officer) bool {
 		return c.haveAllNodesMovedSince(all.DirectoryOf(o.Name))
 	})
-	var tasks []string
+	if len(tasks) > 0 {
+		c.addFinding(deskNotSeen, names, "our nodes have new addresses or keys, and the desks of %s have not "+
+			"connected since: it may be that nobody can %s", joinNames(names), strings.Join(tasks, ", or "))
+	}
+}
+
+// adviseOnUnseenDesks names the officers who may have no working desk, if a ladder wakes them or a
+// FLASH needs them. That is no finding, because the record of visits may be younger than the desk.
+func (c *readinessChecker) adviseOnUnseenDesks() {
+	all, complete := c.mergedVisits()
+	if !complete {
+		return
+	}
+	isUnseen := func(o hotline.Officer) bool { return c.lastConnected(&all, &o) == 0 }
+	names, _ := c.urgentTasksLostWithout(isUnseen)
+	for _, l := range c.Ladders {
+		if l.Number == 0 || len(l.Receiving) == 0 {
+			continue // the default ladder wakes all who can act
+		}
+		for _, name := range l.People(l.Receiving[0].Targets) {
+			if o := c.Directory.OfficerByName(name); o != nil && isOfficerActive(o, c.Now) && isUnseen(*o) {
+				names = append(names, name)
+			}
+		}
+	}
+	if len(names) > 0 {
+		c.advice = append(c.advice, "a warning needs "+joinNames(uniqueNames(names))+", but no desk is known to have "+
+			"connected with their present keys: give them their folders, and have them run hotline status")
+	}
+}
+
+// urgentTasksLostWithout returns the tasks of a FLASH that only the missing officers can do, and
+// those of them who have a role for such a task.
+func (c *readinessChecker) urgentTasksLostWithout(isMissing func(hotline.Officer) bool) (names, tasks []string) {
 	var roles []hotline.Role
-	for _, task := range c.urgentTasksLostWithOnly(found) {
+	for _, task := range c.urgentTasksLostWithOnly(slices.DeleteFunc(slices.Clone(c.Directory.Officers), isMissing)) {
 		tasks = append(tasks, task.what)
 		roles = append(roles, slices.Concat(task.signers...)...)
 	}
 	if len(tasks) == 0 {
-		return
+		return nil, nil
 	}
-	var names []string
 	for _, o := range c.Directory.Officers {
-		if isOfficerActive(&o, c.Now) && o.Has(roles...) && c.haveAllNodesMovedSince(all.DirectoryOf(o.Name)) {
+		if isOfficerActive(&o, c.Now) && o.Has(roles...) && isMissing(o) {
 			names = append(names, o.Name)
 		}
 	}
-	c.addFinding(deskNotSeen, names, "our nodes have new addresses or keys, and the desks of %s have not connected "+
-		"since: it may be that nobody can %s", joinNames(names), strings.Join(tasks, ", or "))
+	return names, tasks
+}
+
+// directoryFrom returns our directory of that number. If the log has forgotten it, the next one
+// that it remembers counts. The result is nil if there is none.
+func (c *readinessChecker) directoryFrom(number uint64) *hotline.Directory {
+	i := slices.IndexFunc(c.OurDirectories, func(d *hotline.Directory) bool { return d.Number >= number })
+	if i < 0 {
+		return nil
+	}
+	return c.OurDirectories[i]
 }
 
 // haveAllNodesMovedSince reports whether our directory of that number lists none of today's nodes
-// with its address and key. One is enough for a desk, because that node gives it the others. If the
-// log has forgotten the directory, the next one that it remembers counts.
+// with its address and key. One is enough for a desk, because that node gives it the others.
 func (c *readinessChecker) haveAllNodesMovedSince(number uint64) bool {
-	i := slices.IndexFunc(c.OurDirectories, func(d *hotline.Directory) bool { return d.Number >= number })
-	return i >= 0 && !slices.ContainsFunc(c.OurDirectories[i].Nodes, func(then hotline.Node) bool {
+	d := c.directoryFrom(number)
+	return d != nil && !slices.ContainsFunc(d.Nodes, func(then hotline.Node) bool {
 		return slices.ContainsFunc(c.Directory.Nodes, func(now hotline.Node) bool {
 			return now.Addr == then.Addr && now.Key == then.Key
 		})

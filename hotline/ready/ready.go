@@ -260,6 +260,7 @@ func Check(f *Facts) Report {
 		c.checkList(hotline.KindNetworks, f.NoNetworks, "networks", "to see whose address is attacked")
 		c.checkDesks()
 		c.checkDesksFoundNodes()
+		c.adviseOnUnseenDesks()
 	}
 	c.checkRootKey()
 	c.checkFloods()

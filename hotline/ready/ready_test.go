@@ -2,6 +2,7 @@ package ready_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -409,6 +410,46 @@ func TestAdviceOnLiaisons(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a party learns that a warning depends on a key with which no desk has connected.
+func TestAdviceOnDesksNotOnRecord(t *testing.T) {
+	all := []string{"XA-A1", "XA-O1", "XA-R1", "XA-L1"}
+	but := func(name string) []string {
+		return slices.DeleteFunc(slices.Clone(all), func(other string) bool { return other == name })
+	}
+	for name, test := range map[string]struct {
+		connected          []string
+		onCall, newKeys    []string
+		named, notOnRecord string
+	}{
+		"all have connected":              {connected: all, onCall: []string{"XA-L1"}},
+		"one on call never has":           {connected: but("XA-L1"), onCall: []string{"XA-L1"}, named: "XA-L1", notOnRecord: "XA-L1"},
+		"one who is not needed never has": {connected: but("XA-L1"), onCall: []string{"XA-R1"}, notOnRecord: "XA-L1"},
+		"the only operator has a new key": {connected: all, newKeys: []string{"XA-O1"}, named: "XA-O1", notOnRecord: "XA-O1"},
+	} {
+		f := withSecondLiaison(sound())
+		moved(0)(f)
+		before := f.OurDirectories[0]
+		before.Officers = slices.DeleteFunc(slices.Clone(f.Directory.Officers), func(o hotline.Officer) bool {
+			return slices.Contains(test.newKeys, o.Name)
+		})
+		for _, officer := range test.connected {
+			f.Nodes[1].Visits.Add(officer, visits.Visit{At: now, Directory: 1})
+		}
+		f.Ladders = []*hotline.Ladder{{Number: 1, Receiving: []hotline.Rung{{Targets: test.onCall}}}}
+		r := ready.Check(f)
+		if got := officerName.FindAllString(strings.Join(r.Advice, " "), -1); !r.Ready || strings.Join(got, " ") != test.named {
+			t.Errorf("%s: want ready, with advice about %q:\n%s", name, test.named, r)
+		}
+		for _, d := range r.Desks {
+			if (d.LastConnected == 0) != (d.Officer == test.notOnRecord) {
+				t.Errorf("%s: %s last connected at %d", name, d.Officer, d.LastConnected)
+			}
+		}
+	}
+}
+
+var officerName = regexp.MustCompile(`XA-[A-Z]\d`)
 
 // Promise: a node without listen_tcp gets advice, but an update does not make its party unready.
 func TestTCPIsAdvisedAndNotDemanded(t *testing.T) {

@@ -127,7 +127,8 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 		}
 	}
 	if list == nil {
-		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s: run hotline contacts fetch.", p, ContactsFile)}
+		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s: run hotline contacts fetch.", p, ContactsFile),
+			fmt.Sprintf("   If that brings none, ask %s to send its contacts.", p)}
 	}
 	return list
 }

@@ -48,6 +48,6 @@ func (r *Record) DirectoryOf(officer string) uint64 { return max(r.Assumed, r.La
 // Desk is one officer's row in a readiness report.
 type Desk struct {
 	Officer string `cbor:"1,keyasint" json:"officer"`
-	// LastConnected is 0 if no node has recorded a connection.
+	// LastConnected is 0 if no node has recorded a connection with the officer's present key.
 	LastConnected hotline.Time `cbor:"2,keyasint,omitempty" json:"last_connected,omitempty"`
 }

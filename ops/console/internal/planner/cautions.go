@@ -42,6 +42,7 @@ func (p *Party) Cautions(l Ladder) []Caution {
 		for _, w := range r.Watches {
 			onCall := among(w.Officers, eligible)
 			list.note("unreachable", among(onCall, unreachable))
+			list.note("no-desk", among(onCall, p.withoutDesk()))
 			if p.namedBy(ready.ChannelFails) != nil {
 				list.note("channel-fails", onCall)
 			}
@@ -60,6 +61,19 @@ func (p *Party) Cautions(l Ladder) []Caution {
 	}
 	list.note("on-no-rung", p.OnNoRung(l))
 	return list
+}
+
+// withoutDesk returns the officers of whom the nodes know no connection.
+func (p *Party) withoutDesk() (names []string) {
+	if p.Readiness == nil {
+		return nil
+	}
+	for _, d := range p.Readiness.Desks {
+		if d.LastConnected == 0 {
+			names = append(names, d.Officer)
+		}
+	}
+	return names
 }
 
 // officesWaking returns the offices of the rungs that wake an officer at some time in a period.

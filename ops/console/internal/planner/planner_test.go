@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"encoding/json"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -180,6 +181,10 @@ func TestReviewNamesWhoMayNotAnswer(t *testing.T) {
 	p.Directory.OfficerByName("XA-L2").Until = p.Now + hour
 	p.Readiness.Findings = []ready.Finding{{Code: ready.NoAddress, About: []string{"XA-1", "XA-L1", "XA-L4"}},
 		{Code: ready.KeySuspended, About: []string{"XA-L3"}}}
+	desks := `{"desks": [{"officer": "XA-L1", "last_connected": 1}, {"officer": "XA-L2"}, {"officer": "XA-L4"}]}`
+	if err := json.Unmarshal([]byte(desks), p.Readiness); err != nil {
+		t.Fatal(err)
+	}
 	c := p.plan(t, rota.Watch{From: p.Now, Until: p.Now + hour, Officers: []string{"XA-L1", "XA-L3", "XA-T1"}},
 		rota.Watch{From: p.Now + hour, Until: p.Now + 2*hour, Officers: []string{"XA-A1", "XA-L2"}})
 	got := map[string]string{}
@@ -187,7 +192,7 @@ func TestReviewNamesWhoMayNotAnswer(t *testing.T) {
 		got[x.Code] = strings.Join(x.Officers, " ")
 	}
 	want := map[string]string{"unreachable": "XA-L1", "key-ends": "XA-L2", "cannot-acknowledge": "XA-A1 XA-L3 XA-T1",
-		"unchecked": "XA-T1", "on-no-rung": "XA-L4", "adds-nobody": "XA-A1"}
+		"unchecked": "XA-T1", "on-no-rung": "XA-L4", "adds-nobody": "XA-A1", "no-desk": "XA-L2"}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
