@@ -3,7 +3,9 @@ package hotline_test
 import (
 	"bytes"
 	"crypto/sha256"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	. "example.org/hotline/hotline"
@@ -116,20 +118,64 @@ func secondBodies(st func(body []byte) []byte) []namedBytes {
 	}
 }
 
+// someConvention is an id, and someConventionHex its encoding.
+var (
+	someConvention    = ID{0xc0, 31: 0xc1}
+	someConventionHex = "5820c0" + strings.Repeat("00", 30) + "c1"
+)
+
 // TestSignedContextsAreTheirArrays: the contexts of signatures and page keys are the arrays of SPEC
-// §3.3 and §6.10, as the reflection-based encoder writes them.
+// §3.3 and §6.10. With other bytes, no stored signature would verify.
 func TestSignedContextsAreTheirArrays(t *testing.T) {
-	for _, index := range []uint64{0, 23, 24, 1 << 40} {
-		want := must(MarshalAny([]any{"hotline/page", someID("c"), "XA", uint64(1), index}))
-		sum := sha256.Sum256(want)
-		if k := PageKeyOf(someID("c"), "XA", 1, index); !bytes.Equal(k[:], sum[:len(k)]) {
-			t.Errorf("key of page %d is %x", index, k)
+	for index, indexHex := range map[uint64]string{0: "00", 23: "17", 24: "1818", 1 << 40: "1b0000010000000000"} {
+		want := sha256.Sum256(unhex(fmt.Sprintf("856c%x%s62%x01%s", "hotline/page", someConventionHex, "XA", indexHex)))
+		if k := PageKeyOf(someConvention, "XA", 1, index); !bytes.Equal(k[:], want[:16]) {
+			t.Errorf("key of page %d is %x, want %x", index, k, want[:16])
 		}
 	}
-	for _, status := range []Status{Actual, Exercise, Test} {
-		if want := must(MarshalAny([]any{DomainStatement, uint64(Protocol), someID("c"), status})); !bytes.Equal(AAD(someID("c"),
-			status), want) {
-			t.Errorf("AAD of %s is not %x", status, want)
+	for status, statusHex := range map[Status]string{Actual: "01", Exercise: "02", Test: "03"} {
+		want := unhex(fmt.Sprintf("8471%x01%s%s", "hotline/statement", someConventionHex, statusHex))
+		if got := AAD(someConvention, status); !bytes.Equal(got, want) {
+			t.Errorf("AAD of %s is %x, want %x", status, got, want)
 		}
+	}
+	want := unhex(fmt.Sprintf("836f%x01%s", "hotline/receipt", someConventionHex))
+	if got := ReceiptAAD(someConvention); !bytes.Equal(got, want) {
+		t.Errorf("AAD of a receipt is %x, want %x", got, want)
+	}
+}
+
+// TestEntriesKeepTheirBytes: an entry is the array of SPEC §7.2, which ends with its content. A
+// receiver rebuilds the same leaf from the sender's entry.
+func TestEntriesKeepTheirBytes(t *testing.T) {
+	salt, saltHex := [16]byte{7}, "5007"+strings.Repeat("00", 15)
+	sent := Sent{Sequences: []Sequence{{To: "XB", N: 1}}, Directory: 2, Convention: 3, Voters: 1}
+	whole := sent
+	whole.Statement = []byte{0xee}
+	inCase := CaseScope(CaseID{Party: "XA", ID: someConvention}, "XA", "XB")
+	sentHex := "86021903e8" + saltHex + "830282625841" + someConventionHex + "82625841625842" + "01" +
+		"a5" + "01818262584201" + "0202" + "0303" + "0501" + "0641ee"
+	for _, c := range []struct {
+		typ     EntryType
+		scope   Scope
+		content any
+		want    string
+	}{
+		{EntrySent, inCase, &whole, sentHex},
+		{EntryRules, Scope{}, &RulesVersion{Version: 2}, "86081903e8" + saltHex + "8300f680" + "01" + "a10102"},
+		{EntryReceived, Common(), &Received{}, "86031903e8" + saltHex + "8300f680" + "01" + "a40140024003400600"},
+	} {
+		got, err := EncodeEntry(c.typ, 1000, salt, c.scope, Derived, c.content)
+		if err != nil || !bytes.Equal(got, unhex(c.want)) {
+			t.Errorf("entry of type %d is %x (%v), want %s", c.typ, got, err, c.want)
+		}
+	}
+	sender := SenderEntry{Time: 1000, Salt: salt, Scope: inCase, Cause: Derived, Sent: sent}
+	want := sha256.Sum256(unhex("00" + sentHex))
+	if leaf, err := sender.Leaf(whole.Statement); err != nil || leaf != want {
+		t.Errorf("the rebuilt leaf is %x (%v), want %x", leaf, err, want)
+	}
+	if _, err := sender.Leaf(make([]byte, MaxEntry)); CodeOf(err) != CodeTooLarge {
+		t.Errorf("an entry above the limit: %v", err)
 	}
 }

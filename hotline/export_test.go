@@ -8,3 +8,5 @@ var UnmarshalAny = unmarshalByReflection
 
 // MarshalAny is the reflection-based encoder.
 func MarshalAny(v any) ([]byte, error) { return encoder.Marshal(v) }
+
+var ReceiptAAD = receiptAAD
