@@ -170,6 +170,14 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	return t.NetworkTransport.AppendEntries(id, at, &beat, answer)
 }
 
+// AppendEntriesPipeline refuses pipelining, so that Raft sends every batch through AppendEntries.
+// Raft counts the leader's copy of an entry as soon as StoreLogs returns, which is before the write
+// ends. Only AppendEntries waits for that write. A pipeline would bypass it, and could commit an
+// entry that no quorum has on disk. Raft's pipeline can also deadlock.
+func (t *serialTransport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
+	return nil, raft.ErrPipelineReplicationNotSupported
+}
+
 // verifyRefusedEntryChecksums verifies the hashes of entries that a follower refused, and of the
 // entry before them. If they were corrupted in this leader's memory, it must stop: every follower
 // would refuse them, and it would stay leader without committing anything.

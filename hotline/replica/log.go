@@ -121,7 +121,8 @@ func verifyChecksum(l *raft.Log) error {
 // A leader replicates a command while its own disk is still writing it: StoreLogs returns before
 // the write ends, and the transport holds back the followers' answers until it has (see
 // awaitDurable). A commit thus takes one disk write's time instead of two, and still means that a
-// quorum, including the leader, has the command on disk.
+// quorum, including the leader, has the command on disk. This holds only without pipelining, which
+// serialTransport therefore refuses.
 type checksummedLog struct {
 	disk    diskLog
 	tail    *lastIndexFile

@@ -216,7 +216,6 @@ func newRaftTransport(layer *raftLayer, logger *raftLogger) *raft.NetworkTranspo
 		Logger:                logger,
 		Stream:                layer,
 		MaxPool:               raftPool,
-		MaxRPCsInFlight:       1, // More than one RPC in flight can deadlock Raft's replication.
 		Timeout:               rpcTimeout,
 	})
 }

@@ -12,7 +12,8 @@ import (
 )
 
 // Promise: over real QUIC and files, a group of 1 or 3 elects a leader, and every member applies
-// the same commands in the same order. Replication is not pipelined, which could deadlock.
+// the same commands in the same order. Replication is not pipelined, which would let a command be
+// committed before the leader's disk holds it.
 func TestGroupsElectAndCommit(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{1, 3} {
