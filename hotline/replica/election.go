@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 	"io"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -19,12 +20,20 @@ import (
 // simultaneous.
 const electionWindow = 100 * time.Millisecond
 
-// timestamp is the time of the last event of some kind, in Unix nanoseconds, and is safe for
-// concurrent use.
-type timestamp struct{ at atomic.Int64 }
+// timestamp is the time of the last event of some kind, and is safe for concurrent use. It keeps the
+// monotonic reading, because a step of the wall clock must not make a live leader look silent.
+type timestamp struct{ at atomic.Pointer[time.Time] }
 
-func (m *timestamp) setToNow()            { m.at.Store(time.Now().UnixNano()) }
-func (m *timestamp) since() time.Duration { return time.Since(time.Unix(0, m.at.Load())) }
+func (t *timestamp) setToNow() { t.at.Store(new(time.Now())) }
+
+// since returns the time since the last event, or the longest duration if there was none.
+func (t *timestamp) since() time.Duration {
+	at := t.at.Load()
+	if at == nil {
+		return math.MaxInt64
+	}
+	return time.Since(*at)
+}
 
 // RequestPreVote asks another member whether it would vote for this one.
 func (t *serialTransport) RequestPreVote(id raft.ServerID, at raft.ServerAddress, m *raft.RequestPreVoteRequest,

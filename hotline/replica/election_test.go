@@ -56,6 +56,20 @@ func TestFollowerAgreesOnceTheLeaderIsSilent(t *testing.T) {
 	}
 }
 
+// Promise: a step of the wall clock neither hastens nor delays a vote. A test cannot set the clock,
+// so this one looks for the monotonic reading, which Round removes.
+func TestElectionUsesTheMonotonicClock(t *testing.T) {
+	t.Parallel()
+	var event timestamp
+	if event.since() < time.Hour {
+		t.Error("an event that never happened counts as recent")
+	}
+	event.setToNow()
+	if at := *event.at.Load(); at == at.Round(0) {
+		t.Errorf("%v has no monotonic reading", at)
+	}
+}
+
 // Promise: the first request for a vote after a restart of the asked member reaches this member.
 func TestRestartedMemberIsAskedForItsVote(t *testing.T) {
 	t.Parallel()
