@@ -10,9 +10,9 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// The reflection-based codec. Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1)
-// with exactly one encoding for each value (SPEC §2). These options still accept some non-canonical
-// input, so unmarshalByReflection also re-encodes and compares.
+// Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1) with exactly one encoding
+// for each value (SPEC §2). These options still accept some non-canonical input, so Unmarshal also
+// re-encodes and compares.
 var (
 	encoder = mustMode(cbor.EncOptions{
 		Sort:          cbor.SortBytewiseLexical,
@@ -51,10 +51,8 @@ func mustMode[M any](mode M, err error) M {
 
 // Marshal returns the canonical encoding of v.
 func Marshal(v any) ([]byte, error) {
-	if c, ok := v.(Coded); ok {
-		var out []byte
-		encodeToPooledBuffer(c.Written, func(b []byte) { out = bytes.Clone(b) })
-		return out, nil
+	if c, ok := asCustomCoded(v); ok {
+		return marshalCoded(c), nil
 	}
 	return encoder.Marshal(v)
 }
@@ -70,31 +68,20 @@ func MustMarshal(v any) []byte {
 }
 
 // Encodes reports whether b is the encoding of v.
-func Encodes(v any, b []byte) (same bool) {
-	if c, ok := v.(Coded); ok {
-		encodeToPooledBuffer(c.Written, func(own []byte) { same = bytes.Equal(own, b) })
-		return same
-	}
-	own, err := encoder.Marshal(v)
+func Encodes(v any, b []byte) bool {
+	own, err := Marshal(v)
 	return err == nil && bytes.Equal(own, b)
 }
 
 // Unmarshal decodes b into v, a pointer to a zero value. It refuses more than max bytes,
-// non-canonical encodings and unknown fields. Byte strings in v may alias b, so neither may be
-// modified. The error has CodeMalformed or CodeTooLarge.
+// non-canonical encodings and unknown fields. The error has CodeMalformed or CodeTooLarge.
 func Unmarshal(b []byte, v any, max int) error {
 	if len(b) > max {
 		return Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), max)
 	}
-	if c, ok := v.(Coded); ok {
-		return decodeWholeCBOR(b, c.Written)
+	if c, ok := asCustomCoded(v); ok {
+		return unmarshalCoded(b, c)
 	}
-	return unmarshalByReflection(b, v)
-}
-
-// unmarshalByReflection decodes with the reflection-based codec. It re-encodes the value and
-// compares the bytes to refuse non-canonical input.
-func unmarshalByReflection(b []byte, v any) error {
 	if err := decoder.Unmarshal(b, v); err != nil {
 		return Refuse(CodeMalformed, "not strict cbor: %s", explainDecodeError(err, b, v))
 	}
@@ -108,24 +95,50 @@ func unmarshalByReflection(b []byte, v any) error {
 	return nil
 }
 
-// explainDecodeError returns the text of an error from decoding b into v. It names an unknown field
-// by its key, where the decoder gives only its position in some map.
-func explainDecodeError(err error, b []byte, v any) string {
-	if errors.As(err, new(*cbor.UnknownFieldError)) {
-		if known, err := encoder.Marshal(v); err == nil {
-			return describeDifference(b, known)
-		}
+// unmarshalPart is like Unmarshal, but the refusal's own text begins with the name of the part. A
+// desk takes a text that begins with "not strict cbor" to mean that the node is too old for its
+// request, which would be wrong if the request only carries another party's malformed bytes.
+func unmarshalPart(name string, b []byte, v any, max int) error {
+	err := Unmarshal(b, v, max)
+	if r, ok := errors.AsType[*Refusal](err); ok {
+		return Refuse(r.Code, "%s: %s", name, r.Text)
 	}
-	return err.Error()
+	return err
+}
+
+// explainDecodeError returns the text of an error from decoding b into v. It names the field by its
+// keys. The decoder gives only the position of an unknown field in some map, and only the outermost
+// key of a field with the wrong type.
+func explainDecodeError(err error, b []byte, v any) string {
+	unknown := errors.As(err, new(*cbor.UnknownFieldError))
+	if !unknown && !errors.As(err, new(*cbor.UnmarshalTypeError)) {
+		return err.Error()
+	}
+	decoded, encodeErr := encoder.Marshal(v)
+	if encodeErr != nil {
+		return err.Error()
+	}
+	if unknown {
+		return describeDifference(b, decoded)
+	}
+	path, _ := findDifference(b, decoded)
+	return path + err.Error()
 }
 
 // describeDifference names the first field in which an input differs from its canonical encoding.
 func describeDifference(input, canonical []byte) string {
+	path, fault := findDifference(input, canonical)
+	return path + fault
+}
+
+// findDifference returns the two parts of describeDifference. The path is empty, or has the form
+// "field 2: element 0: ".
+func findDifference(input, canonical []byte) (path, fault string) {
 	switch {
 	case input == nil:
-		return "it is absent"
+		return "", "it is absent"
 	case canonical == nil:
-		return "it is unknown, or present and empty"
+		return "", "it is unknown, or present and empty"
 	}
 	got, noun := splitMembers(input)
 	want, _ := splitMembers(canonical)
@@ -133,10 +146,11 @@ func describeDifference(input, canonical []byte) string {
 	slices.Sort(all)
 	for _, key := range all {
 		if !bytes.Equal(got[key], want[key]) {
-			return fmt.Sprintf("%s %d: %s", noun, key, describeDifference(got[key], want[key]))
+			path, fault = findDifference(got[key], want[key])
+			return fmt.Sprintf("%s %d: %s", noun, key, path), fault
 		}
 	}
-	return "its length, order or form is wrong"
+	return "", "its length, order or form is wrong"
 }
 
 // splitMembers returns the members of the map or array at the start of b, and what they are called.

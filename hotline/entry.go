@@ -1,7 +1,6 @@
 package hotline
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 
@@ -305,42 +304,28 @@ func newEntryContent(t EntryType) content {
 }
 
 // EncodeEntry returns the leaf bytes of an entry.
-func EncodeEntry(t EntryType, at Time, salt [16]byte, scope Scope, cause Cause, content any) (out []byte, err error) {
-	e := Entry{Type: t, Time: at, Salt: salt, Scope: scope, Cause: cause}
-	err = withEncodedEntry(&e, content, func(b []byte) { out = bytes.Clone(b) })
-	return out, err
-}
-
-// hashEntry returns the leaf hash of an entry.
-func hashEntry(e *Entry, content any) (leaf tlog.Hash, err error) {
-	err = withEncodedEntry(e, content, func(b []byte) { leaf = tlog.LeafHash(b) })
-	return leaf, err
-}
-
-// withEncodedEntry encodes an entry and passes the bytes to use, which must not retain them.
-func withEncodedEntry(e *Entry, content any, use func([]byte)) (err error) {
-	var write func(*Wire)
-	if c, ok := content.(Coded); ok {
-		// The content is the entry's last field and e.Content is empty here, so writing the content
-		// right after the other fields gives the whole entry without a copy.
-		write = func(w *Wire) { e.Written(w); c.Written(w) }
-	} else {
-		b, err := encoder.Marshal(content)
-		if err != nil {
-			return err
-		}
-		whole := *e
-		whole.Content = b
-		write = whole.Written
+func EncodeEntry(t EntryType, at Time, salt [16]byte, scope Scope, cause Cause, content any) ([]byte, error) {
+	encoded, err := Marshal(content)
+	if err != nil {
+		return nil, err
 	}
-	encodeToPooledBuffer(write, func(b []byte) {
-		if len(b) > MaxEntry {
-			err = Refuse(CodeTooLarge, "entry of %d bytes, at most %d", len(b), MaxEntry)
-			return
-		}
-		use(b)
-	})
-	return err
+	b, err := Marshal(&Entry{Type: t, Time: at, Salt: salt, Scope: scope, Cause: cause, Content: encoded})
+	if err != nil {
+		return nil, err
+	}
+	if len(b) > MaxEntry {
+		return nil, Refuse(CodeTooLarge, "entry of %d bytes, at most %d", len(b), MaxEntry)
+	}
+	return b, nil
+}
+
+// hashEntry returns the leaf hash of an entry with the given content.
+func hashEntry(e *Entry, content any) (tlog.Hash, error) {
+	b, err := EncodeEntry(e.Type, e.Time, e.Salt, e.Scope, e.Cause, content)
+	if err != nil {
+		return tlog.Hash{}, err
+	}
+	return tlog.LeafHash(b), nil
 }
 
 // StatementIn decodes a leaf and the statement in it, and verifies no signature. The error has
@@ -366,13 +351,9 @@ func StatementIn(leaf []byte) (*Entry, *Statement, error) {
 }
 
 // DecodeEntry decodes a leaf strictly. The second result is a pointer to the entry's typed content.
-// Byte strings in both results may alias b, so none of them may be modified.
 func DecodeEntry(b []byte) (*Entry, any, error) {
-	if len(b) > MaxEntry {
-		return nil, nil, Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), MaxEntry)
-	}
 	var e Entry
-	if err := decodeWholeCBOR(b, e.Written); err != nil {
+	if err := unmarshalPart("entry", b, &e, MaxEntry); err != nil {
 		return nil, nil, err
 	}
 	c := newEntryContent(e.Type)
@@ -452,8 +433,8 @@ func SenderEntryOf(e *Entry, s *Sent) *SenderEntry {
 // ParseSenderEntry decodes a sender's entry strictly.
 func ParseSenderEntry(b []byte) (*SenderEntry, error) {
 	var s SenderEntry
-	if err := Unmarshal(b, &s, MaxReceipt); err != nil {
-		return nil, prefixError(err, "sender's entry")
+	if err := unmarshalPart("sender's entry", b, &s, MaxReceipt); err != nil {
+		return nil, err
 	}
 	if len(s.Sent.Statement) != 0 {
 		return nil, Refuse(CodeMalformed, "sender's entry repeats the statement")

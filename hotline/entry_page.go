@@ -20,18 +20,8 @@ type PageKey [16]byte
 
 // PageKeyOf returns the key of the page for the due entry at index (SPEC §6.10).
 func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey) {
-	encodeToPooledBuffer(func(w *Wire) {
-		domain := "hotline/page"
-		w.readWriteExactCBORHead(majorArray, 5)
-		readWriteText(&domain, w)
-		convention.Written(w)
-		readWriteText(&party, w)
-		readWriteUint(&generation, w)
-		readWriteUint(&index, w)
-	}, func(b []byte) {
-		sum := sha256.Sum256(b)
-		copy(k[:], sum[:])
-	})
+	sum := sha256.Sum256(MustMarshal([]any{"hotline/page", convention, party, generation, index}))
+	copy(k[:], sum[:])
 	return k
 }
 

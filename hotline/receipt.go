@@ -43,7 +43,9 @@ type Receipt struct {
 
 // receiptAAD returns the external additional data of a receipt's signature: [domain, protocol,
 // convention] (SPEC §3.3).
-func receiptAAD(convention ID) []byte { return encodeAADPrefix(3, DomainReceipt, convention).b }
+func receiptAAD(convention ID) []byte {
+	return MustMarshal([]any{DomainReceipt, uint64(Protocol), convention})
+}
 
 // SignReceipt returns the tender or receipt with these claims. Log signatures are deterministic, so
 // equal arguments give equal bytes.
@@ -66,8 +68,8 @@ func ParseReceipt(raw []byte) (*Receipt, error) {
 		return nil, Refuse(CodeMalformed, "receipt: %v", err)
 	}
 	r := &Receipt{Raw: raw, proof: p}
-	if err := Unmarshal(p.Claims, &r.Claims, MaxReceipt); err != nil {
-		return nil, prefixError(err, "receipt")
+	if err := unmarshalPart("receipt", p.Claims, &r.Claims, MaxReceipt); err != nil {
+		return nil, err
 	}
 	if !r.Party.Valid() || r.Generation == 0 || r.Time <= 0 || r.Voters == 0 {
 		return nil, Refuse(CodeMalformed, "receipt: a claim is out of range")

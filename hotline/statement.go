@@ -277,20 +277,7 @@ type Statement struct {
 // AAD returns the external additional data of a statement's signatures: [domain, protocol,
 // convention, status] (SPEC §3.3).
 func AAD(convention ID, status Status) []byte {
-	w := encodeAADPrefix(4, DomainStatement, convention)
-	readWriteUint(&status, w)
-	return w.b
-}
-
-// encodeAADPrefix begins a CBOR array of arrayLen items whose first three are the domain, the
-// protocol version and the convention.
-func encodeAADPrefix(arrayLen uint64, domain string, convention ID) *Wire {
-	w := &Wire{b: make([]byte, 0, 64), writing: true}
-	w.readWriteExactCBORHead(majorArray, arrayLen)
-	readWriteText(&domain, w)
-	w.readWriteCBORHead(majorUint, Protocol)
-	convention.Written(w)
-	return w
+	return MustMarshal([]any{DomainStatement, uint64(Protocol), convention, status})
 }
 
 // BodyContext returns the context of a sealed body. The body opens under no other convention,
@@ -516,5 +503,6 @@ func decodeMessage(raw []byte) (m *seal.Message, p protected, err error) {
 	if m, err = seal.Parse(raw, MaxStatement); err != nil {
 		return nil, p, Refuse(CodeMalformed, "%v", err)
 	}
-	return m, p, Unmarshal(m.Protected, &p, MaxStatement)
+	err = unmarshalPart("protected header", m.Protected, &p, MaxStatement)
+	return m, p, err
 }

@@ -94,7 +94,6 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 		}
 		wg.Go(func() {
 			defer func() { <-places }()
-			hotline.Deep()
 			x := requestStream{s: s, who: who, host: host, older: older}
 			x.serve(ctx)
 		})

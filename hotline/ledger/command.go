@@ -34,8 +34,6 @@ const (
 	Note CommandType = 25
 )
 
-//go:generate go run ../cborgen Command
-
 // Command is what the leader proposes to the group. It holds all the input of Apply, including time
 // and randomness.
 type Command struct {
@@ -129,7 +127,7 @@ func parseOnce[T any](part **T, raw []byte, parse func([]byte) (*T, error)) (*T,
 // MaxCommand limits an encoded command in bytes.
 const MaxCommand = hotline.MaxOwnCommand
 
-// DecodeCommand decodes a command strictly. Its byte strings share memory with b.
+// DecodeCommand decodes a command strictly.
 func DecodeCommand(b []byte) (*Command, error) {
 	c := new(Command)
 	if err := hotline.Unmarshal(b, c, MaxCommand); err != nil {

@@ -2,7 +2,6 @@ package ledger_test
 
 import (
 	"bytes"
-	"reflect"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -111,46 +110,6 @@ func FuzzRestoreState(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if s, err := ledger.RestoreState(b); err == nil {
 			_, _ = s.Snapshot()
-		}
-	})
-}
-
-// plain is a Command without its Written method, so that it is encoded by reflection.
-type plain ledger.Command
-
-// everything is a command with every field set, to detect a field that Written leaves out.
-var everything = ledger.Command{Type: ledger.Tick, Time: -1, Seed: []byte("s"), Readings: []hotline.Reading{{Node: "XA-1", Time: 1}},
-	Genesis: &hotline.Genesis{Party: "XA", Generation: 1}, Statement: []byte("st"), Sender: []byte("se"),
-	Tender: []byte("t"), Receipt: []byte("r"),
-	Voters: []string{"XA-1"}, Rules: 1, Document: []byte("d"), Hit: hit("a"), Key: "k",
-	Page: &hotline.Page{Due: 1, Key: []byte("k")}, Peer: "XB",
-	Extension: []byte("e"), Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: "XB"}}}, Anchor: []byte("a"),
-	Note: []byte("n"), By: "XA-L1", Handed: &hotline.Handed{Statement: hotline.ID{1}, Index: 1, To: "XD", By: "XA-O1"}}
-
-// FuzzCommand: Command.Written accepts, refuses and writes the same bytes as the reflection-based
-// codec does by the field tags.
-func FuzzCommand(f *testing.F) {
-	for v, i := reflect.ValueOf(everything), 0; i < v.NumField(); i++ {
-		if field := v.Type().Field(i); field.IsExported() && v.Field(i).IsZero() {
-			f.Fatalf("set %s in the command that has every field", field.Name)
-		}
-	}
-	f.Add(hotline.MustMarshal((*plain)(&everything)))
-	_, commands := prepared(f)
-	for _, c := range commands {
-		f.Add(c)
-	}
-	f.Fuzz(func(t *testing.T, b []byte) {
-		c, err := ledger.DecodeCommand(b)
-		p := new(plain)
-		if perr := hotline.Unmarshal(b, p, ledger.MaxCommand); (err == nil) != (perr == nil) {
-			t.Fatalf("%x: %v, but by its tags: %v", b, err, perr)
-		}
-		if err != nil {
-			return
-		}
-		if own, general := hotline.MustMarshal(c), hotline.MustMarshal(p); !bytes.Equal(own, b) || !bytes.Equal(general, b) {
-			t.Fatalf("%x is written as %x, and by its tags as %x", b, own, general)
 		}
 	})
 }

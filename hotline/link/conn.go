@@ -172,7 +172,6 @@ func (c *peerConn) serveStreams() {
 		p.countIncomingQuestion()
 		c.work.Go(func() {
 			defer func() { <-p.reading }()
-			hotline.Deep()
 			c.serveStream(s)
 		})
 	}

@@ -9,8 +9,6 @@ import (
 	"example.org/hotline/hotline"
 )
 
-//go:generate go run ../cborgen Question Answer
-
 // Question is the request sent on a stream. It asks for exactly one thing (SPEC §9.4).
 type Question struct {
 	// the protocol version, which EncodeQuestion sets to hotline.Protocol

@@ -3,7 +3,6 @@ package link
 import (
 	"bytes"
 	"encoding/binary"
-	"reflect"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -363,46 +362,4 @@ func FuzzQuestion(f *testing.F) {
 func FuzzAnswer(f *testing.F) {
 	seedFrames(f)
 	f.Fuzz(func(t *testing.T, content []byte) { checkOneFrame(t, content, DecodeAnswer, EncodeAnswer) })
-}
-
-// These types have no Written method, so the reflection-based codec encodes them by their tags.
-type (
-	plainQuestion Question
-	plainAnswer   Answer
-)
-
-// FuzzMessagesByTags: the generated codec and the reflection-based codec accept the same bytes and
-// write the same bytes.
-func FuzzMessagesByTags(f *testing.F) {
-	seedFrames(f)
-	// The seeds have every field set, so that a field missing in the generated codec shows.
-	q := Question{Version: 1, Hello: &Hello{Party: "XA"},
-		Deliver: &Delivery{Statement: []byte("s"), Sender: []byte("e"), Tender: []byte("t")}, Document: []byte("d"),
-		Flash: true, Checkpoint: []byte("c"), Envelope: []byte("v"), Statement: &hotline.ID{1}, File: &FilePart{From: 1}}
-	a := Answer{Code: "busy", Text: "t", Receipt: []byte("r"), Need: &Need{1, 2}, Time: -1, Head: &hotline.PeerHead{Origin: "o"},
-		Cosignature: []byte("c"), Leader: "XB-1", Envelope: []byte("v"), Piece: []byte("p")}
-	for _, v := range []reflect.Value{reflect.ValueOf(q), reflect.ValueOf(*q.Deliver), reflect.ValueOf(a)} {
-		for i := range v.NumField() {
-			if v.Field(i).IsZero() {
-				f.Fatalf("set %s in the %s that has every field", v.Type().Field(i).Name, v.Type())
-			}
-		}
-	}
-	f.Add(hotline.MustMarshal((*plainQuestion)(&q)))
-	f.Add(hotline.MustMarshal((*plainAnswer)(&a)))
-	f.Fuzz(func(t *testing.T, content []byte) {
-		agree(t, content, new(Question), new(plainQuestion))
-		agree(t, content, new(Answer), new(plainAnswer))
-	})
-}
-
-func agree(t *testing.T, b []byte, own, general any) {
-	t.Helper()
-	err, gerr := hotline.Unmarshal(b, own, hotline.MaxFrame), hotline.Unmarshal(b, general, hotline.MaxFrame)
-	if (err == nil) != (gerr == nil) {
-		t.Fatalf("%x as a %T: %v, but by its tags: %v", b, own, err, gerr)
-	}
-	if err == nil && (!bytes.Equal(hotline.MustMarshal(own), b) || !bytes.Equal(hotline.MustMarshal(general), b)) {
-		t.Fatalf("%x is written as %x, and by its tags as %x", b, hotline.MustMarshal(own), hotline.MustMarshal(general))
-	}
 }

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"sync"
 	"time"
-
-	"example.org/hotline/hotline"
 )
 
 // way is one of several ways to get the answer to a question.
@@ -72,7 +70,6 @@ func firstAnswer(ctx context.Context, find wayFinder) (*Answer, int, error) {
 			started++
 			begun, patience = time.Now(), next.patience
 			attempts.Go(func() {
-				hotline.Deep()
 				a, err := next.ask(ctx)
 				select {
 				case outcomes <- outcome{a, i, err}:

@@ -249,7 +249,7 @@ func (x *sender) startDueAttempts() {
 	x.mu.Unlock()
 	for _, a := range list {
 		// The outbox limits the number of concurrent attempts.
-		x.pool.wg.Go(func() { hotline.Deep(); x.attemptDelivery(a) })
+		x.pool.wg.Go(func() { x.attemptDelivery(a) })
 	}
 }
 

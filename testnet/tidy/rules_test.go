@@ -223,7 +223,6 @@ var layers = []layer{
 	{"hotline/testdata/", nil}, // the second implementation
 	{"hotline/schema", nil},
 	{"hotline/spelling", nil},
-	{"hotline/cborgen", nil},
 	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper",
 		"hotline/internal/wake"}},
 	{"hotline/tunnel", nil},
