@@ -194,7 +194,8 @@ func (f *Fields) requiredKey(key int64) {
 	}
 }
 
-// optionalField handles a field that is absent unless filled reports true. value reads or writes it.
+// optionalField reads or writes a field by calling value. The field is absent unless filled reports
+// true.
 func (f *Fields) optionalField(key int64, filled func() bool, value func()) {
 	if !f.optionalKey(key, filled()) {
 		return
@@ -205,8 +206,8 @@ func (f *Fields) optionalField(key int64, filled func() bool, value func()) {
 	}
 }
 
-// readWriteAs reads or writes *v by way of plain, its value in a predeclared type. The library would
-// otherwise call a method of the caller's type, such as MarshalBinary.
+// readWriteAs reads or writes *v by way of plain, its value in a predeclared type. The library
+// would otherwise call a method of the caller's type, such as MarshalBinary.
 func readWriteAs[T, P any](w *Wire, v *T, plain P, convert func(P) T) {
 	w.ByTags(&plain)
 	if !w.writing { // Encoding must not change *v, because other goroutines may be reading it.

@@ -55,7 +55,7 @@ func TestRefusalsNameTheField(t *testing.T) {
 }
 
 // TestMalformedPartsDoNotLookLikeUnknownRequests: a desk advises updating the node if the text of a
-// refusal begins with "not strict cbor". Another party's malformed bytes must not cause that advice.
+// refusal begins with "not strict cbor". Another party's malformed bytes must not cause that.
 func TestMalformedPartsDoNotLookLikeUnknownRequests(t *testing.T) {
 	x := newExchange(t)
 	_, header := Parse(inHeader(x.st.Raw, &mutation{path: to(31), put: 1}))

@@ -20,8 +20,8 @@ import (
 // simultaneous.
 const electionWindow = 100 * time.Millisecond
 
-// timestamp is the time of the last event of some kind, and is safe for concurrent use. It keeps the
-// monotonic reading, because a step of the wall clock must not make a live leader look silent.
+// timestamp is the time of the last event of some kind, and is safe for concurrent use. It keeps
+// the monotonic reading, because a step of the wall clock must not make a live leader look silent.
 type timestamp struct{ at atomic.Pointer[time.Time] }
 
 func (t *timestamp) setToNow() { t.at.Store(new(time.Now())) }
