@@ -175,3 +175,17 @@ func TestSilenceNeedsProofOfDelivery(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a question counts as undecided, not as lost, while the positions that the reader cannot
+// open could just carry it.
+func TestUnreadPositionsLeaveACountUndecided(t *testing.T) {
+	a := newAssembly()
+	a.position("XB", 1, 1, at)
+	for i, p := range []Party{"XC", "XD"} {
+		a.says(p, KindPosition, a.question.ID, 1, at, &Position{Choice: 1, Confidence: 1})
+		a.said[len(a.said)-1].Body = nil
+		if n := a.count(); n.Needed != 3 || n.Reached || n.Undecided != (i == 1) {
+			t.Errorf("one position in favour and %d unread: %+v", i+1, n)
+		}
+	}
+}

@@ -125,6 +125,85 @@ func TestEnvelopeHasItsLimits(t *testing.T) {
 	}
 }
 
+// Promise: an envelope is opened only if its content is complete and belongs to the two parties on
+// its head. Anybody can seal one, and any party may carry it.
+func TestEnvelopeHoldsOnlyWhatItsHeadSays(t *testing.T) {
+	x := newExchange(t)
+	head := EnvelopeHead{From: "XA", To: "XB", Convention: x.conv.ID, Precedence: Flash}
+	delivery := func(change func(*Delivery)) *EnvelopeContent {
+		d := deliveryOf(x.sent)
+		change(d)
+		return &EnvelopeContent{Delivery: d}
+	}
+	receipt := func(from, to *hotlinetest.Party) *EnvelopeContent {
+		sent := hotlinetest.NewJournal(to, at).Send(to.Text(at, from.Code, "words"), at)
+		return &EnvelopeContent{Receipts: [][]byte{hotlinetest.NewJournal(from, at).Receive(sent, at)}}
+	}
+	for name, c := range map[string]struct {
+		content any
+		want    Code
+	}{
+		"a delivery":                 {delivery(func(*Delivery) {}), ""},
+		"no sender's entry":          {delivery(func(d *Delivery) { d.Sender = []byte{} }), CodeMalformed},
+		"no tender":                  {delivery(func(d *Delivery) { d.Tender = []byte{} }), CodeMalformed},
+		"the longest tender":         {delivery(func(d *Delivery) { d.Tender = make([]byte, MaxReceipt) }), ""},
+		"too long a tender":          {delivery(func(d *Delivery) { d.Tender = make([]byte, MaxReceipt+1) }), CodeTooLarge},
+		"no statement":               {delivery(func(d *Delivery) { d.Statement = []byte{1} }), CodeMalformed},
+		"a receipt":                  {receipt(x.a, x.b), ""},
+		"a receipt of a third party": {receipt(x.c, x.b), CodeWrongSender},
+		"a receipt for a third one":  {receipt(x.a, x.c), CodeWrongSender},
+		"no receipt":                 {&EnvelopeContent{Receipts: [][]byte{{1}}}, CodeMalformed},
+		"an empty document":          {&EnvelopeContent{Documents: [][]byte{{}}, Statement: x.st.Raw}, CodeMalformed},
+		"an unknown field":           {map[int][]byte{4: x.st.Raw, 9: {1}}, CodeMalformed},
+	} {
+		e := must(ParseEnvelope(sealedAnyhow(x, head, c.content, padded)))
+		wantCode(t, name, errorOf(e.Open(x.b.Sealing)), c.want)
+	}
+	zeros := must(ParseEnvelope(sealedAnyhow(x, head, 0, func([]byte) []byte { return make([]byte, 16384) })))
+	wantCode(t, "only zeros", errorOf(zeros.Open(x.b.Sealing)), CodeUnreadable)
+}
+
+// Promise: a party that passes an envelope on can trust the form of its head, without any key.
+func TestHeadOfAnEnvelopeIsInRange(t *testing.T) {
+	valid := Envelope{Format: "hotline-envelope/1", Head: EnvelopeHead{From: "XA", To: "XB", Precedence: Flash},
+		Sealed: make([]byte, 16384+keys.SealOverhead)}
+	wantCode(t, "nothing changed", errorOf(ParseEnvelope(MustMarshal(&valid))), "")
+	for name, change := range map[string]func(*Envelope){
+		"another format": func(e *Envelope) { e.Format = "hotline-envelope/2" },
+		"from no party":  func(e *Envelope) { e.Head.From = "../x" },
+		"to no party":    func(e *Envelope) { e.Head.To = "../x" },
+		"no precedence":  func(e *Envelope) { e.Head.Precedence = 0 },
+		"nothing sealed": func(e *Envelope) { e.Sealed = e.Sealed[:keys.SealOverhead] },
+	} {
+		e := valid
+		change(&e)
+		wantCode(t, name, errorOf(ParseEnvelope(MustMarshal(&e))), CodeMalformed)
+	}
+}
+
+// Promise: a damaged envelope in a file is reported, and does not hide the whole ones around it.
+func TestDamagedEnvelopeHidesNoOther(t *testing.T) {
+	envelope := func(to Party) []byte {
+		return MustMarshal(&Envelope{Format: "hotline-envelope/1", Head: EnvelopeHead{From: "XA", To: to, Precedence: Flash},
+			Sealed: make([]byte, 16384+keys.SealOverhead)})
+	}
+	first, second := envelope("XB"), envelope("XC")
+	for name, c := range map[string]struct {
+		between []byte
+		want    Code
+	}{
+		"text of a mail":       {[]byte("\r\n--\r\n"), ""},
+		"a head that is cut":   {first[:24], CodeMalformed},
+		"a head that is wrong": {envelope("XA"), CodeMalformed},
+	} {
+		list, err := EnvelopesIn(slices.Concat(first, c.between, second))
+		wantCode(t, name, err, c.want)
+		if !slices.EqualFunc(list, [][]byte{first, second}, slices.Equal) {
+			t.Errorf("%s: %d envelopes are found, want the two whole ones", name, len(list))
+		}
+	}
+}
+
 func FuzzParseEnvelope(f *testing.F) {
 	x := newExchange(f)
 	for _, v := range envelopeVectors(x).Vectors {

@@ -96,9 +96,14 @@ func TestLimitsOfStatementsAreExact(t *testing.T) {
 		"contact points":   {MaxContactPoints, setIn(contacts, func(c *Contacts, n int) { c.Points = slices.Repeat(c.Points, n) })},
 		"spoken languages": {MaxSpoken, setIn(contacts, func(c *Contacts, n int) { c.Points[0].Languages = slices.Repeat([]string{"en"}, n) })},
 		"contact text":     {MaxContactText, setIn(contacts, func(c *Contacts, n int) { c.Points[0].Hours = strings.Repeat("é", n) })},
-		"options":          {MaxOptions, setIn(question, func(q *Question, n int) { q.Options = numbered("option %d", n) })},
-		"share":            {MaxParties, setIn(question, func(q *Question, n int) { q.Share.Den = uint64(n) })},
-		"recorded duties":  {MaxRecorded, setIn(question, func(q *Question, n int) { q.Record.Duties = slices.Repeat(q.Record.Duties, n) })},
+		"time of a try":    {LastTime, setIn(contacts, func(c *Contacts, n int) { c.Points[0].Tried = Time(n) })},
+		"language tag": {35, func(n int) error {
+			return (&Note{Language: strings.Repeat("azAZ09-", 4) + strings.Repeat("x", n-28)}).Validate()
+		}},
+		"ticket":          {200, func(n int) error { return new(Detection).SetTicket(strings.Repeat("t", n)) }},
+		"options":         {MaxOptions, setIn(question, func(q *Question, n int) { q.Options = numbered("option %d", n) })},
+		"share":           {MaxParties, setIn(question, func(q *Question, n int) { q.Share.Den = uint64(n) })},
+		"recorded duties": {MaxRecorded, setIn(question, func(q *Question, n int) { q.Record.Duties = slices.Repeat(q.Record.Duties, n) })},
 		"recorded requests": {1<<53 - 1, setIn(question, func(q *Question, n int) {
 			q.Record.Requests = []RequestCountRow{{Request: 1, Count: uint64(n)}}
 		})},

@@ -211,6 +211,56 @@ func TestForkProofNamesItsKeys(t *testing.T) {
 	agree(t, specRules(t), "fork-proof", raw, func(b []byte) error { _, err := ParseForkProof(b); return err })
 }
 
+// Promise: only two heads of one log, signed with that party's key, prove a fork. Otherwise a proof
+// could accuse an honest party. All heads here have one size and different roots.
+func TestForkProofAccusesOnlyTheSignerOfOneLog(t *testing.T) {
+	f := newForkWorld()
+	other := hotlinetest.NewParty("XB", "1")
+	other.Convention = f.conventions[0]
+	low, high := tlog.Hash{1}, tlog.Hash{2}
+	head := func(origin string) SignedHead {
+		return SignedHead{Note: must(tlog.SignCheckpoint(tlog.Checkpoint{Origin: origin, Size: 7, Root: high}, f.a.Log))}
+	}
+	for name, c := range map[string]struct {
+		change func(*ForkProof)
+		want   Code
+	}{
+		"nothing changed":    {func(*ForkProof) {}, ""},
+		"another party":      {func(p *ForkProof) { p.Newer = head("hotline/XB/1") }, classProof},
+		"another generation": {func(p *ForkProof) { p.Newer = head("hotline/XA/2") }, classProof},
+		"no party's log":     {func(p *ForkProof) { p.Newer = head("example.org/log") }, CodeMalformed},
+		"in the other order": {func(p *ForkProof) { p.Older, p.Newer = p.Newer, p.Older }, classProof},
+		"no directory":       {func(p *ForkProof) { p.Documents[1] = f.conventions[1].Raw }, CodeDocument},
+		"XB signs in the name of XA": {func(p *ForkProof) {
+			p.Older, p.Newer = f.note(7, low, other.Log), f.note(7, high, other.Log)
+			p.Documents[1] = other.Directory(1).Raw
+		}, CodeDocument},
+	} {
+		p := &ForkProof{Magic: "hotline fork proof/1", Documents: [][]byte{f.conventions[0].Raw, f.pages[0].Raw},
+			Older: f.note(7, low, f.a.Log), Newer: f.note(7, high, f.a.Log)}
+		c.change(p)
+		_, err := p.Check(f.conventions[0].ID)
+		if got := CodeOf(err); errors.Is(err, ErrNoFork) != (c.want == classProof) || c.want != classProof && got != c.want {
+			t.Errorf("%s: %v, want %q", name, err, c.want)
+		}
+	}
+}
+
+// Promise: no fork proof is made of a head that the party has not signed, or without a convention.
+func TestForkProofIsMadeOnlyOfSignedHeads(t *testing.T) {
+	f := newForkWorld()
+	one, two := f.note(7, tlog.Hash{1}, f.a.Log), f.note(7, tlog.Hash{2}, f.a.Log)
+	forged := f.note(7, tlog.Hash{2}, f.a.Service)
+	prove := func(conventions []*SignedConvention, one, two SignedHead) error {
+		return errorOf(MakeForkProof(conventions, f.pages, one, two, nil))
+	}
+	wantCode(t, "two signed heads", prove(f.conventions, one, two), "")
+	wantCode(t, "the first is forged", prove(f.conventions, forged, one), CodeBadSignature)
+	wantCode(t, "the second is forged", prove(f.conventions, one, forged), CodeBadSignature)
+	wantCode(t, "no checkpoint", prove(f.conventions, one, SignedHead{Note: []byte("x")}), CodeMalformed)
+	wantCode(t, "no convention", prove(nil, one, two), CodeNeed)
+}
+
 // Promise: flipping any single bit of a fork proof is detected. By default every 997th bit is
 // tried; with HOTLINE_EVERY_BIT set, every one.
 func TestNoBitFlipOfForkProofUnseen(t *testing.T) {

@@ -2,6 +2,7 @@ package hotline_test
 
 import (
 	"encoding/hex"
+	"testing"
 
 	"example.org/hotline/crypto/seal"
 	. "example.org/hotline/hotline"
@@ -40,4 +41,15 @@ func translationVectors(w *world) (list []vector) {
 		list = append(list, v)
 	}
 	return list
+}
+
+// Promise: an officer gets a question in the language asked for, or in none.
+func TestTranslationIsOfItsLanguage(t *testing.T) {
+	c := &Convention{Questions: []string{"Serious?"}, Translations: []Translation{
+		{Language: "es", Questions: []string{"¿Grave?"}}, {Language: "fr", Questions: []string{"Grave ?"}}}}
+	for language, want := range map[string]string{"es": "¿Grave?", "fr": "Grave ?", "ru": ""} {
+		if got := c.Translate("Serious?", language); got != want {
+			t.Errorf("%s: %q, want %q", language, got, want)
+		}
+	}
 }
