@@ -118,19 +118,7 @@ func TestReplayAcceptsEitherOutcomeOfAnUnloggedTick(t *testing.T) {
 			hotlinetest.Re(alert.ID), hotlinetest.Reason("mistaken")), &hotline.Words{Text: "A mistake."}, "O1", "R1"))
 		w.now += 2 * 24 * 3600_000
 		w.must(a, &ledger.Command{Type: ledger.Tick}) // the alert to XB is overdue, and its last rung has fired
-		for _, observes := range []bool{true, false} {
-			c := w.convention.Convention
-			c.Parties = slices.Clone(c.Parties)
-			c.Version, c.Previous, c.ValidFrom = c.Version+1, w.convention.Hash, max(c.ValidFrom, w.now)+1000
-			c.Parties[1].Observer = observes
-			w.convention = hotlinetest.Amend(w.convention, &c, a.Party, b.Party, w.members["XC"].Party)
-			w.must(a, &ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
-		}
-		if w.now += 1500; ticks {
-			w.must(a, &ledger.Command{Type: ledger.Tick})
-		}
-		w.now += 1500
-		a.Convention = w.convention
+		w.observeBriefly(a, b, ticks)
 		// Only a ledger that has ended the duty takes a second assessment that names the same
 		// party.
 		again := w.submit(a, a.Assessment(w.now, detection, []hotline.Party{"XB"}))
@@ -140,4 +128,38 @@ func TestReplayAcceptsEitherOutcomeOfAnUnloggedTick(t *testing.T) {
 		w.submit(a, a.Detection(w.now))
 		w.check()
 	}
+}
+
+// Promise: the same holds for an overdue acknowledgement, which only a ledger without the tick
+// still takes.
+func TestReplayAcceptsEitherOutcomeForAnAcknowledgement(t *testing.T) {
+	for ticks, want := range map[bool]hotline.Code{true: hotline.CodeNotOwed, false: ""} {
+		w, a, b := pairWorld(t, func(c *hotline.Convention) {
+			c.Terms.LineTest, c.Terms.LineAlarm, c.Terms.WatchTest, c.Terms.Contacts = 0, 0, 0, 0
+		})
+		text := w.send(b, "text to=XA prec=flash")
+		w.now += 24 * 3600_000
+		w.must(a, &ledger.Command{Type: ledger.Tick})
+		w.observeBriefly(a, b, ticks)
+		wantCode(t, "the acknowledgement", w.submit(a, a.Acknowledgement(w.now, text)).Code, want)
+		w.submit(a, a.Detection(w.now))
+		w.check()
+	}
+}
+
+// observeBriefly makes XB an observer for one second in the ledger of XA, which may tick meanwhile.
+func (w *world) observeBriefly(a, b *member, ticks bool) {
+	for _, observes := range []bool{true, false} {
+		c := w.convention.Convention
+		c.Parties = slices.Clone(c.Parties)
+		c.Version, c.Previous, c.ValidFrom = c.Version+1, w.convention.Hash, max(c.ValidFrom, w.now)+1000
+		c.Parties[1].Observer = observes
+		w.convention = hotlinetest.Amend(w.convention, &c, a.Party, b.Party, w.members["XC"].Party)
+		w.must(a, &ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
+	}
+	if w.now += 1500; ticks {
+		w.must(a, &ledger.Command{Type: ledger.Tick})
+	}
+	w.now += 1500
+	a.Convention = w.convention
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -154,5 +155,85 @@ func TestNoteMayFillItsWindow(t *testing.T) {
 	for off, want := range map[hotline.Time]hotline.Code{-window: "", window: "", -window - 1: hotline.CodeStale, window + 1: hotline.CodeStale} {
 		note := hotline.CaseNote{Case: caseNumber(1), Act: hotline.NoteWrites, Issued: k.now + 1 + off} // write takes 1 ms
 		wantCode(t, fmt.Sprint(off, " ms"), k.write("O1", note, "talk"), want)
+	}
+}
+
+// Promise: the group says only what an entry asks for, so a missed deadline is recorded in the case
+// and about the statement that it concerns.
+func TestGroupSaysOnlyWhatIsAsked(t *testing.T) {
+	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest = 0 })
+	other := w.send(b, "information to=XA prec=routine")
+	w.send(b, "information to=XA prec=flash")
+	w.now += 11 * 60_000
+	w.must(a, &ledger.Command{Type: ledger.Tick})
+	asked := a.state.Asks(w.now)[0]
+	for name, c := range map[string]struct {
+		change func(*ledger.Ask)
+		want   hotline.Code
+	}{
+		"another case":       {func(x *ledger.Ask) { x.Case = other.InCase() }, hotline.CodeCase},
+		"no case":            {func(x *ledger.Ask) { x.Case = nil }, hotline.CodeCase},
+		"another statement":  {func(x *ledger.Ask) { x.Re = other.ID }, hotline.CodeReference},
+		"another addressee":  {func(x *ledger.Ask) { x.To = []hotline.Party{"XC"} }, hotline.CodeHeader},
+		"another precedence": {func(x *ledger.Ask) { x.Precedence = hotline.Routine }, hotline.CodeHeader},
+		"another status":     {func(x *ledger.Ask) { x.Case, x.Status = nil, hotline.Exercise }, hotline.CodeHeader},
+	} {
+		changed := *asked
+		c.change(&changed)
+		wantCode(t, name, w.submit(a, w.answer(a, &changed)).Code, c.want)
+	}
+	wantCode(t, "what is asked", w.submit(a, w.answer(a, asked)).Code, "")
+}
+
+// Promise: only the receipt for our own entry ends a delivery. Apply checks that itself, because
+// the other nodes verify a command only after its commit.
+func TestReceiptForAnotherEntryEndsNoDelivery(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	text := a.Text(w.now, "XB", "words")
+	w.submit(a, text)
+	logged := w.deliver(text, b)
+	apply := func(change func(*hotline.Claims)) hotline.Code {
+		claims := w.receipt(b.receipts[text.ID]).Claims
+		change(&claims)
+		return a.state.Apply(&ledger.Command{Type: ledger.Receipt, Time: w.now, Receipt: w.sign(b, claims, logged),
+			Tender: a.tenders[text.ID].tender}).Code
+	}
+	for name, change := range map[string]func(*hotline.Claims){
+		"a tender":           func(c *hotline.Claims) { c.Of = nil },
+		"another party":      func(c *hotline.Claims) { c.Of.Party = "XC" },
+		"another generation": func(c *hotline.Claims) { c.Of.Generation++ },
+		"another entry":      func(c *hotline.Claims) { c.Of.Index++ },
+		"another sequence":   func(c *hotline.Claims) { c.Of.Sequence++ },
+	} {
+		wantCode(t, name, apply(change), hotline.CodeReceipt)
+	}
+	wantCode(t, "the true receipt", apply(func(*hotline.Claims) {}), "")
+}
+
+// Promise: once a witness has cosigned a party's new log, it cosigns nothing more of the closed one.
+func TestWitnessLeavesAClosedLogClosed(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	cosign := func(generation uint64) hotline.Code {
+		note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", generation), Size: 1}, a.Log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		x := &tlog.Extension{Old: b.state.Cosigned("XA").Size, Note: note}
+		return b.state.Apply(&ledger.Command{Type: ledger.Cosign, Time: w.now, Peer: "XA", Extension: x.Encode()}).Code
+	}
+	wantCode(t, "the new log", cosign(2), "")
+	wantCode(t, "the closed log", cosign(1), hotline.CodeConflict)
+}
+
+// Promise: a witness verifies no checkpoint of a party whose keys it does not know.
+func TestCheckpointOfAnUnknownPartyIsNotVerified(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	head, extension := w.checkpointOf(t, b, 0, 2, false)
+	for name, c := range map[string]*ledger.Command{
+		"to cosign": {Type: ledger.Cosign, Peer: "XB", Extension: extension},
+		"to record": {Type: ledger.Witness,
+			Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: "XB", Checkpoint: head.Note}}}},
+	} {
+		wantCode(t, name, hotline.CodeOf(ledgerOf(w, a).Verify(c, nil)), hotline.CodeNeed)
 	}
 }

@@ -2,6 +2,7 @@ package ledger_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -320,6 +321,7 @@ func TestNothingBeforeItsTime(t *testing.T) {
 		hotline.CodeNeed)
 	wantCode(t, "no command", s.Apply(&ledger.Command{Type: 99, Time: w.now}).Code, hotline.CodeInternal)
 	wantCode(t, "a time that never comes", s.Apply(&ledger.Command{Type: ledger.Tick, Time: 1 << 60}).Code, hotline.CodeMalformed)
+	wantCode(t, "the last time", s.Apply(&ledger.Command{Type: ledger.Tick, Time: hotline.LastTime}).Code, "")
 	if s.LadderNumber() != 0 || ledger.NewReplay(nil).State().Root() != [32]byte{} {
 		t.Error("a ladder's number, or the root of a replay, from nowhere")
 	}
@@ -351,6 +353,10 @@ func TestGarbageIsRefused(t *testing.T) {
 			t.Errorf("verify %s: %v", name, err)
 		}
 	}
+	for _, empty := range []ledger.Command{{Type: ledger.Paged}, {Type: ledger.Witness}, {Type: ledger.Hand}, {Type: ledger.Hit}} {
+		wantCode(t, fmt.Sprint("an empty command ", empty.Type), a.state.Apply(&empty).Code, hotline.CodeMalformed)
+	}
+	wantCode(t, "no checkpoints", hotline.CodeOf(a.state.Verify(&ledger.Command{Type: ledger.Witness}, nil)), hotline.CodeMalformed)
 	if err := a.state.Verify(&ledger.Command{Type: ledger.Receive, Statement: text.Raw, Sender: p.sender, Tender: junk},
 		ledger.OwnFrom(a.entry)); err == nil {
 		t.Error("a tender of junk is verified")
@@ -506,4 +512,49 @@ func TestDifferenceAfterAGuessIsUncertain(t *testing.T) {
 	_, err = a.replay(shows, "XA", "XB")
 	want("the pair's part", err, true)
 	want("the whole log", replayAll(a.entries), false)
+}
+
+// Promise: in a part of a log too, time steps forward only with a quorum's readings, in an entry
+// that every other party is shown.
+func TestProjectionChecksClockEntries(t *testing.T) {
+	_, a := history(t)
+	at := slices.IndexFunc(a.entries, func(raw []byte) bool {
+		e, _, err := hotline.DecodeEntry(raw)
+		return err == nil && e.Type == hotline.EntryClock
+	})
+	before, _, err := hotline.DecodeEntry(a.entries[at-1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, change := range map[string]func(*hotline.Entry, any){
+		"readings of another time": alterContent,
+		"a smaller scope":          func(e *hotline.Entry, _ any) { e.Scope = hotline.PairScope("XA", "XB") },
+		"another cause":            func(e *hotline.Entry, _ any) { e.Cause = hotline.Derived },
+		"no step": func(e *hotline.Entry, content any) {
+			e.Time = before.Time
+			content.(*hotline.Clock).Readings[0].Time = before.Time
+		},
+	} {
+		changed := *a
+		changed.entries = append(slices.Clone(a.entries[:at]), altered(t, a.entries[at], change))
+		_, err := changed.replay(changed.shown("XB"), "XA", "XB")
+		if d, ok := errors.AsType[*ledger.Difference](err); !ok || d.Index != uint64(at) {
+			t.Errorf("%s: %v, want a difference at entry %d", name, err, at)
+		}
+	}
+}
+
+// Promise: the auditor of one case accuses no party because hidden statements have used thousands
+// of sequence numbers.
+func TestCaseReplaysAfterManyHiddenStatements(t *testing.T) {
+	s := &story{t: t}
+	s.block([]string{"world parties=XA,XB rogue=XB", "XB text to=XA as=t1", "XA receive t1"})
+	a := s.w.members["XA"]
+	a.state.Pair("XB").In.Watermark = 2 * hotline.MaxSequenceGap // signing so many would take seconds
+	s.block([]string{fmt.Sprint("XB information to=XA as=i1 seq=", 2*hotline.MaxSequenceGap+1), "XA receive i1"})
+	id := hotlinetest.CaseOf(s.w.st("i1"))
+	r, err := a.project(a.shownOf(id, nil), &ledger.Part{Case: &id})
+	if err != nil || r.State().Case(id) == nil {
+		t.Errorf("the case is not replayed: %v", err)
+	}
 }

@@ -104,6 +104,15 @@ func TestLastRoomIsKeptForUrgentStatements(t *testing.T) {
 	}
 }
 
+// Promise: an IMMEDIATE takes not even one of the slots that are kept for a FLASH.
+func TestImmediateLeavesTheRoomOfAFlash(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	a.state.FillOutbox("XB", hotline.MaxOutbox-hotline.FlashReserve-1)
+	w.wantRoom(a, "text to=XB prec=immediate", "")
+	a.state.FillOutbox("XB", hotline.MaxOutbox-hotline.FlashReserve)
+	w.wantRoom(a, "text to=XB prec=immediate", keptForUrgent)
+}
+
 // Promise: an ACTUAL FLASH leaves unless the peer is certain to have no room, and a full peer holds
 // up nothing for another.
 func TestFlashGetsTheBenefitOfTheDoubt(t *testing.T) {

@@ -1,11 +1,13 @@
 package ledger_test
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -87,5 +89,15 @@ func TestSnapshotWithAWrongValueCausesNoPanic(t *testing.T) {
 	damage(image, func(x any) { image = x })
 	if refused == 0 {
 		t.Error("no damage was refused")
+	}
+}
+
+// Promise: a node does not start from a snapshot with a document that its signers have not signed.
+func TestSnapshotWithAForgedDocumentIsRefused(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	for _, name := range []string{"convention/1", "XB/1"} {
+		forged := bytes.Replace(snapshot(t, a.state), w.documents[name], flipped(w.documents[name]), 1)
+		_, err := ledger.RestoreState(forged)
+		wantCode(t, name, hotline.CodeOf(err), hotline.CodeBadSignature)
 	}
 }

@@ -2,6 +2,7 @@ package ledger_test
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -45,5 +46,30 @@ func TestSuspension(t *testing.T) {
 	w.must(a, &ledger.Command{Type: ledger.Document, Document: a.SignDirectory(d)})
 	if inSnapshot() {
 		t.Error("the suspension outlasts the revocation")
+	}
+}
+
+// Promise: a suspension wakes every authority whose key is not revoked, also a suspended one, and
+// no other officer. A revoked authority suspends nobody.
+func TestSuspensionWakesTheAuthorities(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	d := a.Page(2)
+	for _, name := range []string{"XA-R1", "XA-R2"} {
+		d.OfficerByName(name).Roles = []hotline.Role{hotline.Authority}
+	}
+	d.OfficerByName("XA-R2").Revoked = w.now
+	w.must(a, &ledger.Command{Type: ledger.Document, Document: a.SignDirectory(d)})
+	suspend := func(officer, by string) *ledger.Result {
+		return a.state.Apply(&ledger.Command{Type: ledger.Suspend, Time: w.now, Key: officer, By: by})
+	}
+	wantCode(t, "by a revoked authority", suspend("XA-O1", "XA-R2").Code, hotline.CodeDenied)
+	wantCode(t, "of a revoked key", suspend("XA-R2", "XA-A1").Code, hotline.CodeDuplicate)
+	wantCode(t, "of no officer", suspend("XA-Z1", "XA-A1").Code, hotline.CodeNotFound)
+	wantCode(t, "of the key in use", suspend("XA-A1", "XA-A1").Code, hotline.CodeDenied)
+	effects := suspend("XA-R1", "XA-A1").Effects
+	if !slices.ContainsFunc(effects, func(e ledger.Effect) bool {
+		return e.Type == ledger.Wake && slices.Equal(e.Targets, []string{"XA-A1", "XA-R1"})
+	}) {
+		t.Errorf("XA-A1 and XA-R1 are not woken: %+v", effects)
 	}
 }
