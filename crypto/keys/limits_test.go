@@ -62,4 +62,7 @@ func TestTLSGetsNoWrongSignature(t *testing.T) {
 	if _, err := faulty.SignMessage(nil, nil, crypto.SHA256); !errors.Is(err, ErrSignature) {
 		t.Errorf("a signature of one byte: %v", err)
 	}
+	if _, err := Certificate(faulty.signer); !errors.Is(err, ErrSignature) {
+		t.Errorf("a certificate of a faulty token: %v", err)
+	}
 }

@@ -161,3 +161,17 @@ func TestPassphraseInPlaceOfItsSourceIsNotShown(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Promise: an empty file is no secret, and outside systemd no file of the working folder passes for
+// a credential.
+func TestSecretRefused(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("CREDENTIALS_DIRECTORY", "")
+	writeMode(t, "empty", "\n", 0o600)
+	writeMode(t, "token", "words", 0o600)
+	for source, accepted := range map[string]bool{"file:token": true, "file:empty": false, "credential:token": false} {
+		if _, err := ReadSecret(source); (err == nil) != accepted {
+			t.Errorf("%s: %v", source, err)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package keys
 
 import (
 	"encoding/hex"
+	"errors"
 	"strings"
 	"testing"
 )
@@ -29,5 +30,18 @@ func TestLowOrderIsWhereSealingFails(t *testing.T) {
 		if _, err := key.Seal(nil, []byte("words")); key.HasLowOrder() != low || (err != nil) != low {
 			t.Errorf("%s has low order: %v; sealing: %v", point, key.HasLowOrder(), err)
 		}
+	}
+}
+
+// Promise: a sealing key has one encoding, which names its mechanism.
+func TestSealingKeyOfAnotherMechanismIsRefused(t *testing.T) {
+	key, err := SealingFromSeed([SeedSize]byte{1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := key.Public().Bytes()
+	b[2] ^= 1
+	if _, err := ParseSealingPublic(b); !errors.Is(err, ErrKey) {
+		t.Error(err)
 	}
 }

@@ -2,7 +2,10 @@ package keys
 
 import (
 	"bytes"
+	"crypto/ecdsa"
+	"crypto/elliptic"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"net"
 	"testing"
@@ -185,6 +188,32 @@ func TestTLSServerChecksProtocol(t *testing.T) {
 	client.NextProtos, client.VerifyConnection = nil, nil
 	if _, _, serverErr, _ := handshake(t, server, client); !errors.Is(serverErr, ErrPeer) {
 		t.Errorf("server: %v", serverErr)
+	}
+}
+
+// Promise: a peer is known only by a key of our algorithms that it shows in this handshake, under a
+// named protocol. That holds even if the caller's other settings are too loose.
+func TestTLSChecksTheFinishedHandshake(t *testing.T) {
+	cert := mustCertificate(t, mustKey(t, Ed25519, 1))
+	verify := ClientTLSFor(cert, []string{"x/1", ""}, func(Public) error { return nil }).VerifyConnection
+	p384, err := ecdsa.GenerateKey(elliptic.P384(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		change func(*tls.ConnectionState)
+		want   error
+	}{
+		"nothing changed":   {func(*tls.ConnectionState) {}, nil},
+		"a resumed session": {func(cs *tls.ConnectionState) { cs.DidResume = true }, ErrPeer},
+		"no protocol":       {func(cs *tls.ConnectionState) { cs.NegotiatedProtocol = "" }, ErrPeer},
+		"another curve":     {func(cs *tls.ConnectionState) { cs.PeerCertificates[0] = &x509.Certificate{PublicKey: p384.Public()} }, ErrKey},
+	} {
+		cs := tls.ConnectionState{NegotiatedProtocol: "x/1", PeerCertificates: []*x509.Certificate{cert.Leaf}}
+		c.change(&cs)
+		if err := verify(cs); !errors.Is(err, c.want) {
+			t.Errorf("%s: %v, want %v", name, err, c.want)
+		}
 	}
 }
 

@@ -513,6 +513,16 @@ func TestMessageOneEncoding(t *testing.T) {
 	}
 }
 
+// Promise: a message that nobody has signed never verifies, even against an empty list of keys.
+func TestMessageWithoutSignatureIsRefused(t *testing.T) {
+	m := new(Message)
+	for name, err := range map[string]error{"whole": m.Verify(nil), "draft": m.VerifyPartial(nil)} {
+		if !errors.Is(err, ErrSigners) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 // Promise: Parse returns an error for any bad bytes, and an accepted message has one encoding.
 func FuzzParse(f *testing.F) {
 	one, _ := mustSign(f, mustKey(f, keys.Ed25519, 1))

@@ -3,13 +3,18 @@ package tlog
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/base64"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"example.org/hotline/crypto/keys"
 )
@@ -47,6 +52,9 @@ func TestLimitsAreExact(t *testing.T) {
 		"reused file": {3, func(n uint64) error {
 			writeFile(t, filepath.Join(dir, "file"), make([]byte, n))
 			return second(readRegularFile(filepath.Join(dir, "file"), 3))
+		}},
+		"depth of an archive": {8, func(n uint64) error {
+			return second(OpenArchive(fstest.MapFS{tileDir + strings.Repeat("/x", int(n)): {Mode: fs.ModeDir}}, 0))
 		}},
 		"frontier": {MaxSize - 1, func(n uint64) error { return Frontier{Size: n, Nodes: make([]Hash, frontierLen(n))}.Validate() }},
 		"inclusion": {MaxSize - 1, func(n uint64) error {
@@ -105,8 +113,74 @@ func TestBrokenCosignaturesAreRefused(t *testing.T) {
 	if _, _, err := VerifyCosignatures(fmt.Appendf(note, "%s\n", short), c, []Cosigner{w}); !errors.Is(err, ErrCosignature) {
 		t.Errorf("a line of six bytes: %v", err)
 	}
+	if _, err := Cosign(Checkpoint{Origin: c.Origin, Root: Hash{1}}, w.Name, 1, key); !errors.Is(err, ErrCheckpoint) {
+		t.Errorf("an empty log with a root: %v", err)
+	}
 	if _, _, err := SplitNote([]byte("no note")); !errors.Is(err, ErrCheckpoint) {
 		t.Errorf("text without a signature: %v", err)
+	}
+}
+
+// Promise: a cosignature says when the witness saw the log, so one without a time counts for
+// nothing, even if the witness has signed it.
+func TestCosignatureNeedsATime(t *testing.T) {
+	t.Parallel()
+	c, key, note := testCheckpoint(t)
+	w := Cosigner{Name: WitnessName("XB"), Key: key.Public()}
+	for seconds, want := range []error{ErrCosignature, nil} {
+		id, idErr := w.keyID()
+		signature, err := key.Sign(w.signedMessage(c, uint64(seconds)))
+		if err := errors.Join(idErr, err); err != nil {
+			t.Fatal(err)
+		}
+		line := append(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(nil, id), uint64(seconds)), signature...)
+		cosigned := fmt.Appendf(bytes.Clone(note), "— %s %s\n", w.Name, base64.StdEncoding.EncodeToString(line))
+		if _, _, err := VerifyCosignatures(cosigned, c, []Cosigner{w}); !errors.Is(err, want) {
+			t.Errorf("at second %d: %v", seconds, err)
+		}
+	}
+}
+
+// Promise: a log that has lost or changed an entry after its sync does not open as a shorter or
+// another log.
+func TestLossOfADurableEntryIsNoCrash(t *testing.T) {
+	t.Parallel()
+	files, tail := snapshot(t, storeOf(t, 3)), tailFilePath(0)
+	var other []byte
+	for _, entry := range [][]byte{testEntry(0), testEntry(1), []byte("another entry")} {
+		other = appendTailFileRecord(other, entry, LeafHash(entry))
+	}
+	// withChecksum gives a mark file its right checksum, so that only its form can refuse it.
+	withChecksum := func(body []byte) []byte {
+		sum := sha256.Sum256(body)
+		return slices.Concat(body, sum[:])
+	}
+	mark := files[markPath][:len(files[markPath])-sha256.Size]
+	dir := filepath.Join(t.TempDir(), "log")
+	for name, c := range map[string]struct {
+		path    string
+		content []byte // nil removes the file
+	}{
+		"no tail file":              {tail, nil},
+		"a tail file that is cut":   {tail, files[tail][:len(files[tail])-1]},
+		"another last entry":        {tail, other},
+		"a mark without its size":   {markPath, withChecksum([]byte(markMagic))},
+		"a mark without a hash":     {markPath, withChecksum(mark[:len(mark)-sha256.Size])},
+		"a mark of another version": {markPath, withChecksum(bytes.Replace(mark, []byte("mark 1"), []byte("mark 2"), 1))},
+	} {
+		damaged := maps.Clone(files)
+		damaged[c.path] = c.content
+		if c.content == nil {
+			delete(damaged, c.path)
+		}
+		restore(t, dir, damaged)
+		s, err := Open(dir)
+		if err == nil {
+			closeStore(t, s)
+		}
+		if !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), c.path) {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
 
@@ -140,6 +214,8 @@ func TestEachFileIsCheckedBeforeUse(t *testing.T) {
 	other.tiles[0] = []Hash{{1}}
 	writeFile(t, filepath.Join(dir, markPath), encodeDurableEdge(&other))
 	mustName(markPath, scrub(s, 0, 0))
+	damage("tile/0/000", 1) // now the root of that size cannot be read, which is not the mark's fault
+	mustName("tile/0/000", scrub(s, 0, 0))
 
 	// The tail file, from which a log that was opened again writes the full bundle.
 	closeStore(t, s)
@@ -165,9 +241,13 @@ func TestEachFileIsCheckedBeforeUse(t *testing.T) {
 	}
 
 	archive := exportOf(t, openStore(t, storeOf(t, 300)), 300)
-	archive["tile/1/000.p/1"][0] ^= 1
-	_, _, err := readArchive(mapFS(archive), 300)
-	mustName("tile/1/000.p/1", err)
+	for _, p := range []string{"tile/1/000.p/1", "tile/entries/000"} {
+		last := &archive[p][len(archive[p])-1]
+		*last ^= 1
+		_, _, err := readArchive(mapFS(archive), 300)
+		mustName(p, err)
+		*last ^= 1
+	}
 }
 
 // Promise: a folder that cannot be read is an error of the disk, and is not taken for an empty one.

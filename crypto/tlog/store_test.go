@@ -420,6 +420,7 @@ func TestStoreRefusesOutOfRange(t *testing.T) {
 	_, bad["inclusion"] = s.Inclusion(11, 11)
 	_, bad["inclusion size"] = s.Inclusion(0, 12)
 	_, bad["consistency"] = s.Consistency(3, 12)
+	_, bad["consistency of equal sizes"] = s.Consistency(12, 12)
 	_, bad["consistency order"] = s.Consistency(4, 3)
 	for what, err := range bad {
 		if err == nil || errors.Is(err, ErrCorrupt) {
