@@ -1,11 +1,13 @@
 package node
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 )
 
@@ -36,5 +38,16 @@ func TestAnswerWithoutAClockShowsNoOffset(t *testing.T) {
 	v := lines.nodeViews(link.PeerStatus{Party: "XB", Nodes: []link.NodeStatus{{Node: "XB-1"}}})[0]
 	if v.Ahead != 0 || v.Greeted != 0 {
 		t.Errorf("ahead by %d ms, measured at %d", v.Ahead, v.Greeted)
+	}
+}
+
+// Promise: the status shows an alarm of the line once it is overdue, and no other duty as one.
+func TestOnlyOverdueLineAlarmsRing(t *testing.T) {
+	t.Parallel()
+	var v desk.PeerView
+	fillLineTestResults(&ledger.Pair{Duties: []*ledger.Duty{{Class: hotline.DutyLineAnswered},
+		{Class: hotline.DutyLineHeard, Overdue: true}, {Class: hotline.DutyAcknowledge, Overdue: true}}}, &v)
+	if !slices.Equal(v.Rings, []hotline.Duty{hotline.DutyLineHeard}) {
+		t.Errorf("%v ring", v.Rings)
 	}
 }

@@ -92,3 +92,15 @@ func TestOnlyTheEntryOfAStatementIsOne(t *testing.T) {
 		t.Errorf("the statement is not found at its entry: %v", err)
 	}
 }
+
+// Promise: a rejected statement is in the log, but never counts as accepted.
+func TestRejectedStatementIsNotAccepted(t *testing.T) {
+	t.Parallel()
+	s := &Store{}
+	c := &ledger.Command{Type: ledger.Receive, Statement: []byte("words")}
+	c.TakeStatement(&hotline.Statement{Raw: c.Statement})
+	s.recents.add(&Applied{Command: c, Result: &ledger.Result{Entries: [][]byte{{1}}, Placed: true, Reject: hotline.CodeRole}})
+	if _, err := s.Accepted(0); hotline.CodeOf(err) != hotline.CodeNotFound {
+		t.Errorf("%v, want %s", err, hotline.CodeNotFound)
+	}
+}

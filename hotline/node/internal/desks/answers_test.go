@@ -75,6 +75,14 @@ func (a *answering) ask(who desk.Officer, r *desk.Request, want hotline.Code) (r
 	return replies
 }
 
+// Promise: an officer who withdraws a draft that has just been released is told so.
+func TestDraftThatIsGoneCannotBeWithdrawn(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		a := newAnswering(t, w, w.Alone())
+		a.ask(liaison, &desk.Request{Withdraw: &desk.WithdrawRequest{ID: hotline.ID{1}}}, hotline.CodeNotFound)
+	})
+}
+
 // Promise: a search gets each body of its range once, newest first, in pages that fit a message.
 func TestBodiesComeInPages(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {

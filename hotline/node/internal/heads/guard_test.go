@@ -9,8 +9,12 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/recovery"
 )
 
@@ -110,5 +114,41 @@ func TestRecoveryRemembersWhoNamedNoHead(t *testing.T) {
 	g.CopyPeerHeadsTo(r)
 	if want := []hotline.Party{"XB", "XD"}; !slices.Equal(r.NoHead, want) {
 		t.Errorf("without a head: %v, want %v", r.NoHead, want)
+	}
+}
+
+// documentsOfTwo returns the documents of XA's node, in a convention with XB.
+func documentsOfTwo(s *store.Store) *documents.View {
+	convention := hotlinetest.Convention(hotlinetest.Terms("crisis"), hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XB", "1"))
+	return &documents.View{Party: "XA", Store: s, Folder: &ceremony.Documents{Conventions: []*hotline.SignedConvention{convention}}}
+}
+
+// Promise: a forged head is no answer to a restored node, because it may hide the true one. Waiting
+// cannot help then, so the error names the command that does.
+func TestForgedHeadIsNoAnswer(t *testing.T) {
+	s, entries := storeFromSnapshot(t)
+	if err := s.Fill(0, entries); err != nil {
+		t.Fatal(err)
+	}
+	for _, forged := range []bool{false, true} {
+		g := &Guard{Store: s, Docs: documentsOfTwo(s), Current: func() bool { return true }, waiting: true}
+		if forged {
+			g.answered = map[hotline.Party]bool{"XB": true}
+			g.newest = map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: 9}, excused: true}}}
+		}
+		err := g.MaySign()
+		if hotline.CodeOf(err) != hotline.CodeBehind || strings.Contains(err.Error(), "hotlined recover") != forged {
+			t.Errorf("with a forged head: %t: %v", forged, err)
+		}
+	}
+}
+
+// Promise: once a node has a log, that log says which network it belongs to, not its folder.
+func TestHelloIsJudgedByTheLog(t *testing.T) {
+	s, _ := storeFromSnapshot(t)
+	g := &Guard{Store: s, Docs: documentsOfTwo(s), Now: func() hotline.Time { return 1 }}
+	hello := &link.Hello{Convention: g.Docs.Folder.Conventions[0].ID}
+	if answer := g.AnswerHello("XB", hello); answer.Code != hotline.CodeConvention {
+		t.Errorf("the convention of the folder: %+v", answer)
 	}
 }
