@@ -2,6 +2,7 @@ package integrity
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"log/slog"
 	"path/filepath"
@@ -57,4 +58,11 @@ func TestForgedStatementIsFoundAfterTheCommit(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustStop("on disk")
+
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	v.Progress.Store(0)
+	if err := v.verifyNextEntries(stopped); err != nil || v.Progress.Load() != 0 {
+		t.Errorf("a node that stops has verified %d more entries: %v", v.Progress.Load(), err)
+	}
 }
