@@ -105,3 +105,31 @@ func TestArchiveWriterDoesNotTrustTheEarlierArchive(t *testing.T) {
 	}
 	mustHold(t, dir, "a", 900)
 }
+
+// Promise: a bundle of an earlier archive is reused only if it is a regular file with exactly its
+// entries. The new archive would otherwise be refused by every auditor.
+func TestArchiveWriterReusesOnlyExactBundles(t *testing.T) {
+	t.Parallel()
+	files := exportOf(t, openStore(t, storeOf(t, tileWidth)), tileWidth)
+	const tile, bundle = "tile/0/000", "tile/entries/000"
+	last := len(appendEntry(nil, testEntry(tileWidth-1)))
+	for name, c := range map[string]struct{ tile, bundle []byte }{
+		"a byte too many":  {files[tile], append(bytes.Clone(files[bundle]), 0)},
+		"an entry too few": {files[tile][:tileBytes-len(Hash{})], files[bundle][:len(files[bundle])-last]},
+	} {
+		dir := t.TempDir()
+		writeFile(t, filepath.Join(dir, tile), c.tile)
+		writeFile(t, filepath.Join(dir, bundle), c.bundle)
+		if _, _, err := readBundle(dir, 0); !errors.Is(err, ErrCorrupt) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "file"), []byte("more bytes than its name"))
+	if err := os.Symlink("file", filepath.Join(dir, "link")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := readRegularFile(filepath.Join(dir, "link"), tileBytes); err == nil {
+		t.Error("a symbolic link is read")
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -184,6 +185,44 @@ func TestLossOfADurableEntryIsNoCrash(t *testing.T) {
 	}
 }
 
+// Promise: a full bundle that a crash left beyond the last sync is taken only if it is exact, and
+// continues the entries that were synced.
+func TestBundleAfterACrashMustContinueTheLog(t *testing.T) {
+	t.Parallel()
+	synced, full := snapshot(t, storeOf(t, 3)), snapshot(t, storeOf(t, tileWidth))
+	const tile, bundle = "tile/0/000", "tile/entries/000"
+	first := len(appendEntry(nil, testEntry(0)))
+	other := LeafHash([]byte("another entry"))
+	dir := filepath.Join(t.TempDir(), "log")
+	for name, c := range map[string]struct {
+		tile, bundle []byte
+		want         uint64
+	}{
+		"the true bundle": {full[tile], full[bundle], tileWidth},
+		"a byte too many": {full[tile], append(bytes.Clone(full[bundle]), 0), 3},
+		"another history": {slices.Concat(other[:], full[tile][len(other):]),
+			append(appendEntry(nil, []byte("another entry")), full[bundle][first:]...), 3},
+	} {
+		files := maps.Clone(synced)
+		files[tile], files[bundle] = c.tile, c.bundle
+		restore(t, dir, files)
+		s := openStore(t, dir)
+		if s.Size() != c.want {
+			t.Errorf("%s: %d entries, want %d", name, s.Size(), c.want)
+		}
+		closeStore(t, s)
+	}
+
+	// A disk that fails is no crash: the bundle may be whole, and must not be cut off.
+	restore(t, dir, synced)
+	writeFile(t, filepath.Join(dir, tile), full[tile])
+	writeFile(t, filepath.Join(dir, path.Dir(bundle)), nil)
+	if s, err := Open(dir); err == nil {
+		closeStore(t, s)
+		t.Error("the log has opened although its bundle cannot be read")
+	}
+}
+
 // Promise: each kind of file has its own check, at the first moment when the log relies on it. The
 // long tests change every byte; this one changes one for each check.
 func TestEachFileIsCheckedBeforeUse(t *testing.T) {
@@ -226,6 +265,13 @@ func TestEachFileIsCheckedBeforeUse(t *testing.T) {
 	}
 	damage(tailFilePath(1), len(Hash{})+1)
 	mustName(tailFilePath(1), s.Append(make([][]byte, tileWidth)...))
+
+	// The leaf hash beside an entry in the tail file, on which the next start relies.
+	closeStore(t, s)
+	restore(t, dir, files)
+	s = openStore(t, dir)
+	damage(tailFilePath(1), 1)
+	mustName(tailFilePath(1), scrub(s, 256, 300))
 
 	// A full bundle that was never synced is no damage: the log ends before it.
 	closeStore(t, s)

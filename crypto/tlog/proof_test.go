@@ -85,6 +85,7 @@ func TestProofRefusals(t *testing.T) {
 	hash := strings.Split(b, "\n")[2]
 	for name, in := range map[string]string{
 		"nothing":                   "",
+		"only the first line":       proofHeader + "\n\n",
 		"another version":           strings.Replace(b, "@v1", "@v2", 1),
 		"no checkpoint":             strings.SplitN(b, "\n\n", 2)[0] + "\n",
 		"no index":                  strings.Replace(b, "index 3\n", "", 1),

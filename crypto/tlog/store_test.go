@@ -422,6 +422,8 @@ func TestStoreRefusesOutOfRange(t *testing.T) {
 	_, bad["consistency"] = s.Consistency(3, 12)
 	_, bad["consistency of equal sizes"] = s.Consistency(12, 12)
 	_, bad["consistency order"] = s.Consistency(4, 3)
+	_, bad["scrub order"] = s.Scrub(4, 3)
+	_, bad["root of an archive"] = NewArchiveWriter(t.TempDir()).RootAt(256)
 	for what, err := range bad {
 		if err == nil || errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", what, err)
@@ -438,6 +440,9 @@ func TestStoreBelongsToOneProcess(t *testing.T) {
 	}
 	closeStore(t, s)
 	if err := s.Append(nil); !errors.Is(err, ErrClosed) {
+		t.Fatal(err)
+	}
+	if err := s.Truncate(1); !errors.Is(err, ErrClosed) {
 		t.Fatal(err)
 	}
 	openStore(t, dir)
