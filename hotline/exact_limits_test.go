@@ -2,6 +2,7 @@ package hotline_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"math"
@@ -337,6 +338,14 @@ func TestOneMissingProofIsEnough(t *testing.T) {
 	} {
 		note.Case, note.Status = CaseID{Party: "XA"}, Actual
 		wantCode(t, name, errorOf(SignCaseNote(note, "", w.a.Page(1), w.a.Officer("O1"))), CodeMalformed)
+	}
+
+	for name, c := range map[string]tlog.Checkpoint{
+		"a witnessed head of an empty log":  {Origin: "hotline/XA/1", Root: sha256.Sum256(nil)},
+		"a witnessed head of no generation": {Origin: "hotline/XA/0", Size: 1},
+	} {
+		witnessed := &Witnessed{Heads: []WitnessedHead{{Party: "XA", Checkpoint: must(tlog.SignCheckpoint(c, w.a.Log))}}}
+		wantCode(t, name, witnessed.Validate(), CodeMalformed)
 	}
 
 	// The last two lines of this anchor are the log's signature and one cosignature.

@@ -218,6 +218,7 @@ func TestForkProofAccusesOnlyTheSignerOfOneLog(t *testing.T) {
 	other := hotlinetest.NewParty("XB", "1")
 	other.Convention = f.conventions[0]
 	low, high := tlog.Hash{1}, tlog.Hash{2}
+	tendered, _ := f.tendered()
 	head := func(origin string) SignedHead {
 		return SignedHead{Note: must(tlog.SignCheckpoint(tlog.Checkpoint{Origin: origin, Size: 7, Root: high}, f.a.Log))}
 	}
@@ -225,12 +226,13 @@ func TestForkProofAccusesOnlyTheSignerOfOneLog(t *testing.T) {
 		change func(*ForkProof)
 		want   Code
 	}{
-		"nothing changed":    {func(*ForkProof) {}, ""},
-		"another party":      {func(p *ForkProof) { p.Newer = head("hotline/XB/1") }, classProof},
-		"another generation": {func(p *ForkProof) { p.Newer = head("hotline/XA/2") }, classProof},
-		"no party's log":     {func(p *ForkProof) { p.Newer = head("example.org/log") }, CodeMalformed},
-		"in the other order": {func(p *ForkProof) { p.Older, p.Newer = p.Newer, p.Older }, classProof},
-		"no directory":       {func(p *ForkProof) { p.Documents[1] = f.conventions[1].Raw }, CodeDocument},
+		"nothing changed":     {func(*ForkProof) {}, ""},
+		"another party":       {func(p *ForkProof) { p.Newer = head("hotline/XB/1") }, classProof},
+		"another generation":  {func(p *ForkProof) { p.Newer = head("hotline/XA/2") }, classProof},
+		"no party's log":      {func(p *ForkProof) { p.Newer = head("example.org/log") }, CodeMalformed},
+		"in the other order":  {func(p *ForkProof) { p.Older, p.Newer = p.Newer, p.Older }, classProof},
+		"a head of two forms": {func(p *ForkProof) { p.Newer.Receipt, p.Newer.Leaf = tendered.Receipt, tendered.Leaf }, CodeMalformed},
+		"no directory":        {func(p *ForkProof) { p.Documents[1] = f.conventions[1].Raw }, CodeDocument},
 		"XB signs in the name of XA": {func(p *ForkProof) {
 			p.Older, p.Newer = f.note(7, low, other.Log), f.note(7, high, other.Log)
 			p.Documents[1] = other.Directory(1).Raw

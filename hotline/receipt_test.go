@@ -134,6 +134,9 @@ func TestEveryFieldOfTenderIsBound(t *testing.T) {
 	wantCode(t, "another statement", x.verifyTender(x.sent.Tender, other, x.sent.Sender), CodeTender)
 	foreign := hotlinetest.NewJournal(x.b, at).Send(x.b.Text(at, "XA", "mine"), at)
 	wantCode(t, "another party's log", x.verifyTender(foreign.Tender, x.st, x.sent.Sender), CodeTender)
+	unnumbered := must(ParseSenderEntry(x.sent.Sender))
+	unnumbered.Sent.Sequences[0].N = 0
+	wantCode(t, "sequence 0", errorOf(TenderedLeaf(must(ParseReceipt(x.sent.Tender)), x.st, unnumbered)), CodeTender)
 }
 
 // tendered logs an entry and signs a tender as its sender could, and verifies the tender.
@@ -189,6 +192,17 @@ func TestEveryFieldOfReceiptIsBound(t *testing.T) {
 		VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, x.sent.Tender, someID("x"), x.b.Log.Public()), CodeReceipt)
 	wantCode(t, "for another tender",
 		VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, []byte("x"), x.conv.ID, x.b.Log.Public()), CodeReceipt)
+}
+
+// Promise: a tender or receipt names the log of the party that gives it. Under another party's name
+// it could not be held against that log.
+func TestProofNamesTheLogOfItsSigner(t *testing.T) {
+	x := newExchange(t)
+	sender := must(ParseSenderEntry(x.sent.Sender))
+	tender, receipt := must(ParseReceipt(x.sent.Tender)), must(ParseReceipt(x.receipt))
+	tender.Party, receipt.Party = "XC", "XC"
+	wantCode(t, "a tender", errorOf(TenderedLeaf(tender, x.st, sender)), CodeTender)
+	wantCode(t, "a receipt", errorOf(ReceiptedLeaf(receipt, "XB", x.st, x.sent.Index, 1, sender, x.sent.Sender, x.sent.Tender)), CodeReceipt)
 }
 
 // logged logs the exchange's statement at XB, as accepted or as rejected with a code, and signs

@@ -161,7 +161,7 @@ func TestNoteMayFillItsWindow(t *testing.T) {
 // Promise: the group says only what an entry asks for, so a missed deadline is recorded in the case
 // and about the statement that it concerns.
 func TestGroupSaysOnlyWhatIsAsked(t *testing.T) {
-	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest = 0 })
+	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest, c.Suite = 0, hotline.Suite2 })
 	other := w.send(b, "information to=XA prec=routine")
 	w.send(b, "information to=XA prec=flash")
 	w.now += 11 * 60_000
@@ -175,6 +175,7 @@ func TestGroupSaysOnlyWhatIsAsked(t *testing.T) {
 		"no case":            {func(x *ledger.Ask) { x.Case = nil }, hotline.CodeCase},
 		"another statement":  {func(x *ledger.Ask) { x.Re = other.ID }, hotline.CodeReference},
 		"another addressee":  {func(x *ledger.Ask) { x.To = []hotline.Party{"XC"} }, hotline.CodeHeader},
+		"one seat":           {func(x *ledger.Ask) { x.Seat = hotline.Technical }, hotline.CodeHeader},
 		"another precedence": {func(x *ledger.Ask) { x.Precedence = hotline.Routine }, hotline.CodeHeader},
 		"another status":     {func(x *ledger.Ask) { x.Case, x.Status = nil, hotline.Exercise }, hotline.CodeHeader},
 	} {
@@ -208,6 +209,67 @@ func TestReceiptForAnotherEntryEndsNoDelivery(t *testing.T) {
 		wantCode(t, name, apply(change), hotline.CodeReceipt)
 	}
 	wantCode(t, "the true receipt", apply(func(*hotline.Claims) {}), "")
+}
+
+// Promise: a party cannot take its receipt back by rejecting the statement afterwards.
+func TestRejectAfterAReceiptEndsNothing(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	text := w.send(a, "text to=XB")
+	w.must(a, &ledger.Command{Type: ledger.Receipt, Receipt: b.receipts[text.ID], Tender: a.tenders[text.ID].tender})
+	reject := hotlinetest.NewJournal(b.Party, w.now).Send(b.Reject(w.now, text, 1, 9, hotline.CodeHeader), w.now)
+	r := w.must(a, &ledger.Command{Type: ledger.Receive, Statement: reject.Statement.Raw, Sender: reject.Sender, Tender: reject.Tender})
+	wantCode(t, "the reject", r.Reject, hotline.CodeReference)
+	if a.state.Pair("XB").Sent[text.ID] == nil {
+		t.Error("the acknowledgement is no longer awaited")
+	}
+}
+
+// Promise: a statement is not accepted without a sequence number for us, and none is logged before
+// the log says how many nodes make it durable.
+func TestStatementNeedsASequenceAndVoters(t *testing.T) {
+	w := newParties(t, setup{parties: []hotline.Party{"XA", "XB", "XD"}, without: []hotline.Party{"XD"},
+		at: hotlinetest.Epoch, change: func(c *hotline.Convention) { c.Suite = hotline.Suite2 }})
+	a, b := w.members["XA"], w.members["XB"]
+	w.found(b, true, 1)
+	s := ledgerOf(w, a)
+	apply := func(c ledger.Command) hotline.Code {
+		c.Time = w.now
+		return s.Apply(&c).Code
+	}
+	receive := func(to hotline.Party) hotline.Code {
+		st := b.Text(w.now, "XA", "words")
+		w.log(b, st, w.now, hotline.Sent{Sequences: []hotline.Sequence{{To: to, N: 1}}}, nil, 1)
+		return apply(ledger.Command{Type: ledger.Receive, Statement: st.Raw, Sender: b.tenders[st.ID].sender, Tender: b.tenders[st.ID].tender})
+	}
+	for _, name := range []string{"convention/1", "XA/1", "XB/1", "XD/1"} {
+		wantCode(t, name, apply(ledger.Command{Type: ledger.Document, Document: w.documents[name]}), "")
+	}
+	wantCode(t, "submitted", apply(ledger.Command{Type: ledger.Submit, Statement: a.Detection(w.now).Raw}), hotline.CodeInternal)
+	wantCode(t, "brought", apply(ledger.Command{Type: ledger.Bring, By: "XA-L1",
+		Statement: w.members["XD"].Text(w.now, "XA", "words").Raw}), hotline.CodeInternal)
+	wantCode(t, "delivered", receive("XA"), hotline.CodeInternal)
+	apply(ledger.Command{Type: ledger.Members, Voters: a.nodes(1)})
+	wantCode(t, "with a sequence for another party", receive("XD"), hotline.CodeTender)
+	wantCode(t, "with both", receive("XA"), "")
+}
+
+// Promise: only the handing over of a logged statement, at its own entry, ends its delivery to a
+// party without a log. Nothing is brought from a party without a directory.
+func TestEnvelopesOfAPartyWithoutALogNameWhatIsKnown(t *testing.T) {
+	s := &story{t: t}
+	s.block([]string{"world parties=XA,XB,XD without-log=XD"})
+	w, a := s.w, s.w.members["XA"]
+	text := a.Text(w.now, "XD", "words")
+	index := w.submit(a, text).Index
+	hand := func(id hotline.ID, index uint64) hotline.Code {
+		return a.state.Apply(&ledger.Command{Type: ledger.Hand, Time: w.now,
+			Handed: &hotline.Handed{Statement: id, Index: index, To: "XD", By: "XA-O1"}}).Code
+	}
+	wantCode(t, "another statement", hand(hotline.ID{1}, index), hotline.CodeDuplicate)
+	wantCode(t, "another entry", hand(text.ID, index-1), hotline.CodeReference)
+	wantCode(t, "the statement", hand(text.ID, index), "")
+	brought := &ledger.Command{Type: ledger.Bring, Statement: w.members["XD"].Text(w.now, "XA", "words").Raw}
+	wantCode(t, "before its directory", hotline.CodeOf(ledgerOf(w, a).Verify(brought, nil)), hotline.CodeNeed)
 }
 
 // Promise: once a witness has cosigned a party's new log, it cosigns nothing more of the closed one.

@@ -306,11 +306,13 @@ func TestNothingBeforeItsTime(t *testing.T) {
 	s := ledger.New()
 	wantCode(t, "before the genesis", s.Apply(submit).Code, hotline.CodeInternal)
 	for _, g := range []*hotline.Genesis{nil, {Party: "x", Generation: 1, Convention: hotline.ID{1}, Rules: 1},
-		{Party: "XA", Convention: hotline.ID{1}, Rules: 1}} {
+		{Party: "XA", Convention: hotline.ID{1}, Rules: 1}, {Party: "XA", Generation: 1, Rules: 1}} {
 		wantCode(t, "a bad genesis", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now, Genesis: g}).Code, hotline.CodeMalformed)
 	}
 	genesis := &hotline.Genesis{Party: "XA", Generation: 1, Convention: w.convention.ID, Rules: 1}
 	wantCode(t, "genesis of no time", s.Apply(&ledger.Command{Type: ledger.Genesis, Genesis: genesis}).Code, hotline.CodeMalformed)
+	wantCode(t, "genesis after the last time", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: hotline.LastTime + 1, Genesis: genesis}).Code,
+		hotline.CodeMalformed)
 	wantCode(t, "genesis of later rules", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now,
 		Genesis: &hotline.Genesis{Party: "XA", Generation: 1, Convention: w.convention.ID, Rules: 9}}).Code, hotline.CodeVersion)
 	wantCode(t, "genesis", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now, Genesis: genesis}).Code, "")
@@ -556,5 +558,26 @@ func TestCaseReplaysAfterManyHiddenStatements(t *testing.T) {
 	r, err := a.project(a.shownOf(id, nil), &ledger.Part{Case: &id})
 	if err != nil || r.State().Case(id) == nil {
 		t.Errorf("the case is not replayed: %v", err)
+	}
+}
+
+// Promise: a part of a log cannot show a deadline as missed before it has passed, nor one of a duty
+// that was never owed.
+func TestProjectionFindsADeadlineThatHasNotPassed(t *testing.T) {
+	for name, lines := range map[string][]string{"too early": {"XA text to=XB"}, "no duty": nil} {
+		s := &story{t: t}
+		s.block(append([]string{"world parties=XA,XB"}, lines...))
+		a := s.w.members["XA"]
+		due, err := hotline.EncodeEntry(hotline.EntryDue, s.w.now, [16]byte{1}, hotline.PairScope("XA", "XB"), hotline.Derived,
+			&hotline.Due{Duty: hotline.DutyDeliver, Subject: hotline.ID{1}, Peer: "XB", Due: s.w.now, Clock: 1,
+				Permille: hotline.Deadline, Overdue: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.entries = append(a.entries, due)
+		_, err = a.replay(a.shown("XB"), "XA", "XB")
+		if d, ok := errors.AsType[*ledger.Difference](err); !ok || d.Uncertain || d.Missing != 0 || !d.Bookkeeping {
+			t.Errorf("%s: %#v", name, err)
+		}
 	}
 }
