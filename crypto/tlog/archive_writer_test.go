@@ -133,3 +133,17 @@ func TestArchiveWriterReusesOnlyExactBundles(t *testing.T) {
 		t.Error("a symbolic link is read")
 	}
 }
+
+// Promise: a tile above level 0 is computed again, because nothing has checked the earlier one.
+func TestArchiveWriterReusesNoHigherTile(t *testing.T) {
+	t.Parallel()
+	w, name, hashes := NewArchiveWriter(t.TempDir()), tilePath(1, 0, tileWidth), make([]Hash, tileWidth)
+	w.earlierDir = t.TempDir()
+	writeFile(t, filepath.Join(w.earlierDir, name), []byte("damaged"))
+	if err := w.reuseTile(1, 0, hashes); err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Equal(snapshot(t, w.dir)[name], appendHashes(nil, hashes)) {
+		t.Error("the damaged tile is in the new archive")
+	}
+}

@@ -233,6 +233,9 @@ func TestCosignatureRefusesEveryChange(t *testing.T) {
 	if _, _, err := VerifyCosignatures(append(bytes.Clone(b), lines...), other, list); !errors.Is(err, ErrCosignature) {
 		t.Error("the note is of another checkpoint than the one asked about", err)
 	}
+	if _, _, err := VerifyCosignatures(append(o, lines...), c, list); !errors.Is(err, ErrCosignature) {
+		t.Error("true cosignatures count under the text of another checkpoint", err)
+	}
 	if _, err := Cosign(c, WitnessName("XB"), 0, testKey(t, keys.Ed25519, 1)); !errors.Is(err, ErrCosignature) {
 		t.Error("cosigned without a time", err)
 	}

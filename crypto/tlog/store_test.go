@@ -422,12 +422,36 @@ func TestStoreRefusesOutOfRange(t *testing.T) {
 	_, bad["consistency"] = s.Consistency(3, 12)
 	_, bad["consistency of equal sizes"] = s.Consistency(12, 12)
 	_, bad["consistency order"] = s.Consistency(4, 3)
+	_, bad["root of a later tile"] = s.RootAt(600)
+	_, bad["inclusion in a later tile"] = s.Inclusion(0, 600)
 	_, bad["scrub order"] = s.Scrub(4, 3)
 	_, bad["root of an archive"] = NewArchiveWriter(t.TempDir()).RootAt(256)
 	for what, err := range bad {
 		if err == nil || errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", what, err)
 		}
+	}
+}
+
+// Promise: after a failed write the log takes no further entry, even if the disk works again. The
+// entry would follow bytes that may be torn.
+func TestFailedLogStaysFailed(t *testing.T) {
+	t.Parallel()
+	s := openStore(t, storeOf(t, 3))
+	failure := s.recordFatalError(errors.New("disk"))
+	if err := s.Append([]byte("entry")); !errors.Is(err, failure) || s.Size() != 3 {
+		t.Errorf("%d entries: %v", s.Size(), err)
+	}
+}
+
+// Promise: a reader may stop before the end of its range.
+func TestReaderOfEntriesMayStop(t *testing.T) {
+	t.Parallel()
+	for entry, err := range openStore(t, storeOf(t, 3)).Entries(0, 3) {
+		if err != nil || !bytes.Equal(entry, testEntry(0)) {
+			t.Errorf("%q, %v", entry, err)
+		}
+		break
 	}
 }
 

@@ -317,6 +317,25 @@ func TestConsistencyBorderCases(t *testing.T) {
 	}
 }
 
+// Promise: no path, of any length, proves an entry beyond its tree, or leads between sizes that do
+// not grow.
+func TestNoPathFitsImpossibleSizes(t *testing.T) {
+	t.Parallel()
+	for n := range 5 {
+		path := make([]Hash, n)
+		for _, c := range []struct{ size, index uint64 }{{1, 1}, {3, 3}, {3, 4}} {
+			if _, err := RootFromInclusion(c.size, c.index, Hash{}, path); !errors.Is(err, ErrProof) {
+				t.Errorf("entry %d of %d, with %d hashes: %v", c.index, c.size, n, err)
+			}
+		}
+		for _, c := range []struct{ old, new uint64 }{{0, 3}, {3, 3}, {4, 3}} {
+			if _, _, err := RootsFromConsistency(c.old, c.new, path); !errors.Is(err, ErrProof) {
+				t.Errorf("from size %d to %d, with %d hashes: %v", c.old, c.new, n, err)
+			}
+		}
+	}
+}
+
 // For every pair of sizes, the path that ConsistencyRanges describes yields both roots, and fails
 // if one hash is changed, removed or added.
 func TestRootsFromConsistencyExhaustive(t *testing.T) {
