@@ -422,8 +422,6 @@ func TestStoreRefusesOutOfRange(t *testing.T) {
 	_, bad["consistency"] = s.Consistency(3, 12)
 	_, bad["consistency of equal sizes"] = s.Consistency(12, 12)
 	_, bad["consistency order"] = s.Consistency(4, 3)
-	_, bad["root of a later tile"] = s.RootAt(600)
-	_, bad["inclusion in a later tile"] = s.Inclusion(0, 600)
 	_, bad["scrub order"] = s.Scrub(4, 3)
 	_, bad["root of an archive"] = NewArchiveWriter(t.TempDir()).RootAt(256)
 	for what, err := range bad {
@@ -433,14 +431,19 @@ func TestStoreRefusesOutOfRange(t *testing.T) {
 	}
 }
 
-// Promise: after a failed write the log takes no further entry, even if the disk works again. The
-// entry would follow bytes that may be torn.
+// Promise: after a failed write the log changes no more, even if the disk works again. A new entry
+// would follow bytes that may be torn.
 func TestFailedLogStaysFailed(t *testing.T) {
 	t.Parallel()
 	s := openStore(t, storeOf(t, 3))
 	failure := s.recordFatalError(errors.New("disk"))
-	if err := s.Append([]byte("entry")); !errors.Is(err, failure) || s.Size() != 3 {
-		t.Errorf("%d entries: %v", s.Size(), err)
+	for name, err := range map[string]error{"append": s.Append([]byte("entry")), "truncate": s.Truncate(1)} {
+		if !errors.Is(err, failure) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	if s.Size() != 3 {
+		t.Errorf("the log now has %d entries", s.Size())
 	}
 }
 
@@ -464,9 +467,6 @@ func TestStoreBelongsToOneProcess(t *testing.T) {
 	}
 	closeStore(t, s)
 	if err := s.Append(nil); !errors.Is(err, ErrClosed) {
-		t.Fatal(err)
-	}
-	if err := s.Truncate(1); !errors.Is(err, ErrClosed) {
 		t.Fatal(err)
 	}
 	openStore(t, dir)

@@ -253,6 +253,28 @@ func TestStatementNeedsASequenceAndVoters(t *testing.T) {
 	wantCode(t, "with both", receive("XA"), "")
 }
 
+// Promise: a log takes no statement before it has our directory, and none for a party whose keys it
+// lacks, because that party's receipt could not be verified.
+func TestStatementNeedsBothDirectories(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	s, theirs := ledgerOf(w, a), w.send(b, "text to=XA")
+	apply := func(c ledger.Command) hotline.Code {
+		c.Time = w.now
+		return s.Apply(&c).Code
+	}
+	apply(ledger.Command{Type: ledger.Members, Voters: a.nodes(1)})
+	apply(ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
+	apply(ledger.Command{Type: ledger.Document, Document: w.documents["XB/1"]})
+	submit, p := ledger.Command{Type: ledger.Submit, Statement: a.Text(w.now, "XC", "words").Raw}, b.tenders[theirs.ID]
+	wantCode(t, "submitted", apply(submit), hotline.CodeInternal)
+	wantCode(t, "delivered", apply(ledger.Command{Type: ledger.Receive, Statement: theirs.Raw, Sender: p.sender, Tender: p.tender}),
+		hotline.CodeInternal)
+	apply(ledger.Command{Type: ledger.Document, Document: w.documents["XA/1"]})
+	wantCode(t, "to a party without a directory", apply(submit), hotline.CodeWrongAddressee)
+	apply(ledger.Command{Type: ledger.Document, Document: w.documents["XC/1"]})
+	wantCode(t, "with both directories", apply(submit), "")
+}
+
 // Promise: only the handing over of a logged statement, at its own entry, ends its delivery to a
 // party without a log. Nothing is brought from a party without a directory.
 func TestEnvelopesOfAPartyWithoutALogNameWhatIsKnown(t *testing.T) {

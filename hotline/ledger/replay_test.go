@@ -581,3 +581,14 @@ func TestProjectionFindsADeadlineThatHasNotPassed(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a part of a log hides nothing between a statement and the entries that it causes.
+func TestProjectionHidesNothingWithinACommand(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	w.send(b, "text to=XA")
+	a.entries = a.entries[:len(a.entries)-1] // the first rung of the ladder, which fired at once
+	r, _ := a.replay(a.shown("XB"), "XA", "XB")
+	if d, ok := errors.AsType[*ledger.Difference](r.Skip(uint64(len(a.entries) + 1))); !ok || d.Missing != hotline.EntryDue {
+		t.Errorf("%#v, want a missing due entry", d)
+	}
+}
