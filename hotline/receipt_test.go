@@ -202,7 +202,8 @@ func TestProofNamesTheLogOfItsSigner(t *testing.T) {
 	tender, receipt := must(ParseReceipt(x.sent.Tender)), must(ParseReceipt(x.receipt))
 	tender.Party, receipt.Party = "XC", "XC"
 	wantCode(t, "a tender", errorOf(TenderedLeaf(tender, x.st, sender)), CodeTender)
-	wantCode(t, "a receipt", errorOf(ReceiptedLeaf(receipt, "XB", x.st, x.sent.Index, 1, sender, x.sent.Sender, x.sent.Tender)), CodeReceipt)
+	_, err := ReceiptedLeaf(receipt, "XB", x.st, x.sent.Index, 1, sender, x.sent.Sender, x.sent.Tender)
+	wantCode(t, "a receipt", err, CodeReceipt)
 }
 
 // logged logs the exchange's statement at XB, as accepted or as rejected with a code, and signs

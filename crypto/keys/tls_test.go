@@ -200,6 +200,7 @@ func TestTLSChecksTheFinishedHandshake(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	otherCurve := &x509.Certificate{PublicKey: p384.Public()}
 	for name, c := range map[string]struct {
 		change func(*tls.ConnectionState)
 		want   error
@@ -207,7 +208,7 @@ func TestTLSChecksTheFinishedHandshake(t *testing.T) {
 		"nothing changed":   {func(*tls.ConnectionState) {}, nil},
 		"a resumed session": {func(cs *tls.ConnectionState) { cs.DidResume = true }, ErrPeer},
 		"no protocol":       {func(cs *tls.ConnectionState) { cs.NegotiatedProtocol = "" }, ErrPeer},
-		"another curve":     {func(cs *tls.ConnectionState) { cs.PeerCertificates[0] = &x509.Certificate{PublicKey: p384.Public()} }, ErrKey},
+		"another curve":     {func(cs *tls.ConnectionState) { cs.PeerCertificates[0] = otherCurve }, ErrKey},
 	} {
 		cs := tls.ConnectionState{NegotiatedProtocol: "x/1", PeerCertificates: []*x509.Certificate{cert.Leaf}}
 		c.change(&cs)

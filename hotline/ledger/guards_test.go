@@ -239,7 +239,8 @@ func TestStatementNeedsASequenceAndVoters(t *testing.T) {
 	receive := func(to hotline.Party) hotline.Code {
 		st := b.Text(w.now, "XA", "words")
 		w.log(b, st, w.now, hotline.Sent{Sequences: []hotline.Sequence{{To: to, N: 1}}}, nil, 1)
-		return apply(ledger.Command{Type: ledger.Receive, Statement: st.Raw, Sender: b.tenders[st.ID].sender, Tender: b.tenders[st.ID].tender})
+		p := b.tenders[st.ID]
+		return apply(ledger.Command{Type: ledger.Receive, Statement: st.Raw, Sender: p.sender, Tender: p.tender})
 	}
 	for _, name := range []string{"convention/1", "XA/1", "XB/1", "XD/1"} {
 		wantCode(t, name, apply(ledger.Command{Type: ledger.Document, Document: w.documents[name]}), "")
@@ -294,7 +295,7 @@ func TestEnvelopesOfAPartyWithoutALogNameWhatIsKnown(t *testing.T) {
 	wantCode(t, "before its directory", hotline.CodeOf(ledgerOf(w, a).Verify(brought, nil)), hotline.CodeNeed)
 }
 
-// Promise: once a witness has cosigned a party's new log, it cosigns nothing more of the closed one.
+// Promise: once a witness has cosigned a party's new log, it cosigns no more of the closed one.
 func TestWitnessLeavesAClosedLogClosed(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	cosign := func(generation uint64) hotline.Code {

@@ -311,8 +311,8 @@ func TestNothingBeforeItsTime(t *testing.T) {
 	}
 	genesis := &hotline.Genesis{Party: "XA", Generation: 1, Convention: w.convention.ID, Rules: 1}
 	wantCode(t, "genesis of no time", s.Apply(&ledger.Command{Type: ledger.Genesis, Genesis: genesis}).Code, hotline.CodeMalformed)
-	wantCode(t, "genesis after the last time", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: hotline.LastTime + 1, Genesis: genesis}).Code,
-		hotline.CodeMalformed)
+	wantCode(t, "genesis after the last time",
+		s.Apply(&ledger.Command{Type: ledger.Genesis, Time: hotline.LastTime + 1, Genesis: genesis}).Code, hotline.CodeMalformed)
 	wantCode(t, "genesis of later rules", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now,
 		Genesis: &hotline.Genesis{Party: "XA", Generation: 1, Convention: w.convention.ID, Rules: 9}}).Code, hotline.CodeVersion)
 	wantCode(t, "genesis", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now, Genesis: genesis}).Code, "")
@@ -587,7 +587,10 @@ func TestProjectionHidesNothingWithinACommand(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	w.send(b, "text to=XA")
 	a.entries = a.entries[:len(a.entries)-1] // the first rung of the ladder, which fired at once
-	r, _ := a.replay(a.shown("XB"), "XA", "XB")
+	r, err := a.replay(a.shown("XB"), "XA", "XB")
+	if err == nil {
+		t.Fatal("the log may end before that rung")
+	}
 	if d, ok := errors.AsType[*ledger.Difference](r.Skip(uint64(len(a.entries) + 1))); !ok || d.Missing != hotline.EntryDue {
 		t.Errorf("%#v, want a missing due entry", d)
 	}
