@@ -2,6 +2,7 @@ package hotline_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"math"
@@ -96,9 +97,14 @@ func TestLimitsOfStatementsAreExact(t *testing.T) {
 		"contact points":   {MaxContactPoints, setIn(contacts, func(c *Contacts, n int) { c.Points = slices.Repeat(c.Points, n) })},
 		"spoken languages": {MaxSpoken, setIn(contacts, func(c *Contacts, n int) { c.Points[0].Languages = slices.Repeat([]string{"en"}, n) })},
 		"contact text":     {MaxContactText, setIn(contacts, func(c *Contacts, n int) { c.Points[0].Hours = strings.Repeat("é", n) })},
-		"options":          {MaxOptions, setIn(question, func(q *Question, n int) { q.Options = numbered("option %d", n) })},
-		"share":            {MaxParties, setIn(question, func(q *Question, n int) { q.Share.Den = uint64(n) })},
-		"recorded duties":  {MaxRecorded, setIn(question, func(q *Question, n int) { q.Record.Duties = slices.Repeat(q.Record.Duties, n) })},
+		"time of a try":    {LastTime, setIn(contacts, func(c *Contacts, n int) { c.Points[0].Tried = Time(n) })},
+		"language tag": {35, func(n int) error {
+			return (&Note{Language: strings.Repeat("azAZ09-", 4) + strings.Repeat("x", n-28)}).Validate()
+		}},
+		"ticket":          {200, func(n int) error { return new(Detection).SetTicket(strings.Repeat("t", n)) }},
+		"options":         {MaxOptions, setIn(question, func(q *Question, n int) { q.Options = numbered("option %d", n) })},
+		"share":           {MaxParties, setIn(question, func(q *Question, n int) { q.Share.Den = uint64(n) })},
+		"recorded duties": {MaxRecorded, setIn(question, func(q *Question, n int) { q.Record.Duties = slices.Repeat(q.Record.Duties, n) })},
 		"recorded requests": {1<<53 - 1, setIn(question, func(q *Question, n int) {
 			q.Record.Requests = []RequestCountRow{{Request: 1, Count: uint64(n)}}
 		})},
@@ -332,6 +338,14 @@ func TestOneMissingProofIsEnough(t *testing.T) {
 	} {
 		note.Case, note.Status = CaseID{Party: "XA"}, Actual
 		wantCode(t, name, errorOf(SignCaseNote(note, "", w.a.Page(1), w.a.Officer("O1"))), CodeMalformed)
+	}
+
+	for name, c := range map[string]tlog.Checkpoint{
+		"a witnessed head of an empty log":  {Origin: "hotline/XA/1", Root: sha256.Sum256(nil)},
+		"a witnessed head of no generation": {Origin: "hotline/XA/0", Size: 1},
+	} {
+		witnessed := &Witnessed{Heads: []WitnessedHead{{Party: "XA", Checkpoint: must(tlog.SignCheckpoint(c, w.a.Log))}}}
+		wantCode(t, name, witnessed.Validate(), CodeMalformed)
 	}
 
 	// The last two lines of this anchor are the log's signature and one cosignature.

@@ -420,11 +420,41 @@ func TestStoreRefusesOutOfRange(t *testing.T) {
 	_, bad["inclusion"] = s.Inclusion(11, 11)
 	_, bad["inclusion size"] = s.Inclusion(0, 12)
 	_, bad["consistency"] = s.Consistency(3, 12)
+	_, bad["consistency of equal sizes"] = s.Consistency(12, 12)
 	_, bad["consistency order"] = s.Consistency(4, 3)
+	_, bad["scrub order"] = s.Scrub(4, 3)
+	_, bad["root of an archive"] = NewArchiveWriter(t.TempDir()).RootAt(256)
 	for what, err := range bad {
 		if err == nil || errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", what, err)
 		}
+	}
+}
+
+// Promise: after a failed write the log changes no more, even if the disk works again. A new entry
+// would follow bytes that may be torn.
+func TestFailedLogStaysFailed(t *testing.T) {
+	t.Parallel()
+	s := openStore(t, storeOf(t, 3))
+	failure := s.recordFatalError(errors.New("disk"))
+	for name, err := range map[string]error{"append": s.Append([]byte("entry")), "truncate": s.Truncate(1)} {
+		if !errors.Is(err, failure) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	if s.Size() != 3 {
+		t.Errorf("the log now has %d entries", s.Size())
+	}
+}
+
+// Promise: a reader may stop before the end of its range.
+func TestReaderOfEntriesMayStop(t *testing.T) {
+	t.Parallel()
+	for entry, err := range openStore(t, storeOf(t, 3)).Entries(0, 3) {
+		if err != nil || !bytes.Equal(entry, testEntry(0)) {
+			t.Errorf("%q, %v", entry, err)
+		}
+		break
 	}
 }
 

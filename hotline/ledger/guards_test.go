@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -154,5 +155,170 @@ func TestNoteMayFillItsWindow(t *testing.T) {
 	for off, want := range map[hotline.Time]hotline.Code{-window: "", window: "", -window - 1: hotline.CodeStale, window + 1: hotline.CodeStale} {
 		note := hotline.CaseNote{Case: caseNumber(1), Act: hotline.NoteWrites, Issued: k.now + 1 + off} // write takes 1 ms
 		wantCode(t, fmt.Sprint(off, " ms"), k.write("O1", note, "talk"), want)
+	}
+}
+
+// Promise: the group says only what an entry asks for, so a missed deadline is recorded in the case
+// and about the statement that it concerns.
+func TestGroupSaysOnlyWhatIsAsked(t *testing.T) {
+	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest, c.Suite = 0, hotline.Suite2 })
+	other := w.send(b, "information to=XA prec=routine")
+	w.send(b, "information to=XA prec=flash")
+	w.now += 11 * 60_000
+	w.must(a, &ledger.Command{Type: ledger.Tick})
+	asked := a.state.Asks(w.now)[0]
+	for name, c := range map[string]struct {
+		change func(*ledger.Ask)
+		want   hotline.Code
+	}{
+		"another case":       {func(x *ledger.Ask) { x.Case = other.InCase() }, hotline.CodeCase},
+		"no case":            {func(x *ledger.Ask) { x.Case = nil }, hotline.CodeCase},
+		"another statement":  {func(x *ledger.Ask) { x.Re = other.ID }, hotline.CodeReference},
+		"another addressee":  {func(x *ledger.Ask) { x.To = []hotline.Party{"XC"} }, hotline.CodeHeader},
+		"one seat":           {func(x *ledger.Ask) { x.Seat = hotline.Technical }, hotline.CodeHeader},
+		"another precedence": {func(x *ledger.Ask) { x.Precedence = hotline.Routine }, hotline.CodeHeader},
+		"another status":     {func(x *ledger.Ask) { x.Case, x.Status = nil, hotline.Exercise }, hotline.CodeHeader},
+	} {
+		changed := *asked
+		c.change(&changed)
+		wantCode(t, name, w.submit(a, w.answer(a, &changed)).Code, c.want)
+	}
+	wantCode(t, "what is asked", w.submit(a, w.answer(a, asked)).Code, "")
+}
+
+// Promise: only the receipt for our own entry ends a delivery. Apply checks that itself, because
+// the other nodes verify a command only after its commit.
+func TestReceiptForAnotherEntryEndsNoDelivery(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	text := a.Text(w.now, "XB", "words")
+	w.submit(a, text)
+	logged := w.deliver(text, b)
+	apply := func(change func(*hotline.Claims)) hotline.Code {
+		claims := w.receipt(b.receipts[text.ID]).Claims
+		change(&claims)
+		return a.state.Apply(&ledger.Command{Type: ledger.Receipt, Time: w.now, Receipt: w.sign(b, claims, logged),
+			Tender: a.tenders[text.ID].tender}).Code
+	}
+	for name, change := range map[string]func(*hotline.Claims){
+		"a tender":           func(c *hotline.Claims) { c.Of = nil },
+		"another party":      func(c *hotline.Claims) { c.Of.Party = "XC" },
+		"another generation": func(c *hotline.Claims) { c.Of.Generation++ },
+		"another entry":      func(c *hotline.Claims) { c.Of.Index++ },
+		"another sequence":   func(c *hotline.Claims) { c.Of.Sequence++ },
+	} {
+		wantCode(t, name, apply(change), hotline.CodeReceipt)
+	}
+	wantCode(t, "the true receipt", apply(func(*hotline.Claims) {}), "")
+}
+
+// Promise: a party cannot take its receipt back by rejecting the statement afterwards.
+func TestRejectAfterAReceiptEndsNothing(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	text := w.send(a, "text to=XB")
+	w.must(a, &ledger.Command{Type: ledger.Receipt, Receipt: b.receipts[text.ID], Tender: a.tenders[text.ID].tender})
+	reject := hotlinetest.NewJournal(b.Party, w.now).Send(b.Reject(w.now, text, 1, 9, hotline.CodeHeader), w.now)
+	r := w.must(a, &ledger.Command{Type: ledger.Receive, Statement: reject.Statement.Raw, Sender: reject.Sender, Tender: reject.Tender})
+	wantCode(t, "the reject", r.Reject, hotline.CodeReference)
+	if a.state.Pair("XB").Sent[text.ID] == nil {
+		t.Error("the acknowledgement is no longer awaited")
+	}
+}
+
+// Promise: a statement is not accepted without a sequence number for us, and none is logged before
+// the log says how many nodes make it durable.
+func TestStatementNeedsASequenceAndVoters(t *testing.T) {
+	w := newParties(t, setup{parties: []hotline.Party{"XA", "XB", "XD"}, without: []hotline.Party{"XD"},
+		at: hotlinetest.Epoch, change: func(c *hotline.Convention) { c.Suite = hotline.Suite2 }})
+	a, b := w.members["XA"], w.members["XB"]
+	w.found(b, true, 1)
+	s := ledgerOf(w, a)
+	apply := func(c ledger.Command) hotline.Code {
+		c.Time = w.now
+		return s.Apply(&c).Code
+	}
+	receive := func(to hotline.Party) hotline.Code {
+		st := b.Text(w.now, "XA", "words")
+		w.log(b, st, w.now, hotline.Sent{Sequences: []hotline.Sequence{{To: to, N: 1}}}, nil, 1)
+		p := b.tenders[st.ID]
+		return apply(ledger.Command{Type: ledger.Receive, Statement: st.Raw, Sender: p.sender, Tender: p.tender})
+	}
+	for _, name := range []string{"convention/1", "XA/1", "XB/1", "XD/1"} {
+		wantCode(t, name, apply(ledger.Command{Type: ledger.Document, Document: w.documents[name]}), "")
+	}
+	wantCode(t, "submitted", apply(ledger.Command{Type: ledger.Submit, Statement: a.Detection(w.now).Raw}), hotline.CodeInternal)
+	wantCode(t, "brought", apply(ledger.Command{Type: ledger.Bring, By: "XA-L1",
+		Statement: w.members["XD"].Text(w.now, "XA", "words").Raw}), hotline.CodeInternal)
+	wantCode(t, "delivered", receive("XA"), hotline.CodeInternal)
+	apply(ledger.Command{Type: ledger.Members, Voters: a.nodes(1)})
+	wantCode(t, "with a sequence for another party", receive("XD"), hotline.CodeTender)
+	wantCode(t, "with both", receive("XA"), "")
+}
+
+// Promise: a log takes no statement before it has our directory, and none for a party whose keys it
+// lacks, because that party's receipt could not be verified.
+func TestStatementNeedsBothDirectories(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	s, theirs := ledgerOf(w, a), w.send(b, "text to=XA")
+	apply := func(c ledger.Command) hotline.Code {
+		c.Time = w.now
+		return s.Apply(&c).Code
+	}
+	apply(ledger.Command{Type: ledger.Members, Voters: a.nodes(1)})
+	apply(ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
+	apply(ledger.Command{Type: ledger.Document, Document: w.documents["XB/1"]})
+	submit, p := ledger.Command{Type: ledger.Submit, Statement: a.Text(w.now, "XC", "words").Raw}, b.tenders[theirs.ID]
+	wantCode(t, "submitted", apply(submit), hotline.CodeInternal)
+	wantCode(t, "delivered", apply(ledger.Command{Type: ledger.Receive, Statement: theirs.Raw, Sender: p.sender, Tender: p.tender}),
+		hotline.CodeInternal)
+	apply(ledger.Command{Type: ledger.Document, Document: w.documents["XA/1"]})
+	wantCode(t, "to a party without a directory", apply(submit), hotline.CodeWrongAddressee)
+	apply(ledger.Command{Type: ledger.Document, Document: w.documents["XC/1"]})
+	wantCode(t, "with both directories", apply(submit), "")
+}
+
+// Promise: only the handing over of a logged statement, at its own entry, ends its delivery to a
+// party without a log. Nothing is brought from a party without a directory.
+func TestEnvelopesOfAPartyWithoutALogNameWhatIsKnown(t *testing.T) {
+	s := &story{t: t}
+	s.block([]string{"world parties=XA,XB,XD without-log=XD"})
+	w, a := s.w, s.w.members["XA"]
+	text := a.Text(w.now, "XD", "words")
+	index := w.submit(a, text).Index
+	hand := func(id hotline.ID, index uint64) hotline.Code {
+		return a.state.Apply(&ledger.Command{Type: ledger.Hand, Time: w.now,
+			Handed: &hotline.Handed{Statement: id, Index: index, To: "XD", By: "XA-O1"}}).Code
+	}
+	wantCode(t, "another statement", hand(hotline.ID{1}, index), hotline.CodeDuplicate)
+	wantCode(t, "another entry", hand(text.ID, index-1), hotline.CodeReference)
+	wantCode(t, "the statement", hand(text.ID, index), "")
+	brought := &ledger.Command{Type: ledger.Bring, Statement: w.members["XD"].Text(w.now, "XA", "words").Raw}
+	wantCode(t, "before its directory", hotline.CodeOf(ledgerOf(w, a).Verify(brought, nil)), hotline.CodeNeed)
+}
+
+// Promise: once a witness has cosigned a party's new log, it cosigns no more of the closed one.
+func TestWitnessLeavesAClosedLogClosed(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	cosign := func(generation uint64) hotline.Code {
+		note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", generation), Size: 1}, a.Log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		x := &tlog.Extension{Old: b.state.Cosigned("XA").Size, Note: note}
+		return b.state.Apply(&ledger.Command{Type: ledger.Cosign, Time: w.now, Peer: "XA", Extension: x.Encode()}).Code
+	}
+	wantCode(t, "the new log", cosign(2), "")
+	wantCode(t, "the closed log", cosign(1), hotline.CodeConflict)
+}
+
+// Promise: a witness verifies no checkpoint of a party whose keys it does not know.
+func TestCheckpointOfAnUnknownPartyIsNotVerified(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	head, extension := w.checkpointOf(t, b, 0, 2, false)
+	for name, c := range map[string]*ledger.Command{
+		"to cosign": {Type: ledger.Cosign, Peer: "XB", Extension: extension},
+		"to record": {Type: ledger.Witness,
+			Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: "XB", Checkpoint: head.Note}}}},
+	} {
+		wantCode(t, name, hotline.CodeOf(ledgerOf(w, a).Verify(c, nil)), hotline.CodeNeed)
 	}
 }
