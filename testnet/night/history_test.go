@@ -72,9 +72,13 @@ func (d *atDesk) lookAtCase(id hotline.CaseID) (*caseLook, error) {
 		}
 		return nil, err
 	}
-	// Only a body says that a third state's report has ended. A desk's list has it from the
-	// attacks.
-	if slices.ContainsFunc(look.desk.Attacks, func(a casefile.Attack) bool { return a.Report != nil }) {
+	// Only a body says that a third state's report has ended, or that an attack outlasts its final
+	// report. A desk's list has it from the attacks.
+	isFinal := func(e *casefile.Statement) bool { return e.Kind == hotline.KindFinal }
+	needsBody := func(a casefile.Attack) bool {
+		return a.Report != nil || a.GoesOn() && slices.ContainsFunc(a.Lists, isFinal)
+	}
+	if slices.ContainsFunc(look.desk.Attacks, needsBody) {
 		if _, _, err := r.Attacks(d.ctx, index, look.status); err != nil {
 			return nil, err
 		}
