@@ -37,6 +37,7 @@ func (l *scenario) playNodeMove() {
 	// The stopped node misses this warning, so its log falls behind those of the others.
 	l.playFlashWarning("XA-O1")
 	l.killNode(other)
+	l.awaitFinding(newest, ready.NoLeader) // as leader, it would bring the stopped node up to date
 	l.startNode(oldest)
 	if by := l.answerWarning(l.sendFlashWarning("XB", "XA"), "XA-O1"); by != newest {
 		l.fail(fmt.Errorf("%s has paged, but only %s can lead", by, newest))
