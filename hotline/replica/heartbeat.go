@@ -74,7 +74,7 @@ func (t *serialTransport) passIncomingToRaft() {
 	for {
 		select {
 		case rpc := <-t.NetworkTransport.Consumer():
-			if t.refuseIfLogEmpty(rpc) {
+			if t.refuseOtherGroup(rpc) || t.refuseIfLogEmpty(rpc) {
 				continue
 			}
 			switch m := rpc.Command.(type) {
@@ -118,7 +118,7 @@ func (t *serialTransport) passToRaft(rpc raft.RPC) {
 // handleHeartbeat answers a heartbeat of this member's current term at once, and leaves a heartbeat
 // of any other term to Raft's main loop.
 func (t *serialTransport) handleHeartbeat(rpc raft.RPC) {
-	if t.refuseIfLogEmpty(rpc) {
+	if t.refuseOtherGroup(rpc) || t.refuseIfLogEmpty(rpc) {
 		return
 	}
 	said := rpc.Command.(*raft.AppendEntriesRequest)

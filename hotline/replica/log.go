@@ -384,8 +384,13 @@ func (s *checksummedLog) Set(key, val []byte) error {
 	return s.storeValueWithChecksum(keyVoteTerm, s.voteTerm)
 }
 
+// withChecksum returns a term or a vote as it is stored.
+func withChecksum(key, val []byte) []byte {
+	return append(bytes.Clone(val), stableValueChecksum(key, val)...)
+}
+
 func (s *checksummedLog) storeValueWithChecksum(key, val []byte) error {
-	sealed := append(bytes.Clone(val), stableValueChecksum(key, val)...)
+	sealed := withChecksum(key, val)
 	err := s.lockAndWrite("storing term or vote", func() error { return s.disk.Set(key, sealed) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		s.stopper.abort(err)

@@ -1,11 +1,13 @@
 package replica
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"sync"
 
 	"github.com/hashicorp/raft"
@@ -28,6 +30,9 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}
+	if err := storeSeedTerm(filepath.Join(dir, logFolder), log); err != nil {
+		return fmt.Errorf("replica: %w", err)
+	}
 	var mu sync.Mutex
 	var broken error
 	stopper := &memberStopper{trip: func(err error) {
@@ -43,12 +48,11 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(self.Address))
 	// The transport has no open connection, so Close cannot fail.
 	defer func() { _ = trans.Close() }()
-	// Raft takes two logs for equal if they have an entry with the same index and term. A member
-	// that founds a group writes entry 1 in term 1, and all later ones in higher terms. So the
-	// snapshot ends at entry 2 of term 1: no founder can believe that it has this state already.
-	const index, term = 2, 1
+	// A member that was told to found a group has entry 1. The snapshot ends after that entry, so
+	// that such a member does not skip it as one that it has applied.
+	const index = 2
 	self.Voter = true
-	sink, err := snapshots.Create(raft.SnapshotVersionMax, index, term, raftMembershipOf([]Server{self}), index, trans)
+	sink, err := snapshots.Create(raft.SnapshotVersionMax, index, seedTerm, raftMembershipOf([]Server{self}), index, trans)
 	if err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}
@@ -66,4 +70,15 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 		return fmt.Errorf("replica: %w", err)
 	}
 	return nil
+}
+
+// storeSeedTerm creates an empty log whose current term is seedTerm. Raft does not take its term
+// from a snapshot.
+func storeSeedTerm(dir string, log *slog.Logger) error {
+	disk, err := openDiskLog(dir, &Config{Logger: log})
+	if err != nil {
+		return err
+	}
+	term := withChecksum(keyTerm, binary.BigEndian.AppendUint64(nil, seedTerm))
+	return errors.Join(disk.Set(keyTerm, term), disk.Close(), keys.SyncDir(dir))
 }

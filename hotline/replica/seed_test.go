@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hashicorp/raft"
 )
 
 // seed prepares a member whose saved state holds one command.
@@ -44,6 +46,57 @@ func TestFounderGetsTheSeededState(t *testing.T) {
 	seeded.mustPropose(t, ctx, "new")
 	if got := founder.journal.wait(t, ctx, has("new")); !slices.Equal(got, []string{"kept", "new"}) {
 		t.Errorf("the founder has the commands %q", got)
+	}
+}
+
+// Promise: a seeded group loses nothing to a group that was founded under the same names while it
+// was away, and takes nothing from that group either.
+func TestSeededAndFoundedGroupsStayApart(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	g := newGroup(t)
+	a, b, c := g.seed("a", "kept"), g.prepare("b"), g.prepare("c")
+	g.open(a)
+	g.leader(ctx, a).mustPropose(t, ctx, "ours")
+	if err := a.Close(); err != nil {
+		t.Fatal(err)
+	}
+	for _, n := range []*node{b, c} {
+		n.cfg.Bootstrap = []Server{{"a", a.cfg.Address, true}, {"b", b.cfg.Address, true}, {"c", c.cfg.Address, true}}
+		g.open(n)
+	}
+	founded := g.leader(ctx, b, c)
+	founded.mustPropose(t, ctx, "theirs")
+	g.restart(a)
+
+	// ask sends a heartbeat as Raft would, so that the test need not wait for one.
+	ask := func(from, to *node) error {
+		beat := &raft.AppendEntriesRequest{Term: from.raft.CurrentTerm(),
+			RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.cfg.ID), Addr: []byte(from.cfg.ID)}}
+		return retryOnEOF(func() error {
+			return from.trans.NetworkTransport.AppendEntries(raft.ServerID(to.cfg.ID), raft.ServerAddress(to.cfg.Address),
+				beat, new(raft.AppendEntriesResponse))
+		})
+	}
+	isRefused := func(err error) bool { return err != nil && err.Error() == errOtherGroup.Error() }
+	for err := ask(founded, a); !isRefused(err); err = ask(founded, a) { // the old connection fails first
+		if err == nil || ctx.Err() != nil {
+			t.Fatalf("the seeded member answers the founded group with %v", err)
+		}
+	}
+	g.leader(ctx, a)
+	if err := a.AddNonvoter(ctx, founded.cfg.ID, founded.cfg.Address); err != nil {
+		t.Fatal(err)
+	}
+	if err := ask(a, founded); !isRefused(err) {
+		t.Errorf("the founded group answers the seeded one with %v", err)
+	}
+	a.mustPropose(t, ctx, "more")
+	if got := a.journal.wait(t, ctx, has("more")); !slices.Equal(got, []string{"kept", "ours", "more"}) {
+		t.Errorf("the seeded member has the commands %q", got)
+	}
+	if got := founded.journal.wait(t, ctx, has("theirs")); len(got) != 1 {
+		t.Errorf("the founded group has the commands %q", got)
 	}
 }
 

@@ -1,0 +1,49 @@
+package replica
+
+import (
+	"errors"
+
+	"github.com/hashicorp/raft"
+)
+
+// A group that is seeded from a backup has the names and keys of the group that was lost. Nodes
+// with the old log may return, and a person may found the group anew on empty nodes. Raft knows
+// nothing of groups: whichever leader had the higher term would overwrite the other group's log.
+//
+// So a seeded group begins at a term that no founded group ever reaches, and the term of a message
+// tells from which kind of group it comes.
+
+// seedTerm is the term at which a seeded group begins.
+const seedTerm = 1_000_000_000
+
+var errOtherGroup = errors.New("one of these two nodes was recovered from a backup, and the other has a different log: " +
+	"stop the other, move its data away, and run hotlined recover --join on it")
+
+// refuseOtherGroup refuses a message between a seeded and a founded group, and reports whether it
+// did. The answer is an error, because any answer of Raft would give the sender our term.
+func (t *serialTransport) refuseOtherGroup(rpc raft.RPC) bool {
+	var term uint64
+	switch m := rpc.Command.(type) {
+	case *raft.AppendEntriesRequest:
+		term = m.Term
+	case *raft.InstallSnapshotRequest:
+		term = m.Term
+	case *raft.RequestPreVoteRequest:
+		term = m.Term
+	case *raft.RequestVoteRequest:
+		term = m.Term
+	default:
+		return false
+	}
+	r := t.raft()
+	if r == nil {
+		return false
+	}
+	weAreSeeded, senderIsSeeded := r.CurrentTerm() >= seedTerm, term >= seedTerm
+	// A founder's first entry only lists the members, so until the second it has nothing to lose.
+	if weAreSeeded == senderIsSeeded || senderIsSeeded && r.LastIndex() <= 1 {
+		return false
+	}
+	rpc.Respond(nil, errOtherGroup)
+	return true
+}
