@@ -2,6 +2,7 @@ package replica
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/hashicorp/raft"
 )
@@ -16,8 +17,7 @@ import (
 // seedTerm is the term at which a seeded group begins.
 const seedTerm = 1_000_000_000
 
-var errOtherGroup = errors.New("one of these two nodes was recovered from a backup, and the other has a different log: " +
-	"stop the other, move its data away, and run hotlined recover --join on it")
+var errOtherGroup = errors.New("the two nodes have different logs")
 
 // refuseOtherGroup refuses a message between a seeded and a founded group, and reports whether it
 // did. The answer is an error, because any answer of Raft would give the sender our term.
@@ -44,6 +44,11 @@ func (t *serialTransport) refuseOtherGroup(rpc raft.RPC) bool {
 	if weAreSeeded == senderIsSeeded || senderIsSeeded && r.LastIndex() <= 1 {
 		return false
 	}
-	rpc.Respond(nil, errOtherGroup)
+	recovered, other := t.id, "this node" // the sender logs the error
+	if senderIsSeeded {
+		recovered, other = other, recovered
+	}
+	rpc.Respond(nil, fmt.Errorf("%w, because only %s was recovered from a backup: "+
+		"stop %s, move its data away, and run hotlined recover --join on it", errOtherGroup, recovered, other))
 	return true
 }

@@ -78,7 +78,7 @@ func TestSeededAndFoundedGroupsStayApart(t *testing.T) {
 				beat, new(raft.AppendEntriesResponse))
 		})
 	}
-	isRefused := func(err error) bool { return err != nil && err.Error() == errOtherGroup.Error() }
+	isRefused := func(err error) bool { return err != nil && strings.HasPrefix(err.Error(), errOtherGroup.Error()) }
 	for err := ask(founded, a); !isRefused(err); err = ask(founded, a) { // the old connection fails first
 		if err == nil || ctx.Err() != nil {
 			t.Fatalf("the seeded member answers the founded group with %v", err)
