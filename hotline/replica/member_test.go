@@ -302,10 +302,11 @@ func TestAmbiguousProposalIsUnknown(t *testing.T) {
 	close(first)
 	l.journal.wait(t, ctx, has("abandoned")) // the command was committed
 
-	log.set(func() { log.stall = second })
+	for _, log := range logs { // a follower that answered before the cut would decide the command
+		log.set(func() { log.stall = second })
+	}
 	cutOff := propose(ctx, "cut off")
 	l.net.cut()
-	log.set(func() { log.stall = nil })
 	close(second)
 	if err := <-cutOff; !errors.Is(err, ErrUnknown) {
 		t.Fatalf("proposal of a leader cut off: %v", err)
