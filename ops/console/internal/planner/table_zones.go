@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// zoneCandidate matches a word that may name a zone, with any bracket before it: Europe/Zurich, CET,
-// UTC+1, or an offset in brackets.
+// zoneCandidate matches a word that may name a zone, with any bracket before it: Europe/Zurich,
+// CET, UTC+1, or an offset in brackets.
 var zoneCandidate = lazy.Regexp(`(\(?)(\w+(?:/[\w+-]+)+|(?i:utc|gmt) ?[-+−] ?\d[\d:]*|[\pL\pN]+)|(\()([-+−]\d\d:?\d\d)`)
 
 // checkZones refuses a table whose title or headings name another zone than the rota's.

@@ -142,7 +142,7 @@ export async function visit(url, options) {
     scrollTo(0, 0);
     const first = view.querySelector('[autofocus]');
     (first || byId('main')).focus({ preventScroll: !first });
-    // A browser centres what gets the focus, which hides the heading of a form taller than the screen.
+    // A browser centres what gets the focus, which hides the heading of a very tall form.
     if (first?.getBoundingClientRect().top < 0) first.scrollIntoView();
     byId(hash.slice(1))?.scrollIntoView();
     announce(true);
