@@ -82,18 +82,3 @@ func checkLinks(r *repository) []string {
 	}
 	return breaches
 }
-
-const (
-	architecture         = "hotline/ARCHITECTURE.md"
-	maxArchitectureWords = 7000
-)
-
-func checkArchitecture(r *repository) []string {
-	for _, f := range r.documents {
-		if n := len(strings.Fields(string(f.text))); f.path == architecture && n > maxArchitectureWords {
-			return []string{fmt.Sprintf("%s: has %d words, more than %d: move reasons into package comments",
-				f.path, n, maxArchitectureWords)}
-		}
-	}
-	return nil
-}

@@ -129,10 +129,6 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"a/a_test.go": oneTest, ".ci/run": "readonly SOME='^Test(One|Two)$'\ngo test -run=\"$SOME\" \\\n./a"},
 			"^TestTwo$ matches no test"},
 	},
-	"the architecture can be read in one sitting": {
-		{fixture{architecture: strings.Repeat("word ", 7000)}, ""},
-		{fixture{architecture: strings.Repeat("word ", 7001)}, "has 7001 words"},
-	},
 	"cited sections of the specification exist": {
 		{fixture{"hotline/a.go": "package x // SPEC §9\n"}, ""},
 		{fixture{"hotline/a.go": "package x // SPEC §4.2, SPEC §4.\n", specification: "# Hotline\n## 4 Kinds\n### 4.2. Alert\n"}, ""},

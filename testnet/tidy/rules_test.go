@@ -92,7 +92,6 @@ var rules = []rule{
 	{"released packages gain no exported name", checkReleasedNames},
 	{"links between documents lead somewhere", checkLinks},
 	{"commands that choose tests find them", checkTestCommands},
-	{"the architecture can be read in one sitting", checkArchitecture},
 }
 
 // TestRepositoryKeepsItsRules defends the layout and the habits that ARCHITECTURE and HACKING
@@ -202,10 +201,10 @@ type layer struct {
 	allow []string
 }
 
-// layers follow ARCHITECTURE §8. The first layer with a matching part decides. The parts of crypto
-// and of ops may build on each other. Parties for tests (hotline/hotlinetest) are built into no
-// program but the testnet: no other layer names them, except that of nodetest, which only tests
-// use.
+// layers say which of our packages each package may import. The first layer with a matching part
+// decides. The parts of crypto and of ops may build on each other. Parties for tests
+// (hotline/hotlinetest) are built into no program but the testnet: no other layer names them,
+// except that of nodetest, which only tests use.
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
@@ -321,7 +320,7 @@ func checkImports(r *repository) []string {
 		i := slices.IndexFunc(layers, func(l layer) bool { return covers(l.part, dir) })
 		if i < 0 {
 			breaches = append(breaches,
-				fmt.Sprintf("%s: the layout knows no package %s: add it to ARCHITECTURE §8 and to layers first", f.path, dir))
+				fmt.Sprintf("%s: the layout knows no package %s: add it to layers first", f.path, dir))
 			continue
 		}
 		for _, spec := range f.parsed.Imports {

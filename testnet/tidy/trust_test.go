@@ -11,6 +11,8 @@ import (
 	"testing"
 )
 
+const architecture = "hotline/ARCHITECTURE.md"
+
 // trustLists are the documents that name the packages that decide, each in a row that begins alike.
 var trustLists = []string{architecture, "ops/docs/THREATS.md"}
 
