@@ -1,24 +1,41 @@
-// Package casefile works out how a case stands from its statements: which of them still hold, which
-// attacks go on, what each side has said last, and what a party should do next. Desks, nodes, the
-// bridge and the auditor all ask this package, so that they agree. Only the ledger has rules of its
-// own, because a running log cannot change them. The package is pure. Begin with [Attack].
+// Package casefile reads the statements of a case, and works out which attacks go on, what each
+// side has said last, and what a party should do next. Desks, nodes, the bridge and the auditor all
+// use this package, so that they agree. The ledger does not, because its rules can never change
+// once a log has been written with them. The package does no I/O. Begin with [Attack].
+//
+// # Terms
+//
+//   - A statement "stands" if it has not been retracted.
+//   - A side's "word" is a statement that has changed the state of an attack, such as a request to
+//     stop or the answer to it. The newest word decides who must act next, that is, whose "turn" it
+//     is.
+//   - A "phrase" is a fixed sentence in a sealed body that programs recognise, such as
+//     [PhraseStopped]. Auditors cannot read it.
+//   - The "mark" of a report says whether its author calls the attack ongoing, contained or ended.
+//   - A "trail" arises when the traffic only passes through the state that is asked to stop it.
+//     That state forwards the request to a "further" state, in a new case.
+//
+// # Order
 //
 // Statements can overtake each other on the way, so two orders matter. Duties follow the order of
 // the log, as in the ledger (SPEC §6.9). The statements of one author follow the time at which they
 // were signed (SPEC §6.17). A peer can put thousands of statements into a case, so [New] indexes
 // them once.
 //
-// Whatever officers do, these laws hold between desks that can read the bodies, once all statements
-// have arrived:
+// # Laws
 //
-//  1. The first line of an attack's row is the newest word, and the row names one turn.
-//  2. The desks of an attack never all wait.
-//  3. Whoever has the turn has a button for it. With the proposed answers, that button passes the
-//     turn, lets the row rest, ends the attack, asks the origin, or meets a deadline.
+// A desk lists each attack as a row with buttons. Whatever officers do, these laws hold once all
+// statements have arrived, at desks that can read the bodies:
+//
+//  1. A row shows the newest word first, and says whose turn it is.
+//  2. The states in an attack never all wait for each other.
+//  3. Whoever has the turn has a button for it. An officer who presses it, and accepts the proposed
+//     answers, makes progress: the turn passes, the row stops demanding attention, the attack ends,
+//     its origin is asked to stop it, or a deadline is met.
 //  4. An attack leaves a list only after a person has chosen "ended", after a retraction, or after
 //     thirty days of silence.
-//  5. On a trail, the proposed buttons alone tell each end what the other has said last, as far as
-//     labels allow.
+//  5. The state in the middle of a trail needs only the proposed buttons to tell each neighbour
+//     what the other has said last, as far as TLP labels allow that.
 //
 // Public only for this module. Other programs use [example.org/hotline/ops/client].
 package casefile

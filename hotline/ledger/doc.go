@@ -1,50 +1,54 @@
-// Package ledger is the deterministic state machine behind one party's log (SPEC §6, §7).
+// Package ledger is the deterministic state machine behind one party's log (SPEC §6, §7). It
+// decides which statements are accepted, which duties they open or end, and when a duty is overdue.
 //
 // [State.Apply] takes a [Command] and returns log entries, and effects for the node to carry out.
 // [Replay] re-executes a stored log, and [Judge] verifies the signatures in committed entries.
 // Start with apply.go; own_statement.go and receive.go dispatch on the kind of statement. A "local"
-// statement is one that this party made. A "clock" is one timer of a [Duty].
+// statement is one that this party made. A "clock" is one timer of a [Duty]. A "line" is the
+// connection between two parties.
 //
 // The package uses no system clock, network, file, randomness or goroutine, so the leader, its
-// followers and an auditor all reach the same result. An entry depends only on earlier entries and
-// on its own command (the record state). The working state, such as the triage queue, may cause a
-// command to be refused but never affects the content of an entry.
+// followers and an auditor all reach the same result.
 //
-// # Clocks
+// The state has two parts. The record state (state.go) can be rebuilt from the log. The working
+// state (working.go) holds what is replicated but never logged, such as drafts and sensors'
+// reports. An auditor does not have the working state. So it may cause a command to be refused, but
+// never affects the content of an entry.
 //
-// A command writes a clock entry only if it needs one, for an entry or for a clock that passed
-// without an entry. A quiet line costs nothing.
+// # Time
 //
-// Line alarms rest on two duties that each successful test opens anew (line.go). After enough
-// failed tests in a row the duty reaches its deadline; there is no counter. A clock that an
-// amendment ended passes without an entry, so only its due time may decide that. Each node measures
-// the paths of its own connections (node/lines.go); the log does not record them.
+// A large step of the log's time needs clock readings from a majority of the nodes. The ledger logs
+// those readings only if a replay will need them: when the command writes another entry, or a timer
+// expires without one. So the mere passing of time does not make the log grow.
+//
+// Parties test their lines at fixed times, and several failed tests in a row raise an alarm. The
+// ledger does not count the failures. Instead, each successful test restarts a duty whose deadline
+// is that many tests away (line.go). If an amendment abolishes the tests, such a timer expires
+// without an entry. The convention in force at the timer's due time decides that, because a replay
+// cannot know when a command without an entry ran.
 //
 // # Seats
 //
-// Seats are a set in the header (seat.go, SPEC §6.15): 0 is the party as a whole. Each addressed
-// seat has its own duty to acknowledge, so clocks, lapses, pages and the auditor need no rule for
-// seats. A passed case changes the rungs to come, and this is the only change of a frozen ladder.
+// A party may divide its officers between a diplomatic and a technical seat, and a statement may
+// address either or both (seat.go, SPEC §6.15). Each addressed seat gets an ordinary duty to
+// acknowledge, so timers, pages and the auditor need no special rules for seats. A duty normally
+// keeps the ladder with which it opened. But if its case is handed to the other seat, or its seat
+// becomes vacant, the remaining rungs are replaced.
 //
 // # Observers
 //
-// Observers (SPEC §5.1) run the same daemon, with nothing to decide. Convention.Observes is asked
-// in three places:
+// An observer is a member that only witnesses the logs of others (SPEC §5.1). It runs the same
+// daemon, but has no vote. The ledger refuses statements from or to an observer, and records
+// nothing about them (submit.go, receive.go). It schedules no tests with an observer, and ends the
+// duties towards a party that becomes one (amendment.go). When a log chooses its limited number of
+// witnesses, observers come first, because they have no part in any case.
 //
-//   - Statements into a log and from the line are refused with "observer", and nothing is recorded
-//     (submit.go, receive.go).
-//   - Clocks: there are no line tests, watch tests or contacts (line.go, contacts.go). Duties end
-//     towards a party that has left or only observes now (amendment.go).
-//   - Votes.
+// # Limits of peers
 //
-// An observer's officers have roles that may neither send nor decide, and its log holds common
-// entries alone. Convention.WitnessesOf asks observers first, so that the limit never excludes the
-// witnesses that are independent of every pair.
-//
-// # Room
-//
-// What a peer would reject is refused before Apply (room.go), so old logs replay. We know only
-// bounds of a peer's counts: an ACTUAL FLASH is refused only if the lower one is too high.
+// A peer rejects our statements if, for example, we have opened too many cases with it. The leader
+// checks for that before it proposes a statement (room.go). Apply does not, because older logs hold
+// such statements and must still replay. We can only estimate the peer's counts, so a real (ACTUAL)
+// FLASH is refused only if even the lowest estimate is too high.
 //
 // Public only because it was released.
 package ledger

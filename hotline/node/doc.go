@@ -55,33 +55,39 @@
 //
 // # Delivery
 //
-// The first attempt goes to the leader. Any node takes a peer's statement, but only the leader
-// commits. So an answer names the leader, and the next first attempt goes there, which saves two
-// hops. The name is a hint: a node that lies about it slows its own party.
+// Any node of a party takes a peer's statement, but must pass it to its leader to commit it. So
+// each answer names the leader, and the sender tries that node first next time, which saves two
+// hops. The sender need not verify the name: a node that lies about it only slows its own party.
 //
-// The leader offers each statement that has waited too long to the other parties in turn. The
-// addressee gets the same envelope as from a courier, and the answer brings the receipt. Under
-// suite 2, the group that passes an envelope on then tells the sender in a statement. A FLASH whose
-// line is down does not wait.
+// If a statement has waited too long for its receipt, the leader asks the other parties in turn to
+// relay it. It does so at once for a FLASH if the line, the direct connection to the addressee, is
+// down. The statement travels in an envelope, the same encrypted file that a courier would carry,
+// and the answer brings the receipt. From suite 2 on, the relaying party confirms its part to the
+// sender in a statement.
 //
 // The leader opens each received body, and tells the sender if no officer could read it
-// (body_checker.go). Like verification in package integrity, this yields to live traffic.
+// (body_checker.go). That work waits while the node is busy with new statements.
 //
 // # Recovery
 //
-// recover.go and redeliver.go bring a party back after the total loss of its log.
+// recover.go and redeliver.go bring a party back after all its nodes have lost their data. If the
+// backup lacks entries that the party has signed, the party must begin a new log, called the next
+// generation.
 //
-//   - Recovery runs the ordinary node with a record that forbids signing. So the peers' hellos
-//     bring their heads over the usual line, and two recovering parties do not wait for each other.
-//   - A directory of the next generation is the root key's confirmation of absent parties, so no
-//     new form is needed.
-//   - One node starts alone and the others join, which needs no change to their configurations.
-//   - Peers deliver again outside the ledger, because delivery is idempotent.
+//   - To find out what it has signed, the party runs an ordinary node that is forbidden to sign.
+//     Peers show their newest proofs when they connect, as they always do. So two parties that
+//     recover at the same time do not wait for each other.
+//   - Some peers may not answer. The root key's holders accept that by signing the directory of the
+//     next generation, so no other kind of document is needed.
+//   - One node starts alone and the others join it, which needs no change to their configurations.
+//   - Peers send their unacknowledged statements again. Their ledgers need no rule for that,
+//     because a delivery is safe to repeat.
 //
 // # Tuning
 //
-// A calm node uses one processor (tune.go). Go would wake a second one for each short step of a
-// delivery. A node whose work fills more than three quarters of one processor gets all.
+// A node with little work limits itself to one processor (tune.go). Otherwise Go would wake a
+// second one for each short step of a delivery. Once its work fills more than three quarters of
+// that processor, the node uses all of them.
 //
 // GOGC is not raised: a larger heap costs memory, and its page faults delay deliveries.
 //

@@ -7,8 +7,8 @@
 // are opaque bytes. The caller owns the socket and TLS, and supplies authenticated connections
 // through a [Network].
 //
-// DESIGN.md lists the faults of the libraries in use, with the fix and the test for each, and apart
-// from them the changes that only buy time.
+// DESIGN.md lists the faults of the libraries in use, with the fix and the test for each. It
+// separately lists our changes that only make the group faster.
 //
 // Public only because it was released.
 package replica

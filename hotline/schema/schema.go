@@ -1,8 +1,8 @@
 // Package schema describes the fields of statement bodies, in one table.
 //
-// A row of [Table] belongs to every field of a body that has its JSON name. Validation, the suite
-// check, flags, forms, JSON, exports and the defaults of a follow-up walk a body with [Values], so
-// none of them lists fields of its own.
+// A row of [Table] describes all fields with one JSON name, in whichever kind of body they occur.
+// Validation, command-line flags, forms and exports all visit the fields of a body with [Values].
+// So none of them needs its own list of fields, and a new field needs only a new row.
 //
 // Public only for this module.
 package schema

@@ -1,5 +1,5 @@
-// Package spelling removes differences between texts that a reader overlooks, so that a search for
-// addresses finds what a reader would.
+// Package spelling normalises texts that a person reads as the same, but whose characters differ. A
+// search for addresses in the result then finds those that a reader would see.
 //
 // Public only for this module.
 package spelling

@@ -8,47 +8,49 @@
 //
 // # Durability
 //
-// The Raft log is the durable copy. The ledger's tile files are derived from it. They are written
-// without a sync while a notification is under way, synced before a snapshot names their size, and
-// cut back and rebuilt at start (apply.go).
+// A command is durable once it is in the Raft log. The ledger's entries follow from the commands,
+// and are kept in the files of a Merkle tree, called tiles. So a warning need not wait for the
+// tiles to be synced. They are synced before each snapshot, after which Raft may drop the commands.
+// At a start, the store cuts the tiles back to the snapshot, and Raft applies the later commands
+// again (apply.go).
 //
-//   - A snapshot holds the open state and the size and edge of the tree, but no history.
-//   - A node that restores from a snapshot fetches the history from its group and checks the root.
-//     Until then it is not caught up and makes no tender or receipt. A mark on disk keeps unchecked
-//     history from outliving the process (history.go).
-//   - After a start the state is that of the last snapshot, until the group has a leader. Only then
-//     do repeats and the board page anybody (startAfterReplay in package node).
-//   - Before each signature, the node reads the entry and its path back from disk and recomputes
-//     the root (read.go). Memory only saves the decoding if the bytes are the same.
-//   - A start reads documents and keys, concurrently the edge of the ledger's files, and then the
-//     whole Raft log. A first start that is refused writes nothing, so "hotlined found" can still
-//     follow.
+//   - A snapshot holds the ledger's state, with the few hashes that are needed to extend the tree.
+//     It holds no past entries.
+//   - A node that gets a snapshot fetches those entries from its group, and checks them against the
+//     tree's root. Until then it signs no tender or receipt. A marker file tells the next start if
+//     the fetched entries were never checked (history.go).
+//   - After a start, the state is that of the last snapshot until the group has a leader. It may
+//     show duties that were done long ago, so the node pages for them only after it has caught up
+//     (startAfterReplay in package node).
+//   - Before the node signs a proof, it reads the entry and its Merkle path back from disk and
+//     recomputes the root (read.go). So it never signs what its files could not prove later.
+//   - A first start that is refused writes nothing, so "hotlined found" can still follow.
 //
 // # Index
 //
-// An idle party of twenty writes 6 million entries in ten years, nearly all of them line tests.
+// In a convention of twenty parties, an idle party writes 6 million entries in ten years. Nearly
+// all of them are line tests, the regular tests of its connections.
 //
 //   - The index (index.go) finds statements by id and by kind, so no list walks through line tests.
-//   - It is a few sorted, immutable files, merged like the digits of a binary counter. A start
-//     opens them and reads nothing.
+//   - It is a few sorted, immutable files, and files of similar size are merged. A start opens them
+//     and reads nothing.
 //   - Each row has a checksum. A lookup that meets damage answers "ask again", and that part is
 //     built again from the log.
 //   - After a crash the node reads the last 16,384 entries again. The first start after an upgrade
 //     from index.db, or from files of another index version, reads the whole log, while it serves.
-//   - These still grow with the log: the daily scrub (20 minutes for 5 GB), the check of a whole
-//     log on a new node, and the list of tile names at a start.
+//   - These still grow with the log: the daily check of all files (20 minutes for 5 GB), the check
+//     of a whole log on a new node, and the list of tile names at a start.
 //
 // # Speed
 //
-// Memory speeds up reading, never signing. recent.go keeps the last commands with their results,
-// because the check after the commit, the check of a receipt and the opening of a body need the
-// same bytes a moment later. A command's parts are parsed once (ledger.Command).
+// recent.go caches the last commands with their results, because the node needs the same bytes a
+// moment later to verify signatures and to open bodies. The cache never replaces the read from disk
+// before a signature.
 //
-// Verification never blocks the state. It runs concurrently with Apply, on a copy of the documents
-// (Store.Judge).
+// Signatures are verified with a copy of the documents (Store.Judge), so that Apply need not wait.
 //
-// A signed entry is read back with one read. The tile store writes a bundle from memory and
-// remembers the offsets of the last 64.
+// Reading a recent entry back takes one read, because the tile store remembers the offsets of the
+// entries in its newest files.
 //
 // Public only because it was released.
 package store

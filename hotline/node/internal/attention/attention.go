@@ -1,11 +1,16 @@
 // Package attention answers one question: who must act now, and on what? (SPEC §6.19)
 //
-// [List] turns [Facts] into items. The pager, the desks and the metrics all show this list, so they
-// cannot disagree. A [Schedule] turns the items into the pages that the ledger's ladders do not
-// send. The package is pure: package board gathers the facts and keeps the time.
+// [List] turns [Facts] into items, such as an open duty or a draft that waits for its second
+// signature. The pager, the desks and the metrics all use this list, so they cannot disagree. The
+// ledger itself asks for pages as a duty's deadline comes closer. A [Schedule] says when an item
+// needs any other page. To page for something new, add it to List instead of writing another loop.
 //
-// While log time stands still, this package runs the ladders by elapsed time, without entries. Each
-// item ages from when the node first listed it, since the log gives them all one date.
+// The package does no I/O and reads no clock: package board gives it the facts and the time.
+//
+// The log's time can stand still, for example while the nodes' clocks disagree. The ledger's timers
+// then do not fire, but officers must still be woken. So this package works out the due pages from
+// the time that has really passed, and nothing is logged. It counts an item's age from when this
+// node first listed it, because the log gives all new items the same time.
 package attention
 
 import (

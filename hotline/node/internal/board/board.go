@@ -1,14 +1,15 @@
-// Package board keeps a node's list of what needs a person. It gathers the facts for package
-// attention, and each second finds the pages that are due beyond the ladders. Every node keeps a
-// board and tells its own desks, so a new leader needs no handover.
+// Package board keeps a node's list of what needs a person. It gathers the facts from the ledger
+// and the log, and has package attention make the list. Once a second it looks for items that need
+// a page which the ledger does not ask for.
 //
-// Every node keeps the list and its schedule, from replicated state and the index. So a follower's
-// desks ring, and a new leader sends each open page once.
+// Every node keeps its own board. So a desk rings also if it is connected to a follower, and a new
+// leader needs nothing from the old one. It just sends each open page once more.
 //
-// Takes travel in the readiness reports, not through Raft. A released node stops at a command that
-// it does not know, so a replicated take would be refused during an upgrade, or while a node is
-// down whose version is unknown, and would bar the way back. Each node keeps the newest take for
-// each peer in attention.json. A lost take costs one more page.
+// An officer who has telephoned a silent peer can pause the reminders about that peer. That is
+// called a take. Each node keeps the newest take for each peer in attention.json, and passes it to
+// the others in its readiness report. Takes do not go through Raft, because a node of an older
+// version stops at a command that it does not know. They would then be unusable during an upgrade,
+// and would prevent a downgrade. If a take is lost, an officer is only paged once more.
 package board
 
 import (

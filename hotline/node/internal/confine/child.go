@@ -10,11 +10,12 @@
 //
 //   - One seccomp filter lists the calls that are allowed. It has no call that opens anything, so
 //     Landlock would add nothing. The child has 768 MiB, and 20 seconds for a request.
-//   - A sensor's child has state: the open hits. The node keeps their last copy and the lines
-//     since, and so rebuilds it after a crash. It then tries the batch line by line, and sets aside
-//     the lines that crash a child twice.
-//   - A file gets a second. After that, or after a crash, a second child tries it in the background
-//     while the others go on.
+//   - A sensor's child has state, because it merges many lines of input into one report (a hit).
+//     The node keeps the last copy of that state and the lines since, and so can rebuild it after a
+//     crash. It then tries the batch line by line, and sets aside the lines that crash a child
+//     twice.
+//   - A child has one second to parse an arriving file. If it takes longer or crashes, another
+//     child tries that file in the background, so that the other files need not wait.
 //
 // The benchmarks of package sensors (-bench Feed) give the price in processor time.
 package confine

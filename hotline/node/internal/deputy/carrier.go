@@ -1,11 +1,12 @@
-// Package deputy lets the other voters do what a living leader cannot, for example because its site
-// has lost the uplink. Raft notices only a dead leader.
+// Package deputy lets the other voting nodes of a group help a leader that runs but cannot do its
+// work, for example because its site has lost the uplink. Raft notices only a dead leader.
 //
-// A question to a peer is carried by a voter, and the leader still verifies and commits the answer.
-// Handing over the lead would not do, because each node may reach other peers.
+// If the leader cannot reach a peer, another node sends the request for it and brings the answer
+// back. The leader still verifies and commits that answer. Changing the leader would not be enough,
+// because there may be no node that reaches all peers.
 //
-// A leader that is stuck, has a slow disk, or that nobody can dial, hands over. Pages are no reason
-// for that: a follower sends them itself (package pager).
+// A leader hands its role to another node if it is stuck, has a slow disk, or cannot be dialled. It
+// does not do so when its pages fail, because a follower then sends them (package pager).
 package deputy
 
 import (

@@ -2,8 +2,9 @@
 // checked a request's form and the officer's role before it arrives here. Every node answers
 // requests, and forwards changes to the leader.
 //
-// No desk says which suites it speaks. A node notices one that refuses an amendment because it asks
-// for that version again (progress.go).
+// A desk may be too old for the protocol version (suite) that an amendment brings in. Desks do not
+// report which suites they know. But such a desk refuses the amendment and then asks for it again,
+// and so the node notices it (progress.go).
 package desks
 
 import (

@@ -3,13 +3,17 @@
 // caller's TLS key must be on the roster for that protocol. TLS names, certificate chains and
 // session tickets are ignored (SPEC §9.3).
 //
-// A new roster closes the connections of the keys that it drops. Unfinished handshakes are limited,
-// and half of the slots are reserved for known addresses. A node that has just started knows no
-// officer's address, so one address or IPv6 /64 gets only a few slots.
+// The roster lists the keys that may connect. When a key leaves it, that key's connections are
+// closed.
 //
-// With listen_tcp the same packets also arrive over TCP. An idle TCP connection holds a slot at no
-// cost, so TCP may take only a part of them. internal/paths chooses the path of each connection
-// that a node or a desk dials.
+// Strangers must not be able to keep others out. So there is a fixed number of slots for unfinished
+// handshakes, and half of them are reserved for known addresses. A node that has just started knows
+// no officer's address, so officers need the other half too. One address or IPv6 /64 therefore gets
+// only a few slots.
+//
+// With listen_tcp the same packets also arrive over TCP. It costs an attacker nothing to hold a
+// slot with an idle TCP connection, so TCP may take only a part of the slots. internal/paths
+// chooses the path of each connection that a node or a desk dials.
 package endpoint
 
 import (

@@ -1,15 +1,18 @@
-// Package heads keeps a node from forking its party's log.
+// Package heads keeps a node from forking its party's log, that is, from signing two different
+// histories. That could happen after a restore from an old backup.
 //
-// Each tender and receipt proves a head of our log to a peer, and each hello carries the newest one
-// back (SPEC §7.5). If a node's log does not extend such a head, it has lost entries that the party
-// has signed. It must then sign and write nothing, or it would start a second history.
+// A head is the size and root hash of a log at some moment. Each tender and receipt that we sign
+// gives a peer a signed head of our log. Whenever two parties connect, each shows the newest head
+// that it holds of the other's log, in a message called hello (SPEC §7.5). If our log does not
+// extend that head, this node lacks entries that our party has signed. [Guard.MaySign] then forbids
+// it to sign or write anything.
 //
-// Apply keeps the newest proven head of each pair (ledger.Head). The node rebuilds the leaf under
-// that head and sends it in its hellos. By the size of its leader's log, a node knows whether it
-// may have missed a head (Group.AwaitLog).
+// We do the same for our peers, with the heads that the ledger keeps (ledger.Head). A node that is
+// behind its own leader says so in its hello, because it may not have the newest head yet.
 //
-// A claim without proof has no effect, or any peer could silence a party. Nor has a head under a
-// key that our log has retired, or a thief could (retired.go).
+// A head counts only with our party's signature, or any peer could silence us by inventing one. A
+// head signed with a key that our log has since replaced does not stop us either, because a thief
+// of the old key could have made it (retired.go).
 package heads
 
 import (

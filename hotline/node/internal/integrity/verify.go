@@ -6,9 +6,9 @@
 //     (ledger.Judge). Apply never waits for it. A slow node catches up later, and its position
 //     survives a restart. An entry whose directory is no longer among the 64 remembered ones is
 //     skipped with a warning.
-//   - The scrub (scrub.go) reads the tile files again once a day, and at once when a reader meets
-//     damage. Both checks stop the process on a mismatch, because it could no longer prove its
-//     signatures.
+//   - The scrub (scrub.go) reads the log's files again once a day, and at once when a reader meets
+//     damage. A node with damaged files must stop, because it could no longer prove what it has
+//     signed.
 //
 // Verification and the opening of received bodies yield to live traffic: both wait for a tenth of a
 // second without a commit, but ten seconds at most. So a burst of statements gets its receipts

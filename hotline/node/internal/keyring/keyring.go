@@ -5,12 +5,15 @@
 //
 //   - A node holds retired, current and next keys, and finds each by its id. The directory in the
 //     log selects among them, so all nodes change over at one entry and none restarts.
-//   - The leader asks every node for the keys before it proposes such a directory.
+//   - The leader asks every node whether it holds the new keys, before it proposes a directory that
+//     names them.
 //   - A key is decrypted at its first use, so years of rotation do not slow a start.
-//   - The order to destroy a key is a mark in the directory's list of opaque hashes. It needs no
-//     new form, and it reaches every node, also one that joins later.
-//   - Each later directory repeats the mark, and may revoke a stolen key. So only a directory that
-//     does nothing else is refused while the key is needed.
+//   - A party erases old bodies by destroying the key that opens them. The order to do so is a
+//     special value in an existing field of the directory (SPEC §5.3 rule 16). So it needs no new
+//     format, and reaches every node, also one that joins later.
+//   - The group refuses that order while it still needs the key, for example to open a draft. But
+//     it accepts a directory that also changes something else, because that change may revoke a
+//     stolen key. The destruction then waits.
 package keyring
 
 import (

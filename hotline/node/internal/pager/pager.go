@@ -4,11 +4,13 @@
 //
 // # Sending a page
 //
-// An officer's own channels are those that the ladder names, or else the node's first. All other
-// channels are spares. The pager tries the own channels and then the spares, until one takes the
-// page (routes.go, deliver.go). If none does, it tries again for about eight minutes. If only a
-// spare does, it keeps trying the own channels, because a spare may wake nobody (spare.go). An
-// urgent page that nobody has answered goes over every channel at once (everywhere.go).
+// A party's ladder says whom to page at each step (rung) towards a deadline. It may also name
+// channels for an officer; if not, the node's first channel is used. These are the officer's "own"
+// channels, and all others are "spares". The pager tries the own channels and then the spares,
+// until one takes the page (routes.go, deliver.go). If none does, it tries again for about eight
+// minutes. If only a spare does, it keeps trying the own channels, because a spare may wake nobody
+// (spare.go). An urgent page that nobody has answered goes over every channel at once
+// (everywhere.go).
 //
 // One loop does this for every page (jobs.go). It reads the open pages from a source, and starts a
 // job for each one that is due. There are three sources:
@@ -19,20 +21,20 @@
 //     They are not logged, so a new leader sends each open one again.
 //   - The pages that a follower sends in the leader's place (standin_pages.go).
 //
-// Every source lists its pages as ledger.Paging, which says what the next step is. The job adds the
-// message and the officers (openPage), and gives each channel a page.Notice. The two sources that
-// write no log remember in a delivery what the ledger would remember for them.
+// Every source describes a page as a ledger.Paging, which says how far the page has got, so the
+// loop treats all three alike. For a rung, the ledger keeps that progress. The other two sources
+// keep it in memory, in the type delivery.
 //
 // # When the leader's page fails
 //
 // A channel may fail on the leader alone, for example because its site has lost the telephone line.
 // So each follower checks the leader once a second (standin.go):
 //
-//  1. It works out from its own copy of the ledger which pages are due (need).
-//  2. It asks the other nodes how far their pages have got for each officer (pageReport).
-//  3. It looks up each officer in one table (followersRule). Those for whom the table says to send
-//     make a gap.
-//  4. It waits for its turn, so that two followers do not call at once, and then fills the gap.
+//  1. It works out from its own copy of the ledger which pages are due (type need).
+//  2. It asks the other nodes how far their pages have got for each officer (type pageReport).
+//  3. It decides for each officer whether to send the page itself, by the table followersRule. The
+//     officers who still need the page are called a gap.
+//  4. It waits for its turn, so that two followers do not call at once, and then pages them.
 //
 // In doubt a follower sends, because a second call is better than none. Without a fault, nobody is
 // paged twice.

@@ -1,11 +1,14 @@
-// Package retired refuses what a peer's retired log key has signed too late (SPEC §9.7 rule 11).
+// Package retired refuses tenders and receipts that were signed with a peer's old log key after the
+// peer had replaced (retired) that key (SPEC §9.7 rule 11).
 //
 // A directory cannot say that a key was stolen, so every rotation is treated as if it was. On a
-// line, the TLS key of a listed node vouches for what comes. Relays and envelopes have no such
-// proof, and anybody with a copy of the old key could use them.
+// direct connection, the sender must also have the TLS key of one of the peer's nodes. But an
+// envelope comes as a file or through a third party, so anybody with a copy of the old key could
+// have made it.
 //
-// A party logs all entries under one key before the first under the next. So each tender under the
-// new key limits what the old one can have signed, and statements in flight are below that limit.
+// We cannot refuse the old key altogether, because honest statements may still be on their way. But
+// a party logs all entries under one key before the first under the next. So once we hold a tender
+// for entry 500 under the new key, we accept the old key only for earlier entries.
 //
 // The check is made on arrival and never in the ledger, whose rules followers and auditors share
 // with older releases. It keeps no state: our log holds the tenders.

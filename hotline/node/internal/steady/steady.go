@@ -1,10 +1,11 @@
-// Package steady holds back jumps of the wall clock that monotonic time contradicts.
+// Package steady protects a node from jumps of the system's wall clock. It notices a jump by
+// comparing that clock with the monotonic one, and does not follow it at once.
 //
 // Log time never goes back. A node that believed a clock 30 days ahead for ten seconds would fire
 // every deadline early, and refuse its officers' statements as stale for a month.
 //
-// A node takes no time from a peer: that is unsigned, and a log that lagged because of a lie would
-// later fire its deadlines at once.
+// A node never corrects its time by a peer's, which comes unsigned. A lying peer could otherwise
+// hold our log's time back, and the delayed deadlines would later all fire at once.
 package steady
 
 import (

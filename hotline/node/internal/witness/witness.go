@@ -1,22 +1,25 @@
-// Package witness implements both sides of log witnessing (SPEC §7.8). A Witness cosigns the
-// checkpoints of other parties' logs and saves evidence of forks. A Collector runs on the leader
-// and gathers cosignatures for our log. A HeadCache gives any node the newest result.
+// Package witness lets parties vouch for each other's logs (SPEC §7.8). A checkpoint is the signed
+// size and root hash of a log. A witness adds its own signature (it cosigns) if the checkpoint
+// extends the last one that it saw. The log's owner then cannot rewrite those entries unnoticed.
 //
-// When an entry calls for a checkpoint, the leader makes one and asks the witnesses at once. It
-// keeps their answers in its file "cosigned", not in the ledger. No statement waits for a witness.
+// A [Collector] runs on the leader. When our log has grown, it makes a checkpoint and asks the
+// witnesses to cosign it. It keeps their answers in the file "cosigned", not in the ledger. No
+// statement waits for a witness.
 //
-// As a witness, the group commits a checkpoint to the working state before it cosigns. Once an hour
-// one entry records the newest ones: an entry for each would make two idle logs write about each
-// other for ever. Apply verifies the consistency proof itself, since two proofs that are both good
-// against one old head may contradict each other.
+// A [Witness] cosigns the checkpoints of other parties, and saves evidence of forks. It first
+// commits each checkpoint through Raft, so that all our nodes remember it. The ledger checks the
+// consistency proof while it applies that command. An earlier check would not do: two checkpoints
+// can both extend the last one, and still contradict each other. Only once an hour does a log entry
+// record the newest checkpoints. With an entry for each, two idle logs would write about each other
+// for ever.
 //
-// Every node shows the gathered cosignatures: in the status, in proofs for outsiders and, if the
-// party wants it, to the public over HTTP. All three use one cached copy of the leader's newest
-// cosigned checkpoint. The copy never goes back, and its root was compared with the node's files,
-// so the tiles always cover it.
+// A [HeadCache] gives every node a copy of the leader's newest cosigned checkpoint, for the status,
+// for proofs to outsiders, and for the public record over HTTP. It never goes back to an older one.
+// It compares the root with this node's files first, so the node can prove each entry under it.
 //
-// Cosignatures of outside witnesses go into exports alone. Otherwise anchors, proofs and the status
-// would have to wait for a stranger's server, or name signers that other parties can't verify.
+// A party may also use witnesses outside the convention. Their cosignatures go only into exports.
+// Otherwise the node would have to wait for a stranger's server, or name signers that other parties
+// cannot verify.
 package witness
 
 import (

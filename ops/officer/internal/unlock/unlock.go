@@ -1,5 +1,5 @@
-// Package unlock opens an officer's key: in a file, in a token, or in the agent that holds it for a
-// sitting.
+// Package unlock opens an officer's signing key. The key may be in an encrypted file, in a hardware
+// token, or in the background process that keeps it unlocked for some hours (package agent).
 package unlock
 
 import (
