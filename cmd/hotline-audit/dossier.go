@@ -162,8 +162,9 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 // maxLinkedCases limits the commands that nameLinkedCases prints.
 const maxLinkedCases = 20
 
-// nameLinkedCases tells the maker of a dossier that it shows only one step of a trail. The dossier
-// itself must not name the others: its readers may not learn who the first victim is.
+// nameLinkedCases tells the maker of a dossier about the cases from or to which its request was
+// forwarded. The dossier itself must not name them: its readers may not learn who the first victim
+// is.
 func (r *dossierFlags) nameLinkedCases(w io.Writer, dirs []string, id hotline.CaseID, given []string) {
 	linked, err := audit.LinkedCases(dirs, id)
 	if err != nil {

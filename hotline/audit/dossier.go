@@ -35,8 +35,9 @@ func CheckDossier(ctx context.Context, dir string, opt Options) (*Dossier, error
 	return dossier.Check(ctx, dir, opt)
 }
 
-// LinkedCases returns the other cases on the trail of a case, as far as the exports in dirs show
-// them. A dossier holds one case, because a whole trail would give away the first victim.
+// LinkedCases returns the cases that forwarded requests link to a case, as far as the exports in
+// dirs show them. A dossier holds only one case, because the whole chain would give away the first
+// victim.
 func LinkedCases(dirs []string, id hotline.CaseID) ([]hotline.CaseID, error) {
 	return export.LinkedCases(dirs, id)
 }

@@ -10,9 +10,9 @@ import (
 // Attack is the harmful traffic that two parties write about in a case: the asker and the asked,
 // the warned and the warner, or the addressee and the author of a third state's report.
 //
-// Statements become events (events.go), and events change this state (table.go). An event that has
-// changed it is a word. The newest word says whose turn it is (turn.go). Every list, form, page and
-// count reads the result.
+// Statements become events (events.go), and events change this state (table.go). A statement that
+// has changed it is called a word, as in "the victim's last word". The newest word says whose turn
+// it is (turn.go). Every list, form, page and count reads the result.
 //
 //	event                                     Traffic becomes     Answer becomes
 //	------------------------------------------------------------------------------------------
@@ -43,9 +43,10 @@ import (
 //
 //	(*) only while no request to stop awaits its last reply
 //
-// A new source or later traffic outranks the mark of the same report. A final report that cannot be
-// read counts as marked "ended". A request's confirmations fall with it. Phrases stay while their
-// author is warned, or has another inquiry.
+// If a report names a new source or later traffic, the attack goes on, whatever the report's mark
+// says. A final report that cannot be read counts as marked "ended". When a request is retracted,
+// the victim's confirmations about it no longer count. Its phrases still count as long as a warning
+// to it, or another inquiry of it, is not retracted.
 //
 // So nothing that the other state says ends an attack which the victim sees, fresh traffic brings
 // any attack back, and somebody must act in each one that goes on.
@@ -94,13 +95,14 @@ type Attack struct {
 	// LeadsTo is the state that such a reply has last named, also before the newest request.
 	LeadsTo hotline.Party
 
-	// Movers have the turn, and must make Move. Both are zero once a party has left, and after the
-	// end unless we have still to pass something on.
+	// Movers are the parties that must act next, and Move is what they must do. Both are zero once
+	// a party has left the convention. They are also zero after the attack has ended, unless we
+	// have still to pass something on.
 	Movers []hotline.Party
 	Move   Move
 	// Only [File.AttacksFor] sets these two. Step is what we do with our turn. It is nil for a
-	// warner and for the addressee of a third state's report. Further holds the attack as it stands
-	// with the states to which we have passed the request on.
+	// warner and for the addressee of a third state's report. Further holds the state of the same
+	// attack between us and each party to which we have passed the request on.
 	Step    *Step
 	Further []Attack
 

@@ -313,8 +313,9 @@ func (r *pairReader) readAnswers(q *Request) {
 	}
 }
 
-// insert puts an answer after its request, after the victim's statements and the answers that were
-// logged before it, and after the reports that follow those and were signed no later.
+// insert adds an answer to the events. It goes after its request, and after the victim's statements
+// and the other answers that were logged before it. If reports of its own author come next, it also
+// goes after those that were signed no later.
 func (r *pairReader) insert(answer event) {
 	isReport := func(e event) bool { return e.From == answer.From && e.Kind != hotline.KindReply && e.what != claims }
 	at := 0
@@ -358,8 +359,9 @@ func (r *pairReader) complete() {
 	}
 }
 
-// requestOfWord returns the inquiry that the victim's word is about, or nil. A phrase names none,
-// so it speaks for the newest. A confirmation follows a correction.
+// requestOfWord returns the inquiry to which the victim's last report on the traffic belongs, or
+// nil. A phrase names no inquiry, so it belongs to the newest. A confirmation names one; if that
+// was corrected, the result is the corrected version.
 func (r *pairReader) requestOfWord() *Request {
 	a, about := r.attack, r.inquiry
 	switch {
@@ -377,7 +379,8 @@ func (r *pairReader) requestOfWord() *Request {
 }
 
 // isOnRecord reports whether auditors can see what the victim says after the last reply to q. They
-// cannot read a phrase. That matters only for a request to stop, and only for the true victim.
+// cannot read a phrase. That matters only for a request to stop, and not for a state that only
+// forwards one.
 func (r *pairReader) isOnRecord(q *Request) bool {
 	a := r.attack
 	switch {

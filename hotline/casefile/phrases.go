@@ -15,8 +15,8 @@ const (
 	phraseEnded     = "We no longer see the harmful traffic."
 
 	PhraseLives = "Human life may be at risk. Please act at once."
-	// PhraseStopped is an answer of a state that owes no reply. Desks of version 0.9 show it as a
-	// message.
+	// PhraseStopped lets a state say that it has stopped the traffic when there is no open request
+	// to which it could reply. Desks of version 0.9 show it as a message.
 	PhraseStopped = "We have stopped the traffic."
 )
 
@@ -67,7 +67,8 @@ func phrasesIn(k hotline.Kind, body hotline.Body) (list []string) {
 // Says returns what a statement says of the traffic, whoever its author is, or 0.
 func (x *Statement) Says() hotline.Confirmation { return cmp.Or(x.Confirms, x.Phrase) }
 
-// readPhrases notes the phrases other than a victim's word, so that they outlast the body.
+// readPhrases notes whether the body has PhraseLives or PhraseStopped, so that this is still known
+// after the body is dropped.
 func (x *Statement) readPhrases() {
 	list := phrasesIn(x.Kind, x.Body)
 	x.lives = x.lives || slices.Contains(list, PhraseLives)

@@ -76,8 +76,8 @@ func (a Action) Passes() bool {
 	return slices.Contains([]Action{Onward, AskPermission, PassBack, Relay, RelayEnd, PassSources, PassNews}, a)
 }
 
-// IsOfTurn reports whether a step follows from the turn in an attack, so that the attack's row
-// stands for it. The other steps concern single statements.
+// IsOfTurn reports whether a step follows from the turn in an attack. A desk shows such a step in
+// the attack's row, and not as a task of its own. The other steps concern single statements.
 func (a Action) IsOfTurn() bool {
 	return a.Passes() || a == Confirm || a == ConfirmEnd || a == LookAgain || a == AwaitEnd
 }
@@ -113,17 +113,17 @@ type Step struct {
 	Untold  Untold
 	Origin  hotline.ID // the received inquiry that the further case passes on
 	Further []*Request // whose results go back
-	// Early is set if the further state has not replied yet, so that the victim's word goes to it
-	// as a phrase.
+	// Early is set if the further state has not replied yet. The ledger then accepts no
+	// confirmation, so we pass on the victim's report as a phrase.
 	Early bool
 
-	isNew bool // the released meaning of Do does not cover it
+	isNew bool // older desks and scripts would misread Do here; see isListed
 }
 
 // Addressee returns the party to which the step's statement goes.
 func (s *Step) Addressee() hotline.Party {
 	if s.Do == PassBack {
-		return s.About.From // Party is the further state, whose word it is
+		return s.About.From // Party is the further state, whose answer we pass back
 	}
 	return s.Party
 }

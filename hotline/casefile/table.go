@@ -19,8 +19,8 @@ type event struct {
 
 	request *Request // of asks, corrects and answers
 	answer  Answer   // of answers and claims
-	// Of reports and adds: whether it names a new source, and the time of its newest traffic if
-	// that is later than all that its author has named before.
+	// These two are for the kinds reports and adds. news is set if the event names a new source.
+	// seenAt is the time of its newest traffic, if its author has named none as late before.
 	news   bool
 	seenAt hotline.Time
 	// mark is set if a report changes its mark, and worse if it goes back towards "ongoing".
@@ -159,8 +159,8 @@ func (a *Attack) takeReport(e event) {
 	a.MayResume = a.MayResume || e.Body == nil
 }
 
-// takeNews notes that by the other state's own word the attack goes on. An answer that this state
-// has signed later still holds.
+// takeNews notes that the other state itself says that the attack goes on. An answer that this
+// state has signed later still holds.
 func (a *Attack) takeNews(e event, means Meaning) {
 	if a.Reply != nil && inIssuedOrder(e.Statement, a.Reply) < 0 {
 		return
@@ -184,7 +184,8 @@ func (a *Attack) takeAddition(e event) {
 	}
 	switch {
 	case a.Answer == Declined && len(e.listed) > 0, a.Answer.isNegative() && !e.news && len(e.listed) > 0:
-		// The other state may have lacked just this, so it has the turn. Its ground stays.
+		// These details may be what the other state needed, so it must act again. Its answer is
+		// kept, but marked as disputed.
 		a.Last, a.Disputed = e.Statement, true
 	case e.news && a.GoesOn(), e.seenAt > a.endedAt && a.Traffic == Reported:
 		a.await(e)
@@ -216,9 +217,9 @@ func (a *Attack) dropAnswer() {
 	}
 }
 
-// correctSource drops an answer that was given without knowing the right source. A refusal stays,
-// because its ground does, and so does an answer that the victim has already disputed. The source
-// was meant from the beginning, so it brings no attack back.
+// correctSource drops an answer that was given without knowing the right source. A refusal is kept,
+// because its reason still applies. So is an answer that the victim has already disputed. A
+// correction reports no new traffic, so it does not reopen an attack that has ended.
 func (a *Attack) correctSource(e event) {
 	if a.Stop != nil && a.Stop.Statement == e.Statement {
 		a.outdated = len(a.answerable) - 1
@@ -246,8 +247,8 @@ func (a *Attack) takesAnswer(e event) bool {
 }
 
 // takesClaim reports whether an answer outside a reply counts. A request to stop must be answered
-// by a reply, which auditors can read. A mark answers only a victim that has spoken, and says less
-// than "stopped".
+// by a reply, which auditors can read. A report marked "contained" or "ended" counts as an answer
+// only after the victim has spoken, and does not replace an undisputed "stopped".
 func (a *Attack) takesClaim(e event) bool {
 	if e.answer == Marked {
 		isKnown := a.Answer == SaidStopped && !a.Disputed
@@ -256,7 +257,7 @@ func (a *Attack) takesClaim(e event) bool {
 	return !a.owesReply
 }
 
-// answer gives the victim the turn, unless the other state has signed news since.
+// answer gives the victim the turn, unless the other state has since said that the attack goes on.
 func (a *Attack) answer(e event) {
 	if !a.GoesOn() || a.news != nil && inIssuedOrder(e.Statement, a.news) <= 0 {
 		return

@@ -35,9 +35,11 @@ func Link(files []*File, self hotline.Party) map[*File][]*File {
 	return links
 }
 
-// Untold is what one message from the middle of a trail has to carry.
+// Untold is what the state in the middle of a trail has heard from one neighbour, and must tell the
+// other in its next message.
 type Untold struct {
-	// The victim's word, its new traffic and its new request go to the further state.
+	// These go to the further state: whether the victim still sees the traffic, has named new
+	// traffic, or has asked again.
 	Says             hotline.Confirmation
 	Traffic, Request bool
 	// Word is what the further state has said. Its Means is zero for a reply about other requests
@@ -94,8 +96,8 @@ func (f *File) trails(v *Viewpoint) (list []*trail) {
 func (t *trail) received() []*Request { return t.asked.inquiries }
 
 // passedOnBy returns the received inquiry, as last corrected, that a request of ours passes on. The
-// first of a further case names it. Each later one passes on the victim's newest earlier request
-// for the same thing.
+// request that opens a further case refers to that inquiry. Each later one passes on the victim's
+// newest earlier request for the same thing.
 func (t *trail) passedOnBy(x *Request) *Statement {
 	f, first := t.asked.file, x.Versions()[0]
 	if first.ID == x.file.ID.ID {
@@ -127,7 +129,7 @@ func (t *trail) copiesOf(q *Request) (list []*Request) {
 func (q *Request) hasSameAddressee(x *Request) bool { return q.Asked == x.Asked }
 
 // neighbours returns the further states that still deal with the attack: the newest case with each,
-// unless it has disowned the traffic and we have asked another state since.
+// unless it has answered "not our network" and we have asked another state since.
 func (t *trail) neighbours() (list []*Attack) {
 	for _, a := range t.further {
 		isKnown := slices.ContainsFunc(list, func(b *Attack) bool { return b.Other == a.Other })
@@ -149,8 +151,9 @@ func (t *trail) awaited() (parties []hotline.Party) {
 	return sortedSet(parties)
 }
 
-// nextToPass returns the gravest step that carries something along the trail, or nil. While the
-// attack goes on, so does retracting an answer: the victim still believes it.
+// nextToPass returns the most important step that passes something along the trail, or nil. While
+// the attack goes on, that includes retracting an answer which we have passed back, because the
+// victim still believes it.
 func (t *trail) nextToPass() *Step {
 	steps := slices.DeleteFunc(t.steps(), func(s *Step) bool {
 		return s.Idle || !s.Do.Passes() && (s.Do != RetractResult || !t.asked.GoesOn())
@@ -221,7 +224,8 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 }
 
 // isDoneOutdated reports whether a neighbour has reported traffic since a further state last said
-// that it had stopped it. Passed on now, that claim would pass for the newest word.
+// that it had stopped it. If we passed that claim on now, the victim would take it for the latest
+// news.
 func (t *trail) isDoneOutdated(further *Attack) bool {
 	w, victim := further.WordOf(further.Other), t.asked.WordOf(t.asked.Victim)
 	return t.asked.GoesOn() && w.Statement != nil &&
@@ -252,7 +256,8 @@ func (t *trail) stepToForward(q *Request) []*Step {
 		t.Convention == nil || t.Convention.Member(to) == nil:
 	case q.TLP >= hotline.TLPAmber:
 		onward := newStep(Onward, to, answered.Answer, answered.Answer)
-		// A second case with that state would give it two rows, so passOn asks in the first.
+		// A second case would show the attack twice at that state's desks, so passOn asks again in
+		// the existing case.
 		onward.Idle = q == t.asked.Stop && slices.ContainsFunc(t.neighbours(), func(a *Attack) bool { return a.Other == to })
 		return []*Step{onward}
 	case !q.file.hasWritten(q.Asked, q.From, answered.Answer):
@@ -284,8 +289,9 @@ func (t *trail) passOn(further *Attack) []*Step {
 		isNewer := func(w LastWord) bool { return !loggedAfter(a.Word, w.Statement) }
 		if a.Says == hotline.TrafficContinues && !slices.ContainsFunc(further.LastWords, isNewer) {
 			do, untold.Says, cause = Relay, a.Says, a.Word
-			// Its "done" cannot answer the victim's open request any more, so it needs a new
-			// deadline. Any other answer still goes back.
+			// The victim has contradicted the further state's "done", so we cannot pass that back.
+			// We ask that state again, which starts a new deadline. Any other answer is still
+			// passed back.
 			isDisputed := further.Stop != nil && !further.OwesReply() && further.WordOf(further.Other).Answer == SaidStopped
 			untold.Request = untold.Request || isDisputed && a.OwesReply()
 		}
@@ -392,9 +398,10 @@ func (t *trail) ifLabelAllows(step *Step, x *Statement, further *Attack) []*Step
 	return []*Step{step}
 }
 
-// labelBeforeRestriction returns the strictest label that a neighbour's statements in a case can
-// have without restricting us. They inherit the labels of our own statements, and that of the
-// request which the victim has let us pass on. passed is that request, or nil.
+// labelBeforeRestriction returns the strictest label with which we may pass on a neighbour's
+// statement without asking. A statement inherits the labels in its case. So a label is no new
+// restriction if it came from our own statements, or from the request that the victim has let us
+// pass on. passed is that request, or nil.
 func (f *File) labelBeforeRestriction(self hotline.Party, passed *Statement) hotline.TLP {
 	label := hotline.StrictestTLP(hotline.TLPAmber, cmp.Or(passed, new(Statement)).TLP)
 	for _, x := range f.Statements {
@@ -437,8 +444,9 @@ func (q *Request) retractedResults(x *Request, copies []*Request) (steps []*Step
 	return steps
 }
 
-// isWrittenBefore reports whether a statement of ours was written before a retraction arrived. What
-// we write later is our own word. A draft may wait for its releaser meanwhile.
+// isWrittenBefore reports whether a statement of ours was written before a retraction arrived. If
+// we wrote it later, we knew of the retraction and meant it anyway. The time of signing counts too,
+// because a draft may wait for its releaser before it is logged.
 func isWrittenBefore(ours, retraction *Statement) bool {
 	return loggedAfter(retraction, ours) || ours.Signed() < retraction.Time
 }
@@ -461,9 +469,9 @@ func (t *trail) retractedPhrase(further *Attack) []*Step {
 	return nil
 }
 
-// PassedBackAs returns the result of our own that reports a further state's. In our reply, its "not
-// our network" would disown the addresses in our networks. We can only say that the trail has led
-// to nothing.
+// PassedBackAs returns the result with which we report a further state's result to the victim. "Not
+// our network" becomes "not found", because in our reply it would deny that the addresses which the
+// victim saw are ours.
 func PassedBackAs(r hotline.Result) hotline.Result {
 	if r == hotline.ResultNotOurs {
 		return hotline.ResultNotFound

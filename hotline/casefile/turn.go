@@ -7,10 +7,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file is the third step: the newest word gives the turn, and the turn gives each side's step.
+// This file is the third step, after events.go and table.go. From what each side has said last, it
+// works out who must act next, and how.
 
-// LastWord is the newest statement with which one side has changed the state of an attack. A
-// message is none, and neither is a report that only repeats an earlier one.
+// LastWord is the newest statement with which one side has changed the state of an attack. A free
+// text does not count, and neither does a report that only repeats an earlier one.
 type LastWord struct {
 	*Statement
 	Means Meaning
@@ -65,8 +66,8 @@ const (
 // word is an answer, and otherwise the other state's. While only a third state has reported the
 // attack, it is always the addressee's.
 //
-// A victim that has said "continues" keeps both sides' steps until it says "ended", whoever has the
-// turn. Scripts follow a complaint by these steps.
+// Once the victim has said "continues", both sides have a step until it says "ended", whoever has
+// the turn. Scripts read these steps to learn that the victim still complains.
 func (a *Attack) takeTurn() {
 	newest := cmp.Or(a.LastWords...)
 	mover, move := a.Other, MoveStop
@@ -115,7 +116,8 @@ func (a *Attack) takeTurn() {
 }
 
 // stepToConfirm returns the victim's step. The ledger takes a confirmation about a request only
-// after a reply, so until then the step is about its cause, and is taken with a phrase.
+// after a reply. Until then the victim must use a phrase, and the step refers to cause instead of
+// the request.
 func (a *Attack) stepToConfirm(do Action, about, cause *Statement) *Step {
 	if q := a.file.request(about, a.Other); q != nil && q.Answers == nil {
 		about = cause
@@ -135,15 +137,15 @@ func (a *Attack) stepOf(p hotline.Party) *Step {
 func (a *Attack) OwesReply() bool { return a.Stop != nil && !a.Stop.Concluded() }
 
 // IsInsisted reports whether the victim has spoken again after the other state said that it would
-// not or could not stop the traffic, and has not asked anew. That state then has nothing to report,
-// but can write.
+// not or could not stop the traffic, and has not asked anew. That state then owes no reply, but can
+// send a message.
 func (a *Attack) IsInsisted() bool {
 	return a.Move == MoveStop && a.otherStep != nil && !a.OwesReply() && a.WordOf(a.Other).Answer.isNegative()
 }
 
 // IsCalmFor reports whether a party that was asked to stop has done its part, and the asker has not
-// objected since. A party that has written back to a victim who insists has done its part too, or
-// any state could fill its desk.
+// objected since. A party that has written back to a victim who insists has done its part too.
+// Otherwise any state could keep urgent tasks on that party's desk just by insisting.
 func (a *Attack) IsCalmFor(p hotline.Party) bool {
 	if p != a.Other || a.LifeAtRisk != nil {
 		return false

@@ -47,7 +47,8 @@ func Last(versions []*hotline.SignedConvention, p hotline.Party) Replacement {
 	return Replacement{}
 }
 
-// OfDirectory returns the replacement on which the root key that signed d rests.
+// OfDirectory returns the replacement that brought in the root key which signed d, or a predecessor
+// of that key.
 func OfDirectory(versions []*hotline.SignedConvention, d *hotline.SignedDirectory) Replacement {
 	newest := Last(versions, d.Party)
 	if newest.Version == 0 {
@@ -57,7 +58,7 @@ func OfDirectory(versions []*hotline.SignedConvention, d *hotline.SignedDirector
 	if err != nil {
 		return newest // a verified directory parses
 	}
-	// The version in a directory's header is its signer's word, so look for the key itself.
+	// The version in a directory's header is only its signer's claim, so look for the key itself.
 	for i, c := range slices.Backward(versions) {
 		if m := c.Member(d.Party); m != nil && slices.Contains(st.Header.Authors, m.Root.ID()) {
 			return Last(versions[:i+1], d.Party)

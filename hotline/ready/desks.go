@@ -66,7 +66,8 @@ func (c *readinessChecker) checkDesksFoundNodes() {
 }
 
 // adviseOnUnseenDesks names the officers who may have no working desk, if a ladder wakes them or a
-// FLASH needs them. That is no finding, because the record of visits may be younger than the desk.
+// FLASH needs them. That is only advice, because a desk may have last connected before the nodes
+// began to record connections.
 func (c *readinessChecker) adviseOnUnseenDesks() {
 	all, complete := c.mergedVisits()
 	if !complete {

@@ -52,8 +52,8 @@ func (w Watch) staffedLike(other Watch) bool {
 	return w.Unplanned == other.Unplanned && slices.Equal(w.Officers, other.Officers)
 }
 
-// LosesCoverTo reports whether the watch lies in the time of a cover, and has other officers than
-// next.
+// LosesCoverTo reports whether replacing the watch by next would change who is on call while one
+// officer covers for another.
 func (w Watch) LosesCoverTo(next Watch) bool {
 	return w.Covered && !slices.Equal(w.Officers, next.Officers)
 }

@@ -40,7 +40,7 @@ func (r *Report) spares(o observable) bool {
 }
 
 // withRest adds the prefixes that are blocked in the place of each network that is spared in part.
-// They stand and fall with that network.
+// They are unblocked when that network is retracted.
 func (r *Report) withRest(values []observable) []observable {
 	for _, o := range values {
 		_, rest := r.sparing(o)
@@ -95,8 +95,9 @@ func (l *Listing) Spared() (list []spared.Value) {
 	return list
 }
 
-// keepNodesOfAll leaves each report only the nodes that are spared in all reports which cover them.
-// Otherwise a state could list an accused host as its node, and wait for the next report.
+// keepNodesOfAll stops sparing a node's address if any report in all has named it before it was
+// listed as a node. Otherwise a state could list an accused host as its node, and wait for the next
+// report.
 func keepNodesOfAll(reports, all []Report) {
 	var nodes []netip.Addr
 	for _, r := range reports {

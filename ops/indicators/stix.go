@@ -120,10 +120,10 @@ func blockedPatterns(reports []Report) map[string]bool {
 // stixObjects returns the author, the marking, an indicator for each value that STIX has a pattern
 // for, the observations, and a report that refers to them and has all texts.
 //
-// A revoked indicator gets the lowest confidence while its pattern is in standing. OpenCTI keeps
-// one indicator for each pattern, whatever its id, and lets no object with a lower confidence
-// change it. So the valid one wins in any order, and other tools still get the revocation of each
-// id.
+// A revoked indicator gets the lowest confidence if its pattern is in the set standing, which holds
+// those that other statements still block. OpenCTI keeps one indicator for each pattern, whatever
+// its id, and lets no object with a lower confidence change it. So the valid one wins in any order,
+// and other tools still get the revocation of each id.
 func (r *Report) stixObjects(standing map[string]bool) []stixObject {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion,

@@ -267,8 +267,9 @@ func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, subjectID s
 
 // addOutcomeConfirmationDefaults adds the inquiry and the asked party to the answers of a
 // confirmation. inquiryOrReplyID names our inquiry or a reply to it. Any other statement, such as a
-// warning, only gives its case and party. So does an unanswered inquiry for a follow-up, whose word
-// then goes as a phrase.
+// warning, only gives its case and party. The same holds if f is a supplement and the inquiry has
+// no reply yet. The ledger would refuse a confirmation then, so a fixed phrase says whether the
+// traffic continues.
 func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, f *Form, inquiryOrReplyID string,
 	a Answers) (Answers, error) {
 	_, st, err := s.query.Conn.Find(ctx, needs.StripPartyPrefix(inquiryOrReplyID))

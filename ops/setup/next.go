@@ -107,8 +107,8 @@ func (x *exchange) progress(tested []string) progress {
 	return p
 }
 
-// isServed reports whether a party has sent us, now or earlier, a parcel that holds something. The
-// notes remember that thing by its digest.
+// isServed reports whether a party has sent us, now or earlier, a parcel for which holds is true.
+// We then need not send it that content. The notes remember the result under the content's digest.
 func (x *exchange) isServed(party hotline.Party, digest string, holds func(*parcel.Parcel) bool) bool {
 	if slices.ContainsFunc(x.parcels, func(p *parcel.Parcel) bool { return p.Sender.Party == party && holds(p) }) {
 		x.notes.Served[string(party)] = digest
@@ -172,7 +172,8 @@ func (x *exchange) documentsOfRound(reader hotline.Party) [][]byte {
 	}
 	list := [][]byte{v.Raw}
 	for _, d := range x.docs.AllDirectories() {
-		// The reader's later directories must not undo the note that it has the others.
+		// Leave out the reader's own later directories. They would change the digest by which we
+		// remember that it has these documents.
 		ownLater := d.Party == reader && d.Number > x.docs.Of(reader)[0].Number
 		if x.isNewMember(d.Party) && v.Member(d.Party) != nil && !ownLater {
 			list = append(list, d.Raw)

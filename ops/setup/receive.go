@@ -142,8 +142,9 @@ func (x *exchange) checkKeysHaveArrived() error {
 	return nil
 }
 
-// dropKeysInDoubt keeps a script from drafting with some of the parties that it may have meant. A
-// signature cannot be withdrawn.
+// dropKeysInDoubt ignores the keys that a search has found, if that search has also skipped files.
+// A script could otherwise sign a draft that lacks some of the intended parties, and a signature
+// cannot be withdrawn.
 func (x *exchange) dropKeysInDoubt() {
 	if !x.mayLackParties {
 		return

@@ -1,6 +1,6 @@
 // Package spared knows the values that an export does not mark for blocking, because a block would
 // harm the reader more than the attacker: the nodes of the hotline itself, the servers and names
-// that the DNS rests on, and what the reader's own list names. A reflected flood has such sources
+// that the DNS depends on, and what the reader's own list names. A reflected flood has such sources
 // although nobody lied.
 //
 // Public only for this module.

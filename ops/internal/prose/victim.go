@@ -32,8 +32,8 @@ var answerTexts = map[casefile.Answer]codebook.Key{casefile.SaidStopped: "consol
 	casefile.LeadsOn: "console.word-leads-on", casefile.Declined: "console.word-declined",
 	casefile.NoResult: "console.word-answered"}
 
-// LastWord says what a word in an attack means, for a line that already names its author. leadsTo
-// is the state to which that author has said that the trail leads, or "".
+// LastWord describes what one side has last said in an attack, without naming that side. leadsTo is
+// the state to which that author has said that the trail leads, or "".
 func LastWord(b *codebook.Book, w casefile.LastWord, leadsTo hotline.Party) string {
 	reply := hotline.AsReply(w.Body)
 	switch {

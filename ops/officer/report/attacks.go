@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// attackTable begins a report. It is never cut. On a full sheet of a period, a case leaves the page
-// with its rows. A full sheet of one case may go without the table.
+// attackTable is the table of attacks at the top of a report. It is never shortened by itself. If
+// the report of a period is too long, whole cases are left out, with their rows. If the report of
+// one case is too long, the whole table may be left out.
 type attackTable struct {
 	Heads       [4]string
 	Live, Ended []attackLine
@@ -24,7 +25,8 @@ type attackLine struct {
 	Who, What   string
 }
 
-// standsLine is one state's last word, a remark, or how an attack has ended.
+// standsLine is one line of text about an attack: what a state has said last, a remark, or how the
+// attack has ended.
 type standsLine struct {
 	Lead, Text string
 	Grave      bool

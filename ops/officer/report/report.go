@@ -6,9 +6,9 @@
 // wide font, and counts what it leaves out.
 //
 // A full page first loses stock sentences, then routine deadlines and old messages, and texts and
-// the timeline are shortened. The text of the warning and the newest words of each side always
-// stay. If warnings, requests or
-// objections still do not fit, the type shrinks to 10 points, and then the timeline is dropped.
+// the timeline are shortened. The text of the warning and the newest message of each side always
+// stay. If warnings, requests or objections still do not fit, the type shrinks to 10 points, and
+// then the timeline is dropped.
 //
 // The report of 24 hours chooses among up to 64 cases that have changed, are disputed or late, or
 // have an ongoing attack. Of equally important cases it prefers the more urgent. The most urgent

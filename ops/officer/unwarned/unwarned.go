@@ -1,5 +1,6 @@
-// Package unwarned says what follows if nobody warns the parties that a signed assessment names.
-// An officer who withdraws a warning's draft must learn that the assessment can still leave.
+// Package unwarned says what follows if nobody warns the parties that a signed assessment names. An
+// officer who withdraws a warning's draft must learn that the group may still send the assessment,
+// as an automatic alert.
 //
 // Public only for this module.
 package unwarned
@@ -16,7 +17,7 @@ import (
 // Notice says what happens at the deadline of one assessment.
 type Notice struct {
 	Text string
-	// Leaves is what the group then sends by itself. It is empty if nothing leaves, or if this
+	// Leaves is what the group then sends by itself. It is empty if nothing is sent, or if this
 	// officer cannot read the assessment.
 	Leaves []view.Row
 }

@@ -31,7 +31,8 @@ type Attack struct {
 	Steps  []casefile.Step // those that a node lists, as far as this desk can tell
 	Calm   bool            // we have done our part, and the asker has not objected
 	Count  int             // always 1; kept for programs written when a row could stand for several attacks
-	// Untold holds those of Cases whose state we have still to tell of the end.
+	// Untold holds those of Cases in which we have still to tell the other party that the attack
+	// has ended.
 	Untold   []hotline.CaseID
 	Commands []string // the command lines that take our turn, except for a reply
 	// Listings works out the addresses of the case on demand. It is no function, because desks
@@ -116,9 +117,9 @@ func (a *Attack) firstDuty() (first *desk.DutyView) {
 	return first
 }
 
-// holdsDuty reports whether a row stands for a duty of its case: a report, or the reply to a
-// request to stop. The row does not name those of the other state, so it stands for them only until
-// they are overdue.
+// holdsDuty reports whether the attack's row covers a duty, so that the duty is not listed
+// separately. It covers reports, and the reply to a request to stop. The row does not name the
+// other state's duties, so those are listed separately once they are overdue.
 func (a *Attack) holdsDuty(d *desk.DutyView) bool {
 	if d.Class != hotline.DutyReply {
 		isHeld := slices.Contains(casefile.ReportDuties, d.Class) || d.Class == hotline.DutyAwaitReply
@@ -131,8 +132,9 @@ func (a *Attack) holdsDuty(d *desk.DutyView) bool {
 	return x != nil && slices.Contains(x.Requests, hotline.RequestStop)
 }
 
-// holdsStep reports whether a row stands for a step that a node lists in one of its cases. A node
-// reads fewer bodies than a desk, and may be of another version, so the row's own turn decides.
+// holdsStep reports whether the attack's row covers a step that a node lists in one of its cases,
+// so that the step is not shown separately. A node reads fewer bodies than a desk, and may be of
+// another version, so the desk's own result counts where the two differ.
 func (a *Attack) holdsStep(t *Task) bool {
 	do := casefile.Action(t.Item.Cause)
 	if do == casefile.CorrectOnward { // the node lists it for any correction

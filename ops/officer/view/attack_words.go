@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/internal/prose"
 )
 
-// wordLine is the line of one state in the row of an attack.
+// wordLine is the line of text in an attack's row that tells what one state has said last.
 type wordLine struct {
 	Party string
 	Word  *casefile.Statement
@@ -18,8 +18,8 @@ type wordLine struct {
 	Grave bool // the victim still sees the traffic, or the other state declines to stop it
 }
 
-// wordLines returns the last word of each side, the newer first. In the middle of a trail, those
-// are our two neighbours, as soon as the further one has spoken.
+// wordLines returns what each side has said last, the newer first. If we have forwarded the request
+// and the further state has spoken, the two sides are that state and the victim.
 func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 	add := func(of *casefile.Attack, w casefile.LastWord) {
 		lines = append(lines, wordLine{p.PartyName(w.From), w.Statement, prose.LastWord(p.Book, w, of.LeadsTo),

@@ -166,7 +166,8 @@ func (a *App) AskOfficer(label string) ([]byte, error) {
 
 // IsAttended reports whether a command that scripts run too may stop for a question. A script can
 // inherit a terminal and an unlocked key, so only a passphrase that is typed in this run shows that
-// a person is there. A root key is never left unlocked, so its passphrase may still be to come.
+// a person is there. A command that uses the root key also counts if it is going to prompt, because
+// that key is never left unlocked.
 func (a *App) IsAttended() bool {
 	return a.IsInteractive() && (a.hasAsked || !a.hasSession && a.Passphrase == "prompt")
 }

@@ -211,8 +211,9 @@ func (d *Day) offerToDeleteKey(installed string) error {
 	return keys.SyncDir(filepath.Dir(path)) // the stick may be pulled out next
 }
 
-// offerToDeleteSealingKeys concerns a party without nodes. Its officers get the keys that open its
-// envelopes, with their passphrase beside them.
+// offerToDeleteSealingKeys offers to delete the party's sealing keys from the folder that the
+// officer was given. Only in a party without nodes does that folder hold them, together with their
+// passphrase.
 func (d *Day) offerToDeleteSealingKeys(home string) error {
 	f := d.source
 	if f.zip != "" { // offerToDeleteKey has offered the whole archive

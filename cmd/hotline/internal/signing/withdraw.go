@@ -46,8 +46,8 @@ func newWithdrawCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// writeWithdrawnWarning says that a warning's draft is withdrawn, and what has left or will leave
-// all the same.
+// writeWithdrawnWarning says that a warning's draft is withdrawn, and what has been sent or will be
+// sent all the same.
 func writeWithdrawnWarning(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft) {
 	overtaken := s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")
 	c, err := s.Reader().Case(ctx, new(officer.Cases), *d.Statement.Header.Case, 0)

@@ -273,8 +273,8 @@ func showLadder(a *cli.App, l *hotline.Ladder, terms *hotline.Terms, previewTime
 	})
 }
 
-// forgetEarlierWatches names nobody for the steps before a time. A ladder has no watches before its
-// beginning, and would name all people of its rotas.
+// forgetEarlierWatches removes the officers from the steps before a time. A ladder does not know
+// who was on call before it began, and would name all people of its rotas.
 func forgetEarlierWatches(climbs []ladder.Climb, before hotline.Time) {
 	for _, c := range climbs {
 		for i, step := range c.Steps {

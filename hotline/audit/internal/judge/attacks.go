@@ -37,11 +37,11 @@ type Attack struct {
 	PassedBack     uint64
 	LastPassedBack bool
 
-	// Dispute is set if the logs cannot tell whether the attack is that of To.
+	// Dispute is set if the logs cannot tell whether the attack comes from the networks of To.
 	Dispute Dispute
 
 	// Opening says whether a warning or a request to stop came first. It is 0 if that was before
-	// the period, or if neither stands.
+	// the period, or if there is none that was not retracted.
 	Opening Opening
 
 	// Before and Request say how the request to stop stood when the period began and ended.

@@ -20,7 +20,7 @@ import (
 type logPair struct{ holderExport, signerExport int }
 
 // forkEvidence summarizes the signatures that contradict an export's tree: the one with the lowest
-// index among those with the least doubt, and their number.
+// index among those with the least doubt (see replaced_keys.go), and their number.
 type forkEvidence struct {
 	least proof
 	doubt uint64

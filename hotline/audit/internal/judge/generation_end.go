@@ -50,7 +50,8 @@ type closedGeneration struct {
 	at    uint64 // lowest index that contradicts the head
 	text  string // describes the contradiction in English; empty if there is none
 	count uint64
-	// leastDoubt is that of the contradiction in text. One with less doubt replaces it.
+	// leastDoubt is the doubt (see replaced_keys.go) of the contradiction that text describes. A
+	// contradiction with less doubt replaces that one.
 	leastDoubt uint64
 }
 

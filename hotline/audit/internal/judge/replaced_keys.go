@@ -23,8 +23,8 @@ type partyKey struct {
 
 // keyDoubts holds what one log shows of keys under replaced root keys.
 type keyDoubts struct {
-	// logKeys holds the doubt of the first directory that lists each key. A repair that keeps the
-	// log key therefore excuses nothing.
+	// logKeys holds the doubt of the first directory that lists each key. So a party that gets a
+	// new root key, but keeps its log key, still answers for all that the log key signs.
 	logKeys map[partyKey]uint64
 	// since holds, in the log's order, the entries that bring a party a key with a doubt.
 	since map[hotline.Party][]doubtSince
@@ -94,7 +94,8 @@ func (c *crossCheck) doubtOfLogKey(p hotline.Party, key keys.Public) (least uint
 	return least, listed
 }
 
-// doubtOfForkProof returns the doubt about the heads in a file, which rests on the given versions.
+// doubtOfForkProof returns the doubt about the signatures in a proof of a fork, under the given
+// versions of the convention.
 func (c *crossCheck) doubtOfForkProof(f *hotline.Fork, versions []*hotline.SignedConvention) (most uint64) {
 	for _, key := range []keys.Public{f.Older.Key, f.Newer.Key} {
 		doubt, listed := c.doubtOfLogKey(f.Party, key)
@@ -130,7 +131,8 @@ func (c *crossCheck) explainDoubts() {
 	}
 }
 
-// KeyNamers returns the parties that named the root key on which an observation rests, if any.
+// KeyNamers returns the parties that named a replaced root key, if the observation needs a
+// signature under that key.
 func (r *Report) KeyNamers(o *Observation) []hotline.Party {
 	if o.KeyNamedIn == 0 {
 		return nil

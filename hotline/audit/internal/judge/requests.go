@@ -25,7 +25,8 @@ type RequestState struct {
 	// Result is the outcome that the asked party stated, or 0 if the exports show none.
 	Result hotline.Result
 	// Counts is the outcome by which the asked party is judged. It differs from Result only for the
-	// request to stop that stands, which has the answer of its attack: see Word.Reply.
+	// current request to stop, for which an answer to an earlier request in the same attack may
+	// count: see Word.Reply.
 	Counts hotline.Result
 	// Ground is why it declined, or 0 if that is sealed.
 	Ground uint8

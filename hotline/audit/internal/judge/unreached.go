@@ -40,7 +40,7 @@ type beyondExportsScan struct {
 }
 
 // contradiction holds the first two signatures of a party that contradict each other, among those
-// with the least doubt, and the number of such pairs.
+// with the least doubt (see replaced_keys.go), and the number of such pairs.
 type contradiction struct {
 	a, b  proofInExport
 	doubt uint64

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 )
 
-// Word is what an audit can tell of a victim's last word on the traffic to one party, and of that
-// party's answer (SPEC §10.8 rule 9).
+// Word holds what a victim has last told one party about the traffic, and what that party has
+// answered, as far as an audit can tell (SPEC §10.8 rule 9).
 type Word struct {
 	Victim, To hotline.Party
 	Says       hotline.Confirmation // or 0
@@ -28,9 +28,9 @@ type Word struct {
 	ContinuesWithdrawn bool
 
 	// Reply is the answer that counts, or "". It may have been given to an earlier request than the
-	// one that stands (SPEC §10.7 rule 7).
+	// current one (SPEC §10.7 rule 7).
 	Reply casefile.Answer
-	// RepliedSince is set if that reply came after the victim's last word.
+	// RepliedSince is set if that reply came after the victim last reported on the traffic.
 	RepliedSince bool
 	// ReplyOutdated is set if that reply is about traffic that has ended since.
 	ReplyOutdated bool
@@ -58,7 +58,8 @@ func (w *Word) DoneSince() bool {
 		w.LastClaim != casefile.ChangeContradiction
 }
 
-// word adds to readWord what the sealed and the disclosed messages of the victim may change.
+// word is like readWord, but also notes the victim's sealed and disclosed messages, which may say
+// something newer.
 func (p *periodFile) word(w *casefile.Attack) Word {
 	word := readWord(w)
 	if w.About == nil { // nobody has warned its author, and it has asked nothing

@@ -27,7 +27,8 @@ type barPart struct {
 	Says, Why string
 }
 
-// Pattern names what sets a part apart from others with the same word of the victim, or is "".
+// Pattern names the fill pattern of a part of a bar, or is "". It distinguishes parts in which the
+// victims have said the same about the traffic.
 func (p barPart) Pattern() string {
 	switch {
 	case p.CannotTell.From != "":

@@ -29,7 +29,7 @@ type lead struct {
 	alleged bool
 	// relayed takes the findings that rest only on states in the middle of a trail.
 	relayed bool
-	// replacedKey takes the broken rules that rest on a root key which other parties named.
+	// replacedKey selects the broken rules whose proof needs a root key that other parties named.
 	replacedKey bool
 }
 

@@ -41,7 +41,7 @@ func (w translator) describeWarningCounts(s *tally.Review) *warningsTable {
 	return t
 }
 
-// writeWarningCounts writes the table on its side, like writeStandings.
+// writeWarningCounts writes the table with rows and columns exchanged, like writeStandings.
 func writeWarningCounts(out io.Writer, t *warningsTable) {
 	if t == nil {
 		return

@@ -14,8 +14,8 @@ import (
 type BarPart struct {
 	Stands string `json:"stands"` // one of barOrder
 	Count  uint64 `json:"count"`
-	// The next three are empty for an attack that has ended or was withdrawn, but a refusal stays
-	// beside a withdrawn one.
+	// The next three are empty for an attack that has ended or was withdrawn. Only a refusal is
+	// still shown after a withdrawal.
 	PassedOnBy hotline.Party   `json:"passed_on_by,omitempty"` // the asker, if it is not the victim
 	PassedOnTo []hotline.Party `json:"passed_on_to,omitempty"`
 	// Answer is "none", "stopped", "not-found", "not-ours", "leads-on" or "declined"; or of a

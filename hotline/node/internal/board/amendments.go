@@ -129,7 +129,8 @@ func (x *amendments) readEntries(self hotline.Party, recoveries map[hotline.Part
 			case err != nil:
 				return err
 			case st.Header.Kind == hotline.KindConvention && !x.founding:
-				// A new value, because what read has concluded so far lacked this time.
+				// Start afresh, because read has judged this amendment without knowing when it
+				// arrived.
 				x.recent[st.Header.ConventionVersion] = &ready.Amendment{Version: st.Header.ConventionVersion, Arrived: e.Time}
 			case st.Header.Kind == hotline.KindDirectory && st.Header.From == self:
 				x.founding = false

@@ -16,7 +16,8 @@ const (
 	maxLiveCasesOfOne = 8
 )
 
-// Limits on the cases that one call reads whole, and on their statements. Others stay in doubt.
+// Limits on the cases that one call reads whole, and on their statements. The other cases stay
+// listed, for desks to read.
 const (
 	maxDoubtsAtOnce = 32
 	maxDoubtSize    = 64
@@ -25,9 +26,10 @@ const (
 // liveCases finds the remembered cases in which an attack may go on. A desk cannot: after a last
 // reply, or a third state's report, no duty leads it to the case.
 //
-// It judges by the headers. Bodies can show that an attack has ended or resumed, so it names a case
-// in doubt, and the desk reads them. But every final report leaves such a doubt, and a month of
-// closed cases would fill the list. So it reads each small case once that has only such doubts.
+// It judges by the headers. If only the bodies can tell whether an attack has ended, the case is
+// "in doubt": it is listed, and the desk reads the bodies. But that is so after every final report,
+// and a month of closed cases would fill the list. So if a small case is listed for no other
+// reason, the node reads its bodies once and decides itself.
 type liveCases struct {
 	size, filesSize uint64 // of the log at the last look, and when the files were read
 	seen            map[hotline.CaseID]liveCase

@@ -132,7 +132,7 @@ func (c *cases) wholeFile(k *ledger.Case) (*casefile.File, error) {
 }
 
 // bodyOf opens our own reports and replies, which say what we have listed and where a trail leads,
-// and what may hold a victim's word.
+// and those in which a victim may say whether the traffic continues.
 func (c *cases) bodyOf(st *hotline.Statement, self hotline.Party) hotline.Body {
 	h := &st.Header
 	ours := h.From == self && (casefile.IsReport(h.Kind) || len(h.Outcomes) > 0)

@@ -84,7 +84,7 @@ func (s *survey) findGaps(n *need) map[string]*gap {
 	return c.gaps
 }
 
-// leaderHasEnded reports whether the leader's last word about this repetition is in.
+// leaderHasEnded reports whether the leader has reported its final result for this repetition.
 func (c *comparison) leaderHasEnded() bool {
 	return c.fromLeader != nil && c.need.isAnsweredBy(c.fromLeader) && !c.fromLeader.isOpen()
 }
@@ -167,7 +167,8 @@ func (c *comparison) apply(f facts, channel, officer string) *gap {
 	if len(own) > 0 && !isSent {
 		g.failed = append(g.failed, officer)
 	}
-	// Our own urgent page stays wanted, because it may still be on its way over further channels.
+	// Keep checking an urgent page that we have sent, because it may still be on its way over
+	// further channels.
 	c.mayChange = c.mayChange || !isSent || f.urgent
 	return g
 }

@@ -19,7 +19,7 @@ const (
 	pausePerPage   = 100 * time.Microsecond // pause between scans of the source, per open page
 	pageRetryPause = time.Minute            // pause after a failed delivery or commit
 
-	// minStall is the time between two turns of the loop from which the process may have been
+	// minStall is the delay between two runs of the loop at which we suspect that the process was
 	// paused.
 	minStall = 3 * time.Second
 	// catchUpTimeout limits how long pages then wait for the group.
@@ -266,7 +266,8 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) jobResul
 	var attempts []hotline.PageAttempt
 	var unreached []string
 	if p.Stage != ledger.PageBreak {
-		// The ledger takes routes only to the rung's officers, so the result is theirs alone.
+		// The ledger accepts routes only to the rung's officers, so the logged result leaves out
+		// any others whom we page.
 		recorded := len(p.Routes)
 		if len(p.alsoPaged) > 0 {
 			d.Log.Warn("no officer of the first rung has an address, so others are paged too",

@@ -39,12 +39,14 @@ type officerProgress struct {
 	channels map[string]outcome
 }
 
-// hasFailed reports whether this node has tried all that it can, and has achieved less.
+// hasFailed reports whether this node has tried all of the officer's own channels without reaching
+// the officer. For an officer without own channels, any channel that took the page is a success.
 func (o *officerProgress) hasFailed() bool {
 	return len(o.untried) == 0 && !o.taken.isReached() && (len(o.own) > 0 || o.taken == "")
 }
 
-// carryFailure keeps the officer failed, and also each channel if none took the last repetition.
+// carryFailure marks the officer as failed from the start of a new repetition. If no channel took
+// the last repetition, it marks each channel as failed too.
 func (o *officerProgress) carryFailure(before *officerProgress) {
 	o.untried = nil
 	if before.taken == silent {
@@ -109,7 +111,8 @@ func (x *progress) setRunning(running bool) {
 	x.running = running
 }
 
-// note takes in an attempt. A channel that is busy with other pages has not failed, unless they do.
+// note records an attempt. A channel that is busy with other pages counts as failed only if it is
+// known to be failing.
 func (x *progress) note(n *page.Notice, a *page.Attempt) {
 	if x == nil || a.Result == hotline.PageCancelled ||
 		a.Result == hotline.PageBusy && !x.pager.evidence.hasFailed(a.Channel) {

@@ -2,8 +2,9 @@ package pager
 
 import "time"
 
-// maxSilence is how long the leader may say nothing about a page that is due. It outlasts the time
-// until all nodes know that an officer has telephoned, and the page is no longer due.
+// maxSilence is how long the leader may say nothing about a page that is due. The leader may be
+// silent because an officer has paused the reminders, so this is long enough for all nodes to learn
+// of that.
 const maxSilence = 12 * time.Second
 
 // facts is what a follower knows about one repetition of a page, for one officer.
@@ -74,7 +75,8 @@ func (f facts) verdict() verdict {
 	return sendOverAll
 }
 
-// suffices reports whether a node with this reach can leave an officer to another node's page.
+// suffices reports whether another node's outcome is as good as what this node could achieve. here
+// says how well this node's channels reach the officer.
 func (o outcome) suffices(here reach) bool {
 	switch o {
 	case shared:

@@ -121,7 +121,7 @@ func (x *standInPage) isWantedFor(g *gap) bool {
 	})
 }
 
-// keeps reports whether x has an officer of g in hand, so that no new try is due.
+// keeps reports whether x still takes care of an officer of g, so that no new try is due.
 func (x *standInPage) keeps(officer string, g *gap, now hotline.Time) bool {
 	if !slices.Contains(x.officers, officer) {
 		return false

@@ -66,8 +66,8 @@ func pastTheEnd(r *rota.Rota, end hotline.Time) error {
 	return officer.SayWrong("until", "rota-past-end", "time", formatCell(end, zone))
 }
 
-// plan puts watches into a rota. Where that changes the time of a cover, the authority must have
-// chosen.
+// plan puts watches into a rota. If they change who is on call during a cover, the authority must
+// have chosen whether to keep that cover.
 func (d *draft) plan(r *rota.Rota, watches []rota.Watch, a Answers) error {
 	var from, until hotline.Time // of the changes in the time of covers
 	for _, planned := range watches {

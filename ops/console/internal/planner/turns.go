@@ -31,8 +31,8 @@ type Proposal struct {
 }
 
 // NextTurns continues the turns of a rota where its plan ends, or now if that has passed. It
-// proposes an order only if the watches show one, and takes no evidence from the time of a cover. r
-// should have the ladder's past watches too.
+// proposes an order only if the watches show one, and ignores the watches during a cover. r should
+// have the ladder's past watches too.
 func NextTurns(r *rota.Rota, zone *time.Location, now hotline.Time) Proposal {
 	end := r.RunsOut(now)
 	regular := &rota.Rota{Watches: slices.DeleteFunc(r.Between(0, end),
@@ -120,8 +120,8 @@ func shortestCycle(owners, people []string) []string {
 			}
 		}
 		// Any list of watches fits a cycle that is as long as the list. So an order in which
-		// somebody has two turns must have been repeated whole. Another must have begun again, or
-		// leave out nobody.
+		// somebody has two turns must have been repeated whole. Any other order must have started a
+		// second round, or include everybody.
 		proven := repeats >= length
 		if len(rota.Names(cycle)) == length {
 			proven = repeats > 0 || len(rota.Without(people, cycle...)) == 0

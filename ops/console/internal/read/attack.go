@@ -16,11 +16,11 @@ type attackRow struct {
 	view.AttackText
 	Instrument string
 	Path       string
-	Buttons    []button  // the first takes our turn, if this officer can
+	Buttons    []button  // the first does our next step, if this officer may
 	Line       *caseLine // on Shift, has the marks, the notes and all our duties in its case
 
-	isDrafted bool // a draft takes our turn once it is released
-	opensCase bool // the last button does
+	isDrafted bool // our next step is a draft that waits for its release
+	opensCase bool // the last button opens the case
 }
 
 // maxRowButtons keeps a row short. The page of its case has all buttons.
@@ -42,7 +42,8 @@ func newAttackRows(r *web.Request, i *session.Session, p *session.CachedStatus) 
 	return rows
 }
 
-// addButtons offers what takes our turn, unless a draft among the tasks does, and then the case.
+// addButtons adds the buttons for our next step, unless a draft among the tasks already does that
+// step. If there is room, it adds one that opens the case.
 func (a *attackRow) addButtons(r *web.Request, i *session.Session, tasks []view.Task) {
 	open := web.Link{Path: a.Path, Label: r.Translate("open-case")}
 	switch n := slices.IndexFunc(tasks, a.isTurnDraftedIn); {
@@ -86,7 +87,8 @@ func compareAttackRows(x, y attackRow) int {
 		cmp.Compare(x.Precedence, y.Precedence))
 }
 
-// addLine replaces the row's first duty by all that we owe in its case, but for its move.
+// addLine makes the row show all that we owe in its case, instead of only the first duty. It leaves
+// out the duty that the row already shows as our next step.
 func (a *attackRow) addLine(c caseLine) {
 	isMove := func(d debt) bool { return d.What == a.What && len(d.parties) <= len(a.Victims) }
 	c.WeOwe, c.TheyOwe = slices.DeleteFunc(slices.Clone(c.WeOwe), isMove), nil

@@ -10,8 +10,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// button is the data of the template "button". It follows its Path, unless it has a Word. Then it
-// posts that word there, for one party in the case of a statement.
+// button is the data of the template "button". Without a Word, it is a link to Path. With a Word,
+// such as "stopped", it is a form that posts this value to Path, together with a party and a
+// statement of the case.
 type button struct {
 	web.Link
 	Word  string
@@ -55,7 +56,7 @@ func turnButtons(r *web.Request, i *session.Session, row *view.Attack) (list []b
 }
 
 // stoppedButton returns the button "We stopped it", or zero if this officer cannot sign what it
-// says. That is a reply while we owe one, and otherwise a phrase.
+// says. That is a reply while we owe one, and otherwise a message with casefile.PhraseStopped.
 func stoppedButton(r *web.Request, i *session.Session, a *casefile.Attack) button {
 	label := r.TranslateFormText("reply-done-stop")
 	switch {

@@ -109,8 +109,9 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	return s, err
 }
 
-// chooseSentence puts the end of a case in place of its last word, unless an attack goes on. It
-// returns the victim's word if that stays the sentence.
+// chooseSentence chooses the sentence at the top of a case. If the case has ended and no attack
+// goes on, it says how the case ended. Otherwise it tells what was said last. If that is a victim's
+// report on the traffic, chooseSentence returns its attack.
 func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *standing) (told *casefile.Attack) {
 	switch ending := describeCaseEnding(r, p.Case); {
 	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool { return a.First.GoesOn() }):

@@ -43,8 +43,9 @@ func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *recei
 // maxNextSteps limits the next steps at the top of a case. Now has the others.
 const maxNextSteps = 5
 
-// withOnePassing keeps only the first action that passes something along a trail, because a trail
-// has one button at a time. A later one that would also meet a duty stays as that duty.
+// withOnePassing keeps only the first action that passes news between a victim and a further state,
+// so that the officer sees one such button at a time. If a later one would also meet a duty, it is
+// listed as that plain duty.
 func withOnePassing(actions []view.CaseAction) (kept []view.CaseAction) {
 	found := false
 	for _, a := range actions {

@@ -173,7 +173,8 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
 }
 
-// formOfDuty returns the button of the first duty that a row stands for, or zero.
+// formOfDuty returns the button of the first duty that is shown as part of an attack's row, or
+// zero.
 func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, tasks []view.Task) web.Link {
 	for _, t := range tasks {
 		if t.Class == 0 || !t.IsToldBy([]view.Attack{*a}) {

@@ -120,7 +120,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 }
 
 // withJoinedDebts adds to a case what we owe in the other cases of its row, such as the one in
-// which we have passed a request on. Those have no line of their own.
+// which we have passed a request on. Those cases are not listed separately.
 func (s *shift) withJoinedDebts(r *web.Request, c caseLine, joined []hotline.CaseID) caseLine {
 	if len(joined) == 1 {
 		return c
@@ -139,8 +139,8 @@ func (s *shift) withJoinedDebts(r *web.Request, c caseLine, joined []hotline.Cas
 	return c
 }
 
-// addStepsBesideRow adds the steps in the cases of a row that concern single statements, such as a
-// retraction to pass on. No row tells those.
+// addStepsBesideRow lists the steps in an attack's cases that no row shows. They concern single
+// statements, such as a retraction to pass on.
 func (s *shift) addStepsBesideRow(r *web.Request, i *session.Session, a *attackRow, rows []view.Attack) {
 	for _, id := range a.Cases {
 		for _, t := range stepsIn(i, id) {

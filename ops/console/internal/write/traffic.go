@@ -44,7 +44,7 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	return r.storeConfirmationAndRedirect(s), nil
 }
 
-// sayItGoesOn prepares the victim's word that the traffic continues. After a last reply it also
+// sayItGoesOn prepares the victim's report that the traffic continues. After a last reply it also
 // asks to stop again, because only a request starts a deadline.
 func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Response, error) {
 	where := copyAnswers(a)

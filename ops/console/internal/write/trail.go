@@ -46,7 +46,8 @@ func (r *request) preparePassing(i *session.Session, where officer.Answers) (*co
 	return s, err
 }
 
-// prepareForFurtherState prepares the victim's word, with its new sources and the risk to life.
+// prepareForFurtherState prepares the message that tells a further state what the victim has said:
+// whether the traffic continues, any new sources, and any risk to life.
 func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {
 	untold, kind := &step.Untold, hotline.KindText
 	if untold.LifeAtRisk {
@@ -69,8 +70,8 @@ func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step
 }
 
 // prepareForVictim prepares what a further state has said, where no reply of ours can carry it. New
-// traffic goes as rows, so that the victim's desk drops our earlier answer. Their targets are in
-// our networks, and stay with us.
+// traffic is sent as observations, so that the victim's desk drops our earlier answer. Their target
+// addresses are in our networks, so we leave them out.
 func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {
 	kind, word := hotline.KindText, step.Untold.Word
 	isTraffic := word.Means == casefile.NamesSource || word.Means == casefile.NamesTraffic

@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// fillVictimsWord adds the victim's word to some answers, and returns the kind that says it. That
-// is a message with a phrase if the suite has no confirmations, or this officer may not sign one.
+// fillVictimsWord adds to a form's answers that the traffic continues or has ended, and returns the
+// kind of statement to send. That is a message with a phrase if the suite has no confirmations, or
+// this officer may not sign one.
 func fillVictimsWord(i *session.Session, a officer.Answers, says hotline.Confirmation) hotline.Kind {
 	if i.Convention().Suite >= hotline.Suite3 && i.MaySignKind(hotline.KindInformation) {
 		a[schema.Traffic] = []string{says.String()}

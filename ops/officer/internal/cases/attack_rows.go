@@ -113,8 +113,8 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 	return row
 }
 
-// commandsOfTurn returns the command lines with which we take our turn. A reply has that of its
-// duty.
+// commandsOfTurn returns the command lines with which we take our turn. It leaves out a reply,
+// whose command is shown with the duty to reply.
 func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) {
 	if a.Step != nil && a.Step.Do != casefile.Reply {
 		commands = append(commands, history.Command(a.Step))

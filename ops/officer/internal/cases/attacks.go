@@ -107,8 +107,9 @@ func (f *CaseFile) isOver(v casefile.Viewpoint) bool {
 		!slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return a.GoesOn() || a.MayResume })
 }
 
-// readWithRelatives returns the histories of some cases, of the other ends of their trails, and of
-// our requests that may take up a third state's report, or a disowned attack, in them.
+// readWithRelatives returns the histories of some cases, and of the cases that forwarded requests
+// link to them. It adds our later requests that may concern the same attack, after a third state's
+// report or the answer "not our network".
 func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotline.CaseID) ([]*history.Case, error) {
 	read, err := s.readUnlessKept(ctx, index, ids)
 	if err != nil {
@@ -118,8 +119,8 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	if err != nil {
 		return nil, err
 	}
-	// Once we have passed an end on, the further case is no longer live. If the attack comes back,
-	// its row needs that case all the same.
+	// Once we have told the further state that the attack has ended, nodes no longer list our case
+	// with that state. If the attack comes back, its row needs that case all the same.
 	onward, err := query.FurtherCases(ctx, s.Log, slices.DeleteFunc(slices.Clone(read), func(c *history.Case) bool {
 		return !slices.ContainsFunc(c.File.Attacks(), s.hasComeBackOnUs)
 	})...)

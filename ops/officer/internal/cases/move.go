@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// moveOf returns who has the turn in some attacks that stand alike, and what they must do. owed
-// holds the duties of their row.
+// moveOf returns who has the turn in some attacks that are in the same state, and what they must
+// do. owed holds the duties of their row.
 func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party) (movers []hotline.Party, move view.CaseAction) {
 	for _, a := range attacks {
 		movers = append(movers, a.Movers...)

@@ -90,8 +90,9 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	return c, nil
 }
 
-// isDraftOf reports whether a draft belongs on the page of a case. One that passes a request on has
-// no case of its own until it is released, or is in the further case.
+// isDraftOf reports whether a draft belongs on the page of a case. That includes a draft that
+// forwards one of its requests, although such a draft has no case yet, or belongs to our case with
+// the further state.
 func isDraftOf(c *view.Case, h *hotline.Header) bool {
 	if h.Case == nil {
 		return h.Re != nil && c.File.Find(*h.Re) != nil

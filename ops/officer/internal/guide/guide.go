@@ -192,7 +192,7 @@ func (s *Asker) setLimits(g *Guide, q *Question, answers form.Answers) {
 			q.Must = !form.SaysBelowThreshold(answers)
 		}
 		if q.Name == schema.State && form.IsFollowUp(g.Kind) && g.Subject != nil && q.Usual == nil {
-			q.Must = true // left open, it would repeat that of the last report unseen
+			q.Must = true // or the last report's value would be copied unseen
 		}
 	}
 }

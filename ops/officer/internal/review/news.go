@@ -116,7 +116,7 @@ func (c *cautions) addNews(n news) {
 		"hotline withdraw " + n.draft.Short() + " removes the draft"})
 }
 
-// laterWord is a word other than a victim's complaint that may have made a draft untrue.
+// laterWord is news that may have made a draft untrue, other than a victim's complaint.
 type laterWord struct {
 	code  Code
 	text  codebook.Key
@@ -124,8 +124,9 @@ type laterWord struct {
 	label hotline.TLP
 }
 
-// laterWords returns, for a request to stop, the word since it was written that the traffic is
-// over. For an answer, it returns the further states that have retracted theirs.
+// laterWords returns such news since a draft was written. For a request to stop, that is a
+// statement that the traffic has ended or was stopped. For an answer, it is a further state's
+// retraction of its own answer.
 func laterWords(known *history.Known, d *view.Draft) (list []laterWord) {
 	h, written := &d.Whole().Header, writtenAt(d)
 	if slices.Contains(h.Requests, hotline.RequestStop) {

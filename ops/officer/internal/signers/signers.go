@@ -63,7 +63,8 @@ func KeyNamers(docs *ceremony.Documents, h *hotline.Header) []hotline.Party {
 	}
 	directory := docs.Directory(h.From)
 	for _, d := range docs.Of(h.From) {
-		// The number is the author's word. It counts only if that directory has the author's key.
+		// The author can put any directory number in the header. It counts only if that directory
+		// has the author's key.
 		if d.Number == h.Directory && (d.Service.ID() == h.Authors[0] || d.Officer(h.Authors[0]) != nil) {
 			directory = d
 		}

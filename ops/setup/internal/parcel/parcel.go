@@ -70,7 +70,8 @@ func (p *Parcel) Covers(other *Parcel) bool {
 		!slices.ContainsFunc(other.Documents, lacksDocument)
 }
 
-// HasOnlyKeys reports whether the parcel is a party's first, which leads its reader to draft.
+// HasOnlyKeys reports whether the parcel has no draft or document. A party sends such a parcel
+// first, so that the receiver can draft the convention.
 func (p *Parcel) HasOnlyKeys() bool { return len(p.Drafts)+len(p.Documents) == 0 }
 
 // MaxProgramFile limits ProgramFile, in bytes.
