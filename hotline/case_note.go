@@ -34,7 +34,12 @@ func (a NoteAct) String() string {
 }
 
 // CaseNote is what an officer tells colleagues about a case (SPEC §12.6). It is not a statement: it
-// is in no log entry, and reaches no other party.
+// is in no log entry, and reaches no other party. It has a type of its own, so that no code which
+// delivers, logs or exports statements can be given a note by mistake. For the same reason, desks
+// never copy notes into the text of a handover, which is logged.
+//
+// Naming a case's owner and calling the director are notes too. So one signature and one list serve
+// all three, and the list shows who did what.
 type CaseNote struct {
 	Convention ID      `cbor:"1,keyasint"`
 	Case       CaseID  `cbor:"2,keyasint"`

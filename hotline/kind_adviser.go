@@ -25,7 +25,8 @@ var KindFinding = registerKind(Rules{
 })
 
 // adviserSends and adviserReceives list the only kinds that an adviser may send and receive (SPEC
-// §5.1 rule 15). No kind that it receives opens a duty.
+// §5.1 rule 15). No kind that it receives opens a duty. The lists name what is allowed, so that a
+// kind which is added later stays closed to advisers.
 var (
 	adviserSends = []Kind{KindEvidence, KindFinding, KindRetract, KindReject, KindUnreadable, KindNonDelivery,
 		KindLadder, KindHandover, KindDirectory, KindConvention}

@@ -8,9 +8,10 @@ import (
 	"weak"
 )
 
-// Verified documents are cached and shared by all ledgers and readers in a process. This is safe
-// because the result depends only on the bytes of the document and of the convention version it is
-// verified against. A document is evicted once nothing else refers to it.
+// Verified documents are cached and shared by all ledgers and readers in a process, which would
+// otherwise each verify the same bytes. This is safe because the result depends only on the bytes
+// of the document and of the convention version it is verified against. A document is evicted once
+// nothing else refers to it.
 var (
 	provenConventions documentCache[SignedConvention]
 	provenDirectories documentCache[SignedDirectory]

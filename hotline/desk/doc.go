@@ -6,7 +6,9 @@
 // marked [Stale]; [TrackStale] collects these marks.
 //
 // An [Act] keeps answers for the length of one command or view, and [Client.Expect] asks for many
-// at once, so that a desk far from its nodes needs few round trips.
+// at once, so that a desk far from its nodes needs few round trips. The calling code still asks
+// step by step. If it has not announced a question, that costs another round trip, but the result
+// is the same.
 //
 // Each stream carries one request and one or more replies. A message is a four-byte big-endian
 // length followed by a [Request] or [Reply] in canonical CBOR.

@@ -18,7 +18,8 @@ const (
 )
 
 // Notebook holds the owner of a case and our officers' notes on it. It is working state: no
-// decision that makes an entry reads it (SPEC §12.6).
+// decision that makes an entry reads it (SPEC §12.6). Notes go through Raft all the same, because
+// they must survive the loss of a node.
 type Notebook struct {
 	Case  hotline.CaseID
 	Owner string        // an officer's role name, or ""

@@ -64,6 +64,9 @@ func (b *Inbox) Pause(now hotline.Time) int64 {
 // Enter takes a slot for one delivery, or returns false if none is free. There are
 // hotline.LinkInFlight slots for ordinary deliveries and hotline.FlashInFlight for FLASH. Every
 // successful Enter must be followed by one Leave.
+//
+// A new version cannot simply raise these limits for sending, because peers that run an older one
+// would answer the further deliveries with "busy".
 func (b *Inbox) Enter(flash bool) bool {
 	l, bound := laneIndexAndLimit(flash)
 	if b.working[l] >= bound {

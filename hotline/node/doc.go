@@ -89,7 +89,8 @@
 // second one for each short step of a delivery. Once its work fills more than three quarters of
 // that processor, the node uses all of them.
 //
-// GOGC is not raised: a larger heap costs memory, and its page faults delay deliveries.
+// GOGC is not raised: a larger heap costs memory, and its page faults delay deliveries. Builds are
+// not profile-guided: that showed no sure gain, and compiles all packages a second time.
 //
 // Public only because it was released. Other programs use [example.org/hotline/ops/client].
 package node

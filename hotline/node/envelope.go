@@ -18,8 +18,11 @@ import (
 )
 
 // envelopes seals and opens the envelopes that carry statements and receipts where there is no
-// direct line (SPEC §9.7). Their content is checked as if it had arrived over a line, and
-// also for a retired key.
+// direct line (SPEC §9.7). Their content is checked as if it had arrived over a line, and also for
+// a retired key.
+//
+// No node needs to remember an envelope. The ledger lists the statements that still lack a receipt,
+// and a second copy of a statement is answered like the first.
 type envelopes struct {
 	store    *store.Store
 	prover   *prover

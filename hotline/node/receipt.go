@@ -12,6 +12,9 @@ import (
 )
 
 // prover signs the proofs about our log: tenders, receipts and checkpoints.
+//
+// Each statement gets its own tender and receipt. One proof for many statements would be faster,
+// but would need a new format between parties.
 type prover struct {
 	store   *store.Store
 	maySign func() error

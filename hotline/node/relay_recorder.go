@@ -18,7 +18,8 @@ type relayedEnvelope struct {
 
 // relayRecorder confirms to the sender of each envelope that we have forwarded the envelope. The
 // confirmation is a statement of our group (SPEC §4.39), made in the background so that forwarding
-// never waits for a commit.
+// never waits for a commit. Because it is an ordinary statement, logs and auditors need no new type
+// of entry for it.
 type relayRecorder struct {
 	log      *slog.Logger
 	composer *composer.Composer

@@ -13,9 +13,9 @@ import (
 )
 
 // ticketIndex lets the leader log one detection for each ticket (SPEC §12.2 rule 2). A ticket is in
-// the sealed text of its detection, which the ledger cannot read. The index is built from the log
-// at first use and only kept in memory, so no plaintext reaches the disk and a new leader needs
-// nothing from the old one.
+// the sealed text of its detection, so it needs no new version of the protocol, and no auditor sees
+// it. But the ledger cannot read it either. The index is built from the log at first use and only
+// kept in memory, so no plaintext reaches the disk and a new leader needs nothing from the old one.
 type ticketIndex struct {
 	store   *store.Store
 	keys    *keyring.Keyring

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Amendment is a version of the convention that has arrived lately, or is not in force yet.
+// Amendment is a version of the convention that has arrived lately, or is not in force yet. It
+// leads to advice and not to a finding, because monitors treat every finding as a fault.
 type Amendment struct {
 	Version   uint64
 	ValidFrom hotline.Time

@@ -14,7 +14,9 @@ import (
 // entry, a bundle. Disk writes and messages are paid once per entry, so a busy group does less work
 // per command. A lone command is sent at once.
 //
-// Keeping two entries in flight makes bundles smaller, and measured throughput lower.
+// Keeping two entries in flight makes bundles smaller, and measured throughput lower. A pause
+// between two entries would make bundles larger, but it saves little processor time and delays
+// deliveries.
 
 // Limits of a bundle. A larger command is an entry of its own.
 const (

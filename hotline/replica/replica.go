@@ -189,6 +189,9 @@ type Stats struct {
 
 // QUICConfig returns the settings of connections inside a group. A connection to a silent member
 // ends after 5 s. The number of streams follows from the limits above.
+//
+// A group uses QUIC because parties already do. TCP was faster with all nodes on one machine, but
+// would add a second transport and port to the part that must never fail.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
 		// Every QUIC path supports packets of this size (RFC 9000 §14).

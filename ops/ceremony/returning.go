@@ -22,7 +22,8 @@ const maxReturningNamed = 6
 
 // CheckReturningKeys refuses a directory that brings back a key which was removed, replaced or
 // revoked (SPEC §5.3 rule 17). history holds the party's directories in ascending order; only those
-// before next count.
+// before next count. A directory does not name its predecessor, so only its keys can show that it
+// was made from an old copy of the party's folder.
 func CheckReturningKeys(history []*hotline.SignedDirectory, next *hotline.Directory) error {
 	holders := ReturningKeys(history, next)
 	if len(holders) == 0 {

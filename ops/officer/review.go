@@ -25,7 +25,9 @@ const (
 )
 
 // Review holds the waiting statements of one party or one case, grouped by content, so that an
-// officer can acknowledge them all at once. Statements that arrive later are not included.
+// officer can acknowledge them all at once. Statements that arrive later are not included, because
+// the officer has not read them. Each statement still gets its own acknowledgement, so senders and
+// auditors see no difference.
 type Review struct {
 	From hotline.Party // "" if they come from several parties
 

@@ -31,6 +31,11 @@ const (
 
 // Parties holds the networks that other parties list as theirs. It is immutable and safe for
 // concurrent use.
+//
+// The lists are plain files, so one from an address registry serves as well as one that a party has
+// sent. A wrong list sends nothing by itself, because a person decides whom to ask. A table of
+// countries could not replace the lists: it names one country for each address, although two
+// parties may claim the same network.
 type Parties struct {
 	table   networks.Table
 	counts  map[hotline.Party]int

@@ -127,7 +127,9 @@ func eventFromEffect(e *ledger.Effect) (desk.Event, bool) {
 	return ev, true
 }
 
-// Events handles the requests for live events and for the events of the log.
+// Events handles the requests for live events and for the events of the log. A client can miss live
+// events. Those of the log are computed from its entries on each request, so the client can resume
+// at any node, and no node has to remember it.
 type Events struct {
 	Watchers *Watchers
 	Store    *store.Store

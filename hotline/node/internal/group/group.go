@@ -44,7 +44,8 @@ type Group struct {
 	Replayed Gate
 	// CaughtUp is open while this node leads and has applied all entries of earlier terms.
 	CaughtUp Gate
-	// LeaderReady is open while this node leads and accepts commands from officers and peers.
+	// LeaderReady is open while this node leads and accepts commands from officers and peers. It
+	// opens after CaughtUp, once the ledger has its first entry, its voters and its documents.
 	LeaderReady Gate
 
 	cfg    Config

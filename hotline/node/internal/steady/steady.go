@@ -4,8 +4,9 @@
 // Log time never goes back. A node that believed a clock 30 days ahead for ten seconds would fire
 // every deadline early, and refuse its officers' statements as stale for a month.
 //
-// A node never corrects its time by a peer's, which comes unsigned. A lying peer could otherwise
-// hold our log's time back, and the delayed deadlines would later all fire at once.
+// Other clocks can confirm a jump of ours, but a node never adopts a peer's time, which comes
+// unsigned. A lying peer could otherwise hold our log's time back, and the delayed deadlines would
+// later all fire at once.
 package steady
 
 import (
