@@ -62,6 +62,9 @@ func newHTTPClient(trust *certificates, dial func(context.Context, string, strin
 			// Connections are not reused: pages are rare, and a connection that died while idle
 			// would fail the attempt.
 			DisableKeepAlives: true, ForceAttemptHTTP2: true,
+			// The connection limits the bytes of an answer. Unpacked, they could be a thousand
+			// times as many.
+			DisableCompression: true,
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}

@@ -2,9 +2,13 @@ package page
 
 import (
 	"bytes"
+	"compress/gzip"
 	"encoding/base64"
 	"errors"
+	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -53,5 +57,24 @@ func TestServerThatFloodsIsCutOff(t *testing.T) {
 				t.Errorf("it failed for another reason: %v", a.Err)
 			}
 		})
+	}
+}
+
+// Promise: a server cannot get around maxAnswer by compressing its answer.
+func TestCompressedAnswerStaysWithinTheLimit(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Encoding", "gzip")
+		packer := gzip.NewWriter(w)
+		_, _ = packer.Write(make([]byte, 2*maxAnswer))
+		_ = packer.Close()
+	}))
+	defer s.Close()
+	answer, err := httpClient(new(certificates)).Get(s.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	if size, _ := io.Copy(io.Discard, answer.Body); size > maxAnswer {
+		t.Errorf("read %d bytes, want at most %d", size, maxAnswer)
 	}
 }
