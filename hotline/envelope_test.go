@@ -222,3 +222,36 @@ func FuzzParseEnvelope(f *testing.F) {
 		}
 	})
 }
+
+// Promise: anybody can seal anything to our key, so the content of an envelope is as hostile as its
+// outside. It opens only in its one encoding, and a statement in it is the sender's own.
+func FuzzEnvelopeContent(f *testing.F) {
+	x := newExchange(f)
+	question := hotlinetest.NewJournal(x.b, at).Send(x.b.Text(at, "XA", "a question"), at)
+	receipt := hotlinetest.NewJournal(x.a, at).Receive(question, at)
+	delivery := deliveryOf(x.sent)
+	f.Add(MustMarshal(&EnvelopeContent{Delivery: delivery}))
+	f.Add(MustMarshal(&EnvelopeContent{Statement: delivery.Statement}))
+	f.Add(MustMarshal(&EnvelopeContent{Documents: [][]byte{{1}}, Receipts: [][]byte{receipt}}))
+	head := EnvelopeHead{From: "XA", To: "XB", Convention: x.conv.ID, Precedence: Flash}
+	f.Fuzz(func(t *testing.T, content []byte) {
+		e, err := ParseEnvelope(sealedAnyhow(x, head, nil, func([]byte) []byte {
+			return padded(slices.Clone(content))
+		}))
+		if err != nil {
+			return // the content is too large
+		}
+		c, err := e.Open(x.b.Sealing)
+		if err != nil {
+			return
+		}
+		encodesToItself(t, content, c)
+		statement := c.Statement
+		if c.Delivery != nil {
+			statement = c.Delivery.Statement
+		}
+		if statement != nil && parse(t, statement).Header.From != head.From {
+			t.Error("the statement of another party is accepted")
+		}
+	})
+}

@@ -90,7 +90,7 @@ func dial(ctx context.Context, proxy *url.URL, addr string) (net.Conn, *Error) {
 }
 
 // request sends CONNECT, with Basic authentication if user is not nil, and reads the answer.
-func request(conn net.Conn, user *url.Userinfo, addr string) *Error {
+func request(conn io.ReadWriter, user *url.Userinfo, addr string) *Error {
 	req := &http.Request{Method: http.MethodConnect, URL: &url.URL{Opaque: addr}, Host: addr,
 		Header: http.Header{"User-Agent": {""}}}
 	if user != nil {

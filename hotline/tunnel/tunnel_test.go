@@ -2,11 +2,14 @@ package tunnel
 
 import (
 	"errors"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -89,4 +92,27 @@ func TestOneDialTriesTheLogin(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Promise: whatever a proxy answers, only a status of 2xx opens a tunnel, and no error repeats the
+// password.
+func FuzzProxyAnswers(f *testing.F) {
+	const password = "correct horse"
+	f.Add("HTTP/1.1 200 Connection established\r\n\r\n")
+	f.Add("HTTP/1.0 407 " + password + "\r\nProxy-Authenticate: NTLM, Basic realm=x\r\n\r\n")
+	f.Add("SSH-2.0 " + password + "\r\n")
+	success := regexp.MustCompile(`^HTTP/\S+ +2\d\d`)
+	f.Fuzz(func(t *testing.T, answer string) {
+		proxy := struct {
+			io.Reader
+			io.Writer
+		}{strings.NewReader(answer), io.Discard}
+		err := request(proxy, url.UserPassword("xb", password), "node.test:4433")
+		if err == nil && !success.MatchString(answer) {
+			t.Error("the tunnel counts as open")
+		}
+		if err != nil && strings.Contains(err.Error(), password) {
+			t.Errorf("the error repeats the password: %v", err)
+		}
+	})
 }

@@ -1,10 +1,12 @@
 package page
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"io"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,6 +14,7 @@ import (
 	"time"
 
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/internal/request"
 )
 
 // scriptedConn is a server that says fixed bytes, whatever it hears, and then hangs up.
@@ -68,6 +71,47 @@ func FuzzMailAnswers(f *testing.F) {
 		}
 		if strings.Contains(heard, "AUTH PLAIN") || strings.Contains(heard, "AUTH LOGIN") {
 			t.Errorf("the password is offered without TLS: %q", heard)
+		}
+	})
+}
+
+// scriptedService is an HTTP server that gives these bytes as its answer to every request.
+type scriptedService string
+
+func (s scriptedService) RoundTrip(r *http.Request) (*http.Response, error) {
+	return http.ReadResponse(bufio.NewReader(strings.NewReader(string(s))), r)
+}
+
+// Promise: whatever the service of a preset answers, the attempt ends without a panic. The page
+// counts as taken only after a status of 2xx, and no error repeats the secret.
+func FuzzServiceAnswers(f *testing.F) {
+	const secret = "correct-horse"
+	presets := request.Presets()
+	for i := range presets {
+		for _, body := range []string{"ok", "0: Accepted for delivery", `{"status":1,"request":"r"}`,
+			`{"status":"success","topic":"duty","event_id":"$1","requestId":"r","dedup_key":"k"}`} {
+			f.Add(uint(i), "HTTP/1.1 200 OK\r\n\r\n"+body)
+		}
+	}
+	f.Add(uint(0), "HTTP/1.1 401 "+secret+"\r\nLocation: /"+secret+"\r\n\r\n"+secret)
+	f.Add(uint(0), "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n"+secret+"\r\n\r\n")
+	f.Fuzz(func(t *testing.T, preset uint, answer string) {
+		client := httpClient(new(certificates))
+		client.Transport = scriptedService(answer)
+		c := config.Page{Kind: "http", Preset: presets[preset%uint(len(presets))], URL: "http://service.test"}
+		h, err := newHTTPChannel(&c, client)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.secret = secret
+		n := alarm()
+		n.recipients = []recipient{{address: "duty", language: "en"}}
+		err = h.Send(t.Context(), &n)
+		if err == nil && !strings.HasPrefix(strings.Fields(answer)[1], "2") {
+			t.Error("the page counts as taken")
+		}
+		if err != nil && strings.Contains(err.Error(), secret) {
+			t.Errorf("the error repeats the secret: %v", err)
 		}
 	})
 }

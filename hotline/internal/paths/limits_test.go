@@ -32,3 +32,22 @@ func TestQueueOfPacketsHasALimit(t *testing.T) {
 		}
 	}
 }
+
+// Promise: whatever a caller sends over TCP, QUIC gets only whole packets, unchanged and in order.
+func FuzzPackets(f *testing.F) {
+	f.Add([]byte("\x00\x01a\x00\x02bc\x00\x03d"))
+	f.Add([]byte("GET / HTTP/1.1\r\n"))
+	f.Fuzz(func(t *testing.T, wire []byte) {
+		var again []byte
+		err := readPackets(bytes.NewReader(wire), func(p []byte) {
+			if len(p) == 0 || len(p) > maxPacket {
+				t.Errorf("a packet of %d bytes", len(p))
+			}
+			again = binary.BigEndian.AppendUint16(again, uint16(len(p)))
+			again = append(again, p...)
+		})
+		if err == nil || !bytes.HasPrefix(wire, again) {
+			t.Errorf("read %x, then %v", again, err)
+		}
+	})
+}
