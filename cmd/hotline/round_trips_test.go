@@ -78,5 +78,9 @@ func TestRoundTrips(t *testing.T) {
 		run(5, "XB-L1", "show "+alert)
 		run(6, "XB-O1", "warn "+warned.Case[:8]+" --yes")
 		run(6, "XA-L1", "send text --re "+alert+" --to XB --text 192.0.2.77")
+		for range 20 { // which fills a page of the inbox
+			run(6, "XA-L1", "send text --to XB --text Noted.")
+		}
+		run(5, "XB-L1", "inbox")
 	})
 }

@@ -48,14 +48,18 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 		if limit < 1 || limit > hotline.MaxDeskInbox {
 			return cli.NewUsageError("--limit: 1 to %d", hotline.MaxDeskInbox)
 		}
-		if chosen := by.kinds != nil || by.party+by.since != ""; chosen || !a.JSON {
+		if by.narrow() || !a.JSON {
 			filter, err = by.toFilter(a.Clock())
 		}
 		return err
 	}
 	needs := func([]string) officer.Needs {
 		first := before == 0 && !a.JSON
-		return officer.Needs{Attention: first, Drafts: first}
+		n := officer.Needs{Attention: first, Drafts: first}
+		if first && !by.narrow() && !by.lineTests {
+			n.Inbox = limit
+		}
+		return n
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, _ []string) error {
 		result, err := fetchInbox(ctx, s, filter, limit, before)
@@ -72,10 +76,10 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 		writeWarningIfStale(ctx, p)
 		s.Reader().Expect(ctx, officer.NeedsOfFirstWords(result.Items))
 		var rows []view.InboxRow
-		switch chosen := by.kinds != nil || by.party+by.since != ""; {
+		switch {
 		case before != 0 || s.Self.IsReader():
 			rows = plainRows(ctx, s, result.Items)
-		case chosen:
+		case by.narrow():
 			// With a filter, only reorder the matches: do not add other waiting statements.
 			var items []desk.InboxItem
 			items, err = s.Reader().UrgentFirst(ctx, result.Items, 0)
@@ -161,6 +165,9 @@ func (c *inboxFlags) register(a *cli.App, cmd *cobra.Command) {
 		return list
 	})
 }
+
+// narrow reports whether the flags leave out statements that a plain inbox lists.
+func (c *inboxFlags) narrow() bool { return c.kinds != nil || c.party != "" || c.since != "" }
 
 // toFilter builds the inbox filter from the flags.
 func (c *inboxFlags) toFilter(now time.Time) (*officer.Filter, error) {

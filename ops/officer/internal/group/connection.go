@@ -481,8 +481,9 @@ func (f *Filter) matches(it *desk.InboxItem) bool {
 // newest first.
 func (s *Connection) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	v := &desk.InboxView{}
-	r := desk.InboxRequest{Limit: min(limit+1, hotline.MaxDeskInbox), Before: before,
-		Kinds: f.Kinds, Since: f.Since, NoLineTests: f.Kinds == nil && !f.LineTests}
+	r := *needs.ListOf(limit)
+	r.Before, r.Kinds, r.Since = before, f.Kinds, f.Since
+	r.NoLineTests = f.Kinds == nil && !f.LineTests
 	err := s.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Time < f.Since {
 			return false, nil

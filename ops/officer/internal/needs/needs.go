@@ -1,5 +1,6 @@
-// Package needs names what an act is about to read, so that all of it takes one round trip. It also
-// reads the ids by which officers name statements. It is pure.
+// Package needs lets a command or a view (an "act") say beforehand which data it will read, so that
+// one round trip can fetch it all. It also reads the ids by which officers name statements. It is
+// pure.
 package needs
 
 import (
@@ -25,6 +26,8 @@ type Needs struct {
 	Drafts    bool
 	Hits      bool
 	Networks  bool // the newest list of each party
+	// Inbox is the length of an unfiltered list of the newest statements, whose texts are read too.
+	Inbox uint64
 	// Recent names kinds of which our recent statements are read, as by a review.
 	Recent []hotline.Kind
 	// Statements are read alone, and Cases with their whole case. Each is named by a statement's id
@@ -88,6 +91,12 @@ func ForIndex(limit, before uint64) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: limit, Before: before, NoLineTests: true, Answers: true, Phrases: true}
 }
 
+// ListOf returns the first request for a list of the newest statements, without line tests. It asks
+// for one more than the list holds, to learn whether older ones exist.
+func ListOf(length uint64) *desk.InboxRequest {
+	return &desk.InboxRequest{Limit: min(length+1, hotline.MaxDeskInbox), NoLineTests: true}
+}
+
 // OfCorrectedCase is OfCase for a case of another party that has retracted something in it. The
 // page looks for our inquiries before the case was opened.
 func OfCorrectedCase(id hotline.CaseID, opened hotline.Time) Needs {
@@ -114,6 +123,11 @@ func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
 	add(n.Readiness, &desk.Request{Build: &desk.BuildRequest{}})
 	add(n.Drafts, &desk.Request{Drafts: &desk.DraftsRequest{}})
 	add(n.Hits, &desk.Request{Triage: &desk.TriageRequest{}})
+	if n.Inbox > 0 {
+		page := &desk.GatherRequest{Inbox: ListOf(n.Inbox), Most: n.Inbox}
+		retractions := desk.InboxRequest{Kinds: casefile.KindsFor(), Since: max(0, now-RecentSpan)}
+		list = append(list, &desk.Request{Gather: page}, Gather(retractions, 0, n.Inbox))
+	}
 	if n.inCase != nil {
 		add(true, WholeCase(*n.inCase))
 	}
