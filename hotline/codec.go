@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/fxamacker/cbor/v2"
 )
@@ -24,7 +25,7 @@ var (
 		TagsMd:        cbor.TagsForbidden,
 		// Encoding a nil list as null would give the empty list two encodings.
 		NilContainers: cbor.NilContainerAsEmpty,
-	}.EncMode())
+	}.UserBufferEncMode())
 	decoder = mustMode(cbor.DecOptions{
 		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
 		IndefLength:       cbor.IndefLengthForbidden,
@@ -67,10 +68,19 @@ func MustMarshal(v any) []byte {
 	return b
 }
 
+// scratchBuffers hold encodings that are only compared. Every decoded value has one, so fresh
+// buffers would double the garbage of decoding.
+var scratchBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
 // Encodes reports whether b is the encoding of v.
 func Encodes(v any, b []byte) bool {
-	own, err := Marshal(v)
-	return err == nil && bytes.Equal(own, b)
+	if c, ok := asCustomCoded(v); ok {
+		return bytes.Equal(marshalCoded(c), b)
+	}
+	own := scratchBuffers.Get().(*bytes.Buffer)
+	defer scratchBuffers.Put(own)
+	own.Reset()
+	return encoder.MarshalToBuffer(v, own) == nil && bytes.Equal(own.Bytes(), b)
 }
 
 // Unmarshal decodes b into v, a pointer to a zero value. It refuses more than max bytes,
@@ -85,14 +95,14 @@ func Unmarshal(b []byte, v any, max int) error {
 	if err := decoder.Unmarshal(b, v); err != nil {
 		return Refuse(CodeMalformed, "not strict cbor: %s", explainDecodeError(err, b, v))
 	}
+	if Encodes(v, b) {
+		return nil
+	}
 	again, err := encoder.Marshal(v)
 	if err != nil {
 		return Refuse(CodeMalformed, "cannot encode again: %v", err)
 	}
-	if !bytes.Equal(again, b) {
-		return Refuse(CodeMalformed, "not the one encoding of its value (SPEC §2): %s", describeDifference(b, again))
-	}
-	return nil
+	return Refuse(CodeMalformed, "not the one encoding of its value (SPEC §2): %s", describeDifference(b, again))
 }
 
 // unmarshalPart is like Unmarshal, but the refusal's own text begins with the name of the part. A
