@@ -133,6 +133,8 @@ type runner struct {
 	// bare is the median latency in µs of one message over Raft and QUIC alone, and bareRate their
 	// messages a second under load. Both are 0 if they were not measured.
 	bare, bareRate float64
+
+	exported exportedLog // set by exportForAudit
 }
 
 // Run measures this machine's baseline costs, then networks of real processes. An error means
@@ -276,7 +278,13 @@ func (b *runner) measureThreeNodeGroups(ctx context.Context) error {
 		return nil
 	}
 	b.logf("two parties of three nodes")
-	return b.withNetwork(ctx, "groups", 3, b.runSelectedSections)
+	if err := b.withNetwork(ctx, "groups", 3, b.runSelectedSections); err != nil || !b.shouldRun("audit") {
+		return err
+	}
+	if err := b.measureAudit(ctx); err != nil {
+		return fmt.Errorf("audit: %w", err)
+	}
+	return nil
 }
 
 // runSelectedSections runs the measurements in two groups of three nodes.
@@ -292,7 +300,7 @@ func (b *runner) runSelectedSections(ctx context.Context, w *network.Network) er
 		}
 	}
 	if b.shouldRun("audit") {
-		if err := b.measureAudit(ctx, w); err != nil {
+		if err := b.exportForAudit(ctx, w.Parties[1]); err != nil {
 			return fmt.Errorf("audit: %w", err)
 		}
 	}
