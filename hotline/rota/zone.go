@@ -2,6 +2,7 @@ package rota
 
 import (
 	"time"
+	_ "time/tzdata" // for machines without a zone database
 
 	"example.org/hotline/hotline"
 )

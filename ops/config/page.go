@@ -20,7 +20,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/request"
-	"example.org/hotline/ops/ladder"
 	"example.org/hotline/ops/page/kinds"
 	"example.org/hotline/ops/strict"
 )
@@ -73,8 +72,8 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 	switch {
 	case !pageName().MatchString(p.Name):
 		return fmt.Sprintf("name: %q is no name of a channel: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", p.Name)
-	case !slices.Contains(ladder.ChannelTypes, p.Kind):
-		return "kind: " + checkOneOf(p.Kind, ladder.ChannelTypes...)
+	case !slices.Contains(kinds.Names(), p.Kind):
+		return "kind: " + checkOneOf(p.Kind, kinds.Names()...)
 	}
 	if text := checkRange(p.AttemptTimeout(), MinPageTimeout, MaxPageTimeout); text != "" {
 		return "timeout: " + text

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/page/kinds"
 )
 
 // TestExamplePagesWork: without its comment signs, the example file has one valid channel of each
@@ -22,14 +22,14 @@ func TestExamplePagesWork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var kinds []string
+	var shown []string
 	for i := range c.Pages {
-		kinds = append(kinds, c.Pages[i].Kind)
+		shown = append(shown, c.Pages[i].Kind)
 		if c.Pages[i].AttemptTimeout() != DefaultPageTimeout {
 			t.Errorf("channel %s shows another timeout than the default", c.Pages[i].Name)
 		}
 	}
-	if got := strings.Join(slices.Compact(kinds), " "); got != strings.Join(ladder.ChannelTypes, " ") {
+	if got := strings.Join(slices.Compact(shown), " "); got != strings.Join(kinds.Names(), " ") {
 		t.Errorf("the example shows channels of kinds %s", got)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	_ "time/tzdata" // embeds time zones for machines without a zone database
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"

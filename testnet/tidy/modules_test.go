@@ -144,3 +144,12 @@ func TestAuditorKeepsItsRulesForLinks(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the daemon and the desk know every time zone, also on a machine without a zone database.
+func TestProgramsKeepTheirTimeZones(t *testing.T) {
+	for _, program := range []string{"hotlined", "hotline"} {
+		if !slices.Contains(listLinked(t, program, "{{.ImportPath}}"), "time/tzdata") {
+			t.Errorf("%s does not link time/tzdata", program)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package values
 import (
 	"strings"
 	"time"
+	_ "time/tzdata" // for machines without a zone database
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/scan"
