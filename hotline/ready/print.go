@@ -10,7 +10,12 @@ import (
 // String returns the report for a terminal: the verdict, then each finding with its fix.
 func (r Report) String() string {
 	var b strings.Builder
-	switch {
+	switch unseen := r.unseenDesks(); {
+	case r.Ready && len(unseen) > 0:
+		// Scripts wait for the words "is ready", so the condition comes after them.
+		fmt.Fprintf(&b, "%s is ready ONLY IF its officers have working desks.\n"+
+			"No desk is known to have connected with the present key of %s: have them run hotline status.\n"+
+			"No officer's key ends in the next %d days.\n", r.Party, printableSingleLine(joinNames(unseen)), horizon/day)
 	case r.Ready:
 		fmt.Fprintf(&b, "%s is ready, and no officer's key ends in the next %d days.\n", r.Party, horizon/day)
 	case len(r.Findings) > 0 && r.Findings[0].Severity == Broken:
@@ -50,6 +55,16 @@ func (r Report) String() string {
 			"  First remove newer keys from hotlined.toml (UPGRADING.md, Go back).\n", earlier)
 	}
 	return b.String()
+}
+
+// unseenDesks returns the officers of whom no node has recorded a connection.
+func (r Report) unseenDesks() (officers []string) {
+	for _, d := range r.Desks {
+		if d.LastConnected == 0 {
+			officers = append(officers, d.Officer)
+		}
+	}
+	return officers
 }
 
 func printableSingleLine(text string) string {

@@ -441,6 +441,10 @@ func TestAdviceOnDesksNotOnRecord(t *testing.T) {
 		if got := officerName.FindAllString(strings.Join(r.Advice, " "), -1); !r.Ready || strings.Join(got, " ") != test.named {
 			t.Errorf("%s: want ready, with advice about %q:\n%s", name, test.named, r)
 		}
+		verdict, _, _ := strings.Cut(r.String(), "\n\n")
+		if got := officerName.FindString(verdict); got != test.notOnRecord {
+			t.Errorf("%s: the verdict doubts the desk of %q, want %q", name, got, test.notOnRecord)
+		}
 		for _, d := range r.Desks {
 			if (d.LastConnected == 0) != (d.Officer == test.notOnRecord) {
 				t.Errorf("%s: %s last connected at %d", name, d.Officer, d.LastConnected)
