@@ -168,7 +168,13 @@ func TestRotaThatHasRunOut(t *testing.T) {
 	b.Pass(200 * time.Hour)
 	b.Browser.Get(rotaPath).Has(`id="run-out"`)
 	b.cover("XA-L1", "XA-L2", 210, 215).Has(`required aria-invalid="true"`)
-	b.signRota(b.turns(210, "officer", "XA-L1", "officer", "XA-L2").Has(`data-code="has-unplanned"`)).Has("watch unplanned")
+	review := b.turns(210, "officer", "XA-L1", "officer", "XA-L2")
+	caution := regexp.MustCompile(`data-code="has-unplanned"[^<]*`).FindString(review.Text)
+	begins := time.UnixMilli(int64(afterHours(200))).UTC()
+	if !strings.Contains(caution, begins.Format("Mon")) || !strings.Contains(caution, begins.Format("15:04")) {
+		t.Errorf("the caution does not say that the gap begins at %v: %s", begins, caution)
+	}
+	b.signRota(review).Has("watch unplanned")
 	b.signRota(b.cover("XA-L1", "XA-L2", 210, 215))
 	b.wantOnCall(0, "L1+L2 L2 L1 L2", 200, 210, 215, 222)
 }

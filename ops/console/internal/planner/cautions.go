@@ -2,6 +2,7 @@ package planner
 
 import (
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
@@ -12,19 +13,19 @@ import (
 type Caution struct {
 	Code     string
 	Officers []string
-	Offices  []string // of the rungs concerned
+	Offices  []string  // of the rungs concerned
+	From     time.Time // when unplanned time first begins, in the zone of its rota
 }
 
-// cautionList has at most one caution for each code and rung.
 type cautionList []Caution
 
-// note adds officers, if there are any, to a caution.
+// note adds officers, if there are any, to the caution with this code and these rungs.
 func (l *cautionList) note(code string, officers []string, offices ...string) {
 	i := slices.IndexFunc(*l, func(c Caution) bool { return c.Code == code && slices.Equal(c.Offices, offices) })
 	if i >= 0 {
 		(*l)[i].Officers = rota.Names(slices.Concat((*l)[i].Officers, officers))
 	} else if len(officers) > 0 {
-		*l = append(*l, Caution{code, officers, offices})
+		*l = append(*l, Caution{Code: code, Officers: officers, Offices: offices})
 	}
 }
 
@@ -54,9 +55,12 @@ func (p *Party) Cautions(l Ladder) []Caution {
 					list.note("key-ends", []string{name})
 				}
 			}
-			if w.Unplanned {
-				list.note("has-unplanned", onCall)
-			}
+		}
+		if i := slices.IndexFunc(r.Watches, func(w rota.Watch) bool { return w.Unplanned }); i >= 0 {
+			gap := r.Watches[i]
+			zone, _ := rota.LoadZone(r.Zone)
+			list = append(list, Caution{Code: "has-unplanned", Officers: among(gap.Officers, eligible),
+				From: time.UnixMilli(int64(gap.From)).In(zone)})
 		}
 	}
 	list.note("on-no-rung", p.OnNoRung(l))

@@ -74,5 +74,6 @@ func formatRotaCaution(b *codebook.Book, c planner.Caution) string {
 	for _, office := range c.Offices {
 		offices = append(offices, b.Word("office", office))
 	}
-	return b.Text(codebook.Key("rota."+c.Code), "officers", b.List(c.Officers), "rungs", b.List(offices))
+	return b.Text(codebook.Key("rota."+c.Code), "officers", b.List(c.Officers), "rungs", b.List(offices),
+		"time", formatDay(b, c.From)+c.From.Format(" 15:04"))
 }
