@@ -270,8 +270,15 @@ func TestOutboxIsBounded(t *testing.T) {
 	}
 	o.Settle(item(1, hotline.Routine).ID)
 	mustAdd(t, o, item(ordinary+1, hotline.Immediate))
-	if err := o.Add(item(hotline.MaxOutbox+1, 5)); hotline.CodeOf(err) != hotline.CodeHeader {
-		t.Fatalf("precedence 5: %v", err)
+}
+
+// Promise: the outbox refuses a precedence for which the convention has no timeout.
+func TestOutboxRefusesAnUnknownPrecedence(t *testing.T) {
+	o := NewOutbox(crisis(t), 1)
+	for _, p := range []hotline.Precedence{hotline.Flash - 1, hotline.Routine + 1} {
+		if err := o.Add(item(1, p)); hotline.CodeOf(err) != hotline.CodeHeader {
+			t.Errorf("precedence %d: %v", p, err)
+		}
 	}
 }
 

@@ -8,8 +8,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/hotline/node/internal/pulse"
+	"example.org/hotline/hotline/node/internal/readiness"
 )
 
 // Promise: if the group could not make a statement that is due, the leader tries it again, with no
@@ -44,4 +46,24 @@ func TestDroppedEffectsAreSignalled(t *testing.T) {
 			t.Errorf("%d signals for %d dropped batches", len(l.overflow), dropped)
 		}
 	}
+}
+
+// Promise: a new leader skips a document of its folder that is refused for good. After a failure
+// that can pass, it reports the error, so that the document is proposed again.
+func TestFolderDocumentIsSkippedOnlyIfRefusedForGood(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Alone()
+		n.Docs.Folder.Directories["XB"] = append(n.Docs.Folder.Directories["XB"], w.B.Directory(2))
+		for refusal, want := range map[hotline.Code]hotline.Code{
+			hotline.CodeMalformed: "",
+			hotline.CodeBusy:      hotline.CodeBusy,
+		} {
+			refuse := func(*ledger.Command) error { return hotline.Refuse(refusal, "no") }
+			l := &leader{docs: n.Docs, log: nodetest.Log, checker: &readiness.Checker{Docs: n.Docs},
+				group: group.New(group.Config{Prepare: refuse}), fromFolder: func([]byte) error { return nil }}
+			if err := l.proposeFolderDocuments(t.Context()); hotline.CodeOf(err) != want {
+				t.Errorf("refused with %s: %v, want %q", refusal, err, want)
+			}
+		}
+	})
 }

@@ -104,3 +104,24 @@ func TestRejectedStatementIsNotAccepted(t *testing.T) {
 		t.Errorf("%v, want %s", err, hotline.CodeNotFound)
 	}
 }
+
+// Promise: a statement of our own never counts as one that we accepted from a peer.
+func TestOnlyAPeersStatementIsAccepted(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		command *ledger.Command
+		want    hotline.Code
+	}{
+		"from a peer with a log":    {&ledger.Command{Type: ledger.Receive}, ""},
+		"from a peer without a log": {&ledger.Command{Type: ledger.Bring}, ""},
+		"from our officer":          {&ledger.Command{Type: ledger.Submit}, hotline.CodeNotFound},
+	} {
+		c.command.Statement = []byte("words")
+		c.command.TakeStatement(&hotline.Statement{Raw: c.command.Statement})
+		s := &Store{}
+		s.recents.add(&Applied{Command: c.command, Result: &ledger.Result{Entries: [][]byte{{1}}, Placed: true}})
+		if _, err := s.Accepted(0); hotline.CodeOf(err) != c.want {
+			t.Errorf("%s: %v, want %q", name, err, c.want)
+		}
+	}
+}

@@ -188,3 +188,27 @@ func TestRestoreIsAnnounced(t *testing.T) {
 		t.Errorf("announced %d times", heard)
 	}
 }
+
+// Promise: a node whose files hold exactly the entries of a snapshot fetches nothing, and may sign
+// at once.
+func TestSnapshotThatMatchesTheFilesNeedsNoHistory(t *testing.T) {
+	t.Parallel()
+	log := newFirstEntry(t, "XA")
+	s := openStore(t, t.TempDir())
+	s.Apply(log.command)
+	must(t, s.Restore(bytes.NewReader(log.snapshot)))
+	must(t, s.Complete())
+}
+
+// Promise: only an entry that holds a peer's statement is read as one. For any other index the
+// caller learns that there is none, which it must tell from a failing disk.
+func TestOtherEntriesAreNoReceivedStatements(t *testing.T) {
+	t.Parallel()
+	s := openStore(t, t.TempDir())
+	s.Apply(newFirstEntry(t, "XA").command)
+	for name, index := range map[string]uint64{"the genesis entry": 0, "beyond the end": 1} {
+		if _, err := s.Received(index); hotline.CodeOf(err) != hotline.CodeNotFound {
+			t.Errorf("%s: %v, want %s", name, err, hotline.CodeNotFound)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/replica"
 )
 
 // Promise: a command is proposed again only while that may help, and only until its context ends.
@@ -36,5 +37,23 @@ func TestUnreadableReplyProvesNothing(t *testing.T) {
 	g := New(Config{Log: slog.New(slog.DiscardHandler)})
 	if reply := g.decodeReply([]byte{0xff}, nil); reply.Code != hotline.CodeUnknown {
 		t.Error(reply.Err())
+	}
+}
+
+// Promise: a caller learns whether a failed command may have been committed, and tries again after
+// each failure of replication that can pass.
+func TestFailuresOfReplicationAreTransient(t *testing.T) {
+	for cause, want := range map[error]hotline.Code{
+		replica.ErrUnknown:     hotline.CodeUnknown,
+		replica.ErrBusy:        hotline.CodeBusy,
+		replica.ErrNotLeader:   hotline.CodeNotLeader,
+		replica.ErrNoLeader:    hotline.CodeNotLeader,
+		replica.ErrUnreachable: hotline.CodeNotLeader,
+		replica.ErrStopped:     hotline.CodeNotLeader,
+	} {
+		err := RefusalFromReplicaError(cause)
+		if hotline.CodeOf(err) != want || !IsTransient(err) {
+			t.Errorf("%v becomes %v, want %s", cause, err, want)
+		}
 	}
 }

@@ -3,6 +3,8 @@ package heads
 import (
 	"bytes"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -150,5 +152,29 @@ func TestHelloIsJudgedByTheLog(t *testing.T) {
 	hello := &link.Hello{Convention: g.Docs.Folder.Conventions[0].ID}
 	if answer := g.AnswerHello("XB", hello); answer.Code != hotline.CodeConvention {
 		t.Errorf("the convention of the folder: %+v", answer)
+	}
+}
+
+// Promise: a node that still applies its group's commits is only busy if a peer holds a longer
+// head. It raises no alarm of lost entries.
+func TestReplayingIsNoLossOfEntries(t *testing.T) {
+	s, _ := storeFromSnapshot(t)
+	g := &Guard{Store: s, Current: func() bool { return false },
+		newest: map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: 2}}}}}
+	if err := g.MaySign(); hotline.CodeOf(err) != hotline.CodeBusy {
+		t.Errorf("%v, want %s", err, hotline.CodeBusy)
+	}
+}
+
+// Promise: a node that cannot tell whether it was restored does not start. Otherwise it might sign
+// without asking its peers.
+func TestUnreadableMarkOfARestoreIsAnError(t *testing.T) {
+	dir := t.TempDir()
+	mark := filepath.Join(dir, recovery.RestoredFile)
+	if err := os.Symlink(mark, mark); err != nil { // unlike a file mode, a loop also stops root
+		t.Skip(err)
+	}
+	if new(Guard).LoadRecoveryState(dir) == nil {
+		t.Error("the node starts as if it had not been restored")
 	}
 }

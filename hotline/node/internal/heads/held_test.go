@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/ops/ceremony"
 )
 
@@ -50,6 +51,38 @@ func TestOnlyAProvenFileAnswersForAPeer(t *testing.T) {
 		}
 		if err := g.TakeHeld("XB", c.path); (err == nil) != c.answers || g.answered["XB"] != c.answers {
 			t.Errorf("%s has answered: %v, %v", name, g.answered["XB"], err)
+		}
+	}
+}
+
+// Promise: a checkpoint is read as a head only for the party whose log it names.
+func TestCheckpointIsOnlyItsOwnPartysHead(t *testing.T) {
+	key, err := keys.FromSeed(keys.Ed25519, [keys.SeedSize]byte{1})
+	nodetest.Must(t, err)
+	note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XB", 1), Size: 1}, key)
+	nodetest.Must(t, err)
+	path := filepath.Join(t.TempDir(), "checkpoint")
+	nodetest.Must(t, os.WriteFile(path, note, 0o600))
+	for party, want := range map[hotline.Party]bool{"XA": false, "XB": true} {
+		if _, err := readCheckpoint(path, party); (err == nil) != want {
+			t.Errorf("XB's checkpoint as a head of %s: %v", party, err)
+		}
+	}
+}
+
+// Promise: a third party's tender in a peer's export is no head of our log. If it counted, a longer
+// log of that party would hide our newest head.
+func TestTenderInAnExportIsOnlyItsSendersHead(t *testing.T) {
+	a, b := hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XB", "1")
+	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
+	const now = hotlinetest.Epoch
+	sender, receiver := hotlinetest.NewJournal(a, now), hotlinetest.NewJournal(b, now)
+	receiver.Receive(sender.Send(a.Text(now, "XB", "words"), now), now)
+	for party, want := range map[hotline.Party]bool{"XA": true, "XC": false} {
+		g := &Guard{Docs: &documents.View{Party: party}}
+		head, err := g.headInEntry(nil, receiver.Entries[1])
+		if err != nil || (head != nil) != want {
+			t.Errorf("in XA's tender, %s finds the head %+v: %v", party, head, err)
 		}
 	}
 }
