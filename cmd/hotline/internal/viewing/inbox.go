@@ -62,6 +62,15 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 		return n
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, _ []string) error {
+		// The status arrives long before the page, so the tasks' statements are asked for first.
+		var status *desk.StatusView
+		if before == 0 && !s.JSON && !s.Self.IsReader() && !by.narrow() {
+			var err error
+			if status, err = s.Reader().StatusWithAllDuties(ctx); err != nil {
+				return err
+			}
+			s.Reader().Expect(ctx, officer.NeedsOfAgenda(status))
+		}
 		result, err := fetchInbox(ctx, s, filter, limit, before)
 		if err != nil {
 			return err
@@ -85,7 +94,7 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 			items, err = s.Reader().UrgentFirst(ctx, result.Items, 0)
 			rows = plainRows(ctx, s, items)
 		default:
-			rows, err = writeTasksAndOrderInbox(ctx, s, p, result.Items, limit)
+			rows, err = writeTasksAndOrderInbox(ctx, s, p, status, result.Items, limit)
 		}
 		if err != nil {
 			return err
@@ -114,13 +123,8 @@ func plainRows(ctx context.Context, s *cli.Session, items []desk.InboxItem) (row
 
 // writeTasksAndOrderInbox prints what rings for this officer and is no row of the inbox, such as a
 // draft to release. It returns the rows, with the statements that wait first.
-func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sheet, items []desk.InboxItem,
-	limit uint64) ([]view.InboxRow, error) {
-	status, err := s.Reader().StatusWithAllDuties(ctx)
-	if err != nil {
-		return nil, err
-	}
-	s.Reader().Expect(ctx, officer.NeedsOfAgenda(status))
+func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sheet, status *desk.StatusView,
+	items []desk.InboxItem, limit uint64) ([]view.InboxRow, error) {
 	rows, err := s.Reader().InboxRows(ctx, items, limit)
 	if err != nil {
 		return nil, err

@@ -260,6 +260,7 @@ const clockMargin = hotline.Time(time.Hour / time.Millisecond)
 // because the ledger forgets settled cases. After an error, marks may be missing.
 func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error {
 	s.ExpectListed(ctx, items)
+	alone := len(items) == 1
 	items = slices.DeleteFunc(slices.Clone(items), func(it *desk.InboxItem) bool { return !form.MayBeRetracted(it) })
 	if len(items) == 0 {
 		return nil
@@ -269,7 +270,7 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 		since = min(since, it.Time)
 	}
 	request := desk.InboxRequest{Kinds: casefile.KindsFor()}
-	if len(items) == 1 {
+	if alone {
 		request.Case = items[0].Case // which the act may have fetched
 	} else {
 		// This reaches far enough back unless a statement was on its way for over an hour.
