@@ -298,3 +298,21 @@ func adviserConventions(w *world) (list []vector) {
 	}
 	return list
 }
+
+// Promise: a party cannot show a statement to an adviser behind its author's back, nor without its
+// facts, nor without any of its body.
+func TestDisclosureTellsTheAuthorAndShowsTheFacts(t *testing.T) {
+	excerpt := newWorld().wholeExcerpt(KindAlert, nil)
+	alert := parse(t, excerpt.Statement)
+	admission := &Admission{Adviser: "XD", Text: "In time?"}
+	h := alert.Header
+	h.From = "XB"
+	h.To = []Party{"XA", "XD"}
+	wantCode(t, "the author is told", admission.CheckDisclosable(&h, alert), "")
+	h.To = []Party{"XD"}
+	wantCode(t, "the author is not told", admission.CheckDisclosable(&h, alert), CodeWrongAddressee)
+
+	wantCode(t, "without the facts", errorOf(excerpt.Without(PartFacts)), CodeMalformed)
+	admission.Excerpts = []Excerpt{{Statement: alert.Raw}}
+	wantCode(t, "without a body", admission.Validate(), CodeMalformed)
+}

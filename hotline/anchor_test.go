@@ -122,3 +122,16 @@ func TestAnchorIsVerified(t *testing.T) {
 	_, err = a.Cosigned(known)
 	wantCode(t, "a line for another checkpoint", err, CodeBadSignature)
 }
+
+// Promise: in another party's anchor, a cosignature that does not verify counts for nothing, and
+// does not take the valid ones with it.
+func TestBadCosignatureLeavesTheOthersValid(t *testing.T) {
+	w := newWorld()
+	directories := map[Party][]*SignedDirectory{"XB": {w.b.Directory(1)}, "XC": {w.c.Directory(1)}}
+	bad, good := anchorLines(t, w, 6)[0], anchorLines(t, w, 7)[1]
+	a := must(ParseAnchor(anchorOf(t, w, 7, []string{bad, good})))
+	found := a.ValidCosignatures(func(p Party) []*SignedDirectory { return directories[p] })
+	if len(found) != 1 || found[0].Seconds != anchorSecond+1 {
+		t.Errorf("%+v, want only that of XC", found)
+	}
+}

@@ -224,3 +224,14 @@ func TestReservationsAreFoundByParty(t *testing.T) {
 		t.Error("a profile that is not shipped is found")
 	}
 }
+
+// Promise: every party of a convention's first version signs it. None is listed as having acceded.
+func TestNobodyAccedesToTheFirstVersion(t *testing.T) {
+	w := newWorld()
+	c := minimalConvention(w)
+	c.Suite = Suite3
+	c.Parties = append(c.Parties, Member{Party: "XC", Root: w.c.Root.Public()})
+	wantCode(t, "all parties sign", c.Validate(), "")
+	c.Parties[2].Acceded = true
+	wantCode(t, "one accedes", c.Validate(), CodeDocument)
+}

@@ -256,3 +256,34 @@ func TestLadderRefusesEmptyRungs(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a directory is verified under the newest version of the convention that lists its party.
+// So a party that has left can still be audited, and a replaced root key proves nothing.
+func TestDirectoryIsProvedUnderItsPartysNewestRoot(t *testing.T) {
+	w := newWorld()
+	raw := w.a.Directory(1).Raw
+	left, rekeyed := *w.conv, *w.conv
+	left.Hash = someID("XA has left")
+	left.Parties = w.conv.Parties[1:]
+	rekeyed.Hash = someID("XA has a new root key")
+	rekeyed.Parties = slices.Clone(w.conv.Parties)
+	rekeyed.Parties[0].Root = w.a.Key(keys.Ed25519, "second root").Public()
+	for name, c := range map[string]struct {
+		versions []*SignedConvention
+		want     Code
+	}{
+		"no convention":        {nil, CodeNeed},
+		"after it has left":    {[]*SignedConvention{w.conv, &left}, ""},
+		"after a new root key": {[]*SignedConvention{w.conv, &rekeyed}, CodeMissingAuthor},
+	} {
+		wantCode(t, name, errorOf(ProveDirectory(raw, c.versions)), c.want)
+	}
+}
+
+// Promise: a party with nodes cannot name an address that would lead envelopes past them.
+func TestPartyWithNodesHasNoAddressForEnvelopes(t *testing.T) {
+	d := newWorld().a.Page(1)
+	wantCode(t, "without an address", d.Validate(), "")
+	d.Post = "desk@example.org"
+	wantCode(t, "with an address", d.Validate(), CodeDocument)
+}

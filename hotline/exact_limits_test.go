@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fxamacker/cbor/v2"
+
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	. "example.org/hotline/hotline"
@@ -358,4 +360,31 @@ func TestOneMissingProofIsEnough(t *testing.T) {
 		short[i] = append(bytes.Clone(lines[i][:bytes.LastIndexByte(lines[i], ' ')+1+40]), '\n')
 		wantCode(t, "an anchor with a short signature", errorOf(ParseAnchor(bytes.Join(short, nil))), CodeMalformed)
 	}
+}
+
+// Promise: a note's text and an assessment each admit their largest size, and refuse the next. An
+// assessment must be smaller than other statements, because an automatic alert has to embed it.
+func TestLimitsOfNotesAndAssessmentsAreExact(t *testing.T) {
+	w := newWorld()
+	var message cbor.RawTag
+	var fields []cbor.RawMessage
+	wantCode(t, "the message", cbor.Unmarshal(w.assessment().Raw, &message), "")
+	wantCode(t, "its fields", cbor.Unmarshal(message.Content, &fields), "")
+	withPayload := func(size int) []byte {
+		fields[2] = MustMarshal(make([]byte, size))
+		return must(cbor.Marshal(cbor.Tag{Number: message.Number, Content: fields}))
+	}
+	overhead := len(withPayload(1000)) - 1000
+	checkExact(t, map[string]exactLimit{
+		"bytes of an assessment": {MaxAssessment, func(n int) error {
+			return onlyTooLarge(errorOf(Parse(withPayload(n - overhead))))
+		}},
+		"text of a note": {MaxNoteText, func(n int) error {
+			raw, err := SignCaseNote(plainNote(), strings.Repeat("t", n), w.a.Page(1), w.a.Officer("O1"))
+			if err != nil {
+				return err
+			}
+			return errorOf(ParseCaseNote(raw))
+		}},
+	})
 }

@@ -416,3 +416,53 @@ func protectedOf(raw []byte) []byte {
 	}
 	return v.([]any)[0].([]byte)
 }
+
+// Promise: an automatic alert is handled under the stricter of two labels, its own and that of the
+// assessment in it.
+func TestAutomaticAlertKeepsTheStricterLabel(t *testing.T) {
+	w := newWorld()
+	labelled := func(label TLP) func(*Header) {
+		return func(h *Header) { h.TLP = label }
+	}
+	for inner, outer := range map[TLP]TLP{TLPRed: TLPClear, TLPClear: TLPRed} {
+		assessment := w.a.Assessment(at, w.a.Detection(at), []Party{"XB"}, labelled(inner))
+		alert := w.a.AutomaticAlert(at, assessment, 1, labelled(outer))
+		if alert.Label() != TLPRed {
+			t.Errorf("%s within %s is handled as %s", inner, outer, alert.Label())
+		}
+	}
+}
+
+// Promise: a detection's ticket is one line, so that it is read back as it was given.
+func TestTicketIsOneLine(t *testing.T) {
+	for ticket, want := range map[string]Code{"RT-4711": "", "": CodeMalformed, "RT\n4711": CodeMalformed} {
+		d := &Detection{Text: "words"}
+		wantCode(t, ticket, d.SetTicket(ticket), want)
+		if want == "" && d.Ticket() != ticket {
+			t.Errorf("%q is read back as %q", ticket, d.Ticket())
+		}
+	}
+}
+
+// Promise: an automatic alert, which no officer signs, says no more than the officer's assessment
+// in it. A group cannot use that assessment for another case or addressee, or change its status.
+func TestAutomaticAlertMatchesItsAssessment(t *testing.T) {
+	w := newWorld()
+	alert := w.a.AutomaticAlert(at, w.a.Assessment(at, w.a.Detection(at), []Party{"XB"}), 1)
+	for name, c := range map[string]struct {
+		change func(*Header)
+		want   Code
+	}{
+		"as assessed":        {func(*Header) {}, ""},
+		"another assessment": {func(h *Header) { h.Re = &ID{1} }, CodeReference},
+		"another sender":     {func(h *Header) { h.From = "XC" }, CodeReference},
+		"another convention": {func(h *Header) { h.Convention = ID{1} }, CodeReference},
+		"another status":     {func(h *Header) { h.Status = Exercise }, CodeReference},
+		"another case":       {func(h *Header) { h.Case = &CaseID{Party: "XA", ID: ID{1}} }, CodeReference},
+		"another addressee":  {func(h *Header) { h.To = []Party{"XC"} }, CodeWrongAddressee},
+	} {
+		h := alert.Header
+		c.change(&h)
+		wantCode(t, name, errorOf(Parse(resign(alert, h))), c.want)
+	}
+}

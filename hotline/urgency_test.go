@@ -38,3 +38,18 @@ func TestFollowUpsWakeNoPersonAtNight(t *testing.T) {
 		}
 	}
 }
+
+// Promise: only an ACTUAL FLASH or IMMEDIATE is urgent, and so pages until a person ends it.
+func TestWhatIsUrgent(t *testing.T) {
+	for u, want := range map[Urgency]bool{
+		{Status: Actual, Precedence: Flash}:     true,
+		{Status: Actual, Precedence: Immediate}: true,
+		{Status: Actual, Precedence: Priority}:  false,
+		{Status: Actual}:                        false,
+		{Status: Exercise, Precedence: Flash}:   false,
+	} {
+		if u.IsUrgent() != want {
+			t.Errorf("%+v: urgent is %t", u, !want)
+		}
+	}
+}

@@ -322,3 +322,62 @@ func TestCheckpointOfAnUnknownPartyIsNotVerified(t *testing.T) {
 		wantCode(t, name, hotline.CodeOf(ledgerOf(w, a).Verify(c, nil)), hotline.CodeNeed)
 	}
 }
+
+// Promise: a statement that its sender has logged under version 0 of the convention is rejected.
+// There is no such version, and looking it up would crash all our nodes at the same entry.
+func TestStatementUnderVersionZeroIsRejected(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	text := b.Text(w.now, "XA", "words")
+	zero := *w.convention
+	zero.Version = 0
+	b.Convention = &zero
+	d := hotlinetest.NewJournal(b.Party, w.now).Send(text, w.now)
+	r := w.must(a, &ledger.Command{Type: ledger.Receive, Statement: text.Raw, Sender: d.Sender, Tender: d.Tender})
+	wantCode(t, "the statement", r.Reject, hotline.CodeConvention)
+}
+
+// Promise: nothing is sent to a joining party before the version that admits it is in force, even
+// if we hold its directory already.
+func TestJoiningPartyIsNoAddresseeYet(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	joins := w.now + 1000
+	joiner := hotlinetest.NewParty("XD", "1")
+	parties := []*hotlinetest.Party{a.Party, b.Party, w.members["XC"].Party, joiner}
+	next := hotlinetest.Draft(w.convention.Terms, parties...)
+	next.Version, next.Previous = 2, w.convention.Hash
+	next.ValidFrom = joins
+	amended := hotlinetest.Amend(w.convention, next, parties...)
+	w.must(a, &ledger.Command{Type: ledger.Document, Document: amended.Raw})
+	w.must(a, &ledger.Command{Type: ledger.Document, Document: joiner.Directory(1).Raw})
+
+	w.now = joins - 1
+	early := a.Text(w.now, "XD", "words", func(h *hotline.Header) { h.ConventionVersion = 1 })
+	wantCode(t, "just before it joins", w.submit(a, early).Code, hotline.CodeWrongAddressee)
+	w.now = joins
+	wantCode(t, "as it joins", w.submit(a, a.Text(w.now, "XD", "words")).Code, "")
+}
+
+// Promise: a replay reports a statement that the ledger would not have logged as a fault of its
+// own. A rung that was due at the same time does not turn it into a mere difference in bookkeeping.
+func TestReplayDoesNotExcuseAStatementByARung(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	w.send(b, "text to=XA prec=flash")
+	text := a.Text(w.now, "XB", "words")
+	index := w.submit(a, text).Index
+	due, _ := a.state.NextDeadline()
+	w.must(a, &ledger.Command{Type: ledger.Tick, Time: due})
+	last := len(a.entries) - 1 // the entry of the rung
+	for name, st := range map[string]*hotline.Statement{
+		"logged twice": text,
+		"refused":      a.Acknowledgement(w.now, b.Text(w.now, "XA", "never sent")),
+	} {
+		a.entries[last] = altered(t, a.entries[index], func(e *hotline.Entry, content any) {
+			e.Time = due
+			content.(*hotline.Sent).Statement = st.Raw
+		})
+		d, ok := errors.AsType[*ledger.Difference](replayAll(a.entries))
+		if !ok || d.Index != uint64(last) || d.Bookkeeping {
+			t.Errorf("%s: %#v", name, d)
+		}
+	}
+}

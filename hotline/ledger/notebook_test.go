@@ -148,3 +148,36 @@ func readingsOfVoters(s *ledger.State, now hotline.Time) (list []hotline.Reading
 	}
 	return list
 }
+
+// Promise: a case has one call for the duty director at a time. The call can be ended even when the
+// case takes no more notes, because nothing else stops its pages.
+func TestCallForTheDirectorCanAlwaysBeEnded(t *testing.T) {
+	k, in := newNoteTaker(t), caseNumber(1)
+	call := hotline.CaseNote{Case: in, Act: hotline.NoteCalls}
+	wantCode(t, "a call", k.write("O1", call, ""), "")
+	wantCode(t, "a second call", k.write("O2", call, ""), hotline.CodeDuplicate)
+
+	full := caseNumber(2)
+	k.state.FillNotes(full, 1000, "XA-O2", k.now)
+	k.state.Notebook(full).Call.Note = hotline.ID{1}
+	end := hotline.CaseNote{Case: full, Act: hotline.NoteEndsCall, Call: hotline.ID{2}}
+	wantCode(t, "the end of another call", k.write("O1", end, ""), hotline.CodeNotOwed)
+	end.Call = hotline.ID{1}
+	wantCode(t, "the end of the call", k.write("O1", end, ""), "")
+	if called := k.state.CalledCases(); len(called) != 1 || called[0].Case != in {
+		t.Errorf("%d cases call the director, want only the first", len(called))
+	}
+}
+
+// Promise: a note that an officer has signed under another convention is not kept.
+func TestNoteOfAnotherConventionIsRefused(t *testing.T) {
+	k := newNoteTaker(t)
+	note := hotline.CaseNote{Convention: hotline.ID{1}, Case: caseNumber(1), Status: hotline.Actual,
+		Issued: k.now, Act: hotline.NoteCalls}
+	raw, err := hotline.SignCaseNote(note, "", k.to, k.party.Officer("O1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := k.state.Apply(&ledger.Command{Type: ledger.Note, Time: k.now, Note: raw})
+	wantCode(t, "the note", r.Code, hotline.CodeConvention)
+}

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ledger"
 )
 
 // Promise: if more pages are due again than the limit allows, no FLASH page is left out.
@@ -24,5 +25,22 @@ func TestRepeatsAreBoundedAndUrgentFirst(t *testing.T) {
 	}
 	if again, _ := w.members["XB"].state.Repeats(later, later, 16); len(again) != 0 {
 		t.Errorf("again: %+v", again)
+	}
+}
+
+// Promise: a duty in a case, such as assessing a detection, repeats its page like any other.
+func TestDutyInACaseRepeatsItsPage(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	ladder := a.Rungs(1)
+	ladder.Owing[0].Repeat = 100
+	wantCode(t, "the ladder", w.submit(a, a.By(a.Header(hotline.KindLadder, w.now), ladder, "A1")).Code, "")
+	detection := a.Detection(w.now)
+	w.submit(a, detection)
+	rung := a.state.Case(*detection.InCase()).Duties[0].Clocks[0]
+	w.must(a, &ledger.Command{Type: ledger.Tick, Time: rung.Due})
+	for elapsed, want := range map[hotline.Time]int{rung.Repeat - 1: 0, rung.Repeat: 1} {
+		if pages, _ := a.state.Repeats(rung.Due, rung.Due+elapsed, 16); len(pages) != want {
+			t.Errorf("%d ms after the first page: %+v, want %d pages", elapsed, pages, want)
+		}
 	}
 }

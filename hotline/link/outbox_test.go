@@ -617,3 +617,50 @@ func TestAnswerAfterTheClockSteppedBack(t *testing.T) {
 		t.Errorf("wakes at +%d", at-now)
 	}
 }
+
+// Promise: a peer may remove a node while a statement is on its way there. Late news of that node
+// crashes nothing, and the statement goes to a node that remains.
+func TestDeliveryOutlivesARemovedNode(t *testing.T) {
+	for _, outcome := range []Outcome{Failed, Receipted, Needed, Busy, Refused} {
+		o := NewOutbox(crisis(t), 2)
+		o.Prefer(1, 0)
+		mustAdd(t, o, item(1, hotline.Flash))
+		attempt := o.Next(0)[0]
+		o.Configure(crisis(t), 1)
+		for _, unknown := range []int{-1, attempt.Path} {
+			o.PathFailed(unknown, 0)
+			o.PathOpened(unknown, 0)
+		}
+		o.Answered(attempt, outcome, 0)
+		at, _ := o.Wake(0)
+		if again := o.Next(at); len(again) != 1 || again[0].Path != 0 {
+			t.Errorf("after outcome %d: %+v", outcome, again)
+		}
+	}
+}
+
+// Promise: a new statement is due at once. If the peer's node first needs documents, the statement
+// follows them to that same node.
+func TestStatementFollowsItsDocuments(t *testing.T) {
+	const now = 1000
+	o := NewOutbox(crisis(t), 3)
+	mustAdd(t, o, item(1, hotline.Flash))
+	if at, ok := o.Wake(now); !ok || at != now {
+		t.Errorf("a new statement is due at %d, %t", at, ok)
+	}
+	first := o.Next(now)[0]
+	o.Answered(first, Needed, now)
+	if again := o.Next(now); len(again) != 1 || again[0].Path != first.Path {
+		t.Errorf("%+v follows %+v", again, first)
+	}
+}
+
+// Promise: an exchange that ends with an error, or without an answer, never counts as a receipt.
+func TestBrokenExchangeIsNoReceipt(t *testing.T) {
+	if outcome := OutcomeOf(&Answer{Receipt: []byte{1}}, errors.New("cut off")); outcome != Failed {
+		t.Errorf("with an error: outcome %d", outcome)
+	}
+	if outcome := OutcomeOf(nil, nil); outcome != Failed {
+		t.Errorf("without an answer: outcome %d", outcome)
+	}
+}

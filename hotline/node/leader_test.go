@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -63,6 +64,85 @@ func TestFolderDocumentIsSkippedOnlyIfRefusedForGood(t *testing.T) {
 				group: group.New(group.Config{Prepare: refuse}), fromFolder: func([]byte) error { return nil }}
 			if err := l.proposeFolderDocuments(t.Context()); hotline.CodeOf(err) != want {
 				t.Errorf("refused with %s: %v, want %q", refusal, err, want)
+			}
+		}
+	})
+}
+
+// Promise: the leader proposes the time from the moment at which a deadline passes. It proposes
+// nothing earlier, and nothing while it may not sign.
+func TestTimeIsProposedOnceADeadlineHasPassed(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Alone()
+		n.Receive(w.B.Text(nodetest.Now(), "XA", "words"))
+		due, _ := n.Store.NextDeadline()
+		maySign := func() error { return nil }
+		for name, c := range map[string]struct {
+			now     hotline.Time
+			maySign func() error
+			want    bool
+		}{
+			"just before the deadline": {due - 1, maySign, false},
+			"at the deadline":          {due, maySign, true},
+			"with lost entries":        {due, mayNotSign, false},
+		} {
+			proposed := false
+			prepare := func(command *ledger.Command) error {
+				proposed = command.Type == ledger.Tick
+				return hotline.Refuse(hotline.CodeNotLeader, "the test needs no commit")
+			}
+			l := &leader{store: n.Store, log: nodetest.Log, maySign: c.maySign,
+				group: group.New(group.Config{Prepare: prepare}), now: func() hotline.Time { return c.now }}
+			l.commitTimeIfDeadlinePassed(t.Context())
+			if proposed != c.want {
+				t.Errorf("%s: proposed is %t", name, proposed)
+			}
+		}
+	})
+}
+
+// Promise: a leader whose clock jumps past a distant deadline, as after a pause of its machine,
+// proposes the time without sleeping out the wait that it had computed.
+func TestDeadlineIsNoticedAfterAClockJump(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Alone()
+		n.Receive(w.B.Text(nodetest.Now(), "XA", "words"))
+		due, _ := n.Store.NextDeadline()
+		var jumped, proposed atomic.Bool
+		now := func() hotline.Time {
+			if jumped.Load() {
+				return due
+			}
+			return due - hotline.Time(time.Hour.Milliseconds())
+		}
+		prepare := func(*ledger.Command) error {
+			proposed.Store(true)
+			return hotline.Refuse(hotline.CodeNotLeader, "the test needs no commit")
+		}
+		l := &leader{store: n.Store, log: nodetest.Log, now: now, pulse: new(pulse.Monitor),
+			group: group.New(group.Config{Prepare: prepare}), maySign: func() error { return nil }}
+		nodetest.Go(t, func(ctx context.Context) { l.deadlineLoop(ctx, nil) })
+		synctest.Wait()
+		jumped.Store(true)
+		time.Sleep(2 * time.Second) // of virtual time
+		if !proposed.Load() {
+			t.Error("the leader still sleeps")
+		}
+	})
+}
+
+// Promise: a leader that has learnt of lost entries keeps the lead, because its successor might not
+// know of them and fork the log. Only a node that was restored beside a running group hands over.
+func TestOnlyARestoredLeaderHandsOver(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Group(2)[0]
+		for _, restored := range []bool{false, true} {
+			l := &leader{group: n.Group, log: nodetest.Log, unconfirmed: func() bool { return restored }}
+			l.handOverIfRestored(t.Context())
+			synctest.Wait()
+			name, _ := n.Group.Leader()
+			if handedOver := name != n.Name; handedOver != restored {
+				t.Errorf("restored is %t, and the leader is %q", restored, name)
 			}
 		}
 	})

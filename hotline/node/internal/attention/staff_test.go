@@ -36,3 +36,22 @@ func TestPageSkipsOfficersWhoCannotAct(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a warning for a seat pages that seat's liaison. If the seat is vacant, it pages the
+// other liaisons, then the rest of the watch, and last those whose keys have expired.
+func TestVacantSeatStillPagesSomebody(t *testing.T) {
+	liaison, operator := []hotline.Role{hotline.Liaison}, []hotline.Role{hotline.Operator}
+	inOrder := []*hotline.Officer{
+		{Name: "XA-L1", Roles: liaison, Until: start + hour, Seat: hotline.Technical},
+		{Name: "XA-L2", Roles: liaison, Until: start + hour, Seat: hotline.Diplomatic},
+		{Name: "XA-O1", Roles: operator, Until: start + hour},
+		{Name: "XA-O2", Roles: operator, Until: start - hour},
+	}
+	for i, want := range inOrder {
+		s := newStaff(&Facts{Now: start, Officers: inOrder[i:]})
+		a := s.audience(new(hotline.Ladder), receiving, hotline.Technical, hotline.Liaison)
+		if !slices.Equal(a.first, []string{want.Name}) {
+			t.Errorf("without the first %d officers, %v are paged, want %s", i, a.first, want.Name)
+		}
+	}
+}

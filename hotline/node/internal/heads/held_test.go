@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/recovery"
 )
 
 // Promise: a file counts as a peer's answer only with that party's signature, and an export only
@@ -85,4 +86,46 @@ func TestTenderInAnExportIsOnlyItsSendersHead(t *testing.T) {
 			t.Errorf("in XA's tender, %s finds the head %+v: %v", party, head, err)
 		}
 	}
+}
+
+// Promise: the newest head of ours in a peer's export counts, whether it came with our tender or
+// with our receipt. So a recovery does not close our log short of what that peer can prove.
+func TestExportYieldsOurNewestHead(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		now := nodetest.Now()
+		g := startGuard(t, w.Alone(), t.TempDir())
+		lostLog := hotlinetest.NewJournal(w.A, now)
+		record := &recovery.Record{Heads: map[hotline.Party]*recovery.Head{}}
+		expectWholeLog := func(proof string) {
+			t.Helper()
+			nodetest.Must(t, g.TakeHeld("XB", exportPeerLog(t, w)))
+			g.CopyPeerHeadsTo(record)
+			if head := record.Heads["XB"]; head == nil || head.Size != uint64(len(lostLog.Entries)) {
+				t.Errorf("from %s: %+v, want size %d", proof, head, len(lostLog.Entries))
+			}
+		}
+
+		older := lostLog.Send(w.A.Text(now, "XB", "first"), now)
+		newer := lostLog.Send(w.A.Text(now, "XB", "second"), now)
+		w.PeerLog.Receive(newer, now)
+		w.PeerLog.Receive(older, now)
+		expectWholeLog("a tender")
+
+		theirs := w.PeerLog.Send(w.B.Text(now, "XA", "third"), now)
+		receipted := &hotline.Receipted{Statement: theirs.Statement.ID, Index: theirs.Index,
+			Tender: theirs.Tender, Receipt: lostLog.Receive(theirs, now)}
+		w.PeerLog.Append(hotline.EntryReceipted, now, hotlinetest.SentScope(theirs.Statement), hotline.Outside, receipted)
+		expectWholeLog("a receipt")
+	})
+}
+
+// exportPeerLog returns a folder with a full export of XB's log.
+func exportPeerLog(t *testing.T, w *nodetest.World) string {
+	dir := t.TempDir()
+	archive := tlog.NewArchiveWriter(dir)
+	nodetest.Must(t, archive.Append(w.PeerLog.Entries...), archive.Finish())
+	c := tlog.Checkpoint{Origin: tlog.Origin("XB", 1), Size: archive.Size(), Root: archive.Root()}
+	note, err := tlog.SignCheckpoint(c, w.B.Log)
+	nodetest.Must(t, err, os.WriteFile(filepath.Join(dir, "checkpoint"), note, 0o600))
+	return dir
 }

@@ -88,3 +88,25 @@ func TestBordersOfAStep(t *testing.T) {
 		t.Error("a clock near the jump has not voted for it")
 	}
 }
+
+// Promise: each jump must itself last for minAge before other clocks can confirm it. Neither the
+// machine's uptime nor an earlier jump counts towards that. Once confirmed, it is reported.
+func TestEachJumpMustLastOnItsOwn(t *testing.T) {
+	m := &machine{}
+	c := New(m.read)
+	m.offset = -month
+	c.Now()
+	m.uptime += time.Hour
+	m.offset = month
+	c.Now()
+	others := []time.Duration{month}
+	m.uptime += minAge - 1
+	if jump := c.ConfirmJump(others); jump != 0 {
+		t.Errorf("a jump of %v is confirmed too early", jump)
+	}
+	m.uptime++
+	c.ConfirmJump(others)
+	if _, jumped := c.NowAndJumps(); jumped != month {
+		t.Errorf("the clock has jumped by %v, want %v", jumped, month)
+	}
+}

@@ -1,0 +1,68 @@
+package node
+
+import (
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/nodetest"
+)
+
+// newTestSender returns a sender with one item in its outbox. It runs no loop.
+func newTestSender(t *testing.T, g *group.Group, peer hotline.Party, item link.Item) *sender {
+	dl := &deliverer{group: g, log: nodetest.Log, attempts: newRefusalCounter(), refused: newRefusalCounter()}
+	outbox := link.NewOutbox(hotlinetest.Terms("crisis"), 1)
+	nodetest.Must(t, outbox.Add(item))
+	return &sender{deliverer: dl, pool: &senders{ctx: t.Context()}, peer: peer, outbox: outbox}
+}
+
+// refusingGroup returns a group that refuses every command with the code.
+func refusingGroup(code hotline.Code) *group.Group {
+	refuse := func(*ledger.Command) error { return hotline.Refuse(code, "no") }
+	return group.New(group.Config{Prepare: refuse})
+}
+
+// Promise: an attempt succeeds only once the ledger has accepted the addressee's own receipt. After
+// any other answer, the statement stays in the outbox and is sent again.
+func TestOnlyACommittedReceiptEndsADelivery(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Group(1)[0]
+		text := w.A.Text(nodetest.Now(), "XB", "words")
+		item := link.Item{ID: text.ID, Index: n.Submit(text), Precedence: text.Header.Precedence}
+		pr := &prover{store: n.Store, keys: n.Keys(), maySign: func() error { return nil }}
+		d, err := pr.signTender(item.Index)
+		nodetest.Must(t, err)
+		arrived := &hotlinetest.Delivery{Statement: text, Sender: d.Sender, Tender: d.Tender}
+		receipt := w.PeerLog.Receive(arrived, nodetest.Now())
+		tender := w.PeerLog.Prove(hotline.Claims{Statement: text.ID, Time: nodetest.Now()})
+		for _, c := range []struct {
+			name     string
+			group    *group.Group
+			peer     hotline.Party
+			answer   []byte
+			want     link.Outcome
+			inOutbox int
+		}{
+			{"no receipt", n.Group, "XB", []byte("words"), link.Refused, 1},
+			{"a tender", n.Group, "XB", tender, link.Refused, 1},
+			{"another party's receipt", n.Group, "XC", receipt, link.Refused, 1},
+			{"not verified", refusingGroup(hotline.CodeBadSignature), "XB", receipt, link.Refused, 1},
+			{"not committed", refusingGroup(hotline.CodeNotLeader), "XB", receipt, link.Busy, 1},
+			// The ledger's effect removes the item later. A repeated receipt has no such effect.
+			{"the receipt", n.Group, "XB", receipt, link.Receipted, 1},
+			{"the receipt again", n.Group, "XB", receipt, link.Receipted, 0},
+		} {
+			x := newTestSender(t, c.group, c.peer, item)
+			outcome := x.commitReceipt(link.Attempt{Item: item}, d, c.answer)
+			if outcome != c.want || x.outbox.Outstanding() != c.inOutbox {
+				t.Errorf("%s: %s with %d in the outbox, want %s with %d", c.name,
+					outcomeLabels[outcome], x.outbox.Outstanding(), outcomeLabels[c.want], c.inOutbox)
+			}
+		}
+	})
+}
+
+func mayNotSign() error { return hotline.Refuse(hotline.CodeBehind, "the log has lost entries") }
