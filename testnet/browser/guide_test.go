@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -23,6 +24,11 @@ var renewGuide = flag.Bool("guide", false, "write the pictures of the officers' 
 // maxGuidePicture limits a picture of the guide in bytes, since each version stays in git for ever.
 const maxGuidePicture = 80_000
 
+var (
+	anyIPv4           = regexp.MustCompile(`\d+(\.\d+){3}`)
+	documentationIPv4 = regexp.MustCompile(`^(192\.0\.2|198\.51\.100|203\.0\.113)\.`) // RFC 5737
+)
+
 // Promise: the story of the officers' guide works on a new network, with the button labels that the
 // guide names. The empty views and the review screens on its way meet WCAG 2.2 AA.
 func (b *bed) guide(t *testing.T) {
@@ -32,8 +38,8 @@ func (b *bed) guide(t *testing.T) {
 		operator.inspect("empty-" + cmp.Or(fileName(path), "now"))
 	}
 
-	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "100.40.0.1", 4)
-	b.reportHits("ET EXPLOIT Command injection in a web portal", "100.20.0.60", 1)
+	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "192.0.2.1", 4)
+	b.reportHits("ET EXPLOIT Command injection in a web portal", "192.0.2.160", 1)
 	operator.open("/hits")
 	operator.click(`#triage .all`)
 	operator.see(`#selected:text-is("4")`)
@@ -146,6 +152,11 @@ func (p *page) illustrate(name string, height int) {
 // saveToGuide writes the top of the page to ops/docs/pictures, with few colours.
 func (p *page) saveToGuide(name string, width, height int) {
 	p.t.Helper()
+	for _, address := range anyIPv4.FindAllString(eval[string](p, "document.body.innerText"), -1) {
+		if !documentationIPv4.MatchString(address) {
+			p.t.Fatalf("picture %s shows %s, which may be somebody's address", name, address)
+		}
+	}
 	whole := filepath.Join(p.t.TempDir(), "whole.png")
 	p.must(p.Shot(whole))
 	data, err := os.ReadFile(whole)

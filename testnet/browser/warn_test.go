@@ -16,7 +16,7 @@ import (
 // sendNetworks tells XA which targets are in XB.
 func (b *bed) sendNetworks(t *testing.T) {
 	list := filepath.Join(t.TempDir(), "networks.txt")
-	if err := os.WriteFile(list, []byte("100.20.0.0/16\n"), 0o600); err != nil {
+	if err := os.WriteFile(list, []byte("100.20.0.0/16\n192.0.2.128/25\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	b.holds(b.Party("XA"), b.hotline("XB-O1", "networks", "send", list, "--to", "XA"))
