@@ -3,6 +3,7 @@ package page
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"net/http"
 	"time"
@@ -62,10 +63,13 @@ func newHTTPClient(trust *certificates, dial func(context.Context, string, strin
 			// Connections are not reused: pages are rare, and a connection that died while idle
 			// would fail the attempt.
 			DisableKeepAlives: true, ForceAttemptHTTP2: true,
-			// The connection limits the bytes of an answer. Unpacked, they could be a thousand
-			// times as many.
-			DisableCompression: true,
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
+}
+
+// readAnswer returns at most maxAnswer bytes of an answer's body. The connection's limit is not
+// enough, because a compressed body can unpack to a thousand times its size.
+func readAnswer(answer *http.Response) ([]byte, error) {
+	return io.ReadAll(io.LimitReader(answer.Body, maxAnswer))
 }

@@ -5,7 +5,6 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"errors"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -60,7 +59,7 @@ func TestServerThatFloodsIsCutOff(t *testing.T) {
 	}
 }
 
-// Promise: a server cannot get around maxAnswer by compressing its answer.
+// Promise: a compressed answer is unpacked, but only up to maxAnswer.
 func TestCompressedAnswerStaysWithinTheLimit(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Encoding", "gzip")
@@ -74,7 +73,7 @@ func TestCompressedAnswerStaysWithinTheLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer answer.Body.Close()
-	if size, _ := io.Copy(io.Discard, answer.Body); size > maxAnswer {
-		t.Errorf("read %d bytes, want at most %d", size, maxAnswer)
+	if body, _ := readAnswer(answer); len(body) != maxAnswer {
+		t.Errorf("read %d bytes, want %d", len(body), maxAnswer)
 	}
 }

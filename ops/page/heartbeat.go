@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 
@@ -65,7 +64,7 @@ func sendHeartbeat(ctx context.Context, client *http.Client, address string) err
 		return fmt.Errorf("the server answers %d %s", code, http.StatusText(code))
 	}
 	// Healthchecks answers 200 even for a check that it lacks. Nobody would ever be alarmed then.
-	switch body, _ := io.ReadAll(answer.Body); {
+	switch body, _ := readAnswer(answer); {
 	case strings.HasPrefix(string(body), "OK (not found)"):
 		return errors.New("the server has no check with this address")
 	case strings.HasPrefix(string(body), "OK (rate limited)"):

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -212,8 +211,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	if t.Expect == "" && t.Confirmation == "" {
 		return nil
 	}
-	// The body cannot fill the memory, because the connection is a readLimitedConn.
-	body, err := io.ReadAll(answer.Body)
+	body, err := readAnswer(answer)
 	switch {
 	case t.Unreached != "" && strings.Contains(string(body), t.Unreached):
 		return errNoDevice

@@ -9,7 +9,6 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	neturl "net/url"
 	"strconv"
@@ -124,8 +123,7 @@ func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
 		return nil, err
 	}
 	defer answer.Body.Close()
-	// This read is bounded: the connection fails after maxAnswer bytes.
-	text, _ := io.ReadAll(answer.Body)
+	text, _ := readAnswer(answer)
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return nil, statusError{code: answer.StatusCode, status: answer.Status}
 	}
