@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
 )
@@ -48,6 +49,38 @@ func TestRefusalIsPassedBackAsTheirs(t *testing.T) {
 	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
 	if !holds(m, inEnglish().Text("write.refused-further")) {
 		t.Errorf("%+v", m.Body)
+	}
+}
+
+// Promise: a refusal on a ground of our own is never said to be the further state's.
+func TestOurGroundIsNotPassedBackAsTheirs(t *testing.T) {
+	grounds := hotline.FactCodes["ground"]
+	for ground, want := range map[string]bool{grounds[0]: true, grounds[1]: false} {
+		d := newMemoryDesk(t)
+		received, onward := d.passOn()
+		d.say("XC", "XA", hotline.KindReply, &hotline.Reply{Text: "No.", Ground: 1},
+			answering(onward, hotline.ResultRefused))
+		m := d.fillForm(hotline.KindReply, received,
+			officer.Answers{"outcome": {"stop=refused"}, "ground": {ground}, "releaser": {"XA-R1"}})
+		if holds(m, inEnglish().Text("write.refused-further")) != want {
+			t.Errorf("with the ground %s: %+v", ground, m.Body)
+		}
+	}
+}
+
+// Promise: a further state's interim answer is not proposed as our last reply, even after the
+// officer has accepted its outcome.
+func TestInterimAnswerIsPassedBackAsInterim(t *testing.T) {
+	d := newMemoryDesk(t)
+	received, onward := d.passOn()
+	d.say("XC", "XA", hotline.KindReply, &hotline.Words{Text: "So far."}, answering(onward, hotline.ResultDone),
+		func(h *hotline.Header) { h.Disposition = hotline.Interim })
+	accepted := officer.Answers{form.OutcomePrefix + "stop": {"done"}}
+	g, err := d.session.Composer().Guide(d.Context(), officer.FormOf(hotline.KindReply), received.ID.String(), accepted)
+	d.must(err)
+	i := slices.IndexFunc(g.Questions, func(q guide.Question) bool { return q.Name == "disposition" })
+	if got := g.Questions[i].Usual; !slices.Equal(got, []string{"interim"}) {
+		t.Errorf("the form proposes %q", got)
 	}
 }
 

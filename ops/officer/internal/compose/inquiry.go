@@ -44,7 +44,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		}
 		book := form.CodebookFor(b.Language)
 		if b.Text == view.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
-			b.Text = cmp.Or(sayWhoseResult(s, m, book), b.Text) // the officer has written no words
+			b.Text = cmp.Or(sayWhoseResult(s, m, r.Ground, book), b.Text) // the officer has written no words
 		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
 			m.Body = &r
@@ -147,10 +147,10 @@ func (m *Message) sayAsPhrase() {
 
 // sayWhoseResult returns the words for a reply whose codes would make a further party's "no" ours,
 // and otherwise "".
-func sayWhoseResult(s *Composer, m *Message, book *codebook.Book) string {
+func sayWhoseResult(s *Composer, m *Message, ground uint8, book *codebook.Book) string {
 	var lines []string
 	back := s.From.PassBack
-	if form.HasOutcomeWithResult(m.Outcomes, hotline.ResultRefused) && m.passesRefusalBack(back) {
+	if form.HasOutcomeWithResult(m.Outcomes, hotline.ResultRefused) && m.passesRefusalBack(back, ground) {
 		// The victim may have to turn to that state. We name it only if we have named it before.
 		if back.Party == s.From.Case.File.Between(m.To[0], s.Party()).LeadsTo {
 			lines = append(lines, codebook.WithoutIsolates(book.Text("write.refused-by", "party", string(back.Party))))
@@ -163,9 +163,16 @@ func sayWhoseResult(s *Composer, m *Message, book *codebook.Book) string {
 	return strings.Join(lines, "\n")
 }
 
-// passesRefusalBack reports whether all refusals in a reply are those of a further party.
-func (m *Message) passesRefusalBack(back *view.ReplyState) bool {
-	return back != nil && !back.OwnRefusal && !slices.ContainsFunc(m.Outcomes, func(o hotline.Outcome) bool {
+// passesRefusalBack reports whether all refusals in a reply are those of a further party. An
+// officer who gives another ground than that party did refuses in our own name.
+func (m *Message) passesRefusalBack(back *view.ReplyState, ground uint8) bool {
+	if back == nil || back.OwnRefusal {
+		return false
+	}
+	if back.Ground != "" && ground != 0 && back.Ground != form.GroundWords[ground-1] {
+		return false
+	}
+	return !slices.ContainsFunc(m.Outcomes, func(o hotline.Outcome) bool {
 		return o.Result == hotline.ResultRefused && !slices.Contains(back.Outcomes, view.Outcome{Request: o.Request, Result: o.Result})
 	})
 }

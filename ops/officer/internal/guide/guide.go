@@ -115,7 +115,9 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 	maps.Copy(usual, g.onward)
 	maps.Copy(usual, g.request)
 	maps.Copy(usual, g.passBack)
-	if word := form.DispositionOf(answers); word != "" {
+	// While a further party may still answer, a last reply would leave no way to report its result.
+	awaitsFurther := g.passBack.Text(schema.Disposition) == "interim"
+	if word := form.DispositionOf(answers); word != "" && !awaitsFurther {
 		usual[schema.Disposition] = []string{word}
 	}
 	for _, field := range g.Fields() {
