@@ -13,8 +13,8 @@ func (r Report) String() string {
 	switch unseen := r.unseenDesks(); {
 	case r.Ready && len(unseen) > 0:
 		// Scripts wait for the words "is ready", so the condition comes after them.
-		fmt.Fprintf(&b, "%s is ready ONLY IF its officers have working desks.\n"+
-			"No desk is known to have connected with the present key of %s: have them run hotline status.\n"+
+		fmt.Fprintf(&b, "%s is ready ONLY IF the officers who send and acknowledge have working desks.\n"+
+			"No desk is known to have connected with the present key of %s.\n"+
 			"No officer's key ends in the next %d days.\n", r.Party, printableSingleLine(joinNames(unseen)), horizon/day)
 	case r.Ready:
 		fmt.Fprintf(&b, "%s is ready, and no officer's key ends in the next %d days.\n", r.Party, horizon/day)
