@@ -287,3 +287,26 @@ func TestPartyWithNodesHasNoAddressForEnvelopes(t *testing.T) {
 	d.Post = "desk@example.org"
 	wantCode(t, "with an address", d.Validate(), CodeDocument)
 }
+
+// Promise: a party without a log lists no key with which it could sign as a group or a witness.
+func TestPartyWithoutLogHasNoKeyOfAGroup(t *testing.T) {
+	full := newWorld().a.Page(1)
+	validate := func(add func(*Directory)) error {
+		d := &Directory{Party: full.Party, Number: 1, Issued: full.Issued, Officers: full.Officers,
+			Sealing: full.Sealing, Post: "desk@example.org"}
+		add(d)
+		for _, k := range d.ListedKeys() {
+			d.Possession = append(d.Possession, make([]byte, k.Key.Algorithm().SignatureSize()))
+		}
+		return d.Validate()
+	}
+	wantCode(t, "without such a key", validate(func(*Directory) {}), "")
+	for name, add := range map[string]func(*Directory){
+		"log":                  func(d *Directory) { d.Log = full.Log },
+		"service":              func(d *Directory) { d.Service = full.Service },
+		"witness":              func(d *Directory) { d.Witness = full.Witness },
+		"post-quantum witness": func(d *Directory) { d.WitnessPQ = full.WitnessPQ },
+	} {
+		wantCode(t, name, validate(add), CodeDocument)
+	}
+}

@@ -105,6 +105,7 @@ func TestLimitsOfStatementsAreExact(t *testing.T) {
 		}},
 		"ticket":          {200, func(n int) error { return new(Detection).SetTicket(strings.Repeat("t", n)) }},
 		"options":         {MaxOptions, setIn(question, func(q *Question, n int) { q.Options = numbered("option %d", n) })},
+		"option":          {MaxName, setIn(question, func(q *Question, n int) { q.Options[0] = strings.Repeat("o", n) })},
 		"share":           {MaxParties, setIn(question, func(q *Question, n int) { q.Share.Den = uint64(n) })},
 		"recorded duties": {MaxRecorded, setIn(question, func(q *Question, n int) { q.Record.Duties = slices.Repeat(q.Record.Duties, n) })},
 		"recorded requests": {1<<53 - 1, setIn(question, func(q *Question, n int) {
@@ -169,6 +170,7 @@ func TestLimitsOfLaddersAreExact(t *testing.T) {
 		})},
 		"permille":         {MaxPermille, setIn(ladder, func(l *Ladder, n int) { l.Receiving[len(l.Receiving)-1].Permille = uint64(n) })},
 		"repeat":           {MaxPermille, setIn(ladder, func(l *Ladder, n int) { l.Owing[0].Repeat = uint64(n) })},
+		"zone":             {MaxZoneName, setIn(ladder, func(l *Ladder, n int) { l.Rotas[0].Zone = strings.Repeat("Z", n) })},
 		"people of a rung": {MaxTargets, setIn(ladder, func(l *Ladder, n int) { l.Owing[0].Targets = append(numbered("XA-O%d", n-2), "desk") })},
 		"rotas": {MaxRotas, setIn(ladder, func(l *Ladder, n int) {
 			for _, name := range numbered("spare%d", n-2) {

@@ -188,3 +188,25 @@ func TestDayOfLeaving(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a new party is still to join until the amendment that adds it is in force. A founder
+// takes part from the beginning.
+func TestWhenAPartyJoins(t *testing.T) {
+	w := newWorld()
+	first, second := *w.conv, *w.conv
+	first.Parties = w.conv.Parties[1:] // without XA
+	second.ValidFrom = first.ValidFrom + 1000
+	versions := []*SignedConvention{&first, &second}
+	for _, c := range []struct {
+		party     Party
+		now, want Time
+	}{
+		{"XA", second.ValidFrom - 1, second.ValidFrom},
+		{"XA", second.ValidFrom, 0},
+		{"XB", first.ValidFrom - 1, 0},
+	} {
+		if got := JoinsAt(c.party, versions, c.now); got != c.want {
+			t.Errorf("%s at %d: joins at %d, want %d", c.party, c.now, got, c.want)
+		}
+	}
+}

@@ -466,3 +466,10 @@ func TestAutomaticAlertMatchesItsAssessment(t *testing.T) {
 		wantCode(t, name, errorOf(Parse(resign(alert, h))), c.want)
 	}
 }
+
+// Promise: another party's list of contacts cannot turn a telephone number around on our screens.
+func TestContactsHoldNoControlCharacters(t *testing.T) {
+	c := fullBody(newWorld(), KindContacts).(*Contacts)
+	c.Points[0].Number = "\u202e" + c.Points[0].Number
+	wantCode(t, "a number from right to left", c.Validate(), CodeMalformed)
+}
