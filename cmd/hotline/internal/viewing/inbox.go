@@ -62,54 +62,60 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 		return n
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, _ []string) error {
-		// The status arrives long before the page, so the tasks' statements are asked for first.
-		var status *desk.StatusView
-		if before == 0 && !s.JSON && !s.Self.IsReader() && !by.narrow() {
-			var err error
-			if status, err = s.Reader().StatusWithAllDuties(ctx); err != nil {
-				return err
-			}
-			s.Reader().Expect(ctx, officer.NeedsOfAgenda(status))
-		}
-		result, err := fetchInbox(ctx, s, filter, limit, before)
-		if err != nil {
-			return err
-		}
-		if s.JSON {
-			markRetracted(ctx, s, pointersToInboxItems(result.Items)...)
-			s.Reader().AddTitles(ctx, pointersToInboxItems(result.Items)...)
-			return s.PrintJSONOrText(view.JSONValue(result), nil)
-		}
-		p := s.NewPrinter(s.Out)
-		p.Now = s.Time()
-		writeWarningIfStale(ctx, p)
-		s.Reader().Expect(ctx, officer.NeedsOfFirstWords(result.Items))
-		var rows []view.InboxRow
-		switch {
-		case before != 0 || s.Self.IsReader():
-			rows = plainRows(ctx, s, result.Items)
-		case by.narrow():
-			// With a filter, only reorder the matches: do not add other waiting statements.
-			var items []desk.InboxItem
-			items, err = s.Reader().UrgentFirst(ctx, result.Items, 0)
-			rows = plainRows(ctx, s, items)
-		default:
-			rows, err = writeTasksAndOrderInbox(ctx, s, p, status, result.Items, limit)
-		}
-		if err != nil {
-			return err
-		}
-		s.Reader().AddFirstWords(ctx, p.Formatter(), rows)
-		for _, line := range p.InboxLines(rows) {
-			p.Line(line)
-		}
-		if n := len(result.Items); result.More && n > 0 {
-			p.Line(p.Say("older", "flag", fmt.Sprintf("--before %d", result.Items[n-1].Index)))
-		}
-		p.WriteNotice()
-		return nil
+		return printInbox(ctx, s, &by, filter, limit, before)
 	})
 	return cmd
+}
+
+// printInbox prints a page of the statements that match filter. A nil filter matches all.
+func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *officer.Filter,
+	limit, before uint64) error {
+	// The status arrives long before the page, so the tasks' statements are asked for first.
+	var status *desk.StatusView
+	if before == 0 && !s.JSON && !s.Self.IsReader() && !by.narrow() {
+		var err error
+		if status, err = s.Reader().StatusWithAllDuties(ctx); err != nil {
+			return err
+		}
+		s.Reader().Expect(ctx, officer.NeedsOfAgenda(status))
+	}
+	result, err := fetchInbox(ctx, s, filter, limit, before)
+	if err != nil {
+		return err
+	}
+	if s.JSON {
+		markRetracted(ctx, s, pointersToInboxItems(result.Items)...)
+		s.Reader().AddTitles(ctx, pointersToInboxItems(result.Items)...)
+		return s.PrintJSONOrText(view.JSONValue(result), nil)
+	}
+	p := s.NewPrinter(s.Out)
+	p.Now = s.Time()
+	writeWarningIfStale(ctx, p)
+	s.Reader().Expect(ctx, officer.NeedsOfFirstWords(result.Items))
+	var rows []view.InboxRow
+	switch {
+	case before != 0 || s.Self.IsReader():
+		rows = plainRows(ctx, s, result.Items)
+	case by.narrow():
+		// With a filter, only reorder the matches: do not add other waiting statements.
+		var items []desk.InboxItem
+		items, err = s.Reader().UrgentFirst(ctx, result.Items, 0)
+		rows = plainRows(ctx, s, items)
+	default:
+		rows, err = writeTasksAndOrderInbox(ctx, s, p, status, result.Items, limit)
+	}
+	if err != nil {
+		return err
+	}
+	s.Reader().AddFirstWords(ctx, p.Formatter(), rows)
+	for _, line := range p.InboxLines(rows) {
+		p.Line(line)
+	}
+	if n := len(result.Items); result.More && n > 0 {
+		p.Line(p.Say("older", "flag", fmt.Sprintf("--before %d", result.Items[n-1].Index)))
+	}
+	p.WriteNotice()
+	return nil
 }
 
 // plainRows returns a row for each item, in the same order.
