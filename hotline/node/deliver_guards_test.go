@@ -1,6 +1,7 @@
 package node
 
 import (
+	"sync/atomic"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -60,6 +61,45 @@ func TestOnlyACommittedReceiptEndsADelivery(t *testing.T) {
 			if outcome != c.want || x.outbox.Outstanding() != c.inOutbox {
 				t.Errorf("%s: %s with %d in the outbox, want %s with %d", c.name,
 					outcomeLabels[outcome], x.outbox.Outstanding(), outcomeLabels[c.want], c.inOutbox)
+			}
+		}
+	})
+}
+
+// Promise: no statement leaves without its tender. A peer that lacks our documents gets them; while
+// they may still be on their way, the statement only waits.
+func TestAttemptNeedsATenderAndOurDocuments(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Alone()
+		var deliveries, documents atomic.Int32
+		n.Connect(func(q *link.Question) *link.Answer {
+			if q.Document != nil {
+				documents.Add(1)
+			} else if q.Deliver != nil {
+				deliveries.Add(1)
+				return &link.Answer{Code: hotline.CodeNeed, Need: &link.Need{Convention: 1}}
+			}
+			return new(link.Answer)
+		})
+		text := w.A.Text(nodetest.Now(), "XB", "words")
+		item := link.Item{ID: text.ID, Index: n.Submit(text), Precedence: text.Header.Precedence}
+		x := newTestSender(t, nil, "XB", item)
+		x.store, x.line, x.prover = n.Store, n.Line, &prover{store: n.Store, keys: n.Keys()}
+		maySign := func() error { return nil }
+		for _, c := range []struct {
+			maySign               func() error
+			want                  link.Outcome
+			deliveries, documents int32 // that the peer has had by then
+		}{
+			{mayNotSign, link.Failed, 0, 0},
+			{maySign, link.Needed, 1, 1},
+			{maySign, link.Busy, 2, 1},
+		} {
+			x.prover.maySign = c.maySign
+			outcome, _ := x.sendStatement(link.Attempt{Item: item})
+			if outcome != c.want || deliveries.Load() != c.deliveries || documents.Load() != c.documents {
+				t.Errorf("%s after %d deliveries and %d documents, want %s after %d and %d", outcomeLabels[outcome],
+					deliveries.Load(), documents.Load(), outcomeLabels[c.want], c.deliveries, c.documents)
 			}
 		}
 	})

@@ -101,6 +101,30 @@ func TestTimeIsProposedOnceADeadlineHasPassed(t *testing.T) {
 	})
 }
 
+// Promise: if a deadline has passed on the leader's clock, but the log's time does not reach it,
+// the group raises the alarm for its clocks. A deadline that is recorded raises none.
+func TestDeadlineThatCannotBeRecordedIsReported(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Group(1)[0]
+		n.Group.Leading.Store(true)
+		n.Receive(w.B.Text(nodetest.Now(), "XA", "words"))
+		due, _ := n.Store.NextDeadline()
+		l := &leader{store: n.Store, log: nodetest.Log, group: n.Group, maySign: func() error { return nil },
+			now: func() hotline.Time { return due }}
+		l.commitTimeIfDeadlinePassed(t.Context())
+		if !n.Group.LacksClockQuorum() {
+			t.Error("the deadline waits without an alarm")
+		}
+
+		n.Group.ForgetClockDisagreements()
+		time.Sleep(time.Until(time.UnixMilli(int64(due))))
+		l.commitTimeIfDeadlinePassed(t.Context())
+		if n.Group.LacksClockQuorum() {
+			t.Error("a recorded deadline raises the alarm")
+		}
+	})
+}
+
 // Promise: a leader whose clock jumps past a distant deadline, as after a pause of its machine,
 // proposes the time without sleeping out the wait that it had computed.
 func TestDeadlineIsNoticedAfterAClockJump(t *testing.T) {

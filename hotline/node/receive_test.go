@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/nodetest"
 )
@@ -125,6 +127,33 @@ func TestLaggingNodeDoesNotJudgeARepeat(t *testing.T) {
 		rv := &receiver{party: "XA", store: n.Lagging().Store, log: nodetest.Log}
 		if r := rv.answerDuplicate(c); r.Code != hotline.CodeBusy {
 			t.Errorf("%q (%s), want %s", r.Code, r.Text, hotline.CodeBusy)
+		}
+	})
+}
+
+// Promise: a party that has left gets no receipt for a new statement, because nobody could
+// acknowledge it. A statement that we accepted earlier still gets its receipt.
+func TestNoNewReceiptAfterTheSenderHasLeft(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		rv := newTestRelay(t, w).envelopes.receiver
+		earlier := peerDelivery(w, w.B.Text(nodetest.Now(), "XA", "words"))
+		rv.handleDelivery(t.Context(), "XB", "XB", earlier)
+		later := peerDelivery(w, w.B.Text(nodetest.Now(), "XA", "more words"))
+
+		before, xc := w.A.Convention, hotlinetest.NewParty("XC", "1")
+		next := before.Convention
+		next.Version, next.Previous, next.ValidFrom = before.Version+1, before.Hash, nodetest.Now()
+		next.Parties = []hotline.Member{before.Parties[0], {Party: "XC", Root: xc.Root.Public()}}
+		amendment := hotlinetest.Amend(before, &next, w.A, w.B, xc)
+		r, err := rv.group.Propose(t.Context(), &ledger.Command{Type: ledger.Document, Document: amendment.Raw})
+		nodetest.Must(t, err)
+		nodetest.Must(t, group.RefusalFromResult(r))
+
+		if a := rv.handleDelivery(t.Context(), "XB", "XB", later); a.Code != hotline.CodeConvention || a.Receipt != nil {
+			t.Errorf("the new statement: %+v", a)
+		}
+		if a := rv.handleDelivery(t.Context(), "XB", "XB", earlier); a.Receipt == nil {
+			t.Errorf("the earlier statement: %+v", a)
 		}
 	})
 }
