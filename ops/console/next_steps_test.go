@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // draftDone has XA draft the reply that it has stopped the traffic.
@@ -40,6 +41,25 @@ func TestDraftHidesOnlyItsOwnReply(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Promise: while a further state may answer again, the form of our reply proposes an interim one,
+// although each request has an outcome. The officer can still make it our last.
+func TestFormPassesAnInterimAnswerBack(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=leads-on", "XA onward"}, func(p *play) {
+		p.desks["XC"].send(hotline.KindReply, p.newest("XC", hotline.KindInquiry).Statement,
+			"outcome=stop=done", "disposition=interim")
+		p.acknowledge()
+		xa := p.desks["XA"]
+		form := "/write/hotline/reply?about=" + p.newest("XB", hotline.KindInquiry).ID.String()
+		for _, typed := range []url.Values{nil, {"disposition": {"final"}}} {
+			review := xa.press(xa.open(form, nil).reviewButton(), typed)
+			isInterim := strings.Contains(review.text(), prose.English("disposition.interim"))
+			if review.signButton().Node == nil || isInterim != (typed == nil) {
+				p.Errorf("with %v: %s", typed, review.text())
+			}
+		}
+	})
 }
 
 // Promise: the buttons for the replies to two requests read differently.

@@ -25,6 +25,8 @@ type formPage struct {
 	First []*field           // the questions that an officer always answers
 	More  collapsibleSection // optional questions, and those with a default
 	Files bool               // the form takes a file
+
+	AwaitsFurther bool // see awaitsFurtherState
 }
 
 // renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
@@ -78,6 +80,7 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		}
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
+	d.AwaitsFurther = awaitsFurtherState(g, shown)
 	d.arrangeReply()
 	d.addEnds(r, i)
 	v := &web.Response{Name: "form", Title: codebook.Sentence(r.KindName(f.Kind)), Refused: failure != nil, Data: d}
@@ -129,7 +132,7 @@ func (d *formPage) arrangeReply() {
 	for _, x := range slices.DeleteFunc(d.First, belongs) {
 		arranged = append(arranged, x)
 		loose = slices.DeleteFunc(loose, func(own *field) bool {
-			owns := isOutcome(x.Name) && ownsField(x.Name, x.Value, own.Name)
+			owns := isOutcome(x.Name) && ownsField(x.Name, x.Value, own.Name, d.AwaitsFurther)
 			if owns {
 				arranged = append(arranged, own)
 			}

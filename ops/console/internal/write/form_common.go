@@ -109,7 +109,7 @@ func (r *request) saveForm(i *session.Session, u *unsent.Form, fields []officer.
 		return false, r.Site.Unsent.Remove(u)
 	}
 	u.Answers = r.postedAnswers(i, fields)
-	dropAnswersOfOtherChoices(u.Answers)
+	dropAnswersOfOtherChoices(u.Answers, r.PostForm.Has("awaits-further"))
 	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
 		!slices.Contains(codebook.Languages, u.Preview) {
 		u.Preview = "" // the preview follows the language of the desk

@@ -19,27 +19,50 @@ const outcomePrefix = "outcome-"
 
 func isOutcome(name string) bool { return strings.HasPrefix(name, outcomePrefix) }
 
-// ownsField reports whether the answer to a request calls for a further field. Only a trail that
-// leads on leaves it open whether we will answer again.
-func ownsField(request, answer, name string) bool {
+// ownsField reports whether the answer to a request calls for a further field. The officer is asked
+// whether we will answer again only if that depends on a further state: the trail leads on to one,
+// or one has given an interim answer (awaitsFurther).
+func ownsField(request, answer, name string, awaitsFurther bool) bool {
 	switch name {
 	case schema.PreservedUntil:
 		return request == outcomePrefix+hotline.RequestPreserve.String() && answer == hotline.ResultDone.String()
-	case schema.LeadsTo, schema.Disposition:
+	case schema.LeadsTo:
 		return answer == hotline.ResultLeadsOn.String()
+	case schema.Disposition:
+		return answer == hotline.ResultLeadsOn.String() || awaitsFurther && isSettled(answer)
 	}
 	return name == schema.Ground && answer == hotline.ResultRefused.String()
+}
+
+// isSettled reports whether the answer to a request is a result that needs no later reply.
+func isSettled(answer string) bool {
+	return answer != "" && answer != "working" && answer != hotline.ResultLeadsOn.String()
+}
+
+// awaitsFurtherState reports whether a form proposes an interim reply although each request has its
+// result. It does so only while a further state may answer again.
+func awaitsFurtherState(g *officer.Guide, shown officer.Answers) bool {
+	proposesInterim := false
+	for _, q := range g.Questions {
+		if isOutcome(q.Name) && !isSettled(shown.Text(q.Name)) {
+			return false
+		}
+		if q.Name == schema.Disposition {
+			proposesInterim = slices.Contains(q.Usual, "interim")
+		}
+	}
+	return proposesInterim
 }
 
 var fieldsOfChoices = []string{schema.PreservedUntil, schema.LeadsTo, schema.Ground, schema.Disposition}
 
 // dropAnswersOfOtherChoices removes what is left over from a choice that the officer has changed.
-func dropAnswersOfOtherChoices(a officer.Answers) {
+func dropAnswersOfOtherChoices(a officer.Answers, awaitsFurther bool) {
 	chosen, owned := false, map[string]bool{}
 	for request := range a {
 		for _, name := range fieldsOfChoices {
 			chosen = chosen || isOutcome(request)
-			owned[name] = owned[name] || isOutcome(request) && ownsField(request, a.Text(request), name)
+			owned[name] = owned[name] || isOutcome(request) && ownsField(request, a.Text(request), name, awaitsFurther)
 		}
 	}
 	for _, name := range fieldsOfChoices {
