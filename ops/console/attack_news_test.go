@@ -310,6 +310,26 @@ func TestCasesFollowAThirdStatesReports(t *testing.T) {
 	})
 }
 
+// Promise: the list of cases keeps a case open whose final report does not say "ended", even if
+// there were too many attacks for the desk to read that one.
+func TestCasesFollowFinalReports(t *testing.T) {
+	for state, want := range map[string]int{"ongoing": 1, "contained": 1, "ended": 0} {
+		t.Run(state, func(t *testing.T) {
+			after(t, (*play).warn, nil, func(p *play) {
+				alert := p.newest("XB", hotline.KindAlert).Statement
+				p.desks["XA"].send(hotline.KindFinal, alert, "state="+state, "text=That is all.")
+				p.acknowledge()
+				i, index := p.desks["XB"].session(), new(officer.Cases)
+				_, err := index.Read(p.Context(), i.Session)
+				list := i.Profile().ListCases(index, officer.CaseFilter{Open: true}, nil, 1)
+				if err != nil || list.Total != want {
+					p.Errorf("%d open cases, want %d: %v", list.Total, want, err)
+				}
+			})
+		})
+	}
+}
+
 // Promise: a node lists a step when the victim corrects a request that we have passed on, although
 // it does not read which address was wrong.
 func TestNodeListsACorrectionOnTheTrail(t *testing.T) {

@@ -169,7 +169,7 @@ type Cases struct{ index cases.Index }
 
 // Read indexes new statements, then one page of older ones. Call it until done is true.
 func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
-	return c.index.Read(ctx, s.connection())
+	return c.index.Read(ctx, s.connection(), s.Time())
 }
 
 // File returns a copy of the index of one case.

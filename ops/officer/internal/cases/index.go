@@ -28,7 +28,7 @@ type Index struct {
 	from  uint64 // first log index of the indexed range, which ends before until
 	until uint64
 	live  []*history.Case // what Attacks has read last
-	// reports holds the third states' reports that Read has still to open.
+	// reports holds the reports that Read has still to open; see index_reports.go.
 	reports []*history.Entry
 }
 
@@ -61,10 +61,7 @@ func (f *CaseFile) Read() *casefile.File {
 		list[i] = casefile.Statement{ID: e.ID, Re: e.re, Kind: e.Kind, From: e.from, To: *cmp.Or(e.to, new([]hotline.Party)),
 			Time: e.Time, Status: e.Status, Precedence: e.Precedence, Verdict: e.verdict, Issued: e.issued,
 			Disposition: e.disposition, Confirms: e.confirms, Requests: *cmp.Or(e.requests, new([]hotline.Request)),
-			Phrase: e.phrase, Read: e.opened}
-		if e.reportsEnd {
-			list[i].Body = reportOfEnd
-		}
+			Phrase: e.phrase, Read: e.opened, Body: e.mark}
 	}
 	return casefile.New(f.ID, list)
 }
@@ -109,8 +106,8 @@ type CaseEntry struct {
 	confirms    hotline.Confirmation
 	requests    *[]hotline.Request
 	phrase      hotline.Confirmation
-	opened      bool // phrase is known
-	reportsEnd  bool // it is a third state's report that the event has ended
+	opened      bool         // phrase is known
+	mark        hotline.Body // nil, or a report's body with nothing but the attack's state
 }
 
 // insertEntry adds a statement to a list in the order of the log, and reports whether it was new.
@@ -138,7 +135,7 @@ const maxCaseEntries = 250_000
 
 // Read indexes new statements, then one page of older ones, so that the newest cases appear at
 // once. Call it until done is true.
-func (c *Index) Read(ctx context.Context, conn *group.Connection) (done bool, err error) {
+func (c *Index) Read(ctx context.Context, conn *group.Connection, now hotline.Time) (done bool, err error) {
 	c.mu.Lock()
 	from, until := c.from, c.until
 	c.mu.Unlock()
@@ -146,7 +143,7 @@ func (c *Index) Read(ctx context.Context, conn *group.Connection) (done bool, er
 	if err != nil {
 		return false, err
 	}
-	defer c.openReports(ctx, conn)
+	defer c.openReports(ctx, conn, now)
 	if until == 0 {
 		return top.from == 0, nil
 	}

@@ -5,32 +5,38 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
 )
 
-// Only the body of a third state's report says that its attack has ended. So the index opens those
-// reports, and keeps that one fact. The case of a report that was not opened stays open.
+// The index knows only headers, but two kinds of report say in their body whether an attack has
+// ended. So the index opens those reports, and keeps that one fact. Until then, a third state's
+// report leaves its case open, and a final report counts as the end.
 
-// maxQueuedReports limits the reports that one call of [Index.Read] opens.
-const maxQueuedReports = 64
+// maxQueuedReports limits the reports that one call of [Index.Read] opens. Such a call usually
+// indexes a page of new statements and a page of old ones.
+const maxQueuedReports = 2 * hotline.MaxDeskInbox
 
-// reportOfEnd replaces the body of each report which says that its attack has ended.
-var reportOfEnd = &hotline.ThirdPartyReport{
-	Facts: hotline.Facts{State: uint8(slices.Index(hotline.FactCodes["state"], "ended") + 1)},
-}
+var stateEnded = uint8(slices.Index(hotline.FactCodes["state"], "ended") + 1)
 
 // queueReport ignores other kinds of statement. The caller holds c.mu.
 func (c *Index) queueReport(it *desk.InboxItem) {
-	if it.Kind == hotline.KindThirdPartyReport && len(c.reports) < maxQueuedReports {
+	isReport := it.Kind == hotline.KindThirdPartyReport || it.Kind == hotline.KindFinal
+	if isReport && len(c.reports) < maxQueuedReports {
 		c.reports = append(c.reports, &history.Entry{InboxItem: *it})
 	}
 }
 
-func (c *Index) openReports(ctx context.Context, conn *group.Connection) {
+func (c *Index) openReports(ctx context.Context, conn *group.Connection, now hotline.Time) {
 	c.mu.Lock()
-	reports := c.reports
+	// Most cases have a final report. One request for each would slow every start, and silence has
+	// taken the old cases off the list of open ones anyway.
+	reports := slices.DeleteFunc(c.reports, func(e *history.Entry) bool {
+		entries := c.files[*e.Case].Entries
+		return e.Kind == hotline.KindFinal && now > entries[len(entries)-1].Time+casefile.Silence
+	})
 	c.reports = nil
 	c.mu.Unlock()
 	err := conn.OpenEntries(ctx, reports)
@@ -38,14 +44,29 @@ func (c *Index) openReports(ctx context.Context, conn *group.Connection) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, e := range reports {
-		switch report, ok := e.Body.(*hotline.ThirdPartyReport); {
-		case !ok && err != nil:
+		if e.Body == nil && err != nil {
 			c.queueReport(&e.InboxItem) // for the next call
-		case ok && report.Facts.State == reportOfEnd.Facts.State:
+		} else if mark := unexpectedMark(e.Body); mark != nil {
 			f := c.files[*e.Case]
 			n := slices.IndexFunc(f.Entries, func(x CaseEntry) bool { return x.Index == e.Index })
-			f.Entries[n].reportsEnd = true
+			f.Entries[n].mark = mark
 			f.stage = ""
 		}
 	}
+}
+
+// unexpectedMark returns a body with only the state of the attack, if that is not what the report
+// counts as while it is unread. Otherwise it returns nil.
+func unexpectedMark(body hotline.Body) hotline.Body {
+	switch b := body.(type) {
+	case *hotline.ThirdPartyReport:
+		if b.Facts.State == stateEnded {
+			return &hotline.ThirdPartyReport{Facts: hotline.Facts{State: stateEnded}}
+		}
+	case *hotline.Final:
+		if b.Facts.State != stateEnded {
+			return &hotline.Final{Facts: hotline.Facts{State: b.Facts.State}}
+		}
+	}
+	return nil
 }
