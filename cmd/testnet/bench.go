@@ -28,7 +28,7 @@ func newBenchCmd() *cobra.Command {
 		Use: "bench", Short: "measure what networks on this machine do, compared with what the machine allows",
 		Args: cobra.NoArgs,
 		Long: "bench measures the floor of this machine (append and fdatasync, Ed25519, UDP and QUIC round trips) and then networks of real processes\n" +
-			"against it. It says whether the results meet the project's targets; a missed target does not fail the command.\n\n" +
+			"against it. It prints each result beside its floor; a slow result does not fail the command.\n\n" +
 			"Sections: " + strings.Join(testnet.BenchSections, ", ") + ". The machine should have nothing else to do.",
 		RunE: func(c *cobra.Command, _ []string) error { return b.run(c.Context(), c.OutOrStdout(), c.ErrOrStderr()) },
 	}

@@ -83,8 +83,8 @@ type Figure struct {
 	Floor float64 `json:"floor,omitempty"`
 	On    string  `json:"on,omitempty"`
 	Ratio float64 `json:"ratio,omitempty"`
-	// Promise is the limit that this result should meet, and whether it did. It is nil if the
-	// result has no target.
+	// Promise is a limit that an earlier release set for this result, or nil. The project no longer
+	// works towards these limits, so the table leaves them out. They stay for scripts.
 	Promise *Promise `json:"promise,omitempty"`
 }
 
@@ -138,7 +138,7 @@ type runner struct {
 }
 
 // Run measures this machine's baseline costs, then networks of real processes. An error means
-// that a measurement failed; a missed target is not an error.
+// that a measurement failed; a slow result is not an error.
 func Run(ctx context.Context, opt Options) (*Report, error) {
 	if opt.Repeats <= 0 {
 		opt.Repeats = 3
@@ -189,8 +189,8 @@ var commonNotes = []string{
 	"a statement is accepted when the officer hears of its index in XA's log, and settled when the officer hears that XB's receipt is verified and committed there",
 	"wire: everything that crossed the loopback of this machine, requests of officers and traffic inside the groups included",
 	"disk: wchar is what the nodes wrote to files, write_bytes the pages that this dirtied; the latter is 0 where files are in memory",
-	"submit to settled: the promise counts round trips as one busy process makes them with itself; the figure below it counts those of two processes that sleep in between, as nodes and officers' machines do",
-	"Raft and QUIC alone: the same way between six processes with this project's replica, in messages as large, without signatures, decisions, and files but Raft's; the floor beside it is that of the promise, signatures included",
+	"submit to settled: the floor counts round trips as one busy process makes them with itself; the figure below it counts those of two processes that sleep in between, as nodes and officers' machines do",
+	"Raft and QUIC alone: the same way between six processes with this project's replica, in messages as large, without signatures, decisions, and files but Raft's; the floor beside it is that of \"submit to settled\", signatures included",
 	"restart: a group of one whose log was made in this process: ladders of its authority, 3 minutes apart, with the clock entries that this needs; the last commands are in the Raft log, as many as a node keeps; a group of one leads only after an election time-out, of 400 to 800 ms by chance",
 	"failover: groups with the shipped heartbeat and election of 400 ms; requests go to a node that lives on",
 }

@@ -220,12 +220,12 @@ type operationCounts struct{ syncs, signs, verifies, trips int }
 // sides, the tender by the receiver, the receipt by the sender. Round trips: the officer's, the one
 // between the parties, and in groups one for each of the three commits.
 //
-// floorOfGroups counts four syncs, as the target does: the statement, its reception, and the
-// receipt on leader and follower. In fact there are six in sequence, since Raft's leader writes
-// before it sends; the ratio shows this cost.
+// floorOfGroups counts four syncs: the statement, its reception, and the receipt on leader and
+// follower. In fact there are six in sequence, since Raft's leader writes before it sends; the
+// ratio shows this cost.
 //
 // These round trips are between goroutines of one busy process, whereas nodes sleep until a message
-// arrives. restingTrip measures that case, and addLoadResults reports it next to the target.
+// arrives. restingTrip measures that case, and addLoadResults reports it as well.
 var (
 	floorOfGroups  = operationCounts{syncs: 4, signs: 2, verifies: 4, trips: 5}
 	floorOfSingles = operationCounts{syncs: 3, signs: 2, verifies: 4, trips: 2}

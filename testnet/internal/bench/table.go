@@ -16,25 +16,15 @@ func (r *Report) WriteTable(out io.Writer) error {
 	}
 	fmt.Fprint(out, "\n\n")
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprint(t, "figure\tmedian\tmin\tmax\tunit\tfloor\tratio\tpromise\ton\n")
+	fmt.Fprint(t, "figure\tmedian\tmin\tmax\tunit\tfloor\tratio\ton\n")
 	for i := range r.Figures {
 		f := &r.Figures[i]
-		floor, ratio, promise := "", "", ""
+		floor, ratio := "", ""
 		if f.On != "" {
 			floor, ratio = formatNumber(f.Floor), fmt.Sprintf("%.2f", f.Ratio)
 		}
-		if p := f.Promise; p != nil {
-			bound := fmt.Sprintf("%s <= %.4g", p.Of, p.Most)
-			if p.Least > 0 {
-				bound = fmt.Sprintf("%s >= %.4g", p.Of, p.Least)
-			}
-			promise = bound + ": kept"
-			if !p.Kept {
-				promise = bound + ": NOT kept"
-			}
-		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Name, formatNumber(f.Median), formatNumber(f.Min),
-			formatNumber(f.Max), f.Unit, floor, ratio, promise, f.On)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Name, formatNumber(f.Median), formatNumber(f.Min),
+			formatNumber(f.Max), f.Unit, floor, ratio, f.On)
 	}
 	if err := t.Flush(); err != nil {
 		return err
