@@ -203,6 +203,29 @@ func TestSystemMarksSilentNode(t *testing.T) {
 	b.Until("/system", `XA-3</bdi> <b class="badge bad">Does not answer`).Has("A node does not answer.", "XA-2</bdi></li>")
 }
 
+// Promise: the desk does not call us ready without saying whose desks have never connected.
+func TestSystemNamesUnseenDesks(t *testing.T) {
+	t.Parallel()
+	b := newFaultyBed(t, "L1", "hotline")
+	b.Group.AlterStatus(func(v *desk.StatusView) { v.Alarms = nil }) // no group of one node is ready
+	b.Until("/system", `id="unseen-desks"`).Has("XA-R1", `href="/system"><span class="dot warn">`).
+		Lacks("A warning can arrive and leave now.", "XA-T1")
+}
+
+// Promise: the list of cases says so if it may call a case ended in which an attack goes on.
+func TestCasesSayWhenSomeAreUnread(t *testing.T) {
+	t.Parallel()
+	b := newFaultyBed(t, "L1", "hotline")
+	b.Browser.Get("/cases").Lacks(`id="unread"`)
+	b.Group.Alter(func(_ *desk.Request, r *desk.Reply) {
+		if r.Attention != nil {
+			r.Attention.HasLive, r.Attention.MoreLive = true, 2
+		}
+	})
+	b.Refresh()
+	b.Until("/cases", `id="unread"`)
+}
+
 // Promise: equally urgent cards are in the order of their deadlines, and an acknowledgement is
 // "just done" for a minute.
 func TestNowListsByDeadline(t *testing.T) {

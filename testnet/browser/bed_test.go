@@ -88,7 +88,20 @@ func newBedOf(t testing.TB, o testnet.Options) *bed {
 	if err := b.Ready(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, b.Tails())
 	}
+	b.connectOfficers()
 	return b
+}
+
+// connectOfficers has the desks that a warning needs connect once. Until then, none says "Ready".
+func (b *bed) connectOfficers() {
+	b.Helper()
+	for _, p := range b.Parties {
+		for _, post := range []string{"L1", "L2", "O1", "R1"} {
+			if _, err := p.Officer(post).Status(b.Context()); err != nil {
+				b.Fatal(err)
+			}
+		}
+	}
 }
 
 // addPager gives each node a paging channel, without which its desks would say "Not ready".

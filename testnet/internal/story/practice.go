@@ -25,13 +25,26 @@ func PrepareOfficerTraining(ctx context.Context, w *network.Network, demoStart t
 		report: new(Report)}
 	return w.RunWhileNodesUp(ctx, func(ctx context.Context) error {
 		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworkLists,
-			s.signRotas, s.sendUnansweredFlash} {
+			s.connectAllOfficers, s.signRotas, s.sendUnansweredFlash} {
 			if err := step(ctx); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
+}
+
+// connectAllOfficers has each officer's desk connect once, as a party does before it goes on duty.
+// Until then, desks and "hotline ready" warn that these officers may be unable to act.
+func (s *scenario) connectAllOfficers(ctx context.Context) error {
+	for _, p := range s.w.Parties {
+		for _, o := range p.Officers {
+			if _, err := o.Status(ctx); err != nil {
+				return fmt.Errorf("%s connects: %w", o.Name, err)
+			}
+		}
+	}
+	return nil
 }
 
 // amendToCrisisDeadlines amends the convention to the time limits of the profile "crisis", because

@@ -68,16 +68,11 @@ func (p *Party) Cautions(l Ladder) []Caution {
 }
 
 // withoutDesk returns the officers of whom the nodes know no connection.
-func (p *Party) withoutDesk() (names []string) {
+func (p *Party) withoutDesk() []string {
 	if p.Readiness == nil {
 		return nil
 	}
-	for _, d := range p.Readiness.Desks {
-		if d.LastConnected == 0 {
-			names = append(names, d.Officer)
-		}
-	}
-	return names
+	return p.Readiness.UnseenDesks()
 }
 
 // officesWaking returns the offices of the rungs that wake an officer at some time in a period.

@@ -24,6 +24,7 @@ type caseList struct {
 	First, Last  int // positions of the page's first and last case, from 1
 	Total        int
 	Partial      bool // older cases are not indexed yet
+	Unread       bool // there are more cases with attacks than the desk reads
 	Newer, Older string
 }
 
@@ -37,6 +38,7 @@ func casesView(r *web.Request) (*web.Response, error) {
 	for _, i := range r.Sessions() {
 		lines, list := listCases(i, l.Filter, skip+casesPerView)
 		l.Cases, l.Total, l.Partial = append(l.Cases, lines...), l.Total+list.Total, l.Partial || !list.Whole
+		l.Unread = l.Unread || i.CurrentStatus().UnreadCases > 0
 		for _, m := range i.Convention().Parties {
 			if m.Party != i.Party() && !slices.Contains(l.Parties, m.Party) {
 				l.Parties = append(l.Parties, m.Party)

@@ -19,21 +19,22 @@ import (
 type groupStatus struct {
 	Instrument string
 	*desk.StatusView
-	Findings   []web.Finding
-	Calls      []desk.RungView // who would be paged for a FLASH that arrives now
-	Lines      []view.LineGroup
-	Spokes     []spoke // nil unless a line is down
-	Amendments []amendment
-	Share      bool // the convention provides for sharing weekly counts
-	MayTest    bool
-	Tests      map[hotline.Party]deliveryTick // see lineTestResult
+	Findings    []web.Finding
+	UnseenDesks string          // the names of their officers
+	Calls       []desk.RungView // who would be paged for a FLASH that arrives now
+	Lines       []view.LineGroup
+	Spokes      []spoke // nil unless a line is down
+	Amendments  []amendment
+	Share       bool // the convention provides for sharing weekly counts
+	MayTest     bool
+	Tests       map[hotline.Party]deliveryTick // see lineTestResult
 
 	documents *ceremony.Documents
 }
 
 func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus) groupStatus {
 	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
-		Lines: view.GroupLines(p.Status.Peers)}
+		Lines: view.GroupLines(p.Status.Peers), UnseenDesks: r.List(p.UnseenDesks)}
 	if slices.ContainsFunc(g.Lines, func(l view.LineGroup) bool { return l.Link == desk.LinkDown || l.Link == desk.LinkSilent }) {
 		g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
 	}

@@ -60,6 +60,10 @@ func (i *Session) indexBodiesLoop(ctx context.Context) {
 // readiness findings.
 const backgroundFetchPause = 250 * time.Millisecond
 
+// readinessPause is the least time between two fetches of the readiness report while there is no
+// alarm. The report is then needed only for the desks that have never connected.
+const readinessPause = 10 * time.Second
+
 // fetchBackgroundDataLoop fetches the data that is slow to get, such as questions and hits, after
 // each refresh of the status, until ctx ends.
 func (i *Session) fetchBackgroundDataLoop(ctx context.Context) {
@@ -125,7 +129,8 @@ func (i *Session) RefreshAttacks(ctx context.Context) {
 // fetchBackgroundData fetches the background data. It counts questions again only after an event
 // about one.
 func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) backgroundData {
-	b := backgroundData{Questions: p.Questions, Notebooks: p.Notebooks, attacksSize: p.Status.Size}
+	b := backgroundData{Questions: p.Questions, Notebooks: p.Notebooks, UnseenDesks: p.UnseenDesks,
+		attacksSize: p.Status.Size}
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
 	var err error
@@ -140,11 +145,12 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 	if b.LineTests, err = i.fetchLineTests(ctx, p.LineTests); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
-	if len(p.Status.Alarms) > 0 {
+	if len(p.Status.Alarms) > 0 || time.Since(i.readinessAt) >= readinessPause {
 		if report, err := i.Client.Ready(ctx); err == nil {
 			// If the readiness report is unavailable, the views show the status's alarm sentences
 			// instead.
-			b.Findings = report.Findings
+			b.Findings, b.UnseenDesks = report.Findings, i.onlyThoseWhoWarn(report.UnseenDesks())
+			i.readinessAt = time.Now()
 		}
 	}
 	if p.Agenda != nil {
@@ -270,3 +276,14 @@ func (i *Session) ForgetNotes() { i.notesRead.Store(false) }
 // ContinueIndexing reads older statements in the background, after a search has found the index
 // incomplete.
 func (i *Session) ContinueIndexing() { trySignal(i.searched) }
+
+// onlyThoseWhoWarn keeps the officers who can send, release or acknowledge a warning. An auditor
+// may never need a desk, and should not keep ours from saying "Ready".
+func (i *Session) onlyThoseWhoWarn(officers []string) []string {
+	directory := i.Documents.Directory(i.Party())
+	return slices.DeleteFunc(officers, func(name string) bool {
+		// Our directory may be older than that of the nodes, and then lacks a new officer.
+		o := directory.OfficerByName(name)
+		return o != nil && !o.Has(hotline.Operator, hotline.Releaser, hotline.Liaison)
+	})
+}

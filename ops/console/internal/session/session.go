@@ -82,8 +82,9 @@ type state struct {
 
 	access access // only Follow and its refreshLoop use it
 
-	fetching chan struct{}  // holds a value while the background data is fetched
-	phones   card.PhoneBook // guarded by fetching
+	fetching    chan struct{}  // holds a value while the background data is fetched
+	phones      card.PhoneBook // guarded by fetching
+	readinessAt time.Time      // of the last readiness report; guarded by fetching
 
 	searched chan struct{} // signals that a search has found the index incomplete
 
@@ -136,7 +137,8 @@ type backgroundData struct {
 	LineTests   map[hotline.Party]LineTest
 	Ladder      *hotline.Ladder
 	Findings    []ready.Finding
-	Failed      []error // why parts are missing
+	UnseenDesks []string // officers whom a warning may need, but whose desks never connected
+	Failed      []error  // why parts are missing
 }
 
 // AttacksMayLag reports whether an attack may have begun or changed since Attacks was read.

@@ -138,6 +138,8 @@ func (r *Request) NewBaseLayout(v *Response, closed []error) *baseLayout {
 			f.Readiness = ready.Broken
 		} else if list := p.ReadinessFindings(); len(list) > 0 && f.Readiness != ready.Broken {
 			f.Readiness = list[0].Severity
+		} else if len(p.UnseenDesks) > 0 {
+			f.Readiness = cmp.Or(f.Readiness, ready.Degraded)
 		}
 	}
 	// This page may have met a stale answer before the cached status has.
