@@ -92,7 +92,8 @@ type Attack struct {
 	Reply    *Statement // gives Answer; nil while there is none or it is Awaited
 	Disputed bool       // the victim has seen the traffic since Reply
 	Trail    *Statement // the newest reply which says that the trail leads on, or nil
-	// LeadsTo is the state that such a reply has last named, also before the newest request.
+	// LeadsTo is the state to which the trail was last said to lead, even if that reply answered an
+	// earlier request than Stop.
 	LeadsTo hotline.Party
 
 	// Movers are the parties that must act next, and Move is what they must do. Both are zero once
@@ -114,7 +115,7 @@ type Attack struct {
 	outdated            int        // how many of those, from the first, lack a corrected source
 	answeredAt, endedAt hotline.Time
 	owesReply           bool       // to Stop, as of the event that is being applied
-	news                *Statement // the other state's newest that says that the attack goes on
+	news                *Statement // the other state's newest statement that the attack goes on
 
 	file                  *File
 	inquiries             []*Request // of the victim to the other state

@@ -57,8 +57,8 @@ type pairReader struct {
 
 	isMutual bool                           // the other party calls itself a victim of the victim, in the same case
 	warned   bool                           // a warning or report that stands has been read
-	state    uint8                          // of the event, as the other party last gave it
-	unended  map[bool]bool                  // by whether it is a warning
+	state    uint8                          // the code of the other party's last mark
+	unended  map[bool]bool                  // not marked ended; key: warning, or third-party report
 	named    map[string]bool                // the addresses and indicators that either party has listed
 	newest   map[hotline.Party]hotline.Time // of the traffic that each has named
 }
@@ -197,9 +197,10 @@ func (r *pairReader) readRequest(x *Statement) {
 	r.add(what, x).request = q
 }
 
-// addsToReport reports whether the other state may name more sources in x. That is how a third
-// state adds to an attack, and an origin that has not warned. But if each party calls itself the
-// other's victim, an information is about the attack on its author.
+// addsToReport reports whether x, a statement of the other state, may name more sources of the
+// attack. A third state that reported the attack adds sources with a statement of the kind
+// "information", and so does an origin that has sent no warning. But if each party calls itself the
+// other's victim, such a statement is about the attack on its author.
 func (r *pairReader) addsToReport(x *Statement) bool {
 	isThird := r.attack.Report != nil && !r.direct
 	return x.Kind == hotline.KindInformation && x.Says() == 0 && (isThird || r.direct && !r.isMutual)

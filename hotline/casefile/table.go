@@ -19,8 +19,9 @@ type event struct {
 
 	request *Request // of asks, corrects and answers
 	answer  Answer   // of answers and claims
-	// These two are for the kinds reports and adds. news is set if the event names a new source.
-	// seenAt is the time of its newest traffic, if its author has named none as late before.
+	// Only events of the kinds reports and adds have these two. news is set if the event names a
+	// new source. seenAt is the time of its newest traffic, or 0 if its author has already reported
+	// traffic from that time or later.
 	news   bool
 	seenAt hotline.Time
 	// mark is set if a report changes its mark, and worse if it goes back towards "ongoing".

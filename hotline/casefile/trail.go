@@ -42,8 +42,8 @@ type Untold struct {
 	// traffic, or has asked again.
 	Says             hotline.Confirmation
 	Traffic, Request bool
-	// Word is what the further state has said. Its Means is zero for a reply about other requests
-	// than to stop.
+	// Word goes to the victim: it is what the further state has said. If that is a reply, only
+	// Word.Statement is set, and the results are in [Step.Further].
 	Word LastWord
 	// LifeAtRisk goes in either direction.
 	LifeAtRisk bool
@@ -314,8 +314,9 @@ func (t *trail) passOn(further *Attack) []*Step {
 	return t.ifLabelAllows(step, cause, further)
 }
 
-// untoldTraffic returns a statement of the victim with traffic that we have not passed on since, or
-// nil. Of several it returns one with the widest label, since a desk leaves stricter rows out.
+// untoldTraffic returns a statement in which the victim names traffic that we have not yet passed
+// on, or nil. If there are several, it picks the one with the least restrictive TLP label, because
+// the desk leaves out of our message any rows that have a stricter one.
 func (t *trail) untoldTraffic(further *Attack) (widest *Statement) {
 	a, told := t.asked, further.file.Opening()
 	for _, x := range further.file.Standing(hotline.KindInformation) {
@@ -416,9 +417,10 @@ func (f *File) labelBeforeRestriction(self hotline.Party, passed *Statement) hot
 	return label
 }
 
-// correctionUntold returns a correction whose wrong values the further request lists. Only
-// retracting or correcting that request takes them out of its addressee's exports. A reader without
-// the bodies takes any correction for one that was logged after the request.
+// correctionUntold returns a correction of q that we still have to pass on, or nil. That is one
+// which withdraws values that our forwarded request, further, lists. The further state keeps
+// exporting them until we retract or correct that request. If we cannot read which values were
+// wrong, every correction that was logged after further counts.
 func (q *Request) correctionUntold(further *Request) *Correction {
 	for _, c := range q.file.Corrections() {
 		wrong, known := c.Wrong()

@@ -17,15 +17,18 @@
 //
 // # Time
 //
-// A large step of the log's time needs clock readings from a majority of the nodes. The ledger logs
-// those readings only if a replay will need them: when the command writes another entry, or a timer
-// expires without one. So the mere passing of time does not make the log grow.
+// The log's time may run at most 30 seconds ahead of the last time that a majority of the nodes has
+// confirmed. To go further, a command must carry their clock readings. The ledger logs those
+// readings only if a replay will need them: when the command writes another entry, or when a timer
+// expires without writing one. So the mere passing of time does not make the log grow.
 //
 // Parties test their lines at fixed times, and several failed tests in a row raise an alarm. The
-// ledger does not count the failures. Instead, each successful test restarts a duty whose deadline
-// is that many tests away (line.go). If an amendment abolishes the tests, such a timer expires
-// without an entry. The convention in force at the timer's due time decides that, because a replay
-// cannot know when a command without an entry ran.
+// ledger does not count the failures. Instead, each successful test restarts a timer that expires
+// that many tests later (line.go).
+//
+// If an amendment abolishes the tests, such a timer expires without an entry. The ledger then goes
+// by the convention that was in force when the timer was due, not when the command ran. A command
+// that writes no entry leaves no trace, so a replay cannot know when it ran.
 //
 // # Seats
 //

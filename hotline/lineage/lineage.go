@@ -21,9 +21,10 @@ type Replacement struct {
 	By      []hotline.Party // the other parties that signed it
 }
 
-// Last returns the newest replacement of the root key of p. A later key for which the replacing key
-// has signed is no more certain than that key, so it does not end the replacement. versions are
-// verified, and begin with version 1.
+// Last returns the newest replacement of the root key of p. If the new key has since signed an
+// ordinary change to yet another key, Last still returns the replacement, because that later key is
+// no more trustworthy than the one that signed for it. versions must be verified, and begin with
+// version 1.
 func Last(versions []*hotline.SignedConvention, p hotline.Party) Replacement {
 	for i, c := range slices.Backward(versions) {
 		if changed, _ := c.RootChange(p, versions[:i], nil); !changed {

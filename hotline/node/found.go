@@ -21,8 +21,9 @@ import (
 // file. A group of one node needs no person: its first start writes the file.
 const foundMark = "found"
 
-// Found marks the data directory of a node in a new group. It refuses a directory with any other
-// file, unless the mark is still there: those files are then of a first start that failed.
+// Found writes a marker file that allows this node to start a new group. It refuses a data
+// directory that is not empty, unless the marker is already there. In that case the other files are
+// left over from a first start that failed.
 func Found(cfg *config.Config) error {
 	if err := keys.MkdirAll(cfg.Data, 0o700); err != nil {
 		return fmt.Errorf("data directory: %w", err)

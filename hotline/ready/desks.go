@@ -91,8 +91,9 @@ func (c *readinessChecker) adviseOnUnseenDesks() {
 	}
 }
 
-// urgentTasksLostWithout returns the tasks of a FLASH that only the missing officers can do, and
-// those of them who have a role for such a task.
+// urgentTasksLostWithout finds the tasks of a FLASH that cannot be done without the missing
+// officers. It returns the names of the missing officers who have a role for such a task, and the
+// tasks.
 func (c *readinessChecker) urgentTasksLostWithout(isMissing func(hotline.Officer) bool) (names, tasks []string) {
 	var roles []hotline.Role
 	for _, task := range c.urgentTasksLostWithOnly(slices.DeleteFunc(slices.Clone(c.Directory.Officers), isMissing)) {

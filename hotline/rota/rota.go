@@ -28,7 +28,9 @@ type Watch struct {
 	From, Until hotline.Time
 	Officers    []string // sorted; copies of a watch share them
 	Unplanned   bool
-	Covered     bool // it lies in the time of a cover; the ladder does not say who is absent
+	// Covered is set if the watch lies in a period in which one officer covers for an absent
+	// colleague. The ladder does not record who is absent.
+	Covered bool
 }
 
 // The bits of a mark's length in minutes.

@@ -24,7 +24,9 @@
 //     (startAfterReplay in package node).
 //   - Before the node signs a proof, it reads the entry and its Merkle path back from disk and
 //     recomputes the root (read.go). So it never signs what its files could not prove later.
-//   - A first start that is refused writes nothing, so "hotlined found" can still follow.
+//   - If a new node refuses to start, the store is not opened and writes nothing. That matters
+//     because "hotlined found", which prepares the first node of a new group, needs an empty data
+//     directory.
 //
 // # Index
 //
@@ -36,8 +38,9 @@
 //     and reads nothing.
 //   - Each row has a checksum. A lookup that meets damage answers "ask again", and that part is
 //     built again from the log.
-//   - After a crash the node reads the last 16,384 entries again. The first start after an upgrade
-//     from index.db, or from files of another index version, reads the whole log, while it serves.
+//   - After a crash the node indexes up to 16,384 of the last entries again. If an upgrade has
+//     changed the index's format, the node rebuilds it from the whole log, and serves requests
+//     meanwhile.
 //   - These still grow with the log: the daily check of all files (20 minutes for 5 GB), the check
 //     of a whole log on a new node, and the list of tile names at a start.
 //

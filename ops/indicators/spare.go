@@ -70,8 +70,9 @@ func (r *Report) remarkOn(o observable, remark string) string {
 	return remark + "; " + sparedRemarks[why]
 }
 
-// sparedStep returns by how much the MISP event of some reports is dated later. An earlier release
-// may have exported it with a spared value flagged, and MISP ignores a version that is not newer.
+// sparedStep returns the time to add to the timestamp of a MISP event: one second if the reports
+// have a spared value, and otherwise 0. An earlier release may have exported the same event with
+// that value marked for blocking, and MISP only accepts an update with a newer timestamp.
 func sparedStep(reports ...Report) time.Duration {
 	for _, r := range reports {
 		if slices.ContainsFunc(append(r.observables(), r.sources()...), r.spares) {

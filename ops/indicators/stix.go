@@ -67,7 +67,8 @@ type stixBundle struct {
 }
 
 const (
-	// stixOutranked is the lowest confidence that no tool takes for a missing one.
+	// stixOutranked is the lowest confidence that we export. It is not 0, which a tool may read as
+	// no confidence given.
 	stixOutranked = 1
 
 	stixVersion = "2.1"

@@ -23,8 +23,9 @@ func splitChanges(line string) (answer string, changes []string) {
 	return strings.TrimSpace(line), changes
 }
 
-// askNodesOrPost asks for the addresses of the first nodes, and only a party without nodes for that
-// of its envelopes. It fills Given with the answers.
+// askNodesOrPost asks for the addresses of the first nodes. If the party will have no nodes, it
+// asks instead for the address at which the party receives envelopes. It fills Given with the
+// answers.
 func (k *keyMaker) askNodesOrPost() error {
 	g := &k.Given
 	if len(g.Nodes) > 0 || g.Post != "" {

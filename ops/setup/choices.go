@@ -38,8 +38,9 @@ func setTerms(settings ...string) func(*ceremony.Proposal) {
 	return func(p *ceremony.Proposal) { p.Settings = append(p.Settings, settings...) }
 }
 
-// askShare has a drafter at a terminal choose who must sign an amendment. It proposes no answer,
-// because either has a high price. With two parties, both answers would mean both.
+// askShare asks a drafter at a terminal whether an amendment needs the signatures of all parties or
+// of two thirds. It proposes no answer, because each has a high price. With only two parties it
+// does not ask, because both would have to sign either way.
 func (x *exchange) askShare(p *ceremony.Proposal) error {
 	if !x.asksBriefly() || len(p.Parties)-len(p.Advisers) < 3 {
 		return nil

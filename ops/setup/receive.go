@@ -123,7 +123,8 @@ func (x *exchange) warnOfSkipped(search *parcel.Search) {
 	}
 }
 
-// checkKeysHaveArrived reports a party's first file if it lacks the key that it was sent for.
+// checkKeysHaveArrived checks that each party whose first parcel has arrived has also given us its
+// root key. A mail filter may have removed the key from the parcel.
 func (x *exchange) checkKeysHaveArrived() error {
 	for _, p := range x.parcels {
 		sender := p.Sender.Party

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// stagingDir holds the folders of new nodes while the step that makes them can still fail. Under
-// its own name, somebody might carry such a folder to a machine.
+// stagingDir holds the folders of new nodes while the step that makes them can still fail. If an
+// unfinished folder already had its final name, somebody might carry it to a machine.
 const stagingDir = ".new-nodes"
 
 // stageNodes calls step, which may fill folders that newNodeFolder names. If step succeeds they get

@@ -1,7 +1,7 @@
 // Package spared knows the values that an export does not mark for blocking, because a block would
-// harm the reader more than the attacker: the nodes of the hotline itself, the servers and names
-// that the DNS depends on, and what the reader's own list names. A reflected flood has such sources
-// although nobody lied.
+// harm the team that uses the export more than the attacker. They are the hotline's own nodes, the
+// servers and names that the DNS depends on, and whatever that team has listed. An honest report
+// can name such values: in a reflection attack, the traffic really comes from innocent servers.
 //
 // Public only for this module.
 package spared
@@ -63,7 +63,8 @@ func parseAddresses(text string) (list []netip.Addr) {
 	return list
 }
 
-// List is a reader's own list. A nil List is empty, and leaves only the built-in rules.
+// List holds the addresses, domains and other values that the team which uses an export has chosen
+// never to block. A nil List is empty, so only the built-in rules apply.
 type List struct {
 	err error
 	// networks and forcedNetworks are sorted, and their ranges do not overlap.

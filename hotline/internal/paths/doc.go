@@ -6,8 +6,8 @@
 // connection, and moves it when its path fails or a better one works again. A [Listener] accepts
 // packets over TCP.
 //
-// Packets over TCP go through a quic.Transport of their own. They do not pass through the UDP
-// socket, so that keeps the kernel's batching.
+// Packets over TCP go through a quic.Transport of their own. The UDP transport can then use its
+// socket directly, and so still passes packets to and from the kernel in batches.
 package paths
 
 // Kind names a path.

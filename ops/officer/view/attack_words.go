@@ -72,7 +72,8 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 	for _, further := range a.Further {
 		x := further.NewerMessage()
 		if newest != nil && newest.From == further.Victim {
-			newest = nil // on a trail, our own messages only pass the words on
+			// Our own message only forwards what another state has said, so it is no news.
+			newest = nil
 		}
 		if x != nil && x.From == further.Other && (newest == nil || x.Index > newest.Index) {
 			newest = x

@@ -63,9 +63,9 @@ const launchAgent = `<?xml version="1.0" encoding="UTF-8"?>
 const inTerminal = `test -t 0 || for t in xdg-terminal-exec "konsole -e" "x-terminal-emulator -e" "xterm -e"; ` +
 	`do command -v ${t% -e} && exec $t "$@"; done; exec "$@"`
 
-// LoginFiles returns the files with which a system runs a command in a terminal at each login. The
-// first has the command, and the system looks for the last. dir is the folder Startup on Windows,
-// and elsewhere the user's configuration directory.
+// LoginFiles returns the files that make a system run a command in a terminal at each login. On
+// macOS these are a script and then the launch agent that starts it; other systems need one file.
+// dir is the folder Startup on Windows, and elsewhere the user's configuration directory.
 func LoginFiles(system, dir, name string, command []string) []LoginFile {
 	line := quoteAll(system, command...)
 	switch system {

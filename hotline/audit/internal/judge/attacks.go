@@ -216,8 +216,10 @@ func openingOf(f *casefile.File, a *casefile.Attack, from hotline.Time) Opening 
 	return WarnedFirst
 }
 
-// disputeOf finds the dispute at either end of a forwarded request. A state that declines or says
-// "done" has taken the attack for its own, whatever it has heard from others.
+// disputeOf returns the dispute that arises if one state forwards a request and the next denies the
+// traffic. a may be the attack before or after the forwarding. There is no dispute if the asked
+// state or a further one declines or says "done", because it has then accepted that the attack
+// comes from its networks.
 func disputeOf(a *Attack, onward []furtherRequest) Dispute {
 	denies := func(answer casefile.Answer) bool { return answer == casefile.NotFound || answer == casefile.NotOurs }
 	owns := func(answer casefile.Answer) bool {

@@ -142,7 +142,8 @@ func (c *cases) bodyOf(st *hotline.Statement, self hotline.Party) hotline.Body {
 	return c.open(st)
 }
 
-// open returns nil if the key is missing, which is a finding of its own.
+// open decrypts the body of st. It returns nil if st has no sealed body or this node cannot open
+// it. A missing key is reported elsewhere.
 func (c *cases) open(st *hotline.Statement) hotline.Body {
 	sealed := st.SealedPart()
 	if sealed == nil {

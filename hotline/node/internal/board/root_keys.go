@@ -31,7 +31,8 @@ type directoryName struct {
 	number uint64
 }
 
-// read catches up with the log, as far as one call may.
+// read notes when each new directory entered the log. One call reads at most maxEntriesPerRead
+// entries, and none until a root key has been replaced.
 func (x *rootKeys) read(now hotline.Time) error {
 	var versions []*hotline.SignedConvention
 	x.store.View(func(s *ledger.State) { versions = s.Conventions() })

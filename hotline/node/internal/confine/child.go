@@ -4,8 +4,9 @@
 // A [Child] sends requests over a pipe, and the program's main function calls [Serve] to answer
 // them. Whatever a child returns is as untrusted as its input.
 //
-// hotlined starts itself again, with an empty environment, for each sensor and for arriving files.
-// The node reads the files and keeps the offsets; the child gets bytes, and returns hits or
+// hotlined starts one child for each sensor, and others for files that arrive from outside. Each
+// has an empty environment. The node reads the files itself, and remembers how far it has read. A
+// child gets only the bytes, and returns what it finds in them: a sensor's reports (hits), or
 // envelopes. Other callers of node.Open parse in their own process unless they set ConfineParsers.
 //
 //   - One seccomp filter lists the calls that are allowed. It has no call that opens anything, so

@@ -1,11 +1,11 @@
 // Package integrity checks the committed log in the background, and stops the process if it finds
 // a bad signature or a damaged file.
 //
-//   - Verification (verify.go). After the commit, each node verifies every statement, tender and
-//     receipt that it did not verify before a proposal, with the documents in its state
-//     (ledger.Judge). Apply never waits for it. A slow node catches up later, and its position
-//     survives a restart. An entry whose directory is no longer among the 64 remembered ones is
-//     skipped with a warning.
+//   - Verification (verify.go). The leader verifies signatures before it proposes a command. Every
+//     other node verifies them after the commit, with the keys in its own ledger (ledger.Judge),
+//     and so notices a faulty leader. Apply never waits for this: a slow node catches up later, and
+//     resumes after a restart. The ledger remembers only 64 directories, so an entry that was
+//     signed under a forgotten one is skipped with a warning.
 //   - The scrub (scrub.go) reads the log's files again once a day, and at once when a reader meets
 //     damage. A node with damaged files must stop, because it could no longer prove what it has
 //     signed.

@@ -34,8 +34,9 @@ type survey struct {
 
 // gap holds the officers to whom this node should send a repetition of a page.
 //
-// A node cannot tell the service's fault from its own, so each follower tries each repetition. But
-// only one node retries within seconds, or a service in trouble would get each page many times.
+// If a channel fails, a node cannot tell whether the paging service is down or only its own
+// connection to it. So each follower tries each repetition. But only one node retries within
+// seconds, or an overloaded service would get each page many times.
 type gap struct {
 	*need
 	// channel is "" for the page as the leader would send it. Otherwise the page has gone over
@@ -47,7 +48,7 @@ type gap struct {
 	needsSpare bool
 	everywhere bool         // another node sends this repetition over every channel
 	retries    bool         // this is the node that retries within seconds
-	retryAfter hotline.Time // the pause between two tries of any other
+	retryAfter hotline.Time // if retries is false, the pause between two tries
 }
 
 // comparison collects the gaps of one need.

@@ -36,7 +36,7 @@ type StandIn struct {
 	pages  *standInPages
 	rungs  rungSchedule
 	needs  map[string]*need  // by id
-	open   []hotline.PageKey // of all pages that some node may have sent for what is open
+	open   []hotline.PageKey // every key that any node may have used for an open page
 	leader string
 	survey survey
 }

@@ -43,7 +43,7 @@ type standInPage struct {
 	serial uint64    // the number of its repetition, as the channels get it
 	tries  int       // of that repetition
 	try    tryState  // of the newest try
-	absent int       // checks in a row that have missed its need
+	absent int       // checks in a row at which its need was no longer open
 }
 
 // tryState says whether a try has begun, and whether the follower's check still wants it.
@@ -58,7 +58,8 @@ const (
 
 func (s tryState) hasBegun() bool { return s == tryRetrying || s == trySingle }
 
-// after returns the state after a check that has wanted the try, or has not.
+// after returns the try's next state. wanted says whether the follower's latest check found that
+// this node should still send the page.
 func (s tryState) after(wanted bool) tryState {
 	switch {
 	case s.hasBegun() && wanted:

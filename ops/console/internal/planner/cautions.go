@@ -67,7 +67,7 @@ func (p *Party) Cautions(l Ladder) []Caution {
 	return list
 }
 
-// withoutDesk returns the officers of whom the nodes know no connection.
+// withoutDesk returns the officers whose desks have never connected, as far as the nodes know.
 func (p *Party) withoutDesk() []string {
 	if p.Readiness == nil {
 		return nil

@@ -166,7 +166,7 @@ func (p *Party) nothingToCover(absent string, until hotline.Time) error {
 // Succeed gives the watches and rungs of the officers who have left to the replacement, and changes
 // no other watch. The ladder must have a rota.
 func (p *Party) Succeed(l Ladder, a Answers) ([]Change, error) {
-	// A ladder must have some time for its rotas, also if they have run out.
+	// The new ladder must last for some time, so give it an hour even if its rotas have run out.
 	c, err := p.newDraft(l, p.Now+60*rota.Minute).finish(a)
 	return []Change{c}, err
 }

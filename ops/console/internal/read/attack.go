@@ -17,7 +17,7 @@ type attackRow struct {
 	Instrument string
 	Path       string
 	Buttons    []button  // the first does our next step, if this officer may
-	Line       *caseLine // on Shift, has the marks, the notes and all our duties in its case
+	Line       *caseLine // on the Shift screen, the summary of its case, with all our duties
 
 	isDrafted bool // our next step is a draft that waits for its release
 	opensCase bool // the last button opens the case

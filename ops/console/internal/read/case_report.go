@@ -90,7 +90,9 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	case unsent.Correct:
 		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
 	case unsent.Add:
-		asked[schema.Observation] = nil // so that the guide proposes what fits new traffic
+		// A key with a nil value tells the guide that the officer is about to add traffic, so that
+		// it does not propose to call the attack ended.
+		asked[schema.Observation] = nil
 	}
 	g, err := i.GuideTo(r.Context(), officer.FormOf(kind), about.ID.String(), asked)
 	if err != nil {

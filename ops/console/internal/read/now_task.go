@@ -67,7 +67,8 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	case hotline.DutyFinal:
 		t.Report = r.Translate("owe-final")
 	case hotline.DutyReply:
-		if of.Header != nil && of.Header.Kind == hotline.KindReply { // whose headline would read as done
+		// After an interim reply, the task would show that reply's headline and look finished.
+		if of.Header != nil && of.Header.Kind == hotline.KindReply {
 			t.Report = r.Translate("owe-reply", "party", p.PartyName(of.Peer))
 		}
 	}

@@ -43,7 +43,9 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		}
 	}
 	if u.Change == unsent.Add && given[schema.Observation] == nil {
-		given[schema.Observation] = nil // so that the guide proposes what fits new traffic
+		// A key with a nil value tells the guide that the officer is about to add traffic, so that
+		// it does not propose to call the attack ended.
+		given[schema.Observation] = nil
 	}
 	g, err := i.GuideTo(r.Context(), f, u.About, given)
 	if err != nil {

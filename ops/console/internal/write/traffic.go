@@ -51,7 +51,8 @@ func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Respo
 	kind := fillVictimsWord(i, a, hotline.TrafficContinues)
 	i.Reader().Expect(r.Context(), officer.FormOf(kind).Needs("", a))
 	if seen, answered := r.PostForm[schema.StillSeen]; answered {
-		kind, a[schema.StillSeen] = hotline.KindInformation, seen // only an information can list them
+		// Only a statement of the kind "information" can list the sources that are still seen.
+		kind, a[schema.StillSeen] = hotline.KindInformation, seen
 	} else if i.MaySignKind(hotline.KindInformation) {
 		if question, err := r.askWhatIsStillSeen(i, a); question != nil || err != nil {
 			return question, err

@@ -173,9 +173,10 @@ func hasStep(a *view.Attack, do casefile.Action) bool {
 	return slices.ContainsFunc(a.Steps, func(s casefile.Step) bool { return s.Do == do })
 }
 
-// rowsOfOrigin returns the row of the request that we only pass on in x, if that goes on or its
-// victim has ended it. After the end, x keeps a row of its own while it goes on and there is
-// nothing to pass between the two.
+// rowsOfOrigin applies if x is a request that we have only forwarded. It returns the row of the
+// original request, which x then joins, if that attack goes on or its victim has reported the end.
+// There is one exception: x keeps its own row if the original attack has ended, x still goes on,
+// and we have nothing to pass on.
 func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*view.Attack {
 	if !x.First.PassedOn || x.First.Victim != self {
 		return nil

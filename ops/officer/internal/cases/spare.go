@@ -79,7 +79,8 @@ func (s *Reader) nodesListedBefore(ctx context.Context, it *desk.InboxItem, st *
 	alike := !slices.ContainsFunc(all, func(d *hotline.SignedDirectory) bool {
 		return !slices.Equal(nodesWithin(d, networks), first)
 	})
-	// If none is missing and all list the same, it does not matter which one our log had.
+	// If we have all of the party's directories and they list the same nodes, it does not matter
+	// which of them our log had at the time.
 	if alike && (first == nil || all[len(all)-1].Number == uint64(len(all))) {
 		return first, nil
 	}

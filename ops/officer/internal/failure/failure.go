@@ -343,9 +343,10 @@ type aboveCeiling struct{ error }
 
 func (e aboveCeiling) Unwrap() error { return e.error }
 
-// OfShow returns the error of a request for one statement. If the group accepts the key and denies
-// that statement, the fault concerns no other. A reader meets that in any case with a stricter
-// retraction, which it may list but not open (SPEC §12.2).
+// OfShow classifies the error of a request for one statement. If the group accepts our key but
+// denies access to that statement, the error is marked as concerning only that statement. This
+// happens, for example, when a retraction has a stricter TLP label than the reader may see: the
+// reader can list it, but not open it (SPEC §12.2).
 func OfShow(err error) error {
 	if hotline.CodeOf(err) == hotline.CodeDenied && !errors.Is(err, desk.ErrKeyRefused) {
 		return aboveCeiling{err}

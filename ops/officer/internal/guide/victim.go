@@ -18,9 +18,10 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Every attack offers the same acts, however it began. But only a warner can send a follow-up, so
-// for any other state the desk picks other statements: an information adds, and a
-// correction retracts and says the rest anew.
+// An officer can add to an attack or correct it, however the attack began. But only a state that
+// has sent a warning can send a follow-up. For any other state the desk uses other statements: it
+// adds with one of the kind "information", and corrects by retracting a statement and sending its
+// valid parts again.
 
 // unwarnedAddressee returns the party to which a follow-up would go, if we have not warned it.
 func (s *Asker) unwarnedAddressee(f *form.Form) hotline.Party {
@@ -51,7 +52,7 @@ func (s *Asker) fitQuestionsToUnwarned(g *Guide, to hotline.Party, answers form.
 			q.Choices = []form.Choice{{Answer: "continues", Text: "console.step-continues"}, {Answer: "ended", Text: "console.step-ended"}}
 		case schema.Precedence:
 			if corrects {
-				continue // it is that of what the correction replaces
+				continue // a correction keeps the precedence of the statement that it replaces
 			}
 			q.Usual = []string{s.From.Case.File.Urgency(to).String()}
 		case schema.Releaser:

@@ -88,10 +88,13 @@ func Forwarded(c *Case) *Entry {
 var byWeight = []hotline.Result{0, hotline.ResultNotOurs, hotline.ResultNotFound, hotline.ResultDone,
 	hotline.ResultLeadsOn, hotline.ResultRefused}
 
-// PassBack returns the outcomes to report once further parties have answered the requests that we
-// passed on: for each request the weightiest of all results. Our own "leads on" has been followed,
-// and so yields to any. Party is that of the first further party. The result is Final once all of
-// them have given their last reply.
+// PassBack merges our own outcomes with those of the further parties to which we forwarded the
+// requests, for our reply to the party that asked. For each request, the result that comes last in
+// byWeight wins. But any result replaces our own "leads on", because we have now followed that
+// lead.
+//
+// The merged reply has the Party of theirs[0]. It is Final once every further party has given its
+// last reply.
 func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 	merged := view.ReplyState{Party: theirs[0].Party}
 	merged.Final = !slices.ContainsFunc(theirs, func(x view.ReplyState) bool { return !x.Final })
