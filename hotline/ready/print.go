@@ -10,7 +10,7 @@ import (
 // String returns the report for a terminal: the verdict, then each finding with its fix.
 func (r Report) String() string {
 	var b strings.Builder
-	switch unseen := r.UnseenDesks(); {
+	switch unseen := r.unseenDesks(); {
 	case r.Ready && len(unseen) > 0:
 		// Scripts wait for the words "is ready", so the condition comes after them.
 		fmt.Fprintf(&b, "%s is ready ONLY IF the officers who send and acknowledge have working desks.\n"+
@@ -57,9 +57,8 @@ func (r Report) String() string {
 	return b.String()
 }
 
-// UnseenDesks returns the officers of whom no node has recorded a connection with their present
-// key. Ready does not take them into account, although a warning may need them.
-func (r Report) UnseenDesks() (officers []string) {
+// unseenDesks returns the officers of whom no node has recorded a connection.
+func (r Report) unseenDesks() (officers []string) {
 	for _, d := range r.Desks {
 		if d.LastConnected == 0 {
 			officers = append(officers, d.Officer)

@@ -43,7 +43,7 @@ func (p *Party) Cautions(l Ladder) []Caution {
 		for _, w := range r.Watches {
 			onCall := among(w.Officers, eligible)
 			list.note("unreachable", among(onCall, unreachable))
-			list.note("no-desk", among(onCall, p.withoutDesk()))
+			list.note("no-desk", among(onCall, WithoutDesk(p.Readiness)))
 			if p.namedBy(ready.ChannelFails) != nil {
 				list.note("channel-fails", onCall)
 			}
@@ -67,12 +67,18 @@ func (p *Party) Cautions(l Ladder) []Caution {
 	return list
 }
 
-// withoutDesk returns the officers whose desks have never connected, as far as the nodes know.
-func (p *Party) withoutDesk() []string {
-	if p.Readiness == nil {
+// WithoutDesk returns the officers whose desks have never connected with their present keys, as far
+// as the nodes know. report may be nil.
+func WithoutDesk(report *ready.Report) (names []string) {
+	if report == nil {
 		return nil
 	}
-	return p.Readiness.UnseenDesks()
+	for _, d := range report.Desks {
+		if d.LastConnected == 0 {
+			names = append(names, d.Officer)
+		}
+	}
+	return names
 }
 
 // officesWaking returns the offices of the rungs that wake an officer at some time in a period.

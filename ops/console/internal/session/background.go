@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -149,7 +150,7 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 		if report, err := i.Client.Ready(ctx); err == nil {
 			// If the readiness report is unavailable, the views show the status's alarm sentences
 			// instead.
-			b.Findings, b.UnseenDesks = report.Findings, i.onlyThoseWhoWarn(report.UnseenDesks())
+			b.Findings, b.UnseenDesks = report.Findings, i.onlyThoseWhoWarn(planner.WithoutDesk(report))
 			i.readinessAt = time.Now()
 		}
 	}
