@@ -111,6 +111,16 @@ func TestRowFollowsATrail(t *testing.T) {
 	d.expectRows("")
 }
 
+// Promise: a trail's row keeps its further state if the node's list has no room for that case.
+func TestRowKeepsItsTrailInACrowd(t *testing.T) {
+	d := newMemoryDesk(t)
+	received, onward := d.passOn()
+	d.answer(onward, hotline.ResultDone)
+	d.onlyLive(received)
+	d.status.Attention.MoreLive = 1
+	d.expectRows("XB<XA+: [XA] form")
+}
+
 // Promise: the gravest attack comes first, and one in which we have done our part last, whatever
 // their age. An index changes nothing.
 func TestGravestAttackComesFirst(t *testing.T) {

@@ -23,7 +23,7 @@ const (
 	// maxAttackCases limits the cases that are read for the list of attacks.
 	maxAttackCases = 24
 	// maxOwnRequests limits our cases that are read because they may take up a third state's
-	// report, or pass on a request.
+	// report.
 	maxOwnRequests = 8
 )
 
@@ -43,7 +43,7 @@ func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusV
 	if err != nil {
 		return nil, 0, err
 	}
-	read, err := s.readWithRelatives(ctx, index, live)
+	read, err := s.readWithRelatives(ctx, index, live, unread > 0)
 	if err != nil {
 		return nil, len(live) + unread, err
 	}
@@ -109,8 +109,9 @@ func (f *CaseFile) isOver(v casefile.Viewpoint) bool {
 
 // readWithRelatives returns the histories of some cases, and of the cases that forwarded requests
 // link to them. It adds our later requests that may concern the same attack, after a third state's
-// report or the answer "not our network".
-func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotline.CaseID) ([]*history.Case, error) {
+// report or the answer "not our network". crowded says that ids lacks some of the live cases.
+func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotline.CaseID,
+	crowded bool) ([]*history.Case, error) {
 	read, err := s.readUnlessKept(ctx, index, ids)
 	if err != nil {
 		return nil, err
@@ -119,15 +120,20 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	if err != nil {
 		return nil, err
 	}
-	// Once we have told the further state that the attack has ended, nodes no longer list our case
-	// with that state. If the attack comes back, its row needs that case all the same.
+	// The row of a request that we have passed on needs our case with the further state. The node's
+	// list may have had no room for it. The list also lacks it once we have told that state of the
+	// end, even if the attack comes back.
+	mayLackFurther := func(a casefile.Attack) bool {
+		return a.Other == s.Party() && a.GoesOn() && (crowded || hasEndedBefore(a))
+	}
 	onward, err := query.FurtherCases(ctx, s.Log, slices.DeleteFunc(slices.Clone(read), func(c *history.Case) bool {
-		return !slices.ContainsFunc(c.File.Attacks(), s.hasComeBackOnUs)
+		return !slices.ContainsFunc(c.File.Attacks(), mayLackFurther)
 	})...)
 	if err != nil {
 		return nil, err
 	}
-	relatives = seq.Union(relatives, onward[:min(len(onward), maxOwnRequests)])
+	onward = slices.DeleteFunc(onward, func(id hotline.CaseID) bool { return slices.Contains(ids, id) })
+	relatives = seq.Union(relatives, onward[:min(len(onward), maxAttackCases)])
 	for _, c := range read {
 		origin := c.Origin()
 		if origin == nil {
@@ -150,11 +156,9 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	return read, nil
 }
 
-// hasComeBackOnUs reports whether we were asked to stop an attack that goes on after a confirmed
-// end.
-func (s *Reader) hasComeBackOnUs(a casefile.Attack) bool {
-	return a.Other == s.Party() && a.GoesOn() &&
-		slices.ContainsFunc(a.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeEnded })
+// hasEndedBefore reports whether the victim has ever confirmed the end of an attack.
+func hasEndedBefore(a casefile.Attack) bool {
+	return slices.ContainsFunc(a.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeEnded })
 }
 
 // requestsSinceReports returns the first cases that we have opened with an inquiry since a third

@@ -172,7 +172,7 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 	}
 	ids := slices.Concat(live, seq.Without(ofPeriod, live...))
 	r.MoreCases, r.MoreAttacks = max(0, len(ids)-maxReportWeighed), unread
-	weighed, err := s.weighCases(ctx, index, status, ids[:len(ids)-r.MoreCases])
+	weighed, err := s.weighCases(ctx, index, status, ids[:len(ids)-r.MoreCases], unread > 0)
 	if err != nil {
 		return err
 	}
@@ -206,10 +206,10 @@ type weighedCase struct {
 // weighCases returns some cases in the one order by which a report chooses them, and by which a
 // full sheet keeps them. It drops one that the row of another tells, unless it is disputed or late.
 func (s *Reporter) weighCases(ctx context.Context, index *Index, status *desk.StatusView,
-	ids []hotline.CaseID) (list []weighedCase, err error) {
+	ids []hotline.CaseID, crowded bool) (list []weighedCase, err error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
-	read, err := s.readWithRelatives(ctx, index, ids)
+	read, err := s.readWithRelatives(ctx, index, ids, crowded)
 	if err != nil {
 		return nil, err
 	}
