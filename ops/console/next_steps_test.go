@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -59,6 +60,30 @@ func TestFormPassesAnInterimAnswerBack(t *testing.T) {
 				p.Errorf("with %v: %s", typed, review.text())
 			}
 		}
+	})
+}
+
+// Promise: a reply that was left unsent keeps the officer's words, but not its results if the
+// further state has answered again since.
+func TestUnsentReplyFollowsTheFurtherState(t *testing.T) {
+	after(t, (*play).ask, []string{"XA reply=leads-on", "XA onward"}, func(p *play) {
+		xa, xc, onward := p.desks["XA"], p.desks["XC"], p.newest("XC", hotline.KindInquiry).Statement
+		form := "/write/hotline/reply?about=" + p.newest("XB", hotline.KindInquiry).ID.String()
+		expect := func(outcome string) {
+			p.Helper()
+			got := xa.open(form, nil).reviewButton().form().answers()
+			if !slices.Contains(got["outcome-stop"], outcome) || got.Get("text") != "Our words." {
+				p.Errorf("want %s with our words: %v", outcome, got)
+			}
+		}
+		xc.send(hotline.KindReply, onward, "outcome=stop=done", "disposition=interim")
+		p.acknowledge()
+		xa.press(xa.open(form, nil).reviewButton(), url.Values{"outcome-stop": {"not-found"}, "text": {"Our words."}})
+		expect("not-found")
+		time.Sleep(5 * time.Second)
+		xc.send(hotline.KindReply, onward, "outcome=stop=refused", "ground=law-forbids")
+		p.acknowledge()
+		expect("refused")
 	})
 }
 

@@ -216,6 +216,9 @@ func formView(r *request) (*web.Response, error) {
 			return nil, err
 		}
 	}
+	if saved != nil && f.Kind == hotline.KindReply {
+		r.dropOutdatedResults(i, saved)
+	}
 	if saved == nil && r.URL.Query().Has("proposed") {
 		if review, err := r.reviewProposal(i, f, u); err == nil { // or else the form asks for the rest
 			return review, nil

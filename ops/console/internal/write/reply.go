@@ -1,6 +1,7 @@
 package write
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -68,6 +70,29 @@ func dropAnswersOfOtherChoices(a officer.Answers, awaitsFurther bool) {
 	for _, name := range fieldsOfChoices {
 		if chosen && !owned[name] {
 			delete(a, name)
+		}
+	}
+}
+
+// dropOutdatedResults removes the results from an unsent reply if a further state has answered
+// since it was saved. The form then proposes the new ones, and keeps the officer's words.
+func (r *request) dropOutdatedResults(i *session.Session, saved *unsent.Form) {
+	// If the case cannot be read, the form stays as it is. The review still compares the answers.
+	inquiry, in, err := i.Reader().FindCase(r.Context(), saved.About)
+	if err != nil {
+		return
+	}
+	c, err := i.Reader().Case(r.Context(), &i.Cases, *in, 0)
+	if err != nil {
+		return
+	}
+	savedAt := saved.At + i.CurrentStatus().Drift
+	isNewer := func(q *casefile.Request) bool { return q.Answer != nil && q.Answer.Time > savedAt }
+	for _, a := range c.Next {
+		if a.Step != nil && a.About == inquiry.ID && slices.ContainsFunc(a.Step.Further, isNewer) {
+			maps.DeleteFunc(saved.Answers, func(name string, _ []string) bool {
+				return isOutcome(name) || slices.Contains(fieldsOfChoices, name)
+			})
 		}
 	}
 }
