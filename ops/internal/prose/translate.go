@@ -45,7 +45,7 @@ var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.on
 	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question",
 	"write.adds-traffic", "write.passes-sources", "write.final-words", "write.refused-by", "write.asks-permission",
 	"write.disowned-further", "write.passes-back", "console.word-source", "console.word-traffic", "console.word-ongoing",
-	"console.word-contained", "console.word-marks-ended", "console.word-leads-to"}
+	"console.word-contained", "console.word-marks-ended", "console.word-leads-to", "write.reason-not-passed"}
 
 // IsStock reports whether a text is one of the sentences that a desk proposes, and that say nothing
 // of their own.

@@ -52,6 +52,41 @@ func TestRefusalIsPassedBackAsTheirs(t *testing.T) {
 	}
 }
 
+// Promise: if a further state has put its ground in its own words, our officer and the victim both
+// learn that the reply does not carry those words.
+func TestReasonInOwnWordsIsNotDroppedSilently(t *testing.T) {
+	d := newMemoryDesk(t)
+	received, onward := d.passOn()
+	other := uint8(slices.Index(hotline.FactCodes["ground"], "other") + 1)
+	d.say("XC", "XA", hotline.KindReply, &hotline.Reply{Text: "It is an embassy's.", Ground: other},
+		answering(onward, hotline.ResultRefused))
+	m := d.fillForm(hotline.KindReply, received,
+		officer.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
+	check, err := d.session.Composer().Check(d.Context(), m)
+	d.must(err)
+	cautions := strings.Join(check.Cautions(inEnglish().Book), " ")
+	if !holds(m, inEnglish().Text("write.reason-not-passed")) || holds(m, "embassy") ||
+		!strings.Contains(cautions, inEnglish().Text("write.check-further-reason")) {
+		t.Errorf("%+v, with the cautions %q", m.Body, cautions)
+	}
+}
+
+// Promise: a further state's "not our network" never becomes our own "not found", however often we
+// pass it back.
+func TestDisowningIsPassedBackAsTheirsAgain(t *testing.T) {
+	d := newMemoryDesk(t)
+	received, onward := d.passOn()
+	interim := func(h *hotline.Header) { h.Disposition = hotline.Interim }
+	words := &hotline.Words{Text: "So far."}
+	d.say("XC", "XA", hotline.KindReply, words, answering(onward, hotline.ResultNotOurs), interim)
+	d.say("XA", "XB", hotline.KindReply, words, answering(received, hotline.ResultNotFound), interim)
+	d.answer(onward, hotline.ResultNotOurs)
+	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=not-found"}, "releaser": {"XA-R1"}})
+	if !holds(m, inEnglish().Text("write.disowned-further")) {
+		t.Errorf("%+v", m.Body)
+	}
+}
+
 // Promise: a refusal on a ground of our own is never said to be the further state's.
 func TestOurGroundIsNotPassedBackAsTheirs(t *testing.T) {
 	grounds := hotline.FactCodes["ground"]

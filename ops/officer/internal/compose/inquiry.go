@@ -156,6 +156,9 @@ func sayWhoseResult(s *Composer, m *Message, ground uint8, book *codebook.Book) 
 			lines = append(lines, codebook.WithoutIsolates(book.Text("write.refused-by", "party", string(back.Party))))
 		}
 		lines = append(lines, book.Text("write.refused-further"))
+		if back.Ground == "other" { // which tells the victim to look for the reason in our text
+			lines = append(lines, book.Text("write.reason-not-passed"))
+		}
 	}
 	if back != nil && back.Disowned && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultNotFound) {
 		lines = append(lines, book.Text("write.disowned-further"))

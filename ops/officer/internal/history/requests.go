@@ -58,7 +58,11 @@ func ProposedReply(s *casefile.Step) *view.ReplyState {
 	for n, o := range reply.Outcomes {
 		// What we have only passed back before is no result of our own, and yields to the newer
 		// one.
-		gave := func(x *casefile.Request) bool { return len(x.Stating(o.Request, o.Result)) > 0 }
+		gave := func(x *casefile.Request) bool {
+			disowned := len(x.Stating(o.Request, hotline.ResultNotOurs)) > 0
+			return len(x.Stating(o.Request, o.Result)) > 0 ||
+				disowned && o.Result == casefile.PassedBackAs(hotline.ResultNotOurs)
+		}
 		if slices.ContainsFunc(s.Further, gave) {
 			reply.Outcomes[n].Result = 0
 		}

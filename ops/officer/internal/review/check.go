@@ -183,7 +183,9 @@ func (c *cautions) addRestricted(code Code, text codebook.Key, next string, list
 func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
 	outcome := view.OutcomesAsText(b, []hotline.Outcome{{Request: x.Request, Result: x.Result}}, 0)
 	sentences := []string{b.Text("write.check-further", "party", string(x.Party), "outcome", outcome)}
-	if x.Ground != "" {
+	if x.Ground == "other" {
+		sentences = append(sentences, b.Text("write.check-further-reason"))
+	} else if x.Ground != "" {
 		sentences = append(sentences, b.Word("ground", x.Ground))
 	}
 	if x.Unsaid {
