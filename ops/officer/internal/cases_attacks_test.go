@@ -121,6 +121,23 @@ func TestRowKeepsItsTrailInACrowd(t *testing.T) {
 	d.expectRows("XB<XA+: [XA] form")
 }
 
+// Promise: a live case that the node has left out, but that was read for another reason, is not
+// counted as left out.
+func TestCasesThatWereReadAreNotCountedAsUnread(t *testing.T) {
+	d := newMemoryDesk(t)
+	received, _ := d.passOn()
+	d.ask("XC", "XA", secondSource)
+	d.onlyLive(received)
+	d.status.Attention.MoreLive = 2
+	_, unread, err := d.session.Reader().Attacks(d.Context(), new(officer.Cases), &d.status)
+	d.must(err)
+	r, err := d.session.Reader().PeriodReport(d.Context(), 1, false)
+	d.must(err)
+	if unread != 1 || r.MoreAttacks != 0 {
+		t.Errorf("the list leaves out %d and the report %d, want 1 and 0", unread, r.MoreAttacks)
+	}
+}
+
 // Promise: the gravest attack comes first, and one in which we have done our part last, whatever
 // their age. An index changes nothing.
 func TestGravestAttackComesFirst(t *testing.T) {

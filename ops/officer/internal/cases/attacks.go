@@ -47,7 +47,21 @@ func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusV
 	if err != nil {
 		return nil, len(live) + unread, err
 	}
+	unread = s.stillUnread(unread, live, read)
 	return slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil }), unread, nil
+}
+
+// stillUnread corrects the count of the live cases that were not listed. Some of them may have been
+// read after all, such as our case with a further state.
+func (s *Reader) stillUnread(unlisted int, listed []hotline.CaseID, read []*history.Case) int {
+	v := profile.Viewpoint(&s.Profile)
+	goesOn := func(a casefile.Attack) bool { return a.GoesOn() }
+	for _, c := range read {
+		if !slices.Contains(listed, c.ID) && slices.ContainsFunc(c.File.AttacksFor(v, false), goesOn) {
+			unlisted--
+		}
+	}
+	return max(0, unlisted)
 }
 
 // rowsOf returns the rows of all attacks in some cases, ended ones too.

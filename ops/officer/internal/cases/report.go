@@ -171,12 +171,15 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 		return err
 	}
 	ids := slices.Concat(live, seq.Without(ofPeriod, live...))
-	r.MoreCases, r.MoreAttacks = max(0, len(ids)-maxReportWeighed), unread
-	weighed, err := s.weighCases(ctx, index, status, ids[:len(ids)-r.MoreCases], unread > 0)
+	r.MoreCases = max(0, len(ids)-maxReportWeighed)
+	reading, act := desk.BeginAct(ctx)
+	read, err := s.readWithRelatives(reading, index, ids[:len(ids)-r.MoreCases], unread > 0)
+	act.End()
 	if err != nil {
 		return err
 	}
-	for _, c := range weighed {
+	r.MoreAttacks = s.stillUnread(unread, live, read)
+	for _, c := range s.weighCases(read, status) {
 		if c.gravity == 0 && !slices.Contains(ofPeriod, c.ID) {
 			continue
 		}
@@ -205,14 +208,7 @@ type weighedCase struct {
 
 // weighCases returns some cases in the one order by which a report chooses them, and by which a
 // full sheet keeps them. It drops one that the row of another tells, unless it is disputed or late.
-func (s *Reporter) weighCases(ctx context.Context, index *Index, status *desk.StatusView,
-	ids []hotline.CaseID, crowded bool) (list []weighedCase, err error) {
-	ctx, act := desk.BeginAct(ctx)
-	defer act.End()
-	read, err := s.readWithRelatives(ctx, index, ids, crowded)
-	if err != nil {
-		return nil, err
-	}
+func (s *Reporter) weighCases(read []*history.Case, status *desk.StatusView) (list []weighedCase) {
 	v, owed, rows := profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), s.rowsOf(read, status)
 	for _, past := range read {
 		if len(past.Entries) == 0 {
@@ -232,7 +228,7 @@ func (s *Reporter) weighCases(ctx context.Context, index *Index, status *desk.St
 	slices.SortStableFunc(list, func(a, b weighedCase) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), b.gravity-a.gravity, compareGravity(&a.CaseSummary, &b.CaseSummary))
 	})
-	return list, nil
+	return list
 }
 
 // compareGravity orders cases by status, the open ones first, by precedence, and then those first
