@@ -64,14 +64,18 @@ func TestFormPassesAnInterimAnswerBack(t *testing.T) {
 }
 
 // Promise: a reply that was left unsent keeps the officer's words, but not its results if the
-// further state has answered again since.
+// further state has answered again since. The form then asks the officer to check those words.
 func TestUnsentReplyFollowsTheFurtherState(t *testing.T) {
 	after(t, (*play).ask, []string{"XA reply=leads-on", "XA onward"}, func(p *play) {
 		xa, xc, onward := p.desks["XA"], p.desks["XC"], p.newest("XC", hotline.KindInquiry).Statement
 		form := "/write/hotline/reply?about=" + p.newest("XB", hotline.KindInquiry).ID.String()
-		expect := func(outcome string) {
+		expect := func(outcome string, warns bool) {
 			p.Helper()
-			got := xa.open(form, nil).reviewButton().form().answers()
+			page := xa.open(form, nil)
+			if got := page.first("id=outdated").Node != nil; got != warns {
+				p.Errorf("with %s, the form warns of its words: %t", outcome, got)
+			}
+			got := page.reviewButton().form().answers()
 			if !slices.Contains(got["outcome-stop"], outcome) || got.Get("text") != "Our words." {
 				p.Errorf("want %s with our words: %v", outcome, got)
 			}
@@ -79,11 +83,11 @@ func TestUnsentReplyFollowsTheFurtherState(t *testing.T) {
 		xc.send(hotline.KindReply, onward, "outcome=stop=done", "disposition=interim")
 		p.acknowledge()
 		xa.press(xa.open(form, nil).reviewButton(), url.Values{"outcome-stop": {"not-found"}, "text": {"Our words."}})
-		expect("not-found")
+		expect("not-found", false)
 		time.Sleep(5 * time.Second)
 		xc.send(hotline.KindReply, onward, "outcome=stop=refused", "ground=law-forbids")
 		p.acknowledge()
-		expect("refused")
+		expect("refused", true)
 	})
 }
 

@@ -44,6 +44,7 @@ type Form struct {
 
 	Dismissed *hotline.Hit `json:"-"` // the hit no longer waits, so the warning is planned from this copy
 	HitGone   bool         `json:"-"` // the hit no longer waits, and there is no copy
+	Outdated  bool         `json:"-"` // a further state has answered since this reply was saved
 }
 
 // Change tells the forms behind the buttons Add and Correct from a plain follow-up. All three have

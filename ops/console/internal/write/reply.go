@@ -90,6 +90,7 @@ func (r *request) dropOutdatedResults(i *session.Session, saved *unsent.Form) {
 	isNewer := func(q *casefile.Request) bool { return q.Answer != nil && q.Answer.Time > savedAt }
 	for _, a := range c.Next {
 		if a.Step != nil && a.About == inquiry.ID && slices.ContainsFunc(a.Step.Further, isNewer) {
+			saved.Outdated = true
 			maps.DeleteFunc(saved.Answers, func(name string, _ []string) bool {
 				return isOutcome(name) || slices.Contains(fieldsOfChoices, name)
 			})
