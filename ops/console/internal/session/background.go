@@ -281,7 +281,7 @@ func (i *Session) ContinueIndexing() { trySignal(i.searched) }
 // onlyThoseWhoWarn keeps the officers who can send, release or acknowledge a warning. An auditor
 // may never need a desk, and should not keep ours from saying "Ready".
 func (i *Session) onlyThoseWhoWarn(officers []string) []string {
-	directory := i.Documents.Directory(i.Party())
+	directory := i.Profile().Directory()
 	return slices.DeleteFunc(officers, func(name string) bool {
 		// Our directory may be older than that of the nodes, and then lacks a new officer.
 		o := directory.OfficerByName(name)
