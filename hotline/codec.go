@@ -68,8 +68,8 @@ func MustMarshal(v any) []byte {
 	return b
 }
 
-// scratchBuffers hold encodings that are only compared. Every decoded value has one, so fresh
-// buffers would double the garbage of decoding.
+// scratchBuffers holds the buffers of Encodes. Unmarshal encodes every value again to compare it
+// with the input, so allocating a buffer each time would double the garbage of decoding.
 var scratchBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // Encodes reports whether b is the encoding of v.

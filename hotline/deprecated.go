@@ -132,8 +132,8 @@ func (w *Wire) Fields() Fields {
 	if w.writing {
 		return Fields{w: w, start: len(w.b)}
 	}
-	// The library reads only whole maps, so look for the length whose head the input begins with.
-	// Each pair takes at least two bytes.
+	// The library cannot decode just the header of a map, so try the header for each possible
+	// number of pairs. Each pair takes at least two bytes.
 	var space [9]byte
 	for pairs := range uint64(len(w.b)/2 + 1) {
 		if w.skip(seal.AppendHead(space[:0], majorMap, pairs)) {

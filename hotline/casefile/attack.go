@@ -101,9 +101,9 @@ type Attack struct {
 	// have still to pass something on.
 	Movers []hotline.Party
 	Move   Move
-	// Only [File.AttacksFor] sets these two. Step is what we do with our turn. It is nil for a
-	// warner and for the addressee of a third state's report. Further holds the state of the same
-	// attack between us and each party to which we have passed the request on.
+	// Only [File.AttacksFor] sets these two. Step is what we should do if it is our turn. It is nil
+	// if we only have to go on reporting, or if only a third state has reported the attack. Further
+	// holds the same attack as it stands with each party to which we have forwarded the request.
 	Step    *Step
 	Further []Attack
 
@@ -114,7 +114,7 @@ type Attack struct {
 	answerable          []*Request // the newest request to stop, and the corrections since
 	outdated            int        // how many of those, from the first, lack a corrected source
 	answeredAt, endedAt hotline.Time
-	owesReply           bool       // to Stop, as of the event that is being applied
+	owesReply           bool       // no event so far was the last reply to Stop
 	news                *Statement // the other state's newest statement that the attack goes on
 
 	file                  *File

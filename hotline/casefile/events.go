@@ -379,9 +379,9 @@ func (r *pairReader) requestOfWord() *Request {
 	return nil
 }
 
-// isOnRecord reports whether auditors can see what the victim says after the last reply to q. They
-// cannot read a phrase. That matters only for a request to stop, and not for a state that only
-// forwards one.
+// isOnRecord reports whether the victim has said enough after the last reply to q, so that we need
+// not ask it to confirm. After a request to stop, a phrase is not enough, because auditors cannot
+// read it. A state that only forwards the request is exempt from that rule.
 func (r *pairReader) isOnRecord(q *Request) bool {
 	a := r.attack
 	switch {

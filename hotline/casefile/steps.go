@@ -103,8 +103,8 @@ type Step struct {
 	// Sealed is set if the step gives away a phrase, which only those may learn who can read
 	// bodies.
 	Sealed bool
-	// Idle is set if the turn in the attack does not ask for the step now. A node still lists it
-	// for scripts, but no screen proposes it.
+	// Idle is set if the step is not needed or not allowed now, for example because it is the other
+	// side's turn. A node still lists it for scripts, but no screen proposes it.
 	Idle bool
 
 	Received *Request // what a reply answers
@@ -112,7 +112,7 @@ type Step struct {
 	// These belong to a step that passes something along a trail.
 	Untold  Untold
 	Origin  hotline.ID // the received inquiry that the further case passes on
-	Further []*Request // whose results go back
+	Further []*Request // the forwarded requests whose results we tell the victim
 	// Early is set if the further state has not replied yet. The ledger then accepts no
 	// confirmation, so we pass on the victim's report as a phrase.
 	Early bool
@@ -128,8 +128,8 @@ func (s *Step) Addressee() hotline.Party {
 	return s.Party
 }
 
-// isListed reports whether a node lists the step. Older desks and scripts act on the name of a
-// step, so it must mean what it meant to them.
+// isListed reports whether a node may show the step to its clients. Older desks and scripts decide
+// what to send from Do alone, so steps that they would not know or would misread are left out.
 func (s *Step) isListed() bool {
 	return !s.isNew && !s.Early && s.Do != PassSources && s.Do != PassNews
 }
@@ -211,7 +211,7 @@ func (f *File) stepsOfTurns(v *Viewpoint) (steps []*Step) {
 		a, step := *pair, *own
 		a.setTurnFor(v)
 		step.Idle = a.GoesOn() && a.Step != own
-		if isFurther && a.Victim == v.Self { // what we say of the traffic there comes from the victim
+		if isFurther && a.Victim == v.Self { // we only forward what the real victim says
 			if step.Do == Confirm {
 				continue
 			}
@@ -269,8 +269,8 @@ func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
 	return steps
 }
 
-// Next returns a party's next step about one inquiry, or nil. Until the last reply, that is to give
-// it or to wait for it, unless something has to be passed along a trail.
+// Next returns a party's next step about one inquiry, or nil. While the last reply is outstanding,
+// the asked party replies and the asker waits, unless something has to be passed along a trail.
 func (f *File) Next(v Viewpoint, inquiry hotline.ID) (wait *Step) {
 	for _, q := range f.RequestsOf(inquiry, v.Self) {
 		step := q.next(&v)

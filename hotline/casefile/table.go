@@ -19,12 +19,13 @@ type event struct {
 
 	request *Request // of asks, corrects and answers
 	answer  Answer   // of answers and claims
-	// Only events of the kinds reports and adds have these two. news is set if the event names a
-	// new source. seenAt is the time of its newest traffic, or 0 if its author has already reported
+	// Only reports, reportsEnd and adds have these two. news is set if the event names a new
+	// source. seenAt is the time of its newest traffic, or 0 if its author has already reported
 	// traffic from that time or later.
 	news   bool
 	seenAt hotline.Time
-	// mark is set if a report changes its mark, and worse if it goes back towards "ongoing".
+	// mark is the report's new mark, if it has one. worse is set if the mark has moved back towards
+	// "ongoing".
 	mark  Meaning
 	worse bool
 }
@@ -38,7 +39,7 @@ const (
 	reportsEnd                      // with the mark "ended"
 	answers                         // a request to stop
 	delays                          // with a reply that is not the last
-	claims                          // outside a reply that it has stopped or contained the traffic
+	claims                          // to have stopped or contained it, but not in a reply
 
 	// of the victim
 	asks          // to stop
@@ -177,7 +178,8 @@ func (a *Attack) takeNews(e event, means Meaning) {
 	a.say(e, means, "")
 }
 
-// takeAddition applies the victim's sources and traffic, if they are no later than the last answer.
+// takeAddition applies a statement in which the victim lists more sources or traffic. Traffic that
+// is newer than the current answer does not get here, because apply treats it as "continues".
 func (a *Attack) takeAddition(e event) {
 	means := NamesTraffic
 	if e.news {

@@ -29,7 +29,7 @@ const (
 	Warns          Meaning = iota + 1 // or reports as a third state
 	NamesSource                       // that nobody has named before
 	NamesTraffic                      // from a known source
-	MarksOngoing                      // after a report with a better mark
+	MarksOngoing                      // after a report marked "contained" or "ended"
 	MarksContained                    // in a report
 	MarksEnded                        // likewise; or sends a final report that cannot be read
 	AsksToStop

@@ -112,8 +112,9 @@ type EnvelopeItem struct {
 // DocumentsView carries raw documents, as many as fit one message.
 type DocumentsView struct {
 	Raw [][]byte `cbor:"1,keyasint" json:"raw"`
-	// LongKnown holds, for a party whose root key was replaced, the version of the convention that
-	// did so, once our log has held a directory under that key for 90 days (SPEC §5.1 rule 16).
+	// LongKnown lists the parties for which desks need no longer point out a replaced root key,
+	// because our log has held a directory under the new key for 90 days (SPEC §5.1 rule 16). Each
+	// value is the version of the convention that replaced the key.
 	LongKnown map[hotline.Party]uint64 `cbor:"2,keyasint,omitempty" json:"-"`
 }
 

@@ -1,9 +1,8 @@
 // Package lineage says who named a party's root key.
 //
-// An amendment may name a new root key without the signature of the former one (SPEC §5.1 rule
-// 16). That is the repair of a lost key, and also the way for other parties to take a party's
-// place. Nothing signed tells the two apart, so desks and audits accuse nobody: they say who named
-// the key.
+// An amendment may name a new root key without the signature of the former one (SPEC §5.1 rule 16).
+// That lets a party recover from a lost key, but also lets other parties impersonate it. The
+// signatures look the same in both cases, so desks and audits only say who named the key.
 //
 // Public only for this module.
 package lineage

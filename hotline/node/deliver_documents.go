@@ -150,8 +150,8 @@ func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 // handOverTimeout limits how long a line stays open for handOverRemoval.
 const handOverTimeout = 5 * time.Second
 
-// handOverRemoval tries once to give a peer the amendment that closes our line to it. If that
-// amendment applies at once, the peer would otherwise see only a line that is down.
+// handOverRemoval tries once to send a peer the amendment that removes it, or us, from the
+// convention. If that applies at once, the peer would otherwise not know why the connection ended.
 func (dl *deliverer) handOverRemoval(ctx context.Context, peer hotline.Party) {
 	var versions []*hotline.SignedConvention
 	dl.store.View(func(s *ledger.State) {

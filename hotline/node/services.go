@@ -156,8 +156,8 @@ func (n *Node) startChannelTests() {
 // group. Until then the state is that of the last snapshot, whose duties may have been done months
 // ago.
 //
-// It does not matter who has asked the node to catch up. If only our own request counted, a node
-// could show a FLASH to a desk, lose its group before our next try, and then never page for it.
+// Any successful catch-up starts the loop, also one that a desk's request caused. Otherwise a node
+// could show a FLASH to a desk, lose its group before replay tries again, and never page for it.
 func (n *Node) startAfterReplay(loop func(context.Context)) {
 	n.startGoroutine(func(ctx context.Context) {
 		for !n.group.Replayed.Await(ctx) {

@@ -57,7 +57,7 @@ func (r Report) String() string {
 	return b.String()
 }
 
-// unseenDesks returns the officers of whom no node has recorded a connection.
+// unseenDesks returns the officers who are not known to have connected with their present keys.
 func (r Report) unseenDesks() (officers []string) {
 	for _, d := range r.Desks {
 		if d.LastConnected == 0 {

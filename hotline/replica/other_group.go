@@ -7,9 +7,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A group that is seeded from a backup has the names and keys of the group that was lost. Nodes
-// with the old log may return, and a person may found the group anew on empty nodes. Raft knows
-// nothing of groups: whichever leader had the higher term would overwrite the other group's log.
+// A group starts either empty ("founded") or from a backup ("seeded"). A seeded group has the same
+// node names and keys as the one that was lost, so it can meet old nodes that return, or nodes on
+// which somebody has founded the group again. Raft cannot tell the groups apart: the leader with
+// the higher term would overwrite the other group's log.
 //
 // So a seeded group begins at a term that no founded group ever reaches, and the term of a message
 // tells from which kind of group it comes.

@@ -48,8 +48,8 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(self.Address))
 	// The transport has no open connection, so Close cannot fail.
 	defer func() { _ = trans.Close() }()
-	// A member that was told to found a group has entry 1. The snapshot ends after that entry, so
-	// that such a member does not skip it as one that it has applied.
+	// A member that was told to found a group already has entry 1, and would skip a snapshot at
+	// that index as already applied. So the snapshot gets index 2.
 	const index = 2
 	self.Voter = true
 	sink, err := snapshots.Create(raft.SnapshotVersionMax, index, seedTerm, raftMembershipOf([]Server{self}), index, trans)

@@ -12,7 +12,7 @@ type Difference struct {
 	Rota, Zone string
 	Watch
 	Replaces    []string // who was on call; nil if that time had neither a plan nor a cover
-	UndoesCover bool     // it changes who is on call in the time of a cover
+	UndoesCover bool     // it changes who is on call while one officer covers for another
 }
 
 // Compare returns what changes in the rotas of after, from now until they end, the earliest first.

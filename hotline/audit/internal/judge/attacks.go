@@ -50,15 +50,16 @@ type Attack struct {
 	Changes [casefile.ChangeContradiction + 1]uint64
 }
 
-// Dispute holds two claims between which no log decides. One state has forwarded a request to
-// another, which has denied the traffic. Either the first sent a decoy, or the second hides it.
+// Dispute records that one state has forwarded a request to stop, and the next has denied that the
+// traffic comes from its networks. The logs cannot show which of them is right.
 type Dispute struct {
 	From   hotline.Party `json:"forwarded_by"`
 	To     hotline.Party `json:"forwarded_to"`
 	Answer string        `json:"answer"` // of To: "not-found" or "not-ours"
 }
 
-// Opening is how an attack came to the hotline, by the order of the log within its case.
+// Opening says which was logged first in an attack: a warning to the victim, or the victim's
+// request to stop.
 type Opening uint8
 
 const (

@@ -17,7 +17,7 @@ type generationEnd struct {
 	root      tlog.Hash
 	directory uint64 // number of the directory
 	holder    hotline.Party
-	doubt     uint64 // about the root key of the directory
+	doubt     uint64 // about the directory's root key; see replaced_keys.go
 }
 
 // recordGenerationEnd stores the final head that a directory declares for the previous generation:

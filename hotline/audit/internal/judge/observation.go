@@ -123,9 +123,9 @@ type Observation struct {
 	Skew hotline.Time `json:"skew,omitempty"`
 	// Proof is the name of the file, in Options.Proofs, that proves a fork to others.
 	Proof string `json:"proof,omitempty"`
-	// KeyNamedIn is set if the observation needs a signature under a root key that other parties
-	// named for Party: the version of the convention that did so. Either Party or the holder of
-	// that key is then at fault (SPEC §10.2 rule 14).
+	// KeyNamedIn is set if the evidence depends on a root key that other parties named for Party.
+	// It is the version of the convention that named the key. The fault may then lie with whoever
+	// holds that key, and not with Party (SPEC §10.2 rule 14).
 	KeyNamedIn uint64 `json:"key_named_in,omitempty"`
 }
 

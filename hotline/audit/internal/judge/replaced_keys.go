@@ -10,10 +10,10 @@ import (
 	"example.org/hotline/hotline/lineage"
 )
 
-// Other parties can name a new root key for a party, and then sign in its name. So an observation
-// that needs a signature under such a key is the fault of the party or of the key's holder (SPEC
-// §10.2 rule 14). In this file, a *doubt* is the version of the convention that named the key, and
-// 0 means that the party's earlier keys suffice.
+// Other parties can amend the convention to name a new root key for a party, and then sign in its
+// name. If the evidence for a broken rule depends on such a key, either the party or the key's
+// holder may be at fault (SPEC §10.2 rule 14). The "doubt" of a signature is the version of the
+// convention that named that key, or 0 if the signature depends on no such key.
 
 // partyKey is a log key of a party.
 type partyKey struct {
@@ -21,7 +21,7 @@ type partyKey struct {
 	key   keys.Public
 }
 
-// keyDoubts holds what one log shows of keys under replaced root keys.
+// keyDoubts records the doubt of each log key that the directories in one log list.
 type keyDoubts struct {
 	// logKeys holds the doubt of the first directory that lists each key. So a party that gets a
 	// new root key, but keeps its log key, still answers for all that the log key signs.
@@ -73,8 +73,8 @@ func (c *crossCheck) doubtOfProof(p *proofInExport) uint64 {
 	return c.logs[p.Holder].docs.doubts.at(p.Party, p.Own)
 }
 
-// doubtOfEntry returns the doubt that an entry of an export is its party's. There is none if an
-// earlier key has signed the export's checkpoint, or a tree with that entry.
+// doubtOfEntry returns the doubt about who wrote an entry of an export. It is 0 if a key that is
+// not in doubt has signed the export's checkpoint, or a tree that contains the entry.
 func (c *crossCheck) doubtOfEntry(j *logAudit, index uint64) uint64 {
 	if index < j.signedByEarlierKeys {
 		return 0
@@ -107,7 +107,8 @@ func (c *crossCheck) doubtOfForkProof(f *hotline.Fork, versions []*hotline.Signe
 	return most
 }
 
-// markDoubtfulEntries notes the doubt of each observation that a party's own export shows.
+// markDoubtfulEntries adds a doubt to the observations against a party that come from its own
+// export, if somebody else could have written that export.
 func (c *crossCheck) markDoubtfulEntries() {
 	for _, j := range c.logs {
 		for i, o := range j.observations {
@@ -118,7 +119,8 @@ func (c *crossCheck) markDoubtfulEntries() {
 	}
 }
 
-// explainDoubts begins the text of each observation that has a doubt with who may be at fault.
+// explainDoubts prefixes the text of each observation that has a doubt. The prefix says that either
+// the party or the key's holder is at fault.
 func (c *crossCheck) explainDoubts() {
 	for i := range c.report.Observations {
 		o := &c.report.Observations[i]

@@ -37,8 +37,8 @@ type Word struct {
 	LastClaim     casefile.ChangeKind // see casefile.History
 }
 
-// readWord returns what the two parties have last said about an attack. The account, the tables,
-// the bars and the headline all read it here, so that they cannot differ.
+// readWord returns what the two parties have last said about an attack. All parts of the audit
+// report use it, so that they cannot contradict each other.
 func readWord(a *casefile.Attack) Word {
 	return Word{Victim: a.Victim, To: a.Other, Says: a.Says, Disclosed: a.Says != 0 && a.Word.Confirms == 0,
 		ContinuesWithdrawn: a.Says != hotline.TrafficContinues && a.ContinuesWithdrawn,
@@ -46,7 +46,7 @@ func readWord(a *casefile.Attack) Word {
 		ReplyOutdated: a.LastAnswer != "" && a.Answer == "", LastClaim: a.Claim.Kind}
 }
 
-// resultOf spells an answer as the outcome of a request.
+// resultOf maps each answer to the result that a reply would state for it.
 var resultOf = map[casefile.Answer]hotline.Result{casefile.SaidStopped: hotline.ResultDone,
 	casefile.NotFound: hotline.ResultNotFound, casefile.NotOurs: hotline.ResultNotOurs,
 	casefile.LeadsOn: hotline.ResultLeadsOn, casefile.Declined: hotline.ResultRefused}

@@ -71,7 +71,8 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	return p
 }
 
-// answerBeforeEnd keeps a refusal visible after the attack has burnt out by itself.
+// answerBeforeEnd returns the value of BarPart.HadAnswered. Without it, a party that refused to
+// help would look like one that stopped the attack, once the traffic has ended.
 func answerBeforeEnd(a *judge.Attack) string {
 	switch {
 	case a.Reply == "" || a.Reply == casefile.NoResult:
@@ -82,7 +83,8 @@ func answerBeforeEnd(a *judge.Attack) string {
 	return string(a.Reply)
 }
 
-// cannotTell reports whether two states dispute an attack that its victim has not taken back.
+// cannotTell reports whether two states dispute where an attack comes from. It is false if the
+// victim has retracted its request, unless the victim still sees the traffic.
 func cannotTell(a *judge.Attack) bool {
 	return a.Dispute != judge.Dispute{} && (a.Request.Stands || isStillSeen(a))
 }

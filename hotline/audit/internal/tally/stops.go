@@ -63,8 +63,8 @@ type StopCount struct {
 	// PassedBack counts the Contradictions whose "done" each further state had given first.
 	PassedBack uint64 `json:"passed_back"`
 
-	// AnsweredDeclined counts those whose last answer is a refusal, even if they have ended or were
-	// withdrawn since. CannotTell counts those of which the logs cannot tell whose they are.
+	// AnsweredDeclined counts the requests whose last answer is a refusal, even if they have since
+	// ended or been withdrawn. CannotTell counts those in which two states dispute the origin.
 	AnsweredDeclined uint64 `json:"answered_declined"`
 	CannotTell       uint64 `json:"cannot_tell"`
 
@@ -73,8 +73,8 @@ type StopCount struct {
 	WarnedAndSeen uint64 `json:"warned_and_seen"` // the victim then reported traffic, or asked
 	WarnedNoWord  uint64 `json:"warned_no_word"`
 	AskedUnwarned uint64 `json:"asked_unwarned"`
-	// AskedOnTrail counts those that would be AskedUnwarned, but that another state has forwarded
-	// to the party, or of which the logs cannot tell whose they are.
+	// AskedOnTrail is counted instead of AskedUnwarned if another state forwarded the request to
+	// the party, or if two states dispute where the attack comes from.
 	AskedOnTrail uint64 `json:"asked_on_trail"`
 }
 

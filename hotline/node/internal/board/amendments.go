@@ -129,8 +129,8 @@ func (x *amendments) readEntries(self hotline.Party, recoveries map[hotline.Part
 			case err != nil:
 				return err
 			case st.Header.Kind == hotline.KindConvention && !x.founding:
-				// Start afresh, because read has judged this amendment without knowing when it
-				// arrived.
+				// Discard any earlier entry. The method read may have decided whether the amendment
+				// is urgent before its time of arrival was known.
 				x.recent[st.Header.ConventionVersion] = &ready.Amendment{Version: st.Header.ConventionVersion, Arrived: e.Time}
 			case st.Header.Kind == hotline.KindDirectory && st.Header.From == self:
 				x.founding = false

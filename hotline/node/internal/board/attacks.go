@@ -16,8 +16,8 @@ const (
 	maxLiveCasesOfOne = 8
 )
 
-// Limits on the cases that one call reads whole, and on their statements. The other cases stay
-// listed, for desks to read.
+// One call of LiveCases decrypts at most maxDoubtsAtOnce cases, each of at most maxDoubtSize
+// statements. Other cases in doubt (see liveCases) stay listed, for desks to read.
 const (
 	maxDoubtsAtOnce = 32
 	maxDoubtSize    = 64
@@ -65,7 +65,7 @@ func (b *Board) LiveCases() (ids []hotline.CaseID, more uint64) {
 	return b.live.chosen, b.live.more
 }
 
-// update judges the cases that have changed, and reports whether any may have.
+// update judges the cases that have changed. It returns false if nothing is new since its last run.
 func (l *liveCases) update(s *ledger.State, read *cases) bool {
 	if l.size == s.Size() && l.filesSize == read.size {
 		return false

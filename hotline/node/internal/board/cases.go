@@ -112,8 +112,8 @@ func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, fa
 	return casefile.New(k.ID, list), failed
 }
 
-// wholeFile reads a case with all its bodies. A peer decides how large they are, so the caller must
-// not keep it.
+// wholeFile reads a case with all its bodies. A peer can make them large, so the caller must not
+// keep the result in memory.
 func (c *cases) wholeFile(k *ledger.Case) (*casefile.File, error) {
 	var list []casefile.Statement
 	for _, y := range k.Known {

@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// replacedKeyShownFor is how long desks say who named a replaced root key, from the entry of the
-// first directory under it (SPEC §5.1 rule 16).
+// replacedKeyShownFor is how long desks point out that a party's root key was replaced. The time
+// starts when we log the first directory signed with the new key (SPEC §5.1 rule 16).
 const replacedKeyShownFor = hotline.Time(90 * 24 * time.Hour / time.Millisecond)
 
-// rootKeys follows the log for directories, once an amendment has replaced a root key. It goes by
-// the time of their entries, because the holder of a key can write any date into a directory.
+// rootKeys records when directories entered our log, once an amendment has replaced a root key. It
+// ignores the date in a directory, because the holder of the key can write any date there.
 type rootKeys struct {
 	store *store.Store
 

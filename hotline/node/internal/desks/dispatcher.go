@@ -107,7 +107,7 @@ func (d *Dispatcher) staleMark() *desk.Stale {
 	return desk.NewStale(d.Node, asOf, d.Now())
 }
 
-// sendDocuments answers a request for documents, or for the replaced root keys that are long known.
+// sendDocuments answers a request for documents, or for desk.DocumentsView.LongKnown.
 func (d *Dispatcher) sendDocuments(who *desk.Officer, r *desk.DocumentsRequest, send sendFunc) error {
 	if r.LongKnown {
 		return send(&desk.Reply{Documents: &desk.DocumentsView{LongKnown: d.Status.Board.LongKnownKeys()}})

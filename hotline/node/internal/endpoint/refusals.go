@@ -37,8 +37,9 @@ const refusalWait = time.Second
 
 var errKeyRefused = errors.New("it refuses this node's key, which its directory does not list")
 
-// Try returns why this node cannot talk to a node of its group, or nil if it can. Unlike a dial for
-// Raft, it waits for a refusal, and that does not count in RefusingNodes.
+// Try returns why this node cannot talk to a node of its group, or nil if it can. The other node
+// may refuse our key after the dial has succeeded, so Try waits a moment for that. Such a refusal
+// is not counted in RefusingNodes.
 func (g GroupNetwork) Try(ctx context.Context, member string) error {
 	conn, _, err := g.connect(ctx, member)
 	if err != nil {

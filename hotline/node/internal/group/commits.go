@@ -23,9 +23,8 @@ func WatchCommits(ctx context.Context, m *pulse.Monitor, stats func() replica.St
 	}
 }
 
-// WatchLeaders calls changed for each leader that this node sees after its first, until ctx ends. A
-// node that wins another election counts again. It looks once a second, so it may miss a shorter
-// term.
+// WatchLeaders calls changed whenever a leader is elected or re-elected, until ctx ends. The first
+// leader that it sees does not count. It polls once a second, so it may miss a shorter term.
 func WatchLeaders(ctx context.Context, stats func() replica.Stats, changed func()) {
 	for term := uint64(0); sleep.Second(ctx); {
 		s := stats()

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// obstaclePause is the time between two searches. A usual election or join is over sooner.
+// obstaclePause is the time between two checks. An election or a join normally takes less.
 const obstaclePause = 10 * time.Second
 
 // ObstacleCheck finds out why a node is not part of its group. Raft cannot tell: a new node only

@@ -104,8 +104,8 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (attempts []hotline.PageAttemp
 	return attempts
 }
 
-// endOf returns the outcome of a page with so many routes, and the officers whom no channel of
-// those routes has reached.
+// endOf returns the outcome of a page, and the officers whom no channel has reached. It considers
+// only p.Routes[:routes].
 func (p *openPage) endOf(routes int, attempts []hotline.PageAttempt, stopped bool) (hotline.PageEnd, []string) {
 	untaken := untakenRoutes(&ledger.Paging{Routes: p.Routes[:routes], Taken: takenAttempts(attempts)})
 	var officers []string

@@ -31,7 +31,7 @@ type outcome string
 const (
 	silent   outcome = "" // the node reports nothing
 	underWay outcome = "under-way"
-	reached  outcome = "reached" // an own channel took it for the officer's address, or rang
+	reached  outcome = "reached" // the officer's own channel took it for them, or their phone rang
 	shared   outcome = "shared"  // the officer's own channel took it, for its shared recipients
 	spared   outcome = "spared"  // the officer's own channels failed, and a spare took it
 	failed   outcome = "failed"

@@ -29,8 +29,8 @@ type failures struct {
 	added chan struct{}
 }
 
-// noteFailure has a failed page logged: at once if no other node can report it, or if too many
-// wait.
+// noteFailure queues a failed page, to see whether another node reaches its officers. It logs the
+// failure at once if no other node could report that, or if the queue is full.
 func (d *pageJobs) noteFailure(f failure) {
 	d.failed.mu.Lock()
 	defer d.failed.mu.Unlock()

@@ -95,7 +95,8 @@ func (c *comparison) leaderHasEnded() bool {
 func (c *comparison) compareOfficer(officer string, f facts) {
 	others, own := c.need.standIns(c.others, "", officer), c.need.standIns(c.own, "", officer)
 	elsewhere := slices.Clone(others)
-	// A report that is still running may be about the repetition before, with its channels.
+	// If the leader is still sending the previous repetition, its report says nothing about the
+	// channels of this one.
 	if r := c.fromLeader; r != nil && (c.need.isAnsweredBy(r) || !r.Running) {
 		elsewhere = append(elsewhere, *r)
 	}
@@ -109,12 +110,12 @@ func (c *comparison) compareOfficer(officer string, f facts) {
 	if g := c.apply(f, "", officer); g != nil {
 		g.everywhere = g.everywhere || len(channels) > 0
 		if len(own) == 0 {
-			return // our report will show which channels that page has used
+			return // send the whole page first; a later check looks at single channels
 		}
 	}
 	for channel, o := range channels {
 		use := c.channelUse(channel, officer)
-		// A page that names no channels goes at least over the officer's own.
+		// If a report lists no channels, assume that its page used the officer's own channels.
 		usesOwn := func(r pageReport) bool {
 			return use == personalOwn && r.Channels[officer] == nil && r.Officers[officer].suffices(f.here)
 		}
@@ -244,8 +245,9 @@ func (n *need) isKeptUpBy(r *pageReport) bool {
 	return r.beganSince(pages.From) && (pages.Every == 0 || r.Age <= pages.Every)
 }
 
-// standIns returns the followers' pages to an officer that count for this repetition. channel is as
-// in gap. Where nodes may be out of step, a page counts for the repetition that is nearest to it.
+// standIns returns the reports of the pages that followers have sent to an officer for this
+// repetition. For channel, see gap.channel. If each node times the repetitions itself (need.pace),
+// a page that began up to half an interval early counts too.
 func (n *need) standIns(all reports, channel, officer string) (list []pageReport) {
 	for _, name := range n.names {
 		for _, r := range all[standInNameOver(name, channel)] {

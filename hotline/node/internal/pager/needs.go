@@ -42,9 +42,9 @@ type need struct {
 	turns   map[string]turnWait // by the channel of a gap
 }
 
-// inherit takes over what the last check remembered about the same page. The leader's silence runs
-// on from one repetition to the next, and so does the wait for a turn, because repetitions may come
-// faster than either ends.
+// inherit copies what the last check remembered about the same page. The timers for the leader's
+// silence and for this node's turn keep running across repetitions. Otherwise they would never
+// expire for a page that repeats quickly.
 func (n *need) inherit(before *need) {
 	n.met, n.silence, n.turns = before.met, before.silence, before.turns
 	if n.due != before.due {

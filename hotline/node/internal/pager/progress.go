@@ -30,7 +30,7 @@ type progress struct {
 type officerProgress struct {
 	own     []string // see Pager.ownChannels
 	route   []string // all channels of the officer's route
-	untried []string // those of own that have not failed; without own channels, those of route
+	untried []string // the channels in own (or in route, if own is empty) that have not failed
 	taken   outcome  // reached, shared, spared or ""
 	// called is set if the telephone rang for an earlier repetition of a page that rings only once.
 	// The other channels then take its place.

@@ -45,7 +45,8 @@ func (pg *Pager) reachOf(officer string) reach {
 	return unreachable
 }
 
-// channelUse says what one of this node's channels is to an officer.
+// channelUse says whether a channel of this node wakes an officer personally, and if so, whether it
+// is a spare.
 type channelUse int
 
 const (
@@ -65,8 +66,9 @@ func (pg *Pager) channelUse(channel, officer string) channelUse {
 	return personalSpare
 }
 
-// othersToWake returns whom to page besides the officers of an urgent first rung, if this node
-// could wake none of those even with working channels. The next rung may be minutes away.
+// othersToWake returns more officers to page at the first rung of an urgent page, if no channel of
+// this node is set up to wake any of that rung's officers. Otherwise nobody would be woken until
+// the next rung, which may be minutes away.
 func (pg *Pager) othersToWake(p *openPage) []string {
 	canWake := func(officer string) bool {
 		return slices.ContainsFunc(pg.Channels.Names(), func(channel string) bool { return pg.wakes(channel, officer) })

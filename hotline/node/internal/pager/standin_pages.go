@@ -52,8 +52,8 @@ type tryState int
 const (
 	tryDue       tryState = iota // it begins at the next chance
 	tryWithdrawn                 // it has not begun, and does so only if it is wanted again
-	tryRetrying                  // it has begun, and makes the usual rounds if its channels fail
-	trySingle                    // it has begun, and makes no further round
+	tryRetrying                  // it has begun, and retries as usual if its channels fail
+	trySingle                    // it has begun, and does not retry
 )
 
 func (s tryState) hasBegun() bool { return s == tryRetrying || s == trySingle }
@@ -114,8 +114,8 @@ func (x *standInPage) hasFailedFor(officer string, g *gap) bool {
 	return x.try.hasBegun() && slices.Contains(g.failed, officer)
 }
 
-// isWantedFor reports whether x should begin, or go on with its rounds. A telephone that rings
-// unanswered has not failed, and is called again as by the leader.
+// isWantedFor reports whether x should begin, or keep retrying. An unanswered telephone call does
+// not count as a failure, so this node calls again, as the leader would.
 func (x *standInPage) isWantedFor(g *gap) bool {
 	return slices.ContainsFunc(g.officers, func(officer string) bool {
 		return slices.Contains(x.officers, officer) && (g.retries || !x.hasFailedFor(officer, g))

@@ -31,7 +31,8 @@ type Tracker struct {
 	mu       sync.Mutex
 	listed   *Roster        // the current roster without the nodes added by AdmitUnlistedNodes
 	unlisted []hotline.Node // nodes of our group that the documents in force do not list
-	// While Run runs, an open line closes only after Run has listed its party in parted.
+	// While running is set, a party that has left stays on the roster until Run has added it to
+	// parted. That keeps its connection open for takeLeave.
 	running bool
 	parted  []hotline.Party
 }
