@@ -30,8 +30,8 @@ type Documents struct {
 	Directories map[hotline.Party][]*hotline.SignedDirectory
 	// files that OpenDocuments rejected; each error starts with the path
 	Refused []error
-	// LongKnown holds, for each party, the last version that replaced its root key so long ago that
-	// a desk no longer mentions it. Only a node can tell; Add forgets it.
+	// LongKnown holds a convention version for each party. If that version or an earlier one
+	// replaced the party's root key, the desk no longer points that out. Add clears the map.
 	LongKnown map[hotline.Party]uint64
 
 	bounds chain.Bounds

@@ -76,8 +76,8 @@ type Report struct {
 	// Background holds all reports that say whose the values of this one are, with this one and
 	// those of linked cases, in the order of the log. If it is nil, the reports at hand are all.
 	Background []Report `json:"-"`
-	// Case holds the reports of the case, or is nil. The export of this report alone then takes
-	// account of what they still block.
+	// Case holds all reports of the same case, or is nil. It keeps an export of this single report
+	// from unblocking a value that another report still blocks.
 	Case []Report `json:"-"`
 
 	// Nodes holds addresses of members' nodes that our log listed before the statement, and Spared

@@ -39,8 +39,8 @@ func (r *Report) spares(o observable) bool {
 	return why != ""
 }
 
-// withRest adds the prefixes that are blocked in the place of each network that is spared in part.
-// They are unblocked when that network is retracted.
+// withRest handles networks that contain a spared address, and so cannot be blocked whole. It
+// appends prefixes that cover the rest of each such network. Retracting the network unblocks them.
 func (r *Report) withRest(values []observable) []observable {
 	for _, o := range values {
 		_, rest := r.sparing(o)
@@ -121,7 +121,7 @@ func keepNodesOfAll(reports, all []Report) {
 	}
 }
 
-// checkLists returns the fault of a reader's list that could not be read.
+// checkLists returns an error if any report's list of spared values could not be read.
 func checkLists(reports ...Report) error {
 	for _, r := range reports {
 		if err := r.Spared.Err(); err != nil {

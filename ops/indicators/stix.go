@@ -121,10 +121,9 @@ func blockedPatterns(reports []Report) map[string]bool {
 // stixObjects returns the author, the marking, an indicator for each value that STIX has a pattern
 // for, the observations, and a report that refers to them and has all texts.
 //
-// A revoked indicator gets the lowest confidence if its pattern is in the set standing, which holds
-// those that other statements still block. OpenCTI keeps one indicator for each pattern, whatever
-// its id, and lets no object with a lower confidence change it. So the valid one wins in any order,
-// and other tools still get the revocation of each id.
+// standing holds the patterns that other statements still block. A revoked indicator with such a
+// pattern gets the lowest confidence. OpenCTI merges indicators that have the same pattern, and
+// ignores updates with a lower confidence, so the revocation cannot undo the valid block.
 func (r *Report) stixObjects(standing map[string]bool) []stixObject {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion,

@@ -19,7 +19,8 @@ var errQueued = errors.New("the gateway has only queued the message: check its l
 type queuedMessages struct {
 	mu  sync.Mutex
 	ids []string // the oldest first
-	// hasTest is set from a daily test that was queued until the service next sends a message.
+	// hasTest is set when the service queues a daily test, and cleared when it next sends a
+	// message.
 	hasTest bool
 }
 

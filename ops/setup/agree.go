@@ -186,8 +186,8 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 	return errors.Join(x.save(), os.RemoveAll(x.pathInFolder(receivedDraftFile)))
 }
 
-// scriptWarner is implemented by People whose output a script may read, and who have another place
-// for what a person should see.
+// scriptWarner is implemented by a People that can show text outside its normal output, which a
+// script may be parsing.
 type scriptWarner interface{ TellAside(text string) }
 
 // showTerms sums up the draft that the root key is about to sign.

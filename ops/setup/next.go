@@ -131,8 +131,8 @@ func (x *exchange) holdsRound(party hotline.Party) bool {
 	})
 }
 
-// getsAmendmentOverLine reports whether our nodes will bring the newest version to a member that
-// waits for no file. One that has signed it does wait: its folder still has the draft.
+// getsAmendmentOverLine reports whether our nodes will deliver the newest version to m, so that m
+// needs no file. A member that signed the version still needs one, to replace its draft.
 func (x *exchange) getsAmendmentOverLine(m hotline.Member) bool {
 	for _, p := range []hotline.Party{x.party, m.Party} {
 		if d := x.docs.Directory(p); d == nil || !d.KeepsLog() || x.isNewMember(p) {
@@ -158,9 +158,9 @@ func (f *folder) isNewMember(p hotline.Party) bool {
 	return n == 1 || f.docs.Conventions[n-2].Member(p) == nil
 }
 
-// documentsOfRound returns what reader, or with "" every party, must get: the newest version, and
-// the directories of its new members. It returns nil if we had no part in that version, or have
-// since gone on to other jobs.
+// documentsOfRound returns what reader must get: the newest version of the convention, and the
+// directories of its new members. An empty reader means every party. It returns nil if we had no
+// part in that version, or have since gone on to other jobs.
 func (x *exchange) documentsOfRound(reader hotline.Party) [][]byte {
 	v := x.docs.Convention()
 	if x.ourDirectory() == nil || x.notes.Version != v.Version && !x.isNewMember(x.party) {

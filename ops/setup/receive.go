@@ -210,7 +210,7 @@ func (x *exchange) takeDocuments() error {
 		if beforeUs || !x.notes.signedAnother(v.Version, v.Hash) {
 			continue
 		}
-		// A first version that names us has our signature, and an amendment binds us without it.
+		// An amendment binds us even without our signature. Version 1 does so only if it lists us.
 		bindsUs := v.Version > 1 || v.Member(x.party) != nil
 		if x.asksBriefly() || !bindsUs || slices.Contains(x.notes.GivenUp, v.Hash.String()) {
 			return officer.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",

@@ -93,7 +93,8 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 // installService copies the node's folder to dir, and checks it there. After a failure it takes the
 // copy away again: otherwise the next start would use that, and not the corrected folder.
 func (n *Node) installService(ctx context.Context, dir, data, owner string) error {
-	made := filepath.Join(dir, ConfigFile) // in a folder that exists, people may have put files
+	// If dir exists, it may hold other people's files, so a failure removes only the configuration.
+	made := filepath.Join(dir, ConfigFile)
 	if _, err := os.Lstat(dir); errors.Is(err, fs.ErrNotExist) {
 		made = dir
 	}

@@ -13,8 +13,9 @@ import (
 // unfinished folder already had its final name, somebody might carry it to a machine.
 const stagingDir = ".new-nodes"
 
-// stageNodes calls step, which may fill folders that newNodeFolder names. If step succeeds they get
-// their own names, also in f.directoryFile. Otherwise they are removed.
+// stageNodes calls step, which may create nodes in the folders that newNodeFolder returns. On
+// success it moves them to their final paths and updates f.directoryFile; otherwise it removes
+// them.
 func (f *folder) stageNodes(step func() error) error {
 	staging := f.pathInFolder(stagingDir)
 	if err := os.RemoveAll(staging); err != nil { // of a run that was killed

@@ -109,8 +109,8 @@ func (b *builder) readLines(text string) error {
 	return nil
 }
 
-// readLine takes several values, because a spreadsheet saves a row as cells. A cell with anything
-// else is refused: it may be a mistyped value.
+// readLine adds the values of one line, which may have several cells if a spreadsheet saved it. A
+// cell that cannot be parsed is an error, because it may be a mistyped value.
 func (b *builder) readLine(line string) error {
 	if p, err := netip.ParsePrefix(line); err == nil && p == p.Masked() && !p.Addr().Is4In6() {
 		b.spare.AddPrefix(p) // long lists are written by programs, and need none of the tidying below

@@ -84,12 +84,12 @@ func (l *List) Err() error {
 	return l.err
 }
 
-// maxRest limits the prefixes that stand for one network. A network that needs more is spared as a
-// whole.
+// maxRest limits the prefixes into which a network is split to leave out its spared addresses. A
+// network that needs more is spared as a whole.
 const maxRest = 1024
 
 // Network returns why an address or a network is spared, and the prefixes of it that are still to
-// be blocked. So one spared address protects no attacker beside it.
+// be blocked. Otherwise one spared address would protect every attacker in the same network.
 func (l *List) Network(p netip.Prefix, nodes []netip.Addr) (why Reason, rest []netip.Prefix) {
 	if l == nil {
 		l = empty

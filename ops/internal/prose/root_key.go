@@ -5,8 +5,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// KeyNamed returns the sentences that say who named the root key behind a statement, or nil if
-// namers is empty.
+// KeyNamed returns a notice that the parties in namers have replaced the root key of a statement's
+// sender, or nil if namers is empty.
 func KeyNamed(b *codebook.Book, h *hotline.Header, namers []hotline.Party) []string {
 	if len(namers) == 0 {
 		return nil

@@ -48,7 +48,7 @@ func LastWord(b *codebook.Book, w casefile.LastWord, leadsTo hotline.Party) stri
 	case w.Answer != casefile.Declined:
 		return b.Text(answerTexts[w.Answer])
 	}
-	// The codes of a refusal always say "we decline", even where a state only passes one back.
+	// The codes of a refusal say "we decline" even if the sender only forwards another's refusal.
 	text := b.Text("console.word-declined")
 	switch {
 	case PassesRefusalBack(reply) && leadsTo != "":

@@ -61,8 +61,8 @@ func (p *page) attackTable() *attackTable {
 	return t
 }
 
-// needsTable reports whether the rows of a case say more than its account and its last words: that
-// life is at risk, what a further state has said, or whose refusal it is.
+// needsTable reports whether the table of attacks says something that the rest of the report does
+// not: that life is at risk, what became of a forwarded request, or which state has refused.
 func (p *page) needsTable(c *view.ReportCase) bool {
 	return slices.ContainsFunc(c.Rows, func(a view.Attack) bool {
 		x := &a.First

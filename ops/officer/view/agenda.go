@@ -47,7 +47,7 @@ type Task struct {
 	// header of the statement that the task is about; nil if it was not read
 	Header *hotline.Header
 	Body   hotline.Body // body of that statement; nil if it was not read
-	// KeyNamers lists the parties that have lately named the root key behind that statement.
+	// KeyNamers lists the parties that have recently replaced the sender's root key.
 	KeyNamers []hotline.Party
 	Action    Action
 	Form      hotline.Kind

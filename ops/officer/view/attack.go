@@ -28,7 +28,7 @@ type Attack struct {
 	TLP    hotline.TLP     // the strictest label that the row draws on
 	Movers []hotline.Party // as in [Case]; nil after the end, once we have passed that on
 	Move   CaseAction
-	Steps  []casefile.Step // those that a node lists, as far as this desk can tell
+	Steps  []casefile.Step // the next steps, as this desk works them out; see holdsStep
 	Calm   bool            // we have done our part, and the asker has not objected
 	Count  int             // always 1; kept for programs written when a row could stand for several attacks
 	// Untold holds those of Cases in which we have still to tell the other party that the attack
@@ -126,7 +126,8 @@ func (a *Attack) holdsDuty(d *desk.DutyView) bool {
 		return isHeld && (WhoOwes(d.Class) == Ours || !d.Overdue)
 	}
 	x := a.File.Find(d.Subject)
-	if x != nil && x.Kind == hotline.KindReply { // after an interim reply, the duty is about that
+	// After an interim reply, the duty's subject is that reply instead of the request.
+	if x != nil && x.Kind == hotline.KindReply {
 		x = a.File.Find(x.Re)
 	}
 	return x != nil && slices.Contains(x.Requests, hotline.RequestStop)

@@ -51,7 +51,7 @@ func isLifeAtRisk(a *casefile.Attack) bool {
 		slices.ContainsFunc(a.Further, func(x casefile.Attack) bool { return isLifeAtRisk(&x) })
 }
 
-// remarksOn returns what the reader of a row must know besides the last words.
+// remarksOn returns the remarks for an attack's row, such as that an answer was retracted.
 func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 	if a.GoesOn() && a.Retraction != nil {
 		remarks = append(remarks, p.Text("console.stands-retracted", "party", p.PartyName(a.Other)))
@@ -86,7 +86,7 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 }
 
 // sentenceOn says in one sentence how an attack has ended, or else what each side has said last. It
-// also returns the newest statement that this tells.
+// also returns the newest statement that the sentence describes.
 func (p *Formatter) sentenceOn(a *casefile.Attack, victims string) (string, *casefile.Statement) {
 	other := p.PartyName(a.Other)
 	switch a.Traffic {

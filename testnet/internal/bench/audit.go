@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/testnet/internal/network"
 )
 
-// exportedLog is the input of the section audit.
+// exportedLog describes the export that measureAudit replays.
 type exportedLog struct {
 	dir                 string
 	entries, signatures int

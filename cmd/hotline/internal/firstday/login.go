@@ -58,8 +58,8 @@ const launchAgent = `<?xml version="1.0" encoding="UTF-8"?>
 </dict></plist>
 `
 
-// inTerminal is a script that runs its arguments in a terminal. KDE starts the entries of a login
-// through systemd, which gives them none, and the desk could not ask for the passphrase.
+// inTerminal is a script that runs its arguments in a terminal. KDE runs autostart entries through
+// systemd, without a terminal, and the desk needs one to ask for the passphrase.
 const inTerminal = `test -t 0 || for t in xdg-terminal-exec "konsole -e" "x-terminal-emulator -e" "xterm -e"; ` +
 	`do command -v ${t% -e} && exec $t "$@"; done; exec "$@"`
 
@@ -83,7 +83,7 @@ func LoginFiles(system, dir, name string, command []string) []LoginFile {
 		"[Desktop Entry]\nType=Application\nName=Hotline\nTerminal=true\nExec=" + line + "\n", 0o600}}
 }
 
-// quoteAll puts each word in double quotes, as a system's file for a login needs them.
+// quoteAll puts each word in double quotes, and escapes it for the system's autostart file.
 func quoteAll(system string, words ...string) string {
 	// A desktop entry is unescaped twice: as a string, and then as a command line.
 	escaper := strings.NewReplacer(`\`, `\\\\`, `"`, `\\"`, "`", "\\\\`", "$", `\\$`, "%", "%%", "\n", `\n`)
@@ -108,7 +108,7 @@ func UpdateLogin(officer, home string) error {
 	dir, dirErr := loginDir()
 	home, homeErr := filepath.Abs(home)
 	if errors.Join(programErr, dirErr, homeErr) != nil {
-		return nil // then no login was offered either
+		return nil // without these paths, no autostart file can have been written
 	}
 	f := LoginFiles(runtime.GOOS, dir, "hotline-"+officer, nil)[0]
 	old, err := os.ReadFile(f.Path)
@@ -125,8 +125,8 @@ func UpdateLogin(officer, home string) error {
 	return nil
 }
 
-// WithProgram returns the text of a file for a login, with program in the place of the one that
-// opens the desk of home. The rest stays as it is, because people may have edited it.
+// WithProgram changes the text of an autostart file so that it runs program to open the desk of
+// home. The rest stays as it is, because people may have edited it.
 func WithProgram(system, text, program, home string) string {
 	arguments := `" ` + quoteAll(system, "console", "--home", home)
 	before, after, found := strings.Cut(text, arguments)

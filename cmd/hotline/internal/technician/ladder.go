@@ -273,8 +273,8 @@ func showLadder(a *cli.App, l *hotline.Ladder, terms *hotline.Terms, previewTime
 	})
 }
 
-// forgetEarlierWatches removes the officers from the steps before a time. A ladder does not know
-// who was on call before it began, and would name all people of its rotas.
+// forgetEarlierWatches removes the officers from the steps that are due before the given time. A
+// ladder does not know who was on call before it began, and would name everybody in its rotas.
 func forgetEarlierWatches(climbs []ladder.Climb, before hotline.Time) {
 	for _, c := range climbs {
 		for i, step := range c.Steps {

@@ -70,7 +70,8 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 // printInbox prints a page of the statements that match filter. A nil filter matches all.
 func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *officer.Filter,
 	limit, before uint64) error {
-	// The status arrives long before the page, so the tasks' statements are asked for first.
+	// The status arrives long before the inbox does. Read it first, so that we can request the
+	// statements of the officer's tasks while the inbox is still on its way.
 	var status *desk.StatusView
 	if before == 0 && !s.JSON && !s.Self.IsReader() && !by.narrow() {
 		var err error

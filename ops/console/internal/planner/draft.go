@@ -34,10 +34,11 @@ func (p *Party) newDraft(l Ladder, until hotline.Time) *draft {
 }
 
 // cover replaces one name in each watch of a period, and reports whether any had that name. It
-// marks the colleagues' watches too, so that later turns change nothing in the period unasked.
+// also marks the other watches in the period as Covered, so that a later plan cannot change them
+// without asking.
 //
-// Only a rota in which the officer has such a watch must be planned for the whole period. Otherwise
-// a forgotten rota would hold up an urgent cover in another.
+// It fails if the absent officer has a watch in a rota that runs out before the period ends. Other
+// rotas may run out earlier, so that a neglected rota does not block an urgent change.
 func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool, err error) {
 	for _, r := range d.rotas {
 		if !slices.Contains(r.People, absent) {
@@ -59,17 +60,17 @@ func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool, 
 	return found, nil
 }
 
-// pastTheEnd refuses a cover for time without a plan. The ladder does not say whom a stand-in
-// replaces, so the turns that are planned later could not keep that cover.
+// pastTheEnd returns the error for an absence that lasts beyond the planned watches. The ladder
+// does not record who is absent, so watches that are planned later could not allow for it.
 func pastTheEnd(r *rota.Rota, end hotline.Time) error {
 	zone, _ := rota.LoadZone(r.Zone)
 	return officer.SayWrong("until", "rota-past-end", "time", formatCell(end, zone))
 }
 
-// plan puts watches into a rota. If they change who is on call during a cover, the authority must
-// have chosen whether to keep that cover.
+// plan puts watches into a rota. If they would change a period in which one officer covers for
+// another, it fails unless a says whether to keep or replace that arrangement.
 func (d *draft) plan(r *rota.Rota, watches []rota.Watch, a Answers) error {
-	var from, until hotline.Time // of the changes in the time of covers
+	var from, until hotline.Time // the period in which covered watches change
 	for _, planned := range watches {
 		for _, w := range r.Between(planned.From, planned.Until) {
 			if w.LosesCoverTo(planned) {

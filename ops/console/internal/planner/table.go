@@ -50,7 +50,7 @@ func formatCell(t hotline.Time, zone *time.Location) string {
 type TableAnswers struct {
 	Order    DateOrder
 	Columns  []string // the keys of the columns that count, if officers are in several
-	Handover string   // when a row without times begins, and the next day ends, such as "08:00"
+	Handover string   // when the watch changes, such as "08:00", if the rows have no times
 }
 
 // ReadTable returns the watches of a pasted table that have not ended, in order. Each row has a
@@ -126,8 +126,8 @@ func (p *Party) checkYears(rows []datedRow) error {
 	return nil
 }
 
-// areWeeksApart reports whether sorted rows without times seem to stand for a week each. If they
-// were read as days, six days of each week would stay as they are.
+// areWeeksApart reports whether sorted rows without times seem to stand for a week each. If each
+// were read as one day, the other six days would silently keep their old officers.
 func areWeeksApart(rows []datedRow, zone *time.Location) bool {
 	for i := 1; i < len(rows); i++ {
 		step := wallClock(rows[i].From, zone).Sub(wallClock(rows[i-1].From, zone))

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Values are known by their form, and not by their column. So the language of the headings and the
-// order of the columns do not matter. Any other word or symbol refuses its row: a remark such as
-// "not XA-L2" must put nobody on call.
+// These patterns recognize values by their form, so the language of the headings and the order of
+// the columns do not matter. A row with any other word or symbol is refused, because a remark such
+// as "not XA-L2" must not put that officer on call.
 const (
 	exactPattern = `\d{4}-\d\d-\d\dT\d\d:\d\d(?::00(?:\.0+)?)?(?:Z|[+-]\d\d:?\d\d)`
 	datePattern  = `\d{4}\. ?\d\d?\. ?\d\d?\.?|\d\d?\. ?\d\d?\. ?\d{4}|\d{4}年\d\d?月\d\d?日` +

@@ -46,8 +46,8 @@ func isOtherZone(word string, inBrackets bool, ours *time.Location, now hotline.
 	if named.Text == "" {
 		return false
 	}
-	// People write CET for the local time of Zurich, also in summer. But they may well mean GMT in
-	// London's summer.
+	// Accept any abbreviation that our zone uses during the year, because people write CET for
+	// Zurich even in summer. GMT is the exception: it may mean UTC rather than London time.
 	sameOffset := named.At != nil
 	for month := range 12 {
 		local := Local(now, ours).AddDate(0, month, 0)

@@ -23,7 +23,7 @@ func Turns(officers []string, start time.Time, each time.Duration, weeks int, zo
 // turnLengths are those that the form offers, the longest first.
 var turnLengths = []time.Duration{7 * 24 * time.Hour, 24 * time.Hour, 12 * time.Hour, 8 * time.Hour}
 
-// Proposal says how turns can go on.
+// Proposal suggests how to extend a rota: from when, with turns of what length, and in what order.
 type Proposal struct {
 	From     hotline.Time  // 0 if the rota has run out, and shows no order
 	Each     time.Duration // 0 if it shows no order
@@ -58,11 +58,11 @@ func NextTurns(r *rota.Rota, zone *time.Location, now hotline.Time) Proposal {
 	return Proposal{From: lastUsualHandover(r, zone, end)}
 }
 
-// turnStarts returns when turns of a length would begin, from the one with the first watch to the
-// one with the time last, and when that one ends.
+// turnStarts divides time into turns of the length each, and returns their boundaries. The first
+// turn contains the start of watches[0], and the final turn contains the time last.
 func turnStarts(watches []rota.Watch, end, last hotline.Time, each time.Duration, zone *time.Location) []hotline.Time {
-	// A ladder's file may end in the middle of a turn, so count from a handover. But turns of any
-	// length would fit a single one.
+	// The rota may end in the middle of a turn, so align the turns with its last handover. With
+	// only one handover, turns of any length would fit, so align them with the end instead.
 	var handovers []hotline.Time
 	for i := 1; i < len(watches); i++ {
 		if watches[i-1].Until == watches[i].From {
@@ -119,9 +119,9 @@ func shortestCycle(owners, people []string) []string {
 				repeats++
 			}
 		}
-		// Any list of watches fits a cycle that is as long as the list. So an order in which
-		// somebody has two turns must have been repeated whole. Any other order must have started a
-		// second round, or include everybody.
+		// Any list fits a cycle that is as long as the list, so we need more evidence. If an
+		// officer appears twice in the cycle, the whole cycle must have been repeated. Otherwise it
+		// is enough that a second round has begun, or that the cycle includes everybody.
 		proven := repeats >= length
 		if len(rota.Names(cycle)) == length {
 			proven = repeats > 0 || len(rota.Without(people, cycle...)) == 0

@@ -68,7 +68,7 @@ func (a *attackRow) offerForm(form web.Link) {
 	}
 }
 
-// isTurnDraftedIn reports whether a task is a draft that takes our turn once it is released.
+// isTurnDraftedIn reports whether t is a draft of the statement that we must send next.
 func (a *attackRow) isTurnDraftedIn(t view.Task) bool {
 	step, h := a.First.Step, t.Header
 	if t.Signer == "" || h == nil || step == nil || h.Kind != step.Form || !slices.Contains(h.To, step.Addressee()) {

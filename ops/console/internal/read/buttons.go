@@ -68,7 +68,8 @@ func stoppedButton(r *web.Request, i *session.Session, a *casefile.Attack) butto
 	return button{}
 }
 
-// passButton returns the button of a step that carries something along a trail.
+// passButton returns the button for a step that passes news between a victim and the state to which
+// we have forwarded its request.
 func passButton(r *web.Request, i *session.Session, s *casefile.Step) button {
 	label := r.Translate("step-pass")
 	switch {
@@ -90,7 +91,7 @@ func writeButton(r *web.Request, page string, to hotline.Party) button {
 		Label: r.Translate("step-write-to", "party", r.Formatter().PartyName(to))}}
 }
 
-// askOriginLink leads to the request to stop what a third state has reported.
+// askOriginLink links to the form for a request to stop an attack that a third state has reported.
 func askOriginLink(r *web.Request, i *session.Session, a *casefile.Attack) web.Link {
 	link := web.Link{Path: i.FormURL(hotline.KindInquiry, a.Report.ID), Label: r.Translate("ask-stop")}
 	if len(a.Origins) == 1 {

@@ -26,7 +26,7 @@ type reportForm struct {
 	Changes  []shortField // the addresses to take out
 	Fields   []shortField
 	Text     string // what the officer wrote before leaving the form, or else the proposed words
-	Language string // of those
+	Language string // the language of Text
 	Required bool   // the statement needs a text
 	// Rows is the question for further observations, or "". RowsText is the answer so far.
 	Rows, RowsText string

@@ -167,9 +167,9 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 	return list
 }
 
-// stoppedButtons offers "We stopped it" whoever has the turn, unless a reply to the victim waits
-// for its release. After a warning to many states, only those that have spoken get a button of
-// their own.
+// stoppedButtons returns a "We stopped it" button for each victim of traffic from our side, unless
+// a reply to that victim is already drafted. If there are many victims, only those that have
+// reported seeing the traffic get a button.
 func (p threadOfCase) stoppedButtons(r *web.Request, i *session.Session) (list []button) {
 	ours := slices.DeleteFunc(slices.Clone(p.Attacks), func(a casefile.Attack) bool {
 		return a.Other != i.Party() || a.Report != nil || !a.GoesOn() || a.Movers == nil

@@ -38,9 +38,9 @@ func (i *Session) onCallAmong(officers []string) (names []string) {
 	return slices.DeleteFunc(rota.Names(names), func(name string) bool { return !slices.Contains(officers, name) })
 }
 
-// ProposedReleaser returns a releaser who is on call, if there is one. Beyond that it prefers the
-// one who has released a statement and so knows its case, then the one on duty, then the only one.
-// about may be nil, and the result "".
+// ProposedReleaser returns the releaser to suggest for a draft, or "" if there is no clear choice.
+// If any releasers are on call, it chooses among them. It prefers the one who signed the statement
+// about, and so knows the case, and then the one on duty. about may be nil.
 func (i *Session) ProposedReleaser(about *hotline.Statement) string {
 	able := i.Releasers()
 	onCall := i.onCallAmong(able)

@@ -47,8 +47,8 @@ type Form struct {
 	Outdated  bool         `json:"-"` // a further state has answered since this reply was saved
 }
 
-// Change tells the forms behind the buttons Add and Correct from a plain follow-up. All three have
-// the same kind and subject, and none may show the unsent rows of another.
+// Change says whether a follow-up form was opened with the button Add, with Correct, or neither.
+// The three forms have the same kind and subject, but must be saved separately.
 type Change string
 
 // The changes. A plain follow-up has the zero value.

@@ -25,8 +25,8 @@ type rotaForm struct {
 	NoOrder bool // the rota shows no order in which turns could go on
 }
 
-// proposeTurns goes on where the rota runs out, in the order that its watches show. A first rota
-// has the liaisons, and begins this morning.
+// proposeTurns fills in the form so that it continues the rota, with the officers in the same
+// order. For a new rota it proposes the liaison officers, starting at the most recent 08:00.
 func (f *rotaForm) proposeTurns() {
 	next := planner.Proposal{Officers: f.Liaisons(f.Ladder.Seat)}
 	if whole := rota.Find(rota.Unpack(f.Ladder.Ladder, 0), f.Rota.Name); whole != nil {

@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// handleTraffic prepares what the buttons of an attack say. A victim's are "stop", "continues" and
-// "ended". The other state's is "stopped", and "pass" carries news along a trail. It keeps no
-// unsent form, and so overwrites none.
+// handleTraffic prepares the statement for the button that an officer has pressed on an attack. A
+// victim can press "stop", "continues" or "ended". The other state can press "stopped", or "pass"
+// to forward news. No form is saved, so the officer's unsent forms are not overwritten.
 func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	a := officer.Answers{schema.Language: {string(r.Language())}}
 	for _, name := range []string{schema.To, schema.Case, schema.Onward} {
@@ -44,8 +44,8 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	return r.storeConfirmationAndRedirect(s), nil
 }
 
-// sayItGoesOn prepares the victim's report that the traffic continues. After a last reply it also
-// asks to stop again, because only a request starts a deadline.
+// sayItGoesOn prepares the victim's report that the traffic continues. If our request to stop has
+// had its final reply, it prepares a new request too, because only a request starts a deadline.
 func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Response, error) {
 	where := copyAnswers(a)
 	kind := fillVictimsWord(i, a, hotline.TrafficContinues)

@@ -88,8 +88,8 @@ func (r *request) prepareWord(i *session.Session, kind hotline.Kind, a officer.A
 	return &confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, message: m}, err
 }
 
-// makeAsUrgentAsAttack raises the precedence of a message that asks one state for action, and has
-// no form in which the guide could propose that.
+// makeAsUrgentAsAttack raises the precedence of a message for one state to that of the attack. A
+// form would propose this precedence, but a message that is sent with a button has no form.
 func (r *request) makeAsUrgentAsAttack(i *session.Session, m *officer.Message) error {
 	if m.Case == nil || len(m.To) != 1 {
 		return nil

@@ -237,7 +237,8 @@ func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
 	step := casefile.Step{Do: casefile.Confirm, Party: earlier.First.Other, Form: hotline.KindInformation,
 		About: cmp.Or(earlier.First.Report, earlier.First.About), Since: last.First.Last.Time}
 	last.Commands = append(last.Commands, history.Command(&step))
-	if !hasStep(earlier, casefile.Confirm) && !hasStep(earlier, casefile.ConfirmEnd) { // or else joinRows brings it along
+	// If the earlier row has such a step already, joinRows will copy it.
+	if !hasStep(earlier, casefile.Confirm) && !hasStep(earlier, casefile.ConfirmEnd) {
 		last.Steps = append(last.Steps, step)
 	}
 	last.Move.Step = &step

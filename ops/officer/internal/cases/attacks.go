@@ -134,9 +134,9 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	if err != nil {
 		return nil, err
 	}
-	// The row of a request that we have passed on needs our case with the further state. The node's
-	// list may have had no room for it. The list also lacks it once we have told that state of the
-	// end, even if the attack comes back.
+	// If we have forwarded a request, its row also needs the case in which we did so. The node's
+	// list of live cases may omit that case, either because the list is full, or because we
+	// reported an end there before the attack came back.
 	mayLackFurther := func(a casefile.Attack) bool {
 		return a.Other == s.Party() && a.GoesOn() && (crowded || hasEndedBefore(a))
 	}

@@ -31,8 +31,8 @@ func (c *Index) queueReport(it *desk.InboxItem) {
 
 func (c *Index) openReports(ctx context.Context, conn *group.Connection, now hotline.Time) {
 	c.mu.Lock()
-	// Most cases have a final report. One request for each would slow every start, and silence has
-	// taken the old cases off the list of open ones anyway.
+	// Skip the final reports of cases that have long been silent. Those cases no longer count as
+	// open anyway, and fetching each report would slow every start.
 	reports := slices.DeleteFunc(c.reports, func(e *history.Entry) bool {
 		entries := c.files[*e.Case].Entries
 		return e.Kind == hotline.KindFinal && now > entries[len(entries)-1].Time+casefile.Silence
@@ -55,8 +55,8 @@ func (c *Index) openReports(ctx context.Context, conn *group.Connection, now hot
 	}
 }
 
-// unexpectedMark returns a body with only the state of the attack, if that is not what the report
-// counts as while it is unread. Otherwise it returns nil.
+// unexpectedMark returns a body with only the state of the attack, or nil if that state is what the
+// index assumes anyway: ended for a final report, and not ended for a third state's report.
 func unexpectedMark(body hotline.Body) hotline.Body {
 	switch b := body.(type) {
 	case *hotline.ThirdPartyReport:

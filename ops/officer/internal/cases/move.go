@@ -25,7 +25,7 @@ func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party)
 	case a.Move == casefile.MoveTell && a.GoesOn():
 		move.Do, move.Form = "form", a.Step.Form
 	case a.Move == casefile.MoveReport:
-		move.Do = string(casefile.MoveStop) // for a warner of whom the terms demand no report
+		move.Do = string(casefile.MoveStop) // applies if no duty to report is found below
 		reports := slices.DeleteFunc(slices.Clone(owed), func(d desk.DutyView) bool {
 			return !isReportDuty(d) || (view.WhoOwes(d.Class) == view.Ours) != (a.Other == self)
 		})
@@ -36,8 +36,8 @@ func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party)
 	return history.SortedParties(movers), move
 }
 
-// nextMove returns who must act next in a case, and how. That is the turn in its gravest attack.
-// Without one, the duties and steps of the case decide.
+// nextMove returns who must act next in a case, and how. The gravest attack in which somebody must
+// act decides that. If there is none, the duties and steps of the case decide.
 func nextMove(c *view.Case, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
 	for _, row := range c.AttackRows {
 		if row.Movers != nil {

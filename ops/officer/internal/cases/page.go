@@ -101,8 +101,8 @@ func isDraftOf(c *view.Case, h *hotline.Header) bool {
 		slices.ContainsFunc(c.Linked, func(l view.LinkedCase) bool { return l.How == "passed-on" && l.ID == *h.Case })
 }
 
-// addTrail reads the case whose request c passes on, and those that pass on one of its own. It then
-// adds the rows of the attacks, which join them.
+// addTrail reads the cases that are linked to c by a forwarded request, in either direction. It
+// then adds the rows of c's attacks, which combine what all these cases say.
 func (s *Reader) addTrail(ctx context.Context, c *view.Case, past *history.Case, status *desk.StatusView) error {
 	c.TrailTLP = c.TLP
 	linked := slices.DeleteFunc(slices.Clone(c.Linked), func(l view.LinkedCase) bool {

@@ -106,9 +106,9 @@ func nodesWithin(d *hotline.SignedDirectory, networks []netip.Prefix) (list []ne
 // rounds of line tests in the largest convention.
 const maxSearchedForDirectory = 4096
 
-// directoryBefore returns the number of a directory of p that our log had before a statement, or 0.
-// Another party chooses the date of its directory, so that proves nothing. But our log accepts a
-// statement only under a directory that it has, and line tests bring statements all the time.
+// directoryBefore returns the number of a directory of p that our log had before st, or 0. Another
+// party could back-date its directory, so we look at which one its statements name instead. Our log
+// accepts a statement only if it already has that directory.
 func (s *Reader) directoryBefore(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, p hotline.Party) (number uint64, err error) {
 	switch p {
 	case st.Header.From:

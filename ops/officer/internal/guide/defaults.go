@@ -66,12 +66,14 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	return a
 }
 
-// adjustProposedMark replaces the state that a report would copy from the last one. Only a person
-// says that an attack has ended, so the form proposes that only after each victim has confirmed it.
+// adjustProposedMark corrects the state of the attack that a report's form would copy from the
+// previous report. The form proposes "ended" only if every victim has confirmed the end, or if the
+// officer has entered the time of the end in a final report.
 func (s *Asker) adjustProposedMark(g *Guide, a, answers form.Answers) {
 	isFinal := g.Kind == hotline.KindFinal
 	if isFinal {
-		delete(a, schema.Measures) // the first measures would read as those against a recurrence
+		// In a final report this field means measures against a recurrence, so do not copy it.
+		delete(a, schema.Measures)
 	}
 	isOver := g.Subject != nil && s.From.Case.File.IsConfirmedOver(g.Subject.ID) && !reportsTraffic(answers)
 	switch mark := a.Text(schema.State); {

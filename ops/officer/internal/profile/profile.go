@@ -196,8 +196,8 @@ func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
 	return string(of)
 }
 
-// KeyNamers returns the parties that have lately named the root key behind another party's
-// statement. h may be nil.
+// KeyNamers returns the parties that have recently replaced the root key of a statement's sender
+// without a signature by its former key. h may be nil.
 func (s *Profile) KeyNamers(h *hotline.Header) []hotline.Party {
 	return signers.KeyNamers(s.Documents, h)
 }

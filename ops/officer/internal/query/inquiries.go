@@ -67,7 +67,8 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 	return step, history.ProposedReply(step), nil
 }
 
-// FurtherCases returns the cases in which we pass on an inquiry of some cases, the newest first.
+// FurtherCases returns the cases that we opened by forwarding an inquiry from one of the given
+// cases, the newest first.
 func FurtherCases(ctx context.Context, s *Log, cases ...*history.Case) (ids []hotline.CaseID, err error) {
 	var received []*desk.InboxItem
 	for _, c := range cases {

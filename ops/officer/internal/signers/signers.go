@@ -55,8 +55,8 @@ func AuthorName(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, 
 	return b.Say("key", "key", id.String()[:16])
 }
 
-// KeyNamers returns the parties that named the root key behind a statement, if they did so lately
-// and without the sender's former key.
+// KeyNamers returns the parties whose recent amendment replaced the root key of a statement's
+// sender without a signature by its former key. They could be posing as that sender.
 func KeyNamers(docs *ceremony.Documents, h *hotline.Header) []hotline.Party {
 	if docs == nil || h == nil || len(h.Authors) == 0 || lineage.Last(docs.Conventions, h.From).Version == 0 {
 		return nil

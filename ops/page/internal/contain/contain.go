@@ -1,6 +1,6 @@
-// Package contain turns a panic in a page channel into an error. Channels read answers from outside
-// with large libraries. A fault in one must cost an attempt, and not the node, because every other
-// node would then send the same page and stop too.
+// Package contain turns a panic in a page channel into an error. Channels parse untrusted answers
+// with large libraries. If a bug in one crashed the node, every other node would try to send the
+// same page, and crash too.
 package contain
 
 import (

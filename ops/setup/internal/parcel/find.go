@@ -65,8 +65,9 @@ type place struct {
 	deep    bool // it is an archive in a subfolder, or lies in one
 }
 
-// isDeep reports whether a folder lies where a script might keep what it has not accepted. These
-// are not deep: the searched folder, an archive in it, its subfolders, and their public folders.
+// isDeep reports whether dir is nested so deeply that it may hold files which were set aside on
+// purpose. The searched folder is not deep, nor are its archives, its direct subfolders, and their
+// public folders.
 func (p place) isDeep(dir string) bool {
 	_, below, ok := strings.Cut(dir, "/")
 	return p.deep || p.nesting == 0 && ok && below != PublicDir
@@ -230,7 +231,9 @@ func (s *Search) addFile(p *Parcel, in place, name string) error {
 		add, limit, needed = p.setSender, MaxProgramFile, false
 	case path.Ext(base) == ceremony.PublicExt:
 		add, limit = p.addRoot, ceremony.MaxPublicFile
-	case base == senderKeyFile && in.nesting > 0: // in a folder, people may have taken the key away
+	case base == senderKeyFile && in.nesting > 0:
+		// This spare copy of the key counts only in an archive. In a folder, somebody may have
+		// removed the original on purpose.
 		add, limit, needed = p.addRoot, ceremony.MaxPublicFile, false
 	case path.Ext(base) == ".toml": // a draft may have any name
 		add, needed = p.addDraft, base == DraftFile
