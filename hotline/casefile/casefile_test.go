@@ -168,3 +168,34 @@ func TestARetractedResultGoesBackAlongTheTrail(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a further state's result waits to be passed back until we give an outcome for the same
+// request. A reply that we are still working on it tells the victim nothing.
+func TestOnlyAnOutcomePassesAResultBack(t *testing.T) {
+	interim := func(n byte, from hotline.Party, re byte, outcomes ...hotline.Outcome) Statement {
+		x := said(n, from, hotline.KindReply, re, hotline.Time(n))
+		x.Disposition, x.Outcomes = hotline.Interim, outcomes
+		return x
+	}
+	refused := hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultRefused}
+	preserved := hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone}
+	asked, onward := said(1, "XB", hotline.KindInquiry, 0, 1), said(2, "XA", hotline.KindInquiry, 1, 2)
+	asked.Requests = []hotline.Request{hotline.RequestStop, hotline.RequestPreserve}
+	onward.Requests, onward.To = asked.Requests, []hotline.Party{"XC"}
+	answer := interim(3, "XC", 2, refused)
+	answer.To = []hotline.Party{"XA"}
+	v := Viewpoint{Self: "XA", Linked: []*File{New(hotline.CaseID{ID: onward.ID}, []Statement{onward, answer})}}
+	for name, c := range map[string]struct {
+		ours Statement
+		want Action
+	}{
+		"no outcome":      {interim(4, "XA", 1), PassBack},
+		"another request": {interim(4, "XA", 1, preserved), PassBack},
+		"the refusal":     {interim(4, "XA", 1, refused), Wait},
+	} {
+		s := New(hotline.CaseID{ID: asked.ID}, []Statement{asked, c.ours}).Next(v, asked.ID)
+		if s == nil || s.Do != c.want {
+			t.Errorf("%s: %+v, want %s", name, s, c.want)
+		}
+	}
+}

@@ -47,7 +47,7 @@ type Untold struct {
 	Word LastWord
 	// LifeAtRisk goes in either direction.
 	LifeAtRisk bool
-	// Label is that of the statement which is passed on. The message may have no wider one.
+	// Label is the TLP label of the statement that we pass on. Ours must be at least as strict.
 	Label hotline.TLP
 }
 
@@ -95,9 +95,9 @@ func (f *File) trails(v *Viewpoint) (list []*trail) {
 // received returns the victim's inquiries to us in the order of the log, retracted ones too.
 func (t *trail) received() []*Request { return t.asked.inquiries }
 
-// passedOnBy returns the received inquiry, as last corrected, that a request of ours passes on. The
-// request that opens a further case refers to that inquiry. Each later one passes on the victim's
-// newest earlier request for the same thing.
+// passedOnBy returns the victim's inquiry that our request x forwards, in its newest version. Only
+// our first request to a further state names that inquiry. For a later one, we take the last
+// inquiry that arrived before x and asks for the same thing.
 func (t *trail) passedOnBy(x *Request) *Statement {
 	f, first := t.asked.file, x.Versions()[0]
 	if first.ID == x.file.ID.ID {
@@ -200,11 +200,7 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 			continue
 		}
 		allConcluded = allConcluded && x.Concluded()
-		told := q.Answer
-		if q.Concluded() {
-			told = q.file.line(q.Asked, q.From).words
-		}
-		if answer := x.newestResult(); loggedAfter(answer, told) {
+		if q.lacksResultOf(x) {
 			unpassed = x
 		}
 	}
@@ -221,6 +217,21 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 		return append(steps, t.ifLabelAllows(back, answer, unpassed.Attack())...)
 	}
 	return steps
+}
+
+// lacksResultOf reports whether the victim has yet to hear the answer to further, the request with
+// which we forwarded q. Until our last reply, only a later outcome for the same thing passes a
+// result back. After that reply we can only write texts, so any later statement of ours counts.
+func (q *Request) lacksResultOf(further *Request) bool {
+	if q.Concluded() {
+		return loggedAfter(further.newestResult(), q.file.line(q.Asked, q.From).words)
+	}
+	hasNewerResult := func(r hotline.Request) bool {
+		_, theirs := further.Result(r)
+		_, ours := q.Result(r)
+		return loggedAfter(theirs, ours)
+	}
+	return loggedAfter(further.newestResult(), q.Answer) || slices.ContainsFunc(q.Requests, hasNewerResult)
 }
 
 // isDoneOutdated reports whether a neighbour has reported traffic since a further state last said
@@ -400,9 +411,9 @@ func (t *trail) ifLabelAllows(step *Step, x *Statement, further *Attack) []*Step
 }
 
 // labelBeforeRestriction returns the strictest label with which we may pass on a neighbour's
-// statement without asking. A statement inherits the labels in its case. So a label is no new
-// restriction if it came from our own statements, or from the request that the victim has let us
-// pass on. passed is that request, or nil.
+// statement without asking. That is usually AMBER. But a statement inherits the strictest label of
+// its case, so the neighbour may not have chosen it. We need not ask if we used that label first,
+// or if it is the label of passed, the request that the victim let us forward. passed may be nil.
 func (f *File) labelBeforeRestriction(self hotline.Party, passed *Statement) hotline.TLP {
 	label := hotline.StrictestTLP(hotline.TLPAmber, cmp.Or(passed, new(Statement)).TLP)
 	for _, x := range f.Statements {
@@ -431,8 +442,8 @@ func (q *Request) correctionUntold(further *Request) *Correction {
 	return nil
 }
 
-// retractedResults returns a step for each statement of ours that has passed back an answer to x
-// which is now retracted.
+// retractedResults finds the answers to our forwarded request x that the further state has
+// retracted. For each that we have already passed back, it returns a step to retract ours too.
 func (q *Request) retractedResults(x *Request, copies []*Request) (steps []*Step) {
 	for _, answer := range x.answersToAllVersions() {
 		by := x.file.Retraction(answer.From, answer.ID)
@@ -481,9 +492,9 @@ func PassedBackAs(r hotline.Result) hotline.Result {
 	return r
 }
 
-// restingOn returns our standing statement that passed back a result of an answer, if no further
-// party gives that result any more. After our last reply, that is our newest text about the
-// inquiry.
+// restingOn returns the statement in which we told the victim a result from a further state's
+// answer, or nil. It ignores results that some further state still gives. If the answer came after
+// our last reply, it takes our newest text about the inquiry for that statement.
 func (q *Request) restingOn(answer *Statement, further []*Request) *Statement {
 	words := q.file.line(q.Asked, q.From).words
 	for _, o := range answer.Outcomes {
