@@ -87,6 +87,36 @@ func TestDisowningIsPassedBackAsTheirsAgain(t *testing.T) {
 	}
 }
 
+// Promise: an officer whose own words replace the sentence on a further state's "no" is told so.
+// The desk adds nothing to those words, and finds no fault with the reply that it has proposed.
+func TestOwnWordsMustSayWhoseAnswerItIs(t *testing.T) {
+	for theirs, ours := range map[hotline.Result]officer.Answers{
+		hotline.ResultRefused: {"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
+		hotline.ResultNotOurs: {"outcome": {"stop=not-found"}},
+	} {
+		d, reply := newMemoryDesk(t), hotline.Body(&hotline.Words{Text: "No."})
+		if theirs == hotline.ResultRefused {
+			reply = &hotline.Reply{Text: "No.", Ground: 1}
+		}
+		received, onward := d.passOn()
+		d.say("XC", "XA", hotline.KindReply, reply, answering(onward, theirs))
+		for _, typed := range [][]string{nil, {"We are sorry."}} {
+			ours["text"], ours["releaser"] = typed, []string{"XA-R1"}
+			m := d.fillForm(hotline.KindReply, received, ours)
+			check, err := d.session.Composer().Check(d.Context(), m)
+			d.must(err)
+			cautions := strings.Join(check.Cautions(inEnglish().Book), " ")
+			if strings.Contains(cautions, inEnglish().Text("write.check-further-whose")) != (typed != nil) ||
+				strings.Contains(cautions, inEnglish().Text("write.check-further-unsaid")) {
+				t.Errorf("%s, with the words %q: the cautions are %q", theirs, typed, cautions)
+			}
+			if got := hotline.AsReply(m.Body).Text; typed != nil && got != typed[0] {
+				t.Errorf("%s: the text is %q", theirs, got)
+			}
+		}
+	}
+}
+
 // Promise: a refusal on a ground of our own is never said to be the further state's.
 func TestOurGroundIsNotPassedBackAsTheirs(t *testing.T) {
 	grounds := hotline.FactCodes["ground"]

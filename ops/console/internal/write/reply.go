@@ -21,7 +21,7 @@ const outcomePrefix = "outcome-"
 
 func isOutcome(name string) bool { return strings.HasPrefix(name, outcomePrefix) }
 
-// ownsField reports whether the answer to a request calls for a further field. The officer is asked
+// ownsField reports whether the answer to a request calls for the named field. The officer is asked
 // whether we will answer again only if that depends on a further state: the trail leads on to one,
 // or one has given an interim answer (awaitsFurther).
 func ownsField(request, answer, name string, awaitsFurther bool) bool {

@@ -64,12 +64,13 @@ func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step
 		a[schema.Language] = []string{string(r.Language())}
 	}
 	if kind == hotline.KindInformation {
-		a[schema.Onward] = []string{step.Origin.String()} // which brings the victim's rows
+		a[schema.Onward] = []string{step.Origin.String()} // copies the victim's new traffic
 	}
 	return r.prepareWord(i, kind, a, untold.Label)
 }
 
-// prepareForVictim prepares what a further state has said, where no reply of ours can carry it. New
+// prepareForVictim prepares a message that tells the victim what a further state has said. It is
+// for news that is no outcome of a request, and for outcomes that come after our last reply. New
 // traffic is sent as observations, so that the victim's desk drops our earlier answer. Their target
 // addresses are in our networks, so we leave them out.
 func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {

@@ -145,7 +145,19 @@ func (m *Message) sayAsPhrase() {
 	m.Confirms = 0
 }
 
-// sayWhoseResult returns the words for a reply whose codes would make a further party's "no" ours,
+// whoseResult has the sentence that we sign when we pass back a further state's "no". The codes of
+// a reply cannot say whose result it is, so without it the victim would take the "no" for ours.
+var whoseResult = map[hotline.Result]codebook.Key{hotline.ResultRefused: "write.refused-further",
+	hotline.ResultNotOurs: "write.disowned-further"}
+
+// LacksAttribution reports whether a reply that passes back a further state's result needs a
+// sentence of whoseResult, and does not have it. An officer's own words replace that sentence.
+func LacksAttribution(r hotline.Reply, theirs hotline.Result) bool {
+	sentence, needed := whoseResult[theirs]
+	return needed && !strings.Contains(r.Text, form.CodebookFor(r.Language).Text(sentence))
+}
+
+// sayWhoseResult returns the text to propose for a reply that passes back a further state's "no",
 // and otherwise "".
 func sayWhoseResult(s *Composer, m *Message, ground uint8, book *codebook.Book) string {
 	var lines []string
@@ -155,13 +167,13 @@ func sayWhoseResult(s *Composer, m *Message, ground uint8, book *codebook.Book) 
 		if back.Party == s.From.Case.File.Between(m.To[0], s.Party()).LeadsTo {
 			lines = append(lines, codebook.WithoutIsolates(book.Text("write.refused-by", "party", string(back.Party))))
 		}
-		lines = append(lines, book.Text("write.refused-further"))
+		lines = append(lines, book.Text(whoseResult[hotline.ResultRefused]))
 		if back.Ground == "other" { // which tells the victim to look for the reason in our text
 			lines = append(lines, book.Text("write.reason-not-passed"))
 		}
 	}
 	if back != nil && back.Disowned && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultNotFound) {
-		lines = append(lines, book.Text("write.disowned-further"))
+		lines = append(lines, book.Text(whoseResult[hotline.ResultNotOurs]))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -369,8 +369,11 @@ func KeyRefused(text string) *Failure {
 // InvalidChoice refuses an answer that is none of the choices. A console shows the choices
 // next to the question.
 func InvalidChoice(name, answer string, choices []string) error {
-	return &Failure{Effect: Invalid, Field: name, Code: CodeUsage,
-		Text: fmt.Sprintf("%q is not one of %s", answer, strings.Join(choices, ", ")), name: "choose"}
+	text := fmt.Sprintf("%q is not one of ", answer)
+	if answer == "" {
+		text = "an answer is needed: give one of "
+	}
+	return &Failure{Effect: Invalid, Field: name, Code: CodeUsage, Text: text + strings.Join(choices, ", "), name: "choose"}
 }
 
 // InvalidBody is the failure of a body that this officer has written.

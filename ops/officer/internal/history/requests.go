@@ -56,8 +56,8 @@ func ProposedReply(s *casefile.Step) *view.ReplyState {
 		return &reply
 	}
 	for n, o := range reply.Outcomes {
-		// What we have only passed back before is no result of our own, and yields to the newer
-		// one.
+		// If our earlier outcome only repeated a further state's result, forget it, so that this
+		// state's newer result replaces it.
 		gave := func(x *casefile.Request) bool {
 			disowned := len(x.Stating(o.Request, hotline.ResultNotOurs)) > 0
 			return len(x.Stating(o.Request, o.Result)) > 0 ||

@@ -191,6 +191,9 @@ func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
 	if x.Unsaid {
 		sentences = append(sentences, b.Text("write.check-further-unsaid"))
 	}
+	if x.Unattributed {
+		sentences = append(sentences, b.Text("write.check-further-whose"))
+	}
 	return strings.Join(sentences, " ")
 }
 

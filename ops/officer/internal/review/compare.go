@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -125,17 +126,15 @@ type FurtherAnswer struct {
 	view.Outcome
 	Ground string // of a refusal
 	Unsaid bool   // our reply gives another result or ground
+	// Unattributed is set if our reply gives this result, but may not say that it is Party's.
+	Unattributed bool
 }
 
 // furtherAnswers returns what further parties have answered to the inquiry that a reply or a text
-// refers to: each refusal, and each result that the reply states otherwise.
+// refers to: each refusal, and each result that the reply states otherwise or as our own.
 func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (list []FurtherAnswer) {
 	if h.Re == nil || h.Kind != hotline.KindReply && h.Kind != hotline.KindText {
 		return nil
-	}
-	ground := ""
-	if n := hotline.AsReply(body).Ground; n != 0 {
-		ground = hotline.FactCodes["ground"][n-1]
 	}
 	for _, c := range k.Trail()[1:] {
 		onward := history.Forwarded(c)
@@ -148,16 +147,27 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 				if refused {
 					x.Ground = theirs.Ground
 				}
-				x.Unsaid = o.Result != 0 && slices.ContainsFunc(h.Outcomes, func(ours hotline.Outcome) bool {
-					return ours.Request == o.Request && (ours.Result != o.Result || refused && ground != x.Ground)
-				})
-				if refused || x.Unsaid {
+				if x.compareWith(h.Outcomes, hotline.AsReply(body)); refused || x.Unsaid || x.Unattributed {
 					list = append(list, x)
 				}
 			}
 		}
 	}
 	return list
+}
+
+// compareWith sets Unsaid and Unattributed for a reply of ours.
+func (x *FurtherAnswer) compareWith(ours []hotline.Outcome, reply hotline.Reply) {
+	n := slices.IndexFunc(ours, func(o hotline.Outcome) bool { return o.Request == x.Request })
+	if n < 0 || x.Result == 0 {
+		return
+	}
+	result, ground := ours[n].Result, ""
+	if result == hotline.ResultRefused && reply.Ground != 0 {
+		ground = hotline.FactCodes["ground"][reply.Ground-1]
+	}
+	x.Unsaid = result != x.Result && result != casefile.PassedBackAs(x.Result) || ground != x.Ground
+	x.Unattributed = !x.Unsaid && compose.LacksAttribution(reply, x.Result)
 }
 
 // isVersionOf reports whether two ids are equal, or name one statement before and after a
