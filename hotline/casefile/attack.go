@@ -7,8 +7,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Attack is the harmful traffic that two parties write about in a case: the asker and the asked,
-// the warned and the warner, or the addressee and the author of a third state's report.
+// Attack is the harmful traffic that two parties write about in a case. One party is the victim.
+// The other has been asked by the victim about the traffic, has warned the victim, or has reported
+// the traffic to it as a third state.
 //
 // Statements become events (events.go), and events change this state (table.go). A statement that
 // has changed it is called a word, as in "the victim's last word". The newest word says whose turn
@@ -45,8 +46,10 @@ import (
 //
 // If a report names a new source or later traffic, the attack goes on, whatever the report's mark
 // says. A final report that cannot be read counts as marked "ended". When a request is retracted,
-// the victim's confirmations about it no longer count. Its phrases still count as long as a warning
-// to it, or another inquiry of it, is not retracted.
+// the victim's confirmations about that request no longer count. The victim's phrases still count
+// if the other state has ever warned it, even in a warning that was later retracted. They also
+// count while another inquiry by the victim stands. If the victim has itself warned the other
+// state, that inquiry must be a request to stop.
 //
 // So nothing that the other state says ends an attack which the victim sees, fresh traffic brings
 // any attack back, and somebody must act in each one that goes on.

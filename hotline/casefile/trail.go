@@ -45,7 +45,8 @@ type Untold struct {
 	// Word goes to the victim: it is what the further state has said. If that is a reply, only
 	// Word.Statement is set, and the results are in [Step.Further].
 	Word LastWord
-	// LifeAtRisk goes in either direction.
+	// LifeAtRisk is set if the victim or the further state has said that human life may be at risk,
+	// and the other of the two has yet to be told.
 	LifeAtRisk bool
 	// Label is the TLP label of the statement that we pass on. Ours must be at least as strict.
 	Label hotline.TLP

@@ -201,9 +201,10 @@ func (a *Attack) NewerMessage() *Statement {
 	return newest
 }
 
-// RetractedAnswer returns the retraction of an answer that the other state gave after its last
-// word, or nil. That word is then an older one, which the state may no longer mean. saidStopped
-// reports whether the retracted answer was that it had stopped the traffic.
+// RetractedAnswer looks for an answer that the other state has retracted, and that is newer than
+// what now counts as its last word. It returns the retraction, or nil. If there is one, the state
+// may no longer mean that older word. saidStopped reports whether the retracted answer said that
+// the traffic had been stopped.
 func (a *Attack) RetractedAnswer() (by *Statement, saidStopped bool) {
 	if a.file == nil {
 		return nil, false

@@ -26,9 +26,10 @@
 // ledger does not count the failures. Instead, each successful test restarts a timer that expires
 // that many tests later (line.go).
 //
-// If an amendment abolishes the tests, such a timer expires without an entry. The ledger then goes
-// by the convention that was in force when the timer was due, not when the command ran. A command
-// that writes no entry leaves no trace, so a replay cannot know when it ran.
+// If an amendment abolishes the tests, such a timer expires without an entry. To decide whether
+// they are abolished, the ledger reads the convention that was in force when the timer was due. It
+// cannot use the time of the command that fires the timer: that command may write no entry, and a
+// replay would then not know its time.
 //
 // # Seats
 //

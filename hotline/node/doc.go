@@ -28,8 +28,9 @@
 //	receive.go    commits a peer's statements and documents
 //	receipt.go    signs tenders, receipts and checkpoints
 //	envelope.go   statements that travel without a line
-//	relay.go      envelopes by way of a third party; relay_recorder.go tells their sender,
-//	              and relay_directories.go brings the directories that they need
+//	relay.go      sends envelopes through a third party. relay_recorder.go confirms to a sender
+//	              that we have forwarded its envelope. relay_directories.go passes on the
+//	              sender's older directories, which the addressee may need to verify it
 //	retired/      refuses what a peer's retired key sends in envelopes
 //	gateway/      envelopes as files and mail
 //	filestore/    sealed files
@@ -37,8 +38,10 @@
 // services.go wires what serves our own people and checks our log:
 //
 //	desks/        answers officers' requests
-//	attention/    who must act now; board/ gathers its facts and keeps the time
-//	pager/        wakes people, also in the leader's place; merge/ picks the pages in a flood
+//	attention/    lists who must act now
+//	board/        gathers the facts for that list, and checks each second for pages that are due
+//	pager/        wakes people; a follower does so if the leader cannot
+//	merge/        chooses which pages go out when many duties towards one party are open
 //	addresses/    officers' addresses that were set while the group ran
 //	reload.go     replaces the page channels of a running node
 //	heartbeat/    tells an outside service that the group can wake somebody

@@ -50,7 +50,8 @@
 // moment later to verify signatures and to open bodies. The cache never replaces the read from disk
 // before a signature.
 //
-// Signatures are verified with a copy of the documents (Store.Judge), so that Apply need not wait.
+// Store.Judge gives the code that verifies signatures its own copy of the conventions and
+// directories. So Apply need not wait while signatures are verified.
 //
 // Reading a recent entry back takes one read, because the tile store remembers the offsets of the
 // entries in its newest files.

@@ -24,7 +24,8 @@ func (r *Report) sparing(o observable) (spared.Reason, []netip.Prefix) {
 	case "domain", "hostname|port":
 		return r.Spared.Domain(host), nil
 	case "url":
-		// To block one page harms nobody, but a URL without a path stands for its host.
+		// Blocking a single web page does no wider harm. But a URL without a path would block the
+		// whole host, so it is checked as that host.
 		_, address, _ := strings.Cut(o.value, "://")
 		whole, ok := parseObservable(strings.TrimSuffix(cmp.Or(address, o.value), "/"), "host", false)
 		if ok && whole.kind != "url" {

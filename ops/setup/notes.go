@@ -40,8 +40,9 @@ type notes struct {
 	// FirstDirectory is the number of the directory with which the nodes first start; 0 means 1.
 	FirstDirectory uint64 `toml:"first_directory,omitempty"`
 
-	// Served has, for each party, the digest of what it is known to hold: the documents of this
-	// round, or our signature of the draft.
+	// Served records what we need not send again, because a party's own parcel has shown that it
+	// has it. It maps each party to a digest that identifies either this round's documents or the
+	// draft that we have signed.
 	Served map[string]string `toml:"served,omitempty"`
 }
 

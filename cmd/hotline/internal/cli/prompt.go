@@ -164,10 +164,11 @@ func (a *App) AskOfficer(label string) ([]byte, error) {
 	return a.AskSecret(label)
 }
 
-// IsAttended reports whether a command that scripts run too may stop for a question. A script can
-// inherit a terminal and an unlocked key, so only a passphrase that is typed in this run shows that
-// a person is there. A command that uses the root key also counts if it is going to prompt, because
-// that key is never left unlocked.
+// IsAttended reports whether a person is there to answer a question. A terminal alone does not show
+// that, because a script can inherit a terminal and an unlocked key. So somebody must also have
+// typed a passphrase or PIN in this run. For a command without an officer's session, such as one
+// that uses the root key, it is enough that it is set to prompt for the passphrase. The root key is
+// never left unlocked.
 func (a *App) IsAttended() bool {
 	return a.IsInteractive() && (a.hasAsked || !a.hasSession && a.Passphrase == "prompt")
 }

@@ -73,8 +73,8 @@ func (t *table) readRows(text string) (rows []row) {
 	}
 }
 
-// separatorOf returns the separator that most lines have, and how many they are. Commas come last,
-// because they may also separate the officers in one cell.
+// separatorOf returns the separator that occurs in the most lines, and the number of those lines. A
+// comma loses a tie, because commas may also separate the officers in one cell.
 func separatorOf(text string) (separator rune, lines int) {
 	separator = '\t'
 	for _, candidate := range "\t;؛|,،，" {

@@ -29,8 +29,8 @@ const (
 	AbandonedAfter = hotline.Time(5 * 60 * 1000) // without a change, a form then counts as left open
 )
 
-// Form is a form that an officer has started. It is stored once per kind, subject and change, so
-// that it survives a restart.
+// Form is a form that an officer has started. It is saved so that it survives a restart. Saving it
+// replaces any earlier form with the same [Form.URL].
 type Form struct {
 	Instrument string            `json:"instrument"`
 	Kind       string            `json:"kind"`

@@ -204,6 +204,7 @@ func NodeAddress(s *Settings, n *hotline.Node) string {
 // SittingOf returns how long a typed passphrase keeps the key unlocked.
 func SittingOf(s *Settings) time.Duration { return s.sitting }
 
-// SparedList returns the team's list of spared values, or nil. Only exports fail if it cannot be
-// read: a fault in it must not keep an officer from a warning.
+// SparedList returns the team's list of values that exports must not mark for blocking, or nil if
+// none is configured. If the file cannot be read, the list carries the error. Only exports then
+// fail, so that an officer can still read and send warnings.
 func SparedList(s *Settings) *spared.List { return s.spared.List() }
