@@ -235,13 +235,17 @@ func (q *Request) lacksResultOf(further *Request) bool {
 	return loggedAfter(further.newestResult(), q.Answer) || slices.ContainsFunc(q.Requests, hasNewerResult)
 }
 
-// isDoneOutdated reports whether a neighbour has reported traffic since a further state last said
-// that it had stopped it. If we passed that claim on now, the victim would take it for the latest
-// news.
+// isDoneOutdated reports whether there is traffic that a further state did not know of when it last
+// said that it had stopped the attack. If we passed that claim on now, the victim would take it to
+// cover that traffic too.
 func (t *trail) isDoneOutdated(further *Attack) bool {
-	w, victim := further.WordOf(further.Other), t.asked.WordOf(t.asked.Victim)
-	return t.asked.GoesOn() && w.Statement != nil &&
-		(w.Means == NamesSource || w.Means == NamesTraffic || loggedAfter(victim.Statement, w.Statement))
+	w := further.WordOf(further.Other)
+	if !t.asked.GoesOn() || w.Statement == nil {
+		return false
+	}
+	victim, ours := t.asked.WordOf(t.asked.Victim), further.WordOf(t.Self)
+	return w.Means == NamesSource || w.Means == NamesTraffic || t.untoldTraffic(further) != nil ||
+		loggedAfter(victim.Statement, w.Statement) || ours.Means != SeesEnd && loggedAfter(ours.Statement, w.Statement)
 }
 
 // newestResult returns the reply that counts, if it is the last one or gives an outcome.
@@ -332,7 +336,8 @@ func (t *trail) passOn(further *Attack) []*Step {
 func (t *trail) untoldTraffic(further *Attack) (widest *Statement) {
 	a, told := t.asked, further.file.Opening()
 	for _, x := range further.file.Standing(hotline.KindInformation) {
-		if x.From == t.Self {
+		// A mere "continues" passes no source on. A message that we cannot read may have done so.
+		if x.From == t.Self && (x.Body == nil || len(x.listed) > 0) {
 			told = x
 		}
 	}

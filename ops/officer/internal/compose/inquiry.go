@@ -27,10 +27,8 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		b.PassOn = b.PassOn || in.PassOn
 		return s.fillOnwardInquiry(m, b, in)
 	case *hotline.Information:
-		// News for a further state brings the sources that were added since we asked it.
-		if asked := m.known.Case.File.Opening(); s.From.Onward != nil && asked != nil && m.Confirms != hotline.TrafficEnded {
-			m.Precedence = min(m.Precedence, s.From.Earlier.File.Urgency(s.From.Onward.From))
-			if err := s.passRowsOn(m, asked.Index); err != nil {
+		if s.From.Onward != nil && m.Confirms != hotline.TrafficEnded {
+			if err := passNewRowsOn(s, m); err != nil {
 				return err
 			}
 		}
@@ -237,6 +235,7 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 	if len(hotline.TrafficOf(q).Rows) == 0 {
 		m.addRemark("onward-no-address", "parties", view.JoinParties(m.To))
 	}
+	remarkOnSecondCase(s, m)
 	if asked.PassOn && len(q.Typed) == 0 {
 		wrong := takenBackIn(s.From.Earlier.File, s.From.Onward)
 		q.Typed = slices.DeleteFunc(slices.Clone(asked.Typed), func(x hotline.Indicator) bool {
@@ -247,6 +246,30 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 		return nil
 	}
 	return s.passRowsOn(m, 0)
+}
+
+// remarkOnSecondCase warns if we have forwarded an earlier request of the same victim and case to
+// the same state. That state cannot tell that both concern one attack.
+func remarkOnSecondCase(s *Composer, m *Message) {
+	for _, f := range s.From.Further {
+		ours, theirs := f.Opening(), s.From.Earlier.Find(f.Origin(s.Party()))
+		isEarlier := theirs != nil && theirs.ID != s.From.Onward.ID && theirs.From == s.From.Onward.From
+		if isEarlier && f.Stands(ours) && seq.Overlap(ours.To, m.To) && seq.Overlap(ours.Requests, m.Requests) {
+			m.addRemark("onward-again", "id", ours.ID.Short(), "parties", view.JoinParties(ours.To))
+			return
+		}
+	}
+}
+
+// passNewRowsOn adds to a message for a further state the rows that the victim has listed since we
+// forwarded its request. In any other case, they would reach a state that they do not concern.
+func passNewRowsOn(s *Composer, m *Message) error {
+	forwarded := s.From.Earlier.Find(m.known.Case.File.Origin(s.Party()))
+	if forwarded == nil || forwarded.From != s.From.Onward.From {
+		return failure.SayWrong(schema.Case, "onward-case")
+	}
+	m.Precedence = min(m.Precedence, s.From.Earlier.File.Urgency(s.From.Onward.From))
+	return s.passRowsOn(m, m.known.Case.File.Opening().Index)
 }
 
 // passRowsOn adds the rows that the state which asked us has listed since an index of our log. A

@@ -59,7 +59,8 @@ func requestFields(k hotline.Kind) []Field {
 			Field{Name: schema.Ground, Help: "why a request is refused: " + strings.Join(GroundWords, ", ")})
 	case hotline.KindInformation:
 		return []Field{{Name: schema.Traffic,
-			Help: "what we see now, in the case --case or after the reply to our inquiry --re: " + strings.Join(TrafficWords, " or ")}}
+			Help: "what we see now, in the case --case or after the reply to our inquiry --re: " + strings.Join(TrafficWords, " or ")},
+			{Name: schema.Onward, Help: "id of the received inquiry that the case --case forwards: adds the traffic that its author has reported since"}}
 	case hotline.KindLateReason:
 		return []Field{{Name: schema.Tell, Switch: true,
 			Help: "also send the reason and your words to the party to which the duty was owed"}}

@@ -29,6 +29,7 @@ type Material struct {
 	Earlier        *Case
 
 	LeadsTo  hotline.Party    // where we have said that its trail leads
+	Further  []*casefile.File // the cases in which we have forwarded requests of Earlier
 	PassBack *view.ReplyState // a further party's result, for the party that asked us
 
 	// OwnersErr says why Owners is nil. It stops only a statement whose rows depend on them.

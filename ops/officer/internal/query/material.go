@@ -45,7 +45,9 @@ func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.M
 	case len(in.Wrong) > 0:
 		from.Linked, err = s.LinkedHistories(ctx, from.Case)
 	case in.Refers.Onward != "":
-		err = s.addOnward(ctx, &from, in.Refers.Onward)
+		if err = s.addOnward(ctx, &from, in.Refers.Onward); err == nil && in.Kind == hotline.KindInquiry {
+			from.Further, _ = furtherFiles(ctx, s.Log, from.Earlier) // only a caution needs them
+		}
 	case form.HasOutcomeWithResult(in.Outcomes, hotline.ResultRefused), form.HasOutcomeWithResult(in.Outcomes, hotline.ResultNotFound):
 		from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
 	case in.Kind == hotline.KindTally:
