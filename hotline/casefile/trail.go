@@ -153,11 +153,12 @@ func (t *trail) awaited() (parties []hotline.Party) {
 }
 
 // nextToPass returns the most important step that passes something along the trail, or nil. While
-// the attack goes on, that includes retracting an answer which we have passed back, because the
-// victim still believes it.
+// the attack goes on, that includes retracting an answer or a source which we have passed on,
+// because its reader still believes it.
 func (t *trail) nextToPass() *Step {
 	steps := slices.DeleteFunc(t.steps(), func(s *Step) bool {
-		return s.Idle || !s.Do.Passes() && (s.Do != RetractResult || !t.asked.GoesOn())
+		retracts := s.Do == RetractResult || s.Do == CorrectOnward && !s.isListed()
+		return s.Idle || !s.Do.Passes() && (!retracts || !t.asked.GoesOn())
 	})
 	slices.SortStableFunc(steps, byGravity)
 	return cmp.Or(steps...)
@@ -172,7 +173,7 @@ func (t *trail) steps() (steps []*Step) {
 	}
 	repliesWait := slices.ContainsFunc(steps, func(s *Step) bool { return s.Do == PassBack })
 	for _, further := range t.further {
-		steps = slices.Concat(steps, t.passOn(further), t.retractedPhrase(further))
+		steps = slices.Concat(steps, t.passOn(further), t.retractedPhrase(further), t.retractedSources(further))
 		if !repliesWait && slices.Contains(t.neighbours(), further) {
 			steps = append(steps, t.passBack(further)...)
 		}
@@ -336,8 +337,9 @@ func (t *trail) passOn(further *Attack) []*Step {
 func (t *trail) untoldTraffic(further *Attack) (widest *Statement) {
 	a, told := t.asked, further.file.Opening()
 	for _, x := range further.file.Standing(hotline.KindInformation) {
-		// A mere "continues" passes no source on. A message that we cannot read may have done so.
-		if x.From == t.Self && (x.Body == nil || len(x.listed) > 0) {
+		// A mere "continues" passes no source on. Any other information counts even without rows,
+		// because a label may withhold them all, and the step would then never end.
+		if x.From == t.Self && (x.Says() == 0 || len(x.listed) > 0) {
 			told = x
 		}
 	}
@@ -486,6 +488,27 @@ func (t *trail) retractedPhrase(further *Attack) []*Step {
 		}
 	}
 	return nil
+}
+
+// retractedSources returns a step for each message in which we have passed on a source that the
+// victim has since corrected or retracted. The further state blocks it until we retract too.
+func (t *trail) retractedSources(further *Attack) (steps []*Step) {
+	a, known := t.asked, t.asked.Sources()
+	for _, x := range a.file.Statements {
+		by := a.file.Retraction(x.From, x.ID)
+		if x.From != a.Victim || by == nil {
+			continue
+		}
+		wrong := slices.DeleteFunc(slices.Clone(x.listed), func(v string) bool { return slices.Contains(known, v) })
+		for _, ours := range further.file.Standing(hotline.KindInformation) {
+			if ours.From == t.Self && overlap(ours.listed, wrong) && isWrittenBefore(ours, by) {
+				step := newStep(CorrectOnward, further.Other, ours, by)
+				step.isNew = true
+				steps = append(steps, step)
+			}
+		}
+	}
+	return steps
 }
 
 // PassedBackAs returns the result with which we report a further state's result to the victim. "Not

@@ -230,6 +230,8 @@ func (p *Formatter) moveText(a *casefile.Attack, move *CaseAction) string {
 		return p.Text("console.move-permission", "party", party)
 	case step.Do == casefile.RetractResult:
 		return p.Text("console.move-retract", "party", party)
+	case step.Do == casefile.CorrectOnward:
+		return p.Say("step-correct-onward", "party", party)
 	case move.Do == string(casefile.MoveTell) && step.Do != casefile.PassBack:
 		return p.Text("console.move-relay-end", "party", party)
 	case step.Do == casefile.Onward:

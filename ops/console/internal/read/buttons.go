@@ -75,7 +75,7 @@ func passButton(r *web.Request, i *session.Session, s *casefile.Step) button {
 	switch {
 	case s.Do == casefile.Onward:
 		return button{Link: web.Link{Path: i.FormURL(s.Form, s.About.ID), Label: label}}
-	case s.Do == casefile.RetractResult:
+	case s.Form == hotline.KindRetract:
 		return button{Link: web.Link{Path: i.FormURL(s.Form, s.About.ID), Label: r.Translate("do-retract")}}
 	case s.Form == hotline.KindReply:
 		return button{Link: web.Link{Path: i.ProposalURL(s.Form, s.About.ID), Label: label}}

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -16,11 +15,7 @@ func Command(s *casefile.Step) string {
 	id := s.About.ID.Short()
 	switch to := s.Addressee(); {
 	case s.Do == casefile.PassSources:
-		command := fmt.Sprintf("hotline send information --case %s --to %s --onward %s --text TEXT", id, to, s.Origin.Short())
-		if label := hotline.StrictestTLP(s.Untold.Label, hotline.TLPAmber); label != hotline.TLPAmber {
-			command += " --tlp " + policy.TLPWords[label-1] // or the rows would be withheld
-		}
-		return command
+		return fmt.Sprintf("hotline send information --case %s --to %s --onward %s --text TEXT", id, to, s.Origin.Short())
 	case s.Do == casefile.PassNews && s.Untold.LifeAtRisk:
 		return PhraseCommand(to, s.About, casefile.PhraseLives)
 	case s.Do == casefile.PassNews:
