@@ -157,7 +157,7 @@ func TestEndReachesEveryList(t *testing.T) {
 func TestCorrectionReachesTheTrail(t *testing.T) {
 	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 3, func(xa, xb *watch) {
-		const step = "still lists what has been corrected"
+		const step = "still lists something that has been taken back"
 		alert := xa.warn([]string{"XB"}, "observation=192.0.2.90:4000->*:443", "observation=192.0.2.91:4000->*:443")[0]
 		xb.acknowledge(alert)
 		q := xb.send(hotline.KindInquiry, nil, "case="+alert.ID.String(), "to=XA", "request=stop", "question=Stop it.")

@@ -117,6 +117,20 @@ func TestOwnWordsMustSayWhoseAnswerItIs(t *testing.T) {
 	}
 }
 
+// Promise: a script that repeats a further state's "not our network" gets no caution. At a
+// terminal, that would stop it with a question which released versions do not ask.
+func TestRepeatedAnswerGetsNoCaution(t *testing.T) {
+	d := newMemoryDesk(t)
+	received, onward := d.passOn()
+	d.answer(onward, hotline.ResultNotOurs)
+	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=not-our-network"}, "releaser": {"XA-R1"}})
+	check, err := d.session.Composer().Check(d.Context(), m)
+	d.must(err)
+	if cautions := check.Cautions(inEnglish().Book); len(cautions) > 0 {
+		t.Errorf("the cautions are %q", cautions)
+	}
+}
+
 // Promise: a refusal on a ground of our own is never said to be the further state's.
 func TestOurGroundIsNotPassedBackAsTheirs(t *testing.T) {
 	grounds := hotline.FactCodes["ground"]

@@ -131,7 +131,7 @@ type FurtherAnswer struct {
 }
 
 // furtherAnswers returns what further parties have answered to the inquiry that a reply or a text
-// refers to: each refusal, and each result that the reply states otherwise or as our own.
+// refers to: each refusal, and each result that the reply states otherwise.
 func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (list []FurtherAnswer) {
 	if h.Re == nil || h.Kind != hotline.KindReply && h.Kind != hotline.KindText {
 		return nil
@@ -147,7 +147,7 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 				if refused {
 					x.Ground = theirs.Ground
 				}
-				if x.compareWith(h.Outcomes, hotline.AsReply(body)); refused || x.Unsaid || x.Unattributed {
+				if differs := x.compareWith(h.Outcomes, hotline.AsReply(body)); differs || refused {
 					list = append(list, x)
 				}
 			}
@@ -156,11 +156,12 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 	return list
 }
 
-// compareWith sets Unsaid and Unattributed for a reply of ours.
-func (x *FurtherAnswer) compareWith(ours []hotline.Outcome, reply hotline.Reply) {
+// compareWith sets Unsaid and Unattributed for a reply of ours. It reports whether the reply gives
+// another result, as it rightly does when it passes back "not our network".
+func (x *FurtherAnswer) compareWith(ours []hotline.Outcome, reply hotline.Reply) (differs bool) {
 	n := slices.IndexFunc(ours, func(o hotline.Outcome) bool { return o.Request == x.Request })
 	if n < 0 || x.Result == 0 {
-		return
+		return false
 	}
 	result, ground := ours[n].Result, ""
 	if result == hotline.ResultRefused && reply.Ground != 0 {
@@ -168,6 +169,7 @@ func (x *FurtherAnswer) compareWith(ours []hotline.Outcome, reply hotline.Reply)
 	}
 	x.Unsaid = result != x.Result && result != casefile.PassedBackAs(x.Result) || ground != x.Ground
 	x.Unattributed = !x.Unsaid && compose.LacksAttribution(reply, x.Result)
+	return result != x.Result
 }
 
 // isVersionOf reports whether two ids are equal, or name one statement before and after a
