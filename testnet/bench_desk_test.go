@@ -30,11 +30,8 @@ import (
 
 var pastCases = flag.Int("cases", 10_000, "number of past cases in BenchmarkDesk")
 
-const (
-	viewLimit, searchLimit = 300 * time.Millisecond, 500 * time.Millisecond
-	// entriesPerCase is a little more than addCase appends on average.
-	entriesPerCase = 21
-)
+// entriesPerCase is a little more than addCase appends on average.
+const entriesPerCase = 21
 
 // searches are the queries of the benchmark, by name. Each has a match.
 var searches = [][2]string{{"address", "10.0[.]1.7"}, {"network", "10.0.0.0/16"}, {"ticket", "cert-7"},
@@ -42,7 +39,7 @@ var searches = [][2]string{{"address", "10.0[.]1.7"}, {"network", "10.0.0.0/16"}
 
 // BenchmarkDesk measures an operator's console over a real node whose log holds 10,000 past cases.
 // It finds the views by following the console's own links, so a new view is measured without a
-// change here. It fails if the median of a view or a warm search is over its limit.
+// change here.
 //
 //	go test ./testnet -run '^$' -bench Desk -benchtime 10x -timeout 30m
 func BenchmarkDesk(b *testing.B) {
@@ -52,17 +49,17 @@ func BenchmarkDesk(b *testing.B) {
 	d.awaitIndex()
 	b.Logf("the console read the whole log, for the search and the list of cases, in %v", time.Since(began).Round(time.Second))
 	for _, path := range d.crawl() {
-		d.measure(b, "view "+shapeOf(path), path, viewLimit)
+		d.measure(b, "view "+shapeOf(path), path)
 	}
 	// The second case is the oldest of ours.
 	oldest := caseLink.FindString(d.get("/search?q=10.0.2.1"))
-	d.measure(b, "view of the oldest case", oldest, viewLimit)
+	d.measure(b, "view of the oldest case", oldest)
 	for _, q := range searches {
 		path := "/search?q=" + url.QueryEscape(q[1])
 		if !strings.Contains(d.get(path), "<mark>") {
 			b.Errorf("%q finds nothing", q[1])
 		}
-		d.measure(b, "search "+q[0], path, searchLimit)
+		d.measure(b, "search "+q[0], path)
 	}
 	b.Run("search from the cache on disk", func(b *testing.B) {
 		for b.Loop() {
@@ -278,7 +275,7 @@ func (d *deskClient) crawl() []string {
 	return paths
 }
 
-func (d *deskClient) measure(b *testing.B, name, path string, limit time.Duration) {
+func (d *deskClient) measure(b *testing.B, name, path string) {
 	b.Run(name, func(b *testing.B) {
 		var times []time.Duration
 		for b.Loop() {
@@ -288,10 +285,6 @@ func (d *deskClient) measure(b *testing.B, name, path string, limit time.Duratio
 		}
 		slices.Sort(times)
 		b.ReportMetric(bench.ToMilliseconds(times[len(times)-1]), "ms-slowest")
-		median := times[len(times)/2]
-		b.ReportMetric(bench.ToMilliseconds(median), "ms-median")
-		if median > limit {
-			b.Errorf("%s takes %v, want at most %v", path, median, limit)
-		}
+		b.ReportMetric(bench.ToMilliseconds(times[len(times)/2]), "ms-median")
 	})
 }

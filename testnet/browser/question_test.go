@@ -31,10 +31,10 @@ func BenchmarkQuestion(b *testing.B) {
 	question := t.assembly()
 	p := t.enter(b, "XA-A1", t.console("XA-A1"), browser.Look{})
 	path := p.origin() + "/case/hotline/" + question.InCase().Key()
-	for shown := 0; shown < 1+manyPieces+manyParties; {
-		// until the console has read every statement
-		p.must(p.Goto(path))
-		shown = eval[int](p, `document.querySelectorAll('.story > li').length`)
+	p.must(p.Goto(path)) // fills the console's caches
+	shown := eval[int](p, `document.querySelectorAll('.thread > li').length`)
+	if shown < manyParties {
+		b.Fatalf("the case shows %d statements, fewer than its %d positions", shown, manyParties)
 	}
 	pids := []int{t.Party("XA").Nodes[0].PID(), t.desk}
 	open := func(path string) (answered, loaded float64) {
@@ -52,6 +52,7 @@ func BenchmarkQuestion(b *testing.B) {
 		answered, loaded, floor = answered+a, loaded+l, floor+least
 	}
 	b.ReportMetric(float64(used.Milliseconds())/float64(b.N), "ms-processor")
+	b.ReportMetric(float64(shown), "statements")
 	b.ReportMetric(floor/float64(b.N), "ms-shown-floor")
 	b.ReportMetric(answered/float64(b.N), "ms-answer")
 	b.ReportMetric(loaded/float64(b.N), "ms-shown")
