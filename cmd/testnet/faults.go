@@ -98,7 +98,11 @@ func (f *faultsCommand) runFault(ctx context.Context, out io.Writer, x *testnet.
 	begin := time.Now()
 	err := x.Try(ctx, testnet.FaultRun{Dir: filepath.Join(dir, x.Name), Rounds: rounds, Seed: f.seed,
 		Tell: func(format string, args ...any) { fmt.Fprintf(out, "  "+format+"\n", args...) }})
-	if err != nil {
+	switch {
+	case err != nil && ctx.Err() != nil:
+		fmt.Fprintf(out, "  stopped before a verdict\n")
+		return err
+	case err != nil:
 		fmt.Fprintf(out, "  BROKEN\n")
 		return err
 	}
