@@ -238,14 +238,26 @@ func wellFormed(m, alert map[string]any) bool {
 		word(alert["action"]) && word(alert["signature"]) && word(alert["category"])
 }
 
-// FuzzReadIntelMQ and FuzzReadNfdump defend the readers against any input: they never fail, counts
-// add up, and hits are valid.
+// readAnyBytes checks that a reader's counts add up, and that its hits are valid. It may refuse a
+// feed only if that looks like an archive.
+func readAnyBytes(t *testing.T, source string, feed []byte, territory *Prefixes, opt Options) {
+	t.Helper()
+	isPacked := bytes.HasPrefix(feed, []byte("\x1f\x8b")) || bytes.Contains(feed, []byte("ustar")) ||
+		isZIP(feed) || rejectUnsupportedArchive(feed) != nil
+	r, err := Read(source, bytes.NewReader(feed), territory, opt)
+	if err != nil && !isPacked {
+		t.Fatal(err)
+	}
+	checkReport(t, r)
+}
+
+// FuzzReadIntelMQ and FuzzReadNfdump defend the readers against any input.
 func FuzzReadIntelMQ(f *testing.F) {
 	f.Add([]byte(intelMQLine("scanner", "x", "198.51.100.23", "192.0.2.17", "")))
 	f.Add([]byte(intelMQLine("ddos", "dns-amplification", "198.51.100.23", "", `,"source.port":53`)))
 	territory := territoryXA(f)
 	f.Fuzz(func(t *testing.T, feed []byte) {
-		readFrom(t, SourceIntelMQ, bytes.NewReader(feed), territory, Options{MaxHits: 3})
+		readAnyBytes(t, SourceIntelMQ, feed, territory, Options{MaxHits: 3})
 	})
 }
 
@@ -254,7 +266,7 @@ func FuzzReadNfdump(f *testing.F) {
 	f.Add([]byte(flowLine("198.51.100.1", "192.0.2.1", 17, 53, 4000, "", 1, 1400)))
 	territory := territoryXA(f)
 	f.Fuzz(func(t *testing.T, feed []byte) {
-		readFrom(t, SourceNfdump, bytes.NewReader(feed), territory, Options{MaxHits: 3, Sweep: 1, Reflectors: 1})
+		readAnyBytes(t, SourceNfdump, feed, territory, Options{MaxHits: 3, Sweep: 1, Reflectors: 1})
 	})
 }
 

@@ -447,8 +447,7 @@ func TestPrefixesRefuseSlips(t *testing.T) {
 	}
 }
 
-// FuzzReadSuricata defends the reader against any input: it never fails, its counts add up, and its
-// hits are valid.
+// FuzzReadSuricata defends the reader against any input.
 func FuzzReadSuricata(f *testing.F) {
 	data, err := os.ReadFile(sampleFeed)
 	if err != nil {
@@ -460,7 +459,7 @@ func FuzzReadSuricata(f *testing.F) {
 	f.Add(data)
 	territory := territoryXA(f)
 	f.Fuzz(func(t *testing.T, feed []byte) {
-		read(t, strings.NewReader(string(feed)), territory, Options{MaxHits: 3})
+		readAnyBytes(t, SourceSuricata, feed, territory, Options{MaxHits: 3})
 	})
 }
 
