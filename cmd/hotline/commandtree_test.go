@@ -12,7 +12,7 @@ func TestVerbsRefuseBadCommandLinesBeforeTheyAskAnybody(t *testing.T) {
 		"detect": "give either --text", "detect --from suricata": "give either --text", "detect --from snort x": "no feed that is known",
 		"detect --from suricata x --private where": "neither inside nor outside", "adopt": "give the key of a hit",
 		"assess":      "accepts 1 arg",
-		"assess 0123": "is no id", "assess 01234567": "is not one of notifiable",
+		"assess 0123": "is no id", "assess 01234567": "give one of notifiable",
 		"assess 01234567 --below --notify XB":                  "notifies no party",
 		"assess 01234567 --below --verdict notifiable":         "contradicts",
 		"assess 01234567 --verdict notifiable --nature attack": "category, relation, state, notify",
