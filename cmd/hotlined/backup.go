@@ -136,6 +136,8 @@ func (r *backupRun) backUp(ctx context.Context, cfg *config.Config) (_ *node.Bac
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
 		return nil, fmt.Errorf("another backup is being written to %s: wait for it", folder)
 	} // Some network file systems have no locks. A backup matters more.
+	// A child between fork and exec shares the lock, so closing alone might not end it.
+	defer syscall.Flock(int(lock.Fd()), syscall.LOCK_UN)
 	if o, ok := packaged.serviceUser(cfg); ok && os.Geteuid() == 0 && filepath.Clean(r.to) == packagedBackups {
 		// The timer could neither reuse nor remove root's files.
 		defer func() { err = errors.Join(err, chownFilesOwnedByRoot(packagedBackups, o)) }()

@@ -28,3 +28,5 @@ func lockDir(dir string) (*os.File, error) {
 	}
 	return os.NewFile(uintptr(h), path), nil
 }
+
+func unlockDir(f *os.File) error { return f.Close() }

@@ -3,6 +3,7 @@
 package replica
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -21,4 +22,10 @@ func lockDir(dir string) (*os.File, error) {
 		return nil, fmt.Errorf("directory %s is in use by another process, stop that one first: %w", dir, err)
 	}
 	return f, nil
+}
+
+// unlockDir ends the lock, and closes its file. Closing alone is not enough: a child process shares
+// the lock between fork and exec, and would keep us from opening the directory again.
+func unlockDir(f *os.File) error {
+	return errors.Join(syscall.Flock(int(f.Fd()), syscall.LOCK_UN), f.Close())
 }

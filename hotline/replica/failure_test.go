@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -418,7 +419,8 @@ func TestFailedRestoreStops(t *testing.T) {
 	}
 }
 
-// Promise: a second process on the same directory gets an error at once.
+// Promise: a second process on the same directory gets an error at once. Close frees the directory
+// at once, even while the program is starting a child process.
 func TestDirectoryIsExclusive(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -428,6 +430,22 @@ func TestDirectoryIsExclusive(t *testing.T) {
 		t.Fatalf("second open: %v", err)
 	}
 	n.mustPropose(t, ctx, "still alive")
+
+	inherited, err := syscall.Dup(int(n.lock.Fd())) // what a child holds between fork and exec
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer syscall.Close(inherited)
+	if err := n.Close(); err != nil {
+		t.Fatal(err)
+	}
+	lock, err := lockDir(n.cfg.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := unlockDir(lock); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // Promise: if the disk stalls during Open, Open returns an error.

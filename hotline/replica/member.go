@@ -452,7 +452,7 @@ func (m *Member) closeFiles() error {
 		err = errors.Join(err, m.tail.close())
 	}
 	if m.lock != nil {
-		err = errors.Join(err, m.lock.Close())
+		err = errors.Join(err, unlockDir(m.lock))
 	}
 	return err
 }

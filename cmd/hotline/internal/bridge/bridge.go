@@ -116,6 +116,7 @@ func (b *Bridge) forEachTarget(f func(*target) error) error {
 	if err := tryLock(lock); err != nil {
 		return officer.Refuse(hotline.CodeBusy, "stop it first", "another bridge uses %s: %v", b.dir, err)
 	}
+	defer unlock(lock)
 	for _, t := range b.targets {
 		if t.Kind != kindFeed {
 			continue
