@@ -114,3 +114,12 @@ func TestUnreadEntryKeepsItsError(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Promise: when a case lapses with one party, what we still owe the others stays overdue.
+func TestLapseKeepsOverdueDutiesToOthers(t *testing.T) {
+	c := &Case{Late: []Late{{Peer: "XB"}, {Peer: "XC"}}}
+	New().dropTimedOutDuties(c, "XB")
+	if len(c.Late) != 1 || c.Late[0].Peer != "XC" {
+		t.Errorf("the overdue duties are %+v", c.Late)
+	}
+}

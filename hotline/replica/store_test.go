@@ -494,6 +494,26 @@ func TestTailMarkFollowsDeliberateCuts(t *testing.T) {
 	}
 }
 
+// Promise: the check at the start finds a damaged entry at either end of the log.
+func TestStartChecksEveryEntry(t *testing.T) {
+	t.Parallel()
+	for damaged := range 3 {
+		s, _, _ := newSealedLog(t)
+		for i, l := range entries(1, 3) {
+			store := s.StoreLogs
+			if i == damaged {
+				store = s.disk.StoreLogs // which adds no checksum
+			}
+			if err := store([]*raft.Log{l}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := s.verifyAll(); !errors.Is(err, errCorrupt) {
+			t.Errorf("entry %d: %v", damaged+1, err)
+		}
+	}
+}
+
 // Promise: Raft's log lines reach slog with their level and their values.
 func TestLoggerSpeaksSlog(t *testing.T) {
 	t.Parallel()
