@@ -127,7 +127,7 @@ func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int)
 				result = m.Header.Outcomes[0].Result
 			}
 		}
-		if result != 0 || !q.retracted {
+		if result != 0 || !q.retracted && !c.inheritsAnswer(q) {
 			results[result]++
 		}
 		if q.retracted {
@@ -155,7 +155,23 @@ func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int)
 	}
 	continues := lastWord.Confirms == hotline.TrafficContinues
 	c.want("traffic continues in the audit", findings["traffic-continues"] > 0, continues)
+}
 
+// inheritsAnswer reports whether auditors count the answer to an earlier request for q, the newest
+// one. They do if that answer crossed q, or if q only takes the place of a retracted request.
+func (c *playedCase) inheritsAnswer(q *move) bool {
+	var newest *move
+	answered := false
+	for _, m := range c.standing(hotline.KindInquiry, hotline.KindReply) {
+		switch h := &m.Header; {
+		case h.Kind == hotline.KindInquiry:
+			answered = answered && newest == nil
+			newest = m
+		case len(h.Outcomes) > 0:
+			answered = true
+		}
+	}
+	return answered && q == newest
 }
 
 func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {

@@ -176,7 +176,7 @@ func (a *attackNotes) reply(d deed) {
 
 // claim is the phrase "We have stopped the traffic."
 func (a *attackNotes) claim(d deed) {
-	if d.by == a.other && !a.owed && !a.hearsay {
+	if d.by == a.other && !a.owed {
 		a.answer("stopped")
 	}
 }
