@@ -35,6 +35,10 @@ func Link(files []*File, self hotline.Party) map[*File][]*File {
 	return links
 }
 
+// Forwarded returns the requests with which we have passed on q, a request to us. It has the newest
+// one to each further state.
+func (q *Request) Forwarded(v Viewpoint) []*Request { return v.trailOf(q.Attack()).copiesOf(q) }
+
 // Untold is what the state in the middle of a trail has heard from one neighbour, and must tell the
 // other in its next message.
 type Untold struct {
@@ -328,6 +332,10 @@ func (t *trail) passOn(further *Attack) []*Step {
 	if untold == (Untold{Request: true}) {
 		step.Form = hotline.KindInquiry
 	}
+	if a.GoesOn() && t.hasStoppedItself() && !untold.Request && !untold.LifeAtRisk {
+		step.Idle, step.Untold.Label = true, cause.TLP
+		return []*Step{step}
+	}
 	return t.ifLabelAllows(step, cause, further)
 }
 
@@ -357,6 +365,14 @@ func (t *trail) untoldTraffic(further *Attack) (widest *Statement) {
 		}
 	}
 	return widest
+}
+
+// hasStoppedItself reports whether we have answered the victim's newest word with "we have stopped
+// the traffic". What the victim saw may have come from our own network, so the further state needs
+// to hear of it only if the victim complains again.
+func (t *trail) hasStoppedItself() bool {
+	ours, victim := t.asked.WordOf(t.Self), t.asked.WordOf(t.asked.Victim)
+	return ours.Answer == SaidStopped && victim.Statement != nil && !isWrittenBefore(ours.Statement, victim.Statement)
 }
 
 // hasUntoldRequest reports whether the victim has asked to stop again since we last asked a further
@@ -465,11 +481,11 @@ func (q *Request) retractedResults(x *Request, copies []*Request) (steps []*Step
 	return steps
 }
 
-// isWrittenBefore reports whether a statement of ours was written before a retraction arrived. If
-// we wrote it later, we knew of the retraction and meant it anyway. The time of signing counts too,
+// isWrittenBefore reports whether a statement of ours was written before another state's arrived.
+// If we wrote it later, we knew of theirs and meant it anyway. The time of signing counts too,
 // because a draft may wait for its releaser before it is logged.
-func isWrittenBefore(ours, retraction *Statement) bool {
-	return loggedAfter(retraction, ours) || ours.Signed() < retraction.Time
+func isWrittenBefore(ours, theirs *Statement) bool {
+	return loggedAfter(theirs, ours) || ours.Signed() < theirs.Time
 }
 
 // retractedPhrase returns a step if a further state has retracted its message that it has stopped

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
 )
 
 // proposed returns the answer that a form proposes for a question.
@@ -71,19 +72,46 @@ func TestReasonInOwnWordsIsNotDroppedSilently(t *testing.T) {
 	}
 }
 
-// Promise: a further state's "not our network" never becomes our own "not found", however often we
-// pass it back.
-func TestDisowningIsPassedBackAsTheirsAgain(t *testing.T) {
-	d := newMemoryDesk(t)
-	received, onward := d.passOn()
+// Promise: a further state's "no" never becomes our own, however often we pass it back, and whether
+// or not that state has repeated it.
+func TestResultIsPassedBackAsTheirsAgain(t *testing.T) {
 	interim := func(h *hotline.Header) { h.Disposition = hotline.Interim }
-	words := &hotline.Words{Text: "So far."}
-	d.say("XC", "XA", hotline.KindReply, words, answering(onward, hotline.ResultNotOurs), interim)
-	d.say("XA", "XB", hotline.KindReply, words, answering(received, hotline.ResultNotFound), interim)
-	d.answer(onward, hotline.ResultNotOurs)
-	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=not-found"}, "releaser": {"XA-R1"}})
-	if !holds(m, inEnglish().Text("write.disowned-further")) {
-		t.Errorf("%+v", m.Body)
+	for _, c := range []struct {
+		theirs hotline.Result
+		body   hotline.Body
+		ours   officer.Answers
+		want   string
+	}{
+		{hotline.ResultNotOurs, &hotline.Words{Text: "No."},
+			officer.Answers{"outcome": {"stop=not-found"}}, inEnglish().Text("write.disowned-further")},
+		{hotline.ResultRefused, &hotline.Reply{Text: "No.", Ground: 1},
+			officer.Answers{"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
+			inEnglish().Text("write.refused-further")},
+	} {
+		for _, repeated := range []bool{false, true} {
+			d := newMemoryDesk(t)
+			received, onward := d.passOn()
+			d.say("XC", "XA", hotline.KindReply, c.body, answering(onward, c.theirs), interim)
+			d.say("XA", "XB", hotline.KindReply, c.body, answering(received, casefile.PassedBackAs(c.theirs)), interim)
+			if repeated {
+				d.say("XC", "XA", hotline.KindReply, c.body, answering(onward, c.theirs))
+			}
+			c.ours["releaser"] = []string{"XA-R1"}
+			if m := d.fillForm(hotline.KindReply, received, c.ours); !holds(m, c.want) {
+				t.Errorf("%s, repeated %t: %+v", c.theirs, repeated, m.Body)
+			}
+		}
+	}
+}
+
+// Promise: if we have asked two further states, a refusal is ascribed to the one that refused.
+func TestRefusalKeepsItsAuthor(t *testing.T) {
+	stop := func(p hotline.Party, r hotline.Result) view.ReplyState {
+		return view.ReplyState{Party: p, Outcomes: []view.Outcome{{Request: hotline.RequestStop, Result: r}}}
+	}
+	theirs := []view.ReplyState{stop("XD", hotline.ResultDone), stop("XC", hotline.ResultRefused)}
+	if got := history.PassBack(new(stop("XA", hotline.ResultLeadsOn)), theirs); got.Party != "XC" {
+		t.Errorf("%+v", got)
 	}
 }
 

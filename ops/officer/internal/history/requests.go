@@ -51,10 +51,19 @@ func progressOf(q *casefile.Request) view.ReplyState {
 // ProposedReply returns the outcomes for the reply that a step asks for: those that we have given
 // so far, or those to pass back.
 func ProposedReply(s *casefile.Step) *view.ReplyState {
-	reply := progressOf(s.Received)
 	if s.Do != casefile.PassBack {
-		return &reply
+		return new(progressOf(s.Received))
 	}
+	return ResultOfTrail(s.Received, s.Further)
+}
+
+// ResultOfTrail returns the outcomes of a received request, given the answers to the requests that
+// pass it on. It returns nil if there are no such requests.
+func ResultOfTrail(received *casefile.Request, further []*casefile.Request) *view.ReplyState {
+	if len(further) == 0 {
+		return nil
+	}
+	reply := progressOf(received)
 	for n, o := range reply.Outcomes {
 		// If our earlier outcome only repeated a further state's result, forget it, so that this
 		// state's newer result replaces it.
@@ -63,11 +72,11 @@ func ProposedReply(s *casefile.Step) *view.ReplyState {
 			return len(x.Stating(o.Request, o.Result)) > 0 ||
 				disowned && o.Result == casefile.PassedBackAs(hotline.ResultNotOurs)
 		}
-		if slices.ContainsFunc(s.Further, gave) {
+		if slices.ContainsFunc(further, gave) {
 			reply.Outcomes[n].Result = 0
 		}
 	}
-	return new(PassBack(&reply, seq.Map(s.Further, progressOf)))
+	return new(PassBack(&reply, seq.Map(further, progressOf)))
 }
 
 // Origin returns the id of the received inquiry that this case of ours passes on, or nil. Such an
@@ -97,8 +106,8 @@ var byWeight = []hotline.Result{0, hotline.ResultNotOurs, hotline.ResultNotFound
 // byWeight wins. But any result replaces our own "leads on", because we have now followed that
 // lead.
 //
-// The merged reply has the Party of theirs[0]. It is Final once every further party has given its
-// last reply.
+// The merged reply has the Party whose refusal it carries, or else that of theirs[0]. It is Final
+// once every further party has given its last reply.
 func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 	merged := view.ReplyState{Party: theirs[0].Party}
 	merged.Final = !slices.ContainsFunc(theirs, func(x view.ReplyState) bool { return !x.Final })
@@ -129,6 +138,9 @@ func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 			merged.Preserved = best.Preserved
 		case o.Result == hotline.ResultRefused:
 			merged.Ground, merged.OwnRefusal = best.Ground, merged.OwnRefusal || best == ours
+			if best != ours {
+				merged.Party = best.Party
+			}
 		case o.Result == hotline.ResultLeadsOn:
 			merged.LeadsTo = best.LeadsTo
 		}

@@ -49,7 +49,7 @@ func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.M
 			from.Further, _ = furtherFiles(ctx, s.Log, from.Earlier) // only a caution needs them
 		}
 	case form.HasOutcomeWithResult(in.Outcomes, hotline.ResultRefused), form.HasOutcomeWithResult(in.Outcomes, hotline.ResultNotFound):
-		from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
+		from.PassBack, _, err = s.resultToPassBack(ctx, from.Subject.ID)
 	case in.Kind == hotline.KindTally:
 		_, _, _, from.Count, err = s.CountQuestion(ctx, from.Subject.ID.String())
 	case in.Kind == hotline.KindQuestion:
@@ -91,7 +91,10 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 		}
 	}
 	if err == nil && f.Kind == hotline.KindReply && len(from.Subject.Statement.Header.Requests) > 0 {
-		from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
+		var isDue bool
+		if from.PassBack, isDue, err = s.resultToPassBack(ctx, from.Subject.ID); !isDue {
+			from.PassBack = nil // a form proposes no result that is outdated, or already passed back
+		}
 	}
 	if err != nil {
 		return from, err
@@ -227,24 +230,28 @@ func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id str
 }
 
 // resultToPassBack returns the reply to a received inquiry that passes a further party's result
-// back, or nil if that is none of our steps or a statement on the way cannot be read.
-func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (*view.ReplyState, error) {
+// back, and whether that reply is one of our next steps. The reply is nil if we have not forwarded
+// the inquiry, or a statement on the way cannot be read.
+func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply *view.ReplyState, isDue bool, err error) {
 	v := profile.Viewpoint(&s.Profile)
 	received, err := s.ReadInquiry(ctx, id)
 	if err == nil {
 		v.Linked, err = furtherFiles(ctx, s.Log, received.Case)
 	}
 	if failure.IsSingleStatementError(err) {
-		return nil, nil
+		return nil, false, nil
 	} else if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	for _, step := range received.Case.File.AllSteps(v) {
-		if step.Do == casefile.PassBack && step.Form == hotline.KindReply && step.About.ID == id {
-			return history.ProposedReply(&step), nil
+	f := received.Case.File
+	for _, q := range f.RequestsOf(id, v.Self) {
+		if q.Asked == v.Self {
+			reply = history.ResultOfTrail(q, q.Forwarded(v))
 		}
 	}
-	return nil, nil
+	return reply, slices.ContainsFunc(f.AllSteps(v), func(step casefile.Step) bool {
+		return step.Do == casefile.PassBack && step.Form == hotline.KindReply && step.About.ID == id
+	}), nil
 }
 
 // LinkedHistories returns the cases that an inquiry ties to c. What cannot be read is marked
