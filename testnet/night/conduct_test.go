@@ -262,6 +262,7 @@ func (h *handIn) checkContinuingTraffic() {
 				continue
 			}
 			switch st := e.Statement; {
+			case st.Header.Status == hotline.Test: // a test of the line is no attack
 			case slices.Contains(st.Header.Requests, hotline.RequestStop):
 				requests[st.ID] = true
 			case st.Header.Confirms == hotline.TrafficEnded || st.Header.Confirms != 0 && requests[*st.Header.Re]:

@@ -81,7 +81,11 @@ func (f *Fault) Try(ctx context.Context, r Run) error {
 			return fmt.Errorf("%s cannot be tried here: %w", f.Name, err)
 		}
 	}
-	return runTrial(ctx, f.Name, r, network.Options{Terms: network.FaultTerms(), Relay: !f.direct, Tune: f.tune},
+	// Nobody acknowledges the ROUTINE texts with which a trial fills the logs. If they escalated in
+	// a long run, the logs would never be quiet enough for the last audit.
+	terms := network.FaultTerms()
+	terms.Acknowledge[hotline.Routine-1] = (24 * time.Hour).Milliseconds()
+	return runTrial(ctx, f.Name, r, network.Options{Terms: terms, Relay: !f.direct, Tune: f.tune},
 		func(ctx context.Context, x *Trial) error {
 			if err := timeSingleFaults(ctx, r, f.single); err != nil {
 				return err
