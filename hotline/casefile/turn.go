@@ -212,11 +212,17 @@ func (a *Attack) RetractedAnswer() (by *Statement, saidStopped bool) {
 	since := a.WordOf(a.Other).Statement.position()
 	for _, x := range slices.Backward(a.file.Statements[since:]) {
 		if x.From == a.Other && slices.Contains(x.To, a.Victim) && x.givesOutcomeOfStop() && a.file.Retracted(x) {
-			done := hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultDone}
-			return a.file.Retraction(x.From, x.ID), x.stopped || slices.Contains(x.Outcomes, done)
+			return a.file.Retraction(x.From, x.ID), x.SaysStopped()
 		}
 	}
 	return nil, false
+}
+
+// SaysStopped reports whether x says that its author has stopped the traffic, with the outcome of a
+// request or with [PhraseStopped].
+func (x *Statement) SaysStopped() bool {
+	done := hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultDone}
+	return x.stopped || slices.Contains(x.Outcomes, done)
 }
 
 func (x *Statement) givesOutcomeOfStop() bool {

@@ -64,6 +64,7 @@ func (x *adviser) advise() {
 	x.addNotBlocked()
 	x.addNoSourcePort()
 	x.addSealedWord()
+	x.addFurtherOpen()
 }
 
 // addSealedWord tells a victim that auditors will not see the phrase in its message, and what they

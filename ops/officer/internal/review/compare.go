@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -118,63 +117,4 @@ func (r *Result) checkAddresses(k *history.Known, readers []hotline.Party, body 
 			}
 		}
 	}
-}
-
-// FurtherAnswer is a further party's result for a request that we passed on.
-type FurtherAnswer struct {
-	Party hotline.Party
-	view.Outcome
-	Ground string // of a refusal
-	Unsaid bool   // our reply gives another result or ground
-	// Unattributed is set if our reply gives this result, but may not say that it is Party's.
-	Unattributed bool
-}
-
-// furtherAnswers returns what further parties have answered to the inquiry that a reply or a text
-// refers to: each refusal, and each result that the reply states otherwise.
-func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (list []FurtherAnswer) {
-	if h.Re == nil || h.Kind != hotline.KindReply && h.Kind != hotline.KindText {
-		return nil
-	}
-	for _, c := range k.Trail()[1:] {
-		onward := history.Forwarded(c)
-		if onward == nil || !isVersionOf(k.Case, *c.Origin(), *h.Re) || onward.Statement == nil || c.Retracted(onward) {
-			continue
-		}
-		for _, theirs := range c.Progress(onward.Statement) {
-			for _, o := range theirs.Outcomes {
-				x, refused := FurtherAnswer{Party: theirs.Party, Outcome: o}, o.Result == hotline.ResultRefused
-				if refused {
-					x.Ground = theirs.Ground
-				}
-				if differs := x.compareWith(h.Outcomes, hotline.AsReply(body)); differs || refused {
-					list = append(list, x)
-				}
-			}
-		}
-	}
-	return list
-}
-
-// compareWith sets Unsaid and Unattributed for a reply of ours. It reports whether the reply gives
-// another result, as it rightly does when it passes back "not our network".
-func (x *FurtherAnswer) compareWith(ours []hotline.Outcome, reply hotline.Reply) (differs bool) {
-	n := slices.IndexFunc(ours, func(o hotline.Outcome) bool { return o.Request == x.Request })
-	if n < 0 || x.Result == 0 {
-		return false
-	}
-	result, ground := ours[n].Result, ""
-	if result == hotline.ResultRefused && reply.Ground != 0 {
-		ground = hotline.FactCodes["ground"][reply.Ground-1]
-	}
-	x.Unsaid = result != x.Result && result != casefile.PassedBackAs(x.Result) || ground != x.Ground
-	x.Unattributed = !x.Unsaid && compose.LacksAttribution(reply, x.Result)
-	return result != x.Result
-}
-
-// isVersionOf reports whether two ids are equal, or name one statement before and after a
-// correction.
-func isVersionOf(c *history.Case, a, b hotline.ID) bool {
-	current := c.File.Current(c.File.Find(a))
-	return a == b || current != nil && current == c.File.Current(c.File.Find(b))
 }

@@ -58,6 +58,7 @@ const (
 
 	NotPassed      Code = "not-passed"
 	AskedTwice     Code = "asked-twice"
+	FurtherOpen    Code = "further-open"
 	Overtaken      Code = "overtaken"
 	NoVote         Code = "no-vote"
 	LineDown       Code = "line-down"
@@ -76,7 +77,7 @@ const (
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
-	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort}
+	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen}
 
 // Caution is one thing that a signer must read.
 type Caution struct {
