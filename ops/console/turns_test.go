@@ -219,11 +219,13 @@ func (p *trailPlay) checkEnds(act string, said word, middle row) {
 		if !strings.Contains(told, "a refusal from XC") && !strings.Contains(told, prose.English("write.passes-back", "party", "XC")) {
 			p.Errorf("law 5: XB is not told who has declined: %s", told)
 		}
-	case !victim.tells(word{"XA", said.says}):
+	case said.says == "not-found": // in a reply or in a message, and never as the finding of XA
 		told := p.desks["XB"].open(p.cases["XB"], nil).first("id=newest").text()
-		if said.says != "not-found" || !strings.Contains(told, prose.English("result.not-found")) {
+		if !victim.tells(word{"XA", "passes-not-found"}) && !strings.Contains(told, prose.English("result.not-found")) {
 			p.Errorf("law 5: after %s, XB reads %q and %q", act, victim.lines, told)
 		}
+	case !victim.tells(word{"XA", said.says}):
+		p.Errorf("law 5: after %s, XB reads %q", act, victim.lines)
 	}
 }
 
@@ -290,6 +292,13 @@ func TestTrailKeepsItsStatesApart(t *testing.T) {
 			p.doInRow("XC reply=not-our-network", "?")
 			p.doInRow("XA pass-reply", "XB")
 			p.desks["XB"].refreshed().shows(p.cases["XB"], prose.English("write.disowned-further"), "!id=\"ask-other\"")
+		})
+	})
+	t.Run("not found", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "interim", func(p *trailPlay) {
+			p.act("XC reply=not-found")
+			p.desks["XB"].refreshed().shows("/print/hotline", prose.English("report.answer-not-found-further", "to", "XA"))
 		})
 	})
 	t.Run("a refusal in the second round", func(t *testing.T) {

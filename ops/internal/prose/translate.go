@@ -45,7 +45,8 @@ var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.on
 	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question",
 	"write.adds-traffic", "write.passes-sources", "write.final-words", "write.refused-by", "write.asks-permission",
 	"write.disowned-further", "write.passes-back", "console.word-source", "console.word-traffic", "console.word-ongoing",
-	"console.word-contained", "console.word-marks-ended", "console.word-leads-to", "write.reason-not-passed"}
+	"console.word-contained", "console.word-marks-ended", "console.word-leads-to", "write.reason-not-passed",
+	"write.not-found-further"}
 
 // IsStock reports whether a text is one of the sentences that a desk proposes, and that say nothing
 // of their own.
@@ -149,11 +150,20 @@ func translateCode(reader, from *codebook.Book, line string) string {
 }
 
 // PassesRefusalBack reports whether a reply has the fixed sentence by which its author says that
-// the refusal is a further state's. Like a phrase, that counts only as a line of its own.
-func PassesRefusalBack(r hotline.Reply) bool {
+// the refusal is a further state's.
+func PassesRefusalBack(r hotline.Reply) bool { return hasSentence(r, "write.refused-further") }
+
+// PassesNotFoundBack is like [PassesRefusalBack], for the outcome "not found".
+func PassesNotFoundBack(r hotline.Reply) bool {
+	return hasSentence(r, "write.not-found-further") || hasSentence(r, "write.disowned-further")
+}
+
+// hasSentence reports whether a reply has a fixed sentence. Like a phrase, that counts only as a
+// line of its own.
+func hasSentence(r hotline.Reply, sentence codebook.Key) bool {
 	b := codebook.Open(cmp.Or(deskLanguage(r.Language), codebook.English))
 	for line := range strings.Lines(r.Text) {
-		if strings.TrimSpace(line) == b.Text("write.refused-further") {
+		if strings.TrimSpace(line) == b.Text(sentence) {
 			return true
 		}
 	}

@@ -45,6 +45,8 @@ func LastWord(b *codebook.Book, w casefile.LastWord, leadsTo hotline.Party) stri
 		return b.Text(wordTexts[w.Means])
 	case w.Answer == casefile.LeadsOn && reply.LeadsTo != "":
 		return b.Text("console.word-leads-to", "party", b.Named(string(reply.LeadsTo)))
+	case w.Answer == casefile.NotFound && PassesNotFoundBack(reply):
+		return b.Text("console.word-passes-not-found")
 	case w.Answer != casefile.Declined:
 		return b.Text(answerTexts[w.Answer])
 	}

@@ -84,6 +84,8 @@ func TestResultIsPassedBackAsTheirsAgain(t *testing.T) {
 	}{
 		{hotline.ResultNotOurs, &hotline.Words{Text: "No."},
 			officer.Answers{"outcome": {"stop=not-found"}}, inEnglish().Text("write.disowned-further")},
+		{hotline.ResultNotFound, &hotline.Words{Text: "No."},
+			officer.Answers{"outcome": {"stop=not-found"}}, inEnglish().Text("write.not-found-further")},
 		{hotline.ResultRefused, &hotline.Reply{Text: "No.", Ground: 1},
 			officer.Answers{"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
 			inEnglish().Text("write.refused-further")},

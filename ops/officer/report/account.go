@@ -259,6 +259,8 @@ func (p *page) request(key codebook.Key, q *casefile.Request, result hotline.Res
 		answer, further = "refused-by", q.Attack().LeadsTo
 	case result == hotline.ResultRefused && (isPassedBack || slices.ContainsFunc(q.Requests, q.LedOn)):
 		answer = "refused-on-trail" // the codes cannot say whether the refusal is the further state's
+	case result == hotline.ResultNotFound && prose.PassesNotFoundBack(q.Details(result)):
+		answer = "not-found-further"
 	case result != 0:
 		answer = result.String()
 	case q.Concluded() && q.Answer.Disposition == hotline.Denied:

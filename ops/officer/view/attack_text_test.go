@@ -23,6 +23,11 @@ func TestLastWordOfAnAttack(t *testing.T) {
 		return attack{Traffic: casefile.Seen, LeadsTo: leadsTo, LastWords: []casefile.LastWord{{Means: casefile.Answers,
 			Statement: &casefile.Statement{From: "XA", Body: &r}, Answer: casefile.Declined, OnTrail: onTrail}}}
 	}
+	findsNothing := func(text string) attack {
+		a := declines(hotline.Reply{Text: text}, true, "XC")
+		a.LastWords[0].Answer = casefile.NotFound
+		return a
+	}
 	passedBack := hotline.Reply{Text: f.Text("write.refused-further")}
 	for want, a := range map[string]attack{
 		word("declined") + " " + f.Text("console.word-ground", "words", f.Fact("ground", 1)): declines(hotline.Reply{Ground: 1}, false, ""),
@@ -30,6 +35,9 @@ func TestLastWordOfAnAttack(t *testing.T) {
 		word("declined-on-trail"):             declines(hotline.Reply{}, true, "XC"),
 		word("passes-back"):                   declines(passedBack, false, ""),
 		word("passes-back-of", "party", "XC"): declines(passedBack, true, "XC"),
+
+		word("not-found"):        findsNothing("We have looked."),
+		word("passes-not-found"): findsNothing(f.Text("write.not-found-further")),
 
 		f.Text("attention.ended", "party", "XB"):               {Traffic: casefile.Ended},
 		f.Text("console.stands-reported-ended", "party", "XA"): {Traffic: casefile.ReportedEnded, Last: new(casefile.Statement)},

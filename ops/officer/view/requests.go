@@ -30,9 +30,9 @@ type ReplyState struct {
 	Traffic   hotline.Confirmation `json:"confirms,omitempty"`
 	// OwnRefusal is set in a result to pass back, if a refusal in it is not the further party's.
 	OwnRefusal bool `json:"-"`
-	// Disowned means that a party to which we forwarded the request has answered "not our network",
-	// and that we report this to the asker as "not found".
-	Disowned bool `json:"-"`
+	// AsNotFound holds those results of further parties that we report to the asker as "not found".
+	// That is their own "not found", and also "not our network".
+	AsNotFound []hotline.Result `json:"-"`
 	// Earlier has, beside a refusal, the last further state and date of preservation that a reply
 	// named. A refusal that is passed back replaces those outcomes, but does not make them untrue.
 	Earlier hotline.Reply `json:"-"`

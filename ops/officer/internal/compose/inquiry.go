@@ -146,7 +146,7 @@ func (m *Message) sayAsPhrase() {
 // whoseResult has the sentence that we sign when we pass back a further state's "no". The codes of
 // a reply cannot say whose result it is, so without it the victim would take the "no" for ours.
 var whoseResult = map[hotline.Result]codebook.Key{hotline.ResultRefused: "write.refused-further",
-	hotline.ResultNotOurs: "write.disowned-further"}
+	hotline.ResultNotOurs: "write.disowned-further", hotline.ResultNotFound: "write.not-found-further"}
 
 // LacksAttribution reports whether a reply that passes back a further state's result needs a
 // sentence of whoseResult, and does not have it. An officer's own words replace that sentence.
@@ -170,8 +170,10 @@ func sayWhoseResult(s *Composer, m *Message, ground uint8, book *codebook.Book) 
 			lines = append(lines, book.Text("write.reason-not-passed"))
 		}
 	}
-	if back != nil && back.Disowned && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultNotFound) {
-		lines = append(lines, book.Text(whoseResult[hotline.ResultNotOurs]))
+	if back != nil && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultNotFound) {
+		for _, theirs := range seq.Unique(back.AsNotFound) {
+			lines = append(lines, book.Text(whoseResult[theirs]))
+		}
 	}
 	return strings.Join(lines, "\n")
 }

@@ -130,8 +130,8 @@ func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 				best, weight, o.Result = x, w, result
 			}
 		}
-		if passed := casefile.PassedBackAs(o.Result); best != ours && passed != o.Result {
-			o.Result, merged.Disowned = passed, true
+		if passed := casefile.PassedBackAs(o.Result); best != ours && passed == hotline.ResultNotFound {
+			o.Result, merged.AsNotFound = passed, append(merged.AsNotFound, o.Result)
 		}
 		switch merged.Outcomes = append(merged.Outcomes, o); {
 		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
