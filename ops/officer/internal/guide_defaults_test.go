@@ -121,8 +121,9 @@ func TestRefusalKeepsItsAuthor(t *testing.T) {
 // The desk adds nothing to those words, and finds no fault with the reply that it has proposed.
 func TestOwnWordsMustSayWhoseAnswerItIs(t *testing.T) {
 	for theirs, ours := range map[hotline.Result]officer.Answers{
-		hotline.ResultRefused: {"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
-		hotline.ResultNotOurs: {"outcome": {"stop=not-found"}},
+		hotline.ResultRefused:  {"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
+		hotline.ResultNotOurs:  {"outcome": {"stop=not-found"}},
+		hotline.ResultNotFound: {"outcome": {"stop=not-found"}},
 	} {
 		d, reply := newMemoryDesk(t), hotline.Body(&hotline.Words{Text: "No."})
 		if theirs == hotline.ResultRefused {
@@ -139,6 +140,11 @@ func TestOwnWordsMustSayWhoseAnswerItIs(t *testing.T) {
 			if strings.Contains(cautions, inEnglish().Text("write.check-further-whose")) != (typed != nil) ||
 				strings.Contains(cautions, inEnglish().Text("write.check-further-unsaid")) {
 				t.Errorf("%s, with the words %q: the cautions are %q", theirs, typed, cautions)
+			}
+			r, err := d.session.Composer().ReviewMessage(d.Context(), inEnglish(), m)
+			d.must(err)
+			if theirs == hotline.ResultNotFound && r.Asks() {
+				t.Errorf("a script at a terminal would meet a new question: %v", r.Cautions)
 			}
 			if got := hotline.AsReply(m.Body).Text; typed != nil && got != typed[0] {
 				t.Errorf("%s: the text is %q", theirs, got)

@@ -89,7 +89,7 @@ func (c *Check) addTo(all *cautions) {
 		all.say(PassedBack, "write.check-passed-back", "source", c.found.PassedBack.String())
 	}
 	for _, x := range c.found.Further {
-		all.add(FurtherAnswers, describeFurtherAnswer(all.Book, x))
+		all.add(x.code, describeFurtherAnswer(all.Book, x))
 	}
 	if c.found.Assessed != 0 {
 		all.say(LessUrgent, "write.check-slower", "precedence", c.found.Assessed.String())

@@ -23,10 +23,13 @@ type FurtherAnswer struct {
 	Unsaid bool   // our reply gives another result or ground
 	// Unattributed is set if our reply gives this result, but may not say that it is Party's.
 	Unattributed bool
+
+	code Code // of the caution
 }
 
 // furtherAnswers returns what further parties have answered to the inquiry that a reply or a text
-// refers to: each refusal, and each result that the reply states otherwise.
+// refers to: each refusal, each result that the reply states otherwise, and each "not found" that
+// would read as our own.
 func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (list []FurtherAnswer) {
 	if h.Re == nil || h.Kind != hotline.KindReply && h.Kind != hotline.KindText {
 		return nil
@@ -42,9 +45,15 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 				if refused {
 					x.Ground = theirs.Ground
 				}
-				if differs := x.compareWith(h.Outcomes, hotline.AsReply(body)); differs || refused {
-					list = append(list, x)
+				switch differs := x.compareWith(h.Outcomes, hotline.AsReply(body)); {
+				case differs || refused:
+					x.code = FurtherAnswers
+				case x.Unattributed && o.Result == hotline.ResultNotFound:
+					x.code = LeftOut // asks no question, because existing scripts expect none here
+				default:
+					continue
 				}
+				list = append(list, x)
 			}
 		}
 	}
