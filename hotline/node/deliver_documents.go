@@ -66,6 +66,14 @@ const (
 	offerBurst = 16
 )
 
+// offerWeight returns how many offers a document of size bytes counts for against offerRate. An
+// ordinary directory counts for one. The convention can be several times as large, and goes to
+// every peer first: at the same rate, its packets would pile up in QUIC's send buffers.
+func offerWeight(size int) int {
+	const bytesPerOffer = 8 << 10
+	return 1 + size/bytesPerOffer
+}
+
 // offerDocuments keeps offering our current documents until the peer has accepted them in this
 // term, and in the present generation of its log: a recovery may have lost what it had accepted. A
 // new document or connection triggers an attempt at once.
@@ -86,7 +94,7 @@ func (x *sender) offerDocuments() {
 			if acceptedIn[id] == generation {
 				continue
 			}
-			if err := x.pool.offerLimiter.Wait(x.pool.ctx); err != nil {
+			if err := x.pool.offerLimiter.WaitN(x.pool.ctx, offerWeight(len(raw))); err != nil {
 				return // the term has ended
 			}
 			taken, err := x.offerDocument(raw)

@@ -98,3 +98,17 @@ func TestAcceptedDocumentIsNotOfferedAgain(t *testing.T) {
 		expect(time.Minute)
 	})
 }
+
+// Promise: large documents are offered more slowly, but none is held back for good. The limiter
+// refuses a weight that is above its burst.
+func TestOffersAreWeighedBySize(t *testing.T) {
+	const ordinaryDirectory, conventionOfAllParties = 7_000, 29_500
+	for size, want := range map[int]int{ordinaryDirectory: 1, conventionOfAllParties: 4} {
+		if got := offerWeight(size); got != want {
+			t.Errorf("a document of %d bytes counts for %d offers, want %d", size, got, want)
+		}
+	}
+	if got := offerWeight(hotline.MaxDocument); got > offerBurst {
+		t.Errorf("the largest document counts for %d offers, but the limiter allows %d", got, offerBurst)
+	}
+}
