@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/quick"
 )
@@ -172,6 +173,33 @@ func TestWrongClockExtendsNoTake(t *testing.T) {
 			a.nodes[0] = w.startAt(a.cfgs[0], func() time.Time { return time.Now().Add(ahead) })
 		}
 		bell.wakes(t, "telephone", "XA-L1", after)
+	})
+}
+
+// Promise: if deadlines wait because no two clocks agree, the leader's readiness says so.
+func TestUnprovenTimeIsAFinding(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		w.startAll(a)
+		var apart atomic.Int64
+		for i, cfg := range b.cfgs {
+			b.nodes = append(b.nodes, w.startAt(cfg, func() time.Time {
+				return time.Now().Add(time.Duration(apart.Load() * int64(i+1)))
+			}))
+		}
+		w.ready()
+		st := a.Text(now(), "XB", "urgent", flash)
+		a.submit(t, 0, st)
+		until(t, "the duty", func() bool { return b.hasDuty(t, st.ID) })
+		apart.Store(int64(time.Hour))
+		time.Sleep(30 * time.Second)
+		// The finding for a mere difference has the same code, but names two nodes.
+		isUnproven := func(f ready.Finding) bool { return f.Code == ready.ClockWrong && len(f.About) == 1 }
+		if list := b.nodes[b.leader(t)].Ready().Findings; !slices.ContainsFunc(list, isUnproven) {
+			t.Errorf("the leader's findings: %+v", list)
+		}
 	})
 }
 

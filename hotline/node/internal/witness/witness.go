@@ -43,6 +43,11 @@ import (
 // often.
 const cosignPause = 500 * time.Millisecond
 
+// recordPause is the shortest wait after a failed attempt to record the cosigned heads. While the
+// group's clocks disagree, the log's time stands still, and the ledger may refuse the entry as too
+// early. Each refusal wakes the collector, which would otherwise propose the entry again at once.
+const recordPause = time.Minute
+
 // Witness cosigns checkpoints of other parties' logs. The group commits each checkpoint before the
 // cosignature is sent, so no node of ours can later cosign a conflicting one.
 type Witness struct {
@@ -56,6 +61,8 @@ type Witness struct {
 	Verify  func(*ledger.Command) error
 
 	dir string // directory for evidence of forks
+
+	recordAfter time.Time // when recordPause ends; only CommitCosignedHeads uses it
 
 	mu     sync.Mutex
 	last   map[hotline.Party]time.Time // when we last committed a checkpoint of each peer
@@ -133,15 +140,16 @@ func (w *Witness) Cosign(ctx context.Context, from hotline.Party, raw []byte) (l
 }
 
 // CommitCosignedHeads appends an entry to our log that lists the peers' checkpoints we have
-// cosigned, if such an entry is due.
+// cosigned, if such an entry is due. It must not be called concurrently.
 func (w *Witness) CommitCosignedHeads(ctx context.Context) {
 	var heads *hotline.Witnessed
 	w.Store.View(func(s *ledger.State) { heads = s.ToWitness(max(w.Now(), s.Time())) })
-	if heads == nil || w.MaySign() != nil {
+	if heads == nil || time.Now().Before(w.recordAfter) || w.MaySign() != nil {
 		return
 	}
 	err := w.Group.ProposeAllowingDuplicate(ctx, &ledger.Command{Type: ledger.Witness, Witnessed: heads})
 	if err != nil && ctx.Err() == nil {
+		w.recordAfter = time.Now().Add(recordPause)
 		w.Log.Warn("the cosigned heads could not be recorded yet", "why", err)
 	}
 }
