@@ -278,6 +278,7 @@ var layers = []layer{
 	{"ops/internal/ipscope", nil},
 	{"ops/internal/ipvalue", []string{"ops/internal/defang"}},
 	{"ops/internal/keypair", nil},
+	{"ops/internal/flood", []string{"hotline", "ops/internal/ipscope", "ops/internal/reading", "ops/networks"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/schema"}},
 	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/internal/ipscope"}},

@@ -63,6 +63,31 @@ const (
 	PortSide       = values.PortSide
 )
 
+// DoubtKind says why [Stream] holds lines back.
+type DoubtKind = judge.DoubtKind
+
+// The kinds of doubt, and the limits of a log.
+const (
+	DoubtRoles     = judge.DoubtRoles
+	DoubtAnswers   = judge.DoubtAnswers
+	DoubtDirection = judge.DoubtDirection
+	DoubtOutgoing  = judge.DoubtOutgoing
+	DoubtZone      = judge.DoubtZone
+	DoubtDayOrder  = judge.DoubtDayOrder
+	DoubtDay       = judge.DoubtDay
+
+	MaxLogLines = split.MaxLogLines
+	MaxLogBytes = split.MaxLogBytes
+)
+
+// The reasons for which [Stream] refuses a whole log.
+var (
+	ErrTooManyLines = split.ErrTooManyLines
+	ErrTooLarge     = split.ErrTooLarge
+	ErrNotText      = split.ErrNotText
+	ErrDamaged      = split.ErrDamaged
+)
+
 // The corrections.
 const (
 	DayFirst     = correction.DayFirst

@@ -60,6 +60,7 @@ type reader struct {
 	file     feed.ShadowserverFile // what the name of the text's file says
 
 	line         int
+	offset       int        // how many lines of a stream come before Lines
 	rows         int        // the most that the records can give
 	places       int        // see maxPlaces
 	heading      field.Kind // the role that a line such as "Targets:" gives to the addresses below it
@@ -70,14 +71,9 @@ type reader struct {
 
 // Read returns the records of a text, with the roles that are certain.
 func Read(text *split.Text, o Options) (*Document, *values.Problem) {
-	d := &reader{Options: o, file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
-		Lines: text.Lines, Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
-	d.splitter = &split.Splitter{Names: d.Names, WithoutXML: o.MappingsFirst}
-	for _, m := range text.Mappings {
-		if wrong := d.readMapping(m.Text); wrong != nil {
-			wrong.Line = m.Line
-			return nil, wrong
-		}
+	d, wrong := newReader(text, o)
+	if wrong != nil {
+		return nil, wrong
 	}
 	for p := range d.splitter.Parts(text.Lines) {
 		d.line = p.Line
@@ -94,6 +90,27 @@ func Read(text *split.Text, o Options) (*Document, *values.Problem) {
 		}
 	}
 	return d.Document, nil
+}
+
+func newReader(text *split.Text, o Options) (*reader, *values.Problem) {
+	d := &reader{Options: o, file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
+		Lines: text.Lines, Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
+	d.splitter = &split.Splitter{Names: d.Names, WithoutXML: o.MappingsFirst}
+	for _, m := range text.Mappings {
+		if wrong := d.readMapping(m.Text); wrong != nil {
+			wrong.Line = m.Line
+			return nil, wrong
+		}
+	}
+	return d, nil
+}
+
+// textOf returns the line with a number, or "" if a stream has left it behind.
+func (d *reader) textOf(line int) string {
+	if line <= d.offset {
+		return ""
+	}
+	return d.Lines[line-d.offset-1]
 }
 
 // read adds what one part states.

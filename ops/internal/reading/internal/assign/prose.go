@@ -53,12 +53,12 @@ func (d *reader) addStamp(s LineStamp) {
 	if n := len(d.Prose.Stamps); n > 0 && s.First.HasClock && s.Last.IsZero() {
 		// The end of a period may stand two lines below its start.
 		start := &d.Prose.Stamps[n-1]
-		if start.First.HasClock && start.Last.IsZero() && start.Line == s.Line-2 && field.JoinsPeriod(d.Lines[start.Line]) {
+		if start.First.HasClock && start.Last.IsZero() && start.Line == s.Line-2 && field.JoinsPeriod(d.textOf(start.Line+1)) {
 			start.Last = s.First
 			return
 		}
 	}
-	name, _, isValue := strings.Cut(d.Lines[s.Line-1], ": ")
+	name, _, isValue := strings.Cut(d.textOf(s.Line), ": ")
 	s.OfOther = isValue && s.Day.Year != 0 && strings.Count(name, " ") <= 2 && field.Named(name) != field.First
 	d.Prose.Stamps = append(d.Prose.Stamps, s)
 }
@@ -69,7 +69,7 @@ func (d *reader) readAside(p split.Part) {
 		d.readTimeOfSending(p.Text)
 	}
 	for line := p.Line; line <= p.Last; line++ {
-		d.NoteUnusedAddresses(d.Lines[line-1])
+		d.NoteUnusedAddresses(d.textOf(line))
 		d.Asides[line] = true
 		if p.Shape != split.MailHeader { // Nobody expects a row of those.
 			d.Skip(line)

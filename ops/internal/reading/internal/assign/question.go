@@ -366,3 +366,42 @@ func (q *Question) IsAnswer(text string) (fits, byNames bool) {
 	fits = wrong == nil && m.layout == q.Layout
 	return fits, fits && !m.hasPositions() && len(m.further) == 0
 }
+
+// Reading is one way to read a record, with the addresses that its row would have.
+type Reading struct{ Answer, Source, Target string }
+
+// Readings returns the ways to read a record of a log, the likely one first. Beside [Question.Answers],
+// each address may be the source, as in a request that has passed a proxy.
+func (q *Question) Readings() (list []Reading) {
+	const most = 6
+	add := func(source, target Field) {
+		if source.end.Addr == target.end.Addr {
+			target = Field{}
+		}
+		r := Reading{q.Answer(q.withEnds(source, target)), source.end.Address(), target.end.Address()}
+		isKnown := slices.ContainsFunc(list, func(o Reading) bool { return o.Source == r.Source && o.Target == r.Target })
+		if r.Source != "" && !isKnown && len(list) < most {
+			list = append(list, r)
+		}
+	}
+	addresses := q.For("source")
+	named := func(role Role) (x Field) {
+		if i := slices.IndexFunc(addresses, func(x Field) bool { return x.Name == q.Proposed[role] }); i >= 0 {
+			x = addresses[i]
+		}
+		return x
+	}
+	var target Field
+	if !q.record.formatted { // The doubt about a known format is only who the client is.
+		target = named("target")
+		add(named("source"), target)
+		if len(addresses) > 1 && !q.IsLikely() {
+			add(addresses[0], addresses[1])
+			add(addresses[1], addresses[0])
+		}
+	}
+	for _, x := range addresses {
+		add(x, target)
+	}
+	return list
+}

@@ -194,7 +194,7 @@ func (d *reader) readFormatted(v *split.Record, f *lineFormat) *values.Problem {
 		if done, wrong := d.readMapped(numbered, d.line); done {
 			return wrong
 		}
-		d.add(&Record{fields: numbered, Unassigned: true}, v.Text)
+		d.add(&Record{fields: numbered, Unassigned: true, formatted: true}, v.Text)
 	} else if r.HasAddress() {
 		d.add(r, v.Text)
 		d.NoteUnusedAddresses(v.Get("aside"))

@@ -90,11 +90,12 @@ type judge struct {
 	*Verdict
 	doc   *assign.Document
 	order values.DateOrder
-	seen  map[string]int // how often each text has given a row
+	seen  map[string]int // how often each text has given a row; nil in a stream
 	// opened holds the connections whose first packet the text has shown so far.
 	opened    map[hotline.TrafficRow]bool
 	undated   rownote.Undated        // the copied rows whose time was not observed
 	daysLater map[*assign.Record]int // how often the log has passed midnight since the date above it
+	lastClock *assign.Record         // the latest record that has a time of day and no date
 	years     map[int]int            // see yearNear
 	zoned     *values.Stamp          // see zoneBeside
 	lastDate  values.Stamp           // the latest date that the text gives with its year
@@ -106,14 +107,7 @@ func Rows(c Context, doc *assign.Document) (*Verdict, *values.Problem) {
 	j := &judge{Context: c, doc: doc, order: doc.Corrections.Order, seen: map[string]int{},
 		opened: map[hotline.TrafficRow]bool{}, daysLater: map[*assign.Record]int{},
 		Verdict: &Verdict{Remarks: doc.Remarks, Records: slices.Clone(doc.Records), Around: map[*assign.Record]bool{}}}
-	j.countMidnights()
-	j.readUndatedNotes()
-	j.skipTeardowns()
-	if j.order == 0 {
-		for _, r := range j.Records {
-			j.order |= r.First.Order | r.Last.Order | r.Day.Order
-		}
-	}
+	j.survey()
 	rows, wrong := j.rowsOfRecords()
 	if wrong != nil {
 		return nil, wrong
@@ -129,6 +123,18 @@ func Rows(c Context, doc *assign.Document) (*Verdict, *values.Problem) {
 	slices.Sort(j.Remarks.Skipped)
 	j.Remarks.Skipped = slices.Compact(j.Remarks.Skipped)
 	return j.Verdict, nil
+}
+
+// survey notes what the records say about each other.
+func (j *judge) survey() {
+	j.countMidnights()
+	j.readUndatedNotes()
+	j.skipTeardowns()
+	if j.doc.Corrections.Order == 0 {
+		for _, r := range j.Records {
+			j.order |= r.First.Order | r.Last.Order | r.Day.Order
+		}
+	}
 }
 
 // noteAddressesOutside names each address of the text that is in no row, whatever step has passed
@@ -240,8 +246,11 @@ func (j *judge) rowsOf(r *assign.Record) (rows []Row, wrong *values.Problem) {
 	}
 	for i := range rows {
 		row := &rows[i]
-		j.seen[text]++
-		row.Line, row.Key = r.Line, scan.Key(fmt.Sprint(j.seen[text], text))
+		row.Line, row.openTime = r.Line, openTime
+		if j.seen != nil {
+			j.seen[text]++
+			row.Key = scan.Key(fmt.Sprint(j.seen[text], text))
+		}
 		// The sender of an answer is mostly the victim, but in a reflected attack it is the source.
 		if row.answer = j.isAnswer(r, row); row.answer {
 			row.Guessed, row.Open = row.Guessed|values.GuessedRoles, values.NewProblem(values.Direction, r.Text)

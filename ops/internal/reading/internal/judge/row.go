@@ -21,6 +21,8 @@ type Row struct {
 
 	answer  bool // the line shows an answer, and nobody has said which end is the source
 	swapped bool // a person has reversed the direction of the line
+	// openTime is what a person must settle about the time, even if Open is about the direction.
+	openTime *values.Problem
 }
 
 // Drop returns the correction that leaves the row out.

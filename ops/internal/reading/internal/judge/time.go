@@ -22,12 +22,11 @@ func (j *judge) stampsAbove(r *assign.Record) int {
 // morning passes midnight; a longer way round is more likely a list in another order.
 func (j *judge) countMidnights() {
 	const step = 18 * time.Hour
-	var before *assign.Record
 	for _, r := range j.Records {
 		if !r.First.HasClock || r.First.Month != 0 || r.Day.Month != 0 {
 			continue
 		}
-		if before != nil && j.stampsAbove(before) == j.stampsAbove(r) {
+		if before := j.lastClock; before != nil && j.stampsAbove(before) == j.stampsAbove(r) {
 			switch j.daysLater[r] = j.daysLater[before]; {
 			case before.First.Clock-r.First.Clock >= step:
 				j.daysLater[r]++
@@ -35,7 +34,7 @@ func (j *judge) countMidnights() {
 				j.daysLater[r]--
 			}
 		}
-		before = r
+		j.lastClock = r
 	}
 }
 

@@ -81,22 +81,31 @@ type Splitter struct {
 func (s *Splitter) Parts(lines []string) iter.Seq[Part] {
 	return func(yield func(Part) bool) {
 		for i := 0; i < len(lines); {
-			p, n := s.aside(lines, i)
-			if n == 0 {
-				var title values.Marks
-				title.ReadTitle(strings.TrimSpace(lines[i]))
-				p, n = s.next(lines[i:])
-				title.Add(p.Marks)
-				p.Marks = title
-			}
-			p.Line, p.Last = i+1, i+n
+			p := s.PartAt(lines, i)
 			if !yield(p) {
 				return
 			}
-			i += n
+			i = p.Last
 		}
 	}
 }
+
+// PartAt returns the part that begins at index i. The parts before it must have been taken.
+func (s *Splitter) PartAt(lines []string, i int) Part {
+	p, n := s.aside(lines, i)
+	if n == 0 {
+		var title values.Marks
+		title.ReadTitle(strings.TrimSpace(lines[i]))
+		p, n = s.next(lines[i:])
+		title.Add(p.Marks)
+		p.Marks = title
+	}
+	p.Line, p.Last = i+1, i+n
+	return p
+}
+
+// Renew resets the limits on work, which hold for each batch of a stream by itself.
+func (s *Splitter) Renew() { s.notJSON, s.notXML, s.copied = 0, 0, 0 }
 
 // next returns the part that begins with the first line, and how many lines it has.
 func (s *Splitter) next(lines []string) (p Part, n int) {
@@ -139,7 +148,7 @@ func lineByItself(whole string) (p Part, ok bool) {
 		t, rest = hotline.SplitTraffic(rest)
 	}
 	switch p.Text = line; {
-	case len(line) > maxLine:
+	case len(line) > MaxLine:
 		p.Problem = values.NewProblem(values.Unreadable, line)
 	case IsRule(line):
 		p.Shape = Rule
@@ -196,14 +205,14 @@ var verboseHeader = lazy.Regexp(`^(.*\bIP )\(tos .*, proto (\w+) \(\d+\), length
 // and returns how many lines that took. A name that comes again begins another row.
 func unwrap(line string, next []string) (whole string, n int) {
 	const mostLines = 24
-	if strings.Contains(line, "IP (tos ") && len(next) > 0 && len(next[0]) <= maxLine && strings.Contains(next[0], " > ") {
+	if strings.Contains(line, "IP (tos ") && len(next) > 0 && len(next[0]) <= MaxLine && strings.Contains(next[0], " > ") {
 		if m := verboseHeader().FindStringSubmatch(line); m != nil {
 			return m[1] + m[2] + " " + strings.TrimSpace(next[0]), 2
 		}
 	}
 	for n = 1; n < mostLines && n <= len(next) && strings.Contains(line, "="); n++ {
 		more := strings.TrimSpace(next[n-1])
-		if !continuation().MatchString(more) || len(line)+len(more) > maxLine ||
+		if !continuation().MatchString(more) || len(line)+len(more) > MaxLine ||
 			strings.Count(line, "=") < 2 && !strings.Contains(line, " IN=") {
 			break
 		}

@@ -33,8 +33,8 @@ const MaxRows = 40_000
 // maxLines limits the lines of a text, since even the shortest costs time.
 const maxLines = 2 * MaxRows
 
-// maxLine limits a pasted line in bytes.
-const maxLine = 64 << 10
+// MaxLine limits a pasted line in bytes.
+const MaxLine = 64 << 10
 
 // maxHeader limits the header of a table in bytes.
 const maxHeader = 16 << 10
@@ -50,6 +50,22 @@ func normalize(text string) string {
 }
 
 var mailQuote = lazy.Regexp(`^(?: {0,3}>)+ ?`)
+
+func withoutMailQuote(line string) string {
+	if strings.HasPrefix(strings.TrimLeft(line, " "), ">") {
+		return mailQuote().ReplaceAllString(line, "")
+	}
+	return line
+}
+
+// DecodeLine is [Decode] for one line of a log. An attacker may have written any bytes into it, so
+// those that are not UTF-8 are no reason to refuse the log.
+func DecodeLine(line string) string {
+	if len(line) > MaxLine {
+		return line
+	}
+	return withoutMailQuote(normalize(strings.ToValidUTF8(line, "\ufffd")))
+}
 
 // Text is a pasted text as a mail program would show it, without the lines that a person left out.
 type Text struct {
@@ -90,9 +106,7 @@ func Decode(pasted string) (*Text, error) {
 		}
 	}
 	for i := range lines {
-		if strings.HasPrefix(strings.TrimLeft(lines[i], " "), ">") {
-			lines[i] = mailQuote().ReplaceAllString(lines[i], "")
-		}
+		lines[i] = withoutMailQuote(lines[i])
 		// A correction that only decoding shows is the sender's, and nobody here has seen it.
 		if line := strings.TrimSpace(lines[i]); written != nil && !written[line] && strings.HasPrefix(line, correction.Prefix) {
 			lines[i] = "# " + line

@@ -1,0 +1,103 @@
+package assign
+
+import (
+	"context"
+	"strings"
+
+	"example.org/hotline/ops/internal/reading/internal/correction"
+	"example.org/hotline/ops/internal/reading/internal/split"
+	"example.org/hotline/ops/internal/reading/internal/values"
+)
+
+// Stream is [Read] for a log that comes in batches of lines. Its document has the records of the
+// latest batch, with what the text before them has said about zones and days.
+type Stream struct {
+	*reader
+	// Problems has the lines of the batch that cannot be read. They do not stop a stream.
+	Problems []*values.Problem
+
+	decoded int // the number of the last line that was decoded
+}
+
+// NewStream returns a stream to which a person's corrections apply. Corrections within the log do
+// not, because an attacker may have written them.
+func NewStream(corrections []string) (*Stream, *values.Problem) {
+	text := new(split.Text)
+	var set correction.Set
+	for _, line := range corrections {
+		if mapping, ok := strings.CutPrefix(line, correction.MapPrefix); ok {
+			text.Mappings = append(text.Mappings, split.MappingLine{Text: mapping})
+		} else if wrong := set.Read(line); wrong != nil {
+			return nil, wrong
+		}
+	}
+	d, wrong := newReader(text, Options{})
+	if wrong != nil {
+		return nil, wrong
+	}
+	d.Corrections = set
+	return &Stream{reader: d}, nil
+}
+
+// Read reads the parts that begin in the first n lines, and returns how many lines they have. The
+// other lines let it see the end of a long record; they must begin the next batch. If there are
+// none, the log has ended. Read decodes the lines in place.
+func (s *Stream) Read(ctx context.Context, lines []string, n int) (taken int) {
+	s.forgetBatch()
+	s.Lines = lines
+	for taken < n && ctx.Err() == nil {
+		s.line = s.offset + taken + 1
+		taken = s.readPart(taken)
+	}
+	if n == len(lines) {
+		s.endForm()
+		s.noteProblem(nil)
+	}
+	s.Lines = lines[:taken]
+	return taken
+}
+
+// forgetBatch drops all that would grow with the log.
+func (s *Stream) forgetBatch() {
+	const mostNames = 10_000
+	s.offset += len(s.Lines)
+	s.Records, s.Problems, s.Skipped, s.Undated, s.places = s.Records[:0], nil, nil, nil, 0
+	s.Prose.Zones = s.Prose.Zones[max(len(s.Prose.Zones)-1, 0):]
+	s.Prose.Stamps = s.Prose.Stamps[max(len(s.Prose.Stamps)-1, 0):]
+	s.splitter.Renew()
+	clear(s.Asides)
+	if len(s.Names) > mostNames {
+		clear(s.Names)
+	}
+}
+
+// readPart reads the part at index i, and returns the index after it.
+func (s *Stream) readPart(i int) (next int) {
+	const ahead = 64 // lines at which the splitter looks, except in JSON and XML
+	for s.decoded = max(s.decoded, s.offset+i); s.decoded < s.offset+min(i+ahead, len(s.Lines)); s.decoded++ {
+		line := &s.Lines[s.decoded-s.offset]
+		*line = split.DecodeLine(*line)
+	}
+	p := s.splitter.PartAt(s.Lines, i)
+	next = p.Last
+	p.Line, p.Last = p.Line+s.offset, p.Last+s.offset
+	if p.Shape == split.Correction || p.Shape == split.MailHeader {
+		p.Shape = split.Aside
+	}
+	s.noteProblem(s.read(p))
+	return next
+}
+
+// noteProblem keeps the problem of the current line, and that of a form which it has ended.
+func (s *Stream) noteProblem(wrong *values.Problem) {
+	for _, p := range []*values.Problem{s.form.wrong, wrong} {
+		if p != nil {
+			p.Line = s.line
+			s.Problems = append(s.Problems, p)
+		}
+	}
+	s.form.wrong = nil
+}
+
+// TextOf returns a line of the batch by its number in the log.
+func (s *Stream) TextOf(line int) string { return s.textOf(line) }

@@ -1,0 +1,132 @@
+package split
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// The limits of a log. The one on bytes holds both before and after unpacking.
+const (
+	MaxLogLines = 1_000_000
+	MaxLogBytes = 256 << 20
+)
+
+// The reasons for which a whole log is refused.
+var (
+	ErrTooManyLines = errors.New("the log has more than a million lines: keep only the minutes of the attack")
+	ErrTooLarge     = errors.New("the log is larger than 256 MiB: keep only the minutes of the attack")
+	ErrNotText      = errors.New("the file is neither text nor gzip: unpack it, or export its records as text")
+	ErrDamaged      = errors.New("the packed file is damaged or incomplete: copy it again, or unpack it first")
+)
+
+// binaryStarts begin the files that people bring in place of a log: ZIP, gzip within gzip, xz,
+// zstd, bzip2, 7z, pcap in both byte orders, pcapng, nfcapd, Windows' event log and PDF.
+var binaryStarts = []string{"PK\x03\x04", gzipStart, "\xfd7zXZ", "\x28\xb5\x2f\xfd", "BZh9", "7z\xbc\xaf",
+	"\xd4\xc3\xb2\xa1", "\xa1\xb2\xc3\xd4", "\n\r\r\n", "\x0c\xa5", "ElfFile", "%PDF-"}
+
+const gzipStart = "\x1f\x8b"
+
+// Lines hands out the lines of a log, which may be packed with gzip, or be in UTF-16.
+type Lines struct {
+	Count int  // the lines so far
+	Cut   bool // the last line had no end
+
+	file *limited
+	text *bufio.Reader
+	end  byte
+}
+
+// limited fails once more than MaxLogBytes were read. It repeats its first error, which a look
+// ahead would otherwise swallow.
+type limited struct {
+	from io.Reader
+	size int64
+	err  error
+}
+
+func (l *limited) Read(p []byte) (n int, _ error) {
+	if l.err == nil {
+		n, l.err = l.from.Read(p)
+		l.size += int64(n)
+	}
+	if l.size > MaxLogBytes {
+		return 0, ErrTooLarge
+	}
+	return n, l.err
+}
+
+// NewLines looks at the start of a log to find out how it is packed and encoded.
+func NewLines(from io.Reader) (*Lines, error) {
+	l := &Lines{file: &limited{from: from}, end: '\n'}
+	start := l.buffer(l.file)
+	if strings.HasPrefix(start, gzipStart) {
+		unpacked, err := gzip.NewReader(l.text)
+		if err != nil {
+			return nil, l.explain(err)
+		}
+		start = l.buffer(&limited{from: unpacked})
+	}
+	const tarMarkAt = 257
+	for _, mark := range binaryStarts {
+		if strings.HasPrefix(start, mark) || strings.Index(start, "ustar") == tarMarkAt && start[tarMarkAt-1] == 0 {
+			return nil, ErrNotText
+		}
+	}
+	if strings.HasPrefix(start, "\xff\xfe") || strings.HasPrefix(start, "\xfe\xff") {
+		start = l.buffer(transform.NewReader(l.text, unicode.BOMOverride(transform.Nop)))
+	}
+	// Elsewhere a carriage return may be an attacker's, and must not begin a line of their making.
+	if !strings.Contains(start, "\n") && strings.Contains(start, "\r") {
+		l.end = '\r'
+	}
+	return l, nil
+}
+
+// buffer makes a reader the source of the lines, and returns its first bytes.
+func (l *Lines) buffer(from io.Reader) string {
+	l.text = bufio.NewReaderSize(from, MaxLine+len("\r\n"))
+	start, _ := l.text.Peek(MaxLine) // Next meets the error again.
+	return string(start)
+}
+
+// Bytes returns how much of the file was read, before unpacking.
+func (l *Lines) Bytes() int64 { return l.file.size }
+
+// Next returns a line without its end, or io.EOF. Of an overlong line it returns a little more than
+// MaxLine bytes.
+func (l *Lines) Next() (string, error) {
+	raw, err := l.text.ReadSlice(l.end)
+	line := string(bytes.TrimRight(raw, "\r\n"))
+	for errors.Is(err, bufio.ErrBufferFull) {
+		_, err = l.text.ReadSlice(l.end)
+	}
+	switch {
+	case err == io.EOF && len(raw) == 0:
+		return "", io.EOF
+	case err == io.EOF:
+		l.Cut = true
+	case err != nil:
+		return "", l.explain(err)
+	}
+	l.Count++
+	if l.Count > MaxLogLines {
+		return "", ErrTooManyLines
+	}
+	return line, nil
+}
+
+// explain tells an error of unpacking from one of reading the file.
+func (l *Lines) explain(err error) error {
+	if errors.Is(err, ErrTooLarge) || errors.Is(err, l.file.err) && err != io.EOF {
+		return err
+	}
+	return fmt.Errorf("%w (%v)", ErrDamaged, err)
+}
