@@ -309,6 +309,21 @@ func (a *Attack) Sources() (values []string) {
 	return sortedSet(values)
 }
 
+// Leads returns the replies that stand in which the other state has named a state to which the
+// trail leads, the newest first. A later answer or request does not outdate them.
+func (a *Attack) Leads() (replies []*Statement) {
+	for _, q := range a.inquiries {
+		for _, x := range q.Answers {
+			if hotline.AsReply(x.Body).LeadsTo != "" && !a.file.Retracted(x) {
+				replies = append(replies, x)
+			}
+		}
+	}
+	slices.SortFunc(replies, inLogOrder)
+	slices.Reverse(replies)
+	return replies
+}
+
 // IsTakenUpBy reports whether the victim of a third state's report has asked to stop all its
 // sources, in the other attacks. Those then stand for it. One does not count for a source that was
 // reported after its end.

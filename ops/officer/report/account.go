@@ -272,46 +272,61 @@ func (p *page) request(key codebook.Key, q *casefile.Request, result hotline.Res
 		"answer", p.Text(codebook.Key("report.answer-"+answer), "to", to, "further", p.PartyName(further)))
 }
 
-// course says whether the event goes on. A victim's word leads, since no report outweighs it. A
-// report leads only while no victim has spoken.
+// course says how each attack of a case stands, from the rows that every list shows. A victim's
+// word leads, since no report outweighs it. A report leads only while no victim has spoken.
 func (p *page) course(c *view.ReportCase) (lead, rest string) {
-	var said, resumed, unknown []string
-	var heard, silent []hotline.Party
-	words := slices.Clone(c.Words) // those whose traffic continues come first
-	for _, a := range c.Attacks {
-		if a.Report != nil && a.Says != 0 {
-			words = append(words, a)
+	rows := c.AttackRows
+	if p.report.Since != 0 && c.Rows != nil {
+		rows = c.Rows // those also know the other cases of the period
+	}
+	var stands, silences, trails []string
+	var word *casefile.Statement
+	for n := range rows {
+		a := &rows[n]
+		text := p.AttackText(a, p.report.Party)
+		if n < mostParties {
+			stands = append(stands, p.stands(a, &text))
+			silences = append(silences, p.silence(a))
+			word = cmp.Or(word, a.First.Word, a.First.FormerEnd)
 		}
+		trails = append(trails, text.Trail)
 	}
-	for _, w := range words {
-		switch {
-		case slices.Contains(heard, w.Victim):
-		case w.Traffic == casefile.Reported && w.Resumed:
-			resumed = append(resumed, p.Text("console.stands-resumed", "party", p.PartyName(w.Other))+".")
-		case w.Unread > 0 && !w.Known():
-			unknown = append(unknown, prose.Word(p.Book, &w, p.PartyName(w.Victim))+".")
-		case w.FormerEnd != nil:
-			resumed = append(resumed, p.tell("report.now-resumed", w.FormerEnd, "to", p.PartyName(w.Other), "later", minute(w.Stop.Time)))
-		case w.Says == 0 && !slices.Contains(silent, w.Victim) && (w.Stop != nil || casefile.IsAlert(c.File.Subject().Kind)):
-			silent = append(silent, w.Victim)
-		case w.Says != 0:
-			if heard = append(heard, w.Victim); len(heard) <= mostParties {
-				said = append(said, p.tell(codebook.Key("report.now-"+w.Says.String()), w.Word))
-			}
-		}
+	if over := len(rows) - mostParties; over > 0 {
+		stands = append(stands, p.Text("report.more-attacks", "count", strconv.Itoa(over)))
 	}
-	said = append(said, resumed[:min(len(resumed), mostParties)]...)
-	if over := max(0, len(heard)-mostParties) + max(0, len(resumed)-mostParties); over > 0 {
-		said = append(said, p.Text("report.more-victims", "count", strconv.Itoa(over)))
+	reported := p.reportedState(c.File, word)
+	rest = sentences(append(slices.Compact(silences), trails...)...)
+	if word == nil && reported != "" {
+		return reported, sentences(sentences(stands...), rest)
 	}
-	if silent = slices.DeleteFunc(silent, func(x hotline.Party) bool { return slices.Contains(heard, x) }); len(silent) > 0 &&
-		!c.File.TakenBack() {
-		rest = p.Text("report.now-silent", "parties", p.PartyNames(silent))
+	return sentences(stands...), sentences(reported, rest)
+}
+
+// stands words the row of an attack. It names both ends, because the traffic from another state
+// may stand otherwise.
+func (p *page) stands(a *view.Attack, text *view.AttackText) string {
+	if w := text.Word; w != nil && w.Known() {
+		return p.tell(codebook.Key("report.now-"+w.Says.String()), w.Word, "parties", text.From)
 	}
-	if rest = sentences(rest, cmp.Or(unknown...)); said == nil {
-		return p.reportedState(c.File, nil), rest
+	route := codebook.Sentence(p.Text("console.attack-route", "from", text.From, "on", text.On))
+	if a.First.GoesOn() {
+		return join(route, text.Sentence)
 	}
-	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(words[0].Word, words[0].FormerEnd)), rest)
+	return join(route, text.Sentence) + "."
+}
+
+// silence says that the victims of a row have not said whether the traffic has ended, or that their
+// word cannot be read. Otherwise it returns "".
+func (p *page) silence(a *view.Attack) string {
+	x := &a.First
+	hasSpoken := slices.ContainsFunc(a.Words, func(w casefile.Attack) bool { return w.Victim == x.Victim && w.Says != 0 })
+	switch {
+	case x.Unread > 0 && !x.Known():
+		return prose.Word(p.Book, x, p.PartyName(x.Victim)) + "."
+	case x.Says == 0 && x.FormerEnd == nil && x.Traffic != casefile.TakenBack && !hasSpoken:
+		return p.Text("report.now-silent", "parties", p.PartyNames(a.Victims))
+	}
+	return ""
 }
 
 // reportedState returns the state of the event in the newest report that stands, or "". It names

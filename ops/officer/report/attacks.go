@@ -13,9 +13,12 @@ import (
 // the report of a period is too long, whole cases are left out, with their rows. If the report of
 // one case is too long, the whole table may be left out.
 type attackTable struct {
-	Heads       [4]string
-	Live, Ended []attackLine
+	Heads [4]string
+	// Practice holds the exercises and tests of a page that also has real attacks.
+	Live, Ended, Practice []attackLine
 }
+
+func (t *attackTable) lines() []attackLine { return slices.Concat(t.Live, t.Ended, t.Practice) }
 
 // attackLine is one row of the table.
 type attackLine struct {
@@ -45,17 +48,22 @@ func columnWidth(n int) float64 { return attackColumns[n]*pageWidth/recordSize -
 func (p *page) attackTable() *attackTable {
 	t := &attackTable{Heads: [4]string{p.Text("report.attack-what"), p.Text("report.attack-from"),
 		p.Text("report.attack-stands"), p.Text("report.attack-who")}}
-	for i := range p.report.Cases {
+	hasReal := false
+	for i := range p.report.Cases { // the real ones come first
 		c := &p.report.Cases[i]
 		for _, a := range c.Rows {
-			if a.First.GoesOn() {
-				t.Live = append(t.Live, p.attackLine(c, &a))
-			} else {
-				t.Ended = append(t.Ended, p.attackLine(c, &a))
+			hasReal = hasReal || c.Status == hotline.Actual
+			switch l := p.attackLine(c, &a); {
+			case hasReal && c.Status != hotline.Actual:
+				t.Practice = append(t.Practice, l)
+			case a.First.GoesOn():
+				t.Live = append(t.Live, l)
+			default:
+				t.Ended = append(t.Ended, l)
 			}
 		}
 	}
-	if t.Live == nil && t.Ended == nil {
+	if len(t.lines()) == 0 {
 		return nil
 	}
 	return t
@@ -82,13 +90,16 @@ func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 		l.Stands = append(l.Stands, standsLine{Lead: text.Risk, Grave: true})
 	}
 	remarks := []string{text.Sentence}
+	if len(c.Rows) > 1 && text.Word != nil {
+		remarks[0] = p.stands(a, &text)
+	}
 	if a.First.GoesOn() {
 		l.What, remarks = join(l.What, p.owner(c)), slices.DeleteFunc(text.StepTexts, func(s string) bool { return s == text.Advice })
 		for _, w := range text.Lines {
 			l.Stands = append(l.Stands, standsLine{w.Party + " " + p.Isolate(p.shortTime(w.Word.Time)), w.Text, w.Grave})
 		}
 	}
-	if rest := join(append(remarks, text.Reported)...); rest != "" {
+	if rest := join(append(remarks, text.Trail, text.Reported)...); rest != "" {
 		l.Stands = append(l.Stands, standsLine{Text: rest})
 	}
 	l.Title = p.shorten(l.Lead, text.Title, columnWidth(0), max(mostLinesOfTitle, linesOf(l.Lead, "", columnWidth(0))+1))
@@ -107,7 +118,7 @@ func (t *attackTable) height() float64 {
 	for n, head := range t.Heads {
 		lines = max(lines, rowPadding+float64(linesOf(head, "", columnWidth(n))))
 	}
-	for _, l := range slices.Concat(t.Live, t.Ended) {
+	for _, l := range t.lines() {
 		stands := 0
 		for _, x := range l.Stands {
 			stands += linesOf(x.Lead, x.Text, columnWidth(2))

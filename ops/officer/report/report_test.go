@@ -317,7 +317,8 @@ func (a *attack) inReport() view.ReportCase {
 	}
 	row := view.Attack{CaseSummary: a.CaseSummary, First: a.Attacks[0], Victims: []hotline.Party{"XB"}, Header: &a.Entries[0].Header,
 		Body: a.Entries[0].Body, Movers: a.Attacks[0].Movers, Move: view.CaseAction{Do: string(a.Attacks[0].Move)}}
-	return view.ReportCase{Case: a.Case, Opening: a.Entries[0], Rows: []view.Attack{row}}
+	a.AttackRows = []view.Attack{row}
+	return view.ReportCase{Case: a.Case, Opening: a.Entries[0], Rows: a.AttackRows}
 }
 
 // textOf returns the words of one section of a page.
@@ -408,7 +409,7 @@ func TestSecondRequestIsToldLast(t *testing.T) {
 	a.ask("It is back.")
 	a.answer(hotline.ResultRefused)
 	got := textOf(pageOf(t, &view.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []view.ReportCase{a.inReport()}}), "happened")
-	wantMatch(t, got, `had ended, but .* asked XA to stop it.*has done so\..*asked XA again to stop the traffic; XA declined\.`)
+	wantMatch(t, got, `XA: Declines.*has done so\..*asked XA again to stop the traffic; XA declined\.`)
 	if strings.Contains(got, "No word") {
 		t.Errorf("the victim is called silent:\n%s", got)
 	}

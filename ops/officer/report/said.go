@@ -23,6 +23,7 @@ type saying struct {
 	Retracted bool
 
 	from       hotline.Party
+	to         []hotline.Party
 	at         hotline.Time
 	weight     weight
 	told       bool // the first sentences and the timeline say what it is
@@ -142,7 +143,8 @@ func (p *page) sayings() (list []*saying) {
 func (p *page) saying(a act) *saying {
 	e, corrects, corrected, retracted := a.Entry, a.corrects, a.corrected, a.retracted
 	h := &e.Header
-	x := &saying{from: h.From, at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From), Retracted: retracted, weight: p.weigh(e)}
+	x := &saying{from: h.From, to: h.To, at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From),
+		Retracted: retracted, weight: p.weigh(e)}
 	x.told = casefile.IsAlert(h.Kind) || len(h.Requests)+len(h.Outcomes) > 0
 	if n := len(h.To); n > 2 {
 		x.Route += "→" + string(h.To[0]) + "…"

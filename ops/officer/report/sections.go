@@ -67,7 +67,7 @@ func (p *page) addSections() {
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		if r.Since == 0 {
-			happened.Account, happened.Lines, last.Lines = p.account(c), p.voteLines(c), p.lastLines()
+			happened.Account, happened.Lines, last.Lines = p.account(c), p.voteLines(c), p.lastLines(c)
 			if lines := p.addressLines(c); lines != nil {
 				p.Addresses = &section{ID: "addresses", Heading: p.Text("report.addresses"), Lines: lines, most: 5}
 			}
@@ -80,7 +80,7 @@ func (p *page) addSections() {
 	}
 	p.Attacks = p.attackTable()
 	// There is room for one account only. Beside several attacks it would pass for all of them.
-	several := r.Since != 0 && p.Attacks != nil && len(p.Attacks.Live)+len(p.Attacks.Ended) > 1
+	several := r.Since != 0 && p.Attacks != nil && len(p.Attacks.lines()) > 1
 	if r.Since != 0 && len(r.Cases) > 0 && !several {
 		c := &r.Cases[0]
 		if happened.Account = p.account(c); happened.Account != nil {
@@ -114,13 +114,18 @@ func (p *page) addSections() {
 
 const mostLastWords = 4
 
-// lastLines returns the newest statement that stands of each party, the newest first.
-func (p *page) lastLines() (lines []*line) {
+// lastLines returns the newest statement that stands of each party, the newest first. It names the
+// addressees of one that only some states of the case have got.
+func (p *page) lastLines(c *view.ReportCase) (lines []*line) {
 	seen := map[hotline.Party]bool{}
 	for _, x := range slices.Backward(p.Said) {
 		if x.weight > minor && !x.Retracted && !seen[x.from] {
 			seen[x.from], x.last = true, len(lines) < mostLastWords
-			lines = append(lines, &line{Time: minute(x.at), Lead: p.PartyName(x.from), Text: x.What, Words: x.Words, stays: x.last})
+			lead := p.PartyName(x.from)
+			if x.from == p.report.Party && x.to != nil && len(x.to) < len(c.Parties) {
+				lead = p.Text("console.attack-to", "party", lead, "parties", p.PartyNames(x.to))
+			}
+			lines = append(lines, &line{Time: minute(x.at), Lead: lead, Text: x.What, Words: x.Words, stays: x.last})
 		}
 	}
 	return lines

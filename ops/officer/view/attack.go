@@ -61,6 +61,7 @@ type AttackText struct {
 	Risk     string     // says that life is at risk, or is ""
 	Lines    []wordLine // the newer first
 	Reported string     // names the third states that told us of the attack, or is ""
+	Trail    string     // names the states to which the trail has led, unless a line does
 	// StepTexts holds the remarks, such as that a newer message exists.
 	StepTexts []string
 	Due       hotline.Time // the deadline of What, or 0
@@ -86,6 +87,7 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	if isLifeAtRisk(&a.First) {
 		t.Risk = p.Text("console.attack-risk")
 	}
+	t.Trail = p.trailText(&a.First)
 	if a.Reporters != nil {
 		t.Reported = p.Text("console.attack-reported-by", "parties", p.PartyNames(a.Reporters))
 	}

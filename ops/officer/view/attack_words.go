@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // wordLine is the line of text in an attack's row that tells what one state has said last.
@@ -44,6 +45,24 @@ func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 		lines[n].Grave = false // it has been answered, or overtaken
 	}
 	return lines
+}
+
+// trailText names the states to which the trail of an attack was said to lead. It returns "" if
+// there are none, or if the only one is in the last word of an attack that goes on.
+func (p *Formatter) trailText(a *casefile.Attack) string {
+	var sentences []string
+	for _, x := range append([]casefile.Attack{*a}, a.Further...) {
+		replies := x.Leads()
+		last := x.WordOf(x.Other)
+		hasLine := a.GoesOn() && x.Further == nil && last.Answer == casefile.LeadsOn
+		if replies == nil || hasLine && slices.Equal(replies, []*casefile.Statement{last.Statement}) {
+			continue
+		}
+		to := seq.Map(replies, func(r *casefile.Statement) hotline.Party { return hotline.AsReply(r.Body).LeadsTo })
+		sentences = append(sentences,
+			p.Text("console.attack-trail", "party", p.PartyName(x.Other), "parties", p.PartyNames(seq.Unique(to))))
+	}
+	return strings.Join(sentences, " ")
 }
 
 func isLifeAtRisk(a *casefile.Attack) bool {

@@ -129,6 +129,7 @@ func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) 
 // One that was not fetched counts as RED.
 func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 	told := []*casefile.Statement{a.Began, a.Last, a.Word, a.Report, a.Reply, a.Trail, a.LifeAtRisk, a.Retraction}
+	told = append(told, a.Leads()...)
 	for _, w := range a.LastWords {
 		told = append(told, w.Statement)
 	}

@@ -51,7 +51,6 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 			r.MoreAttacks++
 		default:
 			own.Rows = append(own.Rows, a)
-			r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
 		}
 	}
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
@@ -267,6 +266,9 @@ func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Ind
 		return err
 	}
 	x := view.ReportCase{Case: c}
+	for _, a := range c.AttackRows {
+		r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
+	}
 	if v, st, body, err := s.Read(ctx, c.Subject.String()); st != nil {
 		x.Opening = &view.Entry{Statement: st, Body: body, Record: v}
 	} else if !failure.IsSingleStatementError(err) {
