@@ -14,6 +14,7 @@
 package attention
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -89,6 +90,10 @@ type Item struct {
 
 	rung       *Item  // pages for the rung that the log is too late for, or nil
 	rungOffice string // set in such a rung
+	// act is the same for the drafts that one author has issued together, and "" for other items.
+	act string
+	// actPeer is the peer of the act's first draft, under which all of them page. Schedule sets it.
+	actPeer hotline.Party
 }
 
 // office returns the title under which the item's officers are paged.
@@ -208,6 +213,7 @@ func (l *lister) drafts() (items []Item) {
 		if len(h.To) > 0 {
 			it.Duty.Peer = h.To[0]
 		}
+		it.act = fmt.Sprint(h.Authors[0], int64(h.Issued))
 		authors := l.staff.ableAuthors(h)
 		if it.Who = l.staff.withKeys(h.Authors[st.Signed]); len(authors) < len(h.Authors) {
 			it.Step, it.Who = desk.StepWrite, l.staff.orAnybody(authors)

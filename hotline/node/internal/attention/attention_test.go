@@ -141,6 +141,38 @@ func TestUrgentDraftPagesWhoCanMoveItOn(t *testing.T) {
 	}
 }
 
+// Promise: the drafts that one author has made together page their releaser once, although they
+// arrive one by one and are released one by one. Another draft still gets its own page.
+func TestDraftsOfOneActPageOnce(t *testing.T) {
+	w := newThreeParties(t)
+	var schedule Schedule
+	pages := func(now hotline.Time) int {
+		_, due := schedule.Update(slices.DeleteFunc(List(w.facts(now)), func(it Item) bool { return it.Cause != desk.CauseDraft }), now)
+		return len(due)
+	}
+	draft := func(to hotline.Party, issued hotline.Time) *hotline.Statement {
+		h := w.a.Header(hotline.KindInquiry, issued, hotlinetest.To(to), hotlinetest.Precedence(hotline.Flash))
+		whole := w.a.By(h, &hotline.Inquiry{Questions: []string{"Can you stop it?"}}, "O1", "R1")
+		st, err := hotline.Sign(whole.Header, whole.Payload, w.a.Officer("O1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.apply(&ledger.Command{Type: ledger.Draft, Statement: st})
+		return whole
+	}
+	first := draft("XB", start)
+	got := []int{pages(start)}
+	draft("XC", start)
+	got = append(got, pages(start+1000), pages(start+2*minute))
+	w.submit(first)
+	got = append(got, pages(start+2*minute+1000))
+	draft("XC", start-1)
+	got = append(got, pages(start+2*minute+2000))
+	if want := []int{1, 0, 0, 0, 1}; !slices.Equal(got, want) {
+		t.Errorf("pages: %v, want %v", got, want)
+	}
+}
+
 // Promise: while the log's time stands still, a FLASH climbs its ladder by the node's own clock.
 func TestLadderIsClimbedWhileTheLogStands(t *testing.T) {
 	w := newThreeParties(t)

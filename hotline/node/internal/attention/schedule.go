@@ -59,6 +59,15 @@ type Schedule struct {
 	// told holds the officers of each item that pages once. They stay the same, or each change of
 	// shift would page it again.
 	told map[singlePage][]string
+	// acts holds the first draft of each act. It outlasts that draft's release, or the next one
+	// would page again.
+	acts map[actKey]Item
+}
+
+// actKey identifies the drafts of one act that differ only in their peer.
+type actKey struct {
+	act   string
+	queue queueKey // without a peer
 }
 
 // singlePage identifies the page of an item that pages once.
@@ -82,7 +91,7 @@ type queueKey struct {
 
 func (it *Item) queueKey() queueKey {
 	d := &it.Duty
-	k := queueKey{it.Step, it.Cause, d.Class, d.Peer, d.Status, d.Precedence, strings.Join(it.Who, " ")}
+	k := queueKey{it.Step, it.Cause, d.Class, cmp.Or(it.actPeer, d.Peer), d.Status, d.Precedence, strings.Join(it.Who, " ")}
 	if it.Step == desk.StepTelephone {
 		k.cause, k.class = "", 0
 	}
@@ -101,6 +110,14 @@ type itemKey struct {
 }
 
 func (it *Item) key() itemKey { return itemKey{it.Cause, it.Duty.Subject, it.Duty.Seat, it.Name} }
+
+// coverKey is like key, but a page about one draft also stands for the rest of its act.
+func (it *Item) coverKey() itemKey {
+	if it.act != "" {
+		return itemKey{cause: it.Cause, name: it.act}
+	}
+	return it.key()
+}
 
 func (it *Item) mergeFor() hotline.Time {
 	return cmp.Or(it.Pages.MergeFor, min(usualMergeFor, cmp.Or(it.Pages.Every, usualMergeFor)))
@@ -157,6 +174,7 @@ func withReplacement(c Call, list []*Item) Call {
 // sortIntoQueues returns the items whose first page is due, by queue.
 func (s *Schedule) sortIntoQueues(items []Item, now hotline.Time) map[queueKey][]*Item {
 	paging, told := map[queueKey][]*Item{}, map[singlePage][]string{}
+	acts := map[actKey]Item{}
 	var rungs []Item
 	for _, it := range items {
 		if it.rung != nil {
@@ -173,10 +191,29 @@ func (s *Schedule) sortIntoQueues(items []Item, now hotline.Time) map[queueKey][
 			}
 			told[page] = it.Who
 		}
+		if it.act != "" {
+			s.joinAct(&it, acts)
+		}
 		paging[it.queueKey()] = append(paging[it.queueKey()], &it)
 	}
-	s.told = told
+	s.told, s.acts = told, acts
 	return paging
+}
+
+// joinAct makes a draft page together with the first one of its act, and notes that one in acts.
+// Otherwise requests to forty states would page their releaser forty times.
+func (s *Schedule) joinAct(it *Item, acts map[actKey]Item) {
+	k := actKey{it.act, it.queueKey()}
+	k.queue.peer = ""
+	first, known := acts[k]
+	if !known {
+		first, known = s.acts[k]
+	}
+	if !known || first.key() == it.key() {
+		first = *it
+	}
+	acts[k] = first
+	it.actPeer, it.Pages.From = first.Duty.Peer, first.Pages.From
 }
 
 // pauses reports whether the last page is too recent for another.
@@ -190,7 +227,7 @@ func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
 	}
 	slices.SortStableFunc(list, func(a, b *Item) int { return cmp.Compare(a.Pages.From, b.Pages.From) })
 	// Name a new item before an old one, or its page would read like a repeat.
-	i := slices.IndexFunc(list, func(it *Item) bool { return !q.covered[it.key()] || it.Pages.From > q.last })
+	i := slices.IndexFunc(list, func(it *Item) bool { return !q.covered[it.coverKey()] || it.Pages.From > q.last })
 	if i < 0 {
 		// A repetition stays with its item, and so keeps its key.
 		repeats := func(it *Item) bool { return it.Pages.Every > 0 && now >= q.last+it.Pages.Every }
@@ -205,10 +242,10 @@ func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
 	if q.last == 0 && it.Pages.Every == 0 { // this node may have started long after that page
 		q.call.Due = list[len(list)-1].Pages.From
 	}
-	q.call.Reminds = slices.ContainsFunc(list, func(x *Item) bool { return x.Pages.Every > 0 && q.covered[x.key()] })
+	q.call.Reminds = slices.ContainsFunc(list, func(x *Item) bool { return x.Pages.Every > 0 && q.covered[x.coverKey()] })
 	q.last, q.pause, q.covered = now, it.mergeFor(), map[itemKey]bool{}
 	for _, x := range list {
-		q.covered[x.key()] = true
+		q.covered[x.coverKey()] = true
 	}
 	// A page about another item is a new call: on-call services ring only for a new key, and
 	// Alertmanager resolves an alert only under the labels that it began with.
