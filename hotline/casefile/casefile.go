@@ -240,6 +240,27 @@ func (f *File) Opening() *Statement {
 	return cmp.Or(f.byID[f.ID.ID], f.Statements[0])
 }
 
+// Batch is the same for the cases that a party has opened with requests in one act, as when it asks
+// each state from which a flood comes. Nothing else ties those cases together.
+type Batch struct {
+	Issued  hotline.Time
+	authors string
+}
+
+// Batch returns the batch of a case that self has opened with an inquiry. It is zero for any other
+// case, and if that inquiry only passes on another state's.
+func (f *File) Batch(self hotline.Party) Batch {
+	x := f.byID[f.ID.ID]
+	if x == nil || x.From != self || x.Kind != hotline.KindInquiry || !x.Re.IsZero() {
+		return Batch{}
+	}
+	b := Batch{Issued: x.Signed()}
+	for _, id := range x.Authors {
+		b.authors += id.String()
+	}
+	return b
+}
+
 // Subject returns the statement whose title or first words name the case, or nil. An alert that
 // stands comes first, because it may replace one whose title was wrong.
 func (f *File) Subject() *Statement {

@@ -10,10 +10,12 @@ import (
 )
 
 // Limits of the cases that a desk is told to read for its list of attacks. That of one peer applies
-// only if they do not all fit.
+// only if they do not all fit. The cases that we have opened with a request have a limit of their
+// own, because a flood makes one for each state.
 const (
 	maxLiveCases      = 24
 	maxLiveCasesOfOne = 8
+	maxLiveRequests   = 128
 )
 
 // One call of LiveCases decrypts at most maxDoubtsAtOnce cases, each of at most maxDoubtSize
@@ -48,8 +50,9 @@ type liveCase struct {
 	calm       bool          // all such attacks are, or had ended
 	status     hotline.Status
 	precedence hotline.Precedence
-	doubt      *ledger.Case // set if all those attacks had ended, and the case is still to be read
-	place      int          // how many cases of the peer come before it
+	batch      casefile.Batch // zero unless we have opened the case with a request
+	doubt      *ledger.Case   // set if all those attacks had ended, and the case is still to be read
+	place      int            // how many cases of the peer, or of the batch, come before it
 }
 
 // LiveCases returns the first cases in which an attack may go on, and counts the others.
@@ -107,15 +110,21 @@ func (l *liveCases) settleDoubts(read *cases, self hotline.Party) bool {
 	return settled > 0
 }
 
+// choose puts our own requests last, because an older desk reads only the first maxLiveCases.
 func (l *liveCases) choose() {
-	var live []liveCase
+	var others, requests []liveCase
 	for _, c := range l.seen {
-		if c.peer != "" {
-			live = append(live, c)
+		switch {
+		case c.peer == "":
+		case c.batch == casefile.Batch{}:
+			others = append(others, c)
+		default:
+			requests = append(requests, c)
 		}
 	}
-	l.chosen = chooseFairly(live)
-	l.more = uint64(len(live) - len(l.chosen))
+	takeTurns(requests, func(c *liveCase) casefile.Batch { return c.batch })
+	l.chosen = append(chooseFairly(others), firstIDs(requests, maxLiveRequests)...)
+	l.more = uint64(len(others) + len(requests) - len(l.chosen))
 }
 
 // judgeCase uses what the ledger remembers of a case, unless file has all its statements.
@@ -138,6 +147,7 @@ func judgeCase(k *ledger.Case, file *casefile.File, self hotline.Party) liveCase
 // that goes on.
 func (c *liveCase) judge(file *casefile.File, self hotline.Party) (goesOn bool) {
 	c.peer, c.calm, c.precedence = "", true, hotline.Routine
+	c.batch = file.Batch(self)
 	// The ledger forgets a case when silence has ended its attacks.
 	for _, a := range file.AttacksFor(casefile.Viewpoint{Self: self}, true) {
 		if a.GoesOn() || a.MayResume {
@@ -151,23 +161,33 @@ func (c *liveCase) judge(file *casefile.File, self hotline.Party) (goesOn bool) 
 }
 
 // chooseFairly returns the most urgent cases of each peer, so that one cannot push out another's.
-func chooseFairly(live []liveCase) (ids []hotline.CaseID) {
+func chooseFairly(live []liveCase) []hotline.CaseID {
+	takeTurns(live, func(c *liveCase) hotline.Party { return c.peer })
+	if len(live) > maxLiveCases {
+		live = slices.DeleteFunc(live, func(c liveCase) bool { return c.place >= maxLiveCasesOfOne })
+	}
+	return firstIDs(live, maxLiveCases)
+}
+
+// takeTurns sorts cases so that the most urgent one of each group comes before any group's second.
+// Real cases come before all others.
+func takeTurns[K comparable](live []liveCase, groupOf func(*liveCase) K) {
 	calmLast := map[bool]int{true: 1}
 	slices.SortFunc(live, func(a, b liveCase) int {
 		return cmp.Or(cmp.Compare(a.status, b.status), calmLast[a.calm]-calmLast[b.calm],
 			cmp.Compare(a.precedence, b.precedence), cmp.Compare(b.newest, a.newest))
 	})
-	var first []liveCase
-	before := map[hotline.Party]int{}
-	for _, c := range live {
-		c.place = before[c.peer]
-		before[c.peer]++
-		if c.place < maxLiveCasesOfOne || len(live) <= maxLiveCases {
-			first = append(first, c)
-		}
+	before := map[K]int{}
+	for n := range live {
+		group := groupOf(&live[n])
+		live[n].place = before[group]
+		before[group]++
 	}
-	slices.SortStableFunc(first, func(a, b liveCase) int { return cmp.Or(cmp.Compare(a.status, b.status), a.place-b.place) })
-	for _, c := range first[:min(len(first), maxLiveCases)] {
+	slices.SortStableFunc(live, func(a, b liveCase) int { return cmp.Or(cmp.Compare(a.status, b.status), a.place-b.place) })
+}
+
+func firstIDs(live []liveCase, limit int) (ids []hotline.CaseID) {
+	for _, c := range live[:min(len(live), limit)] {
 		ids = append(ids, c.id)
 	}
 	return ids
