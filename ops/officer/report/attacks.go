@@ -80,6 +80,9 @@ func (p *page) needsTable(c *view.ReportCase) bool {
 
 func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 	text := p.AttackText(a, p.report.Party)
+	if a.Card != nil {
+		text = p.CardText(a.Card, p.report.Party)
+	}
 	sectors := ""
 	if len(c.Rows) == 1 { // or else each victim may have been told its own
 		sectors = p.List(p.TranslateCodes("sector", p.newestFacts(c.File).Sectors))
@@ -93,7 +96,7 @@ func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 	if len(c.Rows) > 1 && text.Word != nil {
 		remarks[0] = p.stands(a, &text)
 	}
-	if a.First.GoesOn() {
+	if a.First.GoesOn() || a.Card != nil {
 		l.What, remarks = join(l.What, p.owner(c)), slices.DeleteFunc(text.StepTexts, func(s string) bool { return s == text.Advice })
 		for _, w := range text.Lines {
 			l.Stands = append(l.Stands, standsLine{w.Party + " " + p.Isolate(p.shortTime(w.Word.Time)), w.Text, w.Grave})
@@ -127,4 +130,25 @@ func (t *attackTable) height() float64 {
 			stands, linesOf(l.Who, l.What, columnWidth(3))))
 	}
 	return heading + lines*recordSize*lineHeight
+}
+
+// cardRows returns the rows of the card that a case stands for, or nil.
+func cardRows(c *view.ReportCase) []view.Attack {
+	for _, a := range c.Rows {
+		if a.Card != nil {
+			return a.Card.Rows
+		}
+	}
+	return nil
+}
+
+// casesOf returns a case, and the others of the card that it stands for.
+func casesOf(c *view.ReportCase) []*view.CaseSummary {
+	list := []*view.CaseSummary{&c.CaseSummary}
+	for _, a := range cardRows(c) {
+		if a.ID != c.ID {
+			list = append(list, &a.CaseSummary)
+		}
+	}
+	return list
 }

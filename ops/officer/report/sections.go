@@ -80,7 +80,8 @@ func (p *page) addSections() {
 	}
 	p.Attacks = p.attackTable()
 	// There is room for one account only. Beside several attacks it would pass for all of them.
-	several := r.Since != 0 && p.Attacks != nil && len(p.Attacks.lines()) > 1
+	hasCard := slices.ContainsFunc(r.Cases, func(c view.ReportCase) bool { return cardRows(&c) != nil })
+	several := r.Since != 0 && p.Attacks != nil && (len(p.Attacks.lines()) > 1 || hasCard)
 	if r.Since != 0 && len(r.Cases) > 0 && !several {
 		c := &r.Cases[0]
 		if happened.Account = p.account(c); happened.Account != nil {
@@ -158,7 +159,11 @@ func (p *page) legalLines() (lines []*line) {
 	for i := range p.report.Cases {
 		c := &p.report.Cases[i]
 		earlier := len(lines)
-		for _, a := range c.Attacks {
+		var attacks []casefile.Attack
+		for _, x := range casesOf(c) {
+			attacks = append(attacks, x.Attacks...)
+		}
+		for _, a := range attacks {
 			w := a.WordOf(a.Other)
 			if a.Victim != p.report.Party || !a.GoesOn() || w.Answer != casefile.Declined || hotline.AsReply(w.Body).Ground != legal {
 				continue
@@ -180,7 +185,11 @@ func (p *page) legalLines() (lines []*line) {
 
 // number returns the number by which the report of a period refers to one of its cases, or "".
 func (p *page) number(id *hotline.CaseID) string {
-	i := slices.IndexFunc(p.report.Cases, func(c view.ReportCase) bool { return id != nil && c.ID == *id })
+	is := func(c *view.CaseSummary) bool { return id != nil && c.ID == *id }
+	i := slices.IndexFunc(p.report.Cases, func(c view.ReportCase) bool { return is(&c.CaseSummary) })
+	if i < 0 {
+		i = slices.IndexFunc(p.report.Cases, func(c view.ReportCase) bool { return slices.ContainsFunc(casesOf(&c), is) })
+	}
 	if i < 0 || p.report.Since == 0 {
 		return ""
 	}
@@ -304,7 +313,11 @@ func (p *page) markLines(c *view.ReportCase) (lines []*line) {
 	}
 	prefix := p.number(&c.ID) + p.statusPrefix(c.Status)
 	explained := map[int]bool{}
-	for _, m := range c.Marks {
+	var marks []view.CaseMark
+	for _, x := range casesOf(c) {
+		marks = append(marks, x.Marks...)
+	}
+	for _, m := range marks {
 		l := &line{Time: minute(m.Time), Lead: prefix + p.Mark(m), Grave: true}
 		if i := slices.IndexFunc(c.Entries, func(e *view.Entry) bool { return e.ID == m.About }); i >= 0 {
 			e := c.Entries[i]

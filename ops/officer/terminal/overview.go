@@ -57,8 +57,9 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.WriteAttacks(o, v, command)
 	p.WriteMarked(o, v.Party)
 	var colleagues, others []view.Task
+	cards := view.FoldCards(o.Attacks)
 	for _, t := range append(waits, o.Waits...) {
-		if t.IsToldBy(o.Attacks) {
+		if t.IsToldBy(o.Attacks) || !p.Verbose && slices.ContainsFunc(cards, func(a view.Attack) bool { return a.Card.Holds(&t) }) {
 			continue
 		}
 		if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite {
@@ -87,61 +88,83 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 }
 
 // WriteAttacks prints the row of each attack that goes on, and counts the cases that were not read.
-// Below a row stand the commands of the tasks that it holds.
+// Below a row stand the commands of the tasks that it holds. Unless the sheet is verbose, the rows
+// of a card are one entry.
 func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command CommandFunc) {
 	if len(o.Attacks) > 0 {
 		p.Line(p.Text("console.attacks"))
 	}
-	f := p.Formatter()
-	due := func(text string, at hotline.Time) string {
-		if at == 0 {
-			return text
-		}
-		return text + " (" + f.TimeLeft(at, v.Clock) + ")"
+	f, rows := p.Formatter(), o.Attacks
+	if !p.Verbose {
+		rows = view.FoldCards(rows)
 	}
-	for n := range o.Attacks {
-		a := &o.Attacks[n]
-		row := f.AttackText(a, v.Party)
-		head := []string{"  " + p.Signed(a.Status) + " " + p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
-			p.Text("console.attack-route", "from", row.From, "on", row.On)}
-		if row.Risk != "" {
-			head = append(head, row.Risk)
+	for n := range rows {
+		a := &rows[n]
+		if a.Card == nil || p.Verbose {
+			p.writeAttack(a, f.AttackText(a, v.Party), v.Clock)
+			for _, line := range commandsOf(a, o.Tasks, command) {
+				p.Line(indent + p.Isolate(line))
+			}
+			continue
 		}
-		p.Line(head...)
-		// The sender's words are quoted and never wrap, so that they cannot pass for our output.
-		p.Line(indent + `"` + p.Isolate(p.Short(codebook.WithoutIsolates(view.OneLine(row.Title)), len(indent)+3)) + `"`)
-		for _, l := range row.Lines {
-			p.Line(indent+l.Party, p.Isolate(p.Clock(l.Word.Time)), l.Text)
-		}
-		if row.Reported != "" {
-			p.Line(indent + row.Reported)
-		}
-		for _, remark := range row.StepTexts {
-			p.Line(indent + remark)
-		}
-		if row.What != "" {
-			p.Line(indent + row.Who + " · " + due(row.What, row.Due))
-		} else if row.Who != "" {
-			p.Line(indent + row.Who)
-		}
-		for _, d := range row.Duties {
-			p.Line(indent + due(d.Text, d.Due))
-		}
-		show := "hotline show " + a.Subject.Short()
-		others := slices.DeleteFunc(slices.Clone(a.Commands), func(line string) bool { return line == show })
-		commands := append([]string{show}, others...)
-		for _, t := range o.Tasks {
-			if line := command(&t); line != "" && t.Class != 0 && t.IsToldBy(o.Attacks[n:n+1]) && !slices.Contains(commands, line) {
-				commands = append(commands, line)
+		p.writeAttack(a, f.CardText(a.Card, v.Party), v.Clock)
+		for _, x := range a.Card.Rows {
+			for _, line := range commandsOf(&x, o.Tasks, command)[1:] {
+				p.Line(indent+p.Isolate(string(x.First.Other)), p.Isolate(line))
 			}
 		}
-		for _, line := range commands {
-			p.Line(indent + p.Isolate(line))
-		}
+		p.Line(indent+p.Text("console.attack-card-rows"), p.Isolate("hotline status --verbose"))
 	}
 	if o.UnreadCases > 0 {
 		p.Line(p.Text("console.attacks-unread", "count", strconv.Itoa(o.UnreadCases)))
 	}
+}
+
+func (p *Sheet) writeAttack(a *view.Attack, row view.AttackText, now hotline.Time) {
+	due := func(text string, at hotline.Time) string {
+		if at == 0 {
+			return text
+		}
+		return text + " (" + p.Formatter().TimeLeft(at, now) + ")"
+	}
+	head := []string{"  " + p.Signed(a.Status) + " " + p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
+		p.Text("console.attack-route", "from", row.From, "on", row.On)}
+	if row.Risk != "" {
+		head = append(head, row.Risk)
+	}
+	p.Line(head...)
+	// The sender's words are quoted and never wrap, so that they cannot pass for our output.
+	p.Line(indent + `"` + p.Isolate(p.Short(codebook.WithoutIsolates(view.OneLine(row.Title)), len(indent)+3)) + `"`)
+	for _, l := range row.Lines {
+		p.Line(indent+l.Party, p.Isolate(p.Clock(l.Word.Time)), l.Text)
+	}
+	for _, remark := range append([]string{row.Reported, row.Trail}, row.StepTexts...) {
+		if remark != "" {
+			p.Line(indent + remark)
+		}
+	}
+	if row.What != "" {
+		p.Line(indent + row.Who + " · " + due(row.What, row.Due))
+	} else if row.Who != "" {
+		p.Line(indent + row.Who)
+	}
+	for _, d := range row.Duties {
+		p.Line(indent + due(d.Text, d.Due))
+	}
+}
+
+// commandsOf returns the command that shows an attack, and then those of the tasks that its row
+// holds.
+func commandsOf(a *view.Attack, tasks []view.Task, command CommandFunc) []string {
+	show := "hotline show " + a.Subject.Short()
+	others := slices.DeleteFunc(slices.Clone(a.Commands), func(line string) bool { return line == show })
+	commands := append([]string{show}, others...)
+	for _, t := range tasks {
+		if line := command(&t); line != "" && t.Class != 0 && t.IsToldBy([]view.Attack{*a}) && !slices.Contains(commands, line) {
+			commands = append(commands, line)
+		}
+	}
+	return commands
 }
 
 // WriteTasks prints tasks below a heading, or nothing if there are none.

@@ -35,6 +35,9 @@ type Attack struct {
 	// has ended.
 	Untold   []hotline.CaseID
 	Commands []string // the command lines that take our turn, except for a reply
+	// Card is set if we have asked other states about the same attack at the same time. The rows in
+	// a card have none.
+	Card *AttackCard `json:"-"`
 	// Listings works out the addresses of the case on demand. It is no function, because desks
 	// compare rows to find out whether anything has changed.
 	Listings interface{ Addresses() []indicators.Listing } `json:"-"`

@@ -38,6 +38,9 @@ type Report struct {
 func (r *Report) LeaveOut(rows []Attack) {
 	r.MoreCases++
 	for _, a := range rows {
+		if a.Card != nil {
+			r.MoreCases += len(a.Card.Rows) - 1
+		}
 		if a.First.GoesOn() {
 			r.MoreAttacks++
 		}
@@ -54,6 +57,7 @@ type ReportCase struct {
 	// first.
 	Rank int
 	// Rows holds its attacks, ended ones too. The report of one case has only those that go on.
+	// In that of a period, the case of a card's first row stands for all cases of the card.
 	Rows []Attack
 }
 

@@ -20,8 +20,11 @@ import (
 )
 
 const (
-	// maxAttackCases limits the cases that are read for the list of attacks.
-	maxAttackCases = 24
+	// maxAttackCases limits the cases that are read for the list of attacks. A flood has a case for
+	// each state, so those that we have opened have a share of their own.
+	maxAttackCases  = maxOtherCases + maxRequestCases
+	maxOtherCases   = 24
+	maxRequestCases = 128
 	// maxOwnRequests limits our cases that are read because they may take up a third state's
 	// report.
 	maxOwnRequests = 8
@@ -43,12 +46,41 @@ func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusV
 	if err != nil {
 		return nil, 0, err
 	}
-	read, err := s.readWithRelatives(ctx, index, live, unread > 0)
+	read, rows, err := s.readRows(ctx, index, status, live, unread > 0)
 	if err != nil {
 		return nil, len(live) + unread, err
 	}
 	unread = s.stillUnread(unread, live, read)
-	return slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil }), unread, nil
+	return slices.DeleteFunc(rows, func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil }), unread, nil
+}
+
+// readRows reads some cases with their relatives, and returns the rows of all their attacks, ended
+// ones too. crowded says that ids lacks some of the live cases.
+func (s *Reader) readRows(ctx context.Context, index *Index, status *desk.StatusView, ids []hotline.CaseID,
+	crowded bool) (read []*history.Case, rows []view.Attack, err error) {
+	read, err = s.readUnlessKept(ctx, index, ids)
+	if err != nil {
+		return nil, nil, err
+	}
+	relatives, err := s.relativesOf(ctx, read, crowded)
+	if err != nil {
+		return nil, nil, err
+	}
+	ofCards, incomplete, err := s.restOfCards(ctx, read)
+	if err != nil {
+		return nil, nil, err
+	}
+	further, err := s.readUnlessKept(ctx, index, seq.Without(seq.Union(relatives, ofCards), ids...))
+	if err != nil {
+		return nil, nil, err
+	}
+	read = append(read, further...)
+	rows = s.rowsOf(read, status)
+	addCards(rows, s.Party(), incomplete)
+	index.mu.Lock()
+	defer index.mu.Unlock()
+	index.live = read
+	return read, rows, nil
 }
 
 // stillUnread corrects the count of the live cases that were not listed. Some of them may have been
@@ -72,12 +104,22 @@ func (s *Reader) rowsOf(read []*history.Case, status *desk.StatusView) []view.At
 // liveCases returns the first cases in which an attack may go on, and counts the others.
 func (s *Reader) liveCases(ctx context.Context, index *Index, status *desk.StatusView) (ids []hotline.CaseID, more int, err error) {
 	if a := status.Attention; a != nil && a.HasLive {
-		ids, more = a.Live, int(a.MoreLive)
-	} else if ids, err = s.guessLiveCases(ctx, index, status); err != nil {
+		ids = a.Live[:min(len(a.Live), maxAttackCases)]
+		return ids, int(a.MoreLive) + len(a.Live) - len(ids), nil
+	}
+	all, err := s.guessLiveCases(ctx, index, status)
+	if err != nil {
 		return nil, 0, err
 	}
-	n := min(len(ids), maxAttackCases)
-	return ids[:n], more + len(ids) - n, nil
+	var others, ours []hotline.CaseID
+	for _, id := range all {
+		if id.Party != s.Party() && len(others) < maxOtherCases {
+			others = append(others, id)
+		} else if id.Party == s.Party() && len(ours) < maxRequestCases {
+			ours = append(ours, id)
+		}
+	}
+	return append(others, ours...), len(all) - len(others) - len(ours), nil
 }
 
 // guessLiveCases stands in for the node's list, which an older node lacks, and which an officer who
@@ -121,15 +163,10 @@ func (f *CaseFile) isOver(v casefile.Viewpoint) bool {
 		!slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return a.GoesOn() || a.MayResume })
 }
 
-// readWithRelatives returns the histories of some cases, and of the cases that forwarded requests
-// link to them. It adds our later requests that may concern the same attack, after a third state's
-// report or the answer "not our network". crowded says that ids lacks some of the live cases.
-func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotline.CaseID,
-	crowded bool) ([]*history.Case, error) {
-	read, err := s.readUnlessKept(ctx, index, ids)
-	if err != nil {
-		return nil, err
-	}
+// relativesOf returns the cases that forwarded requests link to some that were read. It adds our
+// later requests that may concern the same attack, after a third state's report or the answer "not
+// our network".
+func (s *Reader) relativesOf(ctx context.Context, read []*history.Case, crowded bool) ([]hotline.CaseID, error) {
 	relatives, err := s.requestsSinceReports(ctx, read)
 	if err != nil {
 		return nil, err
@@ -146,8 +183,8 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 	if err != nil {
 		return nil, err
 	}
-	onward = slices.DeleteFunc(onward, func(id hotline.CaseID) bool { return slices.Contains(ids, id) })
-	relatives = seq.Union(relatives, onward[:min(len(onward), maxAttackCases)])
+	onward = seq.Without(onward, seq.Map(read, func(c *history.Case) hotline.CaseID { return c.ID })...)
+	relatives = seq.Union(relatives, onward[:min(len(onward), maxOtherCases)])
 	for _, c := range read {
 		origin := c.Origin()
 		if origin == nil {
@@ -158,16 +195,7 @@ func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotl
 			relatives = append(relatives, *v.Item.Case)
 		}
 	}
-	relatives = slices.DeleteFunc(relatives, func(id hotline.CaseID) bool { return slices.Contains(ids, id) })
-	further, err := s.readUnlessKept(ctx, index, relatives)
-	if err != nil {
-		return nil, err
-	}
-	read = append(read, further...)
-	index.mu.Lock()
-	defer index.mu.Unlock()
-	index.live = read
-	return read, nil
+	return relatives, nil
 }
 
 // hasEndedBefore reports whether the victim has ever confirmed the end of an attack.
@@ -198,7 +226,7 @@ func (s *Reader) requestsSinceReports(ctx context.Context, read []*history.Case)
 	since, listed := slices.Min(reported), 0
 	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(since), func(it *desk.InboxItem) (bool, error) {
 		listed++
-		if it.Kind == hotline.KindInquiry && it.From == s.Party() && it.Re == nil && it.Case != nil && it.Case.ID == it.ID {
+		if s.opensWithRequest(it) {
 			ids = append(ids, *it.Case)
 		}
 		return it.Time >= since && listed < hotline.MaxDeskInbox, nil

@@ -170,16 +170,18 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 		return err
 	}
 	ids := slices.Concat(live, seq.Without(ofPeriod, live...))
-	r.MoreCases = max(0, len(ids)-maxReportWeighed)
+	// The cases of a flood must leave room for the others of the period.
+	weighed := ids[:min(len(ids), maxReportWeighed+max(0, len(live)-maxOtherCases))]
 	reading, act := desk.BeginAct(ctx)
-	read, err := s.readWithRelatives(reading, index, ids[:len(ids)-r.MoreCases], unread > 0)
+	read, rows, err := s.readRows(reading, index, status, weighed, unread > 0)
 	act.End()
 	if err != nil {
 		return err
 	}
+	r.MoreCases = len(seq.Without(ids, seq.Map(read, func(c *history.Case) hotline.CaseID { return c.ID })...))
 	r.MoreAttacks = s.stillUnread(unread, live, read)
-	for _, c := range s.weighCases(read, status) {
-		if c.gravity == 0 && !slices.Contains(ofPeriod, c.ID) {
+	for _, c := range s.weighCases(read, rows, status) {
+		if c.gravity == 0 && !seq.Overlap(c.standsFor, ofPeriod) {
 			continue
 		}
 		n := len(r.Cases)
@@ -194,6 +196,13 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 		for _, a := range c.rows {
 			r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
 		}
+		for _, past := range read {
+			if past.ID != c.ID && slices.Contains(c.standsFor, past.ID) {
+				r.MoreStatements += len(slices.DeleteFunc(slices.Clone(past.Entries), func(e *history.Entry) bool {
+					return e.Time < r.Since || !e.Kind.Rules().OpensAck
+				}))
+			}
+		}
 	}
 	return nil
 }
@@ -201,26 +210,33 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 // weighedCase is a case with the rows of its attacks.
 type weighedCase struct {
 	view.CaseSummary
-	rows    []view.Attack
-	gravity int // of the gravest
+	rows      []view.Attack
+	gravity   int              // of the gravest
+	standsFor []hotline.CaseID // itself, and the other cases of its card
 }
 
 // weighCases returns some cases in the one order by which a report chooses them, and by which a
-// full sheet keeps them. It drops one that the row of another tells, unless it is disputed or late.
-func (s *Reporter) weighCases(read []*history.Case, status *desk.StatusView) (list []weighedCase) {
-	v, owed, rows := profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), s.rowsOf(read, status)
+// full sheet keeps them. It drops one that a card tells, and one that the row of another tells
+// unless it is disputed or late.
+func (s *Reporter) weighCases(read []*history.Case, rows []view.Attack, status *desk.StatusView) (list []weighedCase) {
+	v, owed, folded := profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), view.FoldCards(rows)
 	for _, past := range read {
 		if len(past.Entries) == 0 {
 			continue
 		}
-		c, told := weighedCase{CaseSummary: summarize(past.File, v, owed[past.ID])}, false
-		for _, a := range rows {
-			if a.ID == c.ID {
-				c.rows, c.gravity = append(c.rows, a), max(c.gravity, a.First.Gravity())
+		c := weighedCase{CaseSummary: summarize(past.File, v, owed[past.ID]), standsFor: []hotline.CaseID{past.ID}}
+		for _, a := range folded {
+			if a.ID != c.ID {
+				continue
 			}
-			told = told || slices.Contains(a.Cases[1:], c.ID)
+			c.rows, c.gravity = append(c.rows, a), max(c.gravity, a.First.Gravity())
+			for _, x := range cmp.Or(a.Card, new(view.AttackCard)).Rows {
+				c.standsFor, c.gravity = append(c.standsFor, x.ID), max(c.gravity, x.First.Gravity())
+			}
 		}
-		if c.rows != nil || !told || c.Marks != nil {
+		isInCard := slices.ContainsFunc(rows, func(a view.Attack) bool { return a.ID == c.ID && a.Card != nil })
+		isInRow := slices.ContainsFunc(rows, func(a view.Attack) bool { return slices.Contains(a.Cases[1:], c.ID) })
+		if c.rows != nil || !isInCard && (!isInRow || c.Marks != nil) {
 			list = append(list, c)
 		}
 	}
@@ -304,7 +320,7 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, a *view.Age
 	}
 	r.MoreDuties, r.Incomplete = int(a.More), r.Incomplete || err != nil || len(a.Unread) > 0
 	for _, t := range slices.Concat(a.Alarms, a.Tasks, questions, a.Waits) {
-		if !concerns(&t) {
+		if !concerns(&t) || isWaitOfCard(r, &t) {
 			continue
 		}
 		if r.Since == 0 {
@@ -340,6 +356,18 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, a *view.Age
 	}
 	r.Stale = query.CheckCurrent(ctx) != nil
 	return nil
+}
+
+// isWaitOfCard reports whether a task is a wait within its term that a card of the report tells.
+func isWaitOfCard(r *view.Report, t *view.Task) bool {
+	for _, c := range r.Cases {
+		for _, a := range c.Rows {
+			if a.Card != nil && t.Item.Step == desk.StepWait && t.Late == 0 && (a.Card.Holds(t) || t.IsToldBy(a.Card.Rows)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // tightenByTask makes a report's label as strict as that of the statement or draft of a task.

@@ -1,0 +1,91 @@
+package cases
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/view"
+)
+
+// maxListedForCards limits the statements that are listed to find the cases of cards.
+const maxListedForCards = 10 * hotline.MaxDeskInbox
+
+// restOfCards finds the cases that we have opened together with some that were read. The node does
+// not list those whose attack has ended, but a card counts them. incomplete has the time of issue
+// of each card for which some case may be missing.
+func (s *Reader) restOfCards(ctx context.Context, read []*history.Case) (ids []hotline.CaseID,
+	incomplete map[hotline.Time]bool, err error) {
+	incomplete = map[hotline.Time]bool{}
+	isRead := map[hotline.CaseID]bool{}
+	since, room := hotline.Time(hotline.LastTime), maxRequestCases
+	for _, c := range read {
+		isRead[c.ID] = true
+		if b := c.File.Batch(s.Party()); b != (casefile.Batch{}) {
+			incomplete[b.Issued] = false
+			since = min(since, b.Issued, c.File.Opening().Time)
+			room--
+		}
+	}
+	if len(incomplete) == 0 {
+		return nil, nil, nil
+	}
+	// The drafter's clock may have been ahead of the group's.
+	since = max(1, since-hotline.Time(hotline.SkewMark/time.Millisecond))
+	listed, isCut := 0, false
+	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(since), func(it *desk.InboxItem) (bool, error) {
+		if it.Time < since {
+			return false, nil
+		}
+		// An officer who may not read everything is not told when a listed statement was issued.
+		_, isOfCard := incomplete[it.Issued]
+		switch {
+		case !s.opensWithRequest(it) || isRead[*it.Case] || !isOfCard && it.Issued != 0:
+		case len(ids) < room:
+			ids = append(ids, *it.Case)
+		case isOfCard:
+			incomplete[it.Issued] = true
+		default:
+			isCut = true
+		}
+		listed++
+		isCut = isCut || listed == maxListedForCards
+		return !isCut, nil
+	})
+	for issued := range incomplete {
+		incomplete[issued] = incomplete[issued] || isCut
+	}
+	return ids, incomplete, err
+}
+
+// opensWithRequest reports whether a listed statement is an inquiry of our own that opens a case.
+func (s *Reader) opensWithRequest(it *desk.InboxItem) bool {
+	return it.Kind == hotline.KindInquiry && it.From == s.Party() && it.Re == nil && it.Case != nil && it.Case.ID == it.ID
+}
+
+// addCards ties together the rows of our requests that we made at the same time in several cases.
+// incomplete comes from restOfCards.
+func addCards(rows []view.Attack, self hotline.Party, incomplete map[hotline.Time]bool) {
+	members := map[casefile.Batch][]*view.Attack{}
+	for n := range rows {
+		a := &rows[n]
+		if b := a.File.Batch(self); b != (casefile.Batch{}) && a.First.Victim == self {
+			members[b] = append(members[b], a)
+		}
+	}
+	for b, list := range members {
+		if !slices.ContainsFunc(list, func(a *view.Attack) bool { return a.ID != list[0].ID }) {
+			continue
+		}
+		card := &view.AttackCard{Incomplete: incomplete[b.Issued]}
+		for _, a := range list {
+			card.Rows = append(card.Rows, *a)
+			a.Card = card
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package internal_test
+
+import (
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+// askTogether opens a case with each state, in one act.
+func (d *memoryDesk) askTogether(states ...hotline.Party) (requests []*hotline.Statement) {
+	issued := d.now + 1
+	for n, to := range states {
+		body := inquiryAbout(firstSource)
+		body.Traffic.Rows[0].SourcePort = uint16(n + 1)
+		requests = append(requests, d.say("XA", to, hotline.KindInquiry, body, toStop, func(h *hotline.Header) { h.Issued = issued }))
+	}
+	return requests
+}
+
+// statusText returns what the terminal prints of the attacks.
+func (d *memoryDesk) statusText() string {
+	_, rows := d.rows(new(officer.Cases))
+	var out strings.Builder
+	sheet := terminal.NewSheet(&out, inEnglish().Book)
+	sheet.WriteAttacks(&view.Overview{Attacks: rows}, &d.status, func(*view.Task) string { return "" })
+	return codebook.WithoutIsolates(out.String())
+}
+
+// Promise: requests that we made together are one entry on each list, which names every state with
+// its newest word, also one whose case the node no longer lists. Another request stays apart.
+func TestRequestsOfOneActAreOneCard(t *testing.T) {
+	d := newMemoryDesk(t)
+	other := d.ask("XA", "XB", secondSource)
+	flood := d.askTogether("XB", "XC")
+	d.wantMatch(d.statusText(), `States asked: 2.*XA to XB, XC \(2\) .* Asks to stop`)
+
+	d.answer(flood[0], hotline.ResultDone)
+	d.tell(flood[0], hotline.TrafficEnded, withLabel(hotline.TLPRed))
+	d.answer(flood[1], hotline.ResultRefused)
+	d.onlyLive(other, flood[1])
+	rows := view.FoldCards(d.expectRows("XA<XC: [XA] decide, XA<XB: [XB] stop"))
+	if card := rows[0].Card; card == nil || len(card.Rows) != 2 || card.Incomplete || rows[0].TLP != hotline.TLPRed || rows[1].Card != nil {
+		t.Fatalf("the rows are %+v", rows)
+	}
+	const entry = `XC [^\n]*Declines.*XA to XB [^\n]*has ended.*Our turn[^\n]*\(XC\)`
+	d.wantMatch(d.statusText(), entry)
+	r, err := d.session.Reader().PeriodReport(t.Context(), 1, false)
+	d.wantMatch(d.printed(r, err), `TLP:RED.*States asked: 2.*`+entry)
+	if len(r.Cases) != 2 || r.MoreCases != 0 {
+		t.Errorf("the report has %d cases, without %d", len(r.Cases), r.MoreCases)
+	}
+}
+
+// Promise: a card says when it lacks cases, and however many it has, another attack stays listed.
+func TestLargeCardLeavesRoomAndSaysWhatItLacks(t *testing.T) {
+	d := newMemoryDesk(t)
+	other := d.ask("XC", "XA", secondSource)
+	var states []hotline.Party
+	for range 130 {
+		states = append(states, "XB")
+	}
+	d.onlyLive(append([]*hotline.Statement{other}, d.askTogether(states...)[:128]...)...)
+	_, all := d.rows(new(officer.Cases))
+	rows := view.FoldCards(all)
+	if len(rows) != 2 || rows[0].Card == nil || !rows[0].Card.Incomplete || rows[1].ID != *other.InCase() {
+		t.Fatalf("%d entries", len(rows))
+	}
+	d.wantMatch(d.statusText(), "may have asked more states")
+}
+
+// Promise: a card takes the place of a wait for an acknowledgement only within its term.
+func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.askTogether("XB", "XC")[0]
+	duty := desk.DutyView{Class: hotline.DutyAwait, Subject: request.ID, Case: request.InCase(), Peer: "XB", Status: hotline.Actual}
+	d.status.Duties = []desk.DutyView{duty}
+	_, rows := d.rows(new(officer.Cases))
+	d.wantMatch(d.statusText(), `No acknowledgement yet from XB\.`)
+	for step, want := range map[desk.Step]bool{desk.StepWait: true, desk.StepTelephone: false} {
+		if got := rows[0].Card.Holds(&view.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
+			t.Errorf("step %s is held: %t", step, got)
+		}
+	}
+}
