@@ -107,7 +107,8 @@ func (w *Network) Run(ctx context.Context, s Story) (*Report, error) {
 func (w *Network) Attack() error { return story.Attack(w.inner()) }
 
 // PrepareOfficerTraining leaves a network on which a newcomer can try every task of an officer. It
-// needs Options.Sensor and suite 3. onStep is called after each step.
+// writes the log of a flood on the second party to flood.log in the network's directory. It needs
+// Options.Sensor and suite 3. onStep is called after each step.
 func (w *Network) PrepareOfficerTraining(ctx context.Context, demoStart time.Time, onStep func(Step)) error {
 	return story.PrepareOfficerTraining(ctx, w.inner(), demoStart, onStep)
 }

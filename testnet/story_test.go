@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -316,14 +317,20 @@ func TestRecordedFeedLeadsToItsConclusions(t *testing.T) {
 	}
 }
 
-// checkPractice defends what a newcomer finds after the story: hits at XA, and one FLASH at XB with
-// minutes to acknowledge it.
+// checkPractice defends what a newcomer finds after the story: hits at XA, one FLASH at XB with
+// minutes to acknowledge it, and a log with a flood from each other party.
 func checkPractice(t *testing.T, w *testnet.Network) {
 	if err := w.PrepareOfficerTraining(t.Context(), time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
 	if v, err := w.Party("XA").Officer("O1").Status(t.Context()); err != nil || v.Triage < 3 {
 		t.Errorf("XA has too few hits to try: %+v, %v", v, err)
+	}
+	flood, err := os.ReadFile(filepath.Join(w.Dir, "flood.log"))
+	for _, bot := range []string{"\n198.51.100.1 ", "\n192.0.2.1 "} {
+		if err != nil || !strings.Contains(string(flood), bot) {
+			t.Errorf("the flood has no line from %q: %v", bot, err)
+		}
 	}
 	v, err := w.Party("XB").Officer("L1").Status(t.Context())
 	if err != nil {

@@ -80,11 +80,12 @@ func (u *upCommand) serveDesks(ctx context.Context, w *testnet.Network, out io.W
 		list.WriteString("\nIf your browser does not open these, start again with --by-address.")
 	}
 	fmt.Fprintf(out, "\nOpen the desks in your browser. A FLASH must be acknowledged within %s.\n%s\n"+
+		"To try a flood, give \"Report an attack\" at XB's operator the log %s. Its target is 203.0.113.80.\n"+
 		"Click \"Turn sound on\" once in each window, or it cannot ring.\n"+
 		"What would go to telephones and pagers goes to %s.\n"+
 		"The network stays up until Ctrl-C.\n",
 		book.Length(time.Duration(terms.Acknowledge.At(hotline.Flash))*time.Millisecond), &list,
-		filepath.Join(w.Dir, pagesFile))
+		filepath.Join(w.Dir, "flood.log"), filepath.Join(w.Dir, pagesFile))
 	for {
 		select {
 		case <-ctx.Done():

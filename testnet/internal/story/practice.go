@@ -18,14 +18,15 @@ import (
 
 // PrepareOfficerTraining leaves a network on which a newcomer can try every task of an officer. The
 // parties replace the story's deadlines by those of the profile "crisis" and exchange their lists
-// of networks. Hits wait in the triage of XA and XB, and a FLASH of XA waits for XB's liaison. The
-// network needs Options.Sensor and suite 3. onStep is called after each step.
+// of networks. Hits wait in the triage of XA and XB, a FLASH of XA waits for XB's liaison, and the
+// network's directory has the log of a flood on XB. The network needs Options.Sensor and suite 3.
+// onStep is called after each step.
 func PrepareOfficerTraining(ctx context.Context, w *network.Network, demoStart time.Time, onStep func(Step)) error {
 	s := &scenario{Story: Story{Begin: demoStart, Tell: onStep}, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: new(Report)}
 	return w.RunWhileNodesUp(ctx, func(ctx context.Context) error {
 		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworkLists,
-			s.connectAllOfficers, s.signRotas, s.sendUnansweredFlash} {
+			s.connectAllOfficers, s.signRotas, s.writeFloodLog, s.sendUnansweredFlash} {
 			if err := step(ctx); err != nil {
 				return err
 			}
@@ -74,27 +75,42 @@ func (s *scenario) amendToCrisisDeadlines(ctx context.Context) error {
 }
 
 // exchangeNetworkLists lets XA and XB tell each other their networks, so that a desk can propose
-// whom a hit concerns.
+// whom a hit concerns. The other parties tell XB theirs, so that it can split a flood.
 func (s *scenario) exchangeNetworkLists(ctx context.Context) error {
-	for _, pair := range [][2]*network.Party{{s.xa, s.xb}, {s.xb, s.xa}} {
-		if err := sendNetworkList(ctx, pair[0], pair[1]); err != nil {
-			return fmt.Errorf("networks of %s: %w", pair[0].Code, err)
+	for n, from := range s.w.Parties {
+		to := s.xb
+		if from == s.xb {
+			to = s.xa
+		}
+		if err := sendNetworkList(ctx, from, to, s.listedBy(n)); err != nil {
+			return fmt.Errorf("networks of %s: %w", from.Code, err)
 		}
 	}
-	s.addStep(nil, "XA and XB exchange their lists of networks",
+	s.addStep(nil, "the parties exchange their lists of networks",
 		"XB lists "+strings.Join(network.TerritoryOf(s.xb), ", "),
 		"a list is a party's own claim: it proposes an addressee, and an officer decides")
 	return nil
 }
 
-func sendNetworkList(ctx context.Context, from, to *network.Party) error {
+// listedBy returns the networks of the n-th party. Only XA and XB have some in the story.
+func (s *scenario) listedBy(n int) []string {
+	switch n {
+	case 0, 1:
+		return network.TerritoryOf(s.w.Parties[n])
+	case 2:
+		return []string{"192.0.2.0/24"}
+	}
+	return []string{fmt.Sprintf("2001:db8:%x::/48", 0x100+n)}
+}
+
+func sendNetworkList(ctx context.Context, from, to *network.Party, networks []string) error {
 	session, err := network.OpenSession(ctx, from.Officer("A1"))
 	if err != nil {
 		return err
 	}
 	defer session.Close()
 	var list []netip.Prefix
-	for _, text := range network.TerritoryOf(from) {
+	for _, text := range networks {
 		p, err := netip.ParsePrefix(text)
 		if err != nil {
 			return err
