@@ -256,7 +256,7 @@ var layers = []layer{
 	{"ops/officer/view", []string{"hotline", "hotline/casefile",
 		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
-		"ops/internal/hitrules", "ops/spared"}},
+		"ops/internal/hitrules", "ops/internal/sources", "ops/spared"}},
 	{"ops/officer/suspended", []string{"hotline/ready", "hotline/schema", "ops/officer"}},
 	{"ops/officer/elsewhere", []string{"hotline", "ops/indicators", "ops/internal/ipvalue", "ops/officer/view",
 		"ops/officer/internal/seq"}},

@@ -40,7 +40,7 @@ var releasedNames = map[string]int{
 	"ops/manual":             2,
 	"ops/officer":            439,
 	"ops/officer/terminal":   59,
-	"ops/officer/view":       193,
+	"ops/officer/view":       196,
 	"ops/page":               45,
 	"ops/page/kinds":         3,
 	"ops/recovery":           29,

@@ -1,12 +1,15 @@
 package internal_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -85,6 +88,31 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	for step, want := range map[desk.Step]bool{desk.StepWait: true, desk.StepTelephone: false} {
 		if got := rows[0].Card.Holds(&view.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
 			t.Errorf("step %s is held: %t", step, got)
+		}
+	}
+}
+
+// Promise: a request counts as a sample only while a list of its own author stands for it.
+func TestSampleNamesItsList(t *testing.T) {
+	body := inquiryAbout(firstSource)
+	body.Traffic.Omitted = 99
+	list := &hotline.Evidence{File: &hotline.File{Name: sources.FileName, Sealed: new(hotline.SealedFile)}}
+	request := casefile.Statement{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XB", Body: body}
+	theirs := casefile.Statement{ID: hotline.ID{2}, Re: request.ID, Kind: hotline.KindEvidence, From: "XB", Body: list}
+	foreign := theirs
+	foreign.From = "XC"
+	for name, c := range map[string]struct {
+		later []casefile.Statement
+		want  []view.Sample
+	}{
+		"with its list":       {[]casefile.Statement{theirs}, []view.Sample{{Of: request.ID, List: theirs.ID, Shown: 1, Total: 100}}},
+		"another's list":      {[]casefile.Statement{foreign}, nil},
+		"a retracted list":    {[]casefile.Statement{theirs, theirs.RetractionAt(1)}, nil},
+		"a retracted request": {[]casefile.Statement{theirs, request.RetractionAt(1)}, nil},
+	} {
+		f := casefile.New(hotline.CaseID{Party: "XB", ID: request.ID}, slices.Insert(c.later, 0, request))
+		if got := view.SamplesIn(f); !slices.Equal(got, c.want) {
+			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }

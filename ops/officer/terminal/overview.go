@@ -265,7 +265,7 @@ func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
 // writeItemsWithoutTask prints the amendments, and the drafts that this officer cannot read.
 func (p *Sheet) writeItemsWithoutTask(v *desk.StatusView, tasks []view.Task) {
 	for _, t := range tasks {
-		tasks = append(tasks, t.Parts...)
+		tasks = slices.Concat(tasks, t.Parts, t.Together)
 	}
 	for _, it := range view.AttentionFromStatus(v).Items {
 		if it.Version != 0 || it.Cause == desk.CauseDraft &&

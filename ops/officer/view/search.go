@@ -18,6 +18,9 @@ type Found struct {
 	Complete bool `json:"complete"`
 	// Unreadable counts the statements whose body did not open. Only their headers were searched.
 	Unreadable int `json:"unreadable"`
+	// Lists counts the lists of a flood's sources, if the query has an address. Only their samples
+	// were searched.
+	Lists int `json:"lists,omitempty"`
 	// NotesUnread is set if the node did not show all internal notes.
 	NotesUnread bool `json:"notes_unread,omitempty"`
 }
@@ -80,6 +83,9 @@ func (p *Formatter) DescribeSearchGaps(f *Found) (list []string) {
 	}
 	if f.NotesUnread {
 		list = append(list, p.Say("search-no-notes"))
+	}
+	if f.Lists > 0 {
+		list = append(list, p.Say("search-lists", "count", strconv.Itoa(f.Lists)))
 	}
 	if f.Unreadable > 0 {
 		list = append(list, p.Say("search-unreadable", "count", strconv.Itoa(f.Unreadable)))

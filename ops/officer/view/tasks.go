@@ -1,6 +1,7 @@
 package view
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -31,6 +32,15 @@ func (p *Formatter) TaskName(t *Task) string {
 	}
 	if t.Corrected && t.Count <= 1 {
 		return p.taskName(t) + " · " + p.Text("console.corrected")
+	}
+	if t.Together != nil {
+		states := slices.Clone(t.Header.To)
+		for _, x := range t.Together {
+			states = append(states, x.Header.To...)
+		}
+		states = sortedParties(states)
+		return p.taskName(t) + " · " +
+			p.Text("console.attack-card-drafts", "count", strconv.Itoa(len(states)), "parties", p.PartyNames(states))
 	}
 	return p.taskName(t)
 }

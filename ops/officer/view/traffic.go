@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/sources"
 )
 
 // TrafficOf is like hotline.TrafficOf, and also reads the body of an automatic alert.
@@ -109,6 +111,36 @@ func formatEndpoint(address string, port uint16) string {
 		return netip.AddrPortFrom(addr, port).String()
 	}
 	return "*:" + strconv.Itoa(int(port))
+}
+
+// Sample is a statement with only some rows of a flood, and the list that has them all.
+type Sample struct {
+	Of   hotline.ID
+	List hotline.ID // the evidence whose file is the list
+	// Shown counts the rows of the statement, and Total those that its author says the list has.
+	Shown, Total uint64
+}
+
+// SamplesIn returns the samples of a case that stand, and whose list has arrived and stands too, the
+// oldest first. The file needs its bodies.
+func SamplesIn(f *casefile.File) (samples []Sample) {
+	for _, list := range f.Standing(hotline.KindEvidence) {
+		of := f.Find(list.Re)
+		if !isList(list) || of == nil || of.From != list.From || f.Retracted(of) {
+			continue
+		}
+		if t := TrafficOf(of.Body); t.Omitted > 0 {
+			samples = append(samples, Sample{of.ID, list.ID, uint64(len(t.Rows)), uint64(len(t.Rows)) + t.Omitted})
+		}
+	}
+	return samples
+}
+
+func isList(x *casefile.Statement) bool { return sources.IsList(&hotline.Header{Re: &x.Re}, x.Body) }
+
+// SampleText says that rows are a sample, and what uses the sample alone.
+func (p *Formatter) SampleText(s Sample) string {
+	return p.Say("sample", "shown", decimal(s.Shown), "total", decimal(s.Total))
 }
 
 // TrafficTable holds observations as cells of text.

@@ -28,6 +28,10 @@ func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, 
 		p, list := s.NewPrinter(s.Err), indicators.Listings([]indicators.Report{*report})
 		cli.WriteWrappedText(p, fetchElsewhere(ctx, s, st, list).Advice(p.Formatter(), list)...)
 	}
+	if report.Traffic.Omitted > 0 {
+		stands := fetchStanding(ctx, s, st)
+		writeSamples(s.NewPrinter(s.Err), stands.samplesOf(st.ID))
+	}
 	if format == indicators.XARF {
 		return writeAbuseReports(s, report, abuse)
 	}

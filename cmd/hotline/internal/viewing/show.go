@@ -172,6 +172,11 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 	if c := stands.correction; c != nil {
 		result["corrected_by"] = c.Main.ID.String()
 	}
+	for _, x := range stands.samples {
+		if x.Of == st.ID {
+			result["list"] = x.List.String()
+		}
+	}
 	if len(addresses) > 0 {
 		result["addresses"] = addressesJSON(addresses)
 	}
@@ -183,6 +188,10 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		p.Brief = !p.Verbose
 		stands.writeCorrection(p)
 		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
+		if samples := stands.samplesOf(st.ID); len(samples) > 0 {
+			p.Line()
+			writeSamples(p, samples)
+		}
 		writeVictimsWords(s, p, stands.words)
 		writeAddresses(p, st.ID, addresses, stands.elsewhere)
 		writeInquiryProgress(p, requests)

@@ -23,6 +23,7 @@ type Standing struct {
 	correction *casefile.Correction // that has replaced the statement, or nil
 	stages     *desk.CaseView       // see CaseStages
 	elsewhere  elsewhere.Result
+	samples    []view.Sample // of the whole case
 }
 
 // fetchStanding is silent about an error, because the lookup of the case's addresses has met and
@@ -32,7 +33,7 @@ func fetchStanding(ctx context.Context, s *cli.Session, st *hotline.Statement) (
 		return x
 	}
 	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
-		x = Standing{words: f.Words(s.Party()), correction: f.CorrectedBy(st.ID)}
+		x = Standing{words: f.Words(s.Party()), correction: f.CorrectedBy(st.ID), samples: view.SamplesIn(f)}
 	}
 	return x
 }
@@ -49,6 +50,19 @@ func (x *Standing) writeCorrection(p *terminal.Sheet) {
 	p.Line(p.Text("console.corrected") + ". " + line)
 	p.Line(p.Text("attention.corrected-stands"))
 	fmt.Fprintf(p, "  hotline show %s\n\n", x.correction.Main.ID.Short())
+}
+
+// samplesOf returns the samples whose rows are in a statement, or whose list it is.
+func (x *Standing) samplesOf(id hotline.ID) []view.Sample {
+	return slices.DeleteFunc(slices.Clone(x.samples), func(s view.Sample) bool { return s.Of != id && s.List != id })
+}
+
+// writeSamples says of each sample that it is one, and how to get its list.
+func writeSamples(p *terminal.Sheet, samples []view.Sample) {
+	for _, s := range samples {
+		cli.WriteWrappedText(p, p.Formatter().SampleText(s))
+		fmt.Fprintf(p, "  hotline file save %s\n", s.List.Short())
+	}
 }
 
 // apply returns the record for a screen. The ledger calls a corrected report retracted, and a case

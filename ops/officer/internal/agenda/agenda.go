@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
@@ -264,7 +265,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 	}
 	for _, tasks := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
 		*tasks = slices.DeleteFunc(*tasks, func(t view.Task) bool { return replaced[t.DutyView] })
-		*tasks = foldDraftedCorrections(*tasks, list)
+		*tasks = foldDraftedFloods(foldDraftedCorrections(*tasks, list))
 	}
 }
 
@@ -285,6 +286,30 @@ func foldDraftedCorrections(tasks []view.Task, drafts []view.Draft) []view.Task 
 		}
 	}
 	return tasks
+}
+
+// foldDraftedFloods leaves one task for the requests and lists that were drafted together. That is
+// the task of the first request, if one is left.
+func foldDraftedFloods(tasks []view.Task) (folded []view.Task) {
+	isOfFlood := func(t *view.Task) bool {
+		return t.Signer != "" && t.Parts == nil && (t.Header.Kind == hotline.KindInquiry || sources.IsList(t.Header, t.Body))
+	}
+	for _, t := range tasks {
+		n := slices.IndexFunc(folded, func(x view.Task) bool {
+			return isOfFlood(&t) && isOfFlood(&x) && x.Header.Issued == t.Header.Issued && slices.Equal(x.Header.Authors, t.Header.Authors)
+		})
+		if n < 0 {
+			folded = append(folded, t)
+			continue
+		}
+		head := &folded[n]
+		if t.Header.Kind == hotline.KindInquiry && head.Header.Kind != hotline.KindInquiry {
+			t.Together, head.Together = head.Together, nil
+			*head, t = t, *head
+		}
+		head.Together = append(head.Together, t)
+	}
+	return folded
 }
 
 // lostAuthor returns the author of a blocked draft who can no longer sign. Its item names the

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -50,6 +51,7 @@ func (x *Index) Find(q Query, skip, limit int, notebooks ...view.Notebook) *view
 	found := &view.Found{Matches: []view.Match{}, Searched: len(x.Records), Complete: x.Before == 0, NotesUnread: unread}
 	matched := map[string]uint{} // for each result, a bit for each searchTerm that matches
 	var order []string
+	hasAddress := slices.ContainsFunc(q, func(t searchTerm) bool { return t.networks != nil })
 	for i := range x.Records {
 		r := &x.Records[i]
 		bits, seen := matched[r.caseOrStatementID()]
@@ -65,6 +67,9 @@ func (x *Index) Find(q Query, skip, limit int, notebooks ...view.Notebook) *view
 		matched[r.caseOrStatementID()], found.Since = bits, r.Time
 		if r.Unreadable {
 			found.Unreadable++
+		}
+		if hasAddress && r.Kind == hotline.KindEvidence && slices.Contains(strings.Split(r.Text, "\n"), sources.FileName) {
+			found.Lists++
 		}
 	}
 	order = slices.DeleteFunc(order, func(key string) bool { return matched[key] != 1<<len(q)-1 })
