@@ -106,8 +106,7 @@ func sum(a, b uint64) uint64 { return min(a+b, maxCount) }
 // Read counts the observations of a log. A record counts as often as it says, or else once; packets
 // are not counted. The errors are ErrTooManySources, and those of [reading.Stream].
 func Read(ctx context.Context, file io.Reader, o Options) (*Log, error) {
-	c := &counter{Options: o, log: new(Log), index: map[ends]int32{}, after: map[netip.Addr]hotline.Time{},
-		protocols: map[string]string{}}
+	c := newCounter(o)
 	summary, err := reading.Stream(ctx, file, o.StreamOptions, c.count)
 	if err != nil {
 		return nil, err
@@ -124,6 +123,11 @@ type counter struct {
 	index     map[ends]int32              // into log.pairs
 	after     map[netip.Addr]hotline.Time // has each source within the period
 	protocols map[string]string           // copies, since a name may be a part of its whole line
+}
+
+func newCounter(o Options) *counter {
+	return &counter{Options: o, log: new(Log), index: map[ends]int32{}, after: map[netip.Addr]hotline.Time{},
+		protocols: map[string]string{}}
 }
 
 func (c *counter) count(row hotline.TrafficRow) error {

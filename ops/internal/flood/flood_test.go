@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/networks"
+	"example.org/hotline/testnet/greedy"
 )
 
 var (
@@ -158,4 +159,142 @@ func TestLateForwardedForIsAskedAbout(t *testing.T) {
 		expect(t, answer, sent(splitOf(t, again, 1, owners())), want)
 		expect(t, "lines with an answer", again.Counted+again.LeftOut, 5060)
 	}
+}
+
+// flowHeader and flow are the 48 columns of nfdump -o csv.
+const flowHeader = "ts,te,td,sa,da,sp,dp,pr,flg,fwd,stos,ipkt,ibyt,opkt,obyt,in,out,sas,das,smk,dmk,dtos,dir,nh,nhb," +
+	"svln,dvln,ismc,odmc,idmc,osmc,mpls1,mpls2,mpls3,mpls4,mpls5,mpls6,mpls7,mpls8,mpls9,mpls10,cl,sl,al,ra,eng,exid,tr\n"
+
+func flow(at time.Time, from, to netip.AddrPort, protocol, flags string) string {
+	lasts := time.Duration(from.Port()%3) * time.Second
+	return fmt.Sprintf("%s,%s,%.3f,%s,%s,%d,%d,%s,%s,0,0,%d,%d,0,0,1,2,0,0,0,0,0,0,0.0.0.0,0.0.0.0,0,0,%s%s"+
+		"    0.000,    0.000,    0.000,203.0.113.1,0/0,1,%s\n",
+		at.Format(time.DateTime), at.Add(lasts).Format(time.DateTime), lasts.Seconds(), from.Addr(), to.Addr(), from.Port(), to.Port(),
+		protocol, flags, 1+from.Port()%9, 60+from.Port()%999, strings.Repeat("00:00:00:00:00:00,", 4), strings.Repeat("0-0-0,", 10),
+		at.Add(lasts).Format("2006-01-02 15:04:05.000"))
+}
+
+// Promise: the servers that have answered our own users are not counted unless the officer says
+// that the attack is reflected, wherever their requests are in the log. Our own answers never count.
+func TestAnswersToOurUsersAreAskedAbout(t *testing.T) {
+	end := netip.MustParseAddrPort
+	user, web := netip.AddrPortFrom(victim, 51000), netip.AddrPortFrom(victim, 443)
+	log := flowHeader + flow(start, user, end("192.0.2.5:53"), "UDP", "........")
+	for i := range 3000 {
+		bot := netip.AddrPortFrom(netip.MustParseAddr("198.51.100.1"), uint16(1024+20*i))
+		log += flow(start, bot, web, "TCP", "......S.")
+		if i%100 == 0 {
+			log += flow(start, web, bot, "TCP", "...A..S.") + flow(start, end("192.0.2.5:53"), user, "UDP", "........") +
+				flow(start, end("192.0.2.6:443"), user, "TCP", "...AP.SF")
+		}
+	}
+	unzoned := read(t, log, options())
+	expect(t, "counted without a zone", unzoned.Counted, 0)
+	zone := unzoned.Doubts[0].Ways[0].Answer
+
+	l := read(t, log, options(zone))
+	expect(t, "unasked", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*3000")
+	expect(t, "held and left out", [2]int{l.Held, l.LeftOut}, [2]int{60, 30})
+	left := read(t, log, options(zone, way(t, l, reading.DoubtAnswers, reading.LeaveOut, "")))
+	expect(t, "left out", sent(splitOf(t, left, 1, owners())), "XA: 198.51.100.1*3000")
+	reflected := read(t, log, options(zone, way(t, l, reading.DoubtAnswers, reading.CountThem, "")))
+	expect(t, "reflected", sent(splitOf(t, reflected, 1, owners())), "XC: 192.0.2.5*30 192.0.2.6*30; XA: 198.51.100.1*3000")
+}
+
+// Promise: in a log that has grown since the first round, a source must reach the least count after
+// its own state's last answer. A visitor's lines from both rounds are not added up.
+func TestGrownLogCountsAfterEachAnswer(t *testing.T) {
+	first := requests("198.51.100.1", 0, 20, "") + requests("192.0.2.1", 0, 20, "") + requests("198.51.100.201", 0, 9, "")
+	grown := first + requests("198.51.100.1", 95, 20, "") + requests("192.0.2.1", 100, 20, "") + requests("198.51.100.201", 110, 9, "")
+	o := options()
+	o.After = owners().After(map[hotline.Party]hotline.Time{"XA": second(100), "XC": second(200)})
+	s := splitOf(t, read(t, grown, o), 10, owners())
+	expect(t, "second round", sent(s), "XA: 198.51.100.1*14")
+	expect(t, "its observation", s.States[0].Sources.Rows()[0].First, second(101))
+
+	o = options()
+	o.From, o.To = second(10), second(99)
+	l := read(t, grown, o)
+	expect(t, "a period", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*15; XC: 192.0.2.1*10")
+	expect(t, "the whole log's times", [2]hotline.Time{l.First, l.Last}, [2]hotline.Time{second(0), second(119)})
+}
+
+// Promise: only the chosen targets count, and a source has one row for each.
+func TestOnlyChosenTargetsCount(t *testing.T) {
+	l := read(t, "time,src_ip,dst_ip,dst_port,count\n"+
+		"2026-03-20T10:00:05Z,192.0.2.1,203.0.113.60,80,3\n2026-03-20T10:00:01Z,192.0.2.1,203.0.113.60,443,4\n"+
+		"2026-03-20T10:00:02Z,192.0.2.1,203.0.113.61,443,9\n2026-03-20T10:00:02Z,192.0.2.2,203.0.113.200,25,50\n"+
+		requests("192.0.2.1", 7, 1, ""), options())
+	expect(t, "targets", fmt.Sprint(l.Targets, l.Untargeted), "[{203.0.113.200 50 1} {203.0.113.61 9 1} {203.0.113.60 7 1}] 1")
+	tally, err := l.Tally(Targets{Chosen: []netip.Prefix{netip.MustParsePrefix("203.0.113.0/25")}, Unnamed: victim})
+	expect(t, "error", err, nil)
+	expect(t, "list", string(FormatList(tally.Sources.Rows())), ListHeader+"\n"+
+		"2026-03-20T10:00:02Z,,192.0.2.1,,203.0.113.61,443,9\n2026-03-20T10:00:01Z,,192.0.2.1,,203.0.113.60,443,8\n")
+}
+
+// Promise: a file gives the same lists however people bring it.
+func TestUntidyFilesGiveTheSameLists(t *testing.T) {
+	log := requests("198.51.100.1", 0, 30, "") + requests("2001:db8:a::1", 0, 20, "") + requests("::ffff:192.0.2.1", 0, 10, "")
+	inUTF16 := "\xff\xfe" + strings.Join(strings.Split(log, ""), "\x00") + "\x00"
+	for name, file := range map[string]string{
+		"plain":           log,
+		"gzip":            string(greedy.Gzip([]byte(log))),
+		"CR LF":           strings.ReplaceAll(log, "\n", "\r\n"),
+		"CR":              strings.ReplaceAll(log, "\n", "\r"),
+		"byte order mark": "\ufeff" + log,
+		"UTF-16":          inUTF16,
+		"a title":         "Access log of the portal, 20 March 2026\n\n" + log,
+		"a cut last line": log + log[:50],
+		"no last newline": strings.TrimSpace(log),
+		"foreign bytes":   strings.ReplaceAll(log, "Linux", "L\xefnux"),
+	} {
+		l := read(t, file, options())
+		expect(t, name, sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*30 2001:db8:a::1*20; XC: 192.0.2.1*10")
+	}
+}
+
+// Promise: there are at most ten ranges, they hold each source once, and a gap between visitors and
+// attackers shows.
+func TestRanges(t *testing.T) {
+	tally := &Tally{Sources{{Count: 260}, {Count: 250}, {Count: 240}, {Count: 3}, {Count: 1}, {Count: 1}}}
+	expect(t, "ranges", fmt.Sprint(tally.Ranges()), "[{1 1 2 6} {3 3 1 4} {240 260 3 3}]")
+	tally.Sources = nil
+	for count := uint64(maxCount); count > 0; count = count * 2 / 3 {
+		tally.Sources = append(tally.Sources, Source{Count: count})
+	}
+	ranges, n := tally.Ranges(), 0
+	for _, r := range ranges {
+		n += r.Sources
+	}
+	expect(t, "ranges, sources, busiest", [3]int{max(len(ranges), 10), n, len(tally.Busiest())}, [3]int{10, len(tally.Sources), 10})
+}
+
+// Promise: the review can name a state that lists the whole internet, and those that it overlaps.
+func TestClaims(t *testing.T) {
+	claim := func(networks ...string) *Claim {
+		c := new(Claim)
+		for _, text := range networks {
+			c.Networks = append(c.Networks, netip.MustParsePrefix(text))
+		}
+		return c
+	}
+	claims := map[hotline.Party]*Claim{"XA": claim("198.51.100.128/25", "198.51.100.0/24"), "XB": claim("2001:db8::/32"),
+		"XC": claim("192.0.2.0/24"), "XD": claim("203.0.113.0/24", "0.0.0.0/0")}
+	CompareClaims(claims)
+	for party, want := range map[hotline.Party]string{"XA": "198.51.100.0/24 [XD]", "XB": "invalid Prefix []", "XD": "0.0.0.0/0 [XA XC]"} {
+		expect(t, string(party), fmt.Sprint(claims[party].Widest4, claims[party].Overlaps), want)
+	}
+	expect(t, "IPv6", claims["XB"].Widest6.String(), "2001:db8::/32")
+}
+
+// Promise: a log with too many sources is refused at the first that passes the limit.
+func TestTooManySources(t *testing.T) {
+	c := newCounter(Options{})
+	addr := netip.MustParseAddr("2001:db8::")
+	for range MaxSources {
+		addr = addr.Next()
+		c.after[addr] = 0
+	}
+	expect(t, "a known source", c.count(hotline.TrafficRow{First: 1, Source: addr.String()}), nil)
+	expect(t, "one more", c.count(hotline.TrafficRow{First: 1, Source: addr.Next().String()}), ErrTooManySources)
 }

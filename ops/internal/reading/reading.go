@@ -18,6 +18,10 @@
 //
 // A person settles questions and problems with corrections, which are lines of the text.
 // [Offers] finds those that fit, and [NewBox] shows at a desk what was read.
+//
+// [Stream] takes a long log through the same steps in batches. It works out the roles once for all
+// lines that differ only in their numbers and addresses (assign/layout.go). If such a log is read
+// otherwise than a part of it that is pasted, look there first.
 package reading
 
 import (

@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading/internal/assign"
@@ -83,6 +82,7 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 	}
 	s := &stream{records: records, judge: judge.NewStream(o.Context), context: o.Context, yield: yield, decided: decided}
 	var batch []string
+	var cut *UnreadLine
 	for ended := false; !ended; {
 		batch, ended, err = fill(batch, lines)
 		if err != nil {
@@ -92,18 +92,28 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 		if !ended {
 			n -= max(n/4, 1) // A record that begins before these lines may end among them.
 		}
+		if ended && lines.Cut && !split.EndsWhole(batch) {
+			n--
+			cut = &UnreadLine{Line: lines.Count, Text: scan.Shorten(batch[n]), Cut: true}
+			batch = batch[:n]
+		}
 		taken := records.Read(ctx, batch, n)
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 		s.Lines += taken
-		if err := s.judgeBatch(ended && lines.Cut); err != nil {
+		if err := s.judgeBatch(); err != nil {
 			return nil, err
 		}
 		batch = slices.Delete(batch, 0, taken)
 		if o.Progress != nil {
 			o.Progress(s.Lines, lines.Bytes())
 		}
+	}
+	if cut != nil {
+		s.Lines++
+		s.Unread++
+		s.Samples = append(s.Samples, *cut)
 	}
 	s.Marks = records.Marks
 	return &s.Summary, nil
@@ -142,16 +152,15 @@ func fill(batch []string, lines *split.Lines) (_ []string, ended bool, _ error) 
 	return batch, false, nil
 }
 
-// judgeBatch counts the lines of a batch, and yields their observations. cut is set if the batch
-// ends with a line that has no end.
-func (s *stream) judgeBatch(cut bool) error {
+// judgeBatch counts the lines of a batch, and yields their observations.
+func (s *stream) judgeBatch() error {
 	records, skipped := s.judge.Begin(s.records.Document)
 	unread := slices.Concat(skipped, s.records.Skipped)
 	for _, p := range s.records.Problems {
 		unread = append(unread, p.Line)
 	}
 	for _, r := range records {
-		read, err := s.judgeRecord(r, cut && r.Line == s.Lines)
+		read, err := s.judgeRecord(r)
 		if err != nil {
 			return err
 		}
@@ -162,21 +171,20 @@ func (s *stream) judgeBatch(cut bool) error {
 	slices.Sort(unread)
 	for _, line := range slices.Compact(unread) {
 		s.Unread++
-		isCut := cut && line == s.Lines
-		if len(s.Samples) < maxUnreadShown || isCut {
-			s.Samples = append(s.Samples, UnreadLine{line, scan.Shorten(s.records.TextOf(line)), isCut})
+		if len(s.Samples) < maxUnreadShown {
+			s.Samples = append(s.Samples, UnreadLine{Line: line, Text: scan.Shorten(s.records.TextOf(line))})
 		}
 	}
 	return nil
 }
 
 // judgeRecord yields the observations of a record, or holds them back. read is false if it has none.
-func (s *stream) judgeRecord(r *assign.Record, cut bool) (read bool, _ error) {
+func (s *stream) judgeRecord(r *assign.Record) (read bool, _ error) {
 	if r.Unassigned {
-		return !cut && s.holdForRoles(r), nil
+		return s.holdForRoles(r), nil
 	}
 	rows, wrong := s.judge.RowsOf(r)
-	if wrong != nil || cut && slices.ContainsFunc(rows, func(row Row) bool { return mayBeCut(row, r.Text) }) {
+	if wrong != nil {
 		return false, nil
 	}
 	var counted, held, leftOut bool
@@ -207,9 +215,4 @@ func (s *stream) judgeRecord(r *assign.Record, cut bool) (read bool, _ error) {
 		s.LeftOut++
 	}
 	return held || counted || leftOut, nil
-}
-
-// mayBeCut reports whether a line without an end may have lost the last digits of an address.
-func mayBeCut(row Row, line string) bool {
-	return strings.HasSuffix(line, row.Source) || row.Target != "" && strings.HasSuffix(line, row.Target)
 }

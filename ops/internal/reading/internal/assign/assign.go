@@ -67,6 +67,7 @@ type reader struct {
 	hasDirection bool       // the table above has a column for the direction
 	wrapped      bool       // the line is the value of a field
 	form         form
+	filled       *filling // the latest call of fill; only a stream needs it
 }
 
 // Read returns the records of a text, with the roles that are certain.

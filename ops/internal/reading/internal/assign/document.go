@@ -91,6 +91,7 @@ type Record struct {
 	// fields is the record as it was split, for a person to give the roles. It is nil for a line
 	// without names, whose words are then numbered.
 	fields *split.Record
+	layout *layout // of an unassigned record in a stream, if it is known
 }
 
 // Territory says on which side of the border an address is. Its fields are those of the judge's

@@ -106,6 +106,8 @@ var namedFormats = []namedFormat{
 	{name: "pmacct", marks: "ip_src ip_dst ip_proto",
 		roles: "source=ip_src,target=ip_dst,time=timestamp_start|stamp_inserted"},
 	{name: "nfdump's JSON", marks: "src4_addr dst4_addr", roles: "source=src4_addr,target=dst4_addr,time=first|t_first"},
+	// Its dir says on which side of a router the flow was seen, and nothing about the ends.
+	{name: "nfdump's CSV", marks: "ts te td sa da", roles: "source=sa,target=da,time=ts,end=te,direction="},
 
 	{name: "FortiGate's VPN", marks: "remip logid",
 		roles: "source=remip,source-port=remport,target=locip,target-port=locport,time=eventtime|time"},

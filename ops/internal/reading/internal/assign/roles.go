@@ -225,10 +225,18 @@ func keepNear(v *split.Record, ends ...int) {
 // fill gives a record the values of the fields with a role, and takes the role from those that
 // were of no use. certain is false if two of them contradict each other.
 func (d *reader) fill(r *Record, v *split.Record) (certain bool, wrong *values.Problem) {
+	d.readZoneInFields(v)
+	if d.filled != nil {
+		*d.filled = filling{r, r.Facts, split.Record{Fields: slices.Clone(v.Fields), Around: v.Around, Table: v.Table}}
+	}
+	return d.setValues(r, v)
+}
+
+// setValues is fill for fields whose kinds are final.
+func (d *reader) setValues(r *Record, v *split.Record) (certain bool, wrong *values.Problem) {
 	var taken [field.NATTargetPort + 1]string
 	var unreadTime string
 	certain = true
-	d.readZoneInFields(v)
 	for i := range v.Fields {
 		m, used := &v.Fields[i], true
 		switch f := m.Kind; {
@@ -300,7 +308,7 @@ func (r *Record) complete(v *split.Record) *values.Problem {
 		return nil
 	}
 	_, text := values.FindAddresses(v.Around)
-	stamps, _, wrong := values.FindStamps(text)
+	stamps, wrong := r.Stamps.In(text)
 	if m := leadingNumber().FindStringSubmatch(text); m != nil && stamps == nil && r.First.IsZero() {
 		r.First, _ = values.UnixStamp(m[1])
 	}

@@ -17,6 +17,11 @@ type Stream struct {
 	Problems []*values.Problem
 
 	decoded int // the number of the last line that was decoded
+
+	layouts  map[string]*layout // by their skeletons
+	skeleton split.Skeleton     // of the current line
+	scratch  split.Record       // its fields
+	stamps   values.StampCache
 }
 
 // NewStream returns a stream to which a person's corrections apply. Corrections within the log do
@@ -35,8 +40,8 @@ func NewStream(corrections []string) (*Stream, *values.Problem) {
 	if wrong != nil {
 		return nil, wrong
 	}
-	d.Corrections = set
-	return &Stream{reader: d}, nil
+	d.Corrections, d.filled = set, new(filling)
+	return &Stream{reader: d, layouts: map[string]*layout{}}, nil
 }
 
 // Read reads the parts that begin in the first n lines, and returns how many lines they have. The
@@ -47,9 +52,14 @@ func (s *Stream) Read(ctx context.Context, lines []string, n int) (taken int) {
 	s.Lines = lines
 	for taken < n && ctx.Err() == nil {
 		s.line = s.offset + taken + 1
-		taken = s.readPart(taken)
+		if s.readByLayout(taken) {
+			taken++
+		} else {
+			taken = s.readPart(taken)
+		}
 	}
-	if n == len(lines) {
+	const mostFields = 1024 // A list of addresses would otherwise be one form.
+	if r := s.form.record; r != nil && (n == len(lines) || len(r.fields.Fields) > mostFields) {
 		s.endForm()
 		s.noteProblem(nil)
 	}
@@ -64,7 +74,7 @@ func (s *Stream) forgetBatch() {
 	s.Records, s.Problems, s.Skipped, s.Undated, s.places = s.Records[:0], nil, nil, nil, 0
 	s.Prose.Zones = s.Prose.Zones[max(len(s.Prose.Zones)-1, 0):]
 	s.Prose.Stamps = s.Prose.Stamps[max(len(s.Prose.Stamps)-1, 0):]
-	s.splitter.Renew()
+	s.splitter.BeginBatch()
 	clear(s.Asides)
 	if len(s.Names) > mostNames {
 		clear(s.Names)
@@ -84,7 +94,14 @@ func (s *Stream) readPart(i int) (next int) {
 	if p.Shape == split.Correction || p.Shape == split.MailHeader {
 		p.Shape = split.Aside
 	}
-	s.noteProblem(s.read(p))
+	before, inForm := len(s.Records), s.form.record != nil
+	wrong := s.read(p)
+	s.noteProblem(wrong)
+	if p.Shape == split.Header {
+		clear(s.layouts) // The same cells may now mean other things.
+	} else if wrong == nil && !inForm && p.Line == p.Last && len(s.Records) == before+1 && len(p.Records) < 2 {
+		s.learn(s.Records[before], s.Lines[i])
+	}
 	return next
 }
 

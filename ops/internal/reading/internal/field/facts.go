@@ -29,6 +29,8 @@ type Facts struct {
 	Count    uint64
 	Packet   Packet
 	Way      Way
+
+	Stamps *values.StampCache // for reading its times; may be nil
 }
 
 // Fits reports whether a value can be of a kind. The problem is that of [Facts.Set].
@@ -122,10 +124,13 @@ func (r *Facts) Set(f Kind, value string, marks *values.Marks) (used bool, wrong
 	case f.IsAddress():
 		return r.setAddresses(f, value)
 	case f.IsPort():
-		if m := portValue().FindStringSubmatch(value); m != nil {
-			value, r.Protocol = m[2]+m[3]+m[5], cmp.Or(r.Protocol, values.Protocol(m[1]+m[4]))
-		}
 		port, ok := values.Port(value)
+		if !ok {
+			if m := portValue().FindStringSubmatch(value); m != nil {
+				value, r.Protocol = m[2]+m[3]+m[5], cmp.Or(r.Protocol, values.Protocol(m[1]+m[4]))
+				port, ok = values.Port(value)
+			}
+		}
 		if named := values.Services[strings.ToLower(value)]; named != 0 {
 			port = named
 		} else if !ok {
@@ -135,7 +140,7 @@ func (r *Facts) Set(f Kind, value string, marks *values.Marks) (used bool, wrong
 			r.PortAfterSource = r.lastEnd == Source
 		}
 	case f == First, f == Last:
-		stamps, wrong := values.StampsOfCell(value)
+		stamps, wrong := r.Stamps.OfCell(value)
 		r.addStampsOfCell(f, stamps)
 		return wrong == nil, wrong
 	case f == Zone:
@@ -175,6 +180,10 @@ var portInValue = lazy.Regexp(`(?i)^[\x00\s,\]\[]*(?:port:? ?)?(\d{1,5})(?:/(tcp
 // setAddresses reads a value with one address or a list of them. A name such as "source" is also
 // used for other things, so a value without any address is no problem.
 func (r *Facts) setAddresses(f Kind, value string) (used bool, wrong *values.Problem) {
+	if addr, ok := values.PlainAddress(value); ok {
+		*r.Ends(f), r.lastEnd = append(*r.Ends(f), values.End{Addr: addr}), f
+		return true, nil
+	}
 	list, rest := values.FindAddresses(value)
 	if len(list) == 0 && len(value) > 3 && strings.Trim(value, "0123456789.,E+") == "" {
 		return false, values.NewProblem(values.Unreadable, value) // A spreadsheet has made a number of it.

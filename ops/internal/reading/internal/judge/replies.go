@@ -16,6 +16,8 @@ import (
 // typedRow matches a row as the help writes it. Its arrow is its author's word, as scripts expect.
 var typedRow = lazy.Regexp(`(?i)^[\d\s:.+/TZ-]*TCP \S+ -> \S+(?: x\d+)?\s*$`)
 
+func isTyped(line string) bool { return strings.Contains(line, " -> ") && typedRow().MatchString(line) }
+
 // IsAnswer reports whether a row of a record shows an answer. It must see the rows in their order.
 func (j *judge) isAnswer(r *assign.Record, row *Row) bool {
 	p := r.Packet
@@ -27,7 +29,7 @@ func (j *judge) isAnswer(r *assign.Record, row *Row) bool {
 		j.opened[flow] = true
 	}
 	// Any log may hold packets of both directions, but it takes ports far apart to suspect that.
-	if !p.Oriented && !j.opened[flow] && r.Exact == nil && !r.ByFormat && !typedRow().MatchString(r.Text) {
+	if !p.Oriented && !j.opened[flow] && r.Exact == nil && !r.ByFormat && !isTyped(r.Text) {
 		p.Alert = p.Alert || row.SourcePort < values.FirstUserPort || row.TargetPort >= values.FirstEphemeralPort
 	}
 	return p.IsAnswer(row.TrafficRow, j.opened[flow])

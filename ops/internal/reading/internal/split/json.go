@@ -45,7 +45,11 @@ func (s *Splitter) JSON(lines []string) (p Part, n int) {
 		s.notJSON += min(in.taken-1, 1) // Each attempt may read to the end of the text.
 		return p, 0
 	}
-	if rest, _ := io.ReadAll(dec.Buffered()); strings.Trim(string(rest)+in.rest, ", \t\n") != "" {
+	mayFollow := ", \t\n"
+	if s.inStream { // A list that is longer than a batch is read element by element.
+		mayFollow += "]"
+	}
+	if rest, _ := io.ReadAll(dec.Buffered()); strings.Trim(string(rest)+in.rest, mayFollow) != "" {
 		return p, 0
 	}
 	shared, records := s.flatten(jsontext.NewDecoder(bytes.NewBuffer(raw), jsontext.AllowDuplicateNames(true)), "", 0)

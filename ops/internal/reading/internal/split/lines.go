@@ -130,3 +130,32 @@ func (l *Lines) explain(err error) error {
 	}
 	return fmt.Errorf("%w (%v)", ErrDamaged, err)
 }
+
+// EndsWhole reports whether the last of some lines, which has no line end, is complete all the same.
+// A cut could shorten an address, or remove X-Forwarded-For. So the line must close a value of JSON
+// or XML, or be built like one above it, with no sign that its last value is shorter.
+func EndsWhole(lines []string) bool {
+	if len(lines) < 2 {
+		return true
+	}
+	last := strings.TrimSpace(lines[len(lines)-1])
+	if IsRule(last) || last == "]" || strings.HasSuffix(last, "}") || strings.HasSuffix(last, "}]") ||
+		strings.HasPrefix(last, "<") && strings.HasSuffix(last, ">") {
+		return true
+	}
+	var own, other Skeleton
+	if !own.Read(last, true) {
+		return false
+	}
+	value, isAddress := own.finalValue()
+	isKnown := false
+	for _, line := range lines[:len(lines)-1] {
+		if other.Read(strings.TrimSpace(line), true) && bytes.Equal(own.Key, other.Key) {
+			isKnown = true
+			if above, _ := other.finalValue(); len(above) > len(value) {
+				return false
+			}
+		}
+	}
+	return isKnown && !isAddress
+}

@@ -70,11 +70,12 @@ type Splitter struct {
 	// WithoutXML makes free lines of XML, which is how release 0.5 numbered its words.
 	WithoutXML bool
 
-	table   *pastedTable
-	inWhois bool // the line belongs to the answer of a registry
-	notJSON int  // how often a text began like JSON and was none
-	notXML  int  // the same for XML
-	copied  int  // see maxCopied
+	table    *pastedTable
+	inWhois  bool // the line belongs to the answer of a registry
+	inStream bool
+	notJSON  int // how often a text began like JSON and was none
+	notXML   int // the same for XML
+	copied   int // see maxCopied
 }
 
 // Parts yields the parts of some lines in their order.
@@ -104,8 +105,8 @@ func (s *Splitter) PartAt(lines []string, i int) Part {
 	return p
 }
 
-// Renew resets the limits on work, which hold for each batch of a stream by itself.
-func (s *Splitter) Renew() { s.notJSON, s.notXML, s.copied = 0, 0, 0 }
+// BeginBatch resets the limits on work, which hold for each batch of a stream by itself.
+func (s *Splitter) BeginBatch() { s.inStream, s.notJSON, s.notXML, s.copied = true, 0, 0, 0 }
 
 // next returns the part that begins with the first line, and how many lines it has.
 func (s *Splitter) next(lines []string) (p Part, n int) {

@@ -80,6 +80,15 @@ func FindAddresses(text string) (list []Mention, rest string) {
 	return list, string(left)
 }
 
+// PlainAddress spares the search to a text that is one address and nothing else. It fails for the
+// forms that only [FindAddresses] can judge, such as eight bytes of a hardware address.
+func PlainAddress(text string) (netip.Addr, bool) {
+	addr, err := netip.ParseAddr(text)
+	isPlain := err == nil && (addr.Is4() ||
+		!strings.ContainsAny(text, ".%") && strings.ContainsAny(text, "0123456789") && len(text) != len("00:11:22:33:44:55:66:77"))
+	return addr.Unmap(), isPlain
+}
+
 // MayBeAddress is a quick test that spares most texts the search for addresses.
 func MayBeAddress(text string) bool {
 	return len(text) > 1 && (strings.Count(text, ".") > 1 || strings.Count(text, ":") > 4 ||
