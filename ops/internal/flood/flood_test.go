@@ -145,7 +145,7 @@ func way(t *testing.T, l *Log, kind reading.DoubtKind, action reading.Action, so
 // Promise: if X-Forwarded-For first appears late in a log, neither the proxy nor the address that
 // it names is counted until the officer has said which is the source.
 func TestLateForwardedForIsAskedAbout(t *testing.T) {
-	log := requests("198.51.100.1", 0, 5000, ` "-"`) + requests("192.0.2.80", 5000, 30, ` "198.51.100.201"`) +
+	log := requests("198.51.100.1", 0, 5000, ` "unknown"`) + requests("192.0.2.80", 5000, 30, ` "198.51.100.201"`) +
 		requests("192.0.2.81", 5030, 20, ` "2001:db8:a::7"`) + requests("198.51.100.1", 6000, 10, ` "-"`)
 	l := read(t, log, options())
 	expect(t, "unasked", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*5010")

@@ -127,7 +127,13 @@ func CompareClaims(claims map[hotline.Party]*Claim) {
 		}
 	}
 	// If two networks overlap, both hold the first address of the narrower one.
+	seen := map[string]bool{}
 	for network := range all.All() {
+		codes := all.Codes(network.Addr())
+		if seen[codes] {
+			continue
+		}
+		seen[codes] = true
 		parties := all.Parties(network.Addr())
 		for _, a := range parties {
 			for _, b := range parties {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/networks"
 )
 
 // ErrNoTarget says that the officer has chosen no target.
@@ -59,9 +60,13 @@ func (l *Log) Tally(t Targets) (*Tally, error) {
 	if len(t.Chosen) == 0 && !t.Unnamed.IsValid() {
 		return nil, ErrNoTarget
 	}
+	var chosen networks.Table
+	for _, network := range t.Chosen {
+		chosen.Add(network)
+	}
 	pairs := make([]pair, 0, len(l.pairs))
 	for _, p := range l.pairs {
-		isChosen := slices.ContainsFunc(t.Chosen, func(n netip.Prefix) bool { return n.Contains(p.target) })
+		isChosen := chosen.Contains(p.target)
 		if !p.target.IsValid() {
 			p.target = t.Unnamed.Unmap().WithZone("")
 			isChosen = p.target.IsValid()

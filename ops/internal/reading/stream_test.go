@@ -14,6 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/quick"
 )
 
 func streamOf(ctx context.Context, log io.Reader, answers ...string) (rows []hotline.TrafficRow, _ *Summary, _ error) {
@@ -56,6 +57,7 @@ func (l layout) writeLog(r *rand.Rand) string {
 // Promise: a stream gives the rows that Read gives, in every layout, and also where a record
 // lies across the end of a batch.
 func TestStreamGivesWhatReadGives(t *testing.T) {
+	quick.Omit(t)
 	corrections := SetZone("+02:00") + "\n" + SetDate("2026-03-19")
 	for i, l := range layouts {
 		for seed := range max(*seeds/40, 1) {
