@@ -94,7 +94,10 @@ func (p *pair) add(o pair) {
 
 func (p *pair) row() hotline.TrafficRow {
 	row := hotline.TrafficRow{First: p.first, Protocol: p.protocol, Count: p.count,
-		Source: p.source.String(), SourcePort: p.sourcePort, Target: p.target.String(), TargetPort: p.targetPort}
+		Source: p.source.String(), SourcePort: p.sourcePort, TargetPort: p.targetPort}
+	if p.target.IsValid() {
+		row.Target = p.target.String()
+	}
 	if p.last > p.first {
 		row.Last = p.last
 	}

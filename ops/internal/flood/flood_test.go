@@ -175,7 +175,8 @@ func flow(at time.Time, from, to netip.AddrPort, protocol, flags string) string 
 }
 
 // Promise: the servers that have answered our own users are not counted unless the officer says
-// that the attack is reflected, wherever their requests are in the log. Our own answers never count.
+// that the attack is reflected, wherever their requests are in the log. Our own answers never
+// count.
 func TestAnswersToOurUsersAreAskedAbout(t *testing.T) {
 	end := netip.MustParseAddrPort
 	user, web := netip.AddrPortFrom(victim, 51000), netip.AddrPortFrom(victim, 443)

@@ -17,8 +17,8 @@ const ListHeader = "timestamp,protocol,src_ip,src_port,dst_ip,dst_port,count"
 // listTime is RFC 3339 in UTC, with the milliseconds if there are any.
 const listTime = "2006-01-02T15:04:05.999Z"
 
-// FormatList returns rows, each with a source, a target and a count, as a list in CSV. An unknown
-// protocol or port is an empty cell. The list has no column for a row's Last.
+// FormatList returns rows, each with a source and a count, as a list in CSV. An unknown
+// target, protocol or port is an empty cell. The list has no column for a row's Last.
 func FormatList(rows []hotline.TrafficRow) []byte {
 	list := []byte(ListHeader + "\n")
 	for _, row := range rows {
@@ -72,7 +72,7 @@ func ParseList(list []byte) (*Tally, error) {
 	return &Tally{sourcesOf(pairs)}, nil
 }
 
-// parseRow needs no error of a single cell: it writes the row again, and compares.
+// parseRow ignores the errors of single cells, because it writes the row again and compares.
 func parseRow(line []byte) (p pair, ok bool) {
 	const longest = 256
 	if len(line) > longest {

@@ -10,7 +10,7 @@ import (
 const list = ListHeader + "\n" +
 	"2026-03-20T10:00:00.25Z,tcp,2001:db8:a::1,40112,2001:db8:b::1,443,9\n" +
 	"2026-03-20T10:00:01Z,,192.0.2.1,,203.0.113.60,,4\n" +
-	"2026-03-20T10:00:02Z,udp,192.0.2.1,53,203.0.113.61,4000,3\n"
+	"2026-03-20T10:00:02Z,udp,192.0.2.1,53,,4000,3\n"
 
 // Promise: the releaser's desk works out the counts and the owners from the list alone.
 func TestListIsReadBack(t *testing.T) {
@@ -32,7 +32,7 @@ func TestListIsStrict(t *testing.T) {
 		{"count\n", "count,note\n", 1}, {"\n", "\r\n", 1}, {",9\n", ",9,a\n", 2}, {",9\n", ",09\n", 2}, {",9\n", ",0\n", 2},
 		{"tcp", "TCP", 2}, {"tcp", "=1+1", 2}, {"a::1", "A::1", 2}, {"a::1", "a::1%note", 2}, {"40112", "70000", 2},
 		{".25Z", ".250Z", 2}, {".25Z", ".2501Z", 2}, {"01Z", "01+00:00", 3}, {",192.0.2.1,,", ",,,", 3},
-		{",192.0.2.1,,", ",::ffff:192.0.2.1,,", 3}, {"113.61", "113.60", 4}, {",3\n", ",3", 4}, {",3\n", ",3\n\n", 5},
+		{",192.0.2.1,,", ",::ffff:192.0.2.1,,", 3}, {",53,,", ",53,203.0.113.60,", 4}, {",53,,", ",53,host,", 4}, {",3\n", ",3", 4}, {",3\n", ",3\n\n", 5},
 	} {
 		_, err := ParseList([]byte(strings.Replace(list, c.old, c.new, 1)))
 		if wrong, ok := errors.AsType[*ListError](err); !ok || wrong.Line != c.line {

@@ -40,8 +40,8 @@ func (list Sources) Count() (n uint64) {
 	return n
 }
 
-// Rows returns a row for each source and target, in the order of the sources. Its time, protocol and
-// ports are those of one real observation, the earliest. Count and Last cover all of them.
+// Rows returns a row for each source and target, in the order of the sources. Its time, protocol
+// and ports are those of one real observation, the earliest. Count and Last cover all of them.
 func (list Sources) Rows() []hotline.TrafficRow {
 	rows := make([]hotline.TrafficRow, 0, len(list))
 	for _, s := range list {
@@ -112,8 +112,8 @@ type Range struct {
 	AtLeast     int // the sources that Least as the least count would keep
 }
 
-// Ranges returns at most ten ranges that hold all sources, the lowest counts first. Each range spans
-// at most a doubling, or a greater factor if ten would not suffice.
+// Ranges returns at most ten ranges that hold all sources, the lowest counts first. Each range
+// spans at most a doubling, or a greater factor if ten would not suffice.
 func (t *Tally) Ranges() []Range {
 	for factor := uint64(2); ; factor++ {
 		var list []Range

@@ -127,8 +127,8 @@ func (s *stream) holdForRoles(r *assign.Record) bool {
 	return true
 }
 
-// decide returns what to do with a row, or "" if it must wait for an answer. again is set if another
-// row of its line waits already.
+// decide returns what to do with a row, or "" if it must wait for an answer. again is set if
+// another row of its line waits already.
 func (s *stream) decide(row *Row, text string, again bool) Action {
 	kinds := row.Doubts()
 	isLeftOut := func(kind DoubtKind) bool { return s.decided[string(kind)] == LeaveOut }

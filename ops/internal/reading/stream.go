@@ -178,7 +178,8 @@ func (s *stream) judgeBatch() error {
 	return nil
 }
 
-// judgeRecord yields the observations of a record, or holds them back. read is false if it has none.
+// judgeRecord yields the observations of a record, or holds them back. read is false if it has
+// none.
 func (s *stream) judgeRecord(r *assign.Record) (read bool, _ error) {
 	if r.Unassigned {
 		return s.holdForRoles(r), nil

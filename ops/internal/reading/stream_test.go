@@ -57,7 +57,7 @@ func (l layout) writeLog(r *rand.Rand) string {
 // Promise: a stream gives the rows that Read gives, in every layout, and also where a record
 // lies across the end of a batch.
 func TestStreamGivesWhatReadGives(t *testing.T) {
-	quick.Omit(t)
+	quick.Omit(t, "it reads a long log of each layout twice")
 	corrections := SetZone("+02:00") + "\n" + SetDate("2026-03-19")
 	for i, l := range layouts {
 		for seed := range max(*seeds/40, 1) {

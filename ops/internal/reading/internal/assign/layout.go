@@ -74,8 +74,9 @@ func (s *Stream) readByLayout(i int) bool {
 	return true
 }
 
-// hidesQuotations reports whether the quoted text of a line is a client's, given that it is in one of
-// lineFormats. A flood may have another request in each line.
+// hidesQuotations reports whether quoted text is no part of a line's layout, if the line is in one
+// of lineFormats. That text is a client's, and a flood may have another request in each line. But a
+// line that begins with a quotation mark has its own fields in quotes.
 func hidesQuotations(line string) bool { return !strings.HasPrefix(line, `"`) }
 
 // recordBy returns the record of the line whose skeleton was just taken, or nil.
@@ -132,8 +133,8 @@ func (s *Stream) learn(r *Record, line string) {
 	s.layouts[string(s.skeleton.Key)] = l
 }
 
-// dependsOnValues reports whether other numbers could make the reader treat a record otherwise, in a
-// step after fill or beside it.
+// dependsOnValues reports whether other numbers could make the reader treat a record otherwise, in
+// a step after fill or beside it.
 func (f *filling) dependsOnValues(inText field.Packet) bool {
 	r, v := f.record, &f.fields
 	if n, _ := formatOf(v); n >= 0 && namedFormats[n].unless != nil {

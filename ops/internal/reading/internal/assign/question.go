@@ -370,8 +370,8 @@ func (q *Question) IsAnswer(text string) (fits, byNames bool) {
 // Reading is one way to read a record, with the addresses that its row would have.
 type Reading struct{ Answer, Source, Target string }
 
-// Readings returns the ways to read a record of a log, the likely one first. Beside [Question.Answers],
-// each address may be the source, as in a request that has passed a proxy.
+// Readings returns the ways to read a record of a log, the likely one first. Beside
+// [Question.Answers], each address may be the source, as in a request that has passed a proxy.
 func (q *Question) Readings() (list []Reading) {
 	const most = 6
 	add := func(source, target Field) {

@@ -92,7 +92,7 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 	if len(d.mappings) == 0 {
 		return false, nil
 	}
-	r := &Record{Named: true, fields: v, Line: line}
+	r := &Record{Named: true, fields: v, Line: line, ownText: v.OwnText, formatted: v.OwnText != ""}
 	v = withParts(v, d.Names)
 	m := d.mappingFor(v)
 	if m == nil {
@@ -187,7 +187,7 @@ func (d *reader) readFormatted(v *split.Record, f *lineFormat) *values.Problem {
 	} else if !certain {
 		// The groups have the same numbers in each line. Its words do not, since a client adds
 		// some.
-		numbered := &split.Record{Text: v.Text}
+		numbered := &split.Record{Text: v.Text, OwnText: r.ownText}
 		for i, m := range v.Fields {
 			numbered.Add(split.NewField(fmt.Sprint(i+1), m.Value, field.Other))
 		}

@@ -131,9 +131,9 @@ func (l *Lines) explain(err error) error {
 	return fmt.Errorf("%w (%v)", ErrDamaged, err)
 }
 
-// EndsWhole reports whether the last of some lines, which has no line end, is complete all the same.
-// A cut could shorten an address, or remove X-Forwarded-For. So the line must close a value of JSON
-// or XML, or be built like one above it, with no sign that its last value is shorter.
+// EndsWhole reports whether the last of some lines, which has no line end, is complete all the
+// same. A cut could shorten an address, or remove X-Forwarded-For. So the line must close a value
+// of JSON or XML, or be built like one above it, with no sign that its last value is shorter.
 func EndsWhole(lines []string) bool {
 	if len(lines) < 2 {
 		return true

@@ -34,6 +34,8 @@ type Record struct {
 	Around string // the text outside the fields, such as a header of syslog
 	Table  bool   // a person may have named the fields
 	Words  bool   // the fields are the words of a line
+	// OwnText is set for the fields of a known format of lines. It is what no client has written.
+	OwnText string
 	// HasSiblings is set for one of several objects within another, which may be the ends of one
 	// connection.
 	HasSiblings bool

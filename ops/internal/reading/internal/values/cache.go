@@ -71,7 +71,8 @@ func sameTimes(a, b []Stamp) bool {
 	})
 }
 
-// cutMinutes writes zeros over the last ":mm:ss" of a text and its fraction, and returns their value.
+// cutMinutes writes zeros over the last ":mm:ss" of a text and its fraction, and returns their
+// value.
 func cutMinutes(text []byte) time.Duration {
 	isSixtieth := func(i int) bool {
 		return text[i] == ':' && '0' <= text[i+1] && text[i+1] <= '5' && scan.IsDigit(text[i+2])
