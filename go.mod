@@ -50,6 +50,7 @@ require (
 	github.com/emiago/sipgo v1.7.4
 	github.com/go-webauthn/webauthn v0.18.2
 	github.com/icholy/digest v1.2.0
+	github.com/jba/templatecheck v0.7.1
 	github.com/piglig/go-qr v1.1.0
 	github.com/richardlehane/mscfb v1.0.10
 	go4.org/netipx v0.0.0-20260823151212-3075585bcbeb
@@ -74,6 +75,7 @@ require (
 	github.com/gobwas/ws v1.3.2 // indirect
 	github.com/golang-jwt/jwt/v5 v5.3.1 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
+	github.com/google/safehtml v0.0.2 // indirect
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/hashicorp/go-immutable-radix v1.3.1 // indirect
 	github.com/hashicorp/go-metrics v0.6.1 // indirect

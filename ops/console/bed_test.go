@@ -266,7 +266,7 @@ func (x *browser) read(r *http.Response, err error) *shown {
 	if err != nil {
 		x.Fatal(err)
 	}
-	return &shown{TB: x.TB, Status: r.StatusCode, Path: r.Request.URL.Path, Text: string(text)}
+	return &shown{TB: x.TB, Status: r.StatusCode, Path: r.Request.URL.Path, Text: withoutLayout(string(text))}
 }
 
 // Has fails the test for each text that the answer lacks. After Until it waits for them, because

@@ -83,7 +83,7 @@ func (b *farBrowser) fetch(path string, form url.Values) {
 	r.SetBasicAuth(auth.LoginUser, b.console.auth.Password)
 	got := httptest.NewRecorder()
 	b.handler.ServeHTTP(got, r)
-	b.page, b.next = got.Body.String(), got.Header().Get("Location")
+	b.page, b.next = withoutLayout(got.Body.String()), got.Header().Get("Location")
 	if got.Code >= http.StatusBadRequest && !(b.refusable && got.Code == http.StatusUnprocessableEntity) {
 		b.Fatalf("%s: status %d: %s", path, got.Code, cmp.Or(wordsOf(b.page, `class="(trouble|error)".*?</div>`), b.page))
 	}

@@ -150,8 +150,8 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show web.View)
 		return
 	}
 	v.About = cmp.Or(c.signing.SubjectOf(in), v.About)
-	var page strings.Builder
-	if err := web.TemplatesOf(in.Book)[v.Name].ExecuteTemplate(&page, "base.html", in.NewBaseLayout(v, c.Closed)); err != nil {
+	page, err := in.Render(v, c.Closed)
+	if err != nil {
 		c.Warn(err)
 		c.auth.WriteRefusal(w, r, http.StatusInternalServerError, "broken-view")
 		return
@@ -161,7 +161,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show web.View)
 		v.Status = http.StatusUnprocessableEntity
 	}
 	w.WriteHeader(cmp.Or(v.Status, http.StatusOK))
-	_, _ = io.WriteString(w, web.Escape(web.WithoutFormMemory(page.String()), in.Language()))
+	_, _ = io.WriteString(w, page)
 }
 
 // forget drops what the console has kept from a state that was replaced.

@@ -75,7 +75,7 @@ func newAlarmCard(r *web.Request, i *session.Session, t task) alarmCard {
 		c.Remarks = append(c.Remarks, r.Fixed("automatic"))
 	}
 	if t.Status != hotline.Actual {
-		c.Remarks = append(c.Remarks, r.Fixed(t.Status.String()))
+		c.Remarks = append(c.Remarks, r.Word("fixed", t.Status.String()))
 	}
 	return c
 }

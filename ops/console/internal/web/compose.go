@@ -38,6 +38,12 @@ func (r *Request) Phrases() (list []Phrase) {
 	return list
 }
 
+// HasOneAddressee reports whether the addressee is given, so that the officer need not choose one.
+func (c *ComposeBox) HasOneAddressee() bool { return c.To != "" && (c.Re != "" || len(c.Parties) == 1) }
+
+// Typed returns the text that the box holds.
+func (c *ComposeBox) Typed() Words { return Words{Text: c.Text} }
+
 // Precedences returns the choices of urgency.
 func (*ComposeBox) Precedences() []hotline.Precedence {
 	return []hotline.Precedence{hotline.Routine, hotline.Priority, hotline.Immediate, hotline.Flash}

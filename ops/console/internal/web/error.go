@@ -4,10 +4,13 @@ import (
 	"net/http"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 )
 
-// errorPage is the data of error.html.
+var errorTemplate = NewTemplate[*errorPage]("error")
+
+// errorPage says why a request has failed.
 type errorPage struct {
 	Failure *officer.Failure
 	Typed   string // the officer's words in a form that can no longer be shown
@@ -26,6 +29,19 @@ func ErrorView(r *Request, err error, unsentInput string) *Response {
 	if f.Code == string(hotline.CodeNotFound) {
 		status = http.StatusNotFound
 	}
-	return &Response{Name: "error", Title: r.Translate("refused"), Status: status,
-		Data: &errorPage{f, unsentInput}}
+	v := errorTemplate.Show(r.Translate("refused"), &errorPage{f, unsentInput})
+	v.Status = status
+	return v
+}
+
+// translatedError is an error message with its hint, in the officer's display language.
+type translatedError struct {
+	Field, Text, Next string
+	Detail            string // technical detail in English, or ""
+}
+
+func translateError(b *codebook.Book, f *officer.Failure) translatedError {
+	x := translatedError{Field: f.Field}
+	x.Text, x.Next, x.Detail = f.In(b)
+	return x
 }

@@ -11,7 +11,7 @@ import (
 // WithoutFormMemory tells the browser not to store what is typed into the forms of a finished page.
 // It would otherwise keep that to complete fields and to restore tabs.
 func WithoutFormMemory(page string) string {
-	return strings.ReplaceAll(page, "<form ", `<form autocomplete="off" `)
+	return strings.ReplaceAll(page, "<form", `<form autocomplete="off"`)
 }
 
 // TypedWords returns the words that the address names, or else those in a field.

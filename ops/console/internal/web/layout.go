@@ -2,9 +2,12 @@ package web
 
 import (
 	"cmp"
+	"errors"
+	"html/template"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -16,9 +19,10 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// baseLayout is the data of base.html, the layout around every page.
-type baseLayout struct {
+// layout is the data of layout.html, the frame around every page.
+type layout struct {
 	*Response
+	Main       template.HTML // the view itself
 	Language   codebook.Language
 	Languages  []languageOption
 	Notice     []string // remark that the translation is unreviewed
@@ -34,14 +38,14 @@ type baseLayout struct {
 	Sections   []section
 	Several    bool // the officer works under more than one convention
 	Lost       []unreachableGroup
-	Closed     []error // errors of conventions that failed to open
+	Closed     []closedConvention
 	session.AlarmSoundState
 	Readiness ready.Severity // severity of the worst readiness finding; "" means ready
 	Locked    bool
-	Mobile    []mobileStatus
+	Mobile    []MobileStatus
 	Forgotten uint64       // as in the request
 	Now       hotline.Time // the current time by the group's clock
-	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
+	Drift     string       // how far this machine's clock is wrong; "" if it is right
 	ActNow    string       // shown while the log's time is ahead
 }
 
@@ -56,11 +60,11 @@ var LanguageNames = map[codebook.Language]string{codebook.Arabic: "العربي�
 	codebook.French:  "Français", codebook.Russian: "Русский", codebook.Spanish: "Español"}
 
 // TextDirection returns the direction of the reader's language for HTML.
-func (f *baseLayout) TextDirection() string { return f.Language.Direction() }
+func (f *layout) TextDirection() string { return f.Language.Direction() }
 
 // AutoRefreshes reports whether the page reloads by itself where script is off. Only pages without
 // fields do, because a reload loses what was typed.
-func (f *baseLayout) AutoRefreshes() bool {
+func (f *layout) AutoRefreshes() bool {
 	return slices.Contains([]string{"now", "cases", "states", "system", "statement", "rota"}, f.Name)
 }
 
@@ -72,7 +76,7 @@ type section struct {
 }
 
 // addNavigation adds the navigation, and marks the section to which the current path belongs.
-func (f *baseLayout) addNavigation(r *Request, cases, hits uint64) {
+func (f *layout) addNavigation(r *Request, cases, hits uint64) {
 	word, _, _ := strings.Cut(strings.TrimPrefix(f.Path, "/"), "/")
 	add := func(s section, words ...string) {
 		s.Current = slices.Contains(words, word)
@@ -97,12 +101,46 @@ type unreachableGroup struct {
 	Why        *officer.Failure
 }
 
-// NewBaseLayout returns the layout around a response. closed holds the errors of the conventions
+// unreachableGroups returns those of our groups that give no current answer.
+func (r *Request) unreachableGroups() (list []unreachableGroup) {
+	last := ""
+	for _, i := range r.Sessions() {
+		last = i.Name
+		if p := i.CurrentStatus(); p.Lost != nil {
+			list = append(list, unreachableGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
+		}
+	}
+	// This page may have met a stale answer before the cached status has.
+	if s := desk.StaleAnswer(r.Context()); s != nil && list == nil {
+		name := cmp.Or(r.PathValue("instrument"), last)
+		return []unreachableGroup{{name, s.AsOf, officer.Explain(officer.CheckCurrent(r.Context()))}}
+	}
+	return list
+}
+
+// MayBeOutdated reports whether some group gives no current answer, so that an empty list proves
+// nothing. Call it after all that the view reads.
+func (r *Request) MayBeOutdated() bool { return r.unreachableGroups() != nil }
+
+// closedConvention is a convention whose session failed to open.
+type closedConvention struct{ Name, Error string }
+
+// newLayout returns the layout around a response. closed holds the errors of the conventions
 // that failed to open.
-func (r *Request) NewBaseLayout(v *Response, closed []error) *baseLayout {
-	f := &baseLayout{Response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
-		Several: len(r.Site.Sessions) > 1, Locked: r.Site.Lock.IsLocked(), Closed: closed,
-		Now: r.Now(), Forgotten: r.Forgotten}
+func (r *Request) newLayout(v *Response, closed []error) *layout {
+	f := &layout{Response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
+		Several: len(r.Site.Sessions) > 1, Locked: r.Site.Lock.IsLocked(),
+		Now: r.Site.GroupTime(), Forgotten: r.Forgotten}
+	if drift := time.Duration(r.Site.drift()) * time.Millisecond; drift != 0 {
+		f.Drift = view.FormatDuration(drift.Abs())
+	}
+	for _, err := range closed {
+		x := closedConvention{Error: err.Error()}
+		if named, ok := errors.AsType[*officer.Closed](err); ok {
+			x.Name = named.Name
+		}
+		f.Closed = append(f.Closed, x)
+	}
 	for _, l := range codebook.Languages {
 		f.Languages = append(f.Languages, languageOption{l, LanguageNames[l]})
 	}
@@ -124,16 +162,6 @@ func (r *Request) NewBaseLayout(v *Response, closed []error) *baseLayout {
 		if v := p.Status; v != nil && len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 			f.ActNow = r.Text("attention.act-now")
 		}
-		if p.Drift != 0 && f.Drift == 0 {
-			// Measure this machine's clock drift against one group only: the groups of all
-			// conventions agree on the time.
-			f.Drift = p.Drift
-			f.Now += p.Drift
-		}
-		if p.Lost != nil {
-			f.Lost = append(f.Lost,
-				unreachableGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
-		}
 		if p.Status == nil || p.Lost != nil {
 			f.Readiness = ready.Broken
 		} else if list := p.ReadinessFindings(); len(list) > 0 && f.Readiness != ready.Broken {
@@ -142,13 +170,12 @@ func (r *Request) NewBaseLayout(v *Response, closed []error) *baseLayout {
 			f.Readiness = cmp.Or(f.Readiness, ready.Degraded)
 		}
 	}
-	// This page may have met a stale answer before the cached status has.
-	if s := desk.StaleAnswer(r.Context()); s != nil && f.Lost == nil {
-		f.Readiness, f.Lost = ready.Broken, []unreachableGroup{{cmp.Or(r.PathValue("instrument"), f.Convention),
-			s.AsOf, officer.Explain(officer.CheckCurrent(r.Context()))}}
+	f.Lost = r.unreachableGroups()
+	if f.Lost != nil {
+		f.Readiness = ready.Broken
 	}
 	f.AlarmSoundState = r.Site.Sessions.CurrentAlarmSoundState(r.Book)
-	f.Mobile = r.mobileStatuses()
+	f.Mobile = r.MobileStatuses()
 	f.addNavigation(r, cases, hits)
 	return f
 }
@@ -164,12 +191,24 @@ func unreviewedLanguageNotice(b *codebook.Book) []string {
 }
 
 // ReadinessCSSClass returns the CSS class of the dot that shows our group's readiness.
-func (f *baseLayout) ReadinessCSSClass() string { return severityClass(f.Readiness) }
+func (f *layout) ReadinessCSSClass() string { return severityClass(f.Readiness) }
 
-// ShowsAlarm reports whether the page itself shows the most urgent alarm. Other pages show a notice
-// about it.
-func (f *baseLayout) ShowsAlarm() bool {
-	return f.Name == "now" || f.Urgent != nil && f.About == f.Urgent.Subject
+// AnnouncedAlarm returns the alarm that the page must point to because it does not show it, or nil.
+func (f *layout) AnnouncedAlarm() *session.Alarm {
+	if !f.Intrudes || f.Urgent == nil || f.Name == "now" || f.About == f.Urgent.Subject {
+		return nil
+	}
+	return f.Urgent
+}
+
+// AlarmCSSClass returns the colour of the notice about the most urgent alarm.
+func (f *layout) AlarmCSSClass() string {
+	return map[view.Ring]string{view.RingFlash: "bad", view.RingSlow: "warn"}[f.Urgent.AlarmSound()]
+}
+
+// PullsToNow reports whether the most urgent alarm is urgent enough for ring.js to open Now.
+func (f *layout) PullsToNow() bool {
+	return f.Urgent != nil && f.Urgent.Precedence <= hotline.Immediate
 }
 
 func formatRoleList(b *codebook.Book, roles []hotline.Role) string {

@@ -7,19 +7,19 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// mobileStatus is the state of a convention's mobile desk, for the templates of parts-mobile.html.
-type mobileStatus struct {
+// MobileStatus is the state of a convention's mobile desk.
+type MobileStatus struct {
 	*mobile.Status
 	Instrument string
 	Failure    *officer.Failure // explains Fault
 	format     *view.Formatter
 }
 
-// mobileStatuses returns one for each convention that has a mobile desk.
-func (r *Request) mobileStatuses() (list []mobileStatus) {
+// MobileStatuses returns one for each convention that has a mobile desk.
+func (r *Request) MobileStatuses() (list []MobileStatus) {
 	for _, i := range r.Sessions() {
 		if site := r.Site.Mobile[i.Name]; site != nil {
-			s := mobileStatus{Status: site.Status(), Instrument: i.Name, format: r.Formatter()}
+			s := MobileStatus{Status: site.Status(), Instrument: i.Name, format: r.Formatter()}
 			for _, other := range r.Site.Mobile {
 				if site.SharesHost(other) {
 					s.Doubts = append(s.Doubts, "mobile.shared-host")
@@ -36,15 +36,15 @@ func (r *Request) mobileStatuses() (list []mobileStatus) {
 }
 
 // ActName names an act by the button that the officer pressed.
-func (s mobileStatus) ActName(a mobile.Act) string { return a.Kind.Label(s.format, a.Peer) }
+func (s MobileStatus) ActName(a mobile.Act) string { return a.Kind.Label(s.format, a.Peer) }
 
 // CertificateNotice warns that the certificate ends soon.
-func (s mobileStatus) CertificateNotice() string {
+func (s MobileStatus) CertificateNotice() string {
 	return mobile.CertificateNotice(s.format, s.CertificateEnds)
 }
 
 // Text returns a text that the site has named.
-func (s mobileStatus) Text(k codebook.Key) string { return s.format.Text(k) }
+func (s MobileStatus) Text(k codebook.Key) string { return s.format.Text(k) }
 
 // ForTelephone returns the layout in the form that the mobile desk takes.
 func (x *StatementLayout) ForTelephone() mobile.Reading {

@@ -12,6 +12,12 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
+// Words is the data of the part "words": what an author has written.
+type Words struct {
+	Text     string
+	Language string // a language tag, or ""
+}
+
 // Wording is what the author of a statement says in sentences.
 type Wording struct {
 	Title    string
@@ -22,6 +28,9 @@ type Wording struct {
 	// TitleLeads is set if the title says more than the headline, which is made from codes.
 	TitleLeads bool
 }
+
+// Quoted returns the free text with its language.
+func (w Wording) Quoted() Words { return Words{w.Words, w.Language} }
 
 // NewWording returns the sentences of a body.
 func NewWording(format *view.Formatter, body hotline.Body) Wording {

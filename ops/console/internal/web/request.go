@@ -33,13 +33,14 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Response is what a view returns: a template with its data, a redirect or a download.
+// Response is what a view returns: a page ([Template.Show]), a redirect or a download.
 type Response struct {
 	Name     string // name of the template
 	Title    string // page title in the reader's language; never content (kept.go)
 	Status   int    // HTTP status of an error page
 	Refused  bool   // the page is a form, shown again because what it posted was refused
 	Data     any
+	data     any              // of the type that the [Template] declares
 	About    hotline.ID       // the statement or draft that the page shows, if it is only one
 	Location string           // if set, redirect to this path
 	Cookie   *http.Cookie     // cookie to set, or nil

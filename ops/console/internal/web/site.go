@@ -1,8 +1,10 @@
 package web
 
 import (
+	"sync"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/auth"
 	"example.org/hotline/ops/console/internal/mobile"
@@ -20,6 +22,23 @@ type Site struct {
 	Kept     unsent.Texts                                // what was searched for; see kept.go
 	Mobile   map[string]*mobile.Site                     // by the name of each convention that has one
 	Books    map[codebook.Language]func() *codebook.Book // with our names for the states
+
+	templates sync.Map // for each language, a function that returns the parsed templates
+}
+
+// GroupTime returns the current time by the clock of our groups, which sets the deadlines. This
+// machine's clock may be wrong.
+func (s *Site) GroupTime() hotline.Time { return hotline.Time(s.Now().UnixMilli()) + s.drift() }
+
+// drift returns how far this machine's clock is behind, or 0 if it is right. One group suffices to
+// measure that, because the groups of all conventions agree on the time.
+func (s *Site) drift() hotline.Time {
+	for _, i := range s.Sessions.Current() {
+		if drift := i.CurrentStatus().Drift; drift != 0 {
+			return drift
+		}
+	}
+	return 0
 }
 
 // Book returns the texts of a language.

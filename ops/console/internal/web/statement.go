@@ -78,3 +78,8 @@ func SaysOnlyEnded(h *hotline.Header, body hotline.Body) bool {
 	b, ok := body.(*hotline.Information)
 	return ok && h.Confirms == hotline.TrafficEnded && b.Facts == nil && b.Traffic == nil && prose.RepeatsCodes(h, b.Text, b.Language)
 }
+
+// UrgencyOf returns the status and the precedence of a statement, for the part "urgency".
+func UrgencyOf(h *hotline.Header) hotline.Urgency {
+	return hotline.Urgency{Status: h.Status, Precedence: h.Precedence}
+}

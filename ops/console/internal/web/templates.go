@@ -2,172 +2,90 @@ package web
 
 import (
 	"embed"
-	"fmt"
 	"html/template"
 	"io/fs"
-	"path"
-	"slices"
 	"strings"
 	"sync"
-	"time"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/console/internal/planner"
-	"example.org/hotline/ops/console/internal/session"
-	"example.org/hotline/ops/internal/hitrules"
-	"example.org/hotline/ops/internal/ipvalue"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/view"
 )
-
-// templates holds every view in one language, by name.
-type templates map[string]*template.Template
-
-// parsed maps each book to a function that returns its views. A console has one book a language.
-var parsed sync.Map
-
-// TemplatesOf returns the views in the words of a book. They are parsed on first use, because an
-// officer needs one language and parsing all six would delay the start.
-func TemplatesOf(b *codebook.Book) templates {
-	views, _ := parsed.LoadOrStore(b, sync.OnceValue(func() templates { return parseTemplates(b) }))
-	return views.(func() templates)()
-}
-
-func parseTemplates(b *codebook.Book) templates {
-	base := template.Must(template.New("base.html").Funcs(templateFuncs(b)).ParseFS(Files, "html/base.html",
-		"html/parts*.html"))
-	names, err := fs.Glob(Files, "html/*.html")
-	if err != nil {
-		panic("console: " + err.Error())
-	}
-	t := templates{}
-	for _, name := range names {
-		if short := strings.TrimSuffix(path.Base(name), ".html"); short != "base" &&
-			!strings.HasPrefix(short, "parts") {
-			t[short] = template.Must(template.Must(base.Clone()).ParseFS(Files, name))
-		}
-	}
-	return t
-}
-
-// templateFuncs returns the functions of the templates, in the language of a codebook.
-func templateFuncs(b *codebook.Book) template.FuncMap {
-	format := &view.Formatter{Book: b}
-	textsOf := func(group string) func(string, ...any) string {
-		return func(name string, args ...any) string { return b.Text(codebook.Key(group+"."+name), toStrings(args)...) }
-	}
-	return template.FuncMap{
-		"assets": assetPaths, "party": format.PartyName, "parties": format.PartyNames,
-		"headline": format.Headline, "tlp": b.TLP, "caseMarks": format.Marks,
-		"class": func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
-		"cut": func(text string, columns int) string {
-			if part := view.Cut(text, columns); part != text {
-				return part + "…"
-			}
-			return text
-		},
-		// Some headings are also used as sentences, and lose their full stop here.
-		"heading": func(sentence string) string { return strings.TrimRight(sentence, ".。") },
-		"strike":  StrikeWrong, "has": func(list []string, s string) bool { return slices.Contains(list, s) },
-		"traffic": newTrafficTable, "hasIPv6": hasIPv6, "rules": hitrules.Text,
-		"remaining": func(until, now hotline.Time) string {
-			return format.Remaining(time.Duration(until-now) * time.Millisecond)
-		},
-		"say": textsOf("console"), "attention": textsOf("attention"), "notes": textsOf("notes"), "write": textsOf("write"),
-		"rota": textsOf("rota"), "inZone": planner.Local,
-		"day":         func(t time.Time) string { return formatDay(b, t) },
-		"rotaCaution": func(c planner.Caution) string { return formatRotaCaution(b, c) },
-		"sheet":       func(name string, args ...any) string { return b.Say(name, toStrings(args)...) },
-		"word":        func(group, code string) string { return b.Word(codebook.Group(group), code) },
-		"kind":        format.KindName, "status": b.Status, "precedence": b.Precedence,
-		"kindNamed": func(name string) string {
-			k, _ := hotline.KindByName(name)
-			return format.KindName(k)
-		},
-		"duty": func(d hotline.Duty) string { return session.DutyName(format, d) },
-		"seat": func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) }, "fixed": b.Fixed,
-		"local": LocalTime, "utc": UTCTime, "iso": view.Clock,
-		"span": func(until, now hotline.Time) string {
-			return view.FormatDuration(time.Duration(max(until-now, now-until)) * time.Millisecond)
-		},
-		"remedy":  func(list []Finding) string { return adviceForWorstFinding(b, list) },
-		"isWords": func(row view.Row) bool { return slices.Contains(wordsLabels, row.Label) },
-		"contentRows": func(rows []view.Row) []view.Row {
-			others := slices.Concat(wordsLabels, protocolLabels, []string{"title", "translation", "tlp"})
-			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {
-				return row.Neutral || slices.Contains(others, row.Label)
-			})
-		},
-		"protocolRows": func(rows []view.Row) []view.Row {
-			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {
-				return !slices.Contains(protocolLabels, row.Label)
-			})
-		},
-		"translation": func(text, tag string) string { return prose.Translate(b, text, tag) },
-		"lower":       strings.ToLower,
-		"betweenTabs": func(text string) []string { return strings.Split(text, "\t") },
-		"explain": func(f *officer.Failure) (x translatedError) {
-			x.Field = f.Field
-			x.Text, x.Next, x.Detail = f.In(b)
-			return x
-		},
-		"join":     func(list []string) string { return strings.Join(list, " ") },
-		"sentence": codebook.Sentence,
-		"list":     func(values ...any) []any { return values },
-		"pieces":   splitTextAtTimestamps,
-		"at":       func(t, now hotline.Time) moment { return moment{t, now} },
-	}
-}
-
-// assetPaths returns the paths of all style sheets or scripts, console.EXTENSION first. Every page
-// loads them all, because the script moves between views without loading a new document.
-func assetPaths(extension string) ([]string, error) {
-	first := "files/console." + extension
-	names, err := fs.Glob(Files, "files/*."+extension)
-	return append([]string{first}, slices.DeleteFunc(names, func(name string) bool { return name == first })...), err
-}
-
-// newTrafficTable lays out at most maxRows observations of a body or of a [hotline.Traffic].
-func newTrafficTable(bodyOrTraffic any, maxRows int, now hotline.Time) view.TrafficTable {
-	t, _ := bodyOrTraffic.(hotline.Traffic)
-	if body, ok := bodyOrTraffic.(hotline.Body); ok {
-		t = view.TrafficOf(body)
-	}
-	return view.NewTrafficTable(t, maxRows, now)
-}
-
-// StrikeWrong marks the rows with an end that a correction has taken back.
-func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
-	isWrong := func(end string) bool { return slices.Contains(wrong, ipvalue.WithoutPort(end)) }
-	for n, row := range t.Rows {
-		t.Rows[n].Wrong = isWrong(row.Source) || isWrong(row.Target)
-	}
-	return t
-}
-
-// hasIPv6 reports whether a table has an IPv6 address, which is too long for a column.
-func hasIPv6(t view.TrafficTable) bool {
-	return slices.ContainsFunc(t.Rows, func(row view.TrafficCells) bool {
-		return strings.Count(row.Source, ":") > 1 || strings.Count(row.Target, ":") > 1
-	})
-}
-
-// toStrings formats the arguments that a template passes to a function as strings.
-func toStrings(args []any) []string {
-	list := make([]string, len(args))
-	for i, a := range args {
-		list[i] = fmt.Sprint(a)
-	}
-	return list
-}
 
 //go:embed html files
 var Files embed.FS
 
-// translatedError is an error message with its hint, in the officer's display language.
-type translatedError struct {
-	Field, Text, Next string
-	Detail            string // technical detail in English, or ""
+// A Template is a file in html/views, together with the type of the data that it lays out.
+type Template[T any] struct{ name string }
+
+// declared holds a zero value of each view's data, by the view's name. A test checks the templates
+// against these types, so that a wrong field fails even in a branch that no other test shows.
+var declared = map[string]any{}
+
+// NewTemplate declares that html/views/NAME.html lays out a T. Call it to initialise a variable of
+// the package.
+func NewTemplate[T any](name string) Template[T] {
+	declared[name] = *new(T)
+	return Template[T]{name}
+}
+
+// Show returns the page with this data. The title must hold no content (kept.go).
+func (t Template[T]) Show(title string, data T) *Response {
+	return &Response{Name: t.name, Title: title, data: data}
+}
+
+// Render returns the finished page of a response. closed holds the errors of the conventions that
+// failed to open.
+func (r *Request) Render(v *Response, closed []error) (string, error) {
+	frame := r.newLayout(v, closed)
+	var err error
+	if v.data == nil {
+		frame.Main, err = execute(TemplatesOf(r.Book)[v.Name], "main", frame)
+	} else {
+		frame.Main, err = execute(r.Site.templatesIn(r.Book), "views/"+v.Name+".html", v.data)
+	}
+	if err != nil {
+		return "", err
+	}
+	page, err := execute(r.Site.templatesIn(r.Book), "layout.html", frame)
+	if err != nil {
+		return "", err
+	}
+	return Escape(WithoutFormMemory(string(page)), r.Language()), nil
+}
+
+// execute runs a template. Its output is escaped, and so may be put into another template.
+func execute[T any](set *template.Template, name string, data T) (template.HTML, error) {
+	var b strings.Builder
+	err := set.ExecuteTemplate(&b, name, data)
+	return template.HTML(b.String()), err
+}
+
+// templatesIn returns all templates in the words of a book. They are parsed on first use, because
+// an officer needs one language and parsing all six would delay the start.
+func (s *Site) templatesIn(b *codebook.Book) *template.Template {
+	parse := sync.OnceValue(func() *template.Template { return template.Must(parseTemplates(s.templateFuncs(b))) })
+	stored, _ := s.templates.LoadOrStore(b.Language(), parse)
+	return stored.(func() *template.Template)()
+}
+
+// parseTemplates parses the layout, the views and the parts. Each file is a template under its own
+// name, and may define further ones.
+func parseTemplates(funcs template.FuncMap) (*template.Template, error) {
+	set := template.New("").Funcs(funcs)
+	names, err := fs.Glob(Files, "html/*/*.html")
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range append(names, "html/layout.html") {
+		source, err := Files.ReadFile(name)
+		if err != nil {
+			return nil, err
+		}
+		// Indentation would be a third of each page. To a browser, the line break before it
+		// already is white space.
+		unindented := strings.ReplaceAll(string(source), "\t", "")
+		if _, err := set.New(strings.TrimPrefix(name, "html/")).Parse(unindented); err != nil {
+			return nil, err
+		}
+	}
+	return set, nil
 }

@@ -17,6 +17,12 @@ type piece struct {
 	IsTime bool
 }
 
+// Day returns the date of a time, such as 2026-01-31.
+func (p piece) Day() string { return p.Text[:len(time.DateOnly)] }
+
+// Hour returns the time of day, such as 15:04:05.
+func (p piece) Hour() string { return strings.TrimSuffix(p.Text[len("2006-01-02T"):], "Z") }
+
 var timeInText = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`)
 
 func splitTextAtTimestamps(text string) (list []piece) {
@@ -28,8 +34,32 @@ func splitTextAtTimestamps(text string) (list []piece) {
 	return append(list, piece{Text: text[end:]})
 }
 
-// moment is a time together with the current time, for the templates "clock" and "left".
-type moment struct{ At, Now hotline.Time }
+// clockTime is a time as the part "clock" shows it.
+type clockTime struct {
+	ISO   string
+	Local string // by this machine's zone; "" if that is the same as UTC
+	UTC   string
+}
+
+func newClockTime(t, now hotline.Time) clockTime {
+	c := clockTime{ISO: view.Clock(t), Local: LocalTime(t, now), UTC: UTCTime(t, now)}
+	if c.Local == c.UTC {
+		c.Local = ""
+	}
+	return c
+}
+
+// countdown is a deadline as the part "deadline" shows it.
+type countdown struct {
+	Until int64 // in milliseconds since 1970, for the script
+	Late  bool
+	Span  string // the time that is left, or that has passed since the deadline
+}
+
+func newCountdown(format *view.Formatter, deadline, now hotline.Time) countdown {
+	left := time.Duration(deadline-now) * time.Millisecond
+	return countdown{Until: int64(deadline), Late: left < 0, Span: format.Remaining(left)}
+}
 
 // LocalTime returns a time by this machine's clock: the hour alone if the day is today.
 func LocalTime(t, now hotline.Time) string { return formatTime(t, now, time.Local) }
