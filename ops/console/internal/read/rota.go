@@ -3,7 +3,9 @@ package read
 import (
 	"bytes"
 	"net/http"
+	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,24 +22,48 @@ const (
 	calendarHues  = 6 // the colours that rota.css has for officers
 )
 
-// calendar is the data of rota.html.
+var calendarTemplate = web.NewTemplate[*calendar]("rota")
+
+// calendar shows who is on call, day by day.
 type calendar struct {
 	*web.RotaPage
+	MayPlan        bool
 	Days           []calendarDay // whole weeks, from a Monday
-	Earlier, Later int           // weeks to skip for the neighbouring pages; negative if there is none
-	Mine           *rota.Watch   // the officer's present or next watch, or nil
+	Earlier, Later string        // paths of the neighbouring pages; "" if there is none
+	OnCall, Next   *web.Watch    // or nil
+	Mine           *web.Watch    // the officer's present or next watch, or nil
 	Ends           hotline.Time  // 0 if the rota has run out
+	LocalEnd       time.Time
 	EndsSoon       bool
 	shifts         []rota.Watch
+	leavers        []string
 }
+
+// FirstRung returns who is woken first while the ladder has no rota.
+func (c *calendar) FirstRung() []string { return c.Ladder.Receiving[0].Targets }
 
 // calendarDay has the watches that begin on a day. The watch that goes on from the day before is
 // listed only if none begins, or on the first day of a page.
 type calendarDay struct {
-	Date      time.Time
-	Today     bool
-	Watches   []rota.Watch
-	Continues bool // the first watch began earlier, and is cut
+	Date    time.Time
+	Today   bool
+	Watches []calendarWatch
+}
+
+// calendarWatch is a watch within a day.
+type calendarWatch struct {
+	*web.Watch
+	People      []calendarOfficer
+	Hue         int // the number of its first officer's colour
+	Mine        bool
+	Continues   bool // it began on an earlier day
+	EndsThatDay bool
+}
+
+type calendarOfficer struct {
+	Name            string
+	CoverPath       string // of the form that covers the whole shift; "" if the reader may not plan
+	HasLeft, IsSelf bool
 }
 
 // rotaView shows a rota as a calendar, or sends it as a file.
@@ -59,7 +85,7 @@ func rotaView(r *web.Request, i *session.Session) (*web.Response, error) {
 	case "ics":
 		file = ladder.Calendar(p.Ladder.Ladder, owner, p.Now)
 	default:
-		return &web.Response{Name: "rota", Title: r.Text("rota.title"), Data: newCalendar(p, r.PaginationOffset())}, nil
+		return calendarTemplate.Show(r.Text("rota.title"), newCalendar(p, r.PaginationOffset())), nil
 	}
 	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
 		web.SendAttachment(w, r, "rota-"+owner+"."+format, bytes.NewReader(file))
@@ -67,12 +93,22 @@ func rotaView(r *web.Request, i *session.Session) (*web.Response, error) {
 }
 
 func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {
-	c := &calendar{RotaPage: p, Earlier: skippedWeeks - calendarWeeks, Later: -1, Ends: p.Rota.RunsOut(p.Now)}
+	c := &calendar{RotaPage: p, MayPlan: p.MayChange(p.Ladder.Seat), Ends: p.Rota.RunsOut(p.Now), leavers: p.Leavers(p.Ladder)}
+	if skippedWeeks >= calendarWeeks {
+		c.Earlier = p.Path() + "&skip=" + strconv.Itoa(skippedWeeks-calendarWeeks)
+	}
 	now := planner.Local(p.Now, p.Zone)
-	c.EndsSoon = planner.Local(c.Ends, p.Zone).Before(now.AddDate(0, 0, 14))
+	c.LocalEnd = planner.Local(c.Ends, p.Zone)
+	c.EndsSoon = c.LocalEnd.Before(now.AddDate(0, 0, 14))
 	watches := p.Rota.Watches
+	if len(watches) > 0 {
+		c.OnCall = p.NewWatch(watches[0], p.Zone)
+	}
+	if len(watches) > 1 {
+		c.Next = p.NewWatch(watches[1], p.Zone)
+	}
 	if n := slices.IndexFunc(watches, func(w rota.Watch) bool { return slices.Contains(w.Officers, p.Self) }); n >= 0 {
-		c.Mine = &watches[n]
+		c.Mine = p.NewWatch(watches[n], p.Zone)
 	}
 	c.shifts = planner.Shifts(p.Rota, p.Zone)
 	sinceMonday := int(now.Weekday()+6) % 7
@@ -85,7 +121,7 @@ func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {
 			return c
 		}
 		if n == 7*calendarWeeks {
-			c.Later = skippedWeeks + calendarWeeks
+			c.Later = p.Path() + "&skip=" + strconv.Itoa(skippedWeeks+calendarWeeks)
 			return c
 		}
 		day := calendarDay{Date: date, Today: from <= p.Now && p.Now < until}
@@ -93,25 +129,32 @@ func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {
 			if w.From >= until || w.Until <= from {
 				continue
 			}
-			if w.From < from {
-				if n > 0 && w.Until < min(until, p.Ladder.Until) {
-					continue
-				}
-				w.From = from
-				day.Continues = true
+			continues := w.From < from
+			if continues && n > 0 && w.Until < min(until, p.Ladder.Until) {
+				continue
 			}
-			day.Watches = append(day.Watches, w)
+			w.From = max(w.From, from)
+			x := c.newWatch(w)
+			x.Continues, x.EndsThatDay = continues, w.Until < until
+			day.Watches = append(day.Watches, x)
 		}
 		c.Days = append(c.Days, day)
 	}
 }
 
-// ShiftOf returns the time that a click on an officer's name in a watch offers to cover.
-func (c *calendar) ShiftOf(officer string, w rota.Watch) rota.Watch {
-	return planner.WholeShift(c.shifts, officer, w.From)
-}
-
-// Hue returns the number of an officer's colour.
-func (c *calendar) Hue(officer string) int {
-	return slices.Index(rota.Names(c.Rota.People), officer) % calendarHues
+func (c *calendar) newWatch(w rota.Watch) calendarWatch {
+	x := calendarWatch{Watch: c.NewWatch(w, c.Zone), Mine: slices.Contains(w.Officers, c.Self)}
+	for n, name := range w.Officers {
+		if n == 0 {
+			x.Hue = slices.Index(rota.Names(c.Rota.People), name) % calendarHues
+		}
+		o := calendarOfficer{Name: name, HasLeft: slices.Contains(c.leavers, name), IsSelf: name == c.Self}
+		if c.MayPlan {
+			shift := c.NewWatch(planner.WholeShift(c.shifts, name, w.From), c.Zone)
+			o.CoverPath = c.FormPath("cover") + "&" + url.Values{"absent": {name},
+				"from": {shift.From.Format(web.LocalMinute)}, "until": {shift.Until.Format(web.LocalMinute)}}.Encode()
+		}
+		x.People = append(x.People, o)
+	}
+	return x
 }

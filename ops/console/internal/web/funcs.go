@@ -6,9 +6,11 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
@@ -52,6 +54,8 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"pieces":      splitTextAtTimestamps,
 		"betweenTabs": func(text string) []string { return strings.Split(text, "\t") },
 		"hasIPv6":     hasIPv6,
+		"day":         func(t time.Time) string { return formatDay(b, t) },
+		"rotaCaution": func(c planner.Caution) string { return formatRotaCaution(b, c) },
 
 		// What depends on the desk.
 		"clock":              func(t hotline.Time) clockTime { return newClockTime(t, s.GroupTime()) },

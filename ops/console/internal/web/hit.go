@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/hitrules"
 )
 
 // HitRow is a hit as cells of text, with the steps that this officer may take.
@@ -19,6 +20,9 @@ type HitRow struct {
 	Notes          []string // caveats: weak evidence, or limits on who may learn of the hit
 	Steps          []HitStep
 }
+
+// RuleText names the rules that the hit has matched.
+func (x *HitRow) RuleText() string { return hitrules.Text(x.Hit) }
 
 // HitStep is a button beside a hit.
 type HitStep struct {

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -60,6 +61,34 @@ func (r *Request) NewRotaPage(i *session.Session, key string) (*RotaPage, error)
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	return p, nil
+}
+
+// HasSeveral reports whether the party has more than one rota or ladder to choose from.
+func (p *RotaPage) HasSeveral() bool { return len(p.Choices) > 1 }
+
+// Path returns the address of the calendar.
+func (p *RotaPage) Path() string {
+	return "/rota/" + p.Instrument + "?rota=" + url.QueryEscape(p.Key())
+}
+
+// FormPath returns the address of the form for one way to change the rota.
+func (p *RotaPage) FormPath(way string) string {
+	return "/rota/" + p.Instrument + "/" + way + "?rota=" + url.QueryEscape(p.Key())
+}
+
+// LocalMinute is the layout of a field for a date and a time.
+const LocalMinute = "2006-01-02T15:04"
+
+// Watch is a watch with its times in the rota's zone.
+type Watch struct {
+	rota.Watch
+	From, Until time.Time
+	AtOnce      bool // it has begun, or begins with the signature
+}
+
+// NewWatch lays out a watch of a rota in a zone.
+func (p *RotaPage) NewWatch(w rota.Watch, zone *time.Location) *Watch {
+	return &Watch{w, planner.Local(w.From, zone), planner.Local(w.Until, zone), w.From == p.Now}
 }
 
 // formatDay writes a day with the names of its weekday and month, so that no reader can swap day

@@ -23,6 +23,9 @@ type StatementLayout struct {
 	Meaning  []string   // what the statement does not imply
 }
 
+// Urgency returns the status and the precedence of the statement.
+func (x *StatementLayout) Urgency() hotline.Urgency { return UrgencyOf(x.Header) }
+
 // NewStatementLayout lays out a statement as an officer of the party reader will see it. No row is
 // lost: each is either kept or already shown by another field of the result.
 func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
@@ -53,6 +56,33 @@ func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body h
 			if row.Quote == "" {
 				row.Value = r.ShortenTimes(row.Value)
 			}
+			x.Rows = append(x.Rows, row)
+		}
+	}
+	return x
+}
+
+// ContentCard is the content of one or more equal statements, in a review of several.
+type ContentCard struct {
+	view.ContentText
+	Urgency  hotline.Urgency
+	Headline string
+	Said     []view.Row // the title, the author's words and their translation
+	Rows     []view.Row // the rest of the content
+	Protocol []view.Row
+}
+
+// NewContentCard lays out a content for an officer of the party reader.
+func (r *Request) NewContentCard(c view.ContentText, reader hotline.Party) *ContentCard {
+	format := &view.Formatter{Book: r.Book}
+	x := &ContentCard{ContentText: c, Urgency: UrgencyOf(c.Header), Headline: format.Headline(c.Header, nil, reader)}
+	for _, row := range c.Fields {
+		switch {
+		case row.Label == "title", row.Label == "translation", slices.Contains(wordsLabels, row.Label):
+			x.Said = append(x.Said, row)
+		case slices.Contains(protocolLabels, row.Label):
+			x.Protocol = append(x.Protocol, row)
+		case !row.Neutral && row.Label != "tlp":
 			x.Rows = append(x.Rows, row)
 		}
 	}

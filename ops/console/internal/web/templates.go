@@ -52,6 +52,12 @@ func (r *Request) Render(v *Response, closed []error) (string, error) {
 	return Escape(WithoutFormMemory(string(page)), r.Language()), nil
 }
 
+// RenderReading returns the part "reading" in the words of a book, which need not be the reader's.
+// The views that show this part have it checked against the same type.
+func (s *Site) RenderReading(b *codebook.Book, x *StatementLayout) (template.HTML, error) {
+	return execute(s.templatesIn(b), "reading", x)
+}
+
 // execute runs a template. Its output is escaped, and so may be put into another template.
 func execute[T any](set *template.Template, name string, data T) (template.HTML, error) {
 	var b strings.Builder

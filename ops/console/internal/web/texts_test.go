@@ -27,7 +27,7 @@ var tablesOfMethods = map[string]string{"Translate": "console", "TranslateFormTe
 // TestGoNamesTextsThatExist: each key that the code of a view passes is in the codebook. A missing
 // text would show as its key, and only to the officer who meets that rare case.
 func TestGoNamesTextsThatExist(t *testing.T) {
-	for _, folder := range []string{"../..", ".", "../read", "../session"} {
+	for _, folder := range []string{"../..", ".", "../read", "../session", "../write"} {
 		names, err := filepath.Glob(folder + "/*.go")
 		if err != nil || names == nil {
 			t.Fatalf("%s: %v", folder, err)
@@ -150,7 +150,7 @@ func checkPrefix(prefix string) error {
 var placeholder = regexp.MustCompile(`{([a-z-]+)}`)
 
 // filledByScript lists the texts that a page hands to its scripts with their placeholders.
-var filledByScript = []string{"say.in", "say.overdue-by"}
+var filledByScript = []string{"say.in", "say.overdue-by", "write.words-of"}
 
 // checkText checks a key, and that args name the placeholders of its text. Names and values
 // alternate in args.

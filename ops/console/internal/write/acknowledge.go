@@ -7,10 +7,12 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// acknowledgementPage is the data of acknowledge.html. The officer signs for having a statement, so
-// the page shows all of that statement, and little else.
+var acknowledgementTemplate = web.NewTemplate[*acknowledgementPage]("acknowledge")
+
+// acknowledgementPage shows all of a statement, and little else, because the officer signs for
+// having it.
 type acknowledgementPage struct {
-	signButton
+	signingPage
 	Says    string
 	Subject *web.StatementLayout
 	session.StatementStanding
@@ -20,10 +22,10 @@ type acknowledgementPage struct {
 	Signed   []view.Row // the acknowledgement itself
 }
 
-func (r *request) newAcknowledgementPage(s *confirmation, review *officer.SigningReview, button signButton) *acknowledgementPage {
+func (r *request) newAcknowledgementPage(s *confirmation, review *officer.SigningReview, frame signingPage) *acknowledgementPage {
 	h, body := &s.subject.Header, s.subject.Body
 	rows := web.NewCardFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
-	page := &acknowledgementPage{signButton: button, Says: s.Says, Cautions: r.showReview(s, review),
+	page := &acknowledgementPage{signingPage: frame, Says: s.Says, Cautions: r.showReview(s, review),
 		Subject:           r.NewStatementLayout(r.Book, h, body, rows, s.in.Party()),
 		StatementStanding: s.in.Standing(s.subject.InCase(), s.subject.ID),
 		InCase:            r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),

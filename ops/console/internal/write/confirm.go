@@ -37,30 +37,37 @@ func (s *confirmation) markSignedAndRedirect(resultURL string) *web.Response {
 	return web.Redirect(resultURL)
 }
 
-// signButton is the data of the template "sign", the button that ends every confirmation page.
-type signButton struct {
-	Key        string
+// signingPage is what every confirmation page has.
+type signingPage struct {
 	Instrument string
-	Locked     bool             // the signature needs the passphrase
 	Failure    *officer.Failure // why the last attempt failed, or nil
-	Status     hotline.Status   // of a statement that the officer writes or releases, or zero
+	Button     signButton
 }
 
-func (r *request) newSignButton(s *confirmation, failure *officer.Failure) signButton {
-	return signButton{Key: s.Key, Instrument: s.in.Name, Failure: failure,
-		Locked: r.Site.Lock.IsLockedForConvention(s.in.Name)}
+// signButton is the data of the part "sign", the button that ends every confirmation page.
+type signButton struct {
+	Key        string
+	Act        string          // the words of the button
+	Back       string          // where the officer goes instead of signing
+	Passphrase *web.Passphrase // nil unless the desk is locked
+	Status     hotline.Status  // of a statement that the officer writes or releases, or zero
+}
+
+func (r *request) newSigningPage(s *confirmation, failure *officer.Failure) signingPage {
+	return signingPage{Instrument: s.in.Name, Failure: failure,
+		Button: signButton{Key: s.Key, Act: r.Translate("sign-and-send"), Back: "/", Passphrase: r.NewPassphrase(s.in)}}
 }
 
 // signingSummary names the act of signing a message in one sentence.
 func (r *request) signingSummary(i *session.Session, m *officer.Message) string {
-	args := []string{"officer", i.Self.Name, "kind", r.KindName(m.Kind), "parties", r.Formatter().PartyNames(m.To)}
+	name, kind, parties := i.Self.Name, r.KindName(m.Kind), r.Formatter().PartyNames(m.To)
 	switch {
 	case len(m.To) == 0:
-		return r.TranslateFormText("sign-log", args...)
+		return r.TranslateFormText("sign-log", "officer", name, "kind", kind)
 	case m.Cosigner != nil:
-		return r.TranslateFormText("sign-draft", append(args, "releaser", m.Cosigner.Name)...)
+		return r.TranslateFormText("sign-draft", "officer", name, "kind", kind, "parties", parties, "releaser", m.Cosigner.Name)
 	}
-	return r.TranslateFormText("sign-send", args...)
+	return r.TranslateFormText("sign-send", "officer", name, "kind", kind, "parties", parties)
 }
 
 // pathAfterSigning returns where the officer goes on: to the conversation from which they came, or

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
@@ -15,12 +16,14 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// doorPage is the data of door.html, "Report an attack": it takes what was seen, says who attacks
-// whom, and leads to the form of the right act.
+var doorTemplate = web.NewTemplate[*doorPage]("door")
+
+// doorPage is "Report an attack": it takes what was seen, says who attacks whom, and leads to the
+// form of the right act.
 type doorPage struct {
 	commonFormData
-	Desks   []string       // the conventions under which the officer can report
-	Open    []*unsent.Form // the forms of the three acts that the officer has left
+	Desks   []web.Tab  // the conventions under which the officer can report
+	Open    []openForm // the forms of the three acts that the officer has left
 	Hit     *web.HitRow
 	Traffic view.TrafficTable // of the hit
 	Paste   *field
@@ -43,11 +46,11 @@ type sameAttack struct {
 // acts lists what an attack can lead to, with the words for a choice and for a proposal.
 var acts = []struct {
 	kind, signs      hotline.Kind
-	choice, proposal string
+	choice, proposal codebook.Key
 }{
-	{hotline.KindAlert, hotline.KindAssessment, "attack-by-us", "attack-warn"},
-	{hotline.KindInquiry, hotline.KindInquiry, "attack-on-us", "attack-request"},
-	{hotline.KindThirdPartyReport, hotline.KindThirdPartyReport, "attack-between-others", "attack-tell"},
+	{hotline.KindAlert, hotline.KindAssessment, "write.attack-by-us", "write.attack-warn"},
+	{hotline.KindInquiry, hotline.KindInquiry, "write.attack-on-us", "write.attack-request"},
+	{hotline.KindThirdPartyReport, hotline.KindThirdPartyReport, "write.attack-between-others", "write.attack-tell"},
 }
 
 // doorFields lists the answers that the door takes.
@@ -66,7 +69,7 @@ func doorView(r *request) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &doorPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionsOpenToWarnings(),
+	d := &doorPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionTabs(u),
 		Ends: r.newEndsPart(i, a), Kept: map[string]string{}}
 	if a.Hit != nil {
 		d.Hit, d.Traffic = r.NewHitRow(a.Hit), view.NewTrafficTable(a.Hit.Traffic(), maxFormRows, r.Now())
@@ -76,9 +79,9 @@ func doorView(r *request) (*web.Response, error) {
 	for _, x := range doorFields[1:] {
 		d.Kept[x.Name] = strings.Join(u.Answers[x.Name], "\n")
 	}
-	d.Open = slices.DeleteFunc(r.Site.Unsent.SavedNewestFirst(), func(x *unsent.Form) bool {
-		return x.Instrument != i.Name || x.Kind != unsent.WarningForm && (x.About != u.About ||
-			x.Kind != hotline.KindInquiry.String() && x.Kind != hotline.KindThirdPartyReport.String())
+	d.Open = r.openForms(func(x *unsent.Form) bool {
+		isRequestOrReport := x.Kind == hotline.KindInquiry.String() || x.Kind == hotline.KindThirdPartyReport.String()
+		return x.Instrument == i.Name && (x.Kind == unsent.WarningForm || isRequestOrReport && x.About == u.About)
 	})
 	if a.Unsure && !a.Asks() {
 		d.Notes = append(d.Notes, r.TranslateFormText("attack-unsure"))
@@ -88,7 +91,7 @@ func doorView(r *request) (*web.Response, error) {
 	}
 	d.addSameAttacks(r, i, a)
 	d.addActs(r, i, a)
-	return &web.Response{Name: "door", Title: r.Translate("nav-attack"), Data: d}, nil
+	return doorTemplate.Show(r.Translate("nav-attack"), d), nil
 }
 
 func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
@@ -124,13 +127,13 @@ func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Att
 // addActs offers what the officer's roles allow, and names who can do the rest.
 func (d *doorPage) addActs(r *request, i *session.Session, a *officer.Attack) {
 	for _, act := range acts {
-		choice := web.Option{Value: act.kind.String(), Text: r.TranslateFormText(act.choice)}
+		choice := web.Option{Value: act.kind.String(), Text: r.Text(act.choice)}
 		switch to := i.Profile().FilterAddressable(a.Addressees(act.kind)); {
 		case !i.MaySignKind(act.signs):
 			d.Operators = i.OfficersWith(hotline.Operator)
 		case a.Asks():
 		case act.kind == a.Act:
-			choice.Text = r.TranslateFormText(act.proposal, "parties", r.Formatter().PartyNames(to))
+			choice.Text = r.Text(act.proposal, "parties", r.Formatter().PartyNames(to))
 			d.Proposed = &choice
 		default:
 			d.Acts = append(d.Acts, choice)

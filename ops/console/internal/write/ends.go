@@ -46,10 +46,7 @@ func (r *request) newEndsPart(i *session.Session, a *officer.Attack) *endsPart {
 	if a == nil || len(a.Rows)+len(a.Named) == 0 {
 		return nil
 	}
-	p := &endsPart{Sentence: a.Sentence(r.Book), Asks: a.Asks(), Named: strings.Join(a.Named[:min(len(a.Named), 3)], ", ")}
-	if len(a.Named) > 3 {
-		p.Named += " …"
-	}
+	p := &endsPart{Sentence: a.Sentence(r.Book), Asks: a.Asks(), Named: firstOf(a.Named, 3, ", ")}
 	if d := a.Doubt; d != nil && (p.Asks || len(a.Named) == 0) {
 		p.Question = d.Question(r.Book)
 		for _, x := range d.Answers(r.Book, i.Convention().Suite) {
@@ -57,6 +54,14 @@ func (r *request) newEndsPart(i *session.Session, a *officer.Attack) *endsPart {
 		}
 	}
 	return p
+}
+
+// firstOf joins the first values of a list, and marks that there are more.
+func firstOf(list []string, most int, separator string) string {
+	if len(list) > most {
+		return strings.Join(list[:most], separator) + " …"
+	}
+	return strings.Join(list, separator)
 }
 
 // newEndsOfWarning is newEndsPart with the question that stops a warning about an attack on us.

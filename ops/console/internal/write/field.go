@@ -26,15 +26,16 @@ import (
 // "field" renders it.
 type field struct {
 	officer.Question
-	Shape   string // segments, chips, select, answers, file, words, lines or line
-	Label   string
-	Hint    string
-	Example string
-	Options []web.Option
-	Others  []web.Option // further parties, folded away
-	Asks    []asked      // the convention's decision questions
-	Value   string       // the text typed into the field
-	Counts  string       // text of the word counter, with the placeholder {count}
+	Shape     string // segments, chips, select, answers, file, words, lines or line
+	Label     string
+	Hint      string
+	Example   string
+	Blank     string // the text of a menu's empty choice; "" if it has none
+	Options   []web.Option
+	Others    []web.Option // further parties, folded away
+	Decisions []asked      // the convention's decision questions
+	Value     string       // the text typed into the field
+	Counts    string       // text of the word counter, with the placeholder {count}
 	// Proposed is set if Value is a proposal that the officer has not touched.
 	Proposed bool
 	Failure  *officer.Failure // why the answer must change, or nil
@@ -42,15 +43,49 @@ type field struct {
 	Pasted   *pastedTable // what was understood of pasted observations, or nil
 
 	summary string // the chosen options with a short label, for a folded group; or ""
-	// the menu needs no empty choice, because an option such as "not assessed" replaces it
-	noBlank bool
 }
 
 // asked is one of the convention's yes-or-no questions, with the officer's answer.
 type asked struct {
-	Text    string
-	Options []web.Option
-	Open    bool // the question has no answer yet
+	Name, Text   string
+	Options      []web.Option
+	Open         bool // the question has no answer yet
+	Wrong, Focus bool
+}
+
+// optionGroup is the data of the part "options": the choices of one field.
+type optionGroup struct {
+	Name                  string
+	Options               []web.Option
+	Many, Required, Focus bool
+}
+
+// HasChosen reports whether one of the options is chosen.
+func (g optionGroup) HasChosen() bool {
+	return slices.ContainsFunc(g.Options, func(o web.Option) bool { return o.Chosen })
+}
+
+// ShownOptions returns the choices that are always in view.
+func (x *field) ShownOptions() optionGroup {
+	return optionGroup{Name: x.Name, Options: x.Options, Many: x.Many, Focus: x.Focus}
+}
+
+// FoldedOptions returns the further parties.
+func (x *field) FoldedOptions() optionGroup {
+	return optionGroup{Name: x.Name, Options: x.Others, Many: x.Many, Focus: x.Focus}
+}
+
+// HoldsAddresses reports whether a text area is for addresses, and not for words.
+func (x *field) HoldsAddresses() bool {
+	return slices.Contains([]string{schema.Observation, schema.Network, schema.Indicator, schema.Target}, x.Name)
+}
+
+// Lines returns the least height of a text area.
+func (x *field) Lines() int {
+	if slices.Contains([]string{schema.Text, schema.Question, schema.Observation, schema.Note}, x.Name) {
+		return 3
+	}
+	return 2
 }
 
 const (
@@ -73,12 +108,18 @@ func (r *request) newField(i *session.Session, q *officer.Question, answer []str
 		x.Shape = "answers"
 		answer = slices.Concat(answer, make([]string, len(q.Asks)))
 		for n, text := range q.Asks {
-			x.Asks = append(x.Asks, asked{view.TranslateDecisionText(r.Book, &i.Convention().Convention, text),
-				r.translatedChoices(i, q, answer[n:n+1]), answer[n] == ""})
+			x.Decisions = append(x.Decisions, asked{Name: "answer-" + strconv.Itoa(n),
+				Text:    view.TranslateDecisionText(r.Book, &i.Convention().Convention, text),
+				Options: r.translatedChoices(i, q, answer[n:n+1]), Open: answer[n] == ""})
 		}
 	case q.Choices != nil:
 		x.Options = r.translatedChoices(i, q, answer)
 		x.chooseInputControl()
+		if x.Must {
+			x.Blank = r.TranslateFormText("pick")
+		} else if x.isOptional() {
+			x.Blank = r.TranslateFormText("none")
+		}
 		x.mergeBlankWithNotAssessed()
 		x.summary = r.summarizeChoices(x)
 	case slices.Contains(fileFields, q.Name):
@@ -105,7 +146,7 @@ func (x *field) chooseInputControl() {
 	switch wordy := x.Name == schema.TLP || x.Name == schema.Category || x.Name == schema.Choice; {
 	case x.Many, isOutcome(x.Name):
 		x.Shape = "chips"
-	case x.EmptyChoiceTextKey() != "none" && len(x.Options) <= maxSegments && !wordy:
+	case !x.isOptional() && len(x.Options) <= maxSegments && !wordy:
 		x.Shape = "segments"
 	default:
 		x.Shape = "select"
@@ -124,7 +165,7 @@ func (x *field) mergeBlankWithNotAssessed() {
 	if n < 0 || x.Shape != "select" || x.Must {
 		return
 	}
-	x.noBlank = true
+	x.Blank = ""
 	if x.ChosenTexts() == nil { // A browser sends the first option, which must not count as an answer.
 		blank := web.Option{Text: x.Options[n].Text}
 		x.Options = slices.Insert(slices.Delete(x.Options, n, n+1), 0, blank)
@@ -146,17 +187,8 @@ var partyFields = []string{schema.To, schema.Notify, schema.Adviser}
 // Sole returns the only possible releaser, about whom nobody needs to be asked, or "".
 func (x *field) Sole() string { return web.SoleReleaser(&x.Question) }
 
-// EmptyChoiceTextKey returns the text key of a menu's empty choice, or "" if the field always has a
-// value.
-func (x *field) EmptyChoiceTextKey() string {
-	switch {
-	case x.Must:
-		return "pick"
-	case x.noBlank || slices.Contains(always, x.Name):
-		return ""
-	}
-	return "none"
-}
+// isOptional reports whether a statement can do without the answer.
+func (x *field) isOptional() bool { return !x.Must && !slices.Contains(always, x.Name) }
 
 // translatedChoices returns the choices of a question in the reader's language.
 func (r *request) translatedChoices(i *session.Session, q *officer.Question, answer []string) (list []web.Option) {
@@ -210,7 +242,7 @@ func (x *field) ChosenTexts() (list []string) {
 // isUnanswered reports whether a required field has no answer, or an incomplete one.
 func (x *field) isUnanswered() bool {
 	if x.Shape == "answers" {
-		return slices.ContainsFunc(x.Asks, func(a asked) bool { return a.Open })
+		return slices.ContainsFunc(x.Decisions, func(a asked) bool { return a.Open })
 	}
 	return x.Must && x.Value == "" && x.ChosenTexts() == nil
 }
@@ -229,6 +261,11 @@ func markInvalidFields(fields []*field, failure *officer.Failure) (explained boo
 		}
 		x.Focus = x.Failure != nil && !focused
 		focused = focused || x.Focus
+		firstOpen := slices.IndexFunc(x.Decisions, func(a asked) bool { return a.Open })
+		for n := range x.Decisions {
+			a := &x.Decisions[n]
+			a.Wrong, a.Focus = a.Open, x.Focus && n == firstOpen
+		}
 	}
 	return explained
 }

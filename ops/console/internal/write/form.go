@@ -14,17 +14,21 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// formPage is the data of form.html.
+var formTemplate = web.NewTemplate[*formPage]("form")
+
+// formPage is the form of one kind of statement.
 type formPage struct {
 	*officer.Guide
 	commonFormData
-	About *web.StatementLayout
-	Hit   *web.HitRow
-	Paste *field // the box for what was seen, if the form begins with it
-	Ends  *endsPart
-	First []*field           // the questions that an officer always answers
-	More  collapsibleSection // optional questions, and those with a default
-	Files bool               // the form takes a file
+	Purpose      string
+	OtherSubject string // path of the list from which the subject was picked, or ""
+	About        *web.StatementLayout
+	Hit          *web.HitRow
+	Paste        *field // the box for what was seen, if the form begins with it
+	Ends         *endsPart
+	First        []*field           // the questions that an officer always answers
+	More         collapsibleSection // optional questions, and those with a default
+	Files        bool               // the form takes a file
 
 	AwaitsFurther bool // see awaitsFurtherState
 }
@@ -54,6 +58,11 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
 		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
 	d.addReferencedItem(r, i)
+	blank := r.newBlankForm(i, f.Kind)
+	d.Purpose = blank.Purpose
+	if d.About != nil && f.About != "" {
+		d.OtherSubject = blank.Path
+	}
 	shown := officer.Answers{}
 	for _, q := range g.Questions {
 		answer, answered := u.Answers[q.Name]
@@ -85,7 +94,8 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 	d.AwaitsFurther = awaitsFurtherState(g, shown)
 	d.arrangeReply()
 	d.addEnds(r, i)
-	v := &web.Response{Name: "form", Title: codebook.Sentence(r.KindName(f.Kind)), Refused: failure != nil, Data: d}
+	v := formTemplate.Show(codebook.Sentence(r.KindName(f.Kind)), d)
+	v.Refused = failure != nil
 	if failure == nil {
 		return v, d.addPreview(r, i, shown)
 	}

@@ -21,17 +21,68 @@ import (
 
 // commonFormData is what every form shows besides its questions.
 type commonFormData struct {
-	Unsent   *unsent.Form
+	Unsent  *unsent.Form
+	Saved   savedForm
+	Preview preview
+	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
+}
+
+// savedForm is the data of the parts "form-left-open" and "form-kept".
+type savedForm struct {
+	Path     string
+	Time     string // of the last change
+	Status   hotline.Status
 	Stored   bool // the form is on disk
 	LeftOpen bool // its answers could be taken for those of a new, ACTUAL event
-	Preview  preview
-	Failure  *officer.Failure // why the last attempt failed; nil if the error is shown at a field
 }
 
 func (r *request) newCommonFormData(u *unsent.Form) commonFormData {
-	return commonFormData{Unsent: u, Stored: r.Site.Unsent.FindSavedVersion(u) != nil,
-		LeftOpen: r.Method == http.MethodGet && (u.Status() != hotline.Actual || r.Now()-u.At > unsent.AbandonedAfter),
-		Preview:  preview{Heading: r.TranslateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
+	saved := savedForm{Path: u.URL(), Time: web.LocalTime(u.At, r.Site.GroupTime()), Status: u.Status(),
+		Stored:   r.Site.Unsent.FindSavedVersion(u) != nil,
+		LeftOpen: r.Method == http.MethodGet && (u.Status() != hotline.Actual || r.Now()-u.At > unsent.AbandonedAfter)}
+	return commonFormData{Unsent: u, Saved: saved,
+		Preview: preview{Heading: r.TranslateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
+}
+
+// openForm is a link to a form that the officer has begun and not sent.
+type openForm struct {
+	Path, Name, Excerpt string
+	At                  hotline.Time
+}
+
+// openForms returns the begun forms that are wanted, the newest first.
+func (r *request) openForms(wanted func(*unsent.Form) bool) (list []openForm) {
+	for _, u := range r.Site.Unsent.SavedNewestFirst() {
+		if !wanted(u) {
+			continue
+		}
+		x := openForm{Path: u.URL(), Excerpt: u.Excerpt(), At: u.At}
+		switch u.Kind {
+		case unsent.WarningForm:
+			x.Name = r.Translate("nav-warn")
+		case unsent.DoorForm:
+			x.Name = r.Translate("nav-attack")
+		default:
+			k, _ := hotline.KindByName(u.Kind)
+			x.Name = codebook.Sentence(r.KindName(k))
+		}
+		list = append(list, x)
+	}
+	return list
+}
+
+// conventionTabs links a form without a subject to the same form under each convention in which
+// the officer can warn. It returns nil if there is no choice.
+func (r *request) conventionTabs(u *unsent.Form) (tabs []web.Tab) {
+	names := r.conventionsOpenToWarnings()
+	if len(names) < 2 || u.About != "" {
+		return nil
+	}
+	for _, name := range names {
+		other := unsent.Form{Instrument: name, Kind: u.Kind}
+		tabs = append(tabs, web.Tab{Path: other.URL(), Label: name, Current: name == u.Instrument})
+	}
+	return tabs
 }
 
 // collapsibleSection is a group of questions that is collapsed unless one of them needs the
@@ -50,7 +101,8 @@ func (f collapsibleSection) Open() bool {
 
 // SelectionSummary returns the values selected in the section's fields, which are shown while the
 // section is collapsed.
-func (f collapsibleSection) SelectionSummary() (list []string) {
+func (f collapsibleSection) SelectionSummary() string {
+	var list []string
 	for _, x := range f.Fields {
 		if x.Name == schema.TLP {
 			list = append(list, "TLP:"+x.Value)
@@ -58,7 +110,7 @@ func (f collapsibleSection) SelectionSummary() (list []string) {
 			list = append(list, x.summary)
 		}
 	}
-	return list
+	return strings.Join(list, " · ")
 }
 
 // newUnsentForm returns an empty form about the subject that the request names.
@@ -158,16 +210,22 @@ type preview struct {
 	HTML     template.HTML // empty while answers are missing
 }
 
+// Languages returns the choices of the preview's menu.
+func (p preview) Languages() (list []web.Option) {
+	for _, l := range codebook.Languages {
+		list = append(list, web.Option{Value: string(l), Text: web.LanguageNames[l], Chosen: l == p.Language})
+	}
+	return list
+}
+
 // renderPreview renders a statement in the language of the preview.
-func (r *request) renderPreview(p *preview, h *hotline.Header, body hotline.Body, rows []view.Row) error {
+func (r *request) renderPreview(p *preview, h *hotline.Header, body hotline.Body, rows []view.Row) (err error) {
 	reader := h.From
 	if len(h.To) > 0 {
 		reader, p.Heading = h.To[0], r.TranslateFormText("will-read", "parties", r.Formatter().PartyNames(h.To))
 	}
-	var b strings.Builder
 	book := r.Site.Book(p.Language)
-	err := web.TemplatesOf(book)["form"].ExecuteTemplate(&b, "reading", r.NewStatementLayout(book, h, body, rows, reader))
-	p.HTML = template.HTML(b.String())
+	p.HTML, err = r.Site.RenderReading(book, r.NewStatementLayout(book, h, body, rows, reader))
 	return err
 }
 

@@ -1,6 +1,7 @@
 package write
 
 import (
+	"strings"
 	"sync"
 
 	"example.org/hotline/hotline"
@@ -10,21 +11,25 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// subjects is the data of the page on which the officer picks the statement or hit that a form is
-// about.
+var subjectsTemplate = web.NewTemplate[*subjects]("subjects")
+
+// subjects is the page on which the officer picks the statement or hit that a form is about.
 type subjects struct {
-	Instrument string
-	*officer.Form
-	Hits []*web.HitRow // the sensor hits that a detection can adopt
-	List []subjectChoice
-	Cut  bool // older statements may be missing from List
+	blankForm
+	OwnSight      bool   // the form needs no subject
+	Nothing       string // the heading of an empty list
+	MayBeOutdated bool
+	Hits          []*web.HitRow // the sensor hits that a detection can adopt
+	List          []subjectChoice
+	Cut           bool // older statements may be missing from List
 }
 
 // subjectChoice is a statement that the officer can pick for a form to refer to, with the first
 // words of its text.
 type subjectChoice struct {
 	officer.Subject
-	Words string
+	Urgency hotline.Urgency
+	Words   string
 }
 
 // maxSubjects limits two things in the list of a form's subjects: the statements without an open
@@ -32,9 +37,10 @@ type subjectChoice struct {
 const maxSubjects = 20
 
 func subjectPickerView(r *request, i *session.Session, f *officer.Form) (*web.Response, error) {
-	d, p := &subjects{Instrument: i.Name, Form: f}, r.Formatter()
-	v := &web.Response{Name: "subjects", Title: r.KindName(f.Kind), Data: d}
-	if f.Kind == hotline.KindDetection {
+	d := &subjects{blankForm: r.newBlankForm(i, f.Kind), OwnSight: f.Kind == hotline.KindDetection,
+		Nothing: strings.TrimRight(r.TranslateFormText("no-subject"), ".。")}
+	v := subjectsTemplate.Show(r.KindName(f.Kind), d)
+	if d.OwnSight {
 		hits, _, err := i.Reader().Hits(r.Context())
 		for _, h := range hits {
 			d.Hits = append(d.Hits, r.NewHitRow(&h))
@@ -50,10 +56,12 @@ func subjectPickerView(r *request, i *session.Session, f *officer.Form) (*web.Re
 	}
 	wg.Wait()
 	for n, s := range list {
-		if d.List[n].Subject = s; read[n] != nil {
-			d.List[n].Words = bodyExcerpt(p, read[n].Body)
+		d.List[n] = subjectChoice{Subject: s, Urgency: hotline.Urgency{Status: s.Status, Precedence: s.Precedence}}
+		if read[n] != nil {
+			d.List[n].Words = bodyExcerpt(r.Formatter(), read[n].Body)
 		}
 	}
+	d.MayBeOutdated = r.MayBeOutdated()
 	return v, err
 }
 

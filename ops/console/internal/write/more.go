@@ -12,9 +12,11 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// formListPage is the data of the view that lists the forms.
+var formListTemplate = web.NewTemplate[*formListPage]("write")
+
+// formListPage lists the forms.
 type formListPage struct {
-	Open  []*unsent.Form // forms that the officer began and has not sent
+	Open  []openForm // forms that the officer began and has not sent
 	Desks []formsOf
 }
 
@@ -27,7 +29,17 @@ type formsOf struct {
 
 type formGroup struct {
 	Heading string
-	Forms   []*officer.Form
+	Forms   []blankForm
+}
+
+// blankForm says what the form of a kind is for.
+type blankForm struct {
+	Kind          hotline.Kind
+	Path, Purpose string
+}
+
+func (r *request) newBlankForm(i *session.Session, k hotline.Kind) blankForm {
+	return blankForm{k, "/write/" + i.Name + "/" + k.String(), r.TranslateFormText("does-" + k.String())}
 }
 
 // job is something that an officer sets out to do outside a case.
@@ -60,6 +72,11 @@ func (r *request) jobsOf(i *session.Session) []web.Link {
 				Label: r.Text(j.label)})
 		}
 	}
+	if len(r.Site.Sessions) > 1 {
+		for n := range list {
+			list[n].ID += "-" + i.Name
+		}
+	}
 	return list
 }
 
@@ -81,7 +98,7 @@ func formGroupOf(k hotline.Kind) int {
 // formListView lists the forms that the officer has begun and not sent, then the jobs. All
 // blank forms are one click further.
 func formListView(r *request) (*web.Response, error) {
-	w := &formListPage{Open: r.Site.Unsent.SavedNewestFirst()}
+	w := &formListPage{Open: r.openForms(func(*unsent.Form) bool { return true })}
 	for _, i := range r.Sessions() {
 		of := formsOf{i.Name, r.jobsOf(i), []formGroup{{Heading: r.TranslateFormText("group-report")},
 			{Heading: r.TranslateFormText("group-ask")},
@@ -89,10 +106,10 @@ func formListView(r *request) (*web.Response, error) {
 		for n := range officer.Forms {
 			if f := &officer.Forms[n]; i.Profile().MaySign(f) {
 				g := &of.Groups[formGroupOf(f.Kind)]
-				g.Forms = append(g.Forms, f)
+				g.Forms = append(g.Forms, r.newBlankForm(i, f.Kind))
 			}
 		}
 		w.Desks = append(w.Desks, of)
 	}
-	return &web.Response{Name: "write", Title: r.Translate("jobs"), Data: w}, nil
+	return formListTemplate.Show(r.Translate("jobs"), w), nil
 }

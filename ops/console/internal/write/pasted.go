@@ -1,6 +1,8 @@
 package write
 
 import (
+	"cmp"
+	"fmt"
 	"hash/crc32"
 	"maps"
 	"net/url"
@@ -36,14 +38,28 @@ type pastedTable struct {
 	Corrected bool
 	Question  string         // set if the officer must give the fields their roles
 	Likely    *reading.Offer // the answer that one action confirms, or nil
-	Samples   []reading.Sample
-	Version   string
+	Samples   []pastedSample
 	Unread    []pastedQuestion
 	Unused    string // names what the text has and no row
 
 	Indicators     []web.Option
 	MoreIndicators bool
 	names          []string
+}
+
+// pastedSample is one line of the text, in pieces.
+type pastedSample struct {
+	reading.Sample
+	ID     string
+	Pieces []pastedPiece
+}
+
+// pastedPiece is a value of a sample with the other roles that it can have, or the text between.
+type pastedPiece struct {
+	Text           string
+	Name           string // of its field, or ""
+	Role, RoleName string
+	Choices        []web.Option
 }
 
 // pastedQuestion asks for a value that the rows lack.
@@ -54,7 +70,7 @@ type pastedQuestion struct {
 }
 
 type pastedRow struct {
-	Key                  string
+	ID                   string
 	Time, Source, Target pastedCell
 	Protocol             string
 	Count                uint64
@@ -117,9 +133,12 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 func (r *request) addPastedBox(t *pastedTable, read *reading.Result, text string) {
 	box := reading.NewBox(read, text)
 	unknown := indicators.FilterUnrecognised(box.Names)
-	t.Samples, t.names = box.Samples, slices.DeleteFunc(box.Names, func(name string) bool { return slices.Contains(unknown, name) })
+	t.names = slices.DeleteFunc(box.Names, func(name string) bool { return slices.Contains(unknown, name) })
 	// A browser keeps a menu open as long as its element stays, so each text has its own.
-	t.Version = strconv.Itoa(int(crc32.ChecksumIEEE([]byte(text))))
+	version := crc32.ChecksumIEEE([]byte(text))
+	for n, sample := range box.Samples {
+		t.Samples = append(t.Samples, r.newPastedSample(sample, fmt.Sprintf("sample-%d-%d", n, version)))
+	}
 	switch q := read.Unassigned; {
 	case box.Likely != nil:
 		t.Question, t.Likely = r.TranslateFormText("rows-likely", "line", strconv.Itoa(q.Line)), box.Likely
@@ -128,20 +147,34 @@ func (r *request) addPastedBox(t *pastedTable, read *reading.Result, text string
 	}
 }
 
+func (r *request) newPastedSample(sample reading.Sample, id string) pastedSample {
+	x := pastedSample{Sample: sample, ID: id}
+	for _, piece := range sample.Pieces {
+		p := pastedPiece{Text: piece.Text, Name: piece.Name, Role: string(piece.Role)}
+		p.RoleName = r.TranslateFormText("role-" + cmp.Or(p.Role, "none"))
+		for _, c := range piece.Choices {
+			p.Choices = append(p.Choices,
+				web.Option{Value: c.Correction, Text: r.TranslateFormText("role-" + cmp.Or(string(c.Role), "none"))})
+		}
+		x.Pieces = append(x.Pieces, p)
+	}
+	return x
+}
+
 func (r *request) newPastedQuestion(p *reading.Problem) pastedQuestion {
-	ask := func(key string) string {
-		return r.TranslateFormText(key, "line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text))
+	ask := func(key codebook.Key) string {
+		return r.Text(key, "line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text))
 	}
 	switch p.Cause {
 	case reading.PortSide:
-		return pastedQuestion{Text: ask("row-ask-port"), Answers: []web.Option{
+		return pastedQuestion{Text: ask("write.row-ask-port"), Answers: []web.Option{
 			{Value: reading.PortOfTarget, Text: r.TranslateFormText("role-target")},
 			{Value: reading.PortOfSource, Text: r.TranslateFormText("role-source")},
 			{Value: reading.WithoutPort, Text: r.TranslateFormText("role-none")}}}
 	case reading.UnknownDate:
-		return pastedQuestion{Text: ask("row-ask-date") + " " + r.TranslateFormText("row-no-time"), Date: true}
+		return pastedQuestion{Text: ask("write.row-ask-date") + " " + r.TranslateFormText("row-no-time"), Date: true}
 	}
-	q := pastedQuestion{Text: ask("row-ask-zone") + " " + r.TranslateFormText("row-no-time")}
+	q := pastedQuestion{Text: ask("write.row-ask-zone") + " " + r.TranslateFormText("row-no-time")}
 	if reading.IsZone(p.Text) { // Another time of the text has it.
 		q.Answers = []web.Option{{Value: reading.SetZone(p.Text), Text: p.Text}}
 	}
@@ -209,26 +242,26 @@ func (r *request) newPastedRow(row *reading.Row) pastedRow {
 	} else if row.Last != 0 {
 		cells.Seen += " – " + web.UTCTime(row.Last, row.First)
 	}
-	x := pastedRow{Key: row.Key, Protocol: cells.Protocol, Count: cells.Count, Open: row.Open != nil,
+	x := pastedRow{ID: "row-" + row.Key, Protocol: cells.Protocol, Count: cells.Count, Open: row.Open != nil,
 		Time:   pastedCell{cells.Seen, has(ofTime)},
 		Source: pastedCell{cells.Source, has(ofRoles) || has(reading.GuessedPort) && row.SourcePort != 0},
 		Target: pastedCell{cells.Target, has(ofRoles) || has(reading.GuessedPort) && row.TargetPort != 0}}
-	offer := func(correction, text string) {
-		x.Corrections = append(x.Corrections, web.Option{Value: correction, Text: r.TranslateFormText(text)})
+	offer := func(correction string, text codebook.Key) {
+		x.Corrections = append(x.Corrections, web.Option{Value: correction, Text: r.Text(text)})
 	}
 	if row.Open != nil && row.Open.Cause == reading.DayOrMonth {
-		offer(reading.DayFirst, "row-day-first")
-		offer(reading.MonthFirst, "row-month-first")
+		offer(reading.DayFirst, "write.row-day-first")
+		offer(reading.MonthFirst, "write.row-month-first")
 	}
 	if row.Open != nil && row.Open.Cause == reading.TimeElsewhere {
 		x.Time.Guessed = true
-		offer(row.Open.UseTime(), "row-use-time")
-		offer(row.Open.IgnoreTime(), "row-ignore-time")
+		offer(row.Open.UseTime(), "write.row-use-time")
+		offer(row.Open.IgnoreTime(), "write.row-ignore-time")
 	}
 	if has(ofRoles) || row.Open != nil && row.Open.Cause == reading.Direction {
-		offer(row.Confirm(), "row-confirm")
+		offer(row.Confirm(), "write.row-confirm")
 	}
-	offer(row.Swap(), "row-swap")
-	offer(row.Drop(), "row-drop")
+	offer(row.Swap(), "write.row-swap")
+	offer(row.Drop(), "write.row-drop")
 	return x
 }

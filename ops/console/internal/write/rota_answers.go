@@ -13,10 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// localMinute is the layout of a field for a date and a time.
-const localMinute = "2006-01-02T15:04"
-
-// rotaForm is the data of rota-form.html.
+// rotaForm holds the answers to one way of changing a rota.
 type rotaForm struct {
 	*web.RotaPage
 	Way     string // cover, successor, turns or table
@@ -36,39 +33,11 @@ func (f *rotaForm) proposeTurns() {
 	f.NoOrder = next.Officers == nil
 	f.Form.Set("from", planner.Local(f.Now, f.Zone).Add(-8*time.Hour).Format(time.DateOnly)+"T08:00")
 	if next.From != 0 {
-		f.Form.Set("from", planner.Local(next.From, f.Zone).Format(localMinute))
+		f.Form.Set("from", planner.Local(next.From, f.Zone).Format(web.LocalMinute))
 	}
 	if next.Each != 0 {
 		f.Form.Set("hours", strconv.Itoa(int(next.Each/time.Hour)))
 	}
-}
-
-// Columns returns the table's columns of officers, if a person must choose from them.
-func (f *rotaForm) Columns() []planner.Column { return f.OfficerColumns(f.Form.Get("table")) }
-
-// Places returns the officers who take turns, and empty places for more.
-func (f *rotaForm) Places() []string {
-	chosen := rota.Without(f.Form["officer"], "")
-	return append(chosen, make([]string, max(2, len(f.Liaisons(f.Ladder.Seat))-len(chosen)))...)
-}
-
-// Others returns the officers who can be woken, but cannot acknowledge.
-func (f *rotaForm) Others() []string { return rota.Without(f.Eligible(), f.Liaisons(f.Ladder.Seat)...) }
-
-// Wrong reports whether the refusal is about a field.
-func (f *rotaForm) Wrong(field string) bool { return f.Failure != nil && f.Failure.Field == field }
-
-// Asks reports whether the form shows a question that only a refusal brings up.
-func (f *rotaForm) Asks(field string) bool { return f.Wrong(field) || f.Form.Has(field) }
-
-// Channels returns those that the ladders name, in their order.
-func (f *rotaForm) Channels() (names []string) {
-	for _, l := range f.Ladders {
-		for _, c := range l.Contacts {
-			names = append(names, rota.Without(c.Channels, names...)...)
-		}
-	}
-	return names
 }
 
 // changes returns what the answers do to the ladders.
@@ -134,7 +103,7 @@ func (f *rotaForm) turns(zone *time.Location) ([]rota.Watch, error) {
 }
 
 func (f *rotaForm) wallTime(field string) (time.Time, error) {
-	t, err := time.Parse(localMinute, f.Form.Get(field))
+	t, err := time.Parse(web.LocalMinute, f.Form.Get(field))
 	if err != nil {
 		return t, officer.SayWrong(field, "needed")
 	}

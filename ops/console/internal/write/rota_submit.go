@@ -8,17 +8,49 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
-// rotaReview is the data of rota-review.html.
+var rotaReviewTemplate = web.NewTemplate[*rotaReview]("rota-review")
+
+// rotaReview shows what a change of the rota does, before it is signed.
 type rotaReview struct {
-	signButton
-	Plan   *plannedRota
-	Duties []desk.DutyView // open ones that reach into the change, and keep their officers
-	Back   string          // the form with its answers
+	signingPage
+	Plan       *plannedRota
+	Changes    []rotaChange
+	ShownUntil string           // the end of the rotas that are to be signed; "" if there are none
+	Duties     []*desk.DutyView // open ones that reach into the change, and keep their officers
+}
+
+// rotaChange is what happens to one ladder.
+type rotaChange struct {
+	Seat           hotline.Seats
+	Ladder         *hotline.Ladder // nil if it stays
+	Listed, Folded []rotaDifference
+	Cautions       []planner.Caution
+}
+
+// rotaDifference is a watch that changes.
+type rotaDifference struct {
+	*web.Watch
+	Rota        string // "" if the party has only one
+	Replaces    []string
+	UndoesCover bool
+}
+
+func (p *plannedRota) layOut(differences []rota.Difference) (list []rotaDifference) {
+	for _, d := range differences {
+		x := rotaDifference{Watch: p.NewWatch(d.Watch, p.Zones[d.Zone]), Replaces: d.Replaces, UndoesCover: d.UndoesCover}
+		if p.HasSeveral() {
+			x.Rota = d.Rota
+		}
+		list = append(list, x)
+	}
+	return list
 }
 
 func submitRota(r *request, i *session.Session) (*web.Response, error) {
@@ -71,12 +103,23 @@ func (p *plannedRota) prepare(r *request, i *session.Session) (err error) {
 	return nil
 }
 
-func (r *request) newRotaReview(s *confirmation, button signButton) *rotaReview {
-	page := &rotaReview{signButton: button, Plan: s.rota, Back: r.keepRotaForm(s.in, s.rota.Way, s.rota.Form)}
+func (r *request) newRotaReview(s *confirmation, frame signingPage) *rotaReview {
+	p := s.rota
+	page := &rotaReview{signingPage: frame, Plan: p}
+	page.Button.Act, page.Button.Back = r.Translate("sign"), r.keepRotaForm(s.in, p.Way, p.Form)
+	if until := p.ShownUntil(); until != 0 {
+		page.ShownUntil = view.Clock(until)
+	}
+	for _, c := range p.Changes {
+		if c.Ladder.Ladder != nil || len(c.Cautions) > 0 {
+			page.Changes = append(page.Changes,
+				rotaChange{c.Seat, c.Ladder.Ladder, p.layOut(c.Listed()), p.layOut(c.Folded()), c.Cautions})
+		}
+	}
 	for _, d := range s.in.KnownStatus().Duties {
 		ours := d.Class == hotline.DutyAcknowledge || d.Class.Owned()
 		if ours && (s.rota.begins <= max(d.Deadline, s.rota.Now) || d.Next != nil && s.rota.begins <= d.Next.Due) {
-			page.Duties = append(page.Duties, d)
+			page.Duties = append(page.Duties, &d)
 		}
 	}
 	return page

@@ -12,11 +12,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// confirmationPage is the data of sheet.html.
+var (
+	confirmationTemplate = web.NewTemplate[*confirmationPage]("sheet")
+	reviewTemplate       = web.NewTemplate[*reviewPage]("review")
+)
+
+// confirmationPage shows a single statement or draft before it is signed.
 type confirmationPage struct {
-	signButton
+	signingPage
 	Says      string
-	Act       string // the words of the button
 	Letter    *web.StatementLayout
 	InCase    *web.Link // nil for an alert, and outside a case
 	Answers   string    // first words of the other party's statement that this one answers
@@ -27,21 +31,20 @@ type confirmationPage struct {
 
 	TakesBack *retractedStatement // nil unless a retraction is signed
 
-	Draft *view.Draft            // the draft to release, or nil
-	Parts []*web.StatementLayout // the other statements of a drafted correction, or a second new one
+	Withdrawal *web.Withdrawal        // of the draft to release, or nil
+	Parts      []*web.StatementLayout // the other statements of a drafted correction, or a second new one
 }
 
 // retractedStatement names the subject of a retraction.
 type retractedStatement struct {
 	web.Link
-	Intro, Words string
-	TLP          hotline.TLP // may be stricter than that of the retraction
+	Words string
+	TLP   hotline.TLP // may be stricter than that of the retraction
 }
 
 // newRetractedStatement names a statement by its id if it cannot be read.
 func (r *request) newRetractedStatement(i *session.Session, id hotline.ID) *retractedStatement {
-	x := &retractedStatement{Intro: r.Text("mobile.takes-back"),
-		Link: web.Link{Path: "/statement/" + i.Name + "/" + id.String(), Label: id.Short()}}
+	x := &retractedStatement{Link: web.Link{Path: "/statement/" + i.Name + "/" + id.String(), Label: id.Short()}}
 	if o := i.CachedStatement(r.Context(), id); o != nil {
 		x.Label = r.Formatter().Headline(&o.Header, nil, i.Party()) + ", " + r.Isolate(web.UTCTime(o.Header.Issued, r.Now()))
 		x.Words = r.Formatter().FirstWords(o.Body)
@@ -51,7 +54,7 @@ func (r *request) newRetractedStatement(i *session.Session, id hotline.ID) *retr
 }
 
 // newConfirmationPage lays out a single statement or draft for signing.
-func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningReview, button signButton) *confirmationPage {
+func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningReview, frame signingPage) *confirmationPage {
 	st, body := s.previewSignedStatement()
 	fields := web.NewLocalTimeFields(r.Book)
 	if s.draft != nil {
@@ -62,14 +65,14 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 	h := &st.Header
 	l := r.NewStatementLayout(r.Book, h, body, fields.AddDisclaimers(h, body, nil).Rows, s.in.Party())
 	d := &confirmationPage{
-		signButton: button, Says: s.Says, Letter: l, Answers: r.RepliedToExcerpt(s.in, h),
+		signingPage: frame, Says: s.Says, Letter: l, Answers: r.RepliedToExcerpt(s.in, h),
 		InCase:  r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
 		Readers: r.CapitalizeAndShortenTimes(review.Readers), Cautions: r.showReview(s, review),
 	}
 	d.AsksWords = s.proposal != nil
-	d.Status, d.Act = h.Status, r.Translate("sign-and-send")
+	d.Button.Status = h.Status
 	if s.draft == nil && len(h.Authors) > 1 {
-		d.Act = r.Translate("sign-as-draft")
+		d.Button.Act = r.Translate("sign-as-draft")
 	}
 	if slices.Contains(h.Answered(), hotline.RequestStop) {
 		d.Sources = r.sourcesToStop(s.in, h.Case, h.To[0])
@@ -81,8 +84,9 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 	if len(h.Notify) > 0 {
 		l.Meaning, d.Readers = append(l.Meaning, d.Readers[0]), d.Readers[1:]
 	}
-	if d.Draft = s.draft; d.Draft != nil {
-		for _, part := range officer.CorrectionParts(d.Draft) {
+	if s.draft != nil {
+		d.Withdrawal = web.NewWithdrawal(s.in.Name, s.draft.Statement, d.Cautions.Grave != nil)
+		for _, part := range officer.CorrectionParts(s.draft) {
 			rows := web.NewLocalTimeFields(r.Book).AddStatement(s.in.Documents, part.Statement, part.Body).Rows
 			d.Parts = append(d.Parts, r.NewStatementLayout(r.Book, &part.Statement.Header, part.Body, rows, s.in.Party()))
 		}
@@ -102,7 +106,7 @@ func (d *confirmationPage) addSecondStatement(r *request, s *confirmation) error
 	if err != nil {
 		return err
 	}
-	second := r.newConfirmationPage(s, review, d.signButton)
+	second := r.newConfirmationPage(s, review, d.signingPage)
 	d.Says += " " + second.Says
 	d.Parts = append(d.Parts, second.Letter)
 	for _, x := range second.Cautions.List {
@@ -114,32 +118,45 @@ func (d *confirmationPage) addSecondStatement(r *request, s *confirmation) error
 	return nil
 }
 
-// reviewPage is the data of the review's template.
+// reviewPage shows the statements that the officer acknowledges together.
 type reviewPage struct {
 	*view.ReviewText
-	signButton
+	signingPage
 	Corrections []correctionCard
+	Cards       []*web.ContentCard // the contents that are part of no correction
+}
+
+func (r *request) newReviewPage(s *confirmation, frame signingPage) *reviewPage {
+	page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.Formatter(), s.review), signingPage: frame}
+	for _, content := range page.Contents {
+		page.Cards = append(page.Cards, r.NewContentCard(content, s.in.Party()))
+	}
+	for _, c := range s.corrections {
+		page.addCorrection(r, s.in, c)
+	}
+	return page
 }
 
 // correctionCard shows a correction as one act, with its statements folded away.
 type correctionCard struct {
-	Heading, Words, Language string
-	Corrects                 []string
-	Parts                    []view.ContentText
+	Heading  string
+	Words    web.Words
+	Corrects []string
+	Parts    []*web.ContentCard
 }
 
 // addCorrection moves the statements of a correction from the contents into a card.
 func (p *reviewPage) addCorrection(r *request, i *session.Session, c *casefile.Correction) {
-	card := correctionCard{Words: view.TextOf(c.Main.Body), Language: view.LanguageOf(c.Main.Body)}
+	card := correctionCard{Words: web.Words{Text: view.TextOf(c.Main.Body), Language: view.LanguageOf(c.Main.Body)}}
 	card.Heading, card.Corrects = r.DescribeCorrection(i, c)
-	var others []view.ContentText
-	for _, content := range p.Contents {
+	var others []*web.ContentCard
+	for _, content := range p.Cards {
 		if slices.ContainsFunc(c.Parts(), func(x *casefile.Statement) bool { return x.ID == content.First }) {
 			card.Parts = append(card.Parts, content)
 		} else {
 			others = append(others, content)
 		}
 	}
-	p.Contents = others
+	p.Cards = others
 	p.Corrections = append(p.Corrections, card)
 }

@@ -12,6 +12,13 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
+var signedTemplate = web.NewTemplate[signedPage]("signed")
+
+// signedPage replaces a confirmation page once all is signed.
+type signedPage struct {
+	Outcome string // path of the page that shows the result
+}
+
 // confirmationView shows exactly what the officer signs.
 func confirmationView(r *request) (*web.Response, error) {
 	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
@@ -21,7 +28,7 @@ func confirmationView(r *request) (*web.Response, error) {
 	if outcome := s.outcome.Load(); outcome != nil {
 		// Show a page instead of redirecting to the result: the browser's Back button would land
 		// here and be sent forward again.
-		return &web.Response{Name: "signed", Title: r.Translate("signed-already"), Data: *outcome}, nil
+		return signedTemplate.Show(r.Translate("signed-already"), signedPage{*outcome}), nil
 	}
 	return renderConfirmation(r, s, nil), nil
 }
@@ -29,39 +36,32 @@ func confirmationView(r *request) (*web.Response, error) {
 // renderConfirmation shows what the officer is about to sign. failure is why the last attempt
 // failed, or nil.
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *web.Response {
-	v, button := &web.Response{Refused: failure != nil}, r.newSignButton(s, failure)
-	if s.rota != nil {
-		v.Name, v.Title = "rota-review", r.Text("rota.changes")
-		v.Data = r.newRotaReview(s, button)
-		return v
-	}
-	if s.review != nil {
-		v.Name, v.Title = "review", r.Translate("review")
-		page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.Formatter(), s.review), signButton: button}
-		for _, c := range s.corrections {
-			page.addCorrection(r, s.in, c)
-		}
-		v.Data = page
-		return v
+	v := r.showConfirmation(s, r.newSigningPage(s, failure))
+	v.Refused = failure != nil && v.Status == 0 // An error page keeps its own status.
+	return v
+}
+
+func (r *request) showConfirmation(s *confirmation, frame signingPage) *web.Response {
+	switch {
+	case s.rota != nil:
+		return rotaReviewTemplate.Show(r.Text("rota.changes"), r.newRotaReview(s, frame))
+	case s.review != nil:
+		return reviewTemplate.Show(r.Translate("review"), r.newReviewPage(s, frame))
 	}
 	review, err := r.reviewToSign(s)
 	switch {
 	case err != nil:
 		return web.ErrorView(r.Request, err, view.TextOf(s.message.Body))
 	case s.warning != nil:
-		v.Name, v.Title = "warn-review", r.TranslateFormText("warn-review")
-		v.Data = r.newWarningReview(s, review, button)
+		return warningReviewTemplate.Show(r.TranslateFormText("warn-review"), r.newWarningReview(s, review, frame))
 	case s.subject != nil:
-		v.Name, v.Title = "acknowledge", r.Translate("sign")
-		v.Data = r.newAcknowledgementPage(s, review, button)
-	default:
-		page := r.newConfirmationPage(s, review, button)
-		if err := page.addSecondStatement(r, s.then); err != nil {
-			return web.ErrorView(r.Request, err, "")
-		}
-		v.Name, v.Title, v.Data = "sheet", r.Translate("sign"), page
+		return acknowledgementTemplate.Show(r.Translate("sign"), r.newAcknowledgementPage(s, review, frame))
 	}
-	return v
+	page := r.newConfirmationPage(s, review, frame)
+	if err := page.addSecondStatement(r, s.then); err != nil {
+		return web.ErrorView(r.Request, err, "")
+	}
+	return confirmationTemplate.Show(r.Translate("sign"), page)
 }
 
 // handleSignAndSend signs and sends what the officer has confirmed, and redirects to the statement.
@@ -160,5 +160,5 @@ func (r *request) signRota(s *confirmation) *web.Response {
 		}
 		s.in.NoteSigning(sent)
 	}
-	return s.markSignedAndRedirect("/rota/" + s.in.Name + "?rota=" + p.Key())
+	return s.markSignedAndRedirect(p.Path())
 }

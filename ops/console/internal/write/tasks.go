@@ -90,11 +90,10 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 }
 
 func (r *request) newRelease(i *session.Session, d *view.Draft) *confirmation {
-	args := []string{"officer", i.Self.Name, "kind", r.KindName(d.Statement.Header.Kind), "parties",
-		view.JoinParties(d.Whole().Header.To)}
-	says := r.Translate("sign-release", args...)
+	kind := r.KindName(d.Statement.Header.Kind)
+	says := r.Translate("sign-release", "officer", i.Self.Name, "kind", kind, "parties", view.JoinParties(d.Whole().Header.To))
 	if len(d.Statement.Header.To) == 0 {
-		says = r.TranslateFormText("sign-log", args...)
+		says = r.TranslateFormText("sign-log", "officer", i.Self.Name, "kind", kind)
 	}
 	return &confirmation{in: i, Says: says, draft: d}
 }
@@ -103,7 +102,7 @@ func (r *request) newRelease(i *session.Session, d *view.Draft) *confirmation {
 func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.DraftReview {
 	r := &request{Request: in}
 	review := i.Composer().ReviewDraft(r.Context(), r.Formatter(), d)
-	page := r.newConfirmationPage(r.newRelease(i, d), review, signButton{})
+	page := r.newConfirmationPage(r.newRelease(i, d), review, signingPage{})
 	return &mobile.DraftReview{Reading: page.Letter.ForTelephone(), SigningReview: review, Says: page.Says,
 		Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
 }

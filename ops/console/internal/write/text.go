@@ -109,6 +109,8 @@ func (r *request) sayAsButtonDoes(i *session.Session, text *officer.Message, a o
 	return m, nil
 }
 
+var refusedTextTemplate = web.NewTemplate[*web.ComposeBox]("talk")
+
 // renderRefusedText shows a refused message in a compose box on a page of its own, so that the text
 // survives even if our group is unreachable.
 func (r *request) renderRefusedText(i *session.Session, failure *officer.Failure) *web.Response {
@@ -119,5 +121,7 @@ func (r *request) renderRefusedText(i *session.Session, failure *officer.Failure
 	if back := r.PostFormValue("back"); strings.HasPrefix(back, "/case/") || strings.HasPrefix(back, "/state/") {
 		c.Path = back
 	}
-	return &web.Response{Name: "talk", Title: r.Translate("refused"), Refused: true, Data: c}
+	v := refusedTextTemplate.Show(r.Translate("refused"), c)
+	v.Refused = true
+	return v
 }

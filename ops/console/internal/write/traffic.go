@@ -74,7 +74,9 @@ func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Respo
 	return r.storeConfirmationAndRedirect(s), nil
 }
 
-// stillSeenPage is the data of still-seen.html.
+var stillSeenTemplate = web.NewTemplate[*stillSeenPage]("still-seen")
+
+// stillSeenPage asks which of the addresses that were taken back the victim still sees.
 type stillSeenPage struct {
 	Instrument, To, Case string
 	Addresses            []officer.Choice
@@ -90,7 +92,7 @@ func (r *request) askWhatIsStillSeen(i *session.Session, a officer.Answers) (*we
 	for _, q := range g.Questions {
 		if q.Name == schema.StillSeen {
 			d := &stillSeenPage{i.Name, a.Text(schema.To), a.Text(schema.Case), q.Choices}
-			return &web.Response{Name: "still-seen", Title: r.Translate("step-continues"), Data: d}, nil
+			return stillSeenTemplate.Show(r.Translate("step-continues"), d), nil
 		}
 	}
 	return nil, nil

@@ -16,21 +16,28 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// warnPage is the data of warn.html.
+var (
+	warnTemplate      = web.NewTemplate[*warnPage]("warn")
+	operatorsTemplate = web.NewTemplate[*operatorRequiredPage]("operators")
+)
+
+// warnPage is the form of a warning.
 type warnPage struct {
 	commonFormData
-	Desks   []string // the conventions under which the officer can warn
-	Open    []*unsent.Form
+	Desks   []web.Tab // the conventions under which the officer can warn
+	Open    []openForm
 	Hit     *web.HitRow
-	HitGone string // says that the hit no longer waits, or is ""
-	Traffic view.TrafficTable
-	Case    string // path of the case, if an earlier attempt has opened it
+	HitGone string            // says that the hit no longer waits, or is ""
+	Traffic view.TrafficTable // empty if Paste shows the rows
+	Case    string            // path of the case, if an earlier attempt has opened it
 	Ends    *endsPart
-	Main    map[string]*field
-	Folds   []collapsibleSection
-	Claims  []string // sentences that say which party lists each target as its own
-	Missing []*field
-	Follows *signingEffects // what happens when the officer signs
+
+	Paste, To                      *field // or nil
+	Description, Sending, Decision []*field
+	Folds                          []collapsibleSection
+	Claims                         []string        // sentences that say which party lists each target as its own
+	Missing                        []web.Link      // to the questions that still need an answer
+	Follows                        *signingEffects // what happens when the officer signs
 	// Cautions holds all if the form can sign, and otherwise only the grave ones.
 	Cautions cautions
 	// Sources holds the observed source addresses that the warning leaves out with their targets.
@@ -39,14 +46,31 @@ type warnPage struct {
 	// without a separate review page.
 	Whole *warningReviewPage
 
-	fields []*field // all fields, in the order in which the page shows them
+	main   map[string]*field // those that are not folded away, by name
+	fields []*field          // all fields, in the order in which the page shows them
 }
 
-// mainOrder lists the main questions in the order of warn.html. They include each required
+// FirstSources returns the beginning of Sources.
+func (d *warnPage) FirstSources() string { return firstOf(d.Sources, 5, " ") }
+
+// These are the main questions of a warning, in the order of the page. They include each required
 // question that may lack a proposal.
-var mainOrder = []string{schema.Observation, schema.Title, schema.Text, "sector", schema.Incident, schema.State,
-	schema.To, schema.Target, schema.Precedence, schema.Status, schema.Releaser,
-	schema.Answer, schema.Always, schema.Verdict}
+var (
+	descriptionFields = []string{schema.Title, schema.Text, "sector", schema.Incident, schema.State}
+	sendingFields     = []string{schema.Target, schema.Precedence, schema.Status, schema.Releaser}
+	decisionFields    = []string{schema.Answer, schema.Always, schema.Verdict}
+	mainOrder         = slices.Concat([]string{schema.Observation}, descriptionFields, []string{schema.To}, sendingFields, decisionFields)
+)
+
+// mainFields returns those of the named fields that the form has.
+func (d *warnPage) mainFields(names []string) (list []*field) {
+	for _, name := range names {
+		if x := d.main[name]; x != nil {
+			list = append(list, x)
+		}
+	}
+	return list
+}
 
 // warningFormView shows the form of a warning as the officer has left it.
 func warningFormView(r *request) (*web.Response, error) {
@@ -55,9 +79,11 @@ func warningFormView(r *request) (*web.Response, error) {
 		return nil, err
 	}
 	if !i.MaySignKind(hotline.KindAssessment) {
-		d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.MaySignKind(hotline.KindText),
-			Operators: i.OfficersWith(hotline.Operator)}
-		return &web.Response{Name: "operators", Title: r.Translate("nav-warn"), Data: d}, nil
+		d := &operatorRequiredPage{Operators: i.OfficersWith(hotline.Operator)}
+		if i.MaySignKind(hotline.KindText) {
+			d.WritePath = r.newBlankForm(i, hotline.KindText).Path
+		}
+		return operatorsTemplate.Show(r.Translate("nav-warn"), d), nil
 	}
 	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
 	defer i.KeepAnswersForAutosave(r.Context(), r.Act)
@@ -68,12 +94,10 @@ func warningFormView(r *request) (*web.Response, error) {
 	return r.renderWarning(i, u, false, nil)
 }
 
-// operatorRequiredPage is the data of operators.html, which tells an officer without the operator
-// role who can start a warning.
+// operatorRequiredPage tells an officer without the operator role who can start a warning.
 type operatorRequiredPage struct {
-	Instrument string
-	Operators  []string
-	MayWrite   bool
+	Operators []string
+	WritePath string // of the form for a message; "" if the officer may sign none
 }
 
 // needsUnlistedTargetsAnswer reports whether q is the unanswered question whether unlisted targets
@@ -134,7 +158,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(signErr, error(failure))
 	}
-	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionsOpenToWarnings(),
+	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionTabs(u),
 		Claims: w.DescribeTargetOwners(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.Now())}
 	if w.Hit != nil {
 		d.Hit = r.NewHitRow(w.Hit)
@@ -148,21 +172,22 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 		d.Case = i.CaseURL(*w.Case)
 	}
 	if u.About == "" {
-		d.Open = slices.DeleteFunc(r.Site.Unsent.SavedNewestFirst(), func(x *unsent.Form) bool {
-			return x.Kind != unsent.WarningForm || x.About == ""
-		})
+		d.Open = r.openForms(func(x *unsent.Form) bool { return x.Kind == unsent.WarningForm && x.About != "" })
 	}
 	d.Ends = r.newEndsOfWarning(i, w.Attack, u.Answers)
 	d.addFields(r, i, w)
-	v := &web.Response{Name: "warn", Title: r.Translate("nav-warn"), Refused: submitted, Data: d}
+	if d.Hit == nil && d.Paste != nil && d.Paste.Pasted != nil {
+		d.Traffic = view.TrafficTable{}
+	}
+	v := warnTemplate.Show(r.Translate("nav-warn"), d)
+	v.Refused = submitted
 	d.showFailureAtField(failure, submitted)
 	if signErr != nil {
 		d.Failure = officer.Explain(signErr)
 	}
 	if d.Ends.Blocks() {
 		d.Ends.Refused = submitted
-		d.Missing = slices.Insert(d.Missing, 0, &field{Question: officer.Question{Field: officer.Field{Name: endsButton}},
-			Label: r.TranslateFormText("attack-who")})
+		d.Missing = slices.Insert(d.Missing, 0, web.Link{Path: "#q-" + endsButton, Label: r.TranslateFormText("attack-who")})
 	}
 	if failure != nil || d.Ends.Blocks() {
 		return v, nil
@@ -172,7 +197,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 
 // addFields adds the questions of a plan, with the officer's answers or the proposed ones.
 func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning) {
-	d.Main = map[string]*field{}
+	d.main = map[string]*field{}
 	topics := map[codebook.Key][]*field{}
 	for _, q := range w.Questions {
 		if q.Name == schema.Note || q.Name == schema.Answer && len(q.Asks) == 0 {
@@ -182,22 +207,22 @@ func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning)
 		}
 		x := r.newWarningField(i, w, q, d.Unsent.Answers)
 		if slices.Contains(mainOrder, q.Name) && (q.Name != schema.Releaser || len(q.Choices) > 1) {
-			d.Main[q.Name] = x
+			d.main[q.Name] = x
 		} else {
 			topic := officer.WarningFormSection(q.Name)
 			topics[topic] = append(topics[topic], x)
 		}
 	}
-	if x, answers := d.Main[schema.Verdict], d.Main[schema.Answer]; x != nil &&
+	if x, answers := d.main[schema.Verdict], d.main[schema.Answer]; x != nil &&
 		(len(x.Choices) < 2 || answers != nil && answers.isUnanswered()) {
 		// Ask for a verdict only if the answers to the convention's questions leave a choice.
-		delete(d.Main, schema.Verdict)
+		delete(d.main, schema.Verdict)
 	}
-	for _, name := range mainOrder {
-		if x := d.Main[name]; x != nil {
-			d.fields = append(d.fields, x)
-		}
-	}
+	d.Paste, d.To = d.main[schema.Observation], d.main[schema.To]
+	d.Description = d.mainFields(descriptionFields)
+	d.Sending = d.mainFields(sendingFields)
+	d.Decision = d.mainFields(decisionFields)
+	d.fields = d.mainFields(mainOrder)
 	for _, topic := range officer.WarningTopics {
 		if list := topics[topic]; list != nil {
 			d.Folds = append(d.Folds,
@@ -205,14 +230,15 @@ func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning)
 			d.fields = append(d.fields, list...)
 		}
 	}
+	headings := map[string]string{schema.Answer: r.Translate("warn-questions"), schema.Text: r.Translate("warn-seen")}
 	for _, x := range d.fields {
 		if x.isUnanswered() {
-			d.Missing = append(d.Missing, x)
+			d.Missing = append(d.Missing, web.Link{Path: "#q-" + x.Name, Label: cmp.Or(headings[x.Name], x.Label)})
 		}
 	}
-	first := d.Main[schema.Text]
+	first := d.main[schema.Text]
 	if d.Hit == nil && d.Unsent.Answers.Text(schema.Observation) == "" {
-		first = d.Main[schema.Observation]
+		first = d.main[schema.Observation]
 	}
 	if first != nil && !d.Ends.Blocks() {
 		first.Focus = true
@@ -281,7 +307,7 @@ func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) 
 // addAlertPreview adds a preview of the alert, and the consequences of signing. While the
 // convention's questions are unanswered, it assumes that every answer is yes.
 func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Warning) error {
-	if x := d.Main[schema.Answer]; x != nil && x.isUnanswered() {
+	if x := d.main[schema.Answer]; x != nil && x.isUnanswered() {
 		given := copyAnswers(d.Unsent.Answers)
 		given[schema.Answer] = slices.Repeat([]string{"yes"}, len(x.Asks))
 		w, _ = r.planWarning(i, d.Unsent, given)
@@ -298,7 +324,7 @@ func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Wa
 		d.Failure == nil && d.Cautions.Grave == nil && d.Preview.Language == r.Language() &&
 		!r.Site.Lock.IsLockedForConvention(i.Name) {
 		s := r.signing.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
-		d.Whole = r.newWarningReview(s, review, r.newSignButton(s, nil))
+		d.Whole = r.newWarningReview(s, review, r.newSigningPage(s, nil))
 		d.Cautions = d.Whole.Cautions.without("sources-missing")
 	}
 	d.Follows = r.describeSigningEffects(w)

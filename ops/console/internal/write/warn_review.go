@@ -4,23 +4,43 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
-// warningReviewPage is the data of warn-review.html.
+var warningReviewTemplate = web.NewTemplate[*warningReviewPage]("warn-review")
+
+// warningReviewPage shows all statements of a warning before they are signed.
 type warningReviewPage struct {
-	signButton
-	Back      string
-	Act       string // the words of the button
+	signingPage
 	Alerts    []addressedAlert
-	Decisions []view.Row            // the convention's questions with their answers
-	Records   []officer.WarningText // the detection and the assessments
-	Neutral   []view.Row            // the facts of Records that say nothing
+	Decisions []view.Row      // the convention's questions with their answers
+	Records   []warningRecord // the detection and the assessments
+	Neutral   []view.Row      // the facts of Records that say nothing
 	Follows   *signingEffects
 	Claims    []string // sentences that say which party lists each target as its own
 	Cautions  cautions
+}
+
+// warningRecord is a statement of a warning that stays in our log.
+type warningRecord struct {
+	officer.WarningText
+	IsAssessment bool
+}
+
+// Facts returns the coded facts of the alerts and assessments.
+func (d *warningReviewPage) Facts() (rows []view.Row) {
+	for _, a := range d.Alerts {
+		rows = append(rows, a.Rows...)
+	}
+	for _, x := range d.Records {
+		if x.IsAssessment {
+			rows = append(rows, x.Rows...)
+		}
+	}
+	return rows
 }
 
 // signingEffect is one sentence that tells the officer what signing a warning will cause.
@@ -55,21 +75,21 @@ type addressedAlert struct {
 }
 
 // newWarningReview lays out every statement of a warning, and all that follows from signing them.
-func (r *request) newWarningReview(s *confirmation, review *officer.SigningReview, button signButton) *warningReviewPage {
+func (r *request) newWarningReview(s *confirmation, review *officer.SigningReview, frame signingPage) *warningReviewPage {
 	w, p := s.warning, r.Formatter()
-	d := &warningReviewPage{signButton: button, Back: w.form.URL(),
-		Act: r.TranslateFormText("warn-sign-below"), Follows: r.describeSigningEffects(w.Warning),
+	d := &warningReviewPage{signingPage: frame, Follows: r.describeSigningEffects(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
 		Cautions: r.showReview(s, review)}
+	d.Button.Act, d.Button.Back = r.TranslateFormText("warn-sign-below"), w.form.URL()
 	var to []hotline.Party
-	act := "warn-sign"
+	act := codebook.Key("write.warn-sign")
 	for n, text := range w.TextsToReview(p) {
 		h := text.Header
-		d.Status = h.Status
+		d.Button.Status = h.Status
 		if h.Kind == hotline.KindAlert {
 			to = append(to, h.To...)
 			if len(h.Authors) > 1 {
-				act = "warn-draft"
+				act = "write.warn-draft"
 			}
 			heading := r.TranslateFormText("will-read", "parties", p.PartyNames(h.To))
 			d.Alerts = append(d.Alerts,
@@ -79,7 +99,7 @@ func (r *request) newWarningReview(s *confirmation, review *officer.SigningRevie
 		if c := &s.in.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {
 			for k, yes := range h.Answers {
 				d.Decisions = append(d.Decisions, view.Row{Name: view.TranslateDecisionText(r.Book, c, c.Questions[k]),
-					Value: r.Say(map[bool]string{true: "yes", false: "no"}[yes])})
+					Value: r.Text(map[bool]codebook.Key{true: "say.yes", false: "say.no"}[yes])})
 			}
 		}
 		text.Rows = slices.DeleteFunc(text.Rows, func(row view.Row) bool {
@@ -90,11 +110,11 @@ func (r *request) newWarningReview(s *confirmation, review *officer.SigningRevie
 				row.Label == "verdict" && h.Verdict == hotline.Notifiable
 		})
 		if len(text.Rows) > 0 {
-			d.Records = append(d.Records, text)
+			d.Records = append(d.Records, warningRecord{text, h.Kind == hotline.KindAssessment})
 		}
 	}
 	if to != nil {
-		d.Act = r.TranslateFormText(act, "parties", p.PartyNames(to))
+		d.Button.Act = r.Text(act, "parties", p.PartyNames(to))
 	}
 	return d
 }
