@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -15,6 +16,7 @@ const maxChanges = 8
 
 // amendment is a new version of the convention, in the reader's language.
 type amendment struct {
+	ID      string
 	Title   string
 	Changes []string
 	Urgent  bool // it was made without us, and our authorities must read it now
@@ -23,15 +25,16 @@ type amendment struct {
 
 // newAmendments returns the amendments among what needs a person. Their words come from the
 // documents that this desk has verified.
-func newAmendments(b *codebook.Book, v *desk.StatusView, documents *ceremony.Documents) (list []amendment) {
+func newAmendments(b *codebook.Book, i *session.Session, v *desk.StatusView) (list []amendment) {
 	for _, it := range view.AttentionFromStatus(v).Items {
 		if it.Version == 0 {
 			continue
 		}
 		x := amendment{Title: b.Text("attention.amendment", "version", fmt.Sprint(it.Version),
 			"time", time.UnixMilli(int64(it.ValidFrom)).UTC().Format("2006-01-02 15:04 UTC"))}
+		x.ID = fmt.Sprintf("amendment-%s-%d", i.Name, len(list))
 		x.Urgent = it.Duty.Urgency().IsUrgent()
-		if a := ceremony.SignedAmendment(documents.Conventions, it.Version); a != nil {
+		if a := ceremony.SignedAmendment(i.Documents.Conventions, it.Version); a != nil {
 			x.Changes = a.Changes(b)
 		}
 		if x.Folded = len(x.Changes) > maxChanges; len(x.Changes) == 0 || it.Count > 1 {

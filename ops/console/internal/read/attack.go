@@ -2,6 +2,7 @@ package read
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -9,6 +10,15 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
 )
+
+// attackList is the data of the part "attacks".
+type attackList struct {
+	Rows        []attackRow
+	UnreadCases int // in which more attacks may go on
+}
+
+// IsEmpty reports whether no attack goes on, as far as the desk has read.
+func (l attackList) IsEmpty() bool { return len(l.Rows) == 0 && l.UnreadCases == 0 }
 
 // attackRow is an attack that goes on, as Now and Shift list it.
 type attackRow struct {
@@ -28,6 +38,23 @@ const maxRowButtons = 2
 
 func newAttackRow(r *web.Request, i *session.Session, a *view.Attack) attackRow {
 	return attackRow{Attack: *a, AttackText: r.Formatter().AttackText(a, i.Party()), Instrument: i.Name, Path: i.CaseURL(a.ID)}
+}
+
+// RowID returns the id of the row's element.
+func (a attackRow) RowID() string {
+	return fmt.Sprintf("attack-%s-%s-%s-%s", a.Instrument, a.ID.ID.Short(), a.First.Victim, a.First.Other)
+}
+
+// Badges returns the status and the precedence of the attack's case.
+func (a attackRow) Badges() hotline.Urgency { return badgesOf(&a.CaseSummary) }
+
+// RowButtons returns the buttons as a list shows them: quiet, and described by the row's title.
+func (a attackRow) RowButtons() (list []button) {
+	for _, b := range a.Buttons {
+		b.Quiet, b.DescribedBy = true, "title-"+a.RowID()
+		list = append(list, b)
+	}
+	return list
 }
 
 // newAttackRows returns the rows of a list, with their buttons.

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// button is the data of the template "button". Without a Word, it is a link to Path. With a Word,
+// button is the data of the part "button". Without a Word, it is a link to Path. With a Word,
 // such as "stopped", it is a form that posts this value to Path, together with a party and a
 // statement of the case.
 type button struct {
@@ -18,10 +18,13 @@ type button struct {
 	Word  string
 	To    hotline.Party
 	About hotline.ID
+
+	Quiet       bool   // it is not the main button of its page
+	DescribedBy string // the id of the element that says what it is about, or ""
 }
 
 func wordButton(i *session.Session, label, word string, to hotline.Party, about *casefile.Statement) button {
-	return button{web.Link{Path: "/traffic/" + i.Name, Label: label}, word, to, about.ID}
+	return button{Link: web.Link{Path: "/traffic/" + i.Name, Label: label}, Word: word, To: to, About: about.ID}
 }
 
 // turnButtons returns the buttons with which this officer can take our turn, the main one first.

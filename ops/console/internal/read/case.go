@@ -14,13 +14,16 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// casePage is the data of case.html.
+var caseTemplate = web.NewTemplate[*casePage]("case")
+
+// casePage is one case: how it stands, its conversation, and what is owed in it.
 type casePage struct {
 	*view.Case
 	Instrument string
 	Path       string
 	Title      string
 	With       string // the names of the other parties
+	PartyPath  string // of the other party; "" unless there is just one
 	Ending     string // says how the case ended; "" while it is open
 	Standing   *standing
 	Warnings   []string // what the ledger notes beside the case
@@ -45,7 +48,7 @@ type casePage struct {
 
 // questionCount is the present count of a question in the case.
 type questionCount struct {
-	ID       hotline.ID
+	Path     string
 	Question string
 	Rows     []view.Row
 }
@@ -63,6 +66,9 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	p := &casePage{Case: c, Instrument: i.Name, Path: i.CaseURL(in),
 		Title: r.CaseTitle(i, i.CachedStatement(r.Context(), c.Subject)),
 		With:  r.Formatter().PartyNames(c.Parties), Ending: describeCaseEnding(r, c)}
+	if len(c.Parties) == 1 {
+		p.PartyPath = i.PartyURL(c.Parties[0])
+	}
 	p.Thread = newThread(r, i, &c.Conversation, p.Path, p.Title)
 	p.Thread.Several, p.Thread.ReviewPath = len(c.Parties) > 1, "/review/"+i.Name+"/"+in.Key()
 	p.Thread.showActs(r, i, c.File)
@@ -79,8 +85,8 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	p.addPendingAlertDetails(r, i)
 	p.Notes = newNotesPanel(r, i, c)
 	for _, q := range c.Questions {
-		p.Counts = append(p.Counts,
-			questionCount{q.ID, q.Asks.Text, web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows})
+		rows := web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows
+		p.Counts = append(p.Counts, questionCount{"/statement/" + i.Name + "/" + q.ID.String(), q.Asks.Text, rows})
 	}
 	if p.Standing, err = (threadOfCase{c, p.Thread}).newStanding(r, i); err != nil {
 		return nil, err
@@ -92,9 +98,13 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 		p.Composer = newComposeBox(r, i, p.Thread, c.Parties)
 		setCase(p.Composer, c.Entries[n-1].ID, c.Status, c.TLP)
 	}
-	return &web.Response{Name: "case", Title: codebook.Sentence(r.Label("case")),
-		About: topAlarmInThread(r, p.Thread), Data: p}, nil
+	v := caseTemplate.Show(codebook.Sentence(r.Label("case")), p)
+	v.About = topAlarmInThread(r, p.Thread)
+	return v, nil
 }
+
+// Badges returns the status and the precedence of the case.
+func (p *casePage) Badges() hotline.Urgency { return badgesOf(&p.CaseSummary) }
 
 // addMarks adds what the ledger notes beside the case, such as SUSPENDED.
 func (p *casePage) addMarks(r *web.Request) {
@@ -142,6 +152,9 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 		}
 	}
 	labelFormButtons(r, p.File, p.NextSteps)
+	for n := range p.NextSteps {
+		p.NextSteps[n].Button.Quiet = n > 0
+	}
 	for _, a := range p.More {
 		// A missed deadline has its own button.
 		if i.IsOnlyReleaser(a.Form, p.Status) || a.Form == hotline.KindLateReason {

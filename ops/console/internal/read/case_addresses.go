@@ -20,7 +20,8 @@ import (
 type trafficSummary struct {
 	*view.Entry
 	Sources, Targets, Indicators truncatedList
-	First, Last                  hotline.Time
+	Truncated                    bool   // the case has more addresses than the desk reads
+	Period                       string // in which the traffic was seen; "" without rows
 	Omitted                      uint64
 	Class                        string // incident type and severity
 	Ticket                       string
@@ -40,7 +41,10 @@ type listedValue struct {
 }
 
 // truncatedList is a list that shows its first values and folds away the others.
-type truncatedList struct{ First, Rest []listedValue }
+type truncatedList struct {
+	Heading     string
+	First, Rest []listedValue
+}
 
 // listingRanks orders the states. An address with several rows has the state that comes first.
 var listingRanks = []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted}
@@ -49,8 +53,9 @@ func rankOf(v listedValue) int { return slices.Index(listingRanks, v.State) }
 
 // newTruncatedList lists each value once. It never folds away one that no longer stands, because
 // somebody must act on it.
-func newTruncatedList(values []listedValue) (list truncatedList) {
+func newTruncatedList(heading string, values []listedValue) truncatedList {
 	const shown = 5
+	list := truncatedList{Heading: heading}
 	var unique []listedValue
 	for _, v := range values {
 		if i := slices.IndexFunc(unique, func(have listedValue) bool { return have.Text == v.Text }); i < 0 {
@@ -85,7 +90,7 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *traffi
 	others := elsewhere.Of(c.ID, c.Status, c.Addresses, known.Attacks, known.UnreadCases)
 	others.Incomplete = others.Incomplete || !known.AttacksRead
 	s := &trafficSummary{Entry: e, Omitted: view.TrafficOf(e.Body).Omitted, Ticket: facts.Ticket,
-		Advice: others.Advice(r.Formatter(), c.Addresses)}
+		Truncated: c.AddressesCut, Advice: others.Advice(r.Formatter(), c.Addresses)}
 	for _, a := range others.Attacks {
 		s.Elsewhere = append(s.Elsewhere, r.NewSharedAttack(i, a))
 	}
@@ -123,6 +128,7 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 	var sources, targets, signs []listedValue
 	var standing hotline.Traffic
 	var lines, others []string
+	var first, last hotline.Time
 	label := hotline.TLPClear
 	for _, l := range c.Addresses {
 		value := func(text string) listedValue {
@@ -138,7 +144,7 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 		} else {
 			cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{l.Row}}, 1, r.Now()).Rows[0]
 			sources, targets = append(sources, value(l.Row.Source)), append(targets, value(cells.Target))
-			s.First, s.Last = min(cmp.Or(s.First, l.Row.First), l.Row.First), max(s.Last, l.Row.First, l.Row.Last)
+			first, last = min(cmp.Or(first, l.Row.First), l.Row.First), max(last, l.Row.First, l.Row.Last)
 		}
 		switch label = hotline.StrictestTLP(label, l.TLP); {
 		case l.State != indicators.Added:
@@ -149,11 +155,25 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 			standing.Rows = append(standing.Rows, l.Row)
 		}
 	}
-	s.Sources, s.Targets, s.Indicators = newTruncatedList(sources), newTruncatedList(targets), newTruncatedList(signs)
+	s.Sources = newTruncatedList(r.Translate("seen-sources"), sources)
+	s.Targets = newTruncatedList(r.Translate("seen-targets"), targets)
+	s.Indicators = newTruncatedList(r.Label("indicators"), signs)
+	if first != 0 {
+		s.Period = formatPeriod(first, last, r.Site.GroupTime())
+	}
 	standing.Omitted = s.Omitted
 	if lines = slices.Concat(r.Formatter().TrafficLines(standing), lines, others); len(lines) > 0 {
 		s.Copy = c.Status.String() + " " + hotline.StrictestTLP(label, s.Label()).String() + "\n" + strings.Join(lines, "\n")
 	}
+}
+
+// formatPeriod writes a period in UTC. It names a day only once, and not at all if it is today.
+func formatPeriod(first, last, now hotline.Time) string {
+	text := web.UTCTime(first, now)
+	if web.UTCTime(last, now) != text {
+		text += " – " + web.UTCTime(last, first)
+	}
+	return text + " UTC"
 }
 
 // addFormats adds the downloads. All hold the whole case, except the abuse report: it goes to a

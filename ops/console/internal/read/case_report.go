@@ -20,6 +20,7 @@ import (
 type reportForm struct {
 	Kind     hotline.Kind
 	Action   string // path of the full form
+	Back     string // path of the case
 	About    hotline.ID
 	Subjects []web.Tab // the statements that the form could be about, if there are several
 	Subject  string
@@ -70,7 +71,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	about := subjects[chosen]
 	change := unsent.ChangeNamed(r.FormValue("change"))
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
-		Title: codebook.Sentence(r.KindName(kind))}
+		Back: i.CaseURL(c.ID), Title: codebook.Sentence(r.KindName(kind))}
 	if change != "" {
 		f.Action += "?change=" + string(change)
 	}

@@ -19,22 +19,25 @@ import (
 // standing is the top of a case: how it stands, whose turn it is, and what was said last.
 type standing struct {
 	view.Standing
-	Rows     []attackRow  // of the attacks that go on, in place of the sentence
-	Since    hotline.Time // of the statement that is its source; 0 if there is none
-	Class    string       // "bad" while a victim says that the traffic continues
-	Victims  []string     // the victims' words that Sentence leaves out
-	Buttons  []victimButtons
-	Stopped  []button // "We stopped it", for each victim of traffic from our side
-	Newest   *newestMessage
-	Timeline template.HTML // empty while it would show a single act
+	Rows []attackRow // of the attacks that go on, in place of the sentence
+	// NamesRoutes is set if each row must say from where to where its traffic goes.
+	NamesRoutes bool
+	Since       hotline.Time // of the statement that is its source; 0 if there is none
+	Class       string       // "bad" while a victim says that the traffic continues
+	Victims     []string     // the victims' words that Sentence leaves out
+	Buttons     []victimButtons
+	Stopped     []button // "We stopped it", for each victim of traffic from our side
+	Newest      *newestMessage
+	Timeline    template.HTML // empty while it would show a single act
 }
 
 // victimButtons are our words to one party whose traffic has hit us.
 type victimButtons struct {
+	Action    string
 	To        hotline.Party
 	Case      hotline.ID
-	Stop      bool     // no request to stop waits for its answer or its release
-	Again     bool     // we have asked before
+	Stop      string   // the label of the request to stop; "" while one waits for its answer or release
+	StopLeads bool     // that request is the main button
 	Releasers []string // of the request; nil if it needs none
 	// AskOrigin leads to a request to another state, if To has only reported the traffic, or says
 	// that it is not from its networks.
@@ -45,7 +48,8 @@ type victimButtons struct {
 // newestMessage is the beginning of the last statement that officers wrote.
 type newestMessage struct {
 	*message
-	From, Text string
+	From      string
+	Beginning web.Words
 }
 
 const (
@@ -67,6 +71,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 			s.Rows = append(s.Rows, newAttackRow(r, i, a))
 		}
 	}
+	s.NamesRoutes = len(s.Rows) > 1 || len(p.Trail) > 0
 	isInRow := func(w *casefile.Attack) bool {
 		return slices.ContainsFunc(s.Rows, func(a attackRow) bool {
 			return a.First.Other == w.Other && slices.Contains(a.Victims, w.Victim) || w.PassedOn
@@ -83,7 +88,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 		s.Victims = append(s.Victims[:maxVictimLines], r.Translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
 	s.Buttons, s.Stopped, s.Newest = p.victimButtons(r, i), p.stoppedButtons(r, i), p.newestMessage(r)
-	if m := s.Newest; m != nil && told != nil && m.ID == told.Word.ID && m.Text == "" {
+	if m := s.Newest; m != nil && told != nil && m.ID == told.Word.ID && m.Words == "" {
 		s.Newest = nil // the sentence says all of it
 	}
 	picture := timeline.Of(append([]*casefile.File{p.File}, p.Trail...)...)
@@ -158,7 +163,7 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 			a.Began == nil && a.Says == 0 && (len(about.Requests) == 0 || p.File.Alert(i.Party(), other) != nil) {
 			continue
 		}
-		b := victimButtons{To: other, Case: about.ID}
+		b := victimButtons{Action: "/traffic/" + i.Name, To: other, Case: about.ID}
 		if i.MaySignKind(hotline.KindInquiry) {
 			p.offerRequest(r, i, a, &b)
 		}
@@ -181,7 +186,7 @@ func (p threadOfCase) stoppedButtons(r *web.Request, i *session.Session) (list [
 		})
 		b := stoppedButton(r, i, &a)
 		if b.Path != "" && !isDrafted && (len(ours) <= maxVictimLines || a.Traffic == casefile.Seen) {
-			b.To = a.Victim
+			b.To, b.Quiet = a.Victim, true
 			list = append(list, b)
 		}
 	}
@@ -197,11 +202,19 @@ func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefi
 		b.AskOrigin = askOriginLink(r, i, a)
 		b.AskOrigin.ID = "ask-origin"
 	}
-	b.Stop = a.Report == nil && (a.Stop == nil || a.Stop.Concluded()) && !slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
+	isDrafted := slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
 		return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, a.Other)
 	})
-	b.Again, b.Sealed = a.Stop != nil, b.Stop && a.Sealed()
-	if b.Stop && p.Status == hotline.Actual {
+	if a.Report != nil || a.Stop != nil && !a.Stop.Concluded() || isDrafted {
+		return
+	}
+	b.Stop = r.Translate("ask-stop")
+	if a.Stop != nil {
+		b.Stop = r.Translate("ask-again")
+	}
+	b.Sealed = a.Sealed()
+	b.StopLeads = b.Sealed || describeCaseEnding(r, p.Case) == ""
+	if p.Status == hotline.Actual {
 		b.Releasers = i.Releasers()
 	}
 }
@@ -216,9 +229,6 @@ func (p threadOfCase) newestMessage(r *web.Request) *newestMessage {
 		return nil
 	}
 	m := written[len(written)-1]
-	text := view.Cut(m.Words, columns)
-	if text != m.Words {
-		text += "…"
-	}
-	return &newestMessage{m, r.Formatter().PartyName(m.Header.From), text}
+	beginning := web.Words{Text: web.Shorten(m.Words, columns), Language: m.Language}
+	return &newestMessage{m, r.Formatter().PartyName(m.Header.From), beginning}
 }

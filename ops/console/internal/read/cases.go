@@ -13,7 +13,9 @@ import (
 
 const casesPerView = 30
 
-// caseList is the data of cases.html.
+var casesTemplate = web.NewTemplate[*caseList]("cases")
+
+// caseList is one page of the list of cases.
 type caseList struct {
 	Cases        []caseLine
 	Filter       officer.CaseFilter
@@ -25,6 +27,7 @@ type caseList struct {
 	Total        int
 	Partial      bool // older cases are not indexed yet
 	Unread       bool // there are more cases with attacks than the desk reads
+	Outdated     bool // see web.Request.MayBeOutdated
 	Newer, Older string
 }
 
@@ -62,7 +65,8 @@ func casesView(r *web.Request) (*web.Response, error) {
 		{Path: caseListURL(r, "", 0), Label: r.Translate("cases-all"), Current: !l.Filter.Open && !l.Filter.Ended},
 		{Path: caseListURL(r, "open", 0), Label: r.Translate("cases-open"), Current: l.Filter.Open},
 		{Path: caseListURL(r, "ended", 0), Label: r.Translate("cases-ended"), Current: l.Filter.Ended}}
-	return &web.Response{Name: "cases", Title: r.Translate("cases"), Data: l}, nil
+	l.Outdated = r.MayBeOutdated()
+	return casesTemplate.Show(r.Translate("cases"), l), nil
 }
 
 // caseListURL returns the path of another tab or page of the list, with the same filters.

@@ -8,8 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
@@ -26,14 +24,10 @@ type groupStatus struct {
 	Spokes      []spoke // nil unless a line is down
 	Amendments  []amendment
 	Share       bool // the convention provides for sharing weekly counts
-	MayTest     bool
-	Tests       map[hotline.Party]deliveryTick // see lineTestResult
-
-	documents *ceremony.Documents
 }
 
 func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus) groupStatus {
-	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
+	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(),
 		Lines: view.GroupLines(p.Status.Peers), UnseenDesks: r.List(p.UnseenDesks)}
 	if slices.ContainsFunc(g.Lines, func(l view.LineGroup) bool { return l.Link == desk.LinkDown || l.Link == desk.LinkSilent }) {
 		g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
@@ -42,44 +36,22 @@ func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus)
 		g.Findings = append(g.Findings,
 			web.Finding{Finding: f, Title: r.First(codebook.Key("finding."+f.Code), "finding.alarm")})
 	}
-	g.Amendments = newAmendments(r.Book, p.Status, i.Documents)
+	g.Amendments = newAmendments(r.Book, i, p.Status)
 	if p.Ladder != nil {
 		g.Calls = i.Profile().OnCall(p.Ladder, hotline.Flash)
 	}
 	return g
 }
 
-// IsSilent reports whether a finding says that one of our nodes does not answer.
-func (g groupStatus) IsSilent(node string) bool {
-	return slices.ContainsFunc(g.Findings, func(f web.Finding) bool {
-		return f.Code == ready.NodeSilent && slices.Contains(f.About, node)
-	})
-}
-
-// EnvelopeAddress returns the address for the envelopes of a party without nodes, or "".
-func (g groupStatus) EnvelopeAddress(p hotline.Party) string {
-	if d := g.documents.Directory(p); d != nil {
-		return d.Post
+// DrawingBox returns the part of the plane in which the drawing of the spokes lies.
+func (g groupStatus) DrawingBox() string {
+	switch len(g.Spokes) {
+	case 1:
+		return "-91 -30 300 60"
+	case 2:
+		return "-150 -30 300 60"
 	}
-	return ""
-}
-
-// OldestUndeliveredTime returns the time since which the oldest statement to a party waits; 0 means
-// none does.
-func (g groupStatus) OldestUndeliveredTime(p hotline.Party) hotline.Time {
-	_, oldest := view.CountUnacknowledgedBy(g.StatusView, p)
-	return oldest
-}
-
-// PeersOnLines returns the peers of a bundle of lines that have the same status, in its order.
-func (g groupStatus) PeersOnLines(sameStatus view.LineGroup) []desk.PeerView {
-	list := make([]desk.PeerView, len(sameStatus.Parties))
-	for _, p := range g.Peers {
-		if n := slices.Index(sameStatus.Parties, p.Party); n >= 0 {
-			list[n] = p
-		}
-	}
-	return list
+	return "-150 -90 300 180"
 }
 
 // maxSpokes limits the circles in the drawing of our lines to other parties. More would overlap.

@@ -17,7 +17,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// hitsPage is the data of hits.html.
+var hitsTemplate = web.NewTemplate[*hitsPage]("hits")
+
+// hitsPage is the queue of hits, or those of them that the officer is about to dismiss.
 type hitsPage struct {
 	hitFilter
 	Desks      []hitTab // the conventions, if there are several
@@ -27,6 +29,7 @@ type hitsPage struct {
 	Matching   int    // hits that the filter selects, including collapsed ones
 	Lost       uint64 // hits that a full queue has refused
 	News       string // a message that says how many hits were just dismissed
+	Outdated   bool   // see web.Request.MayBeOutdated
 	MayRead    bool
 	MayDismiss bool
 	Confirm    []string // keys of the hits that the officer is about to dismiss
@@ -57,7 +60,9 @@ type hitTab struct {
 type hitGroup struct {
 	Rule, Direction string
 	Outbound        bool
+	Selectable      bool // the officer can tick its hits, to dismiss them
 	Count           int
+	FirstKey        string
 	Keys            string // the keys of all hits in the group, including collapsed ones
 	Rows            []*web.HitRow
 	All             string // path that shows the folded hits, or ""
@@ -90,7 +95,7 @@ func hitsView(r *web.Request) (*web.Response, error) {
 	}
 	d := &hitsPage{hitFilter: f, MayRead: i.Profile().MayTriage(),
 		MayDismiss: i.Self.Has(hotline.Operator, hotline.Releaser)}
-	v := &web.Response{Name: "hits", Title: r.Translate("nav-hits"), Data: d}
+	v := hitsTemplate.Show(r.Translate("nav-hits"), d)
 	if !d.MayRead {
 		return v, nil
 	}
@@ -99,6 +104,7 @@ func hitsView(r *web.Request) (*web.Response, error) {
 		return nil, err
 	}
 	d.Waiting, d.Lost = len(hits), lost
+	d.Outdated = r.MayBeOutdated()
 	if n, err := strconv.ParseUint(r.FormValue("dismissed"), 10, 16); err == nil {
 		d.News = r.Translate("hits-dismissed", "count", strconv.FormatUint(n, 10))
 	}
@@ -145,7 +151,7 @@ func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotli
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
 		g := hitGroup{Rule: hitrules.Text(first), Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
-			Direction: r.TranslateFormText("hits-" + tabForHit(first))}
+			Direction: r.TranslateFormText("hits-" + tabForHit(first)), Selectable: d.MayDismiss, FirstKey: first.Key}
 		if tabForHit(first) == "other" {
 			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))
 		}
@@ -157,7 +163,9 @@ func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotli
 		}
 		for n := range list {
 			row := r.NewHitRow(&list[n])
-			row.Steps = actionsForHit(r, i, &list[n], asked[list[n].Key])
+			if d.Confirm == nil {
+				row.Steps = actionsForHit(r, i, &list[n], asked[list[n].Key], n == 0)
+			}
 			g.Rows = append(g.Rows, row)
 		}
 		d.Groups = append(d.Groups, g)
@@ -165,8 +173,9 @@ func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotli
 }
 
 // actionsForHit returns what this officer can do about a hit. inquiryDraft is the drafted inquiry
-// about it, or nil.
-func actionsForHit(r *web.Request, i *session.Session, h *hotline.Hit, inquiryDraft *view.Draft) (list []web.HitStep) {
+// about it, or nil. Only the first hit of a group can have a main button.
+func actionsForHit(r *web.Request, i *session.Session, h *hotline.Hit, inquiryDraft *view.Draft,
+	isFirst bool) (list []web.HitStep) {
 	if inquiryDraft != nil {
 		return []web.HitStep{{Label: r.Translate("hits-asked", "officer",
 			i.Profile().Author(r.Book, i.Party(), inquiryDraft.Next())),
@@ -174,7 +183,7 @@ func actionsForHit(r *web.Request, i *session.Session, h *hotline.Hit, inquiryDr
 	}
 	if i.MaySignKind(hotline.KindAssessment) {
 		list = append(list, web.HitStep{Label: r.Translate("hits-report"), Path: i.DoorURL(h),
-			Main: h.Direction == hotline.HitOutbound || h.SeenFrom() != nil})
+			Main: isFirst && (h.Direction == hotline.HitOutbound || h.SeenFrom() != nil)})
 	}
 	return list
 }
@@ -231,7 +240,7 @@ func confirmDismissal(r *web.Request, i *session.Session, f hitFilter, hits []ho
 		d.Confirm, d.Seen = append(d.Confirm, hits[n].Key), append(d.Seen, extentOfHit(&hits[n]))
 	}
 	d.addHitGroups(r, i, hits, false)
-	return &web.Response{Name: "hits", Title: r.Translate("hits-dismiss"), Data: d}
+	return hitsTemplate.Show(r.Translate("hits-dismiss"), d)
 }
 
 // extentOfHit returns a word that changes when a rule or a victim joins a hit.

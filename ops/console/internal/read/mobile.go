@@ -5,17 +5,55 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 )
 
+var mobileTemplate = web.NewTemplate[*mobilePage]("mobile")
+
+// mobilePage lists the officer's telephones under each convention.
+type mobilePage struct {
+	Failure *officer.Failure // of the officer's last request, or nil
+	Sites   []*mobileSite
+}
+
+// mobileSite is the site that the telephones of one convention use.
+type mobileSite struct {
+	web.MobileStatus
+	Language codebook.Language // in which a new telephone opens the site
+	Cards    []telephoneCard
+}
+
+// telephoneCard is a telephone that is paired, or was.
+type telephoneCard struct {
+	mobile.Telephone
+	Site *mobileSite
+}
+
+// Passphrase returns the field for the officer's passphrase in one of the page's forms.
+func (s *mobileSite) Passphrase(id string) *web.Passphrase {
+	return &web.Passphrase{ID: id, Officer: s.Officer}
+}
+
 // mobileView lists the paired telephones, and what each has done.
 func mobileView(r *web.Request) (*web.Response, error) { return renderMobile(r, nil), nil }
 
-// renderMobile takes why the officer's last request failed, or nil. The base layout has the rest.
+// renderMobile takes why the officer's last request failed, or nil.
 func renderMobile(r *web.Request, failure *officer.Failure) *web.Response {
-	return &web.Response{Name: "mobile", Title: r.Text("mobile.heading"), Refused: failure != nil, Data: failure}
+	p := &mobilePage{Failure: failure}
+	for _, status := range r.MobileStatuses() {
+		site := &mobileSite{MobileStatus: status, Language: r.Language()}
+		for _, t := range status.Telephones {
+			site.Cards = append(site.Cards, telephoneCard{t, site})
+		}
+		p.Sites = append(p.Sites, site)
+	}
+	v := mobileTemplate.Show(r.Text("mobile.heading"), p)
+	v.Refused = failure != nil
+	return v
 }
 
 // handleMobile changes what the officer's telephones may do. Whatever gives access asks for the

@@ -24,7 +24,7 @@ type notesPanel struct {
 	Owner          string   // the sentence that names the owner
 	Owners         []string // who can own the case
 	Proposed       string   // the owner that the list offers first
-	Earlier, Notes []noteRow
+	Earlier, Notes []*noteRow
 	Calling        []string   // says who is being called; nil without a call
 	Call           hotline.ID // the open call, if this officer can end it
 	EndCall        string     // the label of the button that ends it
@@ -56,7 +56,7 @@ func newNotesPanel(r *web.Request, i *session.Session, c *view.Case) *notesPanel
 	b, f := &c.Notebook, r.Formatter()
 	p := &notesPanel{Form: newNoteForm(i, c.ID, c.Status), Owner: f.OwnerLine(b.Owner),
 		Owners: i.Profile().PossibleOwners(), Proposed: i.Self.Name}
-	rows := make([]noteRow, len(b.Notes))
+	rows := make([]*noteRow, len(b.Notes))
 	for n := range b.Notes {
 		rows[n] = newNoteRow(r, &b.Notes[n])
 	}
@@ -74,8 +74,8 @@ func newNotesPanel(r *web.Request, i *session.Session, c *view.Case) *notesPanel
 	return p
 }
 
-func newNoteRow(r *web.Request, n *view.Note) noteRow {
-	return noteRow{*n, r.Formatter().NoteRemarks(n)}
+func newNoteRow(r *web.Request, n *view.Note) *noteRow {
+	return &noteRow{*n, r.Formatter().NoteRemarks(n)}
 }
 
 // notesSummary is the owner of a case and its newest note, for a list or an alarm.
@@ -100,7 +100,7 @@ func summarizeNotes(r *web.Request, i *session.Session, in hotline.CaseID, statu
 		s.Owner = r.Formatter().OwnerLine(b.Owner)
 	}
 	if len(b.Notes) > 0 {
-		s.Newest = new(newNoteRow(r, &b.Notes[len(b.Notes)-1]))
+		s.Newest = newNoteRow(r, &b.Notes[len(b.Notes)-1])
 	}
 	if b.MayEndCall(i.Self.Name) && b.Call.By != i.Self.Name {
 		s.Answer, s.Call = newNoteForm(i, in, status), b.Call.Note
@@ -108,14 +108,15 @@ func summarizeNotes(r *web.Request, i *session.Session, in hotline.CaseID, statu
 	return s
 }
 
-// heldNote is the data of note.html: a note that was refused, or that waits for the passphrase.
+var noteTemplate = web.NewTemplate[*heldNote]("note")
+
+// heldNote is a note that was refused, or that waits for the passphrase.
 type heldNote struct {
 	Form                  noteForm
 	Do, Owner, Call, Text string // as posted
 	Label                 string // of the button
 	Back                  string
-	Instrument            string
-	Locked                bool
+	Passphrase            *web.Passphrase // nil if the desk is unlocked
 	Failure               *officer.Failure
 }
 
@@ -174,11 +175,13 @@ func postedNote(r *web.Request) (n officer.NewNote, err error) {
 // unreachable.
 func renderHeldNote(r *web.Request, i *session.Session, n *officer.NewNote, failure *officer.Failure) *web.Response {
 	h := &heldNote{Form: newNoteForm(i, n.Case, n.Status), Do: r.PostFormValue("do"), Owner: n.Owner,
-		Call: r.PostFormValue("call"), Text: r.PostFormValue("note"), Back: i.CaseURL(n.Case), Instrument: i.Name,
-		Locked: r.Site.Lock.IsLockedForConvention(i.Name), Failure: failure}
+		Call: r.PostFormValue("call"), Text: r.PostFormValue("note"), Back: i.CaseURL(n.Case),
+		Passphrase: r.NewPassphrase(i), Failure: failure}
 	if h.Label = r.Text(noteActs[h.Do].label); n.Act == hotline.NoteEndsCall &&
 		summarizeNotes(r, i, n.Case, n.Status).Call != n.Call {
 		h.Label = r.Text("notes.withdraw")
 	}
-	return &web.Response{Name: "note", Title: r.Text("notes.heading"), Refused: failure != nil, Data: h}
+	v := noteTemplate.Show(r.Text("notes.heading"), h)
+	v.Refused = failure != nil
+	return v
 }

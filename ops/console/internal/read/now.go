@@ -9,21 +9,22 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
-// nowPage is the data of now.html: what needs this officer, and the attacks that go on, under all
-// conventions.
+var nowTemplate = web.NewTemplate[*nowPage]("now")
+
+// nowPage is what needs this officer, and the attacks that go on, under all conventions.
 type nowPage struct {
 	Cards        []alarmCard
 	Next         []desk.RungView // who is paged if no one answers the first card
-	Tasks, Waits []task
-	Attacks      []attackRow
-	UnreadCases  int                // in which more attacks may go on
+	Tasks, Waits taskList
+	Attacks      attackList
 	Reading      bool               // no attack is listed, but one may have begun
-	Colleagues   []task             // what we owe, and this officer cannot do
-	Later        []task             // tasks that are not due soon
+	Colleagues   taskList           // what we owe, and this officer cannot do
+	Later        taskList           // tasks that are not due soon
 	More         uint64             // duties that the groups did not list
 	Unread       []*officer.Failure // why something is missing
 	Hits         []triageHit
@@ -40,6 +41,8 @@ type nowPage struct {
 type triageHit struct {
 	Instrument string
 	*hotline.Hit
+	Rules      string
+	Ends       string // the first source and target
 	Act, Label string
 	At         hotline.Time // time of the hit's last event
 }
@@ -56,11 +59,12 @@ const justDoneFor = time.Minute
 // nowView shows all that needs the officer, from cached statuses. It sends no request, so that an
 // unresponsive node cannot delay an alarm.
 func nowView(r *web.Request) (*web.Response, error) {
-	return &web.Response{Name: "now", Title: r.Translate("nav-now"), Data: newNowPage(r, r.Site.Sessions)}, nil
+	return nowTemplate.Show(r.Translate("nav-now"), newNowPage(r, r.Site.Sessions)), nil
 }
 
 func newNowPage(r *web.Request, sessions session.Set) *nowPage {
-	n := new(nowPage)
+	n := &nowPage{Tasks: taskList{ID: "task"}, Waits: taskList{ID: "wait"}, Colleagues: taskList{ID: "colleague"},
+		Later: taskList{ID: "later"}}
 	for _, i := range sessions.Current() {
 		p := i.CurrentStatus()
 		n.lost = n.lost || p.Lost != nil
@@ -69,41 +73,58 @@ func newNowPage(r *web.Request, sessions session.Set) *nowPage {
 			n.addConvention(r, i, &p)
 		}
 	}
-	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
-	byUrgency := func(x, y task) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
-	slices.SortStableFunc(n.Tasks, func(x, y task) int { return cmp.Or(x.Rank-y.Rank, byUrgency(x, y)) })
-	slices.SortStableFunc(n.Later, byDeadline)
-	slices.SortStableFunc(n.Attacks, compareAttackRows)
-	var rows []task
-	for _, a := range session.SortByDeadline(sessions.Alarms()) {
+	byDeadline := func(x, y taskRow) int { return view.CompareDeadlines(&x.Task, &y.Task) }
+	byUrgency := func(x, y taskRow) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
+	slices.SortStableFunc(n.Tasks.Rows, func(x, y taskRow) int { return cmp.Or(x.Rank-y.Rank, byUrgency(x, y)) })
+	slices.SortStableFunc(n.Later.Rows, byDeadline)
+	slices.SortStableFunc(n.Attacks.Rows, compareAttackRows)
+	n.addAlarms(r, session.SortByDeadline(sessions.Alarms()))
+	slices.SortStableFunc(n.Waits.Rows, byUrgency)
+	slices.SortStableFunc(n.Colleagues.Rows, byUrgency)
+	return n
+}
+
+// addAlarms gives the first alarms a card each, and puts the others before the tasks.
+func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
+	var rows []taskRow
+	for _, a := range alarms {
 		t := newTask(r, a.In, a.Task)
 		t.isAlarm = true
-		if card := n.cardOfCase(&t); card != nil {
-			card.Also = append(card.Also, t)
-		} else if len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != view.RingChime {
-			if len(n.Cards) == 0 {
+		isFirst := len(n.Cards) == 0
+		switch card := n.cardOfCase(&t); {
+		case card != nil:
+			card.Also.Rows = append(card.Also.Rows, newTaskRow(t))
+		case len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != view.RingChime:
+			if isFirst {
 				n.Next = markSelfInRungs(r, nextRungs(&a), a.In.Self.Name)
 			}
-			n.Cards = append(n.Cards, newAlarmCard(r, a.In, t))
-		} else if t.Act != "" || t.Take != "" {
-			rows = append(rows, t)
-		} else {
-			n.Waits = append(n.Waits, t)
+			n.Cards = append(n.Cards, newAlarmCard(r, a.In, t, isFirst))
+		case t.Act != "" || t.Take != "":
+			rows = append(rows, newTaskRow(t))
+		default:
+			n.addWait(r, t)
 		}
 	}
-	slices.SortStableFunc(n.Waits, byUrgency)
-	isOurs := func(t task) bool { return t.Class != 0 && view.WhoOwes(t.Class) == view.Ours }
-	n.Colleagues = slices.DeleteFunc(slices.Clone(n.Waits), func(t task) bool { return !isOurs(t) })
-	n.Waits = slices.DeleteFunc(n.Waits, isOurs)
-	n.Tasks = append(rows, n.Tasks...)
-	return n
+	n.Tasks.Rows = append(rows, n.Tasks.Rows...)
+}
+
+// addWait lists something that a colleague or another party has to do.
+func (n *nowPage) addWait(r *web.Request, t task) {
+	list := &n.Waits
+	if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours {
+		list = &n.Colleagues
+	}
+	list.Rows = append(list.Rows, newWaitRow(r, t))
 }
 
 // IsCalm reports whether the groups have answered in full, and nothing needs the officer.
 func (n *nowPage) IsCalm() bool {
-	return !n.lost && !n.hasUnlisted() && !n.ForColleague && n.More == 0 && n.UnreadCases == 0 &&
-		len(n.Cards)+len(n.Tasks)+len(n.Attacks) == 0
+	return !n.lost && !n.hasUnlisted() && !n.ForColleague && n.More == 0 && n.Attacks.IsEmpty() &&
+		len(n.Cards)+len(n.Tasks.Rows) == 0
 }
+
+// WorstFindings returns the findings for which Now has room. The page System has them all.
+func (n *nowPage) WorstFindings() []web.Finding { return n.Findings[:min(len(n.Findings), 3)] }
 
 // hasUnlisted reports whether something may need the officer that is no task and no attack.
 func (n *nowPage) hasUnlisted() bool {
@@ -132,26 +153,26 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	soon, later := p.SplitTasksByUrgency(now)
 	for _, t := range soon {
 		if !t.IsToldBy(p.Attacks) {
-			n.Tasks = append(n.Tasks, newTask(r, i, t))
+			n.Tasks.Rows = append(n.Tasks.Rows, newTaskRow(newTask(r, i, t)))
 		}
 	}
 	for _, t := range later {
 		if !t.IsToldBy(p.Attacks) {
-			n.Later = append(n.Later, newTask(r, i, t))
+			n.Later.Rows = append(n.Later.Rows, newTaskRow(newTask(r, i, t)))
 		}
 	}
 	for _, t := range session.KeepFirstReportPerCase(p.Agenda.Waits) {
 		if !t.IsToldBy(p.Attacks) {
-			n.Waits = append(n.Waits, newTask(r, i, t))
+			n.addWait(r, newTask(r, i, t))
 		}
 	}
 	for _, a := range newAttackRows(r, i, p) {
 		if form := formOfDuty(r, i, &a.Attack, slices.Concat(soon, later)); form.Path != "" {
 			a.offerForm(form)
 		}
-		n.Attacks = append(n.Attacks, a)
+		n.Attacks.Rows = append(n.Attacks.Rows, a)
 	}
-	n.UnreadCases += p.UnreadCases
+	n.Attacks.UnreadCases += p.UnreadCases
 	n.Reading = n.Reading || len(p.Attacks) == 0 && p.AttacksMayLag()
 	n.More += p.Agenda.More
 	n.ForColleague = n.ForColleague || p.Agenda.ForColleague
@@ -189,7 +210,10 @@ func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, tasks []view
 
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
 func newTriageHit(r *web.Request, i *session.Session, h *hotline.Hit, asked *view.Draft) triageHit {
-	w := triageHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
+	w := triageHit{Instrument: i.Name, Hit: h, Rules: hitrules.Text(h), At: hotline.Time(h.Last), Ends: cmp.Or(h.From...)}
+	if len(h.To) > 0 {
+		w.Ends += " → " + h.To[0]
+	}
 	switch {
 	case asked != nil:
 		w.Act, w.Label = "/statement/"+i.Name+"/"+asked.Statement.ID.String(), r.Translate("draft")

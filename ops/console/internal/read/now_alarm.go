@@ -1,7 +1,9 @@
 package read
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -12,84 +14,181 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// maxAddresses limits the networks and indicators on the card of an alarm.
-const maxAddresses = 6
+// These limit what the card of an alarm shows of its statement.
+const (
+	maxAddresses   = 6 // networks and indicators
+	maxTrafficRows = 5
+	maxTextColumns = 600
+)
 
 // alarmCard is an alarm with all that an officer needs to understand it.
 type alarmCard struct {
 	task
-	Also                  []task   // what else waits for an acknowledgement in its case
-	Author                string   // the other party, or our colleague
-	Title, Text, Language string   // the author's own words
-	TitleLeads            bool     // see web.Wording
-	Advice, Taken         []string // the sender's advice and measures, as sentences
-	Requests              []string
-	Addresses             []string // networks and indicators
-	MoreAddresses         int
-	Remarks               []string     // disclaimers, such as that this is an exercise
-	InCase                *web.Link    // nil for an alert, and outside a case
-	Notes                 notesSummary // of the case to which the duty director is called
-	Reason                string       // why a statement is retracted
+	ID            string
+	IsFirst       bool // the first card is large, and shows more of its statement
+	CallsDirector bool
+	TLP           hotline.TLP // 0 if the card quotes no statement
+	Owed          string      // says what is due by the deadline; "" if the card shows none
+	Kicker        string      // stands above the headline of a draft
+	LinkLabel     string
+	ActMeans      string       // explains the main button
+	Also          taskList     // what else waits for an acknowledgement in its case
+	Notes         notesSummary // of the case to which the duty director is called
+	alarmContent
 }
 
-func newAlarmCard(r *web.Request, i *session.Session, t task) alarmCard {
-	c := alarmCard{task: t}
-	if t.Item.Cause == desk.CauseDirector && t.Case != nil {
-		c.Notes = summarizeNotes(r, i, *t.Case, t.Status)
+// alarmContent is what the statement of an alarm says.
+type alarmContent struct {
+	Author        string // the other party, or our colleague
+	Title         string
+	TitleLeads    bool // see web.Wording
+	Quoted        web.Words
+	TextGoesOn    bool     // Quoted has only the beginning of the text
+	Advice, Taken []string // the sender's advice and measures, as sentences
+	Requests      []string
+	Traffic       view.TrafficTable
+	Addresses     []markedValue // networks and indicators
+	MoreAddresses int
+	Remarks       []string  // disclaimers, such as that this is an exercise
+	InCase        *web.Link // nil for an alert, and outside a case
+	Reason        string    // why a statement is retracted
+}
+
+func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alarmCard {
+	c := alarmCard{task: t, IsFirst: isFirst, CallsDirector: t.Item.Cause == desk.CauseDirector,
+		LinkLabel: r.Translate("details")}
+	if t.Case != nil && t.Signer == "" {
+		c.LinkLabel = r.Translate("open-case")
 	}
-	if t.Header == nil {
-		return c
-	}
-	w := web.NewWording(r.Formatter(), t.Body)
-	c.Title, c.Text, c.Language, c.TitleLeads = w.Title, w.Words, w.Language, w.TitleLeads && t.Correction == nil
-	c.Corrects = slices.Concat(c.Corrects, w.Notes)
-	if t.Outcomes != nil || t.Header.Requests != nil {
-		if prose.RepeatsCodes(t.Header, c.Text, c.Language) {
-			c.Text = ""
+	switch {
+	case c.CallsDirector:
+		c.ID = fmt.Sprintf("director-%s-%s", i.Name, t.Subject)
+		if t.Case != nil {
+			c.Notes = summarizeNotes(r, i, *t.Case, t.Status)
 		}
-	}
-	if c.Author = r.Formatter().PartyName(t.Header.From); t.Header.From == i.Party() && len(t.Header.Authors) > 0 {
-		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])
-	}
-	c.InCase = r.LinkToCase(i, t.Header, i.CurrentStatus().Subjects[t.Subject])
-	if c.InCase != nil && t.Header.Requests != nil && c.InCase.Label == t.Words {
-		c.InCase = nil // the case has no other title than this request
-	}
-	if x := t.Correction; x != nil {
-		c.Header = new(*t.Header) // the card quotes from all parts
-		for _, part := range x.Parts() {
-			c.Header.TLP = hotline.StrictestTLP(c.Header.TLP, part.TLP)
+	case t.Trouble != "":
+		c.ID = fmt.Sprintf("telephone-%s-%s-%s-%d-%s", i.Name, t.Subject, t.Peer, t.Seat, t.Item.Cause)
+	default:
+		c.ID = fmt.Sprintf("alarm-%s-%s", i.Name, t.Subject)
+		if t.Form != 0 {
+			c.ID += "-" + t.Class.String()
 		}
-	} else if t.Header.Reason != "" {
-		c.Reason = r.Word(codebook.Reasons, string(t.Header.Reason))
-	}
-	if f := view.IncidentFactsOf(t.Body); f != nil {
-		c.Advice, c.Taken = r.Formatter().TranslateCodes("advice", f.Advice), r.Formatter().TranslateCodes("taken", f.Taken)
-		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
-		c.Addresses, c.MoreAddresses = all[:min(len(all), maxAddresses)], max(0, len(all)-maxAddresses)
-	}
-	for _, request := range requestsBeyondHeadline(t.Header) {
-		c.Requests = append(c.Requests, r.Fact("request", int(request)))
-	}
-	if t.Header.Kind == hotline.KindAutomaticAlert {
-		c.Remarks = append(c.Remarks, r.Fixed("automatic"))
-	}
-	if t.Status != hotline.Actual {
-		c.Remarks = append(c.Remarks, r.Word("fixed", t.Status.String()))
+		c.Also.ID = c.ID + "-also"
+		c.explainDuty(r)
+		if t.Header != nil {
+			c.addContent(r, i)
+		}
 	}
 	return c
 }
 
-// CSSClass returns the CSS class of the card: red for an actual FLASH, amber for an IMMEDIATE or
-// for a FLASH of an exercise.
-func (c alarmCard) CSSClass() string {
+// explainDuty says what the officer has to do by the deadline, and what the button means.
+func (c *alarmCard) explainDuty(r *web.Request) {
 	switch {
-	case c.AlarmSound() == view.RingFlash:
-		return "danger"
-	case c.Precedence <= hotline.Immediate:
-		return "next"
+	case c.Deadline == 0:
+	case c.Signer != "":
+		c.Owed = r.Translate("release-by")
+	case c.Form != 0:
+		c.Owed = codebook.Sentence(session.DutyName(r.Formatter(), c.Class))
+	default:
+		c.Owed = r.Translate("owed")
 	}
-	return ""
+	switch {
+	case c.Signer == "":
+	case c.Stalled:
+		c.Kicker = c.Remedy
+	case c.Outdated:
+		c.Kicker = r.Text("attention.draft-outdated")
+	default:
+		c.Kicker = r.Translate("waits-for-you")
+	}
+	switch {
+	case !c.IsFirst || c.Form != 0 || c.Outdated || c.Stalled:
+	case c.IsHandover():
+		c.ActMeans = r.Translate("shift-take-means")
+	case c.Signer != "":
+		c.ActMeans = r.Translate("release-means")
+	default:
+		c.ActMeans = r.Translate("acknowledge-means")
+	}
+}
+
+// addContent adds what every card shows of its statement.
+func (c *alarmCard) addContent(r *web.Request, i *session.Session) {
+	h, w := c.Header, web.NewWording(r.Formatter(), c.Body)
+	c.TLP, c.Title = h.TLP, w.Title
+	c.TitleLeads = w.TitleLeads && c.Correction == nil
+	c.Corrects = slices.Concat(c.Corrects, w.Notes)
+	showsCodes := c.Outcomes != nil || h.Requests != nil
+	if !showsCodes || !prose.RepeatsCodes(h, w.Words, w.Language) {
+		c.Quoted = web.Words{Text: web.Shorten(w.Words, maxTextColumns), Language: w.Language}
+		c.TextGoesOn = c.Quoted.Text != w.Words
+	}
+	c.Author = r.Formatter().PartyName(h.From)
+	if h.From == i.Party() && len(h.Authors) > 0 {
+		c.Author = i.Profile().OfficerName(i.Party(), h.Authors[0])
+	}
+	c.InCase = r.LinkToCase(i, h, i.CurrentStatus().Subjects[c.Subject])
+	if c.InCase != nil && h.Requests != nil && c.InCase.Label == c.Words {
+		c.InCase = nil // the case has no other title than this request
+	}
+	if c.Correction != nil {
+		for _, part := range c.Correction.Parts() { // the card quotes from all parts
+			c.TLP = hotline.StrictestTLP(c.TLP, part.TLP)
+		}
+	} else if h.Reason != "" {
+		c.Reason = r.Word(codebook.Reasons, string(h.Reason))
+	}
+	for _, request := range requestsBeyondHeadline(h) {
+		c.Requests = append(c.Requests, r.Fact("request", int(request)))
+	}
+	if c.IsFirst {
+		c.addFacts(r)
+	} else if h.Requests != nil {
+		c.addTraffic(r, 1)
+	}
+}
+
+// addFacts adds what only the large card shows.
+func (c *alarmCard) addFacts(r *web.Request) {
+	c.addTraffic(r, maxTrafficRows)
+	if f := view.IncidentFactsOf(c.Body); f != nil {
+		c.Advice = r.Formatter().TranslateCodes("advice", f.Advice)
+		c.Taken = r.Formatter().TranslateCodes("taken", f.Taken)
+		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
+		for _, text := range all[:min(len(all), maxAddresses)] {
+			c.Addresses = append(c.Addresses, markedValue{Text: text, Wrong: slices.Contains(c.Wrong, text)})
+		}
+		c.MoreAddresses = len(all) - len(c.Addresses)
+	}
+	if c.Header.Kind == hotline.KindAutomaticAlert {
+		c.Remarks = append(c.Remarks, r.Fixed("automatic"))
+	}
+	if c.Status != hotline.Actual {
+		c.Remarks = append(c.Remarks, r.Word("fixed", c.Status.String()))
+	}
+}
+
+func (c *alarmCard) addTraffic(r *web.Request, rows int) {
+	c.Traffic = web.StrikeWrong(view.NewTrafficTable(view.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
+}
+
+// CSSClass returns the CSS classes of the card. It is red for an actual FLASH, and amber for an
+// IMMEDIATE or for a FLASH of an exercise.
+func (c alarmCard) CSSClass() string {
+	var classes []string
+	if c.CallsDirector {
+		classes = append(classes, "director")
+	}
+	if c.AlarmSound() == view.RingFlash {
+		classes = append(classes, "danger")
+	} else if c.Precedence <= hotline.Immediate {
+		classes = append(classes, "next")
+	}
+	if !c.IsFirst {
+		classes = append(classes, "further")
+	}
+	return strings.Join(classes, " ")
 }
 
 // nextRungs returns who is paged next for an alarm. The group names only the next rung; the later

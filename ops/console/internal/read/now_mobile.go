@@ -32,7 +32,7 @@ func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Bo
 		b.Incomplete = b.Incomplete || unlisted
 		b.ForColleague = n.ForColleague
 		b.More = n.More
-		b.UnreadCases = n.UnreadCases
+		b.UnreadCases = n.Attacks.UnreadCases
 		for _, f := range n.Findings {
 			if f.Severity == ready.Broken && !slices.Contains(b.Broken, f.Title) {
 				b.Broken = append(b.Broken, f.Title)
@@ -41,12 +41,12 @@ func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Bo
 		for _, a := range session.SortByDeadline(one.Alarms()) {
 			b.Rings = append(b.Rings, a.Task)
 		}
-		for _, t := range slices.Concat(n.Tasks, n.Later) {
+		for _, t := range slices.Concat(n.Tasks.Rows, n.Later.Rows) {
 			if !t.isAlarm {
 				b.Owed = append(b.Owed, t.Task)
 			}
 		}
-		for _, a := range n.Attacks {
+		for _, a := range n.Attacks.Rows {
 			b.Attacks = append(b.Attacks, a.Attack)
 		}
 	}

@@ -1,9 +1,8 @@
 package read
 
 import (
-	"cmp"
 	"slices"
-	"strings"
+	"strconv"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -21,6 +20,7 @@ type task struct {
 	isAlarm    bool
 	Instrument string
 	Headline   string
+	Folded     string        // says for how many similar duties the task stands; "" for a single one
 	Corrects   []string      // see DescribeCorrection; of a follow-up, what is new
 	Outcomes   []bulletPoint // what a reply or a confirmation that waits for a signature says in codes
 	Words      string        // the first words of the subject
@@ -51,6 +51,10 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 		t.Headline = r.Translate("from-unread", "party", p.PartyName(of.Peer))
 	default:
 		t.Headline, t.Link = codebook.Sentence(session.DutyName(p, of.Class)), "/system"
+	}
+	if of.Count > 1 {
+		count, late := strconv.FormatUint(of.Count, 10), strconv.FormatUint(of.Late, 10)
+		t.Folded = codebook.Sentence(r.Say("folded", "count", count, "late", late))
 	}
 	addTrouble(r, i, &t)
 	if of.Case != nil && of.Signer == "" && of.Item.Cause != desk.CauseRefused {
@@ -195,10 +199,9 @@ func (t task) SignsAtOnce() bool {
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
 
-// KindOwedToUs returns the name of the kind of statement that another party owes us.
-func (t task) KindOwedToUs() string {
-	name := strings.TrimPrefix(t.Class.String(), "await-")
-	return cmp.Or(map[string]string{"response": "assistance-response", "consult": "reply"}[name], name)
+// Badges returns the status and the precedence of the task.
+func (t task) Badges() hotline.Urgency {
+	return hotline.Urgency{Status: t.Status, Precedence: t.Precedence}
 }
 
 // ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It

@@ -11,7 +11,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// weeklyCountsPage is the data of the picture's template: the counts of all parties for one week.
+var pictureTemplate = web.NewTemplate[*weeklyCountsPage]("picture")
+
+// weeklyCountsPage holds the counts of all parties for one week.
 type weeklyCountsPage struct {
 	First, Last string // first and last day of the week shown
 	// first days of the adjacent weeks; Newer is "" if the week shown is the last complete one
@@ -62,7 +64,7 @@ func weeklyCountsView(r *web.Request) (*web.Response, error) {
 		}
 		p.Instruments = append(p.Instruments, shared)
 	}
-	return &web.Response{Name: "picture", Title: r.Translate("picture"), Data: p}, nil
+	return pictureTemplate.Show(r.Translate("picture"), p), nil
 }
 
 // fetchWeeklyIncidentCounts asks the group for each party's picture (its shared incident counts) of

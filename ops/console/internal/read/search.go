@@ -19,8 +19,11 @@ const (
 	searchWait = 300 * time.Millisecond
 )
 
+var searchTemplate = web.NewTemplate[*searchPage]("search")
+
 // searchPage is the data of the results of a search.
 type searchPage struct {
+	Query        string
 	Matches      []searchMatch
 	Total        int
 	Gaps         []string // what the search did not cover
@@ -35,11 +38,16 @@ type searchMatch struct {
 	With       string // the other parties, by name
 }
 
+// Badges returns the status and the precedence of the case.
+func (m searchMatch) Badges() hotline.Urgency {
+	return hotline.Urgency{Status: m.Status, Precedence: m.Precedence}
+}
+
 // searchView lists the cases, under all conventions, that match the words in the search box.
 func searchView(r *web.Request) (*web.Response, error) {
-	page := new(searchPage)
-	result := &web.Response{Name: "search", Title: r.Translate("search-box"), Data: page}
 	text := r.TypedWords("q")
+	page := &searchPage{Query: text}
+	result := searchTemplate.Show(r.Translate("search-box"), page)
 	if strings.TrimSpace(text) == "" {
 		return result, nil
 	}

@@ -18,13 +18,20 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// shift is the data of shift.html, for one convention.
+var shiftTemplate = web.NewTemplate[*shiftPage]("shift")
+
+// shiftPage is the handover under each convention whose group has answered.
+type shiftPage struct {
+	Shifts []*shift
+	Mobile []web.MobileStatus
+}
+
+// shift is what the next officer takes over under one convention.
 type shift struct {
 	Instrument    string
 	Posts         []desk.PostView
 	Successors    []officer.Choice
-	Attacks       []attackRow
-	UnreadCases   int        // in which more attacks may go on
+	Attacks       attackList
 	Cases         []caseLine // those of Attacks too
 	Conversations []partyRow
 	Questions     []openQuestion
@@ -83,19 +90,19 @@ func shiftView(r *web.Request) (*web.Response, error) {
 		s.Summary, s.TLP = quoted.draftHandoverText(&plain), quoted.TLP
 		list = append(list, s)
 	}
-	return &web.Response{Name: "shift", Title: r.Translate("shift"), Data: list}, nil
+	return shiftTemplate.Show(r.Translate("shift"), &shiftPage{list, r.MobileStatuses()}), nil
 }
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
 	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
-		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: newAttackRows(r, i, &p), UnreadCases: p.UnreadCases,
+		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: attackList{newAttackRows(r, i, &p), p.UnreadCases},
 		unknown: p.IsUnknown(r.Site.Now())}
 	s.addCasesAndConversations(r, i, p.Status)
-	for n := range s.Attacks {
-		a := &s.Attacks[n]
+	for n := range s.Attacks.Rows {
+		a := &s.Attacks.Rows[n]
 		s.quote(a.TLP)
 		k := slices.IndexFunc(s.Cases, func(c caseLine) bool { return c.ID == a.ID })
-		if k >= 0 && !slices.ContainsFunc(s.Attacks[:n], func(x attackRow) bool { return x.ID == a.ID }) {
+		if k >= 0 && !slices.ContainsFunc(s.Attacks.Rows[:n], func(x attackRow) bool { return x.ID == a.ID }) {
 			a.addLine(s.withJoinedDebts(r, s.Cases[k], a.Cases))
 			s.addStepsBesideRow(r, i, a, p.Attacks)
 		}
@@ -211,16 +218,24 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 
 // hasAttack reports whether a case has a row among the attacks.
 func (s *shift) hasAttack(id hotline.CaseID) bool {
-	return slices.ContainsFunc(s.Attacks, func(a attackRow) bool { return a.ID == id })
+	return slices.ContainsFunc(s.Attacks.Rows, func(a attackRow) bool { return a.ID == id })
 }
 
 // OtherCases returns the cases that no row of an attack tells.
 func (s *shift) OtherCases() []caseLine {
 	return slices.DeleteFunc(slices.Clone(s.Cases), func(c caseLine) bool {
-		joined := slices.ContainsFunc(s.Attacks, func(a attackRow) bool { return slices.Contains(a.Cases, c.ID) })
+		joined := slices.ContainsFunc(s.Attacks.Rows, func(a attackRow) bool { return slices.Contains(a.Cases, c.ID) })
 		return s.hasAttack(c.ID) || joined && c.Marks == nil && s.callIn(c.ID) == nil
 	})
 }
+
+// CasesWithNotes returns the cases in which our officers have written a note.
+func (s *shift) CasesWithNotes() []caseLine {
+	return slices.DeleteFunc(slices.Clone(s.Cases), func(c caseLine) bool { return c.Notes.Newest == nil })
+}
+
+// HasDistantForm reports whether the lists push the form of the handover off the first screen.
+func (s *shift) HasDistantForm() bool { return len(s.Successors) > 0 && len(s.Cases) > 4 }
 
 // quote notes that the proposed text has words of a statement with this label.
 func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
@@ -280,7 +295,7 @@ func (s *shift) addQuestionsAndDrafts(r *web.Request, i *session.Session, status
 // NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft,
 // hit or telephone call.
 func (s *shift) NothingToHandOver() bool {
-	return len(s.Attacks)+s.UnreadCases+len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
+	return s.Attacks.IsEmpty() && len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
 		s.Pressing == nil && s.Failure == nil && !s.unknown
 }
 
@@ -303,7 +318,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		}
 		return text
 	}
-	for _, a := range s.Attacks {
+	for _, a := range s.Attacks.Rows {
 		attacks = append(attacks, withCall(summarizeAttack(r, &a), a.ID))
 	}
 	for _, c := range s.OtherCases() {
@@ -338,7 +353,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		}
 	}
 	addSection(r.Translate("attacks"), attacks)
-	if more := omitted + s.UnreadCases; more > 0 {
+	if more := omitted + s.Attacks.UnreadCases; more > 0 {
 		b.WriteString(r.Translate("attacks-unread", "count", strconv.Itoa(more)) + "\n")
 	}
 	omitted = s.Omitted

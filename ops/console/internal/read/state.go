@@ -10,7 +10,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// statePage is the data of state.html.
+var stateTemplate = web.NewTemplate[*statePage]("state")
+
+// statePage is all that concerns one other party.
 type statePage struct {
 	partyRow
 	Post     string // the address for envelopes, if the state has no line
@@ -20,6 +22,7 @@ type statePage struct {
 	Thread   *thread
 	Composer *web.ComposeBox
 	MayWarn  bool
+	Outdated bool // see web.Request.MayBeOutdated
 }
 
 // casesOfState limits the cases on the page of a state.
@@ -53,6 +56,8 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	p.Thread = newThread(r, i, talk, p.Path, "")
 	p.Thread.ReviewPath = "/review/" + i.Name + "/" + string(party)
 	p.Composer = newComposeBox(r, i, p.Thread, []hotline.Party{party})
-	return &web.Response{Name: "state", Title: r.Formatter().PartyName(party), About: topAlarmInThread(r, p.Thread),
-		Data: p}, nil
+	p.Outdated = r.MayBeOutdated()
+	v := stateTemplate.Show(r.Formatter().PartyName(party), p)
+	v.About = topAlarmInThread(r, p.Thread)
+	return v, nil
 }

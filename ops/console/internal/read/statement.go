@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -12,26 +13,29 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// statementPage is the data of the statement's template: a statement of the log, or a draft.
+var statementTemplate = web.NewTemplate[*statementPage]("statement")
+
+// statementPage is a statement of the log, or a draft.
 type statementPage struct {
 	session.StatementStanding
 	Instrument string
 	Letter     *web.StatementPanel
 	Answers    string          // first words of the other party's statement that this one answers
 	Item       *desk.InboxItem // the logged statement; nil for a draft
-	Draft      *view.Draft     // the draft; nil for a logged statement
-	WaitsFor   string          // officer who must sign the draft next
+	Deliveries []deliveryStep
+	Draft      *view.Draft // the draft; nil for a logged statement
+	WaitsFor   string      // officer who must sign the draft next
 	// a notice that our group sent an automatic alert before this draft was released, or ""
-	Overtaken string
-	Stalled   string            // why the group turns to this officer about the draft, or ""
-	Mine      bool              // this officer must sign the draft next
-	Author    bool              // this officer is one of the authors of the draft
-	Owed      bool              // this officer can acknowledge the statement
-	Adoptable bool              // this officer can adopt the inquiry as a detection
-	Open      bool              // this officer can still take a position on the question
-	File      *downloadProgress // progress of the attached file; nil if there is none
-	Next      *view.Step        // the next step about requests, if this officer can take it
-	NextText  string
+	Overtaken  string
+	Stalled    string            // why the group turns to this officer about the draft, or ""
+	Mine       bool              // this officer must sign the draft next
+	Withdrawal *web.Withdrawal   // nil unless this officer can withdraw the draft
+	Owed       bool              // this officer can acknowledge the statement
+	Adoptable  bool              // this officer can adopt the inquiry as a detection
+	Open       bool              // this officer can still take a position on the question
+	File       *downloadProgress // progress of the attached file; nil if there is none
+	Next       *view.Step        // the next step about requests, if this officer can take it
+	NextText   string
 
 	Headline string
 	Case     *hotline.CaseID // nil if the statement is in no case that our log holds
@@ -41,6 +45,35 @@ type statementPage struct {
 	Envelope []view.Row // who sent it to whom, and when
 	Proofs   []view.Row // hashes and entry numbers
 	Unproven string     // why the signatures are invalid; "" if they are valid
+}
+
+// deliveryStep says how far a statement has come on its way to one party.
+type deliveryStep struct {
+	Party          hotline.Party
+	Text, CSSClass string
+}
+
+func newDeliveryStep(r *web.Request, party hotline.Party, stage desk.Stage) deliveryStep {
+	code := strings.ToLower(string(stage))
+	step := deliveryStep{Party: party, Text: strings.ToLower(r.Word(codebook.Stages, code))}
+	switch stage {
+	case desk.StageReceived, desk.StageAcknowledged:
+		step.CSSClass = code + " done"
+	case desk.StageTendered:
+		step.CSSClass, step.Text = code+" current", r.Translate("step-under-way")
+	default:
+		step.CSSClass = code + " failed"
+	}
+	return step
+}
+
+// Badges returns the status and the precedence of the statement.
+func (f *statementPage) Badges() hotline.Urgency { return web.UrgencyOf(f.Letter.Header) }
+
+// HasContent reports whether the statement has words or rows, and not only codes.
+func (f *statementPage) HasContent() bool {
+	l := f.Letter
+	return l.Title != "" || l.Words != "" || len(l.Advice)+len(l.Notes)+len(f.Traffic.Rows) > 0
 }
 
 // technicalLabels names the rows that only an auditor or a technician needs. Rows without a label
@@ -72,7 +105,9 @@ func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body h
 	}
 	h := f.Letter.Header
 	title := r.Translate("from", "kind", r.KindName(h.Kind), "party", r.Formatter().PartyName(h.From))
-	return &web.Response{Name: "statement", Title: title, Data: f, About: f.Letter.ID}
+	v := statementTemplate.Show(title, f)
+	v.About = f.Letter.ID
+	return v
 }
 
 // statementView shows a statement and its progress. The URL stays the same from draft to
@@ -96,6 +131,9 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 	}
 	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.RepliedToExcerpt(i, &st.Header),
 		Adoptable: i.Profile().Adoptable(st), File: attachmentProgress(r, i, body)}
+	for _, to := range v.Item.Addressees {
+		f.Deliveries = append(f.Deliveries, newDeliveryStep(r, to.Party, to.Stage))
+	}
 	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.Profile().MayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
 	if _, ok := body.(*hotline.Question); ok {
@@ -143,14 +181,16 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 	}
 	d := &list[n]
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
-		Mine:   d.Next() == i.Self.Key.ID(),
-		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
+		Mine: d.Next() == i.Self.Key.ID()}
 	if a := i.CurrentStatus().Agenda; a != nil {
 		for _, t := range slices.Concat(a.Alarms, a.Tasks) {
 			if t.Stalled && t.Subject == d.Statement.ID {
 				f.Stalled, f.Mine = r.Formatter().TaskName(&t)+".", false
 			}
 		}
+	}
+	if isStalled := f.Stalled != ""; isStalled || slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID()) {
+		f.Withdrawal = web.NewWithdrawal(i.Name, d.Statement, isStalled)
 	}
 	if f.File = attachmentProgress(r, i, d.Body); d.Statement.Header.Kind == hotline.KindAlert {
 		i.Reader().Expect(r.Context(), officer.NeedsToSign(&d.Statement.Header, d.Body))

@@ -9,7 +9,9 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 )
 
-// stateList is the data of states.html.
+var statesTemplate = web.NewTemplate[*stateList]("states")
+
+// stateList lists the other parties.
 type stateList struct {
 	Active  []partyRow // the states with open cases, recent messages or a faulty line
 	All     []partyRow // set if the convention is too large for a row per state
@@ -56,5 +58,5 @@ func statesView(r *web.Request) (*web.Response, error) {
 	for n := range l.Active {
 		l.Active[n].addLatestMessagePreview(r, sessions[l.Active[n].Instrument])
 	}
-	return &web.Response{Name: "states", Title: r.Translate("nav-states"), Data: l}, nil
+	return statesTemplate.Show(r.Translate("nav-states"), l), nil
 }

@@ -19,6 +19,7 @@ type debt struct {
 	Who      string // the parties concerned; "" if the case has only one other party
 	Deadline hotline.Time
 	Count    int
+	Theirs   bool // the other side owes it
 
 	parties []hotline.Party
 }
@@ -39,7 +40,7 @@ func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy view.Side) (l
 		what := r.Formatter().OwedName(&d)
 		n := slices.IndexFunc(list, func(x debt) bool { return x.What == what })
 		if n < 0 {
-			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline})
+			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline, Theirs: owedBy == view.Theirs})
 		}
 		x := &list[n]
 		x.Deadline = min(x.Deadline, d.Deadline)
@@ -73,6 +74,28 @@ type caseLine struct {
 	in    *session.Session
 	label hotline.TLP // of Title
 }
+
+// badgesOf returns the status and the precedence of a case, for the part "urgency".
+func badgesOf(c *view.CaseSummary) hotline.Urgency {
+	return hotline.Urgency{Status: c.Status, Precedence: c.Precedence}
+}
+
+// Badges returns the status and the precedence of the case.
+func (c caseLine) Badges() hotline.Urgency { return badgesOf(&c.CaseSummary) }
+
+// NextDebt returns what we must send first in an open case, or else what the other side must. It
+// returns nil if nothing is owed.
+func (c caseLine) NextDebt() *debt {
+	debts := slices.Concat(c.WeOwe, c.TheyOwe)
+	if c.State != view.CaseOpen || len(debts) == 0 {
+		return nil
+	}
+	return &debts[0]
+}
+
+// ShowsState reports whether the row names the state of its case. "Settled" would contradict a
+// next step.
+func (c caseLine) ShowsState() bool { return c.State != view.CaseSettled || c.Steps == nil }
 
 // stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
 func stepsIn(i *session.Session, id hotline.CaseID) (steps []view.Task) {

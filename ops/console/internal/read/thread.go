@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// thread is a conversation laid out for the template "thread".
+// thread is a conversation laid out for the part "thread".
 type thread struct {
 	*view.Conversation
 	Instrument string
@@ -60,6 +60,59 @@ type message struct {
 
 	Acknowledge bool // this officer can acknowledge it
 	Reply       bool
+
+	thread *thread // that shows it
+}
+
+// Path returns the path of the statement's own page.
+func (m *message) Path() string { return "/statement/" + m.thread.Instrument + "/" + m.ID.String() }
+
+// FilePath returns the path of the attached file.
+func (m *message) FilePath() string { return "/file/" + m.thread.Instrument + "/" + m.ID.String() }
+
+// AcknowledgePath leads to the acknowledgement of the message. A correction has several statements,
+// and so needs the review of all that waits.
+func (m *message) AcknowledgePath() string {
+	if m.Parts != nil {
+		return m.thread.ReviewPath
+	}
+	return "/acknowledge/" + m.thread.Instrument + "/" + m.ID.String()
+}
+
+// ReplyPath leads to the same page of the thread, with a compose box that answers the message.
+func (m *message) ReplyPath() string {
+	path := m.thread.Path + "?re=" + m.ID.String()
+	if m.thread.Newer > 0 {
+		path += "&skip=" + strconv.Itoa(m.thread.Newer)
+	}
+	return path
+}
+
+// IsUrgent reports whether the message is a FLASH or an IMMEDIATE.
+func (m *message) IsUrgent() bool { return m.Header.Precedence <= hotline.Immediate }
+
+// Addressee returns the party to which we have written, or "" if the thread leaves no doubt.
+func (m *message) Addressee() hotline.Party {
+	if !m.Ours || !m.thread.Several {
+		return ""
+	}
+	return m.Header.To[0]
+}
+
+// CSSClass returns the CSS classes of the message's card.
+func (m *message) CSSClass() string {
+	classes := "bubble"
+	addIf := func(applies bool, class string) {
+		if applies {
+			classes += " " + class
+		}
+	}
+	addIf(m.Ours, "ours")
+	addIf(m.Heading == "", "text")
+	addIf(m.Waits != "", "draft")
+	addIf(m.Retracted, "void")
+	addIf(m.Acknowledge, "unread")
+	return classes
 }
 
 // markedValue is an address or an indicator in a report.
@@ -100,7 +153,7 @@ func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, t
 		if k := e.Header.Kind; (k == hotline.KindDetection || k == hotline.KindAssessment) && m.Ours && !m.Unproven {
 			m.Folded, t.Records = true, append(t.Records, m)
 		}
-		t.Messages = append(t.Messages, m)
+		t.add(m)
 	}
 	if c.Older > 0 {
 		t.OlderPath = path + "?skip=" + strconv.Itoa(c.Newer+c.Size)
@@ -109,6 +162,16 @@ func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, t
 		t.NewerPath = path + "?skip=" + strconv.Itoa(max(0, c.Newer-c.Size))
 	}
 	return t
+}
+
+func (t *thread) add(m *message) {
+	m.thread = t
+	t.Messages = append(t.Messages, m)
+}
+
+// Unfolded returns the messages that have a place of their own in the thread.
+func (t *thread) Unfolded() []*message {
+	return slices.DeleteFunc(slices.Clone(t.Messages), func(m *message) bool { return m.Folded })
 }
 
 // showActs shows each act of a case as one message: a correction without its other parts, and as an
@@ -365,7 +428,7 @@ func (t *thread) addDrafts(r *web.Request, i *session.Session, c *view.Case) {
 		m := layOutStatement(r, i, d.Whole(), d.Body)
 		m.At, m.Title = d.Since, ""
 		m.Waits = r.Translate("draft-waits", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
-		t.Messages = append(t.Messages, m)
+		t.add(m)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"net/http"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 )
 
@@ -32,16 +31,4 @@ func ErrorView(r *Request, err error, unsentInput string) *Response {
 	v := errorTemplate.Show(r.Translate("refused"), &errorPage{f, unsentInput})
 	v.Status = status
 	return v
-}
-
-// translatedError is an error message with its hint, in the officer's display language.
-type translatedError struct {
-	Field, Text, Next string
-	Detail            string // technical detail in English, or ""
-}
-
-func translateError(b *codebook.Book, f *officer.Failure) translatedError {
-	x := translatedError{Field: f.Field}
-	x.Text, x.Next, x.Detail = f.In(b)
-	return x
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
@@ -17,6 +18,9 @@ type Finding struct {
 
 // CSSClass returns the CSS class of a finding's badge.
 func (f Finding) CSSClass() string { return severityClass(f.Severity) }
+
+// Concerns names the first of the nodes, officers or parties that a finding is about.
+func (f Finding) Concerns() string { return Shorten(strings.Join(f.About, " "), 60) }
 
 // adviceForWorstFinding returns a sentence that tells an officer what to do about the worst
 // readiness finding.

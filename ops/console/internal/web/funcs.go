@@ -44,10 +44,13 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"tlp":        b.TLP,
 		"duty":       func(d hotline.Duty) string { return session.DutyName(format, d) },
 		"seat":       func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) },
+		"caseMarks":  format.Marks,
 		"class":      func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
 
 		// Texts.
 		"sentence":    codebook.Sentence,
+		"heading":     func(sentence string) string { return strings.TrimRight(sentence, ".。") },
+		"remedy":      func(list []Finding) string { return adviceForWorstFinding(b, list) },
 		"join":        func(list []string) string { return strings.Join(list, " ") },
 		"translation": func(w Words) string { return prose.Translate(b, w.Text, w.Language) },
 		"explain":     func(f *officer.Failure) translatedError { return translateError(b, f) },
@@ -86,4 +89,16 @@ func assetPaths(extension string) ([]string, error) {
 	first := "files/console." + extension
 	names, err := fs.Glob(Files, "files/*."+extension)
 	return append([]string{first}, slices.DeleteFunc(names, func(name string) bool { return name == first })...), err
+}
+
+// translatedError is an error message with its hint, in the officer's display language.
+type translatedError struct {
+	Field, Text, Next string
+	Detail            string // technical detail in English, or ""
+}
+
+func translateError(b *codebook.Book, f *officer.Failure) translatedError {
+	x := translatedError{Field: f.Field}
+	x.Text, x.Next, x.Detail = f.In(b)
+	return x
 }

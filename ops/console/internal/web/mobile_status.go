@@ -11,6 +11,7 @@ import (
 type MobileStatus struct {
 	*mobile.Status
 	Instrument string
+	Officer    string
 	Failure    *officer.Failure // explains Fault
 	format     *view.Formatter
 }
@@ -19,7 +20,7 @@ type MobileStatus struct {
 func (r *Request) MobileStatuses() (list []MobileStatus) {
 	for _, i := range r.Sessions() {
 		if site := r.Site.Mobile[i.Name]; site != nil {
-			s := MobileStatus{Status: site.Status(), Instrument: i.Name, format: r.Formatter()}
+			s := MobileStatus{Status: site.Status(), Instrument: i.Name, Officer: i.Self.Name, format: r.Formatter()}
 			for _, other := range r.Site.Mobile {
 				if site.SharesHost(other) {
 					s.Doubts = append(s.Doubts, "mobile.shared-host")

@@ -18,6 +18,14 @@ type Words struct {
 	Language string // a language tag, or ""
 }
 
+// Shorten cuts a text after some columns, and marks the cut.
+func Shorten(text string, columns int) string {
+	if part := view.Cut(text, columns); part != text {
+		return part + "…"
+	}
+	return text
+}
+
 // Wording is what the author of a statement says in sentences.
 type Wording struct {
 	Title    string

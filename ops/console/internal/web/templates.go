@@ -1,14 +1,6 @@
 package web
 
-import (
-	"embed"
-	"html/template"
-	"io/fs"
-	"strings"
-	"sync"
-
-	"example.org/hotline/hotline/codebook"
-)
+import "embed"
 
 //go:embed html files
 var Files embed.FS
@@ -30,68 +22,4 @@ func NewTemplate[T any](name string) Template[T] {
 // Show returns the page with this data. The title must hold no content (kept.go).
 func (t Template[T]) Show(title string, data T) *Response {
 	return &Response{Name: t.name, Title: title, data: data}
-}
-
-// Render returns the finished page of a response. closed holds the errors of the conventions that
-// failed to open.
-func (r *Request) Render(v *Response, closed []error) (string, error) {
-	frame := r.newLayout(v, closed)
-	var err error
-	if v.data == nil {
-		frame.Main, err = execute(TemplatesOf(r.Book)[v.Name], "main", frame)
-	} else {
-		frame.Main, err = execute(r.Site.templatesIn(r.Book), "views/"+v.Name+".html", v.data)
-	}
-	if err != nil {
-		return "", err
-	}
-	page, err := execute(r.Site.templatesIn(r.Book), "layout.html", frame)
-	if err != nil {
-		return "", err
-	}
-	return Escape(WithoutFormMemory(string(page)), r.Language()), nil
-}
-
-// RenderReading returns the part "reading" in the words of a book, which need not be the reader's.
-// The views that show this part have it checked against the same type.
-func (s *Site) RenderReading(b *codebook.Book, x *StatementLayout) (template.HTML, error) {
-	return execute(s.templatesIn(b), "reading", x)
-}
-
-// execute runs a template. Its output is escaped, and so may be put into another template.
-func execute[T any](set *template.Template, name string, data T) (template.HTML, error) {
-	var b strings.Builder
-	err := set.ExecuteTemplate(&b, name, data)
-	return template.HTML(b.String()), err
-}
-
-// templatesIn returns all templates in the words of a book. They are parsed on first use, because
-// an officer needs one language and parsing all six would delay the start.
-func (s *Site) templatesIn(b *codebook.Book) *template.Template {
-	parse := sync.OnceValue(func() *template.Template { return template.Must(parseTemplates(s.templateFuncs(b))) })
-	stored, _ := s.templates.LoadOrStore(b.Language(), parse)
-	return stored.(func() *template.Template)()
-}
-
-// parseTemplates parses the layout, the views and the parts. Each file is a template under its own
-// name, and may define further ones.
-func parseTemplates(funcs template.FuncMap) (*template.Template, error) {
-	set := template.New("").Funcs(funcs)
-	names, err := fs.Glob(Files, "html/*/*.html")
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range append(names, "html/layout.html") {
-		source, err := Files.ReadFile(name)
-		if err != nil {
-			return nil, err
-		}
-		// Indentation would be a third of each page. To a browser, the line break before it
-		// already is white space.
-		unindented := strings.ReplaceAll(string(source), "\t", "")
-		if _, err := set.New(strings.TrimPrefix(name, "html/")).Parse(unindented); err != nil {
-			return nil, err
-		}
-	}
-	return set, nil
 }

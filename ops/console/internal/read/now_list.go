@@ -1,0 +1,90 @@
+package read
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+)
+
+// taskList is the data of the part "tasks".
+type taskList struct {
+	ID   string // begins the ids of its elements
+	Rows []taskRow
+}
+
+// shownTasks is how many rows a list shows before it folds away the others.
+const shownTasks = 8
+
+// Shown returns the rows that are always in sight.
+func (l taskList) Shown() []taskRow { return l.Rows[:min(len(l.Rows), shownTasks)] }
+
+// Folded returns the rows after those of Shown.
+func (l taskList) Folded() []taskRow { return l.Rows[len(l.Shown()):] }
+
+// taskRow is a task as one row of a list.
+type taskRow struct {
+	task
+	ID       string
+	Title    string
+	Subtitle string // names the statement that the task is about, unless Title does
+}
+
+// newTaskRow returns the row of something that this officer has to do.
+func newTaskRow(t task) taskRow {
+	row := taskRow{task: t, Title: cmp.Or(t.Trouble, t.Report, t.Headline),
+		ID: fmt.Sprintf("%s-%s-%d-%s-%d", t.Instrument, t.Subject, t.Class, t.Peer, t.Seat)}
+	if t.Class == 0 {
+		row.ID += string(t.Item.Cause)
+	}
+	if t.Header != nil && row.Title != t.Headline {
+		row.Subtitle = t.Headline
+	}
+	return row
+}
+
+// newWaitRow returns the row of something that a colleague or another party has to do.
+func newWaitRow(r *web.Request, t task) taskRow {
+	row := newTaskRow(t)
+	if t.Trouble == "" && !t.Stop {
+		row.Title = describeWait(r, &t)
+	}
+	if t.Header != nil && t.Report != t.Headline {
+		row.Subtitle = t.Headline
+	}
+	return row
+}
+
+// describeWait says for whom and for what we wait.
+func describeWait(r *web.Request, t *task) string {
+	party := r.Formatter().PartyName(t.Peer)
+	switch {
+	case t.Signer != "":
+		return r.Translate("wait-signature", "officer", t.Signer)
+	case t.Class == hotline.DutyDeliver:
+		return r.Translate("wait-delivery", "party", party)
+	case t.Class == hotline.DutyAwait:
+		return r.Translate("wait-acknowledgement", "party", party)
+	case t.Class.AwaitsReport():
+		return r.Translate("wait-party", "party", party, "kind", r.KindName(kindOwedToUs(t.Class)))
+	}
+	return r.Translate("wait-colleague", "duty", session.DutyName(r.Formatter(), t.Class))
+}
+
+// kindOwedToUs returns the kind of statement that ends a wait for another party.
+func kindOwedToUs(wait hotline.Duty) hotline.Kind {
+	switch wait {
+	case hotline.DutyAwaitAssist:
+		return hotline.KindAssistanceResponse
+	case hotline.DutyAwaitConsult:
+		return hotline.KindReply
+	}
+	kind, _ := hotline.KindByName(strings.TrimPrefix(wait.String(), "await-"))
+	return kind
+}
+
+// IsNotActual reports whether the task belongs to an exercise or a test.
+func (t taskRow) IsNotActual() bool { return t.Status != 0 && t.Status != hotline.Actual }
