@@ -25,8 +25,7 @@ func TestWithdrawnWarningSaysWhatStillLeaves(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")
 	review, page := b.signWarningWithoutTargets("/warn/hotline", "observation", "198.51.100.1 -> 203.0.113.60")
-	review.Has("no time for 1 of the rows", `</ol>
-<details id="follows-rest">`)
+	review.Has("no time for 1 of the rows", `</ol><details id="follows-rest">`)
 	b.Browser.Get(review.Path).Has("already signed", page.Path).Lacks("Nothing is signed")
 	b.Browser.Get(page.Path).Has("<h1><bdi>A worm spreads.", "<bdi>XB</bdi> · ", "203.0.113.60").
 		Lacks("No addresses").Lacks(`id="unwarned"`)

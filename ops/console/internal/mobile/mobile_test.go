@@ -202,8 +202,7 @@ func TestListOfActsSaysWhatItDrops(t *testing.T) {
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[codebook.Key]bool{}
 	key := regexp.MustCompile(`"((?:mobile|console|attention|notes|card|say|stage|write)\.[a-z-]+)"|word "mobile" "([a-z-]+)"`)
-	for _, pattern := range []string{"*.go", "files/*.html", "../../mobile.go", "../*/*mobile*.go", "../web/html/*mobile.html",
-		"../web/html/*/mobile.html"} {
+	for _, pattern := range []string{"*.go", "files/*.html", "../../mobile.go", "../*/*mobile*.go", "../web/html/*/mobile.html"} {
 		names, _ := filepath.Glob(pattern)
 		for _, name := range names {
 			text, err := os.ReadFile(name)

@@ -36,7 +36,6 @@ type layout struct {
 	Party      hotline.Party
 	Convention string
 	Sections   []section
-	Several    bool // the officer works under more than one convention
 	Lost       []unreachableGroup
 	Closed     []closedConvention
 	session.AlarmSoundState
@@ -129,8 +128,8 @@ type closedConvention struct{ Name, Error string }
 // that failed to open.
 func (r *Request) newLayout(v *Response, closed []error) *layout {
 	f := &layout{Response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
-		Several: len(r.Site.Sessions) > 1, Locked: r.Site.Lock.IsLocked(),
-		Now: r.Site.GroupTime(), Forgotten: r.Forgotten}
+		Locked: r.Site.Lock.IsLocked(),
+		Now:    r.Site.GroupTime(), Forgotten: r.Forgotten}
 	if drift := time.Duration(r.Site.drift()) * time.Millisecond; drift != 0 {
 		f.Drift = view.FormatDuration(drift.Abs())
 	}

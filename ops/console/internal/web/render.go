@@ -12,17 +12,14 @@ import (
 // Render returns the finished page of a response. closed holds the errors of the conventions that
 // failed to open.
 func (r *Request) Render(v *Response, closed []error) (string, error) {
-	frame := r.newLayout(v, closed)
-	var err error
-	if v.data == nil {
-		frame.Main, err = execute(TemplatesOf(r.Book)[v.Name], "main", frame)
-	} else {
-		frame.Main, err = execute(r.Site.templatesIn(r.Book), "views/"+v.Name+".html", v.data)
-	}
+	set := r.Site.templatesIn(r.Book)
+	main, err := execute(set, "views/"+v.Name+".html", v.data)
 	if err != nil {
 		return "", err
 	}
-	page, err := execute(r.Site.templatesIn(r.Book), "layout.html", frame)
+	frame := r.newLayout(v, closed)
+	frame.Main = main
+	page, err := execute(set, "layout.html", frame)
 	if err != nil {
 		return "", err
 	}

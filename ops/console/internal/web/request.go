@@ -1,14 +1,16 @@
 // Package web holds what the screens of packages read and write have in common. A [View] turns a
-// [Request] into a [Response], which names a template and its data.
+// [Request] into a [Response], which a [Template] makes from the view's data.
 //
-//	html/         the templates: one for each screen, and parts*.html for all
-//	files/        style sheets and scripts
-//	templates.go  parses the templates, and has the functions that they can call
-//	layout.go     the frame of every page: navigation, search box and notices
-//	request.go    the request, with the reader's language; site.go has what requests share
-//	kept.go       keeps typed words out of the browser's history
-//	escape.go     makes addresses and unprintable characters safe on a finished page
-//	times.go      how a time is written
+//	html/layout.html  the frame of every page; layout.go fills it
+//	html/views/       one template for each screen
+//	html/parts/       the templates that screens are built from; each names the Go type that it takes
+//	files/            style sheets and scripts
+//	templates.go      ties the template of a view to the type of its data
+//	render.go         parses and runs the templates; funcs.go has the functions that they can call
+//	request.go        the request, with the reader's language; site.go has what requests share
+//	kept.go           keeps typed words out of the browser's history
+//	escape.go         makes addresses and unprintable characters safe on a finished page
+//	times.go          how a time is written
 //
 // Each other file lays out one part of a page: a statement (statement.go for signing, panel.go for
 // reading), a hit, the box for a message (compose.go), an error, and so on. A part that only one of
@@ -35,11 +37,10 @@ import (
 
 // Response is what a view returns: a page ([Template.Show]), a redirect or a download.
 type Response struct {
-	Name     string // name of the template
-	Title    string // page title in the reader's language; never content (kept.go)
-	Status   int    // HTTP status of an error page
-	Refused  bool   // the page is a form, shown again because what it posted was refused
-	Data     any
+	Name     string           // name of the template
+	Title    string           // page title in the reader's language; never content (kept.go)
+	Status   int              // HTTP status of an error page
+	Refused  bool             // the page is a form, shown again because what it posted was refused
 	data     any              // of the type that the [Template] declares
 	About    hotline.ID       // the statement or draft that the page shows, if it is only one
 	Location string           // if set, redirect to this path

@@ -59,7 +59,7 @@ func TestTemplatesFitTheirData(t *testing.T) {
 	for _, x := range set.Templates() {
 		holdsOnlyParts := x.Tree == nil || strings.HasPrefix(x.Name(), "parts/") && parse.IsEmptyTree(x.Tree.Root)
 		if !reached[x.Name()] && !holdsOnlyParts {
-			t.Logf("no declared view uses the template %q", x.Name())
+			t.Errorf("no declared view uses the template %q", x.Name())
 		}
 	}
 }

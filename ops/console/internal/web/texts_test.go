@@ -33,7 +33,7 @@ func TestGoNamesTextsThatExist(t *testing.T) {
 			t.Fatalf("%s: %v", folder, err)
 		}
 		for _, name := range names {
-			if strings.HasSuffix(name, "_test.go") || name == "old_templates.go" {
+			if strings.HasSuffix(name, "_test.go") {
 				continue
 			}
 			for _, fault := range wrongTextsInGo(t, name, nil) {
