@@ -49,8 +49,8 @@ func TestReportShowsRepeatedAdvice(t *testing.T) {
 	b := newBedUnder(t, hotline.Suite3, "O1", "hotline")
 	alert := b.advisingAlert(b.XA, "XB")
 	b.Group.Take(alert)
-	b.Browser.Get(casePathOf(alert) + "?write=supplement").Has(`type="checkbox" checked><span>` + advice)
-	form := b.Browser.Get(casePathOf(alert) + "?write=final").Has(`type="checkbox"><span>` + advice)
+	b.Browser.Get(casePathOf(alert) + "?write=supplement").Has(`type="checkbox" checked> <span>` + advice)
+	form := b.Browser.Get(casePathOf(alert) + "?write=final").Has(`type="checkbox"> <span>` + advice)
 	answers := append(form.hiddenFields(action), "do", "review", "text", "Cleaned.", "state", "ended",
 		"releaser", "XA-R1")
 	b.Browser.Post(action, answers...).Has(`action="/sheet/`, "Cleaned.").Lacks(advice)
