@@ -275,7 +275,7 @@ func TestRotaNameIsOneShift(t *testing.T) {
 	b := newRotaBed(t)
 	offers := func(calendar *shown, officer, from, until string) {
 		t.Helper()
-		calendar.Has(strings.ReplaceAll("absent="+officer+"&amp;from="+from+"&amp;until="+until, ":", "%3a"))
+		calendar.Has(strings.ReplaceAll("absent="+officer+"&amp;from="+from+"&amp;until="+until, ":", "%3A"))
 	}
 	offers(b.signRota(b.cover("XA-L1", "XA-L2", 24, 36)), "XA-L2", hourField(24), hourField(36))
 	handedOver := time.UnixMilli(int64(afterHours(60))).UTC().Add(15 * time.Minute).Format("2006-01-02T15:04")
