@@ -147,6 +147,7 @@ func (s *Composer) checkDraft(ctx context.Context, m *Message, d *view.Draft) (f
 		drafts, err = s.query.Drafts(ctx)
 	}
 	if err == nil && len(CorrectionParts(d)) > 0 {
+		query.AddLists(ctx, s.query.Log, from.Case)
 		from.Linked, err = s.query.LinkedHistories(ctx, from.Case)
 	}
 	if err == nil {

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
@@ -47,6 +48,13 @@ func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *view.D
 	}
 	if compose.KnownOf(m) == nil && m.Case != nil && err != nil {
 		compose.SetCase(m, history.Unread(*m.Case, s.Party()))
+	}
+	if draft.IsList(d) {
+		f := new(review.ListFile)
+		if f.Rows, f.Err = query.ReadList(ctx, s.query.Log, d.Body); f.Err == nil {
+			f.Owners, f.Err = s.query.ReadAddressOwners(ctx)
+		}
+		part.ListFile = f
 	}
 	return reviewParts(ctx, &s.query, p, part)
 }

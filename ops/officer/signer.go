@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/sign"
@@ -92,6 +93,72 @@ func (s *Signer) Deliver(ctx context.Context, m *Message) (*view.Sent, error) {
 // refuses a draft that was withdrawn while this officer read it. The same release again, after a
 // lost answer, returns the log index of the statement.
 func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error) {
+	signed, err := s.signToRelease(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	return s.sendReleased(ctx, d, signed)
+}
+
+// ReleaseAll releases drafts that the officer has reviewed together, and returns for each what was
+// sent or why it was not. A refusal of one holds up no other. Lists of sources leave last, and not
+// without their requests.
+func (s *Signer) ReleaseAll(ctx context.Context, drafts []*view.Draft) (sent []*view.Sent, failed []error) {
+	sent, failed = make([]*view.Sent, len(drafts)), make([]error, len(drafts))
+	signed := s.signAhead(ctx, drafts, failed)
+	unsent := map[hotline.ID]error{}
+	var outage sign.Outage
+	for _, lists := range []bool{false, true} {
+		for i, d := range drafts {
+			if draft.IsList(d) != lists {
+				continue
+			}
+			if lists && failed[i] == nil {
+				failed[i] = unsent[*d.Statement.Header.Re]
+			}
+			if failed[i] == nil {
+				failed[i] = outage.Try(func() (err error) {
+					if signed[i] == nil {
+						sent[i], err = s.Release(ctx, d)
+					} else {
+						sent[i], err = s.sendReleased(ctx, d, signed[i])
+					}
+					return err
+				})
+			}
+			unsent[d.Statement.ID] = failed[i]
+		}
+	}
+	return sent, failed
+}
+
+// signAhead checks and signs the requests and lists among drafts before any is sent, because each
+// submission makes the desk forget what it has read. Reports are left for their turn, since a
+// correction may overtake them.
+func (s *Signer) signAhead(ctx context.Context, drafts []*view.Draft, failed []error) (signed [][][]byte) {
+	signed = make([][][]byte, len(drafts))
+	mayGoAhead := func(d *view.Draft) bool {
+		return d.Statement.Header.Kind == hotline.KindInquiry && d.Further == nil || draft.IsList(d)
+	}
+	if len(drafts) < 2 || !slices.ContainsFunc(drafts, mayGoAhead) {
+		return signed
+	}
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	ctx, _, err := query.TakeSnapshot(ctx, s.log)
+	if err != nil {
+		return signed // each release then meets the failure itself
+	}
+	for i, d := range drafts {
+		if mayGoAhead(d) {
+			signed[i], failed[i] = s.signToRelease(ctx, d)
+		}
+	}
+	return signed
+}
+
+// signToRelease signs a draft that still waits, or that has left without an answer.
+func (s *Signer) signToRelease(ctx context.Context, d *view.Draft) (signed [][]byte, err error) {
 	n := NeedsToSign(&d.Statement.Header, d.Body)
 	n.Status, n.Recent = false, nil // only cautions read these
 	s.log.Expect(ctx, n)
@@ -99,17 +166,22 @@ func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error)
 		Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, err
 	}
-	signed, err := s.countersign(ctx, d)
-	if err != nil {
-		return nil, err
-	}
+	return s.countersign(ctx, d)
+}
+
+func (s *Signer) sendReleased(ctx context.Context, d *view.Draft, signed [][]byte) (*view.Sent, error) {
 	sent, err := s.SendAll(ctx, signed, "")
 	if err != nil && Explain(err).Code == string(hotline.CodeConvention) &&
 		d.Statement.Header.ConventionVersion < s.Convention().Version {
 		id := d.Statement.ID.Short()
 		return sent, Say(hotline.CodeConvention, "hotline withdraw "+id+" removes it", "draft-before-amendment", "id", id)
 	}
-	if err == nil && d.Statement.Header.Kind == hotline.KindInquiry && s.MayTriage() {
+	if err != nil && Explain(err).Code == string(hotline.CodeCase) && draft.IsList(d) {
+		id := d.Statement.Header.Re.Short()
+		return sent, Say(hotline.CodeCase, "hotline release "+id+" releases both", "list-before-request", "id", id)
+	}
+	// Only a request that names networks can be about a hit.
+	if q, asks := d.Body.(*hotline.Inquiry); err == nil && asks && len(q.Networks) > 0 && s.MayTriage() {
 		s.sign.DismissHitsAskedAbout(ctx, d)
 	}
 	return sent, err

@@ -38,7 +38,7 @@ var releasedNames = map[string]int{
 	"ops/indicators":         37,
 	"ops/ladder":             13,
 	"ops/manual":             2,
-	"ops/officer":            439,
+	"ops/officer":            440,
 	"ops/officer/terminal":   59,
 	"ops/officer/view":       196,
 	"ops/page":               45,

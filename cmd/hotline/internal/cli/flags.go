@@ -38,7 +38,7 @@ func FlagValueNormalizer(flagName string) func(string) (string, error) {
 			return strict.Party(s), nil
 		}
 	case schema.Releaser, schema.Concerned, schema.Remove, "observer", "full-party", "secretariat", "depositary", "signers",
-		schema.LeadsTo:
+		schema.LeadsTo, "ignore-list":
 		return func(s string) (string, error) { return strict.Party(s), nil }
 	case schema.Case, schema.Re:
 		return func(s string) (string, error) { return officer.PlainID(s), nil }

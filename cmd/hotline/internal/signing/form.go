@@ -115,6 +115,9 @@ func newFormCmd(a *cli.App, verb string, f *officer.Form) *cobra.Command {
 		}
 		return run(cmd, args)
 	}
+	if f.Kind == hotline.KindInquiry {
+		addByState(a, cmd)
+	}
 	return cmd
 }
 

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -393,12 +394,12 @@ func chooseForm(s *cli.Session, p *terminal.Sheet) (*officer.Form, error) {
 	}
 }
 
-// chooseDrafts asks which draft the officer wants to release. For an alert it returns all draft
-// alerts of the same case. It returns nil if no draft waits for this officer.
-func chooseDrafts(ctx context.Context, s *cli.Session) ([]*view.Draft, error) {
+// chooseDraft asks which draft the officer wants to release, and returns its id. For an alert it
+// returns the id of the case. It returns "" if no draft waits for this officer.
+func chooseDraft(ctx context.Context, s *cli.Session) (string, error) {
 	all, err := storedDrafts(ctx, s)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	p := s.NewPrinter(s.Err)
 	var ids, lines []string
@@ -408,20 +409,25 @@ func chooseDrafts(ctx context.Context, s *cli.Session) ([]*view.Draft, error) {
 			if h := &d.Statement.Header; h.Kind == hotline.KindAlert && h.Case != nil {
 				id = h.Case.ID
 			}
-			ids, lines = append(ids, id.String()),
-				append(lines, p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Self.Name))
+			h := d.Statement.Header
+			if act := bystate.Together(d.Statement, all); act != nil && act[0] != d {
+				continue
+			} else if act != nil {
+				h.To = bystate.Parties(act)
+			}
+			ids, lines = append(ids, id.String()), append(lines, p.DraftLine(&h, d.Statement.ID, d.Since, s.Self.Name))
 		}
 	}
 	if len(ids) == 0 {
-		return nil, nil
+		return "", nil
 	}
 	for {
 		i, _, err := s.PickFromMenu(p, p.Text("console.waits-for-you"), "", lines)
 		if err != nil {
-			return nil, err
+			return "", err
 		}
 		if i >= 0 {
-			return findDrafts(ctx, s, ids[i])
+			return ids[i], nil
 		}
 	}
 }

@@ -29,7 +29,7 @@ const maxRowsText = 1 << 20
 // --observation.
 func ReadObservationsFile(cmd *cobra.Command, in io.Reader) error {
 	flag := cmd.Flags().Lookup(TrafficFileFlag)
-	if flag == nil || !flag.Changed {
+	if flag == nil || !flag.Changed || isByState(cmd) {
 		return nil
 	}
 	path := flag.Value.String()
@@ -50,6 +50,9 @@ func ReadObservationsFile(cmd *cobra.Command, in io.Reader) error {
 		return fmt.Errorf("--observations: %w", err)
 	case len(text) == 0:
 		return fmt.Errorf("--observations: %s is empty", path)
+	case len(text) > maxRowsText && cmd.Name() == "inquire":
+		return fmt.Errorf("--observations: %s is larger than %d bytes: keep only the rows that matter, or add --%s",
+			path, maxRowsText, byStateFlag)
 	case len(text) > maxRowsText:
 		return fmt.Errorf("--observations: %s is larger than %d bytes: keep only the rows that matter", path, maxRowsText)
 	}
@@ -61,7 +64,7 @@ const mapFlag = "map"
 
 // AddMappings adds each --map to the texts of --observation, as the line that a desk would add.
 func AddMappings(cmd *cobra.Command) error {
-	if !cmd.Flags().Changed(mapFlag) {
+	if !cmd.Flags().Changed(mapFlag) || isByState(cmd) {
 		return nil
 	}
 	given := cmd.Flags().Lookup(schema.Observation).Value.(pflag.SliceValue)

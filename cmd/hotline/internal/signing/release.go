@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -25,7 +27,8 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 		Short: "Read the draft of another officer, sign it too, and send it",
 		Long: "Shows the header and the body that you sign; the body is checked against the header's commitment. Then it asks, signs with your key\n" +
 			"and submits. Without ID it lists the drafts that wait; on a terminal you choose the one that you release.\n" +
-			"With the id of a case, or from that list, it shows all alerts of the case that wait for you, and asks once.",
+			"With the id of a case, or from that list, it shows all alerts of the case that wait for you, and asks once.\n" +
+			"The requests and lists of hotline inquire --by-state are shown as one table, and released together by the id of any.",
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
@@ -39,30 +42,37 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 	cmd.ValidArgsFunction = a.NewIDCompleter(draftIDs)
 	needs := func([]string) officer.Needs { return officer.Needs{Drafts: true} }
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
-		var list []*view.Draft
-		var err error
-		switch {
-		case len(args) == 1:
-			list, err = findDrafts(ctx, s, args[0])
-		case a.IsInteractive():
-			list, err = chooseDrafts(ctx, s)
+		id := strings.Join(args, "")
+		if id == "" && a.IsInteractive() {
+			var err error
+			if id, err = chooseDraft(ctx, s); err != nil {
+				return err
+			}
 		}
+		if id == "" {
+			return listDrafts(ctx, s)
+		}
+		act, err := bystate.FindRelease(ctx, s.Session, s.NewPrinter(s.Err).Formatter(), id)
 		if err != nil {
 			return err
+		} else if act != nil {
+			return releaseByState(ctx, s, act, yes)
 		}
-		if len(list) == 0 {
-			return listDrafts(ctx, s)
+		list, err := findDrafts(ctx, s, id)
+		if err != nil {
+			return err
 		}
 		return releaseDrafts(ctx, s, list, yes)
 	})
 	return cmd
 }
 
-// findDrafts returns the draft with an id, or else the alerts that wait in the case with that id.
+// findDrafts returns the draft with an id and its lists, or else the alerts that wait in the case with that id.
 func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, error) {
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {
-		return []*view.Draft{d}, nil
+		all, err := s.Reader().Drafts(ctx)
+		return append([]*view.Draft{d}, bystate.ListsOf(d, all)...), err
 	}
 	if list, failed := s.Reader().DraftsInCase(ctx, id); len(list) > 0 || failed != nil {
 		return list, failed
@@ -93,7 +103,7 @@ func releaseDrafts(ctx context.Context, s *cli.Session, list []*view.Draft, yes 
 		}
 	}
 	question := p.Say("confirm", "kind", p.Kind(list[0].Statement.Header.Kind), "officer", s.Self.Name)
-	if len(list) > 1 {
+	if len(list) > 1 && list[0].Statement.Header.Kind == hotline.KindAlert {
 		question = p.Text("write.release-all", "officer", s.Self.Name)
 	}
 	if !yes {
@@ -109,13 +119,13 @@ func releaseDrafts(ctx context.Context, s *cli.Session, list []*view.Draft, yes 
 	}
 	var all []*view.Sent
 	var failed error
-	for _, d := range list { // a refusal for one victim must not hold up the others
-		sent, err := s.AllowingSigner(confirmed...).Release(ctx, d)
-		if err != nil {
+	released, errs := s.AllowingSigner(confirmed...).ReleaseAll(ctx, list)
+	for i, sent := range released {
+		if errs[i] != nil {
 			if failed != nil {
 				s.Warn(failed)
 			}
-			failed = err
+			failed = errs[i]
 			continue
 		}
 		all = append(append(all, sent), sent.Further...)

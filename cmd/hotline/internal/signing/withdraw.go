@@ -1,6 +1,7 @@
 package signing
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -9,6 +10,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/unwarned"
 	"example.org/hotline/ops/officer/view"
@@ -20,12 +22,16 @@ func newWithdrawCmd(a *cli.App) *cobra.Command {
 		Short: "Take a draft back before it is released, as one of its two officers",
 		Long: "Takes a draft that waits for its second officer out of the group: the draft is not sent. The officers on watch see it.\n" +
 			"The duty to alert goes on. If the group will send the assessment by itself, the command shows when, and its words.\n" +
-			"A statement that was sent is taken back with hotline retract.",
+			"A request's list of sources is withdrawn with it. A statement that was sent is taken back with hotline retract.",
 		Args:    cobra.ExactArgs(1),
 		PreRunE: cli.NormalizeAndCheckIDs,
 	}
 	cmd.ValidArgsFunction = a.NewIDCompleter(draftIDs)
+	allStates := cmd.Flags().Bool("all-states", false, "withdraw all requests and lists that hotline inquire --by-state drafted with this one")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+		if *allStates {
+			return withdrawAllStates(ctx, s, args[0])
+		}
 		drafts, err := s.Reader().Drafts(ctx)
 		if err != nil {
 			return err
@@ -44,6 +50,18 @@ func newWithdrawCmd(a *cli.App) *cobra.Command {
 		})
 	})
 	return cmd
+}
+
+func withdrawAllStates(ctx context.Context, s *cli.Session, id string) error {
+	ids, failed := bystate.Withdraw(ctx, s.Session, id)
+	if len(ids) == 0 {
+		return failed
+	}
+	return cmp.Or(failed, s.PrintJSONOrSheet(map[string]any{"drafts": view.JSONValue(ids)}, func(p *terminal.Sheet) {
+		for _, id := range ids {
+			p.Line(p.Say("draft-withdrawn", "id", id.Short()))
+		}
+	}))
 }
 
 // writeWithdrawnWarning says that a warning's draft is withdrawn, and what has been sent or will be

@@ -123,7 +123,11 @@ func (c *correction) without(t hotline.Traffic) hotline.Traffic {
 	if len(c.wrong) == 0 {
 		return t
 	}
-	return c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
+	t = c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
+	if len(c.Lists) > 0 {
+		t.Omitted = countUnsampled(c.Relist, t.Rows)
+	}
+	return t
 }
 
 // correctsForwarded reports whether m replaces a request that we have passed on.
@@ -147,9 +151,11 @@ func (s *Composer) CorrectionMessages(m *Message) (list []*Message, err error) {
 	for _, e := range m.correction.Retract {
 		values := seq.Map(m.correction.wrong.In(e), strconv.Quote)
 		text := prose.English("write.wrongly-lists", "values", strings.Join(values, ", "))
-		list = append(list, &Message{Kind: hotline.KindRetract, Re: &e.ID, To: s.FilterAddressable(e.To), TLP: e.Label(),
-			Precedence: hotline.UsualPrecedence(hotline.KindRetract, e.Precedence), Reason: "mistaken",
-			Cosigner: m.retractsWith, Body: &hotline.Words{Language: "en", Text: text}})
+		for _, x := range append([]*history.Entry{e}, m.known.Case.ListsOf(e.ID)...) {
+			list = append(list, &Message{Kind: hotline.KindRetract, Re: &x.ID, To: s.FilterAddressable(x.To), TLP: x.Label(),
+				Precedence: hotline.UsualPrecedence(hotline.KindRetract, x.Precedence), Reason: "mistaken",
+				Cosigner: m.retractsWith, Body: &hotline.Words{Language: "en", Text: text}})
+		}
 	}
 	return list, nil
 }
@@ -175,7 +181,7 @@ func (s *Composer) VerifyCorrection(m *Message, d *view.Draft) error {
 	if err != nil {
 		return err
 	}
-	m.correction.Retract = nil
+	m.correction.Retract, m.correction.Lists = nil, nil
 	for _, x := range parts {
 		h := &x.Statement.Header
 		if x.Body == nil || !slices.ContainsFunc(right, func(r *Message) bool {

@@ -244,7 +244,7 @@ func (m *Message) splitByVictimParty() (list []*Message) {
 }
 
 // setTraffic writes observations into the body. If there are too many, each party keeps one before
-// any keeps a second, and within a party each target. owners may be nil.
+// any keeps a second, and within a party each target and each source. owners may be nil.
 func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.Party, owners *history.Owners) error {
 	partyOf := func(row hotline.TrafficRow) string {
 		if owners == nil {
@@ -255,7 +255,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 	if len(t.Rows) > hotline.MaxTrafficRows/2 {
 		// The limit can be reached early, because before suite 3 observations count against the
 		// limit on indicators.
-		t.Rows = plan.InTurns(plan.InTurns(t.Rows, func(row hotline.TrafficRow) string { return row.Target }), partyOf)
+		t.Rows = plan.InTurns(plan.ByEnds(t.Rows), partyOf)
 	}
 	reading.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {

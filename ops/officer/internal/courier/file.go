@@ -1,6 +1,7 @@
 package courier
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -19,9 +20,11 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -54,6 +57,22 @@ func (s *Courier) SendFile(ctx context.Context, m *compose.Message) error {
 	return err
 }
 
+// SendList seals a list of sources, gives it to the group, and returns what a statement says of it.
+// The list is never on this machine's disk.
+func SendList(ctx context.Context, conn *group.Connection, text []byte) (*hotline.File, error) {
+	key, err := seal.NewFileKey()
+	if err != nil {
+		return nil, err
+	}
+	var sealed bytes.Buffer
+	if err := seal.SealFile(&sealed, bytes.NewReader(text), key); err != nil {
+		return nil, err
+	}
+	f := &hotline.File{Name: sources.FileName, Hash: sha256.Sum256(text), Size: uint64(len(text)),
+		Sealed: &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}}
+	return f, conn.UploadFile(ctx, bytes.NewReader(sealed.Bytes()), f.Sealed)
+}
+
 // sealFile writes the sealed form of a file. It refuses a file that has changed since the message
 // named it.
 func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, error) {
@@ -84,6 +103,8 @@ type SavedFile struct {
 	Statement hotline.ID    `json:"statement"`
 	From      hotline.Party `json:"from"`
 	Path      string        `json:"path"`
+	// Retracted is set if the author has taken the statement back, so that the file may be wrong.
+	Retracted bool `json:"retracted,omitempty"`
 }
 
 // SaveFile stores the file of a statement at path, or under a harmless form of its name if path is
@@ -109,7 +130,26 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	if err := s.Conn.DownloadFile(ctx, sealed, f.Sealed); err != nil {
 		return nil, err
 	}
-	return &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path}, decryptSealedFile(sealed, f, path)
+	saved := &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path, Retracted: s.isRetracted(ctx, st)}
+	if saved.Retracted {
+		s.Warn(failure.Say(hotline.CodeStale, "hotline show "+st.ID.Short()+" says why", "file-retracted", "party", saved.From))
+	}
+	return saved, decryptSealedFile(sealed, f, path)
+}
+
+// isRetracted reports whether its author has retracted a statement, or the one whose sample it
+// completes. An older desk retracts a request without its list.
+func (s *Courier) isRetracted(ctx context.Context, st *hotline.Statement) bool {
+	c, err := s.History(ctx, *st.InCase())
+	if err != nil {
+		s.Warn(err)
+		return false
+	}
+	h, e := &st.Header, c.Find(st.ID)
+	if e != nil && sources.IsList(h, e.Body) && c.File.Retraction(h.From, *h.Re) != nil {
+		return true
+	}
+	return c.File.Retraction(h.From, st.ID) != nil
 }
 
 // checkPathFree returns an error unless a new file can be created at path.

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
@@ -121,17 +122,53 @@ func BelongsToCorrection(d, x *view.Draft) bool {
 		a.Kind == hotline.KindSupplement && IsRestatement(x.Body) && b.Issued < a.Issued && a.Issued-b.Issued <= MaxRestatements
 }
 
+// RetractsListOf reports whether x was drafted with the retraction d, to take back a list of
+// sources too. Such a retraction has the same words, and is dated one millisecond later.
+func RetractsListOf(d, x *view.Draft) bool {
+	a, b := &d.Statement.Header, &x.Statement.Header
+	return a.Kind == hotline.KindRetract && b.Kind == a.Kind && b.Issued == a.Issued+1 && *a.Case == *b.Case &&
+		slices.Equal(a.Authors, b.Authors) && slices.Equal(a.To, b.To) && a.Reason == b.Reason && a.TLP == b.TLP &&
+		reflect.DeepEqual(d.Body, x.Body)
+}
+
+func leavesWith(d, x *view.Draft) bool { return BelongsToCorrection(d, x) || RetractsListOf(d, x) }
+
+// IsList reports whether a draft is a list of sources.
+func IsList(d *view.Draft) bool { return sources.IsList(&d.Statement.Header, d.Body) }
+
+// ListsOf returns the drafted lists that complete the sample in a statement.
+func ListsOf(id hotline.ID, all []view.Draft) (lists []*view.Draft) {
+	for i := range all {
+		if d := &all[i]; IsList(d) && *d.Statement.Header.Re == id {
+			lists = append(lists, d)
+		}
+	}
+	return lists
+}
+
+// CheckListIsWanted refuses a drafted list whose request we have retracted or corrected.
+func CheckListIsWanted(c *history.Case, d *view.Draft) error {
+	if !IsList(d) {
+		return nil
+	}
+	by, id := c.File.Retraction(c.Self, *d.Statement.Header.Re), d.Statement.ID.Short()
+	if by == nil {
+		return nil
+	}
+	return failure.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it", "outdated-draft", "id", id, "other", by.ID.Short())
+}
+
 // Whole returns the act of which d is a part, with its further parts among all: the copies for
-// further addressees, and the other parts of a correction.
+// further addressees, the other parts of a correction, and the retractions of lists.
 func Whole(d *view.Draft, all []view.Draft) *view.Draft {
 	whole := *d
-	if i := slices.IndexFunc(all, func(x view.Draft) bool { return BelongsToCorrection(&x, d) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(x view.Draft) bool { return leavesWith(&x, d) }); i >= 0 {
 		whole = all[i] // a correction is released or withdrawn as a whole
 	}
 	whole.Further = nil
 	for i := range all {
 		x := &all[i]
-		if x.Statement.ID != whole.Statement.ID && (differsOnlyInAddressees(&whole, x) || BelongsToCorrection(&whole, x)) {
+		if x.Statement.ID != whole.Statement.ID && (differsOnlyInAddressees(&whole, x) || leavesWith(&whole, x)) {
 			whole.Further = append(whole.Further, x)
 		}
 	}

@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -37,6 +38,8 @@ type Entry struct {
 	Statement *hotline.Statement
 	Record    *desk.ShowView
 	Body      hotline.Body
+	// Listed holds the rows of the lists that complete the statement's sample, if they were fetched.
+	Listed []hotline.TrafficRow
 }
 
 // Case is the history of one case, as one party's log has it.
@@ -85,7 +88,7 @@ func (c *Case) With(st *hotline.Statement, body hotline.Body) *Case {
 	h := &st.Header
 	it := desk.InboxItem{Index: math.MaxUint64, Time: h.Issued, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Case: st.InCase(),
 		Re: h.Re, Precedence: h.Precedence, Status: h.Status, Verdict: h.Verdict, Seats: h.Seats}
-	next := New(*it.Case, c.Self, append(slices.Clip(c.Entries), &Entry{it, st, &desk.ShowView{Item: it}, body}))
+	next := New(*it.Case, c.Self, append(slices.Clip(c.Entries), &Entry{InboxItem: it, Statement: st, Record: &desk.ShowView{Item: it}, Body: body}))
 	next.Origins = c.Origins
 	return next
 }
@@ -123,6 +126,13 @@ func (c *Case) Ours(kinds ...hotline.Kind) (list []*Entry) {
 		}
 	}
 	return list
+}
+
+// ListsOf returns our standing lists of sources that complete the sample in a statement.
+func (c *Case) ListsOf(id hotline.ID) []*Entry {
+	return slices.DeleteFunc(c.Ours(hotline.KindEvidence), func(e *Entry) bool {
+		return e.Statement == nil || !sources.IsList(&e.Statement.Header, e.Body) || *e.Re != id
+	})
 }
 
 // Alerts returns our alerts that are not retracted, the oldest first.

@@ -37,6 +37,9 @@ func (o *Owners) AddList(party hotline.Party, list []netip.Prefix) {
 // Lists returns the number of parties that have a list.
 func (o *Owners) Lists() int { return len(o.listing) }
 
+// HasList reports whether we have read a list of p.
+func (o *Owners) HasList(p hotline.Party) bool { return slices.Contains(o.listing, p) }
+
 // Unsettled returns owners that share the lists of o, and know nothing else.
 func (o *Owners) Unsettled() *Owners {
 	return &Owners{Unread: o.Unread, lists: o.lists, listing: o.listing}

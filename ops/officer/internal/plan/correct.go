@@ -10,6 +10,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -98,6 +100,10 @@ func (v Values) markFields(body hotline.Body) {
 // and the rest of it is said again.
 type Correction struct {
 	Retract []*history.Entry
+	// Lists holds the lists of sources that follow the statements in Retract. They are retracted
+	// too, and Relist is what remains of them.
+	Lists  []*history.Entry
+	Relist []hotline.TrafficRow
 	// Restate has one entry for each label and set of addressees in Retract, the newest last: a
 	// reader who may see a retraction must also see what still stands.
 	Restate []*Restatement
@@ -144,8 +150,10 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 // retracted, and one new statement says the rest.
 func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 	for _, e := range wrong.standingIn(c) {
-		if slices.Contains(casefile.SaidAnew, e.Kind) && slices.Equal(to, e.To) && len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+		if slices.Contains(casefile.SaidAnew, e.Kind) && slices.Equal(to, e.To) && len(wrong.listedBy(e)) > 0 {
 			x.Retract = append(x.Retract, e)
+			x.Lists = append(x.Lists, c.ListsOf(e.ID)...)
+			x.Relist = wrong.TakeBackFromList(slices.Concat(x.Relist, e.Listed))
 		} else {
 			x.leave(e, to, wrong)
 		}
@@ -168,7 +176,7 @@ func (v Values) standingIn(c *history.Case) []*history.Entry {
 		corrected[x.Main.ID], _ = x.Wrong()
 	}
 	return slices.DeleteFunc(c.Standing(), func(e *history.Entry) bool {
-		return len(v.ListedIn(e.Statement, e.Body)) == 0 &&
+		return len(v.listedBy(e)) == 0 &&
 			!slices.ContainsFunc(v.In(e), func(value string) bool { return !Values{value}.name(corrected[e.ID]...) })
 	})
 }
@@ -176,7 +184,7 @@ func (v Values) standingIn(c *history.Case) []*history.Entry {
 // leave notes a statement with a wrong value that the correction does not retract.
 func (x *Correction) leave(e *history.Entry, to []hotline.Party, wrong Values) {
 	// Who reads the correction needs none for a mere remark.
-	if !seq.Covers(to, e.To) || len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+	if !seq.Covers(to, e.To) || len(wrong.listedBy(e)) > 0 {
 		x.Elsewhere = append(x.Elsewhere, e)
 	}
 }
@@ -226,10 +234,53 @@ func (r *Restatement) addDetails(e *history.Entry, wrong Values) {
 
 // In returns those of the values that a statement lists, or names among its words.
 func (v Values) In(e *history.Entry) Values {
-	listed, words := v.ListedIn(e.Statement, e.Body), strings.Join(history.Texts(e.Body), "\n")
+	listed, words := v.listedBy(e), strings.Join(history.Texts(e.Body), "\n")
 	return slices.DeleteFunc(slices.Clone(v), func(value string) bool {
 		return !slices.Contains(listed, value) && Values{value}.Mark(words, math.MaxInt) == words
 	})
+}
+
+// listedBy is ListedIn for a statement together with the lists that complete its sample.
+func (v Values) listedBy(e *history.Entry) Values {
+	inSample := v.ListedIn(e.Statement, e.Body)
+	return slices.DeleteFunc(slices.Clone(v), func(value string) bool {
+		addr := asInRow(value)
+		inRow := func(row hotline.TrafficRow) bool { return addr != "" && (row.Source == addr || row.Target == addr) }
+		return !slices.Contains(inSample, value) && !slices.ContainsFunc(e.Listed, inRow)
+	})
+}
+
+// TakeBackFromList is TakeBack for the rows of a list, which may be very many.
+func (v Values) TakeBackFromList(rows []hotline.TrafficRow) (rest []hotline.TrafficRow) {
+	wrong := seq.Map(v, asInRow)
+	for _, row := range rows {
+		if slices.Contains(wrong, row.Target) {
+			row.Target = ""
+		}
+		if !slices.Contains(wrong, row.Source) {
+			rest = append(rest, row)
+		}
+	}
+	return oncePerEnds(rest)
+}
+
+// oncePerEnds joins the rows with the same source and target into the first, as a list requires.
+func oncePerEnds(rows []hotline.TrafficRow) (joined []hotline.TrafficRow) {
+	for _, same := range seq.Group(rows, func(row hotline.TrafficRow) [2]string { return [2]string{row.Source, row.Target} }) {
+		for _, row := range same[1:] {
+			same[0].Count += row.Count
+		}
+		joined = append(joined, same[0])
+	}
+	return joined
+}
+
+// asInRow spells a typed address as rows do, so that thousands of them can be compared quickly.
+func asInRow(typed string) string {
+	if p := ipvalue.Of(defang.Undo(typed)); p.IsSingleIP() {
+		return p.Addr().Unmap().String()
+	}
+	return ""
 }
 
 // ListedIn returns those of the values that are in the lists of a statement.

@@ -132,6 +132,19 @@ func InTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []h
 	return slices.Concat(turns...)
 }
 
+// Sample returns the rows that a statement has room for, and counts the others. Each target gets a
+// row before any gets a second, and so does each source of a target.
+func Sample(rows []hotline.TrafficRow, room int) hotline.Traffic {
+	fit := min(len(rows), room)
+	return hotline.Traffic{Rows: ByEnds(rows)[:fit:fit], Omitted: uint64(len(rows) - fit)}
+}
+
+// ByEnds orders rows so that a cut at the end loses as few targets, and then sources, as it can.
+func ByEnds(rows []hotline.TrafficRow) []hotline.TrafficRow {
+	rows = InTurns(rows, func(row hotline.TrafficRow) string { return row.Source })
+	return InTurns(rows, func(row hotline.TrafficRow) string { return row.Target })
+}
+
 // AlertTraffic returns the observations for an alert: those of each addressee's own assessment. An
 // assessment for several parties has no targets, so the detection supplies them. It also does so if
 // the officer assigns targets anew.

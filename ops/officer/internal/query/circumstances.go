@@ -43,7 +43,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 		x.Drafts, _ = s.Drafts(ctx)
 	}
 	if h.Kind == hotline.KindHandover && h.TLP != hotline.TLPRed {
-		x.Quotable, _ = openNewest(ctx, s.Log, needs.Quotable(s.Time()))
+		x.Quotable, _ = OpenNewest(ctx, s.Log, needs.Quotable(s.Time()))
 	}
 	if urgent {
 		x.Down = s.linesDown(ctx)
@@ -63,7 +63,7 @@ func (s *Gatherer) EarlierReports(ctx context.Context, h *hotline.Header) (x his
 	defer cancel()
 	s.Expect(ctx, n)
 	x.Drafts, _ = s.Drafts(ctx)
-	x.Reported, _ = openNewest(ctx, s.Log, needs.Ours(h.Kind, s.Time()-needs.RepeatSpan))
+	x.Reported, _ = OpenNewest(ctx, s.Log, needs.Ours(h.Kind, s.Time()-needs.RepeatSpan))
 	return x
 }
 
@@ -80,9 +80,9 @@ func (s *Gatherer) linesDown(ctx context.Context) (parties []hotline.Party) {
 	return parties
 }
 
-// openNewest returns the accepted statements that a request of [needs.Gather] names, the newest
+// OpenNewest returns the accepted statements that a request of [needs.Gather] names, the newest
 // first. After an error it may lack some, or their bodies.
-func openNewest(ctx context.Context, s *Log, r *desk.Request) (entries []*history.Entry, err error) {
+func OpenNewest(ctx context.Context, s *Log, r *desk.Request) (entries []*history.Entry, err error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	s.Conn.Client.Expect(ctx, r)

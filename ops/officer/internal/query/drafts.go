@@ -35,6 +35,9 @@ func (s *Log) Drafts(ctx context.Context) ([]view.Draft, error) {
 // verified, and each body is the one that its header commits to. The drafts that fail these checks
 // are in bad.
 func (s *Log) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDraft, err error) {
+	if x := snapshotOf(ctx); x != nil {
+		return slices.Clone(x.Drafts), x.bad, nil
+	}
 	err = s.Conn.Client.Stream(ctx, &desk.Request{Drafts: &desk.DraftsRequest{}}, func(r *desk.Reply) error {
 		if r.Draft == nil || len(list)+len(bad) >= hotline.MaxDrafts {
 			return failure.BadAnswer("no draft")

@@ -67,7 +67,7 @@ func (s *Gatherer) checkHitNotAdopted(ctx context.Context, key string) error {
 
 // recentDetections ignores errors, so that they never block a warning.
 func (s *Gatherer) recentDetections(ctx context.Context) []*history.Entry {
-	list, _ := openNewest(ctx, s.Log, needs.Ours(hotline.KindDetection, s.Time()-needs.RepeatSpan))
+	list, _ := OpenNewest(ctx, s.Log, needs.Ours(hotline.KindDetection, s.Time()-needs.RepeatSpan))
 	return list
 }
 

@@ -43,6 +43,7 @@ func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.M
 	}
 	switch {
 	case len(in.Wrong) > 0:
+		AddLists(ctx, s.Log, from.Case)
 		from.Linked, err = s.LinkedHistories(ctx, from.Case)
 	case in.Refers.Onward != "":
 		if err = s.addOnward(ctx, &from, in.Refers.Onward); err == nil && in.Kind == hotline.KindInquiry {

@@ -165,6 +165,9 @@ func assembleNetworkList(textByPartNumber map[uint64]hotline.NetworkText, anyPar
 
 // ReadAddressOwners returns the owners of addresses by the parties' lists of networks, and ours.
 func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
+	if x := snapshotOf(ctx); x != nil {
+		return x.Owners.Unsettled(), nil
+	}
 	lists, unread, err := s.NetworksByParty(ctx)
 	if err != nil {
 		return nil, err

@@ -55,7 +55,7 @@ func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.
 		s.Conn.Client.Expect(ctx, all)
 		recent, err := s.recentCases(ctx, c.ID, newInquiry)
 		if known.Link(recent...); err == nil {
-			known.Elsewhere, err = openNewest(ctx, s.Log, all)
+			known.Elsewhere, err = OpenNewest(ctx, s.Log, all)
 		}
 		known.HasRecent, known.Partial = true, known.Partial || err != nil
 	}
@@ -76,7 +76,7 @@ func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
 		err = addAdoptedCase(ctx, s.Log, c, true)
 	}
 	if err == nil {
-		known.Seen, err = openNewest(ctx, s.Log, seen)
+		known.Seen, err = OpenNewest(ctx, s.Log, seen)
 	}
 	known.HasOwners, known.Partial = true, known.Partial || err != nil
 }

@@ -63,6 +63,7 @@ func (x *adviser) advise() {
 	x.addOnlyText()
 	x.addNotBlocked()
 	x.addNoSourcePort()
+	x.addOtherSources()
 	x.addSealedWord()
 	x.addFurtherOpen()
 }

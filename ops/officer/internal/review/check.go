@@ -34,6 +34,7 @@ type Check struct {
 	draft     *view.Draft           // what was checked, if it is a draft
 	news      []news                // from victims, since a draft was written
 	later     []laterWord
+	relists   bool // a correction sends a list of sources anew
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -103,6 +104,9 @@ func (c *Check) addTo(all *cautions) {
 	}
 	if len(c.retracts) > 0 && casefile.IsReport(c.retracts[0].Kind) {
 		all.say(Retracts, "write.check-restates")
+	}
+	if c.relists {
+		all.say(Retracts, "write.check-relists")
 	}
 	if len(c.lost) > 0 {
 		targets, example := seq.Map(c.lost, func(r hotline.TrafficRow) string { return r.Target }), c.lost[0]
@@ -229,7 +233,8 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 	if err := cmp.Or(checkStatus(known.Case, m), checkAnswerIsOwed(known.Case, m), checkSubjectStands(known.Case, m)); err != nil {
 		return nil, err
 	}
-	c := &Check{label: m.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
+	c := &Check{label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
+		retracts: slices.Concat(x.Retract, x.Lists, compose.ListsRetractedWith(m)), relists: len(x.Relist) > 0,
 		withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
 	for _, part := range compose.SplitByAddressees(m) {
 		c.compare(known, new(part.Header()), part.Body)
@@ -250,7 +255,7 @@ func (c *Check) compare(known *history.Known, h *hotline.Header, body hotline.Bo
 // is out of date it returns an error, and a Check that says so.
 func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []view.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
-	if err := draft.CheckTurn(known.Case, d, drafts); err != nil {
+	if err := cmp.Or(draft.CheckTurn(known.Case, d, drafts), draft.CheckListIsWanted(known.Case, d)); err != nil {
 		return Refused(err), err
 	}
 	if err := s.VerifyCorrection(m, d); err != nil {
@@ -259,6 +264,16 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m),
 		draft: d, news: newsSince(known.Case.File, d), later: laterWords(known, d)}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
+		if draft.RetractsListOf(d, part) {
+			// The releaser is shown only d, so the other part must retract nothing but its list.
+			list := known.Case.Find(*part.Statement.Header.Re)
+			if !slices.Contains(compose.ListsRetractedWith(m), list) {
+				id := d.Statement.ID.Short()
+				return nil, failure.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it; then draft it anew",
+					"correction-differs", "id", id)
+			}
+			c.retracts = append(c.retracts, list)
+		}
 		if !draft.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)
 			c.addMissing(known, &part.Statement.Header, part.Body)

@@ -73,11 +73,12 @@ const (
 	Marking        Code = "marking"
 	LeftOut        Code = "left-out"
 	Input          Code = "input"
+	OtherSources   Code = "other-sources"
 )
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
-	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen}
+	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen, OtherSources}
 
 // Caution is one thing that a signer must read.
 type Caution struct {
@@ -101,6 +102,8 @@ type Review struct {
 	Sources []string
 	// Label is the strictest among the statements and all that the cautions tell of.
 	Label hotline.TLP
+	// Listed holds the rows of a drafted list of sources, as this desk has read them from its file.
+	Listed []hotline.TrafficRow
 
 	parts []Part
 }
@@ -114,6 +117,7 @@ type Part struct {
 	Around history.Circumstances
 	// ShowsOwners is set for a form that says beside its addressees who lists each target.
 	ShowsOwners bool
+	ListFile    *ListFile // nil unless it is the draft of a list of sources
 }
 
 // Of reviews the parts of one act, for the officer s.
@@ -128,6 +132,10 @@ func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
 		x.advise()
 		r.Sources = append(r.Sources, x.missingSources()...)
 		x.addRemarks()
+		if x.ListFile != nil {
+			r.Listed = x.ListFile.Rows
+			x.addList()
+		}
 	}
 	if r.Sources = seq.Unique(r.Sources); r.Sources != nil {
 		all.add(SourcesMissing, p.Text("write.check-no-sources")+" "+p.Isolate(quoteSome(r.Sources)))
@@ -136,6 +144,31 @@ func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
 	r.Label = all.strictest
 	slices.SortStableFunc(r.Cautions, func(a, b Caution) int { return a.rank() - b.rank() })
 	return r
+}
+
+// Join returns one review for the statements of an act, each of which goes to a single state. It
+// says once what each of the reviews says of its own state.
+func Join(p *view.Formatter, s *profile.Profile, reviews []*Review) *Review {
+	all := new(Review)
+	var widest hotline.TLP
+	for _, r := range reviews {
+		all.Consent = append(all.Consent, r.Consent...)
+		all.parts = append(all.parts, r.parts...)
+		all.Label = hotline.StrictestTLP(all.Label, r.Label)
+		widest = max(widest, r.parts[0].label())
+		for _, c := range r.Cautions {
+			if c.Code == NoSourcePort {
+				c.Text = p.Text("write.flood-no-ports")
+			}
+			all.Cautions = append(all.Cautions, c)
+		}
+	}
+	if len(reviews) > 0 {
+		all.Readers = append([]string{p.Text("write.flood-readers")}, OwnReaders(s, p.Book, widest, widest)...)
+	}
+	all.Consent, all.Cautions = seq.Unique(all.Consent), seq.Unique(all.Cautions)
+	slices.SortStableFunc(all.Cautions, func(a, b Caution) int { return a.rank() - b.rank() })
+	return all
 }
 
 func (c Caution) rank() int {

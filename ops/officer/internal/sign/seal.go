@@ -11,7 +11,9 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/internal/flood"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
@@ -25,7 +27,8 @@ type Unsigned struct {
 	Header hotline.Header
 	Body   hotline.Body
 	// Further holds more statements with the same content, for the addressees beyond the limit of
-	// one statement. After a correction it holds the retractions.
+	// one statement. After a correction it holds the retractions. It also holds what retracts or
+	// replaces a list of sources.
 	Further []*Unsigned
 	// Told lists the parties that an interrupted attempt has already reached.
 	Told    []hotline.Party
@@ -59,7 +62,11 @@ func (s *Sealer) Seal(ctx context.Context, m *compose.Message, found *review.Che
 	if err != nil {
 		return nil, err
 	}
-	u.Further = append(u.Further, more...)
+	lists, err := s.partsForLists(ctx, m, u)
+	if err != nil {
+		return nil, err
+	}
+	u.Further = slices.Concat(u.Further, more, lists)
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
 		part.check = found
 	}
@@ -241,9 +248,10 @@ func Planned(u *Unsigned) (*hotline.Statement, error) {
 // correctionParts returns the statements that follow the supplement of a correction.
 func (s *Sealer) correctionParts(ctx context.Context, m *compose.Message, issued hotline.Time) (list []*Unsigned, err error) {
 	parts, err := s.composer().CorrectionMessages(m)
+	retractions := len(compose.CorrectionOf(m).Retract) + len(compose.CorrectionOf(m).Lists)
 	for i, x := range parts {
 		at := issued
-		if restatements := len(parts) - len(compose.CorrectionOf(m).Retract); i < restatements {
+		if restatements := len(parts) - retractions; i < restatements {
 			// The report that was signed last has the present list, and that must be the
 			// supplement.
 			at -= hotline.Time(restatements - i)
@@ -258,6 +266,39 @@ func (s *Sealer) correctionParts(ctx context.Context, m *compose.Message, issued
 	return list, err
 }
 
+// partsForLists returns the statements that do to the lists of sources what u, the statement of m,
+// does to their request: it retracts or replaces them.
+func (s *Sealer) partsForLists(ctx context.Context, m *compose.Message, u *Unsigned) (parts []*Unsigned, err error) {
+	for _, list := range compose.ListsRetractedWith(m) {
+		part, err := s.buildUnsigned(ctx, compose.RetractionOfList(m, list), u.Header.Issued+1) // see draft.RetractsListOf
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, part)
+	}
+	rows := compose.CorrectionOf(m).Relist
+	if len(rows) == 0 {
+		return parts, nil
+	}
+	sample, err := Planned(u)
+	if err != nil {
+		return nil, err
+	}
+	list, err := s.SealList(ctx, sample, rows, compose.ReleaserOfRelist(m), u.Header.Issued)
+	return append(parts, list), err
+}
+
+// SealList gives our group the file with all rows of a sample, and builds the statement that names
+// it. The sample may still be a draft. The words of a list hold no value, so they need no check.
+func (s *Sealer) SealList(ctx context.Context, sample *hotline.Statement, rows []hotline.TrafficRow,
+	cosigner *hotline.Officer, issued hotline.Time) (*Unsigned, error) {
+	file, err := courier.SendList(ctx, s.Conn, flood.FormatList(rows))
+	if err != nil {
+		return nil, err
+	}
+	return s.buildUnsigned(ctx, compose.ListAfter(sample, file, cosigner), issued)
+}
+
 // Check returns what the check before signing has found in the statement and its further parts.
 func (u *Unsigned) Check() *review.Check { return u.check }
 
@@ -265,7 +306,7 @@ func (u *Unsigned) Check() *review.Check { return u.check }
 func (u *Unsigned) Whole() *hotline.Statement {
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
 	for _, part := range u.Further {
-		if part.Header.Kind == u.Header.Kind && !draft.IsRestatement(part.Body) {
+		if part.Header.Kind == u.Header.Kind && part.Header.Kind != hotline.KindRetract && !draft.IsRestatement(part.Body) {
 			st.Header.To = slices.Concat(st.Header.To, part.Header.To)
 			st.Header.Notify = slices.Concat(st.Header.Notify, part.Header.Notify)
 		}

@@ -7,12 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/profile"
@@ -60,6 +62,13 @@ const pendingDir = "unsettled"
 // pendingPath returns the file that holds a submission until its outcome is known.
 func pendingPath(s *profile.Profile, id hotline.ID) string {
 	return filepath.Join(s.Settings.Home, pendingDir, id.String())
+}
+
+// Pending returns the signed statement with this id if the outcome of its submission is unknown, and
+// otherwise nil. Sending it again settles that.
+func Pending(s *profile.Profile, id hotline.ID) *hotline.Statement {
+	st, _ := readPendingStatement(pendingPath(s, id)) // ResubmitPending reports a damaged file
+	return st
 }
 
 // listPendingFiles returns the paths of the submissions whose outcome is unknown.
@@ -182,8 +191,8 @@ func (s *Signer) ResubmitPending(ctx context.Context) (logPositions []*desk.Subm
 	return logPositions, len(paths), failed
 }
 
-// WithdrawDraft removes a draft, and its copies for further addressees, from the group, and returns
-// its id. Either officer of the draft may do so.
+// WithdrawDraft removes a draft from the group, with its further parts and its lists of sources,
+// and returns its id. Either officer of the draft may do so.
 func (s *Signer) WithdrawDraft(ctx context.Context, draftID string) (withdrawn hotline.ID, err error) {
 	d, err := s.FindDraft(ctx, draftID)
 	var bad *query.BadDraft
@@ -193,7 +202,12 @@ func (s *Signer) WithdrawDraft(ctx context.Context, draftID string) (withdrawn h
 	if err != nil {
 		return withdrawn, err
 	}
-	for _, part := range append([]*view.Draft{d}, d.Further...) {
+	all, _, err := s.StoredDrafts(ctx)
+	if err != nil {
+		return withdrawn, err
+	}
+	// The lists go first, so that an interruption leaves none without its request.
+	for _, part := range slices.Concat(draft.ListsOf(d.Statement.ID, all), []*view.Draft{d}, d.Further) {
 		if _, err := s.Conn.Client.Do(ctx,
 			&desk.Request{Withdraw: &desk.WithdrawRequest{ID: part.Statement.ID}}); err != nil {
 			return withdrawn, err

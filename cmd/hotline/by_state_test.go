@@ -1,0 +1,79 @@
+package main
+
+import (
+	"encoding/csv"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/quick"
+)
+
+// TestByState defends that each state gets all of its own sources and none of another's, and that
+// nobody is asked twice. XA is the victim in each script.
+func TestByState(t *testing.T) {
+	quick.Omit(t, "a network for each script")
+	terms := patientTerms()
+	terms.Reply = terms.Alert
+	for suite, dir := range map[uint64]string{hotline.Suite3: "by_state", hotline.Suite2: "by_state/older", hotline.Suite1: "by_state/older"} {
+		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
+			runScenes(t, dir, terms, func(o *testnet.Options) {
+				o.Parties, o.Suite, o.Territory, o.Sensor = 3, suite, []string{"198.51.100.0/24"}, false
+			})
+		})
+	}
+}
+
+// hostsIn returns the addresses in ranges such as 192.0.2.1-100.
+func hostsIn(ts *testscript.TestScript, ranges []string) (hosts []string) {
+	for _, text := range ranges {
+		var a, b, c, first, last int
+		_, err := fmt.Sscanf(text, "%d.%d.%d.%d-%d", &a, &b, &c, &first, &last)
+		ts.Check(err)
+		for d := first; d <= last; d++ {
+			hosts = append(hosts, fmt.Sprintf("%d.%d.%d.%d", a, b, c, d))
+		}
+	}
+	return hosts
+}
+
+// served FILE OFFSET COUNT RANGE... adds COUNT requests of each host to a log of nginx. They are
+// dated now, plus an offset such as -10m.
+func appendAccessLog(ts *testscript.TestScript, _ bool, args []string) {
+	offset, err := time.ParseDuration(args[1])
+	ts.Check(err)
+	var count int
+	_, err = fmt.Sscan(args[2], &count)
+	ts.Check(err)
+	f, err := os.OpenFile(ts.MkAbs(args[0]), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	ts.Check(err)
+	at := time.Now().Add(offset).UTC().Format("02/Jan/2006:15:04:05 -0700")
+	for _, host := range hostsIn(ts, args[3:]) {
+		_, err := f.WriteString(strings.Repeat(host+" - - ["+at+"] \"GET /secret-path HTTP/1.1\" 503 190 \"-\" \"curl\"\n", count))
+		ts.Check(err)
+	}
+	ts.Check(f.Close())
+}
+
+// lists FILE RANGE... checks that a list has each of these sources once, and no other.
+func listsExactly(ts *testscript.TestScript, _ bool, args []string) {
+	records, err := csv.NewReader(strings.NewReader(ts.ReadFile(args[0]))).ReadAll()
+	ts.Check(err)
+	var got []string
+	for _, record := range records[1:] {
+		got = append(got, record[slices.Index(records[0], "src_ip")])
+	}
+	want := hostsIn(ts, args[1:])
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		ts.Fatalf("%s lists %v, want %v", args[0], got, want)
+	}
+}

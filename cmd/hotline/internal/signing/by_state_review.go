@@ -1,0 +1,208 @@
+package signing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// This file shows the table of an act with many states to its drafter and its releaser, and then
+// what became of each state.
+
+// writeGrid prints a table after an empty line.
+func writeGrid(p *terminal.Sheet, g bystate.Grid) {
+	if g == nil {
+		return
+	}
+	widths := make([]int, len(g[0]))
+	for _, row := range g {
+		for i, cell := range row {
+			widths[i] = max(widths[i], view.Width(cell))
+		}
+	}
+	p.Line()
+	for _, row := range g {
+		var cells []string
+		for i, cell := range row {
+			cells = append(cells, terminal.Pad(cell, widths[i]))
+		}
+		p.Line(strings.TrimRight(strings.Join(cells, "  "), " "))
+	}
+}
+
+// writeTable prints a review. The requests differ only in their rows, so the first stands for all.
+func writeTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table) {
+	for _, l := range t.Representatives() {
+		p.Line()
+		p.WriteStatement(s.Documents, l.Request, l.WithoutRows())
+	}
+	writeGrid(p, t.Grid(p.Formatter()))
+	p.Line()
+	cli.WriteWrappedText(p, t.Notes...)
+	writeReview(p, t.Review)
+}
+
+// confirmTable asks whether to sign a table, and shows the statement and the list of each state that
+// the officer names. It returns the line that the officer wants ticked or unticked first, or nil.
+func confirmTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table, mayUntick bool) (toggled *bystate.Line, _ error) {
+	if mayUntick {
+		cli.WriteWrappedText(p, p.Text("write.flood-untick"))
+	}
+	for {
+		answer, err := s.PromptLine(p.Text("write.flood-confirm", "officer", s.Self.Name) + " [y/N] ")
+		if err != nil {
+			return nil, err
+		}
+		code, unticks := strings.CutPrefix(answer, "-")
+		i := slices.IndexFunc(t.Lines, func(l *bystate.Line) bool { return string(l.Party) == strict.Party(code) })
+		if i < 0 || cli.YesOrNo[answer] != "" { // "no" is an answer, and NO a state
+			return nil, cli.RequireYes(answer)
+		}
+		l := t.Lines[i]
+		if unticks && mayUntick {
+			return l, nil
+		}
+		if l.Request != nil {
+			p.WriteStatement(s.Documents, l.Request, l.Body)
+		}
+		if l.HasList {
+			fmt.Fprintf(p, "%s", l.List())
+		}
+	}
+}
+
+// signPlan shows a plan, and signs it. If mayAsk is set, the officer must agree first, and can have
+// it planned again for other states unless replan is nil.
+func signPlan(ctx context.Context, s *cli.Session, plan *bystate.Plan, mayAsk bool,
+	replan func(ticked []hotline.Party) (*bystate.Plan, error)) error {
+	p := s.NewPrinter(s.Err)
+	allowed := []netip.Addr(s.Allowed)
+	for {
+		if s.JSON {
+			writeCautions(p, plan.Review)
+		} else {
+			writeTable(s, p, &plan.Table)
+		}
+		if !mayAsk || !slices.ContainsFunc(plan.Lines, func(l *bystate.Line) bool { return l.Step.MayTick() }) {
+			break
+		}
+		toggled, err := confirmTable(s, p, &plan.Table, replan != nil)
+		if err != nil {
+			return err
+		}
+		if toggled == nil {
+			allowed = slices.Concat(allowed, plan.Review.Consent)
+			break
+		}
+		toggled.Ticked = !toggled.Ticked
+		ticked := []hotline.Party{}
+		for _, l := range plan.Ticked() {
+			ticked = append(ticked, l.Party)
+		}
+		if plan, err = replan(ticked); err != nil {
+			return err
+		}
+	}
+	if len(plan.Lines) == 0 {
+		return plan.Err()
+	}
+	if err := plan.Send(ctx, s.Session, allowed...); err != nil {
+		return err
+	}
+	return showTable(s, &plan.Table, map[string]any{"not_sent": plan.NotSent})
+}
+
+// releaseByState shows the drafts of an act, asks once unless yes is set, and releases them.
+func releaseByState(ctx context.Context, s *cli.Session, r *bystate.Release, yes bool) error {
+	p := s.NewPrinter(s.Err)
+	allowed := []netip.Addr(s.Allowed)
+	writeTable(s, p, &r.Table)
+	for !yes {
+		toggled, err := confirmTable(s, p, &r.Table, true)
+		if err != nil {
+			return err
+		}
+		if toggled == nil {
+			allowed = slices.Concat(allowed, r.Review.Consent)
+			break
+		}
+		toggled.Ticked = !toggled.Ticked
+		writeGrid(p, r.Grid(p.Formatter()))
+	}
+	r.Send(ctx, s.Session, allowed...)
+	return showTable(s, &r.Table, map[string]any{})
+}
+
+// showTable prints what became of each state, and returns a failure if one has failed. result holds
+// further fields for the JSON.
+func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
+	var sent []*view.Sent
+	states := []map[string]any{}
+	for _, l := range t.Lines {
+		state := map[string]any{"party": l.Party, "step": l.Step, "ticked": l.Ticked, "sources": l.Sources, "count": l.Count,
+			"request_waits": l.RequestWaits, "list_waits": l.ListWaits}
+		if l.Sent != nil {
+			state["request"], sent = viewing.SentStatementJSON(l.Sent), append(sent, l.Sent)
+		}
+		if l.ListSent != nil {
+			state["list"], sent = viewing.SentStatementJSON(l.ListSent), append(sent, l.ListSent)
+		}
+		if l.Err != nil {
+			state["error"] = officer.Explain(l.Err)
+			s.Warn(fmt.Errorf("%s: %w", l.Party, officer.Explain(l.Err)))
+		}
+		states = append(states, state)
+	}
+	result["states"], result["notes"], result["cautions"] = states, t.Notes, viewing.CautionsJSON(t.Review)
+	first := slices.IndexFunc(sent, func(x *view.Sent) bool { return x.Place == nil })
+	if first >= 0 {
+		result["release"] = sent[first].Statement.ID.String()
+	}
+	s.CompareClocksAfter(sent)
+	err := s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
+		for _, x := range sent {
+			h := &x.Statement.Header
+			p.Line(p.Signed(h.Status), p.Column("kind", p.Kind(h.Kind)), p.Isolate(x.Statement.ID.Short()), p.Formatter().Parties(h.To))
+			if len(x.Files) > 0 {
+				p.WriteSent(x)
+			}
+		}
+		if first >= 0 {
+			cli.WriteWrappedText(p, p.Text("write.flood-waits", "releaser", sent[first].WaitsFor.Name))
+			p.Line("    hotline release " + sent[first].Statement.ID.Short())
+		}
+		if slices.ContainsFunc(t.Lines, func(l *bystate.Line) bool { return l.ListWaits || l.RequestWaits }) {
+			cli.WriteWrappedText(p, p.Text("write.flood-then"))
+			p.Line("    hotline inquire --by-state")
+		}
+	})
+	return cmp.Or(partialFailure(t.Err(), len(sent) > 0), err)
+}
+
+// partialFailure returns the error of an act in which a state has failed. If others have not, the
+// exit code must not say that nothing was done.
+func partialFailure(cause error, someSent bool) error {
+	if cause == nil {
+		return nil
+	}
+	f := *officer.Explain(cause)
+	if f.Effect == officer.Unreachable && someSent {
+		f.Effect = officer.Unknown
+	}
+	if f.Effect == officer.Unknown {
+		f.Next = "run the same command again: it sends only what is missing"
+	}
+	return &f
+}

@@ -1,0 +1,39 @@
+// Package bystate asks many states at once to stop a flood. Each state gets a request in a case of
+// its own, with its own sources and none of another's. If they do not all fit, the request holds the
+// busiest, and a list of all follows as evidence.
+//
+// The drafter's desk calls these in turn, and shows what they return:
+//
+//	Read          counts the sources of a log; Log.Questions are about the lines in doubt
+//	Log.Spread    shows the counts for some targets, so that the officer can choose the least count
+//	Prepare       returns the Plan, with its Table for the review; it signs and sends nothing
+//	Plan.Send     signs the requests, and then their lists
+//
+// The releaser's desk calls [FindRelease], shows the same kind of table, and calls [Release.Send].
+//
+// A later log goes the same way. A state that we have asked about the same targets then hears only
+// of what happened after the last word in its case, and in that case.
+//
+// An officer has room for about fifty drafts. What does not fit stays on the drafter's machine,
+// sealed; see [Unsent] and [Resume]. That file also lets a repeated act complete the first one.
+//
+// Public only for this module.
+package bystate
+
+import (
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/group"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
+)
+
+// logOf returns the reader of our group's log for a session.
+func logOf(s *officer.Session) *query.Log {
+	warn := func(err error) {
+		if err != nil && s.Warn != nil {
+			s.Warn(err)
+		}
+	}
+	return &query.Log{Profile: profile.New(s.Settings, s.Documents, s.Self, s.Now, warn),
+		Conn: &group.Connection{Client: s.Client, Warn: warn}, Warn: warn}
+}

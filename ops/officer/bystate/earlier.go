@@ -1,0 +1,100 @@
+package bystate
+
+import (
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+// maxEarlierRequests limits the recent requests of ours among which a later round looks for its
+// cases. It covers two floods from every party.
+const maxEarlierRequests = 2 * hotline.MaxParties
+
+// matter tells the requests about one attack from others: they have its status, and one of its
+// targets.
+type matter struct {
+	status  hotline.Status
+	targets map[string]bool
+}
+
+// isIn reports whether a statement asks a single state about the matter, in our own name.
+func (m matter) isIn(h *hotline.Header, body hotline.Body) bool {
+	forwards := h.Case == nil && h.Re != nil
+	if h.Kind != hotline.KindInquiry || h.Status != m.status || len(h.To) != 1 || forwards {
+		return false
+	}
+	return slices.ContainsFunc(view.TrafficOf(body).Rows, func(row hotline.TrafficRow) bool { return m.targets[row.Target] })
+}
+
+// earlierCase is a case in which we have asked a state about the same matter.
+type earlierCase struct {
+	*history.Case
+	request *history.Entry
+	ended   bool // we have told the state that the traffic has ended
+	// since is the time of the state's last answer, or of our last word if that came later. Traffic
+	// before it is no news, and must not pass for traffic that goes on.
+	since hotline.Time
+}
+
+// findEarlierCases returns the newest such case with each state.
+func findEarlierCases(ctx context.Context, log *query.Log, m matter) (map[hotline.Party]*earlierCase, error) {
+	recent := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry}, Since: max(0, log.Time()-needs.RecentSpan)}
+	requests, err := query.OpenNewest(ctx, log, needs.Gather(recent, desk.OnlyOurs, maxEarlierRequests))
+	if err != nil {
+		return nil, err
+	}
+	requests = slices.DeleteFunc(requests, func(e *history.Entry) bool {
+		return e.Statement == nil || !m.isIn(&e.Statement.Header, e.Body)
+	})
+	for _, e := range requests {
+		log.Conn.ExpectCase(ctx, *e.Case)
+	}
+	found := map[hotline.Party]*earlierCase{}
+	for _, e := range requests {
+		if found[e.To[0]] != nil {
+			continue
+		}
+		c, err := log.History(ctx, *e.Case)
+		if err != nil {
+			return nil, err
+		}
+		if !c.Retracted(e) {
+			found[e.To[0]] = newEarlierCase(c, e)
+		}
+	}
+	return found, nil
+}
+
+func newEarlierCase(c *history.Case, request *history.Entry) *earlierCase {
+	state := request.To[0]
+	attack := c.File.Between(c.Self, state)
+	x := &earlierCase{Case: c, request: request, ended: attack.Says == hotline.TrafficEnded}
+	for _, e := range c.Entries {
+		said := c.File.Find(e.ID)
+		if said == nil || !c.File.Stands(said) {
+			continue
+		}
+		isAnswer := e.From == state && (e.Kind == hotline.KindReply || said == attack.Reply)
+		isOurWord := e.From == c.Self && slices.Contains(e.To, state) && speaksOfTraffic(c.File, said)
+		if isAnswer {
+			x.since = max(x.since, e.Time) // by our own clock, so that the state cannot postpone it
+		} else if isOurWord {
+			x.since = max(x.since, said.Signed())
+		}
+	}
+	return x
+}
+
+// speaksOfTraffic reports whether a statement of ours says how the traffic stood when it was signed.
+// A correction only repeats what is older.
+func speaksOfTraffic(f *casefile.File, x *casefile.Statement) bool {
+	corrects := slices.ContainsFunc(f.Corrections(), func(c *casefile.Correction) bool { return c.Main == x })
+	return !corrects && (x.Says() != 0 || len(view.TrafficOf(x.Body).Rows) > 0)
+}

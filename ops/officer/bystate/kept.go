@@ -1,0 +1,213 @@
+package bystate
+
+import (
+	"cmp"
+	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	keptDir = "floods" // in the officer's home directory
+	// unsentSuffix ends the name of an act that is not complete, so that a desk opens no other.
+	unsentSuffix = ".unsent"
+	maxKeptBytes = 256 << 20
+	// keptFor is how long a complete act is remembered. An unsent one stays until it is discarded.
+	keptFor = 7 * 24 * time.Hour
+)
+
+// act is what the drafter's machine keeps of an act. It holds no line of the log.
+type act struct {
+	Issued   hotline.Time    `json:"issued"`
+	Status   hotline.Status  `json:"status"`
+	Releaser string          `json:"releaser,omitempty"`
+	Ignored  []hotline.Party `json:"ignored,omitempty"`
+	Targets  []string        `json:"targets"`
+	Jobs     []*job          `json:"jobs"`
+
+	name string // the hash of the status and the chosen rows, in hexadecimal
+}
+
+// job is what an act does for one state.
+type job struct {
+	Party hotline.Party `json:"party"`
+	Step  Step          `json:"step"`
+	// Answers fill the form of the step.
+	Answers   officer.Answers `json:"answers"`
+	List      string          `json:"list"`                 // all rows, as CSV
+	NeedsList bool            `json:"needs_list,omitempty"` // the request holds only a sample of them
+
+	// Request and ListID are set before the statement is submitted. Submitted says that the group has
+	// taken the request, and Done that nothing is left to sign.
+	Request   hotline.ID `json:"request"`
+	ListID    hotline.ID `json:"list_id"`
+	Submitted bool       `json:"submitted,omitempty"`
+	Done      bool       `json:"done,omitempty"`
+}
+
+func (a *act) jobOf(p hotline.Party) *job {
+	if i := slices.IndexFunc(a.Jobs, func(j *job) bool { return j.Party == p }); i >= 0 {
+		return a.Jobs[i]
+	}
+	return nil
+}
+
+// store holds the acts of one officer. They are sealed as unsent forms are, under a key that only
+// our group can give.
+type store struct {
+	dir  string
+	aead cipher.AEAD // nil if the group gives no key; nothing is kept then
+}
+
+func openStore(ctx context.Context, log *query.Log) (*store, error) {
+	st := &store{dir: filepath.Join(log.Settings.Home, keptDir)}
+	secret, err := log.Conn.FetchSearchCacheKey(ctx)
+	if secret == nil {
+		return st, err
+	}
+	key := sha256.Sum256(append([]byte("hotline/floods/1"), secret...))
+	block, err := aes.NewCipher(key[:])
+	if err == nil {
+		st.aead, err = cipher.NewGCMWithRandomNonce(block)
+	}
+	return st, err
+}
+
+// load returns the act with a name, or nil if there is none.
+func (st *store) load(name string) (*act, error) {
+	path := filepath.Join(st.dir, name)
+	sealed, err := ceremony.ReadFile(path+unsentSuffix, maxKeptBytes)
+	if errors.Is(err, fs.ErrNotExist) {
+		sealed, err = ceremony.ReadFile(path, maxKeptBytes)
+	}
+	if errors.Is(err, fs.ErrNotExist) || st.aead == nil {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	text, err := st.aead.Open(nil, nil, sealed, []byte(name))
+	if err != nil {
+		return nil, failure.Say(hotline.CodeUnreadable, "give the log again", "flood-kept-unread")
+	}
+	a := &act{name: name}
+	return a, json.Unmarshal(text, a)
+}
+
+func (st *store) save(a *act) error {
+	if st.aead == nil {
+		return nil
+	}
+	text, err := json.Marshal(a)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(st.dir, 0o700); err != nil {
+		return err
+	}
+	path, other := filepath.Join(st.dir, a.name), filepath.Join(st.dir, a.name+unsentSuffix)
+	if slices.ContainsFunc(a.Jobs, func(j *job) bool { return !j.Done }) {
+		path, other = other, path
+	}
+	if err := keys.Replace(path, st.aead.Seal(nil, nil, text, []byte(a.name)), 0o600); err != nil {
+		return err
+	}
+	return os.RemoveAll(other)
+}
+
+// removeOld removes the complete acts that are too old to be repeated.
+func (st *store) removeOld(now time.Time) (err error) {
+	entries, _ := os.ReadDir(st.dir) // there may be none
+	for _, e := range entries {
+		info, failed := e.Info()
+		if failed == nil && !strings.HasSuffix(e.Name(), unsentSuffix) && now.Sub(info.ModTime()) > keptFor {
+			err = errors.Join(err, os.Remove(filepath.Join(st.dir, e.Name())))
+		}
+	}
+	return err
+}
+
+// Waiting is an act of this officer with requests or lists that are not drafted yet.
+type Waiting struct {
+	Name    string // for Resume and Discard
+	Issued  hotline.Time
+	Status  hotline.Status
+	Parties []hotline.Party // the states that lack something
+	Err     error           // why the act cannot be opened; it can then only be discarded
+}
+
+// Text says in one sentence what waits.
+func (w *Waiting) Text(f *view.Formatter) string {
+	if w.Err != nil {
+		why, _, _ := failure.Explain(w.Err).In(f.Book)
+		return codebook.Sentence(why)
+	}
+	return f.Text("write.flood-unsent", "time", f.Clock(w.Issued), "parties", f.List(hotline.Strings(w.Parties)))
+}
+
+// Unsent returns the acts that this machine has not completed, the oldest first. If there are none,
+// it sends no request.
+func Unsent(ctx context.Context, s *officer.Session) (list []Waiting, err error) {
+	entries, _ := os.ReadDir(filepath.Join(s.Settings.Home, keptDir)) // there may be none
+	var st *store
+	for _, e := range entries {
+		name, isUnsent := strings.CutSuffix(e.Name(), unsentSuffix)
+		if !isUnsent || !isName(name) {
+			continue
+		}
+		if st == nil {
+			if st, err = openStore(ctx, logOf(s)); err != nil {
+				return nil, err
+			}
+		}
+		if a, err := st.load(name); err != nil {
+			list = append(list, Waiting{Name: name, Status: hotline.Actual, Err: err})
+		} else if a != nil {
+			list = append(list, a.waiting())
+		}
+	}
+	slices.SortFunc(list, func(a, b Waiting) int { return cmp.Compare(a.Issued, b.Issued) })
+	return list, nil
+}
+
+func (a *act) waiting() Waiting {
+	w := Waiting{Name: a.name, Issued: a.Issued, Status: a.Status}
+	for _, j := range a.Jobs {
+		if !j.Done {
+			w.Parties = append(w.Parties, j.Party)
+		}
+	}
+	return w
+}
+
+func isName(name string) bool { return len(name) == 2*sha256.Size && needs.IsLowerHex(name) }
+
+func errNoSuchAct() error {
+	return failure.Say(hotline.CodeNotFound, "give the log again", "flood-gone")
+}
+
+// Discard forgets what an act has not drafted.
+func Discard(s *officer.Session, name string) error {
+	if !isName(name) {
+		return errNoSuchAct()
+	}
+	return os.RemoveAll(filepath.Join(s.Settings.Home, keptDir, name+unsentSuffix))
+}

@@ -1,0 +1,309 @@
+package bystate
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/netip"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// The names of the choices, as [officer.Failure.Field] gives them.
+const (
+	FieldTargets = schema.Victim
+	FieldServer  = "server"
+	FieldLeast   = "min-count"
+	FieldLines   = "lines"
+	FieldIgnore  = "ignore-list"
+)
+
+// MaxBytes is the size of the largest log.
+const MaxBytes = reading.MaxLogBytes
+
+// Reading says where a log is, and how to read it.
+type Reading struct {
+	// Open returns the log from its beginning. For a later round, [Prepare] calls it again.
+	Open     func() (io.ReadCloser, error)
+	From, To hotline.Time // the period; 0 leaves that end open
+	Answers  []string     // to the Questions of an earlier reading
+	// Progress, unless it is nil, is told the lines and bytes that have been read.
+	Progress func(lines int, bytes int64)
+}
+
+// Log holds the counts of a log, and none of its lines.
+type Log struct {
+	*flood.Log
+	reading Reading
+}
+
+// Read counts the sources of a log. It needs no network.
+func Read(ctx context.Context, s *officer.Session, r Reading) (*Log, error) {
+	if err := CheckSuite(s); err != nil {
+		return nil, err
+	}
+	return read(ctx, s, r, nil)
+}
+
+// CheckSuite refuses under a convention in which the states send no lists of networks.
+func CheckSuite(s *officer.Session) error {
+	if s.Convention().Suite < hotline.Suite2 {
+		return failure.Say(hotline.CodeConvention, "hotline inquire --to PARTY asks one state", "flood-suite")
+	}
+	return nil
+}
+
+func read(ctx context.Context, s *officer.Session, r Reading, after func(netip.Addr) hotline.Time) (*Log, error) {
+	file, err := r.Open()
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	c := compose.Composer{Profile: logOf(s).Profile}
+	how := reading.StreamOptions{Context: c.ReadingContext(hotline.KindInquiry, 0), Answers: r.Answers, Progress: r.Progress}
+	counts, err := flood.Read(ctx, file, flood.Options{StreamOptions: how, From: r.From, To: r.To, After: after})
+	if err != nil {
+		return nil, explainReading(err)
+	}
+	return &Log{counts, r}, nil
+}
+
+var readingFailures = map[error]string{reading.ErrTooManyLines: "flood-too-long", reading.ErrTooLarge: "flood-too-long",
+	reading.ErrNotText: "flood-not-text", reading.ErrDamaged: "flood-damaged", flood.ErrTooManySources: "flood-sources"}
+
+func explainReading(err error) error {
+	for cause, text := range readingFailures {
+		if errors.Is(err, cause) {
+			return failure.SayWrong(schema.Observation, text)
+		}
+	}
+	if p, ok := errors.AsType[*reading.Problem](err); ok {
+		wrong := failure.Explain(form.PasteFailure(p))
+		wrong.Field = FieldLines
+		return wrong
+	}
+	return err
+}
+
+// Describe says what became of the lines of the log. It quotes some, which an attacker may have
+// written.
+func (l *Log) Describe(f *view.Formatter) []string {
+	texts := []string{f.Text("write.flood-lines", "count", strconv.Itoa(l.Lines), "counted", strconv.Itoa(l.Counted))}
+	if l.First != 0 {
+		texts = append(texts, f.Text("write.flood-period", "first", f.Clock(l.First), "last", f.Clock(l.Last)))
+	}
+	texts = appendCount(texts, f.Book, "write.flood-outside", l.Outside)
+	texts = appendCount(texts, f.Book, "write.flood-left-out", l.LeftOut)
+	texts = appendCount(texts, f.Book, "write.flood-unread", l.Unread)
+	for _, x := range l.Samples {
+		texts = append(texts, quoteLine(f.Book, x.Line, x.Text))
+	}
+	return texts
+}
+
+func appendCount(texts []string, b *codebook.Book, text codebook.Key, n int) []string {
+	if n == 0 {
+		return texts
+	}
+	return append(texts, b.Text(text, "count", strconv.Itoa(n)))
+}
+
+func quoteLine(b *codebook.Book, n int, text string) string {
+	return b.Text("write.flood-line", "line", strconv.Itoa(n), "text", view.OneLine(text))
+}
+
+// Question is about a kind of line that is not counted until the officer has answered.
+type Question struct {
+	Text, Example string
+	// Ways holds an Answer for [Reading], with its Words. None is a default.
+	Ways []officer.Choice
+	// Typed, unless it is nil, returns the answer for a zone or a day that the officer has typed,
+	// or "" if the text is none.
+	Typed func(text string) string
+}
+
+var (
+	doubtTexts = map[reading.DoubtKind]codebook.Key{
+		reading.DoubtRoles: "write.flood-ask-roles", reading.DoubtAnswers: "write.flood-ask-answers",
+		reading.DoubtDirection: "write.flood-ask-direction", reading.DoubtOutgoing: "write.flood-ask-outgoing",
+		reading.DoubtZone: "write.flood-ask-zone", reading.DoubtDayOrder: "write.flood-ask-order",
+		reading.DoubtDay: "write.flood-ask-day"}
+	actionTexts = map[reading.Action]codebook.Key{reading.LeaveOut: "write.flood-leave-out",
+		reading.UseDayFirst: "write.row-day-first", reading.UseMonthFirst: "write.row-month-first"}
+)
+
+// Questions returns what the officer must answer before [Prepare]. Read the log again with the
+// answers, which may bring further questions.
+func (l *Log) Questions(f *view.Formatter) (list []Question) {
+	for _, d := range l.Doubts {
+		q := Question{Example: quoteLine(f.Book, d.Line, d.Text),
+			Text: f.Text(doubtTexts[d.Kind]) + " " + f.Text("write.flood-held", "count", strconv.Itoa(d.Lines))}
+		for _, way := range d.Ways {
+			q.Ways = append(q.Ways, officer.Choice{Answer: strings.TrimPrefix(way.Answer, "#! "), Words: describeWay(f, d, way)})
+		}
+		switch d.Kind {
+		case reading.DoubtZone:
+			q.Typed = typedAnswer(reading.IsZone, reading.SetZone)
+		case reading.DoubtDay:
+			q.Typed = typedAnswer(reading.IsDate, reading.SetDate)
+		}
+		list = append(list, q)
+	}
+	return list
+}
+
+func typedAnswer(isValid func(string) bool, correction func(string) string) func(string) string {
+	return func(text string) string {
+		if !isValid(text) {
+			return ""
+		}
+		return correction(text)
+	}
+}
+
+func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
+	source := d.Row.Source
+	switch way.Action {
+	case reading.UseUTC:
+		return "UTC"
+	case reading.UseRoles:
+		source = way.Source
+	case reading.Swap:
+		source = d.Row.Target
+	case reading.CountThem:
+		if d.Kind == reading.DoubtDay {
+			return f.Text("write.flood-count-day", "time", f.Clock(d.Row.First))
+		}
+	default:
+		return f.Text(actionTexts[way.Action])
+	}
+	return f.Text("write.flood-count-from", "source", source)
+}
+
+// checkAnswered refuses a log with open questions. Its sources could not be added later, because a
+// later round counts only later traffic.
+func (l *Log) checkAnswered() error {
+	questions := l.Questions(&view.Formatter{Book: codebook.Open(codebook.English)})
+	if len(questions) == 0 {
+		return nil
+	}
+	q := questions[0]
+	var ways []string
+	for _, way := range q.Ways {
+		ways = append(ways, "--"+FieldLines+" "+strict.Shell(way.Answer)+" ("+way.Words+")")
+	}
+	d := l.Doubts[0]
+	err := failure.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", view.OneLine(d.Text), "cause", doubtTexts[d.Kind])
+	return failure.WithHint(err, "give "+strings.Join(ways, " or "))
+}
+
+// Targets is the officer's choice of what is attacked, as it was typed.
+type Targets struct {
+	Chosen []string // addresses or networks
+	// Server is the target of the lines that name none, as in the log of a web server. If no line
+	// names one, a single chosen address serves too.
+	Server string
+}
+
+func (l *Log) chosen(t Targets) (chosen flood.Targets, _ error) {
+	for _, text := range t.Chosen {
+		networks, err := strict.Networks(text)
+		if err != nil {
+			return chosen, failure.SayWrong(FieldTargets, "target-unread", "text", view.Cut(view.OneLine(text), 50))
+		}
+		chosen.Chosen = append(chosen.Chosen, networks...)
+	}
+	if t.Server != "" {
+		server, err := strict.Network(t.Server)
+		if err != nil || !server.IsSingleIP() {
+			return chosen, failure.SayWrong(FieldServer, "end-unread", "text", view.Cut(view.OneLine(t.Server), 50))
+		}
+		chosen.Unnamed, chosen.Chosen = server.Addr(), append(chosen.Chosen, server)
+	} else if len(l.Targets) == 0 && len(chosen.Chosen) == 1 && chosen.Chosen[0].IsSingleIP() {
+		chosen.Unnamed = chosen.Chosen[0].Addr()
+	}
+	lacksServer := len(l.Targets) == 0 && l.Untargeted > 0 && !chosen.Unnamed.IsValid()
+	if len(chosen.Chosen) == 0 || lacksServer {
+		return chosen, failure.SayWrong(FieldTargets, "flood-no-target")
+	}
+	return chosen, nil
+}
+
+func (l *Log) tally(t Targets) (*flood.Tally, error) {
+	if l.Counted == 0 {
+		return nil, failure.SayWrong(schema.Observation, "flood-no-lines")
+	}
+	chosen, err := l.chosen(t)
+	if err != nil {
+		return nil, err
+	}
+	tally, err := l.Tally(chosen)
+	if err == nil && len(tally.Sources) == 0 {
+		return nil, failure.SayWrong(FieldTargets, "flood-no-traffic")
+	}
+	return tally, err
+}
+
+// Grid is a table of texts. Its first row has the headings.
+type Grid [][]string
+
+// maxTargetsShown limits the targets that a desk offers. The officer can type others.
+const maxTargetsShown = 10
+
+// BusiestTargets returns the targets to offer, with the address first. It is nil if the log names
+// none.
+func (l *Log) BusiestTargets(b *codebook.Book) Grid {
+	if len(l.Targets) == 0 {
+		return nil
+	}
+	g := Grid{{b.Label("target"), b.Text("write.flood-sources"), b.Label("count")}}
+	for _, t := range l.Targets[:min(len(l.Targets), maxTargetsShown)] {
+		g = append(g, []string{t.Addr.String(), strconv.Itoa(t.Sources), decimal(t.Count)})
+	}
+	return g
+}
+
+// Spread is what an officer needs to choose the least count.
+type Spread struct {
+	Busiest Grid // the ten busiest sources
+	Ranges  Grid // how many sources have which counts
+	// Least holds the lowest count of each range, in the order of Ranges. None is a default.
+	Least  []uint64
+	Advice string
+}
+
+// Spread returns how the traffic at some targets is spread over its sources.
+func (l *Log) Spread(b *codebook.Book, t Targets) (*Spread, error) {
+	tally, err := l.tally(t)
+	if err != nil {
+		return nil, err
+	}
+	x := &Spread{Advice: b.Text("write.flood-least-advice"), Busiest: Grid{{b.Label("source"), b.Label("count")}},
+		Ranges: Grid{{b.Label("count"), b.Text("write.flood-sources"), b.Text("write.flood-at-least")}}}
+	for _, s := range tally.Busiest() {
+		x.Busiest = append(x.Busiest, []string{s.Addr.String(), decimal(s.Count)})
+	}
+	for _, r := range tally.Ranges() {
+		counts := decimal(r.Least)
+		if r.Most > r.Least {
+			counts += "–" + decimal(r.Most)
+		}
+		x.Ranges = append(x.Ranges, []string{counts, strconv.Itoa(r.Sources), strconv.Itoa(r.AtLeast)})
+		x.Least = append(x.Least, r.Least)
+	}
+	return x, nil
+}
+
+func decimal(n uint64) string { return strconv.FormatUint(n, 10) }

@@ -1,0 +1,284 @@
+package bystate
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Plan is a reviewed act that waits for its drafter's signature.
+type Plan struct {
+	Table
+	NotSent NotSent
+	// Releaser must sign after this officer. It is nil in an exercise with one officer.
+	Releaser *hotline.Officer
+
+	session  *officer.Session
+	log      *query.Log
+	format   *view.Formatter
+	snapshot *query.Snapshot
+	drafts   []view.Draft // those of the snapshot that have not expired
+	claims   *claims
+	store    *store
+	act      *act
+	items    []*item
+}
+
+// item is a line with what Send needs for it.
+type item struct {
+	*Line
+	job      *job
+	unsigned *officer.Unsigned // nil if the request has been signed before
+	// sample is the statement that the list follows. If isPending is set, our group may not have it.
+	sample    *hotline.Statement
+	isPending bool
+}
+
+// newPlan also returns the context in which to review the plan.
+func newPlan(ctx context.Context, s *officer.Session, f *view.Formatter) (_ context.Context, p *Plan, err error) {
+	p = &Plan{session: s, log: logOf(s), format: f}
+	p.log.Expect(ctx, needs.Needs{Status: true, Drafts: true, Networks: true})
+	if ctx, p.snapshot, err = query.TakeSnapshot(ctx, p.log); err != nil {
+		return nil, nil, err
+	}
+	if p.drafts, err = p.log.Drafts(ctx); err != nil {
+		return nil, nil, err
+	}
+	if p.claims, err = readClaims(ctx, p.log); err != nil {
+		return nil, nil, err
+	}
+	p.store, err = openStore(ctx, p.log)
+	return ctx, p, err
+}
+
+func (p *Plan) add(x *item) {
+	p.items = append(p.items, x)
+	p.Lines = append(p.Lines, x.Line)
+}
+
+// Resume plans what is left of an act that [Unsent] has named. It needs no log.
+func Resume(ctx context.Context, s *officer.Session, f *view.Formatter, name string) (*Plan, error) {
+	ctx, reads := desk.BeginAct(ctx)
+	defer reads.End()
+	if !isName(name) {
+		return nil, errNoSuchAct()
+	}
+	ctx, p, err := newPlan(ctx, s, f)
+	if err != nil {
+		return nil, err
+	}
+	if p.act, err = p.store.load(name); err != nil {
+		return nil, err
+	} else if p.act == nil {
+		return nil, errNoSuchAct()
+	}
+	for _, j := range p.act.Jobs {
+		if j.Done {
+			continue
+		}
+		x, err := p.resume(ctx, j)
+		if err == nil && x == nil {
+			x, err = itemOf(j)
+		}
+		if err != nil {
+			return nil, err
+		}
+		p.add(x)
+	}
+	return p, p.review(ctx, nil)
+}
+
+func itemOf(j *job) (*item, error) {
+	list, err := flood.ParseList([]byte(j.List))
+	if err != nil {
+		return nil, err
+	}
+	x := &item{Line: &Line{Party: j.Party, Step: j.Step}, job: j}
+	x.setRows(list.Sources.Rows())
+	return x, nil
+}
+
+// resume returns what is left of a job of an earlier attempt. It returns nil if j is nil, or if its
+// request has never reached our group.
+func (p *Plan) resume(ctx context.Context, j *job) (*item, error) {
+	if j == nil || j.Request.IsZero() {
+		return nil, nil
+	}
+	x, err := itemOf(j)
+	if err != nil {
+		return nil, err
+	}
+	var logged *history.Case
+	if i := slices.IndexFunc(p.drafts, func(d view.Draft) bool { return d.Statement.ID == j.Request }); i >= 0 {
+		x.Step, x.sample = Drafted, p.drafts[i].Statement
+	} else if e, err := p.log.Entry(ctx, j.Request.String()); err == nil {
+		if logged, err = p.log.History(ctx, *e.Case); err != nil {
+			return nil, err
+		}
+		x.Step, x.sample = Asked, currentVersion(logged, e.ID)
+		x.setRows(p.withoutCorrected(logged, x.Rows))
+	} else if !failure.IsNotFound(err) {
+		return nil, err
+	} else if x.sample = sign.Pending(&p.log.Profile, j.Request); x.sample != nil {
+		x.isPending = true
+	} else if !j.Submitted {
+		return nil, nil
+	}
+	if x.sample == nil {
+		x.Step = TakenBack
+		return x, nil
+	}
+	isListed := len(draft.ListsOf(x.sample.ID, p.drafts)) > 0 || logged != nil && len(logged.ListsOf(x.sample.ID)) > 0
+	if x.HasList = j.NeedsList && !isListed; x.HasList && !x.isPending {
+		x.Step = ListOnly
+	}
+	return x, nil
+}
+
+// currentVersion returns a statement as we have last corrected it, or nil if we have retracted it.
+func currentVersion(c *history.Case, id hotline.ID) *hotline.Statement {
+	current := c.File.Current(c.File.Find(id))
+	if current == nil || c.File.Retraction(c.Self, current.ID) != nil {
+		return nil
+	}
+	return c.Find(current.ID).Statement
+}
+
+// review ticks the lines, and builds and checks their requests. to is as in [Choice].
+func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
+	// All statements of an act have one time, by which desks know that they belong together. A
+	// draft lasts a day from that time.
+	if now := p.log.Time(); now-p.act.Issued > needs.SubmitWindow/2 {
+		p.act.Issued = now
+	}
+	dated := *p.session
+	dated.Now = func() time.Time { return time.UnixMilli(int64(p.act.Issued)) }
+	// The officer has named the targets as ours, so no missing list may keep them out of a request.
+	p.snapshot.Owners = p.claims.owners(p.act.Ignored)
+	p.snapshot.Owners.AddList(p.log.Party(), seq.Map(p.act.Targets, ipvalue.Of))
+	for _, x := range p.items {
+		x.Ticked = x.Step.MayTick() && (to == nil || slices.Contains(to, x.Party))
+		if !x.Ticked || x.sample != nil {
+			continue
+		}
+		err := p.build(ctx, dated.Composer(), x)
+		if err != nil && !concernsOneState(err) {
+			return err
+		} else if err != nil {
+			x.Step, x.Err = Barred, err
+		}
+	}
+	if err := p.findReleaser(); err != nil {
+		return err
+	}
+	p.shareRoom()
+	p.complete(ctx, p.format, p.log, p.claims)
+	return nil
+}
+
+// concernsOneState reports whether the other states can be asked in spite of a failure.
+func concernsOneState(err error) bool {
+	f := failure.Explain(err)
+	forAll := []hotline.Code{hotline.CodeMissingAuthor, hotline.CodeUnknownKey, hotline.CodeSameOfficer}
+	return f.Effect == failure.Refused && !slices.Contains(forAll, hotline.Code(f.Code))
+}
+
+// build makes the request of an item as its form would, so that it passes the same checks.
+func (p *Plan) build(ctx context.Context, c *officer.Composer, x *item) error {
+	kind := hotline.KindInquiry
+	if x.Step == GoesOn {
+		kind = hotline.KindInformation
+	}
+	m, err := c.Fill(ctx, officer.FormOf(kind), "", x.job.Answers)
+	if err != nil {
+		return err
+	}
+	r, err := c.ReviewMessage(ctx, p.format, m)
+	if err != nil {
+		return err
+	}
+	if x.unsigned, err = c.Prepare(ctx, m); err != nil {
+		return err
+	}
+	if x.sample, err = sign.Planned(x.unsigned); err != nil {
+		return err
+	}
+	x.Request, x.Body, x.reviews = x.sample, m.Body, []*officer.SigningReview{r}
+	x.HasList = hotline.TrafficOf(m.Body).Omitted > 0
+	return nil
+}
+
+// findReleaser refuses an act whose lists nobody could release.
+func (p *Plan) findReleaser() error {
+	if name := p.act.Releaser; name != "" {
+		p.Releaser = p.log.Directory().OfficerByName(name)
+		return p.session.Composer().CheckChoices(officer.FormOf(hotline.KindInquiry), officer.Answers{schema.Releaser: {name}})
+	}
+	if p.act.Status == hotline.Actual && slices.ContainsFunc(p.Ticked(), func(l *Line) bool { return l.HasList }) {
+		return failure.Say(hotline.CodeMissingAuthor, failure.SecondOfficer, "two-officers", "kind", hotline.KindEvidence)
+	}
+	return nil
+}
+
+// Our group keeps the last places among an officer's drafts for urgent statements: four for FLASH,
+// and four more for IMMEDIATE. An act leaves some of its own share free for another attack.
+const (
+	reservedPerUrgency = 4
+	sparedByRequests   = 4
+	sparedByLists      = 8
+	// draftsOfOthers is how many drafts of colleagues take no room from this officer.
+	draftsOfOthers = hotline.MaxDrafts - 32 - hotline.MaxDraftsOfOne
+)
+
+func draftLimit(status hotline.Status, p hotline.Precedence) int {
+	switch {
+	case status == hotline.Actual && p == hotline.Flash:
+		return hotline.MaxDraftsOfOne
+	case status == hotline.Actual && p == hotline.Immediate:
+		return hotline.MaxDraftsOfOne - reservedPerUrgency
+	}
+	return hotline.MaxDraftsOfOne - 2*reservedPerUrgency
+}
+
+// shareRoom gives the room for drafts to the requests first, and marks what must wait.
+func (p *Plan) shareRoom() {
+	own := 0
+	for _, d := range p.drafts {
+		if d.Statement.Header.Authors[0] == p.log.Self.Key.ID() {
+			own++
+		}
+	}
+	used := max(own, len(p.drafts)-draftsOfOthers)
+	take := func(limit int) bool {
+		if used >= limit {
+			return false
+		}
+		used++
+		return true
+	}
+	for _, x := range p.items {
+		if x.unsigned != nil && len(x.unsigned.Header.Authors) > 1 {
+			x.RequestWaits = !take(draftLimit(p.act.Status, x.unsigned.Header.Precedence) - sparedByRequests)
+		}
+	}
+	for _, x := range p.items {
+		if x.Ticked && x.HasList && x.Err == nil && p.Releaser != nil {
+			x.ListWaits = x.RequestWaits || !take(draftLimit(p.act.Status, hotline.Routine)-sparedByLists)
+		}
+	}
+}

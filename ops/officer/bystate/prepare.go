@@ -1,0 +1,370 @@
+package bystate
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"maps"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/ends"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// This file decides which state gets which rows, and in which kind of statement.
+
+// Choice is what the officer has chosen after reading a log.
+type Choice struct {
+	Targets Targets
+	Least   uint64 // the count that a source must reach; it has no default
+	// To holds the ticked states. If it is nil, each state for which there is something is ticked.
+	To     []hotline.Party
+	Ignore []hotline.Party // the states whose lists of networks count for nothing
+	// NewCases says that this is another attack than the one about which we have asked before.
+	NewCases bool
+	// Answers are those to the form of an inquiry that hold for all states, such as the releaser, the
+	// title and the officer's words. By default each state is asked to stop, as IMMEDIATE.
+	Answers officer.Answers
+}
+
+// setByState lists the answers that differ between states, and so cannot be given for all.
+var setByState = append([]string{schema.To, schema.Observation, schema.Target, schema.Case, schema.Re, schema.Onward,
+	schema.ReplaceObservations, schema.WholeBody}, ends.Fields...)
+
+// Prepare plans the act for a log, and reviews it. Call it again after each change of the choice.
+// The refusal of a choice or an answer names its field.
+func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log, c Choice) (*Plan, error) {
+	ctx, reads := desk.BeginAct(ctx)
+	defer reads.End()
+	status, err := checkChoice(s, l, c)
+	if err != nil {
+		return nil, err
+	}
+	tally, err := l.tally(c.Targets)
+	if err != nil {
+		return nil, err
+	}
+	ctx, p, err := newPlan(ctx, s, f)
+	if err != nil {
+		return nil, err
+	}
+	d := &divider{Plan: p, Choice: c, counts: l}
+	if err := d.begin(status, tally); err != nil {
+		return nil, err
+	}
+	if err := d.divide(ctx); err != nil {
+		return nil, err
+	}
+	return p, p.review(ctx, c.To)
+}
+
+// checkChoice refuses what needs no look at our log. It returns the status of the act.
+func checkChoice(s *officer.Session, l *Log, c Choice) (status hotline.Status, err error) {
+	for _, name := range setByState {
+		if c.Answers.Text(name) != "" {
+			return 0, failure.SayWrong(name, "flood-not-for-all")
+		}
+	}
+	for field, parties := range map[string][]hotline.Party{schema.To: c.To, FieldIgnore: c.Ignore} {
+		for _, p := range parties {
+			if p == s.Party() {
+				return 0, failure.SayWrong(field, "own-party", "party", p)
+			} else if s.Convention().Member(p) == nil {
+				return 0, failure.SayWrong(field, "party-unknown", "party", p, "version", s.Convention().Version)
+			}
+		}
+	}
+	if err := cmp.Or(l.checkAnswered(), form.ParseCodeInto(c.Answers, schema.Status, form.StatusWords, &status),
+		profile.SparedList(s.Settings).Err()); err != nil {
+		return 0, err
+	}
+	// As in a pasted text, a status is never taken from words that an attacker may have shaped.
+	if marked := l.Marks.Status; status == 0 && marked != "" && marked != hotline.Actual.String() {
+		return 0, failure.SayWrong(schema.Status, "rows-status", "status", marked)
+	}
+	if c.Least == 0 {
+		return 0, failure.SayWrong(FieldLeast, "flood-no-least")
+	}
+	return cmp.Or(status, hotline.Actual), nil
+}
+
+// divider fills a plan with a job for each state.
+type divider struct {
+	*Plan
+	Choice
+	counts *Log
+
+	owners flood.Owners
+	split  *flood.Split // of the whole period
+	matter matter
+}
+
+// begin splits the sources, and finds the act that the officer repeats, if any.
+func (d *divider) begin(status hotline.Status, tally *flood.Tally) (err error) {
+	listed, spared := d.claims.owners(d.Ignore), profile.SparedList(d.log.Settings)
+	d.owners = flood.Owners{Self: d.log.Party(), Of: listed.Of, IsSpared: func(addr netip.Addr) bool {
+		why, _ := spared.Network(netip.PrefixFrom(addr, addr.BitLen()), nil)
+		return why != ""
+	}}
+	if d.split, err = tally.Split(d.Least, d.owners); err != nil {
+		return err
+	}
+	d.matter = matter{status, map[string]bool{}}
+	name := sha256.New()
+	name.Write([]byte(status.String()))
+	for _, state := range d.split.States {
+		rows := state.Sources.Rows()
+		name.Write(flood.FormatList(rows))
+		for _, row := range rows {
+			d.matter.targets[row.Target] = true
+		}
+	}
+	targets := slices.Sorted(maps.Keys(d.matter.targets))
+	for _, target := range targets {
+		if of := listed.Of(history.Addr(target)); len(of) > 0 && !slices.Contains(of, d.log.Party()) {
+			err := failure.SayWrong(FieldTargets, "flood-foreign-target", "address", target, "parties", view.JoinParties(of))
+			return failure.WithHint(err, "choose only our own targets; --"+FieldIgnore+" PARTY ignores a list that is wrong")
+		}
+	}
+	fresh := &act{Status: status, name: hex.EncodeToString(name.Sum(nil))}
+	kept, err := d.store.load(fresh.name)
+	d.log.Warn(err) // our log still shows who has been asked
+	d.act = cmp.Or(kept, fresh)
+	d.act.Releaser, d.act.Ignored, d.act.Targets = d.Answers.Text(schema.Releaser), d.Ignore, targets
+	return nil
+}
+
+// divide adds a line for each state.
+func (d *divider) divide(ctx context.Context) error {
+	var earlier map[hotline.Party]*earlierCase
+	var err error
+	if !d.NewCases {
+		if earlier, err = findEarlierCases(ctx, d.log, d.matter); err != nil {
+			return err
+		}
+	}
+	var later map[hotline.Party][]hotline.TrafficRow
+	for _, state := range d.split.States {
+		if x, err := d.resume(ctx, d.act.jobOf(state.Party)); err != nil {
+			return err
+		} else if x != nil && x.Step != TakenBack {
+			d.add(x)
+			continue
+		}
+		j, rows, c := &job{Party: state.Party, Step: Ask}, state.Sources.Rows(), earlier[state.Party]
+		if c != nil && later == nil {
+			if later, err = d.readLaterRows(ctx, earlier); err != nil {
+				return err
+			}
+		}
+		if c != nil {
+			rows = d.withoutCorrected(c.Case, later[j.Party])
+			j.Step = c.stepFor(rows)
+		}
+		if d.isDrafted(j.Party) {
+			j.Step = Drafted
+		}
+		j.Answers, j.List = d.answersFor(j, c, rows), string(flood.FormatList(rows))
+		x := &item{Line: &Line{Party: j.Party, Step: j.Step}, job: j}
+		x.setRows(rows)
+		d.add(x)
+	}
+	d.noteWhatIsNotSent(later != nil)
+	return nil
+}
+
+func (c *earlierCase) stepFor(rows []hotline.TrafficRow) Step {
+	switch {
+	case len(rows) == 0:
+		return NothingNew
+	case c.ended:
+		return AskAgain
+	}
+	return GoesOn
+}
+
+func (d *divider) isDrafted(p hotline.Party) bool {
+	return !d.NewCases && slices.ContainsFunc(d.drafts, func(x view.Draft) bool {
+		return d.matter.isIn(&x.Statement.Header, x.Body) && x.Statement.Header.To[0] == p
+	})
+}
+
+// readLaterRows reads the log again, and returns the rows of the sources that reach the least count
+// after the last word in their state's case. A log that has grown would otherwise lift an ordinary
+// visitor over that count, or tell a state that has acted of traffic from before.
+func (d *divider) readLaterRows(ctx context.Context, earlier map[hotline.Party]*earlierCase) (map[hotline.Party][]hotline.TrafficRow, error) {
+	since := map[hotline.Party]hotline.Time{}
+	for p, c := range earlier {
+		since[p] = c.since
+	}
+	l, err := read(ctx, d.session, d.counts.reading, d.owners.After(since))
+	if err != nil {
+		return nil, err
+	}
+	chosen, err := d.counts.chosen(d.Targets)
+	if err != nil {
+		return nil, err
+	}
+	tally, err := l.Tally(chosen)
+	if err != nil {
+		return nil, err
+	}
+	split, err := tally.Split(d.Least, d.owners)
+	if err != nil {
+		return nil, err
+	}
+	rows := map[hotline.Party][]hotline.TrafficRow{}
+	for _, state := range split.States {
+		rows[state.Party] = state.Sources.Rows()
+	}
+	return rows, nil
+}
+
+// withoutCorrected takes out the addresses that we have called wrong in a case, and says so.
+func (p *Plan) withoutCorrected(c *history.Case, rows []hotline.TrafficRow) []hotline.TrafficRow {
+	wrong := draft.TakenBack(c)
+	if len(wrong) == 0 {
+		return rows
+	}
+	rest := wrong.TakeBackFromList(rows)
+	if len(rest) < len(rows) {
+		p.Notes = append(p.Notes, p.format.Text("write.flood-corrected", "list", strings.Join(wrong, ", ")))
+	}
+	return rest
+}
+
+func (d *divider) noteWhatIsNotSent(isLaterRound bool) {
+	x, b := d.split, d.format.Book
+	notes := []string{b.Text("write.flood-below", "least", decimal(d.Least), "count", strconv.Itoa(x.Below))}
+	notes = appendCount(notes, b, "write.flood-own", len(x.Own))
+	notes = appendCount(notes, b, "write.flood-spared", len(x.Spared))
+	notes = appendCount(notes, b, "write.flood-unlisted", len(x.Unlisted))
+	notes = appendCount(notes, b, "write.flood-shared", len(x.Shared))
+	if len(d.counts.Targets) > 0 && d.Targets.Server == "" {
+		notes = appendCount(notes, b, "write.flood-untargeted", int(d.counts.Untargeted))
+	}
+	notes = appendParties(notes, d.format, "write.flood-ignored", d.Ignore)
+	if isLaterRound {
+		notes = append(notes, b.Text("write.flood-later-round"))
+	}
+	d.Notes = append(notes, d.Notes...)
+	d.NotSent = NotSent{Below: x.Below, Own: len(x.Own), Spared: len(x.Spared), Unlisted: len(x.Unlisted), Shared: len(x.Shared),
+		split: x}
+}
+
+// NotSent counts the sources that go to no state.
+type NotSent struct {
+	Below    int `json:"below"`    // do not reach the least count
+	Own      int `json:"own"`      // are in our networks
+	Spared   int `json:"spared"`   // must never be blocked
+	Unlisted int `json:"unlisted"` // are in no state's list
+	Shared   int `json:"shared"`   // are in the lists of several states
+
+	split *flood.Split
+}
+
+// File returns those of the sources that reach the least count, or nil if there are none. It has the
+// columns of a list, and then the reason.
+func (n *NotSent) File() []byte {
+	if n.Own+n.Spared+n.Unlisted+n.Shared == 0 {
+		return nil
+	}
+	file := []byte(flood.ListHeader + ",reason\n")
+	add := func(reason string, sources flood.Sources) {
+		_, rows, _ := strings.Cut(string(flood.FormatList(sources.Rows())), "\n")
+		file = append(file, strings.ReplaceAll(rows, "\n", ","+reason+"\n")...)
+	}
+	add("own", n.split.Own)
+	add("spared", n.split.Spared)
+	add("unlisted", n.split.Unlisted)
+	add("shared", n.split.Shared)
+	return file
+}
+
+// answersFor returns the answers to the form of a job, with the sample of its rows. c is nil for a
+// new case.
+func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) officer.Answers {
+	given := d.Answers
+	words := slices.Concat(form.NonEmptyValues(given, schema.Question), form.NonEmptyValues(given, schema.Text))
+	language := given.Text(schema.Language)
+	if language == "" && len(words) == 0 {
+		language = string(d.format.Language())
+	}
+	say := func(text codebook.Key) string { return form.CodebookFor(language).Text(text) }
+	sample := plan.Sample(rows, d.roomForRows(j))
+	closing := []string{say("write.flood-forged")}
+	if sample.Omitted > 0 {
+		closing = append(closing, say("write.flood-sample"))
+	}
+	a := officer.Answers{}
+	if j.Step == GoesOn {
+		for _, name := range []string{schema.Precedence, schema.TLP, schema.AllowAddress} {
+			a[name] = given[name]
+		}
+		a = form.WithDefault(a, schema.Precedence, c.request.Precedence.String())
+		if d.log.Convention().Suite >= hotline.Suite3 && c.File.Between(c.Self, j.Party).Began != nil {
+			a[schema.Traffic] = []string{hotline.TrafficContinues.String()}
+		} else { // a request without the code "stop", as under suite 2, takes only words
+			closing = append(closing, casefile.Phrase(hotline.TrafficContinues))
+		}
+		words = append([]string{say("write.adds-traffic")}, seq.Without(words, say("write.stop-question"))...)
+		a[schema.Text] = []string{strings.Join(append(words, closing...), "\n")}
+	} else {
+		maps.Copy(a, form.WithDefault(given, schema.Precedence, hotline.Immediate.String()))
+		if d.log.Convention().Suite >= hotline.Suite3 && a[schema.Request] == nil {
+			a[schema.Request] = []string{hotline.RequestStop.String()}
+		}
+		if len(words) == 0 {
+			words = []string{say("write.stop-question")}
+		}
+		delete(a, schema.Text)
+		a[schema.Question] = append(words, closing...)
+	}
+	if c != nil {
+		a[schema.Case] = []string{c.request.ID.String()}
+	}
+	a[schema.To] = []string{string(j.Party)}
+	a[schema.Language] = []string{language}
+	a[schema.Observation] = []string{d.asObservations(sample)}
+	// Naming the victims keeps the form from doubting the direction, which the officer has settled.
+	a[schema.Victim] = seq.Unique(seq.Map(sample.Rows, func(row hotline.TrafficRow) string { return row.Target }))
+	return a
+}
+
+// roomForRows returns how many rows the statement of a job holds. Before suite 3 they share the room
+// of a request's indicators, and so does the count of those left out.
+func (d *divider) roomForRows(j *job) int {
+	if d.log.Convention().Suite >= hotline.Suite3 || j.Step == GoesOn {
+		return hotline.MaxTrafficRows
+	}
+	return max(1, hotline.MaxIndicators-1-len(d.Answers[schema.Indicator]))
+}
+
+// asObservations returns a sample as the text that a form reads, with the label of the log.
+func (d *divider) asObservations(sample hotline.Traffic) string {
+	var holder hotline.Information
+	asText := hotline.Convention{Suite: hotline.Suite1}
+	_ = asText.SetTraffic(&holder, sample, nil) // the form refuses what this refuses, for want of rows
+	if label := d.counts.Marks.Label; label != 0 {
+		return label.String() + "\n" + holder.Text
+	}
+	return holder.Text
+}

@@ -1,0 +1,203 @@
+package bystate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Release is the drafts of one act, reviewed for the officer who releases them. All its lines are
+// ticked at first. Clear Line.Ticked to leave a state's drafts waiting.
+type Release struct {
+	Table
+	drafts map[*Line][]*view.Draft // the request before its list
+}
+
+// Drafts returns the drafts of a line: its request, its list, or both in that order.
+func (r *Release) Drafts(l *Line) []*view.Draft { return r.drafts[l] }
+
+// Together returns the drafts among all that belong to the same act as a statement: the requests to
+// single states, and the lists, with its authors and its time. It returns nil unless there is a
+// list among them or more than one request, or the statement itself has left. It also returns nil
+// for a correction, which has its own review.
+func Together(st *hotline.Statement, all []view.Draft) (drafts []*view.Draft) {
+	h := &st.Header
+	if h.Kind != hotline.KindInquiry && h.Kind != hotline.KindEvidence && h.Kind != hotline.KindInformation {
+		return nil
+	}
+	for i := range all {
+		d := &all[i]
+		x := &d.Statement.Header
+		if x.Issued != h.Issued || x.Authors[0] != h.Authors[0] || x.Status != h.Status {
+			continue
+		}
+		isRequest := x.Kind == hotline.KindInquiry && d.Body != nil
+		if len(x.To) != 1 || !isRequest && !draft.IsList(d) {
+			return nil
+		}
+		drafts = append(drafts, d)
+	}
+	if len(drafts) == 1 && drafts[0].Statement.ID == st.ID && !draft.IsList(drafts[0]) {
+		return nil
+	}
+	return drafts
+}
+
+// Parties returns the addressees of drafts, sorted.
+func Parties(drafts []*view.Draft) (parties []hotline.Party) {
+	for _, d := range drafts {
+		parties = append(parties, d.Statement.Header.To...)
+	}
+	return history.SortedParties(parties)
+}
+
+// findTogether is Together for the id of a draft, or of a statement that has left. So a release
+// that was interrupted can be repeated with the same id.
+func findTogether(ctx context.Context, log *query.Log, id string) ([]*view.Draft, error) {
+	all, err := log.Drafts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d, err := log.FindDraft(ctx, id)
+	if err == nil {
+		return Together(d.Statement, all), nil
+	}
+	if failure.Explain(err).Code != string(hotline.CodeDuplicate) {
+		return nil, nil // the release of a single draft says what is wrong
+	}
+	_, st, err := log.Conn.Find(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return Together(st, all), nil
+}
+
+// FindRelease reviews the act to which the draft with an id belongs. It reads each list again, and
+// works out its counts and owners. It returns nil if the draft is an ordinary one, or waits for
+// another officer.
+func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id string) (*Release, error) {
+	ctx, reads := desk.BeginAct(ctx)
+	defer reads.End()
+	log := logOf(s)
+	drafts, err := findTogether(ctx, log, id)
+	drafts = slices.DeleteFunc(drafts, func(d *view.Draft) bool { return d.Next() != s.Self.Key.ID() })
+	if len(drafts) == 0 {
+		return nil, err
+	}
+	log.Expect(ctx, needs.Needs{Status: true, Networks: true})
+	for _, d := range drafts {
+		log.Expect(ctx, needs.ToSign(&d.Statement.Header, d.Body))
+	}
+	if ctx, _, err = query.TakeSnapshot(ctx, log); err != nil {
+		return nil, err
+	}
+	c, err := readClaims(ctx, log)
+	if err != nil {
+		return nil, err
+	}
+	r := &Release{drafts: map[*Line][]*view.Draft{}}
+	lines := map[hotline.ID]*Line{} // by the id of the statement with the sample
+	slices.SortStableFunc(drafts, func(a, b *view.Draft) int { return cmp.Compare(a.Statement.Header.Kind, b.Statement.Header.Kind) })
+	for _, d := range drafts {
+		sample := d.Statement.ID
+		if draft.IsList(d) {
+			sample = *d.Statement.Header.Re
+		}
+		l := lines[sample]
+		if l == nil || l.HasList || l.Party != d.Statement.Header.To[0] {
+			l = &Line{Party: d.Statement.Header.To[0], Step: ListOnly, Ticked: true}
+			lines[sample] = l
+			r.Lines = append(r.Lines, l)
+		}
+		r.drafts[l] = append(r.drafts[l], d)
+		l.take(d, s.Composer().ReviewDraft(ctx, f, d))
+	}
+	for _, l := range r.Lines {
+		l.ListWaits = !l.HasList && view.TrafficOf(l.Body).Omitted > 0
+	}
+	r.complete(ctx, f, log, c)
+	return r, nil
+}
+
+// take adds a reviewed draft to a line.
+func (l *Line) take(d *view.Draft, r *officer.SigningReview) {
+	l.reviews = append(l.reviews, r)
+	if draft.IsList(d) {
+		l.HasList = true
+		l.setRows(r.Listed)
+		return
+	}
+	l.Request, l.Body, l.Step = d.Statement, d.Body, Ask
+	if d.Statement.Header.Case != nil {
+		l.Step = AskAgain
+	}
+	l.setRows(view.TrafficOf(d.Body).Rows)
+}
+
+// Send releases the drafts of the ticked lines, the requests first. Each state succeeds or fails by
+// itself: see its line, and [Table.Err]. allowed is as in [Plan.Send].
+func (r *Release) Send(ctx context.Context, s *officer.Session, allowed ...netip.Addr) {
+	var drafts []*view.Draft
+	var lines []*Line
+	for _, l := range r.Ticked() {
+		l.Err = nil
+		for _, d := range r.drafts[l] {
+			drafts = append(drafts, d)
+			lines = append(lines, l)
+		}
+	}
+	sent, failed := s.Signer().Allowing(allowed...).ReleaseAll(ctx, drafts)
+	for i, l := range lines {
+		switch {
+		case failed[i] != nil:
+			l.Err = cmp.Or(l.Err, failed[i])
+		case draft.IsList(drafts[i]):
+			l.ListSent = sent[i]
+		default:
+			l.Sent = sent[i]
+		}
+	}
+}
+
+// Withdraw withdraws all drafts of the act to which the draft with an id belongs, and returns their
+// ids. Either of its officers may do so.
+func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []hotline.ID, err error) {
+	log := logOf(s)
+	drafts, err := findTogether(ctx, log, id)
+	if err != nil {
+		return nil, err
+	}
+	if drafts == nil {
+		only, err := s.Signer().WithdrawDraft(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		return []hotline.ID{only}, nil
+	}
+	for _, d := range slices.Backward(drafts) { // the lists were drafted last
+		_, failed := s.Client.Do(ctx, &desk.Request{Withdraw: &desk.WithdrawRequest{ID: d.Statement.ID}})
+		if failed == nil {
+			withdrawn = append(withdrawn, d.Statement.ID)
+		} else if err = errors.Join(err, failed); failure.Explain(failed).Effect != failure.Refused {
+			break
+		}
+	}
+	return withdrawn, err
+}
+
+// ListsOf returns the lists among all that follow a draft. A corrected request has one.
+func ListsOf(d *view.Draft, all []view.Draft) []*view.Draft {
+	return draft.ListsOf(d.Statement.ID, all)
+}

@@ -1,0 +1,105 @@
+package bystate
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Send signs the ticked requests and then their lists, and gives them to our group. allowed holds
+// the addresses to which the officer has consented. After an error nothing has been submitted.
+// Otherwise each state has succeeded or failed by itself: see its line, and [Table.Err].
+//
+// Call it once. To complete an act, prepare or resume it again.
+func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Addr) error {
+	signer := s.Signer().Allowing(allowed...)
+	signed := map[*item][]byte{}
+	for _, x := range p.items {
+		if !x.Ticked || x.Step == Barred {
+			if j := p.act.jobOf(x.Party); j != nil && !x.Step.MayTick() {
+				j.Done = true
+			}
+			continue
+		}
+		if x.isPending {
+			signed[x] = x.sample.Raw
+		} else if x.unsigned != nil && !x.RequestWaits {
+			raw, err := signer.Sign(x.unsigned)
+			if err != nil {
+				return err
+			}
+			signed[x], x.job.Request = raw, x.sample.ID
+		}
+		x.job.NeedsList, x.job.Done = x.job.NeedsList || x.HasList, false
+		p.act.Jobs = append(slices.DeleteFunc(p.act.Jobs, func(j *job) bool { return j.Party == x.Party }), x.job)
+	}
+	// The ids are on disk before any request leaves, so that a repetition asks nobody twice.
+	if err := p.store.save(p.act); err != nil {
+		return err
+	}
+	var outage sign.Outage
+	for _, x := range p.items {
+		if raw := signed[x]; raw != nil {
+			x.Sent, x.Err = submit(ctx, signer, &outage, raw)
+			x.job.Submitted = x.Err == nil
+			x.job.Done = x.Err == nil && !x.HasList
+		}
+	}
+	p.sendLists(ctx, s, &outage)
+	p.log.Warn(p.store.save(p.act))
+	p.log.Warn(p.store.removeOld(s.Now()))
+	return nil
+}
+
+// sendLists drafts the list of each state whose request our group has.
+func (p *Plan) sendLists(ctx context.Context, s *officer.Session, outage *sign.Outage) {
+	sealer, signer := &sign.Sealer{Log: logOf(s)}, s.Signer()
+	signed := map[*item][]byte{}
+	for _, x := range p.items {
+		if !x.Ticked || !x.HasList || x.ListWaits || x.Err != nil {
+			continue
+		}
+		x.job.Submitted = true
+		if pending := sign.Pending(&sealer.Profile, x.job.ListID); pending != nil {
+			signed[x] = pending.Raw
+			continue
+		}
+		x.Err = outage.Try(func() error {
+			u, err := sealer.SealList(ctx, x.sample, x.Rows, p.Releaser, p.act.Issued)
+			if err != nil {
+				return err
+			}
+			var st *hotline.Statement
+			if st, err = sign.Planned(u); err == nil {
+				x.job.ListID = st.ID
+				signed[x], err = signer.Sign(u)
+			}
+			return err
+		})
+	}
+	if len(signed) > 0 {
+		p.log.Warn(p.store.save(p.act))
+	}
+	for _, x := range p.items {
+		if raw := signed[x]; raw != nil {
+			x.ListSent, x.Err = submit(ctx, signer, outage, raw)
+			x.job.Done = x.Err == nil
+		}
+	}
+}
+
+func submit(ctx context.Context, signer *officer.Signer, outage *sign.Outage, raw []byte) (sent *view.Sent, err error) {
+	err = outage.Try(func() (err error) {
+		sent, err = signer.Send(ctx, raw, "")
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return sent, nil
+}

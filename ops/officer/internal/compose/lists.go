@@ -1,0 +1,57 @@
+package compose
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/history"
+)
+
+// A statement has room for only a sample of a flood's sources. The list of all follows as evidence,
+// and is withdrawn, retracted and corrected together with that statement.
+
+// ListAfter returns the message of the list that completes the sample in a statement. It is ROUTINE,
+// because the statement has already woken the addressee.
+func ListAfter(sample *hotline.Statement, file *hotline.File, cosigner *hotline.Officer) *Message {
+	h := &sample.Header
+	fromLogs := uint8(slices.Index(hotline.FactCodes["obtained"], "sensors") + 1)
+	file.TLP = h.TLP
+	return &Message{Kind: hotline.KindEvidence, Status: h.Status, Precedence: hotline.Routine, TLP: h.TLP, To: h.To,
+		Case: sample.InCase(), Re: &sample.ID, Cosigner: cosigner,
+		Body: &hotline.Evidence{Obtained: fromLogs, Language: "en", Text: prose.English("write.flood-list"), File: file}}
+}
+
+// ListsRetractedWith returns the lists that complete the statement which m retracts. It returns none
+// for a message of another kind.
+func ListsRetractedWith(m *Message) []*history.Entry {
+	if m.Kind != hotline.KindRetract || m.Re == nil || KnownOf(m) == nil {
+		return nil
+	}
+	return m.known.Case.ListsOf(*m.Re)
+}
+
+// RetractionOfList returns a retraction like m for one of ListsRetractedWith.
+func RetractionOfList(m *Message, list *history.Entry) *Message {
+	x := *m
+	x.Re, x.Precedence = &list.ID, hotline.Routine
+	return &x
+}
+
+// ReleaserOfRelist returns the second officer for the list that a correction sends anew, or nil.
+func ReleaserOfRelist(m *Message) *hotline.Officer { return cmp.Or(m.retractsWith, m.Cosigner) }
+
+// countUnsampled counts the rows of a list whose source and target are in no row of a sample.
+func countUnsampled(list, sample []hotline.TrafficRow) (n uint64) {
+	sampled := map[[2]string]bool{}
+	for _, row := range sample {
+		sampled[[2]string{row.Source, row.Target}] = true
+	}
+	for _, row := range list {
+		if !sampled[[2]string{row.Source, row.Target}] {
+			n++
+		}
+	}
+	return n
+}
