@@ -1,6 +1,7 @@
 package console
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -25,4 +26,19 @@ func TestCorrectionKeepsTheCourseOfACase(t *testing.T) {
 	b.Group.Take(b.XB.FlashAlert(b.Time()-1, detection, []hotline.Party{"XA"}), retraction)
 	b.Until(casePathOf(alert), "One address was wrong.", "RETRACTED")
 	b.Until("/", "One address was wrong.", "Attacks that go on").Lacks("RETRACTED")
+}
+
+// Promise: the review of a case strikes what a correction has taken back, as the page of the single
+// statement does.
+func TestReviewOfACaseStrikesWrongValues(t *testing.T) {
+	after(t, func(*play) {}, nil, func(p *play) {
+		xa := p.desks["XA"]
+		alert := xa.warn([]string{"XB"}, "observation="+rowFrom(firstHost), "observation="+rowFrom(secondHost))[0]
+		xa.send(hotline.KindSupplement, alert, "wrong="+secondHost, "text=A typo.")
+		time.Sleep(time.Second)
+		review := p.desks["XB"].liaison.refreshed().open("/review/hotline/"+alert.InCase().Key(), nil)
+		if struck := review.all("tr", "class=wrong"); len(struck) != 1 || !strings.Contains(struck[0].text(), secondHost) {
+			p.Errorf("%d rows are struck in: %s", len(struck), review.text())
+		}
+	})
 }

@@ -194,3 +194,20 @@ func TestSeveralAddressesShareARole(t *testing.T) {
 	choose(page.choice(first, none), victim)
 	choose(page.choice(first, "Target (victim) as well"), victim, victim)
 }
+
+// Promise: the form of a warning shows certain rows once, and folds their text away. A text with a
+// guess stays in view.
+func TestWarningShowsRowsOnce(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	const ends = " 198.51.100.1:4000 -> 203.0.113.60:443"
+	post := func(row string) *shown {
+		return b.Browser.Post("/warn/hotline", append([]string{"observation", row, "text", "A worm.", "to", "XB",
+			"target", "203.0.113.60"}, allYes...)...)
+	}
+	page := post("2026-01-01T00:00:30Z"+" TCP"+ends).Has(`<details id="paste">`, `id="shown"`)
+	if n := strings.Count(page.Text, `<table class="traffic`); n != 1 {
+		t.Errorf("%d tables show the rows", n)
+	}
+	post("2025-12-31 23:00:00" + ends).Has(`<details id="paste" open>`)
+}

@@ -126,3 +126,11 @@ func TestHandoverNamesCaseAndSources(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a handover that lists an exercise is not taken for a mismarked one.
+func TestHandoverMayListAnExercise(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	b.Browser.Post("/shift/hotline", "to", "XA-L2", "text", "Open cases:\nEXERCISE FLASH: XB warns").
+		Has("/sheet/").Lacks(`data-code="marking"`)
+}

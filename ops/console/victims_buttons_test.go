@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // receiveFlashOf has XB warn us of some sources, in the case of its detection.
@@ -53,6 +54,9 @@ func TestVictimNeedsNoForm(t *testing.T) {
 		t.Errorf("signed: %+v", signed)
 	}
 	press("stop").Has(codebook.Open(codebook.English).Fact("request", int(hotline.RequestStop)), "XA-R1")
+	logs := codebook.Open(codebook.English).Fact("request", int(hotline.RequestPreserve))
+	press("stop").Lacks(logs)
+	press("stop", "preserve", "yes").Has(logs)
 	press("perhaps").isNotFound()
 
 	h := b.XB.Header(hotline.KindRetract, b.Time(), hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()), hotlinetest.Re(first.ID),
@@ -109,4 +113,16 @@ func TestAddedSourceShowsInItsMessage(t *testing.T) {
 		visible, _, _ := strings.Cut(message.text(), message.first("summary").text())
 		p.wantAll("the message", visible, []string{p.lastHost()})
 	})
+}
+
+// Promise: "We stopped it" says so in words too, while another request is still open.
+func TestStoppedSaysSoBesideAnOpenRequest(t *testing.T) {
+	t.Parallel()
+	b := newBedUnder(t, hotline.Suite3, "O1", "hotline")
+	h := b.XB.Header(hotline.KindInquiry, b.Time(), hotlinetest.To("XA"), hotlinetest.Status(hotline.Exercise))
+	h.Requests = []hotline.Request{hotline.RequestStop, hotline.RequestPreserve}
+	request := b.XB.By(h, &hotline.Inquiry{Questions: []string{"Can you?"}}, "O1", "R1")
+	b.Group.Take(request)
+	b.Browser.Get("/write/hotline/reply?proposed=stopped&about="+request.ID.String()).
+		Has("/sheet/", casefile.PhraseStopped, prose.English("disposition.interim")).Lacks("We are investigating.")
 }

@@ -21,6 +21,8 @@ type StatementLayout struct {
 	Rows     []view.Row // the rest of the content
 	Protocol []view.Row // ids, signers, times of issue, and facts that say nothing
 	Meaning  []string   // what the statement does not imply
+
+	RowsAreBeside bool // a form shows Traffic already, so its preview only points there
 }
 
 // Urgency returns the status and the precedence of the statement.
@@ -70,6 +72,29 @@ type ContentCard struct {
 	Said     []view.Row // the title, the author's words and their translation
 	Rows     []view.Row // the rest of the content
 	Protocol []view.Row
+
+	// These are set by AddStanding.
+	session.StatementStanding
+	Corrects, Notes []string
+	Traffic         view.TrafficTable
+}
+
+// AddStanding adds what has been taken back of a statement in a case, and strikes those values in
+// its rows. The rows as they are signed go under the details.
+func (x *ContentCard) AddStanding(r *Request, i *session.Session, in hotline.CaseID) {
+	x.StatementStanding = i.Standing(&in, x.First)
+	x.Corrects = x.Changes(r.Book)
+	o := i.CachedStatement(r.Context(), x.First)
+	if o == nil || o.Body == nil {
+		return
+	}
+	x.Notes = NewWording(r.Formatter(), o.Body).Notes
+	n := slices.IndexFunc(x.Rows, func(row view.Row) bool { return row.Label == "observations" })
+	if n >= 0 {
+		x.Traffic = StrikeWrong(view.NewTrafficTable(view.TrafficOf(o.Body), hotline.MaxTrafficRows, r.Now()), x.Wrong)
+		x.Protocol = append(x.Protocol, x.Rows[n])
+		x.Rows = slices.Delete(x.Rows, n, n+1)
+	}
 }
 
 // NewContentCard lays out a content for an officer of the party reader.

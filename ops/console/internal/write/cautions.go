@@ -29,6 +29,16 @@ func (r *request) showReview(s *confirmation, review *officer.SigningReview) (c 
 	return c
 }
 
+// add adds the cautions of another statement under the same signature, each only once.
+func (c *cautions) add(more cautions) {
+	for _, x := range more.List {
+		if !slices.Contains(c.List, x) {
+			c.List = append(c.List, x)
+		}
+	}
+	c.Grave = append(c.Grave, more.Grave...)
+}
+
 // without returns the cautions that a page does not show in a place of their own.
 func (c cautions) without(code string) cautions {
 	c.List = slices.DeleteFunc(slices.Clone(c.List), func(x officer.Caution) bool { return string(x.Code) == code })

@@ -37,6 +37,7 @@ type confirmation struct {
 	then        *confirmation          // a second new statement under the same signature, or nil
 	draft       *view.Draft            // another officer's draft to release, or nil
 	review      *officer.Review        // statements to acknowledge together, or nil
+	inCase      *hotline.CaseID        // the case of review, or nil if that is of one party
 	corrections []*casefile.Correction // those in review
 
 	subject *session.DecryptedStatement // the statement that fresh acknowledges, if its body can be read

@@ -100,6 +100,9 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 	d.Paste = r.newField(i, q, typed[q.Name])
 	d.Paste.Focus, d.Paste.Pasted = true, r.newPastedTable(i, a.ReadAs, q.Name, typed)
 	d.Paste.Pasted.offerIndicators(typed)
+	if t := d.Paste.Pasted; t != nil {
+		t.Folds = true
+	}
 	if _, err := i.Composer().ReadObservations(a.ReadAs, typed); err != nil {
 		d.Paste.Failure = officer.Explain(err)
 	}

@@ -26,7 +26,7 @@ import (
 // "field" renders it.
 type field struct {
 	officer.Question
-	Shape     string // segments, chips, select, answers, file, words, lines or line
+	Shape     string // segments, chips, folded, select, answers, file, words, lines or line
 	Label     string
 	Hint      string
 	Example   string

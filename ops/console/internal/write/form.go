@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 var formTemplate = web.NewTemplate[*formPage]("form")
@@ -24,7 +25,7 @@ type formPage struct {
 	OtherSubject string // path of the list from which the subject was picked, or ""
 	About        *web.StatementLayout
 	Hit          *web.HitRow
-	Paste        *field // the box for what was seen, if the form begins with it
+	Paste        *pasteFold // the box for what was seen, if the form begins with it
 	Ends         *endsPart
 	First        []*field           // the questions that an officer always answers
 	More         collapsibleSection // optional questions, and those with a default
@@ -83,7 +84,7 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		d.Files = d.Files || x.Shape == "file"
 		switch {
 		case q.Name == schema.Observation && d.reportsAttack() && d.Hit == nil:
-			x.Label, d.Paste = r.TranslateFormText("warn-paste"), x
+			x.Label, d.Paste = r.TranslateFormText("warn-paste"), &pasteFold{Field: x}
 		case q.Must || q.Prominent || isOutcome(q.Name) || slices.Contains(prominent, q.Name):
 			d.First = append(d.First, x)
 		default:
@@ -101,7 +102,7 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 	}
 	fields := slices.Concat(d.First, d.More.Fields)
 	if d.Paste != nil {
-		fields = slices.Insert(fields, 0, d.Paste)
+		fields = slices.Insert(fields, 0, d.Paste.Field)
 	}
 	if d.Ends.Blocks() {
 		d.Ends.Refused = true
@@ -182,7 +183,10 @@ func (d *formPage) addPreview(r *request, i *session.Session, answers officer.An
 		return nil
 	}
 	rows := u.AddRows(web.NewLocalTimeFields(r.Site.Book(d.Preview.Language)), i.Documents).Rows
-	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
+	if d.Paste != nil && !d.Paste.showsRows() {
+		d.Traffic = view.NewTrafficTable(view.TrafficOf(u.Body), hotline.MaxTrafficRows, r.Now())
+	}
+	return r.renderPreview(&d.commonFormData, &u.Whole().Header, u.Body, rows)
 }
 
 // prominent lists the optional questions that are shown among the required ones.
@@ -240,7 +244,9 @@ func formView(r *request) (*web.Response, error) {
 // reviewProposal leads to the review of a form that the officer has not changed.
 func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.Form) (*web.Response, error) {
 	a := copyAnswers(u.Answers)
-	a[schema.Language] = []string{string(r.Language())}
+	if a[schema.Language] == nil {
+		a[schema.Language] = []string{string(r.Language())}
+	}
 	g, err := i.GuideTo(r.Context(), f, u.About, a)
 	if err != nil {
 		return nil, err

@@ -23,6 +23,7 @@ import (
 type commonFormData struct {
 	Unsent  *unsent.Form
 	Saved   savedForm
+	Traffic view.TrafficTable // the rows that the form shows beside its questions, if any
 	Preview preview
 	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
 }
@@ -83,6 +84,27 @@ func (r *request) conventionTabs(u *unsent.Form) (tabs []web.Tab) {
 		tabs = append(tabs, web.Tab{Path: other.URL(), Label: name, Current: name == u.Instrument})
 	}
 	return tabs
+}
+
+// pasteFold is the data of the part "pasted-fold": the pasted text within a form that shows the
+// rows by itself.
+type pasteFold struct {
+	Field     *field
+	Ends      *endsPart // who attacks whom, if that is as the form expects; or nil
+	BesideHit bool      // the form needs no text
+}
+
+// Open reports whether the officer has to paste a text, or to check one.
+func (p *pasteFold) Open() bool {
+	if p.Field.Value == "" {
+		return !p.BesideHit || p.Field.Failure != nil
+	}
+	return p.Field.Failure != nil || !p.Field.Pasted.IsSettled()
+}
+
+// showsRows reports whether the rows of the text are in view. p may be nil.
+func (p *pasteFold) showsRows() bool {
+	return p != nil && !p.BesideHit && p.Open() && p.Field.Pasted != nil
 }
 
 // collapsibleSection is a group of questions that is collapsed unless one of them needs the
@@ -151,7 +173,7 @@ func (r *request) formOfDesk(kind string) (*session.Session, *unsent.Form, error
 	return i, u, err
 }
 
-// maxFormRows limits the observations that the form shows. The review shows all that are sent.
+// maxFormRows limits the observations that the door shows of a hit. The next form shows all that are sent.
 const maxFormRows = 8
 
 // saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
@@ -218,14 +240,17 @@ func (p preview) Languages() (list []web.Option) {
 	return list
 }
 
-// renderPreview renders a statement in the language of the preview.
-func (r *request) renderPreview(p *preview, h *hotline.Header, body hotline.Body, rows []view.Row) (err error) {
-	reader := h.From
+// renderPreview renders a statement in the language of the preview. It does not repeat the rows
+// that the form shows.
+func (r *request) renderPreview(d *commonFormData, h *hotline.Header, body hotline.Body, rows []view.Row) (err error) {
+	p, reader := &d.Preview, h.From
 	if len(h.To) > 0 {
 		reader, p.Heading = h.To[0], r.TranslateFormText("will-read", "parties", r.Formatter().PartyNames(h.To))
 	}
 	book := r.Site.Book(p.Language)
-	p.HTML, err = r.Site.RenderReading(book, r.NewStatementLayout(book, h, body, rows, reader))
+	x := r.NewStatementLayout(book, h, body, rows, reader)
+	x.RowsAreBeside = len(x.Traffic.Rows) > 0 && slices.Equal(x.Traffic.Rows, d.Traffic.Rows) && x.Traffic.Omitted == d.Traffic.Omitted
+	p.HTML, err = r.Site.RenderReading(book, x)
 	return err
 }
 

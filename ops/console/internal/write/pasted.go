@@ -36,6 +36,7 @@ type pastedTable struct {
 	More      int      // rows that are not shown
 	Zones     []string // offsets to choose from, if a time has no certain zone
 	Corrected bool
+	Folds     bool           // the means to correct the rows are folded away while the text is settled
 	Question  string         // set if the officer must give the fields their roles
 	Likely    *reading.Offer // the answer that one action confirms, or nil
 	Samples   []pastedSample
@@ -45,6 +46,22 @@ type pastedTable struct {
 	Indicators     []web.Option
 	MoreIndicators bool
 	names          []string
+}
+
+// HasGuess reports whether a row has a value that the text does not give.
+func (t *pastedTable) HasGuess() bool {
+	return slices.ContainsFunc(t.Rows, func(row pastedRow) bool {
+		return row.Open || row.Time.Guessed || row.Source.Guessed || row.Target.Guessed
+	})
+}
+
+// IsSettled reports whether all of the text was read without a guess or a correction. t may be nil.
+func (t *pastedTable) IsSettled() bool {
+	if t == nil || t.Corrected || t.HasGuess() {
+		return false
+	}
+	isDoubtful := func(s pastedSample) bool { return !s.Certain }
+	return t.Question == "" && t.Unused == "" && t.Unread == nil && t.Zones == nil && !slices.ContainsFunc(t.Samples, isDoubtful)
 }
 
 // pastedSample is one line of the text, in pieces.

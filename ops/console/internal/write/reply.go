@@ -126,6 +126,14 @@ func (r *request) answersOfStopped(i *session.Session, about string) (officer.An
 		}
 		a[name] = []string{o.Result.String()}
 	}
+	// The usual text of an interim reply would say only that we are investigating. It stays beside
+	// an answer that may be a further state's, because the composer then says whose that is.
+	has := func(answer string) bool {
+		return slices.ContainsFunc(ours.Outcomes, func(o view.Outcome) bool { return a.Text(outcomePrefix+o.Request.String()) == answer })
+	}
+	if has("working") && !has(hotline.ResultRefused.String()) && !has(hotline.ResultNotFound.String()) {
+		withEnglishText(a, casefile.PhraseStopped)
+	}
 	return a, nil
 }
 

@@ -109,12 +109,7 @@ func (d *confirmationPage) addSecondStatement(r *request, s *confirmation) error
 	second := r.newConfirmationPage(s, review, d.signingPage)
 	d.Says += " " + second.Says
 	d.Parts = append(d.Parts, second.Letter)
-	for _, x := range second.Cautions.List {
-		if !slices.Contains(d.Cautions.List, x) {
-			d.Cautions.List = append(d.Cautions.List, x)
-		}
-	}
-	d.Cautions.Grave = append(d.Cautions.Grave, second.Cautions.Grave...)
+	d.Cautions.add(second.Cautions)
 	return nil
 }
 
@@ -122,6 +117,7 @@ func (d *confirmationPage) addSecondStatement(r *request, s *confirmation) error
 type reviewPage struct {
 	*view.ReviewText
 	signingPage
+	Cautions    cautions
 	Corrections []correctionCard
 	Cards       []*web.ContentCard // the contents that are part of no correction
 }
@@ -131,10 +127,39 @@ func (r *request) newReviewPage(s *confirmation, frame signingPage) *reviewPage 
 	for _, content := range page.Contents {
 		page.Cards = append(page.Cards, r.NewContentCard(content, s.in.Party()))
 	}
+	if s.inCase != nil {
+		for _, card := range page.Cards {
+			card.AddStanding(r.Request, s.in, *s.inCase)
+		}
+		page.addCautions(r, s.in)
+	}
 	for _, c := range s.corrections {
 		page.addCorrection(r, s.in, c)
 	}
 	return page
+}
+
+// addCautions adds those of the single acknowledgements. They depend only on the sender and the
+// precedence, so one statement stands for all that are alike in these.
+func (p *reviewPage) addCautions(r *request, i *session.Session) {
+	for n, card := range p.Cards {
+		isAlike := func(x *web.ContentCard) bool { return x.Header.From == card.Header.From && x.Urgency == card.Urgency }
+		if slices.ContainsFunc(p.Cards[:n], isAlike) {
+			continue
+		}
+		// Cautions are advice, and must never keep an officer from acknowledging.
+		v, st, _, _ := i.Reader().Read(r.Context(), card.First.String())
+		if st == nil {
+			continue
+		}
+		m, err := i.Composer().Acknowledge(v, st, new(hotline.Note))
+		if err != nil {
+			continue
+		}
+		if review, err := i.Composer().ReviewMessage(r.Context(), r.Formatter(), m); err == nil {
+			p.Cautions.add(r.showReview(nil, review))
+		}
+	}
 }
 
 // correctionCard shows a correction as one act, with its statements folded away.

@@ -48,7 +48,7 @@ func prepareCaseAcknowledgement(r *request, i *session.Session) (*web.Response, 
 	if err != nil {
 		return nil, err
 	}
-	s := &confirmation{in: i, review: review, back: i.CaseURL(in)}
+	s := &confirmation{in: i, review: review, inCase: &in, back: i.CaseURL(in)}
 	for _, a := range r.Site.Sessions.Alarms() {
 		if a.Correction != nil && *a.Case == in {
 			s.corrections = append(s.corrections, a.Correction)

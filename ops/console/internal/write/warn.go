@@ -27,12 +27,12 @@ type warnPage struct {
 	Desks   []web.Tab // the conventions under which the officer can warn
 	Open    []openForm
 	Hit     *web.HitRow
-	HitGone string            // says that the hit no longer waits, or is ""
-	Traffic view.TrafficTable // empty if Paste shows the rows
-	Case    string            // path of the case, if an earlier attempt has opened it
+	HitGone string // says that the hit no longer waits, or is ""
+	Case    string // path of the case, if an earlier attempt has opened it
 	Ends    *endsPart
 
-	Paste, To                      *field // or nil
+	Paste                          *pasteFold // or nil
+	To                             *field     // or nil
 	Description, Sending, Decision []*field
 	Folds                          []collapsibleSection
 	Claims                         []string        // sentences that say which party lists each target as its own
@@ -159,7 +159,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 		return nil, cmp.Or(signErr, error(failure))
 	}
 	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionTabs(u),
-		Claims: w.DescribeTargetOwners(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.Now())}
+		Claims: w.DescribeTargetOwners(r.Book)}
 	if w.Hit != nil {
 		d.Hit = r.NewHitRow(w.Hit)
 	}
@@ -176,12 +176,12 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 	}
 	d.Ends = r.newEndsOfWarning(i, w.Attack, u.Answers)
 	d.addFields(r, i, w)
-	if d.Hit == nil && d.Paste != nil && d.Paste.Pasted != nil {
-		d.Traffic = view.TrafficTable{}
-	}
 	v := warnTemplate.Show(r.Translate("nav-warn"), d)
 	v.Refused = submitted
 	d.showFailureAtField(failure, submitted)
+	if !d.Paste.showsRows() {
+		d.Traffic = view.NewTrafficTable(w.Traffic, hotline.MaxTrafficRows, r.Now())
+	}
 	if signErr != nil {
 		d.Failure = officer.Explain(signErr)
 	}
@@ -191,6 +191,9 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 	}
 	if failure != nil || d.Ends.Blocks() {
 		return v, nil
+	}
+	if d.Ends != nil && d.Hit == nil && d.Paste != nil && w.Attack.ByUs && d.Ends.Named == "" {
+		d.Paste.Ends, d.Ends = d.Ends, nil // The rows and the addressee say the same.
 	}
 	return v, d.addAlertPreview(r, i, w)
 }
@@ -218,7 +221,10 @@ func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning)
 		// Ask for a verdict only if the answers to the convention's questions leave a choice.
 		delete(d.main, schema.Verdict)
 	}
-	d.Paste, d.To = d.main[schema.Observation], d.main[schema.To]
+	if x := d.main[schema.Observation]; x != nil {
+		d.Paste = &pasteFold{Field: x, BesideHit: d.Hit != nil}
+	}
+	d.To = d.main[schema.To]
 	d.Description = d.mainFields(descriptionFields)
 	d.Sending = d.mainFields(sendingFields)
 	d.Decision = d.mainFields(decisionFields)
@@ -269,6 +275,9 @@ func (r *request) newWarningField(i *session.Session, w *officer.Warning, q offi
 	x := r.newField(i, &q, answer)
 	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x.Name, typed)
 	x.Pasted.offerIndicators(typed)
+	if q.Name == "sector" {
+		x.Shape = "folded"
+	}
 	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
 	for n := range x.Options {
 		switch o := &x.Options[n]; q.Name {
@@ -278,7 +287,8 @@ func (r *request) newWarningField(i *session.Session, w *officer.Warning, q offi
 			}
 			x.Hint = r.TranslateFormText("warn-term")
 		case schema.To:
-			if w.Victims != nil && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
+			// Of a single victim, the sentence below the field says the same.
+			if w.Victims != nil && len(w.Victims.Proposed) > 1 && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
 				return string(v.Party) == o.Value
 			}) {
 				o.Note = r.TranslateFormText("warn-lists")
@@ -335,5 +345,5 @@ func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Wa
 		d.Preview.Heading = ""
 		return nil
 	}
-	return r.renderPreview(&d.Preview, &w.Steps[n].Statement.Header, w.Steps[n].Body, nil)
+	return r.renderPreview(&d.commonFormData, &w.Steps[n].Statement.Header, w.Steps[n].Body, nil)
 }

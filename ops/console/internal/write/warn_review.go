@@ -16,6 +16,7 @@ var warningReviewTemplate = web.NewTemplate[*warningReviewPage]("warn-review")
 type warningReviewPage struct {
 	signingPage
 	Alerts    []addressedAlert
+	Meaning   []string        // what the alerts do not imply, once for all
 	Decisions []view.Row      // the convention's questions with their answers
 	Records   []warningRecord // the detection and the assessments
 	Neutral   []view.Row      // the facts of Records that say nothing
@@ -92,8 +93,13 @@ func (r *request) newWarningReview(s *confirmation, review *officer.SigningRevie
 				act = "write.warn-draft"
 			}
 			heading := r.TranslateFormText("will-read", "parties", p.PartyNames(h.To))
-			d.Alerts = append(d.Alerts,
-				addressedAlert{heading, r.NewStatementLayout(r.Book, h, w.Steps[n].Body, text.Rows, h.To[0])})
+			alert := r.NewStatementLayout(r.Book, h, w.Steps[n].Body, text.Rows, h.To[0])
+			d.Alerts = append(d.Alerts, addressedAlert{heading, alert})
+			for _, sentence := range alert.Meaning {
+				if !slices.Contains(d.Meaning, sentence) {
+					d.Meaning = append(d.Meaning, sentence)
+				}
+			}
 			continue
 		}
 		if c := &s.in.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {

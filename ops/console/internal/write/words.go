@@ -33,12 +33,15 @@ func withEnglishText(a officer.Answers, line string) officer.Answers {
 }
 
 // prepareRequest prepares a request to stop, for the releaser whom the officer has chosen, or else
-// for the one whom a form would propose.
+// for the one whom a form would propose. The posted field "preserve" also asks for logs to be kept.
 func (r *request) prepareRequest(i *session.Session, where officer.Answers) (*confirmation, error) {
 	a := officer.Answers{schema.To: where[schema.To], schema.Case: where[schema.Case], schema.Language: {string(r.Language())},
 		schema.Question: {codebook.WithoutIsolates(r.TranslateFormText("stop-question"))}}
 	if i.Convention().Suite >= hotline.Suite3 {
 		a[schema.Request] = []string{hotline.RequestStop.String()}
+		if r.PostFormValue("preserve") == "yes" {
+			a[schema.Request] = append(a[schema.Request], hotline.RequestPreserve.String())
+		}
 	}
 	i.Reader().Expect(r.Context(), officer.FormOf(hotline.KindInquiry).Needs("", a))
 	st, _, err := i.Reader().FindCase(r.Context(), a.Text(schema.Case))

@@ -98,6 +98,9 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 			in.Marks.ReadTitle(strings.TrimSpace(line))
 		}
 	}
+	if in.Kind == hotline.KindHandover {
+		in.Marks.Status = "" // A handover lists exercises, and is none.
+	}
 	for _, text := range NonEmptyValues(a, schema.AllowAddress) {
 		addr, err := netip.ParseAddr(text)
 		if err != nil {
