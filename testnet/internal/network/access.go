@@ -28,6 +28,12 @@ func WithReaders(roles []hotline.Role, opt Options) Options {
 	return opt
 }
 
+// WithSmallPeers returns opt with only one node for each party but the first.
+func WithSmallPeers(opt Options) Options {
+	opt.smallPeers = true
+	return opt
+}
+
 // WithTCP returns opt with nodes that answer on TCP too. Network.Cut leaves that path open.
 func WithTCP(opt Options) Options {
 	opt.tcp = true

@@ -90,6 +90,8 @@ type Options struct {
 	guests []Guest
 	// tcp lets each node answer on TCP too, at its address in the directory.
 	tcp bool
+	// smallPeers gives each party but the first only one node.
+	smallPeers bool
 }
 
 // Guest is a member of the convention without a Party. It does not name light.Party, because every
@@ -209,7 +211,11 @@ func (w *Network) makeParties(opt Options) error {
 		if i == 1 && opt.Sensor {
 			p.territory = VictimTerritory
 		}
-		if err := w.makeParty(p, ports[i*opt.Nodes:(i+1)*opt.Nodes]); err != nil {
+		own := ports[i*opt.Nodes : (i+1)*opt.Nodes]
+		if opt.smallPeers && i > 0 {
+			own = own[:1]
+		}
+		if err := w.makeParty(p, own); err != nil {
 			return fmt.Errorf("make party %s: %w", p.Code, err)
 		}
 		w.Parties = append(w.Parties, p)
