@@ -75,8 +75,11 @@ func (f *File) endsOf(alerts []*Statement, order func(a, b *Statement) int) (end
 	return ends
 }
 
+// isMessage reports whether officers write statements of a kind to tell the other side something.
+func isMessage(k hotline.Kind) bool { return Retractable(k) && k.Rules().Class == hotline.ByOfficers }
+
 func (l *line) add(x *Statement) {
-	if Retractable(x.Kind) && x.Kind.Rules().Class == hotline.ByOfficers {
+	if isMessage(x.Kind) {
 		l.words = x
 	}
 	switch {

@@ -190,15 +190,25 @@ func (f *File) hasWritten(from, to hotline.Party, x *Statement) bool {
 // NewerMessage returns the newest statement between the two sides, if officers wrote it after the
 // newest word. Otherwise it returns nil.
 func (a *Attack) NewerMessage() *Statement {
+	return a.NewerMessageBut(func(*Statement) bool { return false })
+}
+
+// NewerMessageBut is like NewerMessage, but skips some statements.
+func (a *Attack) NewerMessageBut(skip func(*Statement) bool) *Statement {
 	if a.file == nil {
 		return nil
 	}
-	newest := slices.MaxFunc([]*Statement{a.file.line(a.Victim, a.Other).words, a.file.line(a.Other, a.Victim).words},
-		func(x, y *Statement) int { return x.position() - y.position() })
-	if slices.ContainsFunc(a.LastWords, func(w LastWord) bool { return w.at >= newest.position() }) {
-		return nil
+	since := 0
+	for _, w := range a.LastWords {
+		since = max(since, w.at)
 	}
-	return newest
+	for _, x := range slices.Backward(a.file.Statements[since:]) {
+		isBetween := x.From == a.Victim && slices.Contains(x.To, a.Other) || x.From == a.Other && slices.Contains(x.To, a.Victim)
+		if isBetween && isMessage(x.Kind) && !a.file.Retracted(x) && !skip(x) {
+			return x
+		}
+	}
+	return nil
 }
 
 // RetractedAnswer looks for an answer that the other state has retracted, and that is newer than

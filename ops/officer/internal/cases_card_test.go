@@ -92,13 +92,14 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	}
 }
 
+var listBody = &hotline.Evidence{File: &hotline.File{Name: sources.FileName, Sealed: new(hotline.SealedFile)}}
+
 // Promise: a request counts as a sample only while a list of its own author stands for it.
 func TestSampleNamesItsList(t *testing.T) {
 	body := inquiryAbout(firstSource)
 	body.Traffic.Omitted = 99
-	list := &hotline.Evidence{File: &hotline.File{Name: sources.FileName, Sealed: new(hotline.SealedFile)}}
 	request := casefile.Statement{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XB", Body: body}
-	theirs := casefile.Statement{ID: hotline.ID{2}, Re: request.ID, Kind: hotline.KindEvidence, From: "XB", Body: list}
+	theirs := casefile.Statement{ID: hotline.ID{2}, Re: request.ID, Kind: hotline.KindEvidence, From: "XB", Body: listBody}
 	foreign := theirs
 	foreign.From = "XC"
 	for name, c := range map[string]struct {
@@ -113,6 +114,21 @@ func TestSampleNamesItsList(t *testing.T) {
 		f := casefile.New(hotline.CaseID{Party: "XB", ID: request.ID}, slices.Insert(c.later, 0, request))
 		if got := view.SamplesIn(f); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+// Promise: the list that follows a request is no newer message, and hides none.
+func TestListIsNoNewerMessage(t *testing.T) {
+	request := casefile.Statement{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XB", To: []hotline.Party{"XA"},
+		Requests: []hotline.Request{hotline.RequestStop}, Read: true}
+	text := casefile.Statement{ID: hotline.ID{2}, Kind: hotline.KindText, From: "XA", To: []hotline.Party{"XB"}, Read: true}
+	list := casefile.Statement{ID: hotline.ID{3}, Re: request.ID, Kind: hotline.KindEvidence, From: "XB", To: request.To, Body: listBody}
+	for want, statements := range map[string][]casefile.Statement{"": {request, list}, "from XA": {request, text, list}} {
+		f := casefile.New(hotline.CaseID{Party: "XB", ID: request.ID}, statements)
+		got := strings.Join(inEnglish().AttackText(&view.Attack{First: f.Attacks()[0]}, "XA").StepTexts, " ")
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("the remarks are %q, want %q", got, want)
 		}
 	}
 }

@@ -87,9 +87,9 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 	if a.Unread > 0 && !a.Known() {
 		return append(remarks, p.Text("attention.word-unknown", "party", p.PartyName(a.Victim)))
 	}
-	newest := a.NewerMessage()
+	newest := a.NewerMessageBut(isList) // a list only completes its request
 	for _, further := range a.Further {
-		x := further.NewerMessage()
+		x := further.NewerMessageBut(isList)
 		if newest != nil && newest.From == further.Victim {
 			// Our own message only forwards what another state has said, so it is no news.
 			newest = nil
