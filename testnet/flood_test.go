@@ -101,11 +101,11 @@ func askTwelveStates(f *floodTrial) {
 	f.must(silent.Nodes[0].Stop())
 
 	f.run(f.newDesk, f.victim.Officer("O1"), ask...)
-	f.killLeaderDuringRelease()
+	act, _ := f.firstDraft()
+	f.killLeaderDuringRelease(act)
 	f.run(f.newDesk, f.victim.Officer("O1"), ask...)
-	if draft, waits := f.firstDraft(); waits {
-		f.run(f.newDesk, f.victim.Officer("R1"), "release", "--yes", draft)
-	}
+	out, err := f.command(f.newDesk, f.victim.Officer("R1"), "release", "--yes", act).CombinedOutput()
+	f.Logf("the release once more (%v):\n%s", err, out) // it may refuse, if nothing is left
 	requests := map[*network.Party]string{}
 	for _, p := range asked {
 		if p != silent {
@@ -123,7 +123,7 @@ func askTwelveStates(f *floodTrial) {
 	f.must(network.PollUntil(ctx, "the replies have arrived", func() error {
 		return wantCount(f.statements(f.victim, hotline.KindReply), 3)
 	}))
-	out, err := f.command(f.newDesk, f.victim.Officer("O1"), ask...).CombinedOutput()
+	out, err = f.command(f.newDesk, f.victim.Officer("O1"), ask...).CombinedOutput()
 	f.Logf("the same log once more (%v):\n%s", err, out) // it may refuse, since nothing is new
 	if draft, waits := f.firstDraft(); waits {
 		f.Errorf("the same log has led to the new draft %s", draft)
@@ -334,13 +334,12 @@ func (f *floodTrial) firstDraft() (id string, waits bool) {
 
 // killLeaderDuringRelease kills the victim's leader as soon as it has logged a part of the release.
 // The command may fail, or go on at the new leader.
-func (f *floodTrial) killLeaderDuringRelease() {
+func (f *floodTrial) killLeaderDuringRelease(draft string) {
 	ctx := f.Context()
 	leader, err := f.victim.Leader(ctx, nil)
 	f.must(err)
 	before, err := network.FetchStatus(ctx, leader)
 	f.must(err)
-	draft, _ := f.firstDraft()
 	release := f.command(f.newDesk, f.victim.Officer("R1"), "release", "--yes", draft)
 	f.must(release.Start())
 	left := before.Drafts
