@@ -122,7 +122,7 @@ func TestAddressBelongsToAllItsAttacks(t *testing.T) {
 		xa.do("paste", anyTrips, "/report/hotline", "observation", pasted, "do", "keep")
 		xa.shows("/report/hotline", "Hospital", "!Water works", `name="add" value="`+second.ID.String())
 		xa.do("add", anyTrips, "/report/hotline", "observation", pasted, "add", second.ID.String())
-		xa.shows(xa.next, `id="report"`, "Hospital", thirdHost)
+		xa.shows(xa.next, `id="cancel"`, "Hospital", thirdHost)
 
 		xa.send(hotline.KindRetract, second, "reason=mistaken", "text=That too.")
 		xb.shows(casePathOf(first), "Unblock what is retracted")
@@ -212,7 +212,7 @@ func TestAbandonedAddStaysInItsForm(t *testing.T) {
 		_, controls := p.buttons("XA")
 		xa.press(xa.press(controls["add"], nil).reviewButton(), url.Values{"observation": {rowFrom(thirdHost)}})
 		for button, want := range map[string]bool{"add": true, "correct": false, "supplement": false} {
-			if form := xa.press(controls[button], nil).first("form", "id=report"); strings.Contains(form.text(), thirdHost) != want {
+			if form := xa.press(controls[button], nil); strings.Contains(form.text(), thirdHost) != want {
 				p.Errorf("the form behind %s: %s", button, form.text())
 			}
 		}

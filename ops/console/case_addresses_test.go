@@ -23,10 +23,13 @@ func TestAddAndCorrectAddresses(t *testing.T) {
 	releaser := b.Colleague("R1")
 	change := func(button string, answers ...string) *shown {
 		path := casePathOf(alert) + "?write=supplement&about=" + alert.ID.String() + "&change=" + button
+		if button == "add" {
+			path = action + "?about=" + alert.ID.String() + "&change=add"
+		}
 		b.Browser.Get(casePathOf(alert)).Has("change=" + button)
 		answers = append(answers, "do", "review", "text", "News.", "state", "ongoing", "releaser", "XA-R1")
-		action := action + "?change=" + button
-		sheet := b.Browser.Post(action, append(b.Browser.Get(path).hiddenFields(action), answers...)...)
+		b.Browser.Get(path).Has(`name="observation"`)
+		sheet := b.Browser.Post(action+"?change="+button, append(answers, "about", alert.ID.String())...)
 		b.Browser.Post(sheet.Link("/sheet/"))
 		draft := releaser.Browser.Get(releaser.Until("/", `href="/release/`).Link("/release/"))
 		releaser.Browser.Post(draft.Link("/sheet/"))

@@ -196,7 +196,7 @@ func nameOfButton(e element) string {
 		return cmp.Or(e.attr("value"), e.text())
 	case query.Has("proposed"):
 		return "proposed-" + path.Base(link.Path)
-	case strings.HasPrefix(link.Path, "/write/"):
+	case strings.HasPrefix(link.Path, "/write/") && !query.Has("change"):
 		return path.Base(link.Path)
 	}
 	return cmp.Or(query.Get("change"), query.Get("write"))

@@ -114,12 +114,12 @@ func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.
 	if len(subjects) == 0 || !i.MaySignKind(hotline.KindSupplement) || i.IsOnlyReleaser(hotline.KindSupplement, c.Status) {
 		return
 	}
-	form := i.CaseURL(c.ID) + "?write=supplement&about=" + subjects[len(subjects)-1].ID.String()
-	s.Changes = []web.Link{{ID: "add-address", Path: form + "&change=add", Label: r.Translate("seen-add")}}
+	about := subjects[len(subjects)-1].ID
+	s.Changes = []web.Link{{ID: "add-address", Path: i.FormURL(hotline.KindSupplement, about) + "&change=add", Label: r.Translate("seen-add")}}
 	lists := func(e *view.Entry) bool { return len(casefile.Listed(e.Body)) > 0 }
 	if s.Copy != "" && (len(c.Alerts) > 0 || slices.ContainsFunc(c.Retractable, lists)) {
-		s.Changes = append(s.Changes, web.Link{ID: "correct-address", Path: form + "&change=correct",
-			Label: r.Translate("seen-correct")})
+		s.Changes = append(s.Changes, web.Link{ID: "correct-address", Label: r.Translate("seen-correct"),
+			Path: i.CaseURL(c.ID) + "?write=supplement&about=" + about.String() + "&change=correct"})
 	}
 }
 

@@ -69,7 +69,10 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	}
 	chosen = max(0, chosen)
 	about := subjects[chosen]
-	change := unsent.ChangeNamed(r.FormValue("change"))
+	var change unsent.Change // Add has no short form.
+	if unsent.ChangeNamed(r.FormValue("change")) == unsent.Correct {
+		change = unsent.Correct
+	}
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
 		Back: i.CaseURL(c.ID), Title: codebook.Sentence(r.KindName(kind))}
 	if change != "" {
@@ -87,13 +90,8 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		}
 	}
 	asked := officer.Answers{schema.Language: {string(r.Language())}}
-	switch change {
-	case unsent.Correct:
+	if change == unsent.Correct {
 		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
-	case unsent.Add:
-		// A key with a nil value tells the guide that the officer is about to add traffic, so that
-		// it does not propose to call the attack ended.
-		asked[schema.Observation] = nil
 	}
 	g, err := i.GuideTo(r.Context(), officer.FormOf(kind), about.ID.String(), asked)
 	if err != nil {
@@ -108,10 +106,12 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	if label := web.NarrowLabel(stored.Text(schema.TLP)); label < f.TLP {
 		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
-	f.addAddressChanges(r, g, change, stored)
+	if change == unsent.Correct {
+		f.addCorrection(r, g, stored)
+	}
 	for _, name := range []string{schema.State, schema.Precedence, schema.Reason, schema.Releaser} {
 		for _, q := range g.Questions {
-			if q.Name == name && (q.Must || name == schema.State || name == schema.Precedence && change == unsent.Add) {
+			if q.Name == name && (q.Must || name == schema.State) {
 				f.Fields = append(f.Fields, newShortFormField(r, &q, cmp.Or(stored.Text(name), cmp.Or(q.Usual...))))
 			}
 		}
@@ -133,22 +133,17 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	return f, nil
 }
 
-// addAddressChanges adds the questions of the buttons Add and Correct, of which change names one.
-func (f *reportForm) addAddressChanges(r *web.Request, g *officer.Guide, change unsent.Change, stored officer.Answers) {
-	if change == "" {
-		return
-	}
-	if f.Title = r.Translate("seen-add-title"); change == unsent.Correct {
-		f.Title = r.Translate("seen-correct-title")
-	}
+// addCorrection adds the questions of the button Correct.
+func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored officer.Answers) {
+	f.Title = r.Translate("seen-correct-title")
 	for _, q := range g.Questions {
 		if q.Name == schema.Observation {
 			f.Rows, f.RowsText = r.Text(q.Label), stored.Text(q.Name)
 		}
-		if q.Name == schema.Traffic {
+		if q.Name == schema.To {
 			f.Fields = append(f.Fields, newShortFormField(r, &q, stored[q.Name]...))
 		}
-		if change == unsent.Correct && (q.Name == schema.Wrong || q.Name == schema.Remove) {
+		if q.Name == schema.Wrong || q.Name == schema.Remove {
 			x := newShortFormField(r, &q, stored[q.Name]...)
 			x.Several, x.Values = true, true
 			f.Changes = append(f.Changes, x)
@@ -177,6 +172,8 @@ func newShortFormField(r *web.Request, q *officer.Question, chosen ...string) sh
 		x := web.Option{Value: c.Answer, Text: c.Answer, Chosen: slices.Contains(chosen, c.Answer)}
 		if c.Text != "" {
 			x.Text = codebook.Sentence(r.Text(c.Text))
+		} else if q.Name == schema.To {
+			x.Text = r.Formatter().PartyName(hotline.Party(c.Answer))
 		}
 		f.Choices = append(f.Choices, x)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
@@ -37,7 +38,7 @@ type doorPage struct {
 	Operators []string     // who can do the acts that this officer cannot
 }
 
-// sameAttack is an open attack that lists a source of what the officer reports.
+// sameAttack is an open attack that blames an end of what the officer reports.
 type sameAttack struct {
 	web.SharedAttack
 	AddTo string // id of the statement that an addition follows; "" if this officer can make none
@@ -108,19 +109,30 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 	}
 }
 
-// addSameAttacks names the open attacks with the same sources, so that one attack gets one case.
+// addSameAttacks names the open attacks that blame one of the ends, so that one attack gets one
+// case.
 func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Attack) {
-	for _, open := range elsewhere.AttacksListing(i.CurrentStatus().Attacks, a.Sources.Addresses) {
+	attacks := i.CurrentStatus().Attacks
+	if a.Named == nil && elsewhere.AttacksListing(attacks, a.Targets.Addresses) != nil {
+		// This may be a further call to a known control server, whose caller is a victim.
+		a.Act = 0
+		d.Notes = append(d.Notes, r.TranslateFormText("attack-target-is-source"))
+	}
+	ends := slices.Concat(a.Sources.Addresses, a.Targets.Addresses)
+	for _, open := range elsewhere.AttacksListing(attacks, ends) {
 		x := sameAttack{SharedAttack: r.NewSharedAttack(i, open)}
-		subjects := open.File.Beginnings(i.Party())
-		for _, alert := range open.File.Standing(hotline.KindAlert, hotline.KindAutomaticAlert) {
-			if alert.From == i.Party() && (len(subjects) == 0 || slices.ContainsFunc(alert.To, func(p hotline.Party) bool {
-				return slices.Contains(a.Targets.Parties, p)
-			})) {
-				subjects = append(subjects, alert)
-			}
+		subjects := subjectsOfAddition(open.File, i.Party())
+		isForOthers := func(s *casefile.Statement) bool {
+			return casefile.IsAlert(s.Kind) && s.From == i.Party() && !slices.ContainsFunc(s.To, func(p hotline.Party) bool {
+				return slices.Contains(a.Targets.Parties, p) || slices.Contains(a.Sources.Parties, p)
+			})
 		}
-		if n := len(subjects); n > 0 && !a.Asks() && i.MaySignKind(hotline.KindSupplement) {
+		if fitting := slices.DeleteFunc(slices.Clone(subjects), isForOthers); len(fitting) > 0 {
+			subjects = fitting
+		}
+		// The case settles a question about the ends if it blames the called one.
+		isSettled := !a.Asks() || slices.ContainsFunc(open.Values, func(v string) bool { return slices.Contains(a.Targets.Addresses, v) })
+		if n := len(subjects); n > 0 && isSettled && i.MaySignKind(hotline.KindSupplement) {
 			x.AddTo = subjects[n-1].ID.String()
 		}
 		d.Same = append(d.Same, x)

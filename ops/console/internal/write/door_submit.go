@@ -1,9 +1,7 @@
 package write
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
@@ -33,30 +31,6 @@ func submitDoor(r *request) (*web.Response, error) {
 	default:
 		return web.Redirect(u.URL()), err
 	}
-}
-
-// addButton names the button whose value is the statement of an open attack to add to.
-const addButton = "add"
-
-// addToAttack carries the rows over to the form with which the attack's case adds addresses.
-func (r *request) addToAttack(i *session.Session, from *unsent.Form) (*web.Response, error) {
-	st, in, err := i.Reader().FindCase(r.Context(), r.PostForm.Get(addButton))
-	if err != nil {
-		return nil, err
-	}
-	a, err := i.Composer().ReadAttack(r.Context(), 0, from.About, from.Answers)
-	if err != nil {
-		return nil, err
-	}
-	to := &unsent.Form{Instrument: i.Name, Kind: hotline.KindSupplement.String(), About: st.ID.String(), Change: unsent.Add,
-		At: r.Now()}
-	to.Answers = copyAnswers(cmp.Or(r.Site.Unsent.FindSavedVersion(to), to).Answers)
-	to.Answers[schema.Observation] = []string{strings.Join(slices.Concat(to.Answers[schema.Observation], a.AsText(from.Answers)), "\n")}
-	if err := r.Site.Unsent.Put(to); err != nil {
-		return nil, err
-	}
-	r.deleteForm(from)
-	return web.Redirect(i.CaseURL(*in) + "?write=supplement&change=add&about=" + to.About), nil
 }
 
 // forgetStaleEnds drops the answers about an earlier text. The door has no field in which the

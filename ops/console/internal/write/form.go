@@ -21,6 +21,8 @@ var formTemplate = web.NewTemplate[*formPage]("form")
 type formPage struct {
 	*officer.Guide
 	commonFormData
+	Heading      string
+	Addition     *addition // nil unless this is the form Add
 	Purpose      string
 	OtherSubject string // path of the list from which the subject was picked, or ""
 	About        *web.StatementLayout
@@ -58,9 +60,17 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 	}
 	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
 		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
-	d.addReferencedItem(r, i)
+	d.Heading = r.KindName(f.Kind)
+	if u.Change != unsent.Add || g.Subject == nil || g.Subject.InCase() == nil {
+		d.addReferencedItem(r, i)
+	} else if d.Addition, err = r.newAddition(i, g, u); err != nil {
+		return web.ErrorView(r.Request, err, u.TypedText()), nil
+	}
 	blank := r.newBlankForm(i, f.Kind)
 	d.Purpose = blank.Purpose
+	if d.Addition != nil {
+		d.Heading = r.Translate("seen-add-title")
+	}
 	if d.About != nil && f.About != "" {
 		d.OtherSubject = blank.Path
 	}
@@ -82,20 +92,13 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 			x.Pasted.offerIndicators(u.Answers)
 		}
 		d.Files = d.Files || x.Shape == "file"
-		switch {
-		case q.Name == schema.Observation && d.reportsAttack() && d.Hit == nil:
-			x.Label, d.Paste = r.TranslateFormText("warn-paste"), &pasteFold{Field: x}
-		case q.Must || q.Prominent || isOutcome(q.Name) || slices.Contains(prominent, q.Name):
-			d.First = append(d.First, x)
-		default:
-			d.More.Fields = append(d.More.Fields, x)
-		}
+		d.place(r, x, failure == nil)
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
 	d.AwaitsFurther = awaitsFurtherState(g, shown)
 	d.arrangeReply()
 	d.addEnds(r, i)
-	v := formTemplate.Show(codebook.Sentence(r.KindName(f.Kind)), d)
+	v := formTemplate.Show(codebook.Sentence(d.Heading), d)
 	v.Refused = failure != nil
 	if failure == nil {
 		return v, d.addPreview(r, i, shown)
@@ -110,6 +113,23 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		d.Failure = failure
 	}
 	return v, nil
+}
+
+// place puts a field where it belongs in the form. Add has no place for some.
+func (d *formPage) place(r *request, x *field, mayFocus bool) {
+	switch {
+	case x.Name == schema.Observation && d.reportsAttack() && d.Hit == nil:
+		x.Label, d.Paste = r.TranslateFormText("warn-paste"), &pasteFold{Field: x}
+	case x.Name == schema.Observation && d.Addition != nil:
+		x.Focus, d.Paste = mayFocus && x.Value == "", &pasteFold{Field: x}
+	case d.Addition != nil && (x.Name == schema.Wrong || x.Name == schema.Remove):
+		// The button Correct asks these.
+	case d.Addition != nil && x.Name == schema.Releaser && !x.Must:
+	case x.Must || x.Prominent || isOutcome(x.Name) || slices.Contains(prominent, x.Name):
+		d.First = append(d.First, x)
+	default:
+		d.More.Fields = append(d.More.Fields, x)
+	}
 }
 
 // reportsAttack reports whether the form opens a case with an attack that we have seen.

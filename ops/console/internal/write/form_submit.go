@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -25,7 +26,17 @@ func submitForm(r *request) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	switch review, err := r.saveForm(i, u, f.Fields()); {
+	fields, save := f.Fields(), r.saveForm
+	if f.Kind == hotline.KindSupplement {
+		fields = append(fields, officer.Field{Name: schema.To}) // asked after a request to several states
+	}
+	if u.Change == unsent.Add {
+		if r.PostForm.Get("do") == "cancel" {
+			return r.cancelAddition(i, u)
+		}
+		save = r.saveAddition
+	}
+	switch review, err := save(i, u, fields); {
 	case err == nil && r.PostForm.Has(beginButton):
 		return r.beginAct(i, u)
 	case !review:

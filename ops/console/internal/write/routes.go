@@ -3,7 +3,7 @@
 //
 // An officer begins in one of these. NAME.go shows a form, and NAME_submit.go takes its answers:
 //
-//	door*.go    "Report an attack", which leads to the right form (begin.go)
+//	door*.go    "Report an attack", which leads to the right form (begin.go), or to "Add" (add.go)
 //	warn*.go    the warning to a state, which makes several statements
 //	form*.go    the form of every other kind, which more.go lists; form_common.go saves and
 //	            previews the answers of all forms

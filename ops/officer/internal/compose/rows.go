@@ -137,8 +137,8 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 	switch {
 	case m.Kind == hotline.KindInformation && len(in.StillSeen) > 0 && len(m.To) > 0:
 		return m.stillSeen(in.StillSeen)
-	case len(m.To) != 1:
-	case s.From.Report != nil && !given:
+	case len(m.To) == 0:
+	case len(m.To) == 1 && s.From.Report != nil && !given:
 		for _, e := range s.From.Copied() {
 			history.ReadUndated(&m.undated, e.Body)
 			t = plan.Merge(t, view.TrafficOf(e.Body))
@@ -151,8 +151,8 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 			return len(owners) > 0 && !slices.Contains(owners, m.To[0])
 		})
 	case slices.Contains(casefile.SaidAnew, m.Kind) && len(m.correction.wrong) > 0:
-		t = m.correction.without(history.SentTo(m.known.Case, m.To[0]))
-	case m.Kind == hotline.KindInformation && m.saysContinues():
+		t = m.correction.without(history.SentToAll(m.known.Case, m.To))
+	case len(m.To) == 1 && m.Kind == hotline.KindInformation && m.saysContinues():
 		return m.stillSeen(in.StillSeen)
 	}
 	return t, nil

@@ -84,7 +84,7 @@ func (s *Asker) Guide(f *form.Form, answers form.Answers) (*Guide, error) {
 		g.Subject, g.Body = e.Statement, e.Body
 		g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool { return q.Name == schema.Re || q.Name == schema.Case })
 	}
-	if to := s.unwarnedAddressee(f); to != "" {
+	if to := s.unwarnedAddressees(f); to != nil {
 		s.fitQuestionsToUnwarned(g, to, answers)
 	} else {
 		g.fitQuestionsToCase()

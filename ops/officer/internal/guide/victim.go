@@ -23,25 +23,68 @@ import (
 // adds with one of the kind "information", and corrects by retracting a statement and sending its
 // valid parts again.
 
-// unwarnedAddressee returns the party to which a follow-up would go, if we have not warned it.
-func (s *Asker) unwarnedAddressee(f *form.Form) hotline.Party {
-	if f.Kind != hotline.KindSupplement || s.From.Case == nil {
-		return ""
+// unwarnedAddressees returns the party to which a follow-up would go, if we have not warned it.
+// After one request to several states it returns them all, and the answer "to" says which is meant.
+func (s *Asker) unwarnedAddressees(f *form.Form) []hotline.Party {
+	c, e := s.From.Case, s.From.Subject
+	if f.Kind != hotline.KindSupplement || c == nil || e == nil {
+		return nil
 	}
-	return history.TurnedTo(s.From.Case, s.From.Subject)
+	if to := history.TurnedTo(c, e); to != "" {
+		return []hotline.Party{to}
+	}
+	isSameRequest := func(x *casefile.Statement) bool { return x.From == e.From && slices.Equal(x.To, e.To) }
+	if e.From == s.Party() && slices.ContainsFunc(c.File.Beginnings(s.Party()), isSameRequest) {
+		return e.To
+	}
+	return nil
+}
+
+// readersOfChange returns who gets an addition or a correction. A value that several states were
+// told together is taken back from them all. For anything else the officer says which is meant.
+func (s *Asker) readersOfChange(asked []hotline.Party, given form.Answers) ([]hotline.Party, error) {
+	wrong := plan.Values(form.NonEmptyValues(given, schema.Wrong))
+	if len(asked) == 1 || len(wrong) > 0 && plan.CorrectUnwarned(s.From.Case, asked, wrong).Retract != nil {
+		return asked, nil
+	}
+	if to := hotline.Party(given.Text(schema.To)); slices.Contains(asked, to) {
+		return []hotline.Party{to}, nil
+	}
+	return nil, failure.WithHint(failure.SayWrong(schema.To, "which-state"),
+		"hotline send information --case "+s.From.Subject.ID.Short()+" --to "+string(asked[0])+" adds for one of them")
+}
+
+// askWhichState returns the question about the addressee of a change after a request to several
+// states. A correction needs none while they all were told the same.
+func (s *Asker) askWhichState(asked []hotline.Party, corrects bool) []Question {
+	isSeparate := func(e *history.Entry) bool { return len(e.To) == 1 && len(casefile.Listed(e.Body)) > 0 }
+	if len(asked) == 1 || corrects && !slices.ContainsFunc(s.From.Case.Standing(), isSeparate) {
+		return nil
+	}
+	q := Question{Field: form.Field{Name: schema.To}, Label: "write.ask-which-state", Must: true}
+	for _, p := range asked {
+		q.Choices = append(q.Choices, form.Choice{Answer: string(p)})
+	}
+	return []Question{q}
 }
 
 // fitQuestionsToUnwarned leaves the questions of a follow-up that every statement in its place has.
-func (s *Asker) fitQuestionsToUnwarned(g *Guide, to hotline.Party, answers form.Answers) {
+func (s *Asker) fitQuestionsToUnwarned(g *Guide, asked []hotline.Party, answers form.Answers) {
 	_, corrects := answers[schema.Wrong]
 	g.Message.TLP = s.From.Case.StrictestLabel()
-	var list []Question
+	list, to := s.askWhichState(asked, corrects), asked[0]
+	if chosen := hotline.Party(answers.Text(schema.To)); slices.Contains(asked, chosen) {
+		to = chosen
+	}
 	for _, q := range g.Questions {
 		switch q.Name {
 		case schema.Observation:
 			q.Label = "write.ask-further-observation"
 		case schema.Wrong:
-			q.Choices = toldChoices(s.correctable(to))
+			q.Choices = nil
+			for _, p := range asked {
+				q.Choices = seq.Union(q.Choices, toldChoices(s.correctable(p)))
+			}
 			if len(q.Choices) == 0 {
 				continue
 			}
@@ -59,6 +102,8 @@ func (s *Asker) fitQuestionsToUnwarned(g *Guide, to hotline.Party, answers form.
 			q.Must = q.Must && corrects
 		case schema.TLP:
 			q.Usual = tlpAsFormAnswer(g.Message.TLP)
+		case schema.Indicator, schema.Incident, schema.Attacker, schema.Victim, schema.Bystander:
+			q.Must, q.Usual = false, nil // The earlier ones stand.
 		case schema.Text, schema.Language:
 			q.Must = false
 		default:
@@ -73,11 +118,11 @@ func (s *Asker) isVictimOf(p hotline.Party) bool {
 	return p != "" && s.From.Case.File.Between(s.Party(), p).Began != nil
 }
 
-// correctable returns what our statements to a party list.
-func (s *Asker) correctable(to hotline.Party) *history.Told {
-	t := &history.Told{Traffic: history.SentTo(s.From.Case, to)}
+// correctable returns what our statements to each of some parties list.
+func (s *Asker) correctable(to ...hotline.Party) *history.Told {
+	t := &history.Told{Traffic: history.SentToAll(s.From.Case, to)}
 	for _, e := range s.From.Case.Standing() {
-		if f := view.IncidentFactsOf(e.Body); f != nil && slices.Contains(e.To, to) {
+		if f := view.IncidentFactsOf(e.Body); f != nil && seq.Covers(e.To, to) {
 			_, texts := hotline.SplitTraffic(f.Indicators)
 			t.Facts.Indicators, t.Facts.Networks = seq.Union(t.Facts.Indicators, texts), seq.Union(t.Facts.Networks, f.Networks)
 		}
@@ -88,7 +133,15 @@ func (s *Asker) correctable(to hotline.Party) *history.Told {
 // InsteadOf returns the form and the answers that take the place of a follow-up to a party that we
 // have not warned. The form is nil if f needs no other.
 func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.Answers, error) {
-	to, about := s.unwarnedAddressee(f), s.From.Subject
+	var to hotline.Party
+	readers, about := s.unwarnedAddressees(f), s.From.Subject
+	if readers != nil {
+		var err error
+		if readers, err = s.readersOfChange(readers, given); err != nil {
+			return nil, nil, err
+		}
+		to = readers[0]
+	}
 	if f.Kind == hotline.KindSupplement && given.Text(schema.Traffic) != "" && (!s.isVictimOf(to) || given.Text(schema.Wrong) != "") {
 		return nil, nil, failure.SayWrong(schema.Traffic, "only-victim-adds")
 	}
@@ -101,7 +154,7 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 	words := codebook.Key("write.adds-traffic")
 	if wrong := plan.Values(form.NonEmptyValues(a, schema.Wrong)); len(wrong) > 0 {
 		var err error
-		if about, usual, err = s.sayAnew(to, wrong); err != nil {
+		if about, usual, err = s.sayAnew(readers, wrong); err != nil {
 			return nil, nil, err
 		}
 		kind, words = about.Kind, "write.replaces-ours"
@@ -136,14 +189,14 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 		usual[schema.Text] = []string{usual.Text(schema.Text) + "\n" + casefile.Phrase(says)}
 		delete(usual, schema.Traffic)
 	}
-	usual[schema.To], usual[schema.Case] = []string{string(to)}, []string{about.ID.String()}
+	usual[schema.To], usual[schema.Case] = hotline.Strings(readers), []string{about.ID.String()}
 	return instead, usual, nil
 }
 
 // sayAnew returns the first statement that a correction replaces, and the answers that say all of
 // them anew without the wrong values. Compose adds the rows.
-func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, form.Answers, error) {
-	c, readers := s.From.Case, []hotline.Party{to}
+func (s *Asker) sayAnew(readers []hotline.Party, wrong plan.Values) (*history.Entry, form.Answers, error) {
+	c := s.From.Case
 	for _, value := range wrong {
 		if plan.CorrectUnwarned(c, readers, plan.Values{value}).Retract == nil {
 			return nil, nil, failure.WithHint(failure.SayWrong(schema.Wrong, "not-listed", "text", view.OneLine(value)),
@@ -154,9 +207,14 @@ func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, fo
 	first := slices.MinFunc(retracted, func(a, b *history.Entry) int {
 		return slices.Index(casefile.SaidAnew, a.Kind) - slices.Index(casefile.SaidAnew, b.Kind)
 	})
-	rest, urgency := s.correctable(to).Facts, first.Precedence
+	rest, urgency := s.correctable(readers...).Facts, first.Precedence
 	a := form.Answers{schema.PassOn: {"yes"}} // only if each retracted request has allowed it
-	attack := c.File.Between(s.Party(), to)
+	var attack *casefile.Attack               // one that has not ended, if there is any
+	for _, p := range readers {
+		if attack == nil || attack.Traffic == casefile.Ended {
+			attack = c.File.Between(s.Party(), p)
+		}
+	}
 	var questions []string
 	for _, old := range slices.DeleteFunc(retracted, func(e *history.Entry) bool { return e.Kind != first.Kind }) {
 		urgency = min(urgency, old.Precedence)

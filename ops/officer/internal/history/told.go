@@ -133,6 +133,16 @@ func SentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 	return t
 }
 
+// SentToAll is SentTo for the rows that each of some parties has.
+func SentToAll(c *Case, parties []hotline.Party) hotline.Traffic {
+	t := SentTo(c, parties[0])
+	for _, p := range parties[1:] {
+		theirs := SentTo(c, p).Rows
+		t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool { return !slices.Contains(theirs, row) })
+	}
+	return t
+}
+
 // ReplacedBy returns the rows whose source a party has taken back, while it reports others. Our
 // word that the traffic continues could mean either.
 func ReplacedBy(c *Case, p hotline.Party) []indicators.Listing {

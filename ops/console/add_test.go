@@ -1,0 +1,71 @@
+package console
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/indicators"
+)
+
+// Promise: a further call to a control server of which we have warned leads to its attack, and the
+// server stays the attacker. A ticked domain comes along, and nothing of a cancelled or saved form.
+func TestAddKeepsTheRolesOfItsCase(t *testing.T) {
+	after(t, func(*play) {}, nil, func(p *play) {
+		xa := p.desks["XA"]
+		alert := xa.warn([]string{"XB"}, "observation="+rowFrom(firstHost), "indicator=old.example")[0]
+		add := "/write/hotline/supplement?about=" + alert.ID.String() + "&change=add"
+		xa.press(xa.open(add, url.Values{"observation": {rowFrom(secondHost)}}).first("id=cancel"), nil)
+		if form := xa.open(add, nil); strings.Contains(form.text(), secondHost) {
+			p.Errorf("the cancelled row is back: %s", form.text())
+		}
+		xa.open(add, url.Values{"observation": {rowFrom(thirdHost)}})
+
+		const victim = "203.0.113.61"
+		beacon := url.Values{"observation": {victim + ":49900 -> " + firstHost + ":443"}, "indicator": {"new.example"}}
+		door := xa.refreshed().open("/report/hotline", beacon)
+		if door.first("data-proposed=").Node != nil {
+			p.Errorf("the desk proposes a new act: %s", door.text())
+		}
+		form := xa.press(door.first("button", "name=add"), nil)
+		review := xa.press(form.reviewButton(), url.Values{"text": {"One more."}, "state": {"ongoing"}})
+		p.wantAll("the review", review.text(), []string{"old.example", "new.example"})
+		var sources []string
+		for _, row := range review.first("class=traffic").first("tbody").all("tr") {
+			sources = append(sources, row.all("td")[1].text())
+		}
+		isOther := func(source string) bool { return !strings.HasPrefix(source, firstHost) }
+		if len(sources) != 2 || slices.ContainsFunc(sources, isOther) {
+			p.Errorf("the sources are %q in: %s", sources, review.text())
+		}
+	})
+}
+
+// Promise: after one request to two states, Add asks which is meant. Correct takes a value back
+// from all who were told it, and tells none what only another was told.
+func TestAddAndCorrectAfterAskingTwoStates(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "to=XC", "request=stop", "question=A flood.",
+			"observation="+rowFrom(firstHost), "observation="+rowFrom(secondHost))
+		path, id := casePathOf(q), q.ID.String()
+		const action = "/write/hotline/supplement"
+		xb.shows(path+"?write=supplement&change=correct", `name="wrong" value="`+firstHost, `!type="radio" required name="to"`)
+		xb.shows(action+"?change=add&about="+id, `type="radio" name="to" value="XC"`)
+		xb.signForm(action+"?change=add", []string{"about", id, "to", "XA", "observation", rowFrom(thirdHost)}, "Information to XA")
+		xb.signForm(action+"?change=correct", []string{"about", id, "wrong", firstHost})
+
+		for state, want := range map[*watch][]string{xa: {secondHost, thirdHost}, xc: {secondHost}} {
+			var standing []string
+			for _, l := range state.caseOf(q).Addresses {
+				if l.State == indicators.Added && !slices.Contains(standing, l.Row.Source) {
+					standing = append(standing, l.Row.Source)
+				}
+			}
+			if slices.Sort(standing); !slices.Equal(standing, want) {
+				state.Errorf("%q stand, want %q", standing, want)
+			}
+		}
+	})
+}
