@@ -151,10 +151,11 @@ var faceless = map[string]string{
 func TestEveryRefusalHasAName(t *testing.T) {
 	named := map[string]bool{"other": true} // the fallback for codes without a text
 	for _, code := range []string{"choose", "unreachable", "bad-answer", "passphrase", "locked", "usage", "needed", "no-answer",
-		"token-pin", "token-gone", "unfit", "too-long", "hidden-character", "no-language", "few-options"} {
+		"token-pin", "token-gone", "unfit", "too-long", "hidden-character", "no-language", "few-options",
+		"flood-damaged", "flood-not-text", "flood-sources"} {
 		named[code] = true // package officer sets these names without calling Say
 	}
-	for _, pattern := range []string{"*.go", "internal/*/*.go", "../officer/*.go", "../officer/internal/*/*.go"} {
+	for _, pattern := range []string{"*.go", "internal/*/*.go", "../officer/*.go", "../officer/bystate/*.go", "../officer/internal/*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatal(pattern, err)

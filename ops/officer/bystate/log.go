@@ -226,11 +226,11 @@ func (l *Log) chosen(t Targets) (chosen flood.Targets, _ error) {
 		chosen.Chosen = append(chosen.Chosen, networks...)
 	}
 	if t.Server != "" {
-		server, err := strict.Network(t.Server)
-		if err != nil || !server.IsSingleIP() {
+		server, err := strict.Networks(t.Server)
+		if err != nil || len(server) != 1 || !server[0].IsSingleIP() {
 			return chosen, failure.SayWrong(FieldServer, "end-unread", "text", view.Cut(view.OneLine(t.Server), 50))
 		}
-		chosen.Unnamed, chosen.Chosen = server.Addr(), append(chosen.Chosen, server)
+		chosen.Unnamed, chosen.Chosen = server[0].Addr(), append(chosen.Chosen, server[0])
 	} else if len(l.Targets) == 0 && len(chosen.Chosen) == 1 && chosen.Chosen[0].IsSingleIP() {
 		chosen.Unnamed = chosen.Chosen[0].Addr()
 	}

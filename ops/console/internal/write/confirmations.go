@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -34,7 +35,8 @@ type confirmation struct {
 	message     *officer.Message       // of fresh
 	after       func()                 // if set, runs once when the statement is sent
 	fresh       *officer.Unsigned      // a new statement; nil for a draft or review
-	then        *confirmation          // a second new statement under the same signature, or nil
+	then        *confirmation          // what the same button signs next, or nil
+	isForMany   bool                   // then leads to the same act for further states
 	draft       *view.Draft            // another officer's draft to release, or nil
 	review      *officer.Review        // statements to acknowledge together, or nil
 	inCase      *hotline.CaseID        // the case of review, or nil if that is of one party
@@ -48,6 +50,7 @@ type confirmation struct {
 	proposal *unsent.Form
 
 	warning *plannedWarning // a warning of several statements, or nil
+	flood   *plannedFlood   // requests to many states, or nil
 	rota    *plannedRota    // a change of one or more ladders, or nil
 
 	// form is the hash of the posted message that made this confirmation, or "". It lets
@@ -72,6 +75,20 @@ type confirmation struct {
 type plannedWarning struct {
 	*officer.Warning
 	form *unsent.Form
+}
+
+// plannedFlood is an act with many states that waits for its drafter or its releaser.
+type plannedFlood struct {
+	*bystate.Table
+	plan    *bystate.Plan    // nil for the releaser
+	release *bystate.Release // nil for the drafter
+	draft   string           // id of one of the drafts of release
+	again   string           // path at which the act can be repeated
+
+	// These allow a new plan with other ticks. log is nil unless the plan was made from one.
+	log    *floodLog
+	counts *bystate.Log
+	choice bystate.Choice
 }
 
 // plannedRota is a change of the rota that waits for the authority's signature.
@@ -120,8 +137,8 @@ func (l *confirmations) add(s *confirmation) *confirmation {
 		}
 	}
 	s.Key, s.made = rand.Text(), l.now()
-	if s.then != nil {
-		s.then.made = s.made
+	for next := s.then; next != nil; next = next.then {
+		next.made = s.made
 	}
 	l.list = append(l.list, s)
 	l.list = slices.Clone(l.list[max(0, len(l.list)-maxConfirmations):])
@@ -212,14 +229,18 @@ func (s *confirmation) acknowledgeAll(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	defer s.in.ScheduleRefresh()
-	_, err := s.in.Signer().AcknowledgeAll(ctx, s.review)
-	return err
+	for part := s; part != nil; part = part.then {
+		if _, err := s.in.Signer().AcknowledgeAll(ctx, part.review); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // needs returns what is read to show a confirmation, or to sign it.
 func (s *confirmation) needs(signing bool) officer.Needs {
 	switch {
-	case s.review != nil || s.rota != nil || s.outcome.Load() != nil:
+	case s.review != nil || s.rota != nil || s.flood != nil || s.outcome.Load() != nil:
 		return officer.Needs{}
 	case s.warning != nil:
 		return officer.NeedsOfWarning("")

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/view"
 )
@@ -31,11 +32,20 @@ type doorPage struct {
 	Kept    map[string]string // the answers that have no control of their own
 	Ends    *endsPart
 	Notes   []string
+	Log     *logPicker // nil if this officer cannot ask states about a flood
 	Same    []sameAttack
 
 	Proposed  *web.Option  // the act that the addresses call for, or nil
 	Acts      []web.Option // the other acts
 	Operators []string     // who can do the acts that this officer cannot
+}
+
+// logPicker is the form that takes the log of a flood.
+type logPicker struct {
+	Path     string // of the choices
+	MaxBytes int64
+	TooLarge string // what the script says of a larger file
+	IsBegun  bool   // the console holds a log
 }
 
 // sameAttack is an open attack that blames an end of what the officer reports.
@@ -89,6 +99,10 @@ func doorView(r *request) (*web.Response, error) {
 	}
 	if a.ListsUnread {
 		d.Notes = append(d.Notes, r.TranslateFormText("attack-lists-unread"))
+	}
+	if a.Hit == nil && i.MaySignKind(hotline.KindInquiry) && bystate.CheckSuite(i.Session) == nil {
+		d.Log = &logPicker{Path: floodPath(i), MaxBytes: bystate.MaxBytes, IsBegun: r.signing.floods.find(i) != nil,
+			TooLarge: codebook.Sentence(r.Text("failure.flood-too-long"))}
 	}
 	d.addSameAttacks(r, i, a)
 	d.addActs(r, i, a)

@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -182,7 +183,7 @@ func (r *request) summarizeChoices(x *field) string {
 	return chosen
 }
 
-var partyFields = []string{schema.To, schema.Notify, schema.Adviser}
+var partyFields = []string{schema.To, schema.Notify, schema.Adviser, bystate.FieldIgnore}
 
 // Sole returns the only possible releaser, about whom nobody needs to be asked, or "".
 func (x *field) Sole() string { return web.SoleReleaser(&x.Question) }

@@ -7,6 +7,7 @@
 //	warn*.go    the warning to a state, which makes several statements
 //	form*.go    the form of every other kind, which more.go lists; form_common.go saves and
 //	            previews the answers of all forms
+//	flood*.go   the log of a flood, with its own review; together.go acts for its ticked states
 //	tasks.go    the buttons of an alarm: acknowledge, release, withdraw, "I have telephoned"
 //	rota*.go    a change of who is on call, with its own review
 //	text.go     a message, and the test of a line
@@ -34,31 +35,41 @@ import "example.org/hotline/ops/console/internal/web"
 // Routes returns the view for each pattern of an [http.ServeMux].
 func (s *Signing) Routes() map[string]web.View {
 	views := map[string]func(*request) (*web.Response, error){
-		"POST /test/{instrument}":               web.WithSession(handleLineTest),
-		"POST /picture/{instrument}":            web.WithSession(handleSendWeeklyCounts),
-		"POST /shift/{instrument}":              web.WithSession(handleHandover),
-		"GET /acknowledge/{instrument}/{id}":    web.WithSession(prepareAcknowledgement),
-		"POST /acknowledge/{instrument}/{id}":   web.WithSession(prepareAcknowledgement),
-		"GET /review/{instrument}/{party}":      web.WithSession(prepareBulkAcknowledgement),
-		"GET /review/{instrument}/{party}/{id}": web.WithSession(prepareCaseAcknowledgement),
-		"GET /sheet/{sheet}":                    confirmationView,
-		"POST /sheet/{sheet}":                   handleSignAndSend,
-		"GET /release/{instrument}/{id}":        web.WithSession(prepareRelease),
-		"POST /withdraw/{instrument}/{id}":      web.WithSession(withdrawDraft),
-		"POST /telephoned/{instrument}/{party}": web.WithSession(handleTake),
-		"GET /rota/{instrument}/{way}":          web.WithSession(rotaFormView),
-		"POST /rota/{instrument}/{way}":         web.WithSession(submitRota),
-		"GET /write":                            formListView,
-		"GET /write/{instrument}/{kind}":        formView,
-		"POST /write/{instrument}/{kind}":       submitForm,
-		"POST /talk/{instrument}":               web.WithSession(handleSendText),
-		"POST /traffic/{instrument}":            web.WithSession(handleTraffic),
-		"GET /report":                           doorView,
-		"GET /report/{instrument}":              doorView,
-		"POST /report/{instrument}":             submitDoor,
-		"GET /warn":                             warningFormView,
-		"GET /warn/{instrument}":                warningFormView,
-		"POST /warn/{instrument}":               submitWarning,
+		"POST /test/{instrument}":                web.WithSession(handleLineTest),
+		"POST /picture/{instrument}":             web.WithSession(handleSendWeeklyCounts),
+		"POST /shift/{instrument}":               web.WithSession(handleHandover),
+		"GET /acknowledge/{instrument}/{id}":     web.WithSession(prepareAcknowledgement),
+		"POST /acknowledge/{instrument}/{id}":    web.WithSession(prepareAcknowledgement),
+		"GET /review/{instrument}/{party}":       web.WithSession(prepareBulkAcknowledgement),
+		"GET /review/{instrument}/{party}/{id}":  web.WithSession(prepareCaseAcknowledgement),
+		"GET /sheet/{sheet}":                     confirmationView,
+		"POST /sheet/{sheet}":                    handleSignAndSend,
+		"GET /release/{instrument}/{id}":         web.WithSession(prepareRelease),
+		"POST /withdraw/{instrument}/{id}":       web.WithSession(withdrawDraft),
+		"POST /telephoned/{instrument}/{party}":  web.WithSession(handleTake),
+		"GET /rota/{instrument}/{way}":           web.WithSession(rotaFormView),
+		"POST /rota/{instrument}/{way}":          web.WithSession(submitRota),
+		"GET /write":                             formListView,
+		"GET /write/{instrument}/{kind}":         formView,
+		"POST /write/{instrument}/{kind}":        submitForm,
+		"POST /talk/{instrument}":                web.WithSession(handleSendText),
+		"POST /traffic/{instrument}":             web.WithSession(handleTraffic),
+		"GET /report":                            doorView,
+		"GET /report/{instrument}":               doorView,
+		"POST /report/{instrument}":              submitDoor,
+		"POST /flood/{instrument}/log":           web.WithSession(uploadLog),
+		"GET /flood/{instrument}/progress":       floodProgress,
+		"GET /flood/{instrument}":                web.WithSession(floodView),
+		"POST /flood/{instrument}":               web.WithSession(submitFlood),
+		"GET /flood/{instrument}/unsent/{name}":  web.WithSession(unsentFloodView),
+		"POST /flood/{instrument}/unsent/{name}": web.WithSession(discardUnsentFlood),
+		"GET /sheet/{sheet}/line/{line}":         floodStateView,
+		"GET /sheet/{sheet}/not-sent":            downloadNotSent,
+		"GET /sheet/{sheet}/result":              floodResultView,
+		"POST /together/{instrument}":            web.WithSession(handleTogether),
+		"GET /warn":                              warningFormView,
+		"GET /warn/{instrument}":                 warningFormView,
+		"POST /warn/{instrument}":                submitWarning,
 	}
 	routes := map[string]web.View{}
 	for pattern, show := range views {

@@ -97,11 +97,8 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 	return d
 }
 
-// addSecondStatement adds what the same button signs next, with its cautions. s may be nil.
-func (d *confirmationPage) addSecondStatement(r *request, s *confirmation) error {
-	if s == nil {
-		return nil
-	}
+// addFurtherStatement adds what the same button signs next, with its cautions.
+func (d *confirmationPage) addFurtherStatement(r *request, s *confirmation) error {
 	review, err := r.reviewToSign(s)
 	if err != nil {
 		return err
@@ -135,6 +132,14 @@ func (r *request) newReviewPage(s *confirmation, frame signingPage) *reviewPage 
 	}
 	for _, c := range s.corrections {
 		page.addCorrection(r, s.in, c)
+	}
+	if s.then != nil { // the cases of further states
+		rest := r.newReviewPage(s.then, frame)
+		page.Cards = append(page.Cards, rest.Cards...)
+		page.Corrections = append(page.Corrections, rest.Corrections...)
+		page.LeftOut = append(page.LeftOut, rest.LeftOut...)
+		page.Cautions.add(rest.Cautions)
+		page.Title, page.Signs = r.Translate("nothing-signed"), r.TranslateFormText("flood-has-all", "officer", s.in.Self.Name)
 	}
 	return page
 }

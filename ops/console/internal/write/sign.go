@@ -43,6 +43,8 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 
 func (r *request) showConfirmation(s *confirmation, frame signingPage) *web.Response {
 	switch {
+	case s.flood != nil:
+		return r.showFloodReview(s, frame)
 	case s.rota != nil:
 		return rotaReviewTemplate.Show(r.Text("rota.changes"), r.newRotaReview(s, frame))
 	case s.review != nil:
@@ -58,8 +60,13 @@ func (r *request) showConfirmation(s *confirmation, frame signingPage) *web.Resp
 		return acknowledgementTemplate.Show(r.Translate("sign"), r.newAcknowledgementPage(s, review, frame))
 	}
 	page := r.newConfirmationPage(s, review, frame)
-	if err := page.addSecondStatement(r, s.then); err != nil {
-		return web.ErrorView(r.Request, err, "")
+	for next := s.then; next != nil; next = next.then {
+		if err := page.addFurtherStatement(r, next); err != nil {
+			return web.ErrorView(r.Request, err, "")
+		}
+	}
+	if s.isForMany && s.then != nil {
+		page.Says, page.InCase, page.Answers = r.TranslateFormText("flood-signs-all", "officer", s.in.Self.Name), nil, ""
 	}
 	return confirmationTemplate.Show(r.Translate("sign"), page)
 }
@@ -74,12 +81,23 @@ func handleSignAndSend(r *request) (*web.Response, error) {
 	if words := officer.Typed(r.PostFormValue(schema.Text)); s.proposal != nil && strings.TrimSpace(words) != "" {
 		return r.reviewWithWords(s.in, s.proposal, words) // the officer signs only what was shown
 	}
+	if s.flood != nil {
+		if review, err := r.replanFlood(s); review != nil || err != nil {
+			return review, err
+		}
+	}
 	if r.Site.Lock.IsLockedForConvention(s.in.Name) {
 		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
 	}
 	r.Site.Lock.UnlockForConvention(s.in.Name)
+	if s.flood != nil {
+		if err := r.signFlood(s); err != nil {
+			return renderConfirmation(r, s, officer.Explain(err)), nil
+		}
+		return web.Redirect(*s.outcome.Load()), nil
+	}
 	if s.rota != nil {
 		return r.signRota(s), nil
 	}

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -44,6 +45,14 @@ func prepareCaseAcknowledgement(r *request, i *session.Session) (*web.Response, 
 	if err != nil {
 		return nil, err
 	}
+	s, err := r.newCaseAcknowledgement(i, in)
+	if err != nil {
+		return nil, err
+	}
+	return r.storeConfirmationAndRedirect(s), nil
+}
+
+func (r *request) newCaseAcknowledgement(i *session.Session, in hotline.CaseID) (*confirmation, error) {
 	review, err := i.Composer().PrepareCaseAck(r.Context(), in, new(hotline.Note))
 	if err != nil {
 		return nil, err
@@ -54,7 +63,7 @@ func prepareCaseAcknowledgement(r *request, i *session.Session) (*web.Response, 
 			s.corrections = append(s.corrections, a.Correction)
 		}
 	}
-	return r.storeConfirmationAndRedirect(s), nil
+	return s, nil
 }
 
 // prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation
@@ -80,13 +89,32 @@ func handleTake(r *request, i *session.Session) (*web.Response, error) {
 }
 
 // prepareRelease opens the confirmation page on which this officer countersigns a colleague's
-// draft.
+// draft, or all drafts of the flood to which it belongs.
 func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
-	d, err := i.Reader().Draft(r.Context(), r.PathValue("id"))
+	id := r.PathValue("id")
+	d, err := i.Reader().Draft(r.Context(), id)
+	// After an interrupted release, the draft with this id may have left before the others.
+	if err != nil || d.Statement.Header.Kind == hotline.KindInquiry || d.Statement.Header.Kind == hotline.KindEvidence {
+		release, err := bystate.FindRelease(r.Context(), i.Session, r.Formatter(), id)
+		if err != nil {
+			return nil, err
+		}
+		if release != nil {
+			p := &plannedFlood{Table: &release.Table, release: release, draft: id, again: r.URL.Path}
+			return r.storeConfirmationAndRedirect(&confirmation{in: i, flood: p}), nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(r.newRelease(i, d)), nil
+	s := r.newRelease(i, d)
+	if view.TrafficOf(d.Body).Omitted > 0 { // A corrected request of a flood has a new list.
+		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, the list gets its own release.
+		if lists := bystate.ListsOf(d, drafts); lists != nil {
+			s.then = r.newRelease(i, lists[0])
+		}
+	}
+	return r.storeConfirmationAndRedirect(s), nil
 }
 
 func (r *request) newRelease(i *session.Session, d *view.Draft) *confirmation {
@@ -110,6 +138,11 @@ func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.Dr
 // withdrawDraft takes a draft out of the group. It goes to the draft's case, which says what is
 // still owed, or else to Now.
 func withdrawDraft(r *request, i *session.Session) (*web.Response, error) {
+	if r.URL.Query().Has("all") { // the drafts of a flood
+		defer i.NoteSigning()
+		_, err := bystate.Withdraw(r.Context(), i.Session, r.PathValue("id"))
+		return web.Redirect("/"), err
+	}
 	drafts, _, err := i.Reader().StoredDrafts(r.Context())
 	if err != nil {
 		return nil, err

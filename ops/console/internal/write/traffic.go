@@ -44,8 +44,7 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	return r.storeConfirmationAndRedirect(s), nil
 }
 
-// sayItGoesOn prepares the victim's report that the traffic continues. If our request to stop has
-// had its final reply, it prepares a new request too, because only a request starts a deadline.
+// sayItGoesOn leads to the review of "It goes on", or first asks which addresses are still seen.
 func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Response, error) {
 	where := copyAnswers(a)
 	kind := fillVictimsWord(i, a, hotline.TrafficContinues)
@@ -58,6 +57,16 @@ func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Respo
 			return question, err
 		}
 	}
+	s, err := r.prepareGoesOn(i, kind, a, where)
+	if err != nil {
+		return nil, err
+	}
+	return r.storeConfirmationAndRedirect(s), nil
+}
+
+// prepareGoesOn prepares the victim's report that the traffic continues. If our request to stop has
+// had its final reply, it prepares a new request too, because only a request starts a deadline.
+func (r *request) prepareGoesOn(i *session.Session, kind hotline.Kind, a, where officer.Answers) (*confirmation, error) {
 	s, err := r.prepareWord(i, kind, a, 0)
 	if err != nil {
 		return nil, err
@@ -67,11 +76,9 @@ func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Respo
 		return nil, err
 	}
 	if attack := f.Between(i.Party(), s.message.To[0]); attack.Stop != nil && !attack.OwesReply() && a[schema.Onward] == nil {
-		if s.then, err = r.prepareRequestUnlessDrafted(i, s.message, where); err != nil {
-			return nil, err
-		}
+		s.then, err = r.prepareRequestUnlessDrafted(i, s.message, where)
 	}
-	return r.storeConfirmationAndRedirect(s), nil
+	return s, err
 }
 
 var stillSeenTemplate = web.NewTemplate[*stillSeenPage]("still-seen")

@@ -1,8 +1,9 @@
 // A form works without this script. It saves the answers on the officer's machine as they change,
 // shows the questions and the preview that fit them, and counts words.
-import { patch } from './console.js';
+import { patch, view } from './console.js';
 
 const typingPause = 500; // ms after the last key
+const progressPause = 500; // ms between two questions about a long read
 let timer, changes = 0, saving = Promise.resolve();
 
 function countWords(area) {
@@ -32,7 +33,9 @@ async function save(form, change) {
   const data = new FormData(form);
   data.set('do', 'autosave');
   const body = form.enctype === 'multipart/form-data' ? data : new URLSearchParams(data);
-  const answer = await fetch(form.getAttribute('action'), { method: 'POST', body });
+  let waits = true;
+  if (form.dataset.progress) showProgress(form, () => waits);
+  const answer = await fetch(form.getAttribute('action'), { method: 'POST', body }).finally(() => { waits = false; });
   const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById('form');
   if (!fresh || change !== changes || !form.isConnected) return; // A later answer brings the newer form.
   // An answer can make a folded question required, or wrong. patch leaves folds as they are.
@@ -53,3 +56,25 @@ document.addEventListener('input', ({ target }) => {
 
 // A submitted form carries all answers itself.
 document.addEventListener('submit', () => { changes++; });
+
+// A picked log is sent at once, unless it is too large to be read.
+document.addEventListener('change', ({ target }) => {
+  if (target.id !== 'f-log' || !target.files.length) return;
+  if (target.files[0].size <= Number(target.dataset.most)) target.form.requestSubmit();
+  else document.getElementById('progress').textContent = target.dataset.tooLarge;
+});
+
+// showProgress says how far the console has read a log, for as long as the form waits for it.
+async function showProgress(form, waits) {
+  for (;;) {
+    await new Promise((done) => { setTimeout(done, progressPause); });
+    const text = waits() ? await fetch(form.dataset.progress).then((answer) => answer.text(), () => '') : '';
+    const shows = waits() && form.isConnected;
+    form.querySelector('#progress').textContent = shows ? text : '';
+    if (!shows) return;
+  }
+}
+
+document.addEventListener('submit', ({ target }) => {
+  if (target.dataset.progress) showProgress(target, () => view.hasAttribute('aria-busy'));
+});

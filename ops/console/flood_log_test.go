@@ -1,0 +1,215 @@
+package console
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/console/internal/auth"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
+)
+
+// giveLog posts a file to "Report an attack", and returns the status of the answer.
+func (b *farBrowser) giveLog(log string) int {
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	file, err := form.CreateFormFile("log", "access.log")
+	b.must(err)
+	_, err = io.WriteString(file, log)
+	b.must(errors.Join(err, form.Close()))
+	r := httptest.NewRequest(http.MethodPost, "http://"+b.console.auth.Host+"/flood/hotline/log", &body)
+	r.Header.Set("Content-Type", form.FormDataContentType())
+	r.SetBasicAuth(auth.LoginUser, b.console.auth.Password)
+	got := httptest.NewRecorder()
+	b.handler.ServeHTTP(got, r)
+	return got.Code
+}
+
+// accessLog returns some requests to a web server from each of a range of hosts in a network.
+func accessLog(network string, first, last, requests int) string {
+	var log strings.Builder
+	for host := first; host <= last; host++ {
+		line := fmt.Sprintf("%s.%d - - [%s] \"GET / HTTP/1.1\" 200 5 \"-\" \"curl\"\n", network, host,
+			time.Now().UTC().Format("02/Jan/2006:15:04:05 -0700"))
+		log.WriteString(strings.Repeat(line, requests))
+	}
+	return log.String()
+}
+
+const floodTarget = "203.0.113.60"
+
+// reviewLog gives a log, and goes through the choices to the review.
+func (b *farBrowser) reviewLog(log string) element {
+	b.Helper()
+	if status := b.giveLog(log); status != http.StatusSeeOther {
+		b.Fatalf("the log gets the status %d", status)
+	}
+	choices := b.press(b.open("/flood/hotline", nil).reviewButton(), url.Values{"server": {floodTarget}})
+	if choices.first("name=min-count").Node == nil || choices.first("name=min-count", "checked=").Node != nil {
+		b.Fatalf("the least count is not left to the officer: %s", choices.text())
+	}
+	return b.press(choices.reviewButton(), url.Values{"other-min-count": {"3"}, "status": {"EXERCISE"}, "releaser": {"XB-R1"}})
+}
+
+// signTable signs a table for some states.
+func (b *farBrowser) signTable(review element, states ...string) element {
+	b.Helper()
+	defer time.Sleep(10 * time.Second)
+	return b.press(review.signButton(), url.Values{"to": states})
+}
+
+// claim tells XB that a network of 256 addresses is ours.
+func (b *farBrowser) claim(network string) {
+	list := []netip.Prefix{netip.MustParsePrefix(network + ".0/24")}
+	_, err := b.session().Signer().SendNetworks(b.Context(), list, []hotline.Party{"XB"})
+	b.must(err)
+	time.Sleep(10 * time.Second)
+}
+
+// requestTo returns the request that a state has got, or nil.
+func requestTo(b *farBrowser) *hotline.Statement {
+	status, err := b.session().Connection().Status(b.Context())
+	b.must(err)
+	for _, d := range status.Duties {
+		if _, st, _, _ := b.session().Reader().Read(b.Context(), d.Subject.String()); st != nil && st.Header.Kind == hotline.KindInquiry {
+			return st
+		}
+	}
+	return nil
+}
+
+// Promise: from a log in the browser, each ticked state gets its own sources and no visitor, with
+// one release. A fresh log and the ticked states of the card go to the same cases.
+func TestFloodInTheBrowser(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
+		xa, xc := openFarConsole(t, w, 0, "O1"), openFarConsole(t, w, 2, "O1")
+		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
+		networks := map[*farBrowser]string{xa: "100.20.0", xc: "100.30.0"}
+		for state, network := range networks {
+			state.claim(network)
+		}
+		if drafter.giveLog("PK\x03\x04"+strings.Repeat("\x00", 5000)) < http.StatusBadRequest {
+			t.Error("a binary file is taken as a log")
+		}
+		log := accessLog("100.20.0", 1, 100, 4) + accessLog("100.30.0", 1, 5, 4) + accessLog("100.20.0", 200, 209, 1) +
+			accessLog("100.40.0", 1, 2, 4)
+
+		review := drafter.reviewLog(log)
+		drafter.fetch(review.first("id=not-sent").attr("href"), nil)
+		if !strings.Contains(drafter.page, "100.40.0.2") {
+			t.Errorf("the unlisted sources are not offered: %s", drafter.page)
+		}
+		narrowed := drafter.signTable(review, "XA")
+		if narrowed.signButton().Node == nil || len(narrowed.all("name=to", "checked=")) != 1 {
+			t.Fatalf("other ticks lead to no new review: %s", narrowed.text())
+		}
+		drafter.signTable(review, "XA", "XC")
+		drafter.signTable(review, "XA", "XC") // a second click
+
+		table := releaser.press(releaser.open("/", nil).first("href=/release/"), nil)
+		request := releaser.press(table.first("href=/line/0"), nil)
+		releaser.fetch(request.first("id=list").attr("href"), nil)
+		if n := strings.Count(releaser.page, "100.20.0."); n != 100 || strings.Contains(releaser.page, "100.30.0.") {
+			t.Errorf("the list of XA has %d of its sources: %s", n, releaser.page)
+		}
+		releaser.signTable(table, "XA", "XC")
+		if drafts, err := releaser.session().Reader().Drafts(t.Context()); err != nil || len(drafts) > 0 {
+			t.Fatalf("%d drafts wait after the release: %v", len(drafts), err)
+		}
+
+		time.Sleep(time.Minute)
+		drafter.signTable(drafter.reviewLog(log+accessLog("100.30.0", 77, 77, 4)), "XC")
+		var states []string
+		requests := map[*farBrowser]*hotline.Statement{}
+		for state, network := range networks {
+			q := requestTo(state)
+			requests[state] = q
+			states = append(states, string(state.session().Party())+"/"+q.ID.String())
+			var sources []string
+			for _, l := range state.caseOf(q).Addresses {
+				sources = append(sources, l.Row.Source)
+				if host, ok := strings.CutPrefix(l.Row.Source, network+"."); !ok || len(host) == 3 && host >= "200" {
+					t.Errorf("%s has got %s", state.session().Party(), l.Row.Source)
+				}
+			}
+			if state == xc && (len(sources) != 6 || !slices.Contains(sources, "100.30.0.77")) {
+				t.Errorf("XC has got %q", sources)
+			}
+			state.send(hotline.KindReply, q, "outcome=stop=done")
+		}
+		for _, word := range []string{"acknowledge", "continues", "ended"} {
+			time.Sleep(10 * time.Second)
+			victim := drafter
+			if word == "acknowledge" {
+				victim = openFarConsole(t, w, 1, "L1")
+			}
+			together := victim.open("/together/hotline", url.Values{"traffic": {word}, "state": states})
+			if text := together.text(); !strings.Contains(text, "XA") || !strings.Contains(text, "XC") {
+				t.Errorf("the review of %q lacks a state: %s", word, text)
+			}
+			victim.press(together.signButton(), nil)
+		}
+		time.Sleep(10 * time.Second)
+		for state := range networks {
+			if attack := state.caseOf(requests[state]).File.Between("XB", state.session().Party()); attack.Traffic != casefile.Ended {
+				t.Errorf("at %s the traffic is %v", state.session().Party(), attack.Traffic)
+			}
+		}
+	})
+}
+
+// Promise: a list for which the drafts had no room can be signed later, without the log. The
+// releaser can withdraw a whole act.
+func TestUnsentListInTheBrowser(t *testing.T) {
+	quick.Omit(t, "many drafts in a real group")
+	t.Parallel()
+	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
+		openFarConsole(t, w, 0, "O1").claim("100.20.0")
+		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
+		s := drafter.session()
+		const roomOfLists = 48
+		var other *view.Sent
+		for n := range roomOfLists {
+			m, err := s.Composer().Fill(t.Context(), officer.FormOf(hotline.KindInquiry), "",
+				answersOf("to=XA", "releaser=XB-R1", fmt.Sprint("question=Question ", n)))
+			drafter.must(err)
+			other, err = s.Signer().Deliver(t.Context(), m)
+			drafter.must(err)
+		}
+		result := drafter.signTable(drafter.reviewLog(accessLog("100.20.0", 1, 100, 4)), "XA")
+		release := strings.Replace(result.first("href=/statement/").attr("href"), "/statement/", "/release/", 1)
+		releaser.press(releaser.open(release, nil).signButton(), nil)
+		time.Sleep(10 * time.Second)
+		_, err := s.Signer().WithdrawDraft(t.Context(), other.Statement.ID.String())
+		drafter.must(err)
+
+		unsent, err := bystate.Unsent(t.Context(), s.Session)
+		if err != nil || len(unsent) != 1 {
+			t.Fatalf("unsent: %v, %v", unsent, err)
+		}
+		result = drafter.signTable(drafter.open("/flood/hotline/unsent/"+unsent[0].Name, nil), "XA")
+		release = strings.Replace(result.first("href=/statement/").attr("href"), "/statement/", "/release/", 1)
+		releaser.press(releaser.open(release, nil).first("id=withdraw").first("button"), nil)
+		if drafts, err := s.Reader().Drafts(t.Context()); err != nil || len(drafts) != roomOfLists-1 {
+			t.Errorf("%d drafts are left: %v", len(drafts), err)
+		}
+	})
+}

@@ -1,0 +1,264 @@
+package write
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/view"
+)
+
+var (
+	floodReviewTemplate = web.NewTemplate[*floodReviewPage]("flood-review")
+	floodStateTemplate  = web.NewTemplate[*floodStatePage]("flood-state")
+)
+
+// floodReviewPage shows an act with many states to its drafter or its releaser. Once that officer
+// has signed, it shows what became of each state.
+type floodReviewPage struct {
+	signingPage
+	Label  hotline.TLP
+	States *gridChoice
+
+	Cautions           cautions
+	Says               string
+	Notes, Readers     []string
+	Wordings           []*web.StatementLayout // each different request once, without its rows
+	NotSentPath        string
+	MaySign, MayReplan bool
+	Drop               *web.Link // withdraws the drafts, or discards what is unsent; or nil
+
+	Done      bool
+	Next      []string // what happens now
+	AgainPath string   // where the act can be completed; "" unless a state has failed
+}
+
+func (r *request) showFloodReview(s *confirmation, frame signingPage) *web.Response {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p := s.flood
+	d := &floodReviewPage{signingPage: frame, Label: p.Review.Label, States: newGrid(p.Grid(r.Formatter())),
+		Done: s.outcome.Load() != nil}
+	if d.Done {
+		d.addResults(r, s)
+	} else {
+		d.addReview(r, s)
+	}
+	return floodReviewTemplate.Show(r.TranslateFormText("flood-title"), d)
+}
+
+func (d *floodReviewPage) addReview(r *request, s *confirmation) {
+	p := s.flood
+	d.Cautions = r.showReview(s, p.Review)
+	d.Notes, d.Readers = p.Notes, r.CapitalizeAndShortenTimes(p.Review.Readers)
+	d.States.Name, d.States.Many, d.States.Form = schema.To, true, "signing"
+	for n, l := range p.Lines {
+		row := &d.States.Rows[n]
+		if l.Step.MayTick() {
+			row.Value, row.Chosen, d.MaySign = string(l.Party), l.Ticked, true
+		}
+		if l.Ticked && l.Step.MayTick() {
+			row.Cells[len(row.Cells)-1].Path = "/sheet/" + s.Key + "/line/" + strconv.Itoa(n)
+		}
+	}
+	for _, l := range p.Representatives() {
+		d.Button.Status = l.Request.Header.Status
+		letter := r.newFloodLetter(s.in, l, l.WithoutRows())
+		letter.Headline = codebook.Sentence(r.KindName(l.Request.Header.Kind))
+		letter.Rows = slices.DeleteFunc(letter.Rows, func(row view.Row) bool { return row.Label == "to" })
+		d.Wordings = append(d.Wordings, letter)
+	}
+	d.Says = r.TranslateFormText("flood-signs", "officer", s.in.Self.Name)
+	switch {
+	case p.release != nil:
+		d.Drop = &web.Link{Path: "/withdraw/" + s.in.Name + "/" + p.draft + "?all", Label: r.TranslateFormText("flood-withdraw")}
+	case p.log == nil:
+		d.Drop = &web.Link{Path: p.again, Label: r.TranslateFormText("flood-discard")}
+	default:
+		d.MayReplan, d.Button.Back = d.MaySign, p.again
+		if p.plan.NotSent.File() != nil {
+			d.NotSentPath = "/sheet/" + s.Key + "/not-sent"
+		}
+	}
+	needsRelease := func(l *bystate.Line) bool { return l.Step != bystate.GoesOn || l.HasList }
+	if p.plan != nil && p.plan.Releaser != nil && slices.ContainsFunc(p.Ticked(), needsRelease) {
+		d.Says += " " + r.TranslateFormText("flood-waits", "releaser", p.plan.Releaser.Name)
+		d.Button.Act = r.Translate("sign")
+	}
+	if len(p.Lines) == 0 {
+		d.Failure = officer.Explain(p.Err())
+	}
+}
+
+// addResults adds a column that says where each state's statements are now.
+func (d *floodReviewPage) addResults(r *request, s *confirmation) {
+	p := s.flood
+	d.States.Headings = append(d.States.Headings, r.TranslateFormText("flood-result"))
+	var waitsFor *hotline.Officer
+	for n, l := range p.Lines {
+		var cell web.Link
+		for _, sent := range []*view.Sent{l.ListSent, l.Sent} {
+			if sent == nil {
+				continue
+			}
+			cell = web.Link{Path: "/statement/" + s.in.Name + "/" + sent.Statement.ID.String(), Label: r.TranslateFormText("flood-is-signed")}
+			if sent.WaitsFor != nil {
+				waitsFor, cell.Label = sent.WaitsFor, r.TranslateFormText("flood-is-draft")
+			}
+		}
+		if l.Ticked && l.Err != nil {
+			why, _, _ := officer.Explain(l.Err).In(r.Book)
+			cell = web.Link{Label: "⚠ " + why}
+		}
+		d.States.Rows[n].Cells = append(d.States.Rows[n].Cells, cell)
+	}
+	if waitsFor != nil {
+		d.Next = append(d.Next, r.TranslateFormText("flood-waits", "releaser", waitsFor.Name))
+	}
+	if slices.ContainsFunc(p.Lines, func(l *bystate.Line) bool { return l.ListWaits || l.RequestWaits }) {
+		d.Next = append(d.Next, r.TranslateFormText("flood-then"))
+	}
+	if err := p.Err(); err != nil {
+		d.Failure, d.AgainPath = officer.Explain(err), p.again
+	}
+}
+
+func (r *request) newFloodLetter(i *session.Session, l *bystate.Line, body hotline.Body) *web.StatementLayout {
+	rows := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, l.Request, body).Rows
+	return r.NewStatementLayout(r.Book, &l.Request.Header, body, rows, i.Party())
+}
+
+// findFlood returns the confirmation of a flood that the path names.
+func (r *request) findFlood() (*confirmation, error) {
+	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
+	if err == nil && s.flood == nil {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	return s, err
+}
+
+func floodResultView(r *request) (*web.Response, error) {
+	s, err := r.findFlood()
+	if err != nil {
+		return nil, err
+	}
+	return r.showFloodReview(s, r.newSigningPage(s, nil)), nil
+}
+
+// floodStatePage shows what one state gets.
+type floodStatePage struct {
+	Party          hotline.Party
+	Back, ListPath string
+	Letter         *web.StatementLayout // nil if only its list is to be signed
+	Label          hotline.TLP
+	Traffic        view.TrafficTable // the beginning of that list
+}
+
+// floodStateView shows the request of a line in a review, or sends its list.
+func floodStateView(r *request) (*web.Response, error) {
+	s, err := r.findFlood()
+	if err != nil {
+		return nil, err
+	}
+	n, err := strconv.Atoi(r.PathValue("line"))
+	if err != nil || n < 0 || n >= len(s.flood.Lines) {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	l := s.flood.Lines[n]
+	if r.URL.Query().Has("list") {
+		return download("hotline-sources-"+string(l.Party)+".csv", l.List()), nil
+	}
+	d := &floodStatePage{Party: l.Party, Back: "/sheet/" + s.Key, Label: s.flood.Review.Label,
+		Traffic: view.NewTrafficTable(hotline.Traffic{Rows: l.Rows}, hotline.MaxTrafficRows, r.Now())}
+	if l.Request != nil {
+		d.Letter = r.newFloodLetter(s.in, l, l.Body)
+	}
+	if l.HasList {
+		d.ListPath = r.URL.Path + "?list"
+	}
+	return floodStateTemplate.Show(r.TranslateFormText("flood-title"), d), nil
+}
+
+// downloadNotSent sends the sources that reach the least count and go to no state.
+func downloadNotSent(r *request) (*web.Response, error) {
+	s, err := r.findFlood()
+	if err != nil {
+		return nil, err
+	}
+	if s.flood.log == nil {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	return download("hotline-not-sent.csv", s.flood.plan.NotSent.File()), nil
+}
+
+// postedStates returns the ticked states. The list is not nil, which would tick all.
+func (r *request) postedStates() []hotline.Party {
+	ticked := []hotline.Party{}
+	if r.ParseForm() == nil {
+		for _, code := range r.PostForm[schema.To] {
+			ticked = append(ticked, hotline.Party(code))
+		}
+	}
+	return ticked
+}
+
+// replanFlood leads to a new review if the drafter has changed the ticks, which can change the
+// cautions and the room for drafts. Otherwise it returns nil.
+func (r *request) replanFlood(s *confirmation) (*web.Response, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p, ticked := *s.flood, r.postedStates()
+	differs := func(l *bystate.Line) bool { return l.Step.MayTick() && l.Ticked != slices.Contains(ticked, l.Party) }
+	if p.log == nil || s.outcome.Load() != nil || !slices.ContainsFunc(p.Lines, differs) && !r.PostForm.Has("do") {
+		return nil, nil
+	}
+	p.choice.To = ticked
+	return r.planFlood(s.in, &p)
+}
+
+// signFlood signs or releases the ticked lines of a review. Posting twice does so once.
+func (r *request) signFlood(s *confirmation) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p, ticked := s.flood, r.postedStates()
+	switch {
+	case s.outcome.Load() != nil:
+		return nil
+	case s.isExpired(r.Site.Now()):
+		return officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
+	case !slices.ContainsFunc(p.Ticked(), func(l *bystate.Line) bool { return slices.Contains(ticked, l.Party) }):
+		return officer.SayWrong("", "choose")
+	}
+	for _, l := range p.Lines {
+		l.Ticked = l.Ticked && (slices.Contains(ticked, l.Party) || !l.Step.MayTick())
+	}
+	// An officer who leaves the page must not leave the act half done.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), floodSendTimeout)
+	defer cancel()
+	if p.release != nil {
+		p.release.Send(ctx, s.in.Session, p.Review.Consent...)
+	} else if err := p.plan.Send(ctx, s.in.Session, p.Review.Consent...); err != nil {
+		return err
+	}
+	var sent []*view.Sent
+	for _, l := range p.Lines {
+		sent = append(sent, l.Sent, l.ListSent)
+	}
+	s.in.NoteSigning(slices.DeleteFunc(sent, func(x *view.Sent) bool { return x == nil })...)
+	if p.Err() == nil {
+		r.signing.floods.drop(p.log)
+	}
+	p.log, p.counts = nil, nil
+	s.outcome.Store(new("/sheet/" + s.Key + "/result"))
+	return nil
+}
+
+const floodSendTimeout = 5 * time.Minute
