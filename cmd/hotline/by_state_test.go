@@ -3,8 +3,11 @@ package main
 import (
 	"encoding/csv"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -76,4 +79,27 @@ func listsExactly(ts *testscript.TestScript, _ bool, args []string) {
 	if !slices.Equal(got, want) {
 		ts.Fatalf("%s lists %v, want %v", args[0], got, want)
 	}
+}
+
+// drafts HOME COUNT makes that many drafts about other matters.
+func makeDrafts(ts *testscript.TestScript, _ bool, args []string) {
+	count, err := strconv.Atoi(args[1])
+	ts.Check(err)
+	for i := range count {
+		typeCommand(ts, false, []string{args[0], "inquire", "--to", "XB", "--releaser", "XA-R1", "--question", fmt.Sprint("Matter ", count, i)})
+	}
+}
+
+// sealed HOME TEXT... checks that no file of an officer holds one of the texts.
+func keepsNoTrace(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(filepath.WalkDir(strings.TrimPrefix(args[0], "--home="), func(path string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
+		}
+		content := ts.ReadFile(path)
+		if slices.ContainsFunc(args[1:], func(text string) bool { return strings.Contains(content, text) }) {
+			ts.Fatalf("%s holds one of %q", path, args[1:])
+		}
+		return nil
+	}))
 }

@@ -102,7 +102,8 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*t
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"capture": capture,
 			"await": await, "next": awaitKind, "decrypt": decryptAll, "halt": halt, "shorten": shorten,
 			"follow": follow, "attack": attack, "proposed": proposedReply, "manual": typeManual, "typed": typedAll,
-			"cautioned": cautioned, "down": awaitDown, "served": appendAccessLog, "lists": listsExactly},
+			"cautioned": cautioned, "down": awaitDown, "served": appendAccessLog, "lists": listsExactly,
+			"drafts": makeDrafts, "sealed": keepsNoTrace},
 	})
 }
 

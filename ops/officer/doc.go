@@ -45,7 +45,7 @@
 //   - A screen: its model in package view, a method in package agenda or cases that builds it, its
 //     line in parts.go, and its rendering in package terminal or console.
 //   - An act of several statements: Composer prepares them all for review, then Signer sends them.
-//     [Warning] is one.
+//     [Warning] is one, and package bystate has another.
 //   - Something for other programs: package client, which is built on these parts.
 //
 // Public only because it was released. Other programs use [example.org/hotline/ops/client].

@@ -24,6 +24,15 @@ type matter struct {
 	targets map[string]bool
 }
 
+// matter returns what the act is about. One that wants new cases shares that with no other request.
+func (a *act) matter() matter {
+	m := matter{a.Status, map[string]bool{}}
+	for _, target := range a.Targets {
+		m.targets[target] = !a.NewCases
+	}
+	return m
+}
+
 // isIn reports whether a statement asks a single state about the matter, in our own name.
 func (m matter) isIn(h *hotline.Header, body hotline.Body) bool {
 	forwards := h.Case == nil && h.Re != nil
@@ -33,11 +42,20 @@ func (m matter) isIn(h *hotline.Header, body hotline.Body) bool {
 	return slices.ContainsFunc(view.TrafficOf(body).Rows, func(row hotline.TrafficRow) bool { return m.targets[row.Target] })
 }
 
+// isDrafted reports whether a draft asks a state about the matter.
+func (m matter) isDrafted(drafts []view.Draft, p hotline.Party) bool {
+	return slices.ContainsFunc(drafts, func(d view.Draft) bool {
+		return m.isIn(&d.Statement.Header, d.Body) && d.Statement.Header.To[0] == p
+	})
+}
+
 // earlierCase is a case in which we have asked a state about the same matter.
 type earlierCase struct {
 	*history.Case
 	request *history.Entry
-	ended   bool // we have told the state that the traffic has ended
+	// needsRequest is set if no request to stop holds: we have made none, or have since told the
+	// state that the traffic has ended.
+	needsRequest bool
 	// since is the time of the state's last answer, or of our last word if that came later. Traffic
 	// before it is no news, and must not pass for traffic that goes on.
 	since hotline.Time
@@ -66,16 +84,17 @@ func findEarlierCases(ctx context.Context, log *query.Log, m matter) (map[hotlin
 			return nil, err
 		}
 		if !c.Retracted(e) {
-			found[e.To[0]] = newEarlierCase(c, e)
+			found[e.To[0]] = newEarlierCase(c, e, log.Convention().Suite)
 		}
 	}
 	return found, nil
 }
 
-func newEarlierCase(c *history.Case, request *history.Entry) *earlierCase {
+func newEarlierCase(c *history.Case, request *history.Entry, suite uint64) *earlierCase {
 	state := request.To[0]
 	attack := c.File.Between(c.Self, state)
-	x := &earlierCase{Case: c, request: request, ended: attack.Says == hotline.TrafficEnded}
+	x := &earlierCase{Case: c, request: request}
+	x.needsRequest = attack.Says == hotline.TrafficEnded || suite >= hotline.Suite3 && attack.Stop == nil
 	for _, e := range c.Entries {
 		said := c.File.Find(e.ID)
 		if said == nil || !c.File.Stands(said) {

@@ -41,6 +41,7 @@ type act struct {
 	Status   hotline.Status  `json:"status"`
 	Releaser string          `json:"releaser,omitempty"`
 	Ignored  []hotline.Party `json:"ignored,omitempty"`
+	NewCases bool            `json:"new_cases,omitempty"`
 	Targets  []string        `json:"targets"`
 	Jobs     []*job          `json:"jobs"`
 

@@ -3,6 +3,7 @@ package bystate
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -37,6 +38,7 @@ type Plan struct {
 	store    *store
 	act      *act
 	items    []*item
+	isSent   atomic.Bool
 }
 
 // item is a line with what Send needs for it.

@@ -114,7 +114,6 @@ type divider struct {
 
 	owners flood.Owners
 	split  *flood.Split // of the whole period
-	matter matter
 }
 
 // begin splits the sources, and finds the act that the officer repeats, if any.
@@ -127,17 +126,17 @@ func (d *divider) begin(status hotline.Status, tally *flood.Tally) (err error) {
 	if d.split, err = tally.Split(d.Least, d.owners); err != nil {
 		return err
 	}
-	d.matter = matter{status, map[string]bool{}}
+	attacked := map[string]bool{}
 	name := sha256.New()
 	name.Write([]byte(status.String()))
 	for _, state := range d.split.States {
 		rows := state.Sources.Rows()
 		name.Write(flood.FormatList(rows))
 		for _, row := range rows {
-			d.matter.targets[row.Target] = true
+			attacked[row.Target] = true
 		}
 	}
-	targets := slices.Sorted(maps.Keys(d.matter.targets))
+	targets := slices.Sorted(maps.Keys(attacked))
 	for _, target := range targets {
 		if of := listed.Of(history.Addr(target)); len(of) > 0 && !slices.Contains(of, d.log.Party()) {
 			err := failure.SayWrong(FieldTargets, "flood-foreign-target", "address", target, "parties", view.JoinParties(of))
@@ -148,18 +147,17 @@ func (d *divider) begin(status hotline.Status, tally *flood.Tally) (err error) {
 	kept, err := d.store.load(fresh.name)
 	d.log.Warn(err) // our log still shows who has been asked
 	d.act = cmp.Or(kept, fresh)
-	d.act.Releaser, d.act.Ignored, d.act.Targets = d.Answers.Text(schema.Releaser), d.Ignore, targets
+	d.act.Releaser, d.act.Targets = d.Answers.Text(schema.Releaser), targets
+	d.act.Ignored, d.act.NewCases = d.Ignore, d.NewCases
 	return nil
 }
 
 // divide adds a line for each state.
 func (d *divider) divide(ctx context.Context) error {
-	var earlier map[hotline.Party]*earlierCase
-	var err error
-	if !d.NewCases {
-		if earlier, err = findEarlierCases(ctx, d.log, d.matter); err != nil {
-			return err
-		}
+	m := d.act.matter()
+	earlier, err := findEarlierCases(ctx, d.log, m)
+	if err != nil {
+		return err
 	}
 	var later map[hotline.Party][]hotline.TrafficRow
 	for _, state := range d.split.States {
@@ -179,7 +177,7 @@ func (d *divider) divide(ctx context.Context) error {
 			rows = d.withoutCorrected(c.Case, later[j.Party])
 			j.Step = c.stepFor(rows)
 		}
-		if d.isDrafted(j.Party) {
+		if m.isDrafted(d.drafts, j.Party) {
 			j.Step = Drafted
 		}
 		j.Answers, j.List = d.answersFor(j, c, rows), string(flood.FormatList(rows))
@@ -195,16 +193,10 @@ func (c *earlierCase) stepFor(rows []hotline.TrafficRow) Step {
 	switch {
 	case len(rows) == 0:
 		return NothingNew
-	case c.ended:
+	case c.needsRequest:
 		return AskAgain
 	}
 	return GoesOn
-}
-
-func (d *divider) isDrafted(p hotline.Party) bool {
-	return !d.NewCases && slices.ContainsFunc(d.drafts, func(x view.Draft) bool {
-		return d.matter.isIn(&x.Statement.Header, x.Body) && x.Statement.Header.To[0] == p
-	})
 }
 
 // readLaterRows reads the log again, and returns the rows of the sources that reach the least count
@@ -320,9 +312,9 @@ func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) 
 			a[name] = given[name]
 		}
 		a = form.WithDefault(a, schema.Precedence, c.request.Precedence.String())
-		if d.log.Convention().Suite >= hotline.Suite3 && c.File.Between(c.Self, j.Party).Began != nil {
+		if d.log.Convention().Suite >= hotline.Suite3 {
 			a[schema.Traffic] = []string{hotline.TrafficContinues.String()}
-		} else { // a request without the code "stop", as under suite 2, takes only words
+		} else { // which has no code for it
 			closing = append(closing, casefile.Phrase(hotline.TrafficContinues))
 		}
 		words = append([]string{say("write.adds-traffic")}, seq.Without(words, say("write.stop-question"))...)

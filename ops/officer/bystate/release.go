@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"reflect"
 	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
@@ -31,7 +33,7 @@ func (r *Release) Drafts(l *Line) []*view.Draft { return r.drafts[l] }
 // Together returns the drafts among all that belong to the same act as a statement: the requests to
 // single states, and the lists, with its authors and its time. It returns nil unless there is a
 // list among them or more than one request, or the statement itself has left. It also returns nil
-// for a correction, which has its own review.
+// if a table would not show all that is signed, as for a correction.
 func Together(st *hotline.Statement, all []view.Draft) (drafts []*view.Draft) {
 	h := &st.Header
 	if h.Kind != hotline.KindInquiry && h.Kind != hotline.KindEvidence && h.Kind != hotline.KindInformation {
@@ -44,7 +46,7 @@ func Together(st *hotline.Statement, all []view.Draft) (drafts []*view.Draft) {
 			continue
 		}
 		isRequest := x.Kind == hotline.KindInquiry && d.Body != nil
-		if len(x.To) != 1 || !isRequest && !draft.IsList(d) {
+		if len(x.To) != 1 || !isRequest && !isPlainList(d, all) {
 			return nil
 		}
 		drafts = append(drafts, d)
@@ -53,6 +55,21 @@ func Together(st *hotline.Statement, all []view.Draft) (drafts []*view.Draft) {
 		return nil
 	}
 	return drafts
+}
+
+// isPlainList reports whether a draft is a list that has no words of its drafter, and the label of
+// its request if that is among all.
+func isPlainList(d *view.Draft, all []view.Draft) bool {
+	if !draft.IsList(d) {
+		return false
+	}
+	h := &d.Statement.Header
+	sample := &hotline.Statement{Header: *h}
+	if i := slices.IndexFunc(all, func(x view.Draft) bool { return x.Statement.ID == *h.Re }); i >= 0 {
+		sample = all[i].Statement
+	}
+	plain := compose.ListAfter(sample, new(*d.Body.(*hotline.Evidence).File), nil)
+	return plain.TLP == h.TLP && plain.Precedence == h.Precedence && reflect.DeepEqual(plain.Body, d.Body)
 }
 
 // Parties returns the addressees of drafts, sorted.

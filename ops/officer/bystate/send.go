@@ -6,7 +6,10 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/sign"
 	"example.org/hotline/ops/officer/view"
 )
@@ -15,8 +18,15 @@ import (
 // the addresses to which the officer has consented. After an error nothing has been submitted.
 // Otherwise each state has succeeded or failed by itself: see its line, and [Table.Err].
 //
-// Call it once. To complete an act, prepare or resume it again.
-func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Addr) error {
+// A plan is sent only once. To complete an act, prepare or resume it again.
+func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Addr) (err error) {
+	if p.isSent.Swap(true) {
+		return failure.Say(hotline.CodeDuplicate, "run the same command again: it sends only what is missing", "case-changed")
+	}
+	defer func() { p.isSent.Store(err == nil) }()
+	if err := p.untickAskedMeanwhile(ctx, logOf(s)); err != nil {
+		return err
+	}
 	signer := s.Signer().Allowing(allowed...)
 	signed := map[*item][]byte{}
 	for _, x := range p.items {
@@ -53,6 +63,33 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 	p.sendLists(ctx, s, &outage)
 	p.log.Warn(p.store.save(p.act))
 	p.log.Warn(p.store.removeOld(s.Now()))
+	return nil
+}
+
+// untickAskedMeanwhile leaves out the states that were asked about the same attack while the officer
+// read the review.
+func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
+	ctx, reads := desk.BeginAct(ctx)
+	defer reads.End()
+	// Drafts come first: one that is released meanwhile is then found in the log.
+	drafts, err := log.Drafts(ctx)
+	if err != nil {
+		return err
+	}
+	m := p.act.matter()
+	earlier, err := findEarlierCases(ctx, log, m)
+	if err != nil {
+		return err
+	}
+	for _, x := range p.items {
+		switch {
+		case x.unsigned == nil:
+		case m.isDrafted(drafts, x.Party):
+			x.Step, x.Ticked = Drafted, false
+		case x.Step == Ask && earlier[x.Party] != nil:
+			x.Step, x.Ticked = Asked, false
+		}
+	}
 	return nil
 }
 

@@ -38,12 +38,12 @@ type Step string
 // The steps. Only the first four can be ticked.
 const (
 	Ask      Step = "ask"       // a request opens a case
-	AskAgain Step = "ask-again" // a request in the old case, in which we had said that the traffic had ended
+	AskAgain Step = "ask-again" // a request in the old case, as after we had said that the traffic had ended
 	GoesOn   Step = "goes-on"   // we say that the traffic continues, which needs no release
 	ListOnly Step = "list"      // the request has been signed, and its list has not
 
 	Drafted    Step = "drafted"     // a request to this state waits for its release already
-	Asked      Step = "asked"       // an earlier attempt of this act has sent all
+	Asked      Step = "asked"       // an earlier attempt, or a colleague, has sent all
 	TakenBack  Step = "taken-back"  // its request has been withdrawn or retracted since
 	NothingNew Step = "nothing-new" // no source reaches the least count after the last word in its case
 	Barred     Step = "barred"      // Line.Err says why the state cannot be asked

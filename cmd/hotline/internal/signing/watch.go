@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -48,6 +49,7 @@ func NewWatch(s *cli.Session) *watch.Watch {
 		WriteDraft: func(ctx context.Context, p *terminal.Sheet, d *view.Draft) *officer.SigningReview {
 			return writeDraftForReview(ctx, s, p, d)
 		},
+		WriteTable: func(p *terminal.Sheet, t *bystate.Table) { writeTable(s, p, t) },
 		CaseStages: func(ctx context.Context, c *desk.CaseView) *desk.CaseView { return viewing.CaseStages(ctx, s, c) },
 		AddNumbers: func(ctx context.Context, phones *card.PhoneBook, v *desk.StatusView) error {
 			return viewing.AddTelephoneNumbers(ctx, s, phones, v)

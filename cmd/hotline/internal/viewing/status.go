@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
@@ -98,7 +100,21 @@ func printStatus(ctx context.Context, s *cli.Session) error {
 			p.Line(text)
 		}
 		p.WriteOverview(v, o, CommandFor)
+		writeUnsentLists(ctx, s, p)
 	})
+}
+
+// writeUnsentLists names the lists of sources that only this machine has, so that they are not
+// forgotten.
+func writeUnsentLists(ctx context.Context, s *cli.Session, p *terminal.Sheet) {
+	unsent, err := bystate.Unsent(ctx, s.Session)
+	if err != nil {
+		s.Warn(err)
+	}
+	for _, w := range unsent {
+		cli.WriteWrappedText(p, strings.TrimSpace(p.Sign(w.Status)+" "+w.Text(p.Formatter())))
+		p.Line("    hotline inquire --by-state")
+	}
 }
 
 // writeWarningIfStale goes above a list of what waits. The cause follows when the command ends, but

@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -73,6 +74,7 @@ type Screen struct {
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
 	review *officer.Review
 	draft  *view.Draft            // if not nil, the draft that is shown and will be released
+	act    *bystate.Release       // if not nil, all that is released together with draft
 	shown  *officer.SigningReview // of pending or draft
 	// the item on panelTake, and the time of the status that it is from
 	taking     desk.Item

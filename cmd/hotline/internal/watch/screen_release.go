@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -34,21 +35,32 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 	if len(s.drafts) == 0 {
 		return
 	}
-	d, err := s.Reader().Draft(ctx, s.drafts[0].Subject.String())
+	var out strings.Builder
+	p, id := s.newPrinter(&out), s.drafts[0].Subject.String()
+	d, err := s.Reader().Draft(ctx, id)
+	if err == nil {
+		s.act, err = bystate.FindRelease(ctx, s.Session, p.Formatter(), id)
+	}
 	if err != nil {
 		s.showError(err)
 		s.Refresh(ctx)
 		return
 	}
-	var out strings.Builder
-	p := s.newPrinter(&out)
-	s.shown = s.WriteDraft(ctx, p, d)
+	if s.act != nil {
+		s.WriteTable(p, &s.act.Table)
+		s.shown = s.act.Review
+	} else {
+		s.shown = s.WriteDraft(ctx, p, d)
+	}
 	s.panel, s.draft, s.from = panelPages, d, 0
 	s.pages = s.wrapForPanel(out.String())
 }
 
 // releaseOpenDraft releases the draft, and says what was done.
 func (s *Screen) releaseOpenDraft(ctx context.Context) (string, error) {
+	if s.act != nil {
+		return s.releaseOpenAct(ctx)
+	}
 	if err := s.Composer().ReviewAgain(ctx, s.shown); err != nil {
 		return "", err
 	}
@@ -58,6 +70,21 @@ func (s *Screen) releaseOpenDraft(ctx context.Context) (string, error) {
 	}
 	b := s.Book
 	return b.Text("terminal.released", "kind", b.Kind(sent.Statement.Header.Kind), "id", sent.Statement.ID.Short()), nil
+}
+
+// releaseOpenAct releases the drafts for many states, and names those whose statements have left.
+func (s *Screen) releaseOpenAct(ctx context.Context) (string, error) {
+	s.act.Send(ctx, s.Session, s.shown.Consent...)
+	var reached []string
+	for _, l := range s.act.Lines {
+		if l.Err == nil {
+			reached = append(reached, string(l.Party))
+		}
+	}
+	if reached == nil {
+		return "", s.act.Err()
+	}
+	return s.Book.Text("write.flood-released", "parties", s.Book.List(reached)), s.act.Err()
 }
 
 // refreshDrafts finds the drafts that wait for this officer, and rings the bell if the most urgent

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -41,6 +42,8 @@ type Desk struct {
 	CommandFor func(*view.Task) string
 	// WriteDraft prints a draft for its releaser, and returns the review that it has shown.
 	WriteDraft func(context.Context, *terminal.Sheet, *view.Draft) *officer.SigningReview
+	// WriteTable prints the drafts that ask many states at once.
+	WriteTable func(*terminal.Sheet, *bystate.Table)
 	// AddNumbers adds the peer's numbers to each item about which an officer has to telephone.
 	AddNumbers func(context.Context, *card.PhoneBook, *desk.StatusView) error
 	// CaseStages returns the stages of a case as a screen shows them.
