@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
@@ -52,7 +53,7 @@ func TestAddAndCorrectAfterAskingTwoStates(t *testing.T) {
 		path, id := casePathOf(q), q.ID.String()
 		const action = "/write/hotline/supplement"
 		xb.shows(path+"?write=supplement&change=correct", `name="wrong" value="`+firstHost, `!type="radio" required name="to"`)
-		xb.shows(action+"?change=add&about="+id, `type="radio" name="to" value="XC"`)
+		xb.shows(action+"?change=add&about="+id, `type="radio" name="to" value="XC"`, `name="traffic" value="continues" required`)
 		xb.signForm(action+"?change=add", []string{"about", id, "to", "XA", "observation", rowFrom(thirdHost)}, "Information to XA")
 		xb.signForm(action+"?change=correct", []string{"about", id, "wrong", firstHost})
 
@@ -66,6 +67,19 @@ func TestAddAndCorrectAfterAskingTwoStates(t *testing.T) {
 			if slices.Sort(standing); !slices.Equal(standing, want) {
 				state.Errorf("%q stand, want %q", standing, want)
 			}
+		}
+	})
+}
+
+// Promise: a victim's Add reads traffic into our networks without a doubt, as its request did.
+func TestVictimAddsInboundRows(t *testing.T) {
+	playAttack(t, 2, func(xa, _ *watch) {
+		const ours = " -> 198.51.100.9:443"
+		q := xa.send(hotline.KindInquiry, nil, "to=XB", "request=stop", "question=A flood.", "observation=203.0.113.5"+ours)
+		row := time.Now().UTC().Format(time.RFC3339) + " TCP 203.0.113.6:4000" + ours
+		form := xa.open("/write/hotline/supplement?change=add&about="+q.ID.String(), url.Values{"observation": {row}})
+		if table := form.first("id=pasted"); table.Node == nil || table.first("mark").Node != nil {
+			xa.Errorf("the row is in doubt: %s", form.text())
 		}
 	})
 }

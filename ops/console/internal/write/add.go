@@ -88,6 +88,20 @@ func (r *request) addToAttack(i *session.Session, from *unsent.Form) (*web.Respo
 	return web.Redirect(to.URL()), nil
 }
 
+// kindOfRows returns the kind of statement for which the pasted text of a form of kind k is read.
+// A victim adds traffic into our networks, as in a request. Only a victim is asked whether that
+// goes on.
+func (r *request) kindOfRows(i *session.Session, k hotline.Kind, u *unsent.Form) hotline.Kind {
+	if k != hotline.KindSupplement || u.Answers.Text(schema.Observation) == "" {
+		return k
+	}
+	g, err := i.GuideTo(r.Context(), officer.FormOf(k), u.About, officer.Answers{}) // The form reports an error itself.
+	if err == nil && slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Traffic }) {
+		return hotline.KindInquiry
+	}
+	return k
+}
+
 // keepListedIndicators puts the indicators that a follow-up would repeat before the new ones, which
 // would otherwise replace them.
 func (r *request) keepListedIndicators(i *session.Session, u *unsent.Form) error {
@@ -111,7 +125,8 @@ func (r *request) keepListedIndicators(i *session.Session, u *unsent.Form) error
 // keepRolesOfCase names as attackers the called ends that the case already blames, such as a control
 // server in a further beacon. Otherwise its victim would join the addresses to block.
 func (r *request) keepRolesOfCase(i *session.Session, u *unsent.Form) error {
-	read, err := i.Composer().ReadObservations(hotline.KindSupplement, officer.Answers{schema.Observation: u.Answers[schema.Observation]})
+	read, err := i.Composer().ReadObservations(r.kindOfRows(i, hotline.KindSupplement, u),
+		officer.Answers{schema.Observation: u.Answers[schema.Observation]})
 	if err != nil {
 		return nil // The form says why it cannot read the text.
 	}

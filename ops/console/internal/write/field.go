@@ -43,7 +43,8 @@ type field struct {
 	Focus    bool
 	Pasted   *pastedTable // what was understood of pasted observations, or nil
 
-	summary string // the chosen options with a short label, for a folded group; or ""
+	required bool   // the browser refuses the form without a choice
+	summary  string // the chosen options with a short label, for a folded group; or ""
 }
 
 // asked is one of the convention's yes-or-no questions, with the officer's answer.
@@ -68,7 +69,7 @@ func (g optionGroup) HasChosen() bool {
 
 // ShownOptions returns the choices that are always in view.
 func (x *field) ShownOptions() optionGroup {
-	return optionGroup{Name: x.Name, Options: x.Options, Many: x.Many, Focus: x.Focus}
+	return optionGroup{Name: x.Name, Options: x.Options, Many: x.Many, Required: x.required, Focus: x.Focus}
 }
 
 // FoldedOptions returns the further parties.

@@ -74,7 +74,7 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 	if d.About != nil && f.About != "" {
 		d.OtherSubject = blank.Path
 	}
-	shown := officer.Answers{}
+	shown, readAs := officer.Answers{}, r.kindOfRows(i, f.Kind, u)
 	for _, q := range g.Questions {
 		answer, answered := u.Answers[q.Name]
 		if !answered {
@@ -83,12 +83,16 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		if answered || len(answer) > 0 {
 			shown[q.Name] = answer
 		}
+		// A victim that adds traffic must say whether it goes on, though the statement allows silence.
+		isRequired := d.Addition != nil && q.Name == schema.Traffic
+		q.Must = q.Must || isRequired
 		x := r.newField(i, &q, answer)
+		x.required = isRequired
 		if q.Name == outcomePrefix+hotline.RequestStop.String() {
 			x.Hint = r.sourcesToStop(i, g.Message.Case, g.Subject.Header.From)
 		}
-		x.Pasted = r.newPastedTable(i, f.Kind, x.Name, u.Answers)
-		if slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Indicator }) {
+		x.Pasted = r.newPastedTable(i, readAs, x.Name, u.Answers)
+		if d.asks(schema.Indicator) {
 			x.Pasted.offerIndicators(u.Answers)
 		}
 		d.Files = d.Files || x.Shape == "file"
@@ -113,6 +117,10 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		d.Failure = failure
 	}
 	return v, nil
+}
+
+func (d *formPage) asks(name string) bool {
+	return slices.ContainsFunc(d.Questions, func(q officer.Question) bool { return q.Name == name })
 }
 
 // place puts a field where it belongs in the form. Add has no place for some.
@@ -149,7 +157,11 @@ func (d *formPage) addEnds(r *request, i *session.Session) {
 
 // attackInForm returns nil if the subject cannot be read, which the form reports itself.
 func (r *request) attackInForm(i *session.Session, f *officer.Form, u *unsent.Form) *officer.Attack {
-	a, _ := i.Composer().ReadAttack(r.Context(), f.Kind, u.About, u.Answers)
+	about := u.About
+	if f.Kind == hotline.KindSupplement {
+		about = "" // It is no hit.
+	}
+	a, _ := i.Composer().ReadAttack(r.Context(), r.kindOfRows(i, f.Kind, u), about, u.Answers)
 	return a
 }
 
