@@ -28,14 +28,14 @@ func TestAlarmToReceipt(t *testing.T) {
 	alert := b.alert()
 	b.Group.Take(alert)
 	alarm := b.Until("/", "XB warns").Has("FLASH", "ACTUAL", "Use of ICTs against a control network", "in 10 min", `data-ring="flash"`)
-	sheet := b.Browser.Get(alarm.Link("/acknowledge/")).Has("I, XA-L1, have the alert "+alert.ID.Short()+" from XB.",
+	sheet := b.Browser.Get(alarm.Link("/acknowledge/")).Has("I, XA-L1, have the warning "+alert.ID.Short()+" from XB.",
 		"neither agreement nor admission",
 		"ACTUAL", "FLASH", ">Use of ICTs against a control network")
 	receipt := b.Browser.Post(sheet.Link("/sheet/")).Has(`data-ring=""`)
 	if receipt.Status != 200 || receipt.Path != "/case/hotline/"+alert.InCase().Key() || len(b.Group.Signed()) != 1 {
 		t.Errorf("%d at %s, %d statements sent", receipt.Status, receipt.Path, len(b.Group.Signed()))
 	}
-	b.Until("/board", "XA-L1 acknowledged a statement from XB", "Attacks that go on").Has(`data-ring=""`).
+	b.Until("/board", "XA-L1 acknowledged a statement from XB", `id="attack-`).Has(`data-ring=""`).
 		Lacks("Nothing needs you", "</b> · Receipt")
 	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has("XA-L1 has it already")
 }

@@ -362,13 +362,13 @@ func TestAttacksThatGoOnAreListed(t *testing.T) {
 		alert := xa.warn([]string{"XB"})[0]
 		xb.acknowledge(alert)
 		for _, path := range []string{"/", "status"} {
-			xb.shows(path, "Attacks that go on", "IMMEDIATE", "A worm in clinics.", "Warns of the attack",
+			xb.shows(path, "IMMEDIATE", "A worm in clinics.", "Warns of the attack",
 				"Waiting for XA", "!Nothing needs you", "!ROUTINE", "!We wait for")
 		}
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
 		xa.acknowledge(alert)
 		for _, path := range []string{"/", "status"} {
-			xb.shows(path, "!Attacks that go on", "Nothing needs you")
+			xb.shows(path, "!Warns of the attack", "Nothing needs you")
 		}
 	})
 }

@@ -262,7 +262,8 @@ func TestRetractedAlertIsMarked(t *testing.T) {
 	if n := strings.Count(now.Text, `class="card alarm`); n != 1 {
 		t.Errorf("%d cards for one case", n)
 	}
-	b.Browser.Get(now.Link("/acknowledge/hotline/" + retraction.ID.String())).Has(named)
+	b.Browser.Get(now.Link("/review/hotline/")).Has("Wrong.")
+	b.Browser.Get("/acknowledge/hotline/" + retraction.ID.String()).Has(named)
 	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has(mark)
 }
 

@@ -25,7 +25,7 @@ func TestCorrectionKeepsTheCourseOfACase(t *testing.T) {
 	retraction := b.XB.By(h, &hotline.Words{Language: "en", Text: "One address was wrong."}, "O1", "R1")
 	b.Group.Take(b.XB.FlashAlert(b.Time()-1, detection, []hotline.Party{"XA"}), retraction)
 	b.Until(casePathOf(alert), "One address was wrong.", "RETRACTED")
-	b.Until("/", "One address was wrong.", "Attacks that go on").Lacks("RETRACTED")
+	b.Until("/", "One address was wrong.", `id="attack-`).Lacks("RETRACTED")
 }
 
 // Promise: the review of a case strikes what a correction has taken back, as the page of the single

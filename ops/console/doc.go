@@ -25,12 +25,11 @@
 //
 // # Adding a page
 //
-// A page is a [web.View], listed in routes.go of package read or write, with a template in web/html
-// that defines "main". base.html adds the navigation, the search box and the notices. Every page
-// can use the parts in web/html/parts*.html, such as "marks", "clock", "left", "traffic" and
-// "proofs". The top of web/files/console.css lists the classes. Every other .css and .js file in
-// that directory is loaded too, on every page; the top of console.js says what a script can rely
-// on.
+// A page is a [web.View], listed in routes.go of package read or write. It fills a Go type, which a
+// template in web/html/views lays out with the parts in web/html/parts. layout.html adds the
+// navigation, the search box and the notices. ops/docs/HACKING.md has the steps. The top of
+// web/files/console.css lists the classes. Every other .css and .js file in that directory is
+// loaded too, on every page; the top of console.js says what a script can rely on.
 //
 //   - [web.WithSession] finds the convention named in the path. [web.Request.Translate] returns a
 //     text from the table "console" in hotline/codebook/text, which must have it in every language.

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/auth"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
@@ -137,12 +138,23 @@ func TestFloodInTheBrowser(t *testing.T) {
 
 		time.Sleep(time.Minute)
 		drafter.signTable(drafter.reviewLog(log+accessLog("100.30.0", 77, 77, 4)), "XC")
+		// Now has one card, with a box for each state.
+		now := drafter.refreshed().open("/", nil)
 		var states []string
+		for _, box := range now.first("li", "id=flood-").all("name=state") {
+			states = append(states, box.attr("value"))
+		}
+		if rows := now.all("li", "id=attack-"); len(now.all("li", "id=flood-")) != 1 || len(rows) != 2 || len(states) != 2 {
+			t.Fatalf("Now has no card with the rows of two states: %s", now.text())
+		}
 		requests := map[*farBrowser]*hotline.Statement{}
 		for state, network := range networks {
 			q := requestTo(state)
 			requests[state] = q
-			states = append(states, string(state.session().Party())+"/"+q.ID.String())
+			sample := state.open("/case/hotline/"+q.InCase().Key(), nil).first("class=sample-note")
+			if isSample := sample.first("href=/file/").Node != nil; isSample != (state == xa) {
+				t.Errorf("%s is offered the list of all sources: %v", state.session().Party(), isSample)
+			}
 			var sources []string
 			for _, l := range state.caseOf(q).Addresses {
 				sources = append(sources, l.Row.Source)
@@ -166,6 +178,11 @@ func TestFloodInTheBrowser(t *testing.T) {
 				t.Errorf("the review of %q lacks a state: %s", word, text)
 			}
 			victim.press(together.signButton(), nil)
+			time.Sleep(10 * time.Second)
+			card := drafter.refreshed().open("/", nil).first("id=flood-").first("class=last-words").text()
+			if word == "continues" && !strings.Contains(card, prose.English("console.word-stopped")) {
+				t.Errorf("after our answer, the card hides what the states have said: %s", card)
+			}
 		}
 		time.Sleep(10 * time.Second)
 		for state := range networks {

@@ -73,7 +73,8 @@ func TestFloodHidesNoOtherAttack(t *testing.T) {
 	g.flood(flood)
 	g.warnAll()
 	g.run(g.operator)
-	now := wordsOf(g.Until("/", "The quiet one", "More attacks").Text, `id="attacks".*?</section>`)
+	page := g.Until("/", "The quiet one", "More attacks").Text
+	now := wordsOf(page, `<ul class="rows attack-rows">.*?<div id="tasks"`) + " " + wordsOf(page, `More attacks.*?</p>`)
 	for _, list := range []string{now, attacksInStatus(g.printStatus(g.operator))} {
 		counted := fmt.Sprint(": ", flood-strings.Count(list, "Flood"))
 		if !strings.Contains(list, "The quiet one") || strings.Count(list, "Everywhere") != 1 || !strings.HasSuffix(list, counted) {
@@ -104,7 +105,7 @@ func BenchmarkListsOfAttacks(b *testing.B) {
 				}
 			})
 			g.run(g.operator)
-			g.Until("/", `id="attacks"`)
+			g.Until("/", `id="attack-`)
 			i := g.Console.site.Sessions.Current()[0]
 			for !i.FindCases(officer.CaseFilter{}, 0).Whole {
 				i.Refresh(b.Context())

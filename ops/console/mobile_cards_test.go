@@ -107,7 +107,7 @@ func TestAttackKeepsItsNumbersOnTheTelephone(t *testing.T) {
 			m.Group.Take(m.XA.By(m.XA.Header(hotline.KindLadder, m.Time()), m.XA.Rungs(1), "A1"), alert)
 			m.Browser.Post(m.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Link("/sheet/"))
 			m.Pass(6 * time.Minute)
-			m.Until("/", `id="attacks"`)
+			m.Until("/", `id="attack-`)
 
 			list := p.open().Is(http.StatusOK)
 			attack := p.view(list.Lacks(`id="calm"`).attribute(`data-screen="(attack-[^"]+)"`))

@@ -178,7 +178,7 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 	b.Group.Take(theirs, b.XA.Acknowledgement(at, theirs))
 	b.catchUp()
 	now := b.Browser.Get("/").Has(`Now</span> <span class="counter">1<`).Lacks("Follow-up:")
-	rows := wordsOf(now.Text, `id="attacks".*?</section>`)
+	rows := wordsOf(now.Text, `id="our-turn".*id="their-turn".*?</section>`)
 	if !strings.Contains(rows, "Our turn · Progress report") || !strings.Contains(rows, "Waiting for XB") ||
 		strings.Count(wordsOf(now.Text, `<main.*</main>`), "Final report") != 1 {
 		t.Errorf("wrong rows in %s", now.Text)

@@ -225,10 +225,15 @@ type row struct {
 	lines []string // each begins with a state
 }
 
+// unnamed stands for a victim that no statement names.
+const unnamed = "?"
+
 // rowIn returns the row of the attack on a victim in a state's list.
 func rowIn(page element, state, victim string) (r row) {
 	for _, r.element = range page.all("li", "id=attack-") {
-		if _, victims, _ := strings.Cut(r.first("class=meta").text(), "against"); !strings.Contains(victims, victim) {
+		route := cmp.Or(r.attr("title"), r.first("class=meta").text())
+		_, victims, isNamed := strings.Cut(route, "against")
+		if isNamed == (victim == unnamed) || isNamed && !strings.Contains(victims, victim) {
 			continue
 		}
 		turn := r.first("class=move").first("b").text()
@@ -248,9 +253,18 @@ func rowIn(page element, state, victim string) (r row) {
 func (p *play) rowAt(state, victim string) row {
 	desk := p.desks[state].refreshed()
 	r, shift := rowIn(desk.open("/", nil), state, victim), desk.open("/shift", nil)
-	if same := rowIn(shift, state, victim); same.turn != r.turn || !slices.Equal(same.lines, r.lines) {
+	same := rowIn(shift, state, victim)
+	want := same.lines
+	if r.Node != nil && strings.Contains(r.attr("class"), "short") {
+		want = want[:min(1, len(want))]
+		if r.turn == state {
+			p.Errorf("%s has the turn, and its row is short: %q", state, r.text())
+		}
+	}
+	if same.turn != r.turn || !slices.Equal(want, r.lines) {
 		p.Errorf("%s: Now says %q, and Shift %q", state, r.text(), same.text())
 	}
+	r.lines = same.lines
 	return r
 }
 
@@ -297,8 +311,14 @@ func (a *attackNotes) isToPassOn() bool { return slices.Contains(a.words, word{a
 
 // checkRow checks the row of an attack that goes on, and the other places that tell it.
 func (p *play) checkRow(state string, r row, a *attackNotes) {
+	words := a.words
+	isInterim := func(line string) bool { return strings.HasSuffix(line, prose.English("console.word-interim")) }
+	if a.owed && slices.ContainsFunc(r.lines, isInterim) { // it stands in place of its author's older word
+		r.lines = slices.DeleteFunc(slices.Clone(r.lines), isInterim)
+		words = slices.DeleteFunc(slices.Clone(words), func(w word) bool { return w.by == a.other })
+	}
 	first := row{lines: r.lines[:min(1, len(r.lines))]}
-	if len(r.lines) != len(a.words) || !first.tells(a.words[0]) || !r.tells(a.words[len(a.words)-1]) {
+	if len(r.lines) != len(words) || !first.tells(words[0]) || !r.tells(words[len(words)-1]) {
 		p.Errorf("law 1: %s reads %q, want %v", state, r.lines, a.words)
 	}
 	_, controls := p.buttons(state)
@@ -319,7 +339,7 @@ func (p *play) checkRow(state string, r row, a *attackNotes) {
 	}
 
 	l := p.desks[state].liaison.refreshed()
-	told := []string{a.words[0].text()}
+	told := []string{words[0].text()}
 	if a.declined {
 		told = append(told, "legal")
 	}

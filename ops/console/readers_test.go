@@ -55,7 +55,7 @@ func TestDraftTellsOfTheAutomaticAlert(t *testing.T) {
 		automatic = b.Group.Statements()[0]
 		return automatic.Kind == hotline.KindAutomaticAlert
 	})
-	left := "The automatic alert " + automatic.ID.Short() + " has already left for XB"
+	left := "The automatic warning " + automatic.ID.Short() + " has already left for XB"
 	if got := b.Browser.Get(draft.Path).Has(left); strings.Contains(got.Text, "Nothing was sent") {
 		t.Error("the draft says that nothing was sent")
 	}

@@ -72,7 +72,7 @@ func TestNowAsksForCallsAfterARecovery(t *testing.T) {
 		}
 	})
 	b.Pass(time.Minute)
-	b.Until("/", "are no longer watched").Has(`id="tasks"`, "Ask what they have received", "I have telephoned XB")
+	b.Until("/", "are no longer watched").Has(`id="our-turn"`, "Ask what they have received", "I have telephoned XB")
 	b.Until("/shift", "- Our record was lost")
 }
 

@@ -31,7 +31,7 @@ func (b *bed) busyCase(t *testing.T) {
 	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "continues"))
 	for _, officer := range []string{"XA-O1", "XB-O1"} {
 		p := b.enter(t, officer, b.console(officer), browser.Look{})
-		const row = `#attacks li:has(.continues) a:has-text("Flood on a patient portal")`
+		const row = `.attack-rows li:has(.continues) a:has-text("Flood on a patient portal")`
 		p.see(row)
 		path, err := p.Attribute(row, "href")
 		p.must(err)
@@ -44,7 +44,7 @@ func (b *bed) busyCase(t *testing.T) {
 				p.open("/")
 				p.picture(name + "-now")
 				p.open(path)
-				p.see(fmt.Sprintf("#timeline:%s([open])", map[int]string{390: "not", 1366: "is"}[width]))
+				p.see("#timeline")
 				if hidden := eval[[]string](p, fmt.Sprintf(belowTheFold, wanted)); len(hidden) > 0 {
 					t.Errorf("%s: not on the first screen: %q", name, hidden)
 				}
@@ -78,9 +78,10 @@ func (p *page) correctionOpensInSight(path string) {
 	}
 }
 
-// Promise: with five attacks and nothing ringing, all five are on the first screen of a laptop,
-// also in Arabic. The report of the day has them on its one sheet.
-func TestFiveAttacksFitOneScreen(t *testing.T) {
+// Promise: with nothing ringing, three attacks in which we must act and five in which we wait are
+// on the first screen of a laptop. A telephone's header is small. The report of the day has the
+// first five attacks on its one sheet.
+func TestBusyDeskFitsOneScreen(t *testing.T) {
 	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
 	ask := func(from hotline.Party, to, title string) string {
 		return b.send(from, to, "inquire", "--to", to, "--request", "stop", "--precedence", "IMMEDIATE", "--title", title,
@@ -91,29 +92,45 @@ func TestFiveAttacksFitOneScreen(t *testing.T) {
 		"--ground", "needs-legal-request")
 	b.send("XA", "XC", "reply", ask("XC", "XA", "Scans of the railway's signal boxes"), "--outcome", "stop=done")
 	ask("XB", "XA", "Ransomware spreads in a regional hospital")
-	b.acknowledged("XA", b.hotline("XC-O1", "send", "third-party-report", "--to", "XA", "--concerned", "XB", "--nature", "attack",
+	reported := b.acknowledged("XA", b.hotline("XC-O1", "send", "third-party-report", "--to", "XA", "--concerned", "XB", "--nature", "attack",
 		"--category", "other", "--relation", "origin", "--state", "ongoing", "--title", "Hosts in XB probe your power grid"))
 	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{})
-	for _, l := range []codebook.Language{codebook.Arabic, codebook.English} {
-		p.read(l)
-		for _, width := range []int{390, 1366} {
-			p.must(p.Size(width, 768))
-			p.open("/")
-			p.see(silent + " #attacks li:nth-child(5):last-child")
-			if hidden := eval[[]string](p, fmt.Sprintf(belowTheFold, `["#attacks li:last-child"]`)); width == 1366 && len(hidden) > 0 {
-				t.Errorf("in %s, the fifth attack is not on the first screen", l)
-			}
-			p.picture(fmt.Sprintf("five-attacks-%s-%d", l, width))
-		}
-		p.open("/shift")
-		p.picture(fmt.Sprintf("five-attacks-shift-%s", l))
-	}
-	p.inspect("five-attacks")
 	for _, l := range codebook.Languages {
 		p.must(p.Goto(p.origin() + "/print/hotline?in=" + string(l)))
 		p.see("#live tr:nth-child(5)")
 		p.printsOnOneSheet("five-attacks-report-" + string(l))
 	}
+
+	b.acknowledged("XC", b.hotline("XA-L1", "send", "text", "--to", "XC", "--case", reported,
+		"--text", "We no longer see the harmful traffic."))
+	b.send("XC", "XA", "reply", ask("XA", "XC", "Flood on the tax office's portal"), "--outcome", "stop=done")
+	b.send("XC", "XA", "reply", ask("XA", "XC", "A control server for a banking trojan"), "--disposition", "interim",
+		"--text", "We are working on it.")
+	ask("XA", "XB", "Phishing of the port authority's staff")
+	ask("XA", "XB", "Probes of the power grid's gateways")
+	p.must(p.Goto(p.origin()))
+	for _, l := range []codebook.Language{codebook.Arabic, codebook.English} {
+		p.read(l)
+		for _, width := range []int{390, 1366} {
+			p.must(p.Size(width, 768))
+			p.open("/")
+			p.see(silent + " #our-turn .attack-rows > li:nth-child(3):last-child")
+			p.see("#their-turn .attack-rows > .short:nth-child(5):last-child")
+			hidden := eval[[]string](p, fmt.Sprintf(belowTheFold, `["#their-turn .attack-rows > li:last-child"]`))
+			if width == 1366 && len(hidden) > 0 {
+				t.Errorf("in %s, the eighth attack is not on the first screen", l)
+			}
+			if header := eval[float64](p, `document.getElementById('main').offsetTop`); header > 87 {
+				t.Errorf("in %s and at a width of %d, the header takes %v pixels", l, width, header)
+			}
+			p.picture(fmt.Sprintf("busy-desk-%s-%d", l, width))
+		}
+		p.open("/shift")
+		p.picture(fmt.Sprintf("busy-desk-shift-%s", l))
+	}
+	p.open("/")
+	p.inspect("busy-desk")
+	p.illustrate("queue", 800)
 }
 
 // Promise: after RED words were read, and typed into every field, the browser's profile has none of

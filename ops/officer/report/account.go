@@ -308,7 +308,7 @@ func (p *page) stands(a *view.Attack, text *view.AttackText) string {
 	if w := text.Word; w != nil && w.Known() {
 		return p.tell(codebook.Key("report.now-"+w.Says.String()), w.Word, "parties", text.From)
 	}
-	route := codebook.Sentence(p.Text("console.attack-route", "from", text.From, "on", text.On))
+	route := codebook.Sentence(text.Route)
 	if a.First.GoesOn() {
 		return join(route, text.Sentence)
 	}

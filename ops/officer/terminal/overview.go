@@ -128,7 +128,7 @@ func (p *Sheet) writeAttack(a *view.Attack, row view.AttackText, now hotline.Tim
 		return text + " (" + p.Formatter().TimeLeft(at, now) + ")"
 	}
 	head := []string{"  " + p.Signed(a.Status) + " " + p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
-		p.Text("console.attack-route", "from", row.From, "on", row.On)}
+		row.Route}
 	if row.Risk != "" {
 		head = append(head, row.Risk)
 	}

@@ -61,6 +61,7 @@ type AttackText struct {
 	Standing // What is "" unless the turn is ours
 	Title    string
 	From, On string     // the states from which the traffic is said to come, and its victims
+	Route    string     // From and On in words
 	Risk     string     // says that life is at risk, or is ""
 	Lines    []wordLine // the newer first
 	Reported string     // names the third states that told us of the attack, or is ""
@@ -81,11 +82,13 @@ type dueText struct {
 func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	t := AttackText{Standing: p.standing(&a.First, a.Victims, self, a.Movers, a.Move), Title: p.Text("console.case-untitled"),
 		From: cmp.Or(p.PartyNames(a.First.Origins), "?"), On: p.PartyNames(a.Victims), Lines: p.wordLines(&a.First)}
+	t.Route = p.Text("console.attack-route", "from", t.From, "on", t.On)
 	if a.Header != nil {
 		t.Title = p.CaseTitle(a.Header, a.Body, self)
 	}
 	if a.First.PassedOn || slices.Contains(a.First.Origins, a.First.Victim) {
-		t.On = "?" // no statement names the victim
+		t.On = p.Text("console.victim-unnamed")
+		t.Route = p.Text("console.attack-route-unnamed", "from", t.From)
 	}
 	if isLifeAtRisk(&a.First) {
 		t.Risk = p.Text("console.attack-risk")

@@ -99,6 +99,7 @@ func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 	}
 	asked = sortedParties(asked)
 	t.From = p.PartyNames(asked)
+	t.Route = p.Text("console.attack-route", "from", t.From, "on", t.On)
 	t.Trail = strings.Join(seq.Without(trails, ""), " ")
 	t.Sentence = p.Text("console.attack-card", "count", strconv.Itoa(len(asked)))
 	t.Title = cmp.Or(t.Title, t.Sentence)
@@ -134,19 +135,26 @@ type cardPart struct {
 
 func (x cardPart) party() hotline.Party { return x.state }
 
-// cardLines returns a line for each different newest word, with the newest such statement.
+// cardLines returns a line for each different newest word, with the newest such statement. Where that
+// word is ours, the last words of the states follow.
 func (p *Formatter) cardLines(c *AttackCard, self hotline.Party) (lines []wordLine) {
-	var parts []cardPart
+	var parts, earlier []cardPart
 	for n := range c.Rows {
 		a := &c.Rows[n].First
 		newest := wordLine{Word: a.Last}
 		if words := p.wordLines(a); words != nil && (a.GoesOn() || a.Traffic == casefile.Ended) {
 			newest = words[0]
+			// A refusal or a claim must stay in sight after we have answered it, or the state would
+			// look like one that has said nothing.
+			if a.GoesOn() && newest.Word.From == self && len(words) > 1 {
+				earlier = append(earlier, cardPart{words[1].Text, a.Other, words[1]})
+			}
 		} else {
 			newest.Text, _ = p.sentenceOn(a, p.PartyName(self))
 		}
 		parts = append(parts, cardPart{newest.Text, a.Other, newest})
 	}
+	parts = append(parts, earlier...)
 	type saying struct {
 		text string
 		ours bool

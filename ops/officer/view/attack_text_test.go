@@ -104,7 +104,7 @@ func TestRowOfAnAttackSaysEachThingOnce(t *testing.T) {
 	a.Reporters = []hotline.Party{"XD"}
 	a.First.Further = []casefile.Attack{{Other: "XC", LastWords: []casefile.LastWord{{Means: casefile.Answers,
 		Statement: &casefile.Statement{From: "XC", Index: 1, Time: 6}, Answer: casefile.SaidStopped}}}}
-	if got := f.AttackText(&a, "XA"); len(got.Duties) != 0 || got.Due != 30 || got.On != "?" || got.Source.Time != 6 ||
+	if got := f.AttackText(&a, "XA"); len(got.Duties) != 0 || got.Due != 30 || got.Route != f.Text("console.attack-route-unnamed", "from", got.From) || got.Source.Time != 6 ||
 		!strings.Contains(got.Reported, "XD") || len(got.Lines) != 2 || got.Lines[0].Party != "XC" {
 		t.Errorf("with a move and a further state: %+v", got)
 	}

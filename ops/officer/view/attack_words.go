@@ -44,7 +44,39 @@ func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 	for n := 1; n < len(lines); n++ {
 		lines[n].Grave = false // it has been answered, or overtaken
 	}
+	return p.withInterimReplies(a, lines)
+}
+
+// withInterimReplies gives each asked state whose newest answer is an interim reply a line that
+// says so, in place of its older one. That reply passes no turn, so the other lines stay as grave
+// as they are.
+func (p *Formatter) withInterimReplies(a *casefile.Attack, lines []wordLine) []wordLine {
+	asked := a.Further
+	if asked == nil {
+		asked = []casefile.Attack{*a}
+	}
+	for n := range asked {
+		reply := interimReply(&asked[n])
+		if reply == nil {
+			continue
+		}
+		lines = slices.DeleteFunc(lines, func(l wordLine) bool { return l.Word.From == reply.From })
+		lines = append(lines, wordLine{Party: p.PartyName(reply.From), Word: reply, Text: p.Text("console.word-interim")})
+		slices.SortStableFunc(lines, func(x, y wordLine) int { return cmp.Compare(y.Word.Index, x.Word.Index) })
+	}
 	return lines
+}
+
+// interimReply returns the interim reply to the open request to stop, if it gives no outcome and is
+// newer than its author's last word. Otherwise it returns nil.
+func interimReply(a *casefile.Attack) *casefile.Statement {
+	if !a.GoesOn() || a.Answer != casefile.Awaited || a.Stop == nil || a.Stop.Answer == nil || a.Stop.Concluded() {
+		return nil
+	}
+	if w := a.WordOf(a.Other); w.Statement != nil && w.Index >= a.Stop.Answer.Index {
+		return nil
+	}
+	return a.Stop.Answer
 }
 
 // trailText names the states to which the trail of an attack was said to lead. It returns "" if
@@ -98,7 +130,8 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 			newest = x
 		}
 	}
-	if newest != nil {
+	hasLine := slices.ContainsFunc(p.wordLines(a), func(l wordLine) bool { return l.Word == newest })
+	if newest != nil && !hasLine {
 		remarks = append(remarks, p.Text("console.attack-newer", "party", p.PartyName(newest.From)))
 	}
 	return remarks

@@ -78,9 +78,15 @@ func (p *Formatter) whatHappened(h *hotline.Header, body hotline.Body, reader ho
 	return theirs
 }
 
-// KindName names a kind of statement as the desk's buttons do, which call a supplement a follow-up.
+// KindName names a kind of statement as the desk's buttons do, which call an alert a warning, and
+// a supplement a follow-up.
 func (p *Formatter) KindName(k hotline.Kind) string {
-	if k == hotline.KindSupplement {
+	switch k {
+	case hotline.KindAlert:
+		return p.Text("console.warning")
+	case hotline.KindAutomaticAlert:
+		return p.Text("console.automatic-warning")
+	case hotline.KindSupplement:
 		return p.Text("console.follow-up")
 	}
 	return p.Kind(k)

@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
 )
 
-// attackList is the data of the part "attacks".
+// attackList holds the attacks that go on.
 type attackList struct {
 	Rows        []attackRow
 	UnreadCases int // in which more attacks may go on
@@ -26,11 +27,29 @@ type attackRow struct {
 	view.AttackText
 	Instrument string
 	Path       string
-	Buttons    []button  // the first does our next step, if this officer may
-	Line       *caseLine // on the Shift screen, the summary of its case, with all our duties
+	Buttons    []button     // the first does our next step, if this officer may
+	Line       *caseLine    // on the Shift screen, the summary of its case, with all our duties
+	States     *floodStates // set if the row stands for the requests of a flood
+	BoxValue   string       // names the row's state in the form of its floodStates, or is ""
 
-	isDrafted bool // our next step is a draft that waits for its release
-	opensCase bool // the last button opens the case
+	// Only Now sets these.
+	Short     bool
+	Notes     notesSummary
+	TheirDuty *rowDuty // the other side's next deadline, if the row shows it
+	OurDuty   *rowDuty // in a short row, in place of Duties
+
+	isDrafted    bool // our next step is a draft that waits for its release
+	opensCase    bool // the last button opens the case
+	isOnCasePage bool // the row has no title of its own
+}
+
+// rowDuty is a deadline in the row of an attack.
+type rowDuty struct {
+	Text string
+	Due  hotline.Time
+	Path string // of the form that meets it, or ""
+
+	of *desk.DutyView
 }
 
 // maxRowButtons keeps a row short. The page of its case has all buttons.
@@ -42,6 +61,11 @@ func newAttackRow(r *web.Request, i *session.Session, a *view.Attack) attackRow 
 
 // RowID returns the id of the row's element.
 func (a attackRow) RowID() string {
+	if a.States != nil {
+		// The gravest state changes, and the browser would close a card whose id changes with it.
+		first := slices.MinFunc(a.Card.Rows, func(x, y view.Attack) int { return cmp.Compare(x.First.Other, y.First.Other) })
+		return fmt.Sprintf("flood-%s-%s", a.Instrument, first.ID.ID.Short())
+	}
 	return fmt.Sprintf("attack-%s-%s-%s-%s", a.Instrument, a.ID.ID.Short(), a.First.Victim, a.First.Other)
 }
 
@@ -51,19 +75,26 @@ func (a attackRow) Badges() hotline.Urgency { return badgesOf(&a.CaseSummary) }
 // RowButtons returns the buttons as a list shows them: quiet, and described by the row's title.
 func (a attackRow) RowButtons() (list []button) {
 	for _, b := range a.Buttons {
-		b.Quiet, b.DescribedBy = true, "title-"+a.RowID()
+		b.Quiet = true
+		if !a.isOnCasePage {
+			b.DescribedBy = "title-" + a.RowID()
+		}
 		list = append(list, b)
 	}
 	return list
 }
 
-// newAttackRows returns the rows of a list, with their buttons.
+// newAttackRows returns the rows of a list, with their buttons. A flood gets one row.
 func newAttackRows(r *web.Request, i *session.Session, p *session.CachedStatus) (rows []attackRow) {
 	agenda := cmp.Or(p.Agenda, new(view.Agenda))
 	tasks := slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits)
-	for n := range p.Attacks {
-		row := newAttackRow(r, i, &p.Attacks[n])
-		row.addButtons(r, i, tasks)
+	for _, a := range view.FoldCards(p.Attacks) {
+		row := newAttackRow(r, i, &a)
+		if a.Card != nil {
+			row.foldFlood(r, i, tasks)
+		} else {
+			row.addButtons(r, i, tasks)
+		}
 		rows = append(rows, row)
 	}
 	return rows
@@ -80,7 +111,7 @@ func (a *attackRow) addButtons(r *web.Request, i *session.Session, tasks []view.
 	case a.Untold != nil:
 		open.Path = i.CaseURL(a.Untold[0])
 	case a.Ours && len(a.Victims) == 1:
-		a.Buttons = turnButtons(r, i, &a.Attack)
+		a.Buttons = append(turnButtons(r, i, &a.Attack), refusalButtons(r, i, &a.Attack)...)
 	}
 	if len(a.Buttons) < maxRowButtons {
 		a.Buttons = append(a.Buttons, button{Link: open})
@@ -120,4 +151,53 @@ func (a *attackRow) addLine(c caseLine) {
 	isMove := func(d debt) bool { return d.What == a.What && len(d.parties) <= len(a.Victims) }
 	c.WeOwe, c.TheyOwe = slices.DeleteFunc(slices.Clone(c.WeOwe), isMove), nil
 	a.Line, a.Duties = &c, nil
+}
+
+// floodStates is the data of the part "flood-states".
+type floodStates struct {
+	ID     string
+	Rows   []attackRow
+	Action string       // of the form for the ticked states
+	Acts   []web.Option // what this officer can sign for them
+}
+
+// foldFlood makes the row stand for all states that we have asked about one flood.
+func (a *attackRow) foldFlood(r *web.Request, i *session.Session, tasks []view.Task) {
+	a.AttackText = r.Formatter().CardText(a.Card, i.Party())
+	a.Calm = false
+	s := &floodStates{Action: "/together/" + i.Name}
+	a.States = s
+	s.ID = a.RowID() + "-states"
+	if i.MaySignKind(hotline.KindText) {
+		s.Acts = []web.Option{{Value: "continues", Text: r.Translate("step-continues")},
+			{Value: "ended", Text: r.Translate("step-ended")}}
+	}
+	if i.Profile().MayAcknowledge(0) {
+		s.Acts = append(s.Acts, web.Option{Value: "acknowledge", Text: r.Translate("acknowledge")})
+	}
+	for n := range a.Card.Rows {
+		row := newAttackRow(r, i, &a.Card.Rows[n])
+		row.addButtons(r, i, tasks)
+		if about := cmp.Or(row.First.About, row.First.Began); about != nil && s.Acts != nil {
+			row.BoxValue = string(row.First.Other) + "/" + about.ID.String()
+		}
+		s.Rows = append(s.Rows, row)
+	}
+	if i.MaySignKind(hotline.KindInquiry) {
+		a.Buttons = []button{{Link: web.Link{Path: "/report/" + i.Name + "#log-file", Label: r.Translate("attack-card-fresh-log")}}}
+	}
+}
+
+// goingOn returns the attacks for which the row stands: its own, or those of a flood that have not
+// ended.
+func (a *attackRow) goingOn() []view.Attack {
+	if a.Card == nil {
+		return []view.Attack{a.Attack}
+	}
+	return slices.DeleteFunc(slices.Clone(a.Card.Rows), func(x view.Attack) bool { return !x.First.GoesOn() && x.Untold == nil })
+}
+
+// covers reports whether the row tells of a case.
+func (a attackRow) covers(id hotline.CaseID) bool {
+	return a.ID == id || a.Card != nil && slices.ContainsFunc(a.Card.Rows, func(x view.Attack) bool { return x.ID == id })
 }

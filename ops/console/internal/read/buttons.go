@@ -58,6 +58,24 @@ func turnButtons(r *web.Request, i *session.Session, row *view.Attack) (list []b
 	return list
 }
 
+// refusalButtons returns the ways to take a refusal to somebody more senior. It returns none unless
+// we must decide what to do about one.
+func refusalButtons(r *web.Request, i *session.Session, row *view.Attack) (list []button) {
+	a := &row.First
+	if a.Move != casefile.MoveDecide || a.Victim != i.Party() {
+		return nil
+	}
+	if i.Profile().MayKeepNotes() && !summarizeNotes(r, i, row.ID, row.Status).Called {
+		path := newNoteForm(i, row.ID, row.Status).Action + "?status=" + row.Status.String()
+		list = append(list, button{Link: web.Link{Path: path, Label: r.Text("notes.call")}})
+	}
+	if i.MaySignKind(hotline.KindConsult) && a.Reply != nil {
+		path := i.FormURL(hotline.KindConsult, a.Reply.ID)
+		list = append(list, button{Link: web.Link{Path: path, Label: r.Translate("ask-consultations")}})
+	}
+	return list
+}
+
 // stoppedButton returns the button "We stopped it", or zero if this officer cannot sign what it
 // says. That is a reply while we owe one, and otherwise a message with casefile.PhraseStopped.
 func stoppedButton(r *web.Request, i *session.Session, a *casefile.Attack) button {

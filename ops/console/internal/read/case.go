@@ -40,6 +40,7 @@ type casePage struct {
 	WeOwe      []debt
 	TheyOwe    []debt
 	Sighting   *trafficSummary
+	Lists      *sourceLists // nil unless a list of sources has followed a sample
 	Counts     []questionCount
 	Withdrawn  bool        // the officer has just withdrawn a draft
 	Notes      *notesPanel // nil if this officer may not read notes
@@ -82,6 +83,7 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	p.addMarks(r)
 	p.Late = missedDeadlines(r, i, c)
 	p.Sighting, p.Links = newTrafficSummary(r, i, c), linksToCases(r, i, c)
+	p.Lists = newSourceLists(r, i, c.File)
 	p.addPendingAlertDetails(r, i)
 	p.Notes = newNotesPanel(r, i, c)
 	for _, q := range c.Questions {

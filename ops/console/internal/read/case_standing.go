@@ -33,12 +33,13 @@ type standing struct {
 
 // victimButtons are our words to one party whose traffic has hit us.
 type victimButtons struct {
-	Action    string
-	To        hotline.Party
-	Case      hotline.ID
-	Stop      string   // the label of the request to stop; "" while one waits for its answer or release
-	StopLeads bool     // that request is the main button
-	Releasers []string // of the request; nil if it needs none
+	Action     string
+	To         hotline.Party
+	Case       hotline.ID
+	Stop       string   // the label of the request to stop; "" while one waits for its answer or release
+	OffersLogs bool     // that request can also ask for logs to be kept
+	StopLeads  bool     // that request is the main button
+	Releasers  []string // of the request; nil if it needs none
 	// AskOrigin leads to a request to another state, if To has only reported the traffic, or says
 	// that it is not from its networks.
 	AskOrigin web.Link
@@ -50,6 +51,7 @@ type newestMessage struct {
 	*message
 	From      string
 	Beginning web.Words
+	IsInRow   bool // the row of an attack beside it tells its outcome
 }
 
 const (
@@ -68,7 +70,11 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	told := p.chooseSentence(r, i, s)
 	for n := range p.AttackRows {
 		if a := &p.AttackRows[n]; a.First.GoesOn() && len(s.Rows) < maxVictimLines {
-			s.Rows = append(s.Rows, newAttackRow(r, i, a))
+			row := newAttackRow(r, i, a)
+			row.isOnCasePage = true
+			row.Duties = nil // the page lists all that is owed
+			row.Buttons = refusalButtons(r, i, a)
+			s.Rows = append(s.Rows, row)
 		}
 	}
 	s.NamesRoutes = len(s.Rows) > 1 || len(p.Trail) > 0
@@ -90,6 +96,9 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	s.Buttons, s.Stopped, s.Newest = p.victimButtons(r, i), p.stoppedButtons(r, i), p.newestMessage(r)
 	if m := s.Newest; m != nil && told != nil && m.ID == told.Word.ID && m.Words == "" {
 		s.Newest = nil // the sentence says all of it
+	}
+	if m := s.Newest; m != nil {
+		m.IsInRow = slices.ContainsFunc(s.Rows, func(a attackRow) bool { return a.Source != nil && a.Source.ID == m.ID })
 	}
 	picture := timeline.Of(append([]*casefile.File{p.File}, p.Trail...)...)
 	if len(picture.Acts) < 2 {
@@ -212,6 +221,7 @@ func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefi
 	if a.Stop != nil {
 		b.Stop = r.Translate("ask-again")
 	}
+	b.OffersLogs = i.Convention().Suite >= hotline.Suite3
 	b.Sealed = a.Sealed()
 	b.StopLeads = b.Sealed || describeCaseEnding(r, p.Case) == ""
 	if p.Status == hotline.Actual {
@@ -230,5 +240,5 @@ func (p threadOfCase) newestMessage(r *web.Request) *newestMessage {
 	}
 	m := written[len(written)-1]
 	beginning := web.Words{Text: web.Shorten(m.Words, columns), Language: m.Language}
-	return &newestMessage{m, r.Formatter().PartyName(m.Header.From), beginning}
+	return &newestMessage{message: m, From: r.Formatter().PartyName(m.Header.From), Beginning: beginning}
 }

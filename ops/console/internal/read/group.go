@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -41,6 +42,16 @@ func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus)
 		g.Calls = i.Profile().OnCall(p.Ladder, hotline.Flash)
 	}
 	return g
+}
+
+// OnCall names the officers whom a FLASH would wake first.
+func (g groupStatus) OnCall() string {
+	for _, rung := range g.Calls {
+		if len(rung.Targets) > 0 {
+			return strings.Join(rung.Targets, " ")
+		}
+	}
+	return "–"
 }
 
 // DrawingBox returns the part of the plane in which the drawing of the spokes lies.

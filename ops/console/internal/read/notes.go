@@ -129,6 +129,18 @@ var noteActs = map[string]struct {
 	"call": {hotline.NoteCalls, "notes.call"}, "end-call": {hotline.NoteEndsCall, "notes.answer"},
 }
 
+// callDirectorView asks why the duty director is to be called. A button in a list leads here and
+// does not call at once, because a slip of the hand would wake that officer.
+func callDirectorView(r *web.Request, i *session.Session) (*web.Response, error) {
+	in, err := r.CaseFromURL()
+	if err != nil {
+		return nil, err
+	}
+	h := &heldNote{Form: newNoteForm(i, in, hotline.StatusByName(r.FormValue("status"))), Do: "call",
+		Label: r.Text("notes.call"), Back: i.CaseURL(in), Passphrase: r.NewPassphrase(i)}
+	return noteTemplate.Show(r.Text("notes.heading"), h), nil
+}
+
 // handleNote signs a note and gives it to our group. It needs no confirmation page, because nothing
 // leaves our party. Posting twice keeps it once.
 func handleNote(r *web.Request, i *session.Session) (*web.Response, error) {

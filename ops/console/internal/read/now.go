@@ -20,7 +20,9 @@ var nowTemplate = web.NewTemplate[*nowPage]("now")
 type nowPage struct {
 	Cards        []alarmCard
 	Next         []desk.RungView // who is paged if no one answers the first card
+	Alarms       taskList        // those that have no card
 	Tasks, Waits taskList
+	UnsentLists  []unsentList
 	Attacks      attackList
 	Reading      bool               // no attack is listed, but one may have begun
 	Colleagues   taskList           // what we owe, and this officer cannot do
@@ -35,6 +37,13 @@ type nowPage struct {
 	Unknown      bool // some group has not answered since the console started or woke
 	ForColleague bool // see view.Agenda
 	lost         bool // some group gives no current answer
+}
+
+// unsentList is a flood's list of sources that has not followed its request yet.
+type unsentList struct {
+	Status     hotline.Status
+	Text, Path string
+	IsStuck    bool // it cannot be sent, only discarded
 }
 
 // triageHit is a sensor's hit that waits in triage for an officer.
@@ -63,7 +72,7 @@ func nowView(r *web.Request) (*web.Response, error) {
 }
 
 func newNowPage(r *web.Request, sessions session.Set) *nowPage {
-	n := &nowPage{Tasks: taskList{ID: "task"}, Waits: taskList{ID: "wait"}, Colleagues: taskList{ID: "colleague"},
+	n := &nowPage{Alarms: taskList{ID: "alarm"}, Tasks: taskList{ID: "task"}, Waits: taskList{ID: "wait"}, Colleagues: taskList{ID: "colleague"},
 		Later: taskList{ID: "later"}}
 	for _, i := range sessions.Current() {
 		p := i.CurrentStatus()
@@ -84,12 +93,10 @@ func newNowPage(r *web.Request, sessions session.Set) *nowPage {
 	return n
 }
 
-// addAlarms gives the first alarms a card each, and puts the others before the tasks.
+// addAlarms gives the first alarms a card each, and the others a row.
 func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
-	var rows []taskRow
 	for _, a := range alarms {
 		t := newTask(r, a.In, a.Task)
-		t.isAlarm = true
 		isFirst := len(n.Cards) == 0
 		switch card := n.cardOfCase(&t); {
 		case card != nil:
@@ -100,12 +107,14 @@ func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
 			}
 			n.Cards = append(n.Cards, newAlarmCard(r, a.In, t, isFirst))
 		case t.Act != "" || t.Take != "":
-			rows = append(rows, newTaskRow(t))
+			n.Alarms.Rows = append(n.Alarms.Rows, newTaskRow(t))
 		default:
 			n.addWait(r, t)
 		}
 	}
-	n.Tasks.Rows = append(rows, n.Tasks.Rows...)
+	for k := range n.Cards {
+		n.Cards[k].joinAcknowledgements(r)
+	}
 }
 
 // addWait lists something that a colleague or another party has to do.
@@ -119,8 +128,28 @@ func (n *nowPage) addWait(r *web.Request, t task) {
 
 // IsCalm reports whether the groups have answered in full, and nothing needs the officer.
 func (n *nowPage) IsCalm() bool {
-	return !n.lost && !n.hasUnlisted() && !n.ForColleague && n.More == 0 && n.Attacks.IsEmpty() &&
-		len(n.Cards)+len(n.Tasks.Rows) == 0
+	return !n.lost && !n.hasUnlisted() && !n.ForColleague && n.Attacks.IsEmpty() && n.Cards == nil && !n.hasTasks()
+}
+
+func (n *nowPage) hasTasks() bool {
+	return len(n.Alarms.Rows)+len(n.Tasks.Rows)+len(n.UnsentLists)+len(n.Unread) > 0 || n.More > 0
+}
+
+// IsOurTurn reports whether this officer has something to do that has no card.
+func (n *nowPage) IsOurTurn() bool { return n.hasTasks() || len(n.OurAttacks()) > 0 }
+
+// PointsToColleague reports whether the page must say that something urgent waits for a colleague,
+// because it shows this officer no task that would explain a page.
+func (n *nowPage) PointsToColleague() bool { return n.ForColleague && n.Cards == nil && !n.hasTasks() }
+
+// OurAttacks returns the attacks in which we must act next.
+func (n *nowPage) OurAttacks() []attackRow {
+	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return !a.Ours })
+}
+
+// AwaitedAttacks returns the other attacks.
+func (n *nowPage) AwaitedAttacks() []attackRow {
+	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return a.Ours })
 }
 
 // WorstFindings returns the findings for which Now has room. The page System has them all.
@@ -128,7 +157,7 @@ func (n *nowPage) WorstFindings() []web.Finding { return n.Findings[:min(len(n.F
 
 // hasUnlisted reports whether something may need the officer that is no task and no attack.
 func (n *nowPage) hasUnlisted() bool {
-	return n.Unknown || n.Reading || n.Unread != nil || n.Hits != nil || n.MoreHits > 0 ||
+	return n.Unknown || n.Reading || n.UnsentLists != nil || n.Unread != nil || n.Hits != nil || n.MoreHits > 0 ||
 		slices.ContainsFunc(n.Groups, func(g groupStatus) bool {
 			return slices.ContainsFunc(g.Amendments, func(a amendment) bool { return a.Urgent })
 		})
@@ -161,16 +190,17 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 			n.Later.Rows = append(n.Later.Rows, newTaskRow(newTask(r, i, t)))
 		}
 	}
+	rows := queueRows(r, i, p, slices.Concat(soon, later))
+	n.Attacks.Rows = append(n.Attacks.Rows, rows...)
 	for _, t := range session.KeepFirstReportPerCase(p.Agenda.Waits) {
-		if !t.IsToldBy(p.Attacks) {
+		isInRow := slices.ContainsFunc(rows, func(a attackRow) bool { return a.showsWait(&t) })
+		if !isInRow && !t.IsToldBy(p.Attacks) {
 			n.addWait(r, newTask(r, i, t))
 		}
 	}
-	for _, a := range newAttackRows(r, i, p) {
-		if form := formOfDuty(r, i, &a.Attack, slices.Concat(soon, later)); form.Path != "" {
-			a.offerForm(form)
-		}
-		n.Attacks.Rows = append(n.Attacks.Rows, a)
+	for _, w := range p.UnsentLists {
+		n.UnsentLists = append(n.UnsentLists, unsentList{Status: w.Status, Text: w.Text(r.Formatter()),
+			Path: "/flood/" + i.Name + "/unsent/" + w.Name, IsStuck: w.Err != nil})
 	}
 	n.Attacks.UnreadCases += p.UnreadCases
 	n.Reading = n.Reading || len(p.Attacks) == 0 && p.AttacksMayLag()
@@ -192,20 +222,6 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	}
 	g := newGroupStatus(r, i, p)
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
-}
-
-// formOfDuty returns the button of the first duty that is shown as part of an attack's row, or
-// zero.
-func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, tasks []view.Task) web.Link {
-	for _, t := range tasks {
-		if t.Class == 0 || !t.IsToldBy([]view.Attack{*a}) {
-			continue
-		}
-		if held := newTask(r, i, t); held.Act != "" {
-			return web.Link{Path: held.Act, Label: held.Label}
-		}
-	}
-	return web.Link{}
 }
 
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.

@@ -3,6 +3,7 @@ package read
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -82,6 +83,37 @@ func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alar
 	return c
 }
 
+// joinAcknowledgements gives a card one button for all statements of its case that this officer can
+// read and acknowledge, and the earliest of their deadlines. A statement that cannot be read keeps
+// its own button, because the review of the case leaves it out.
+func (c *alarmCard) joinAcknowledgements(r *web.Request) {
+	isJoined := func(t *task) bool { return t.Act != "" && t.Body != nil }
+	count := c.acknowledgements()
+	joined := false
+	for n := range c.Also.Rows {
+		row := &c.Also.Rows[n]
+		if !isJoined(&c.task) || !isJoined(&row.task) {
+			continue
+		}
+		joined = true
+		count += row.acknowledgements()
+		c.Deadline = min(c.Deadline, row.Deadline)
+		row.Act, row.Deadline = "", 0
+	}
+	if joined {
+		c.Action, c.Act = view.AcknowledgeAll, "/review/"+c.Instrument+"/"+c.Case.Key()
+		c.Label = r.Translate("acknowledge-all", "count", strconv.FormatUint(count, 10))
+	}
+}
+
+// acknowledgements returns for how many messages a task stands. A correction counts once.
+func (t *task) acknowledgements() uint64 {
+	if t.Correction != nil {
+		return 1
+	}
+	return max(1, t.Count)
+}
+
 // explainDuty says what the officer has to do by the deadline, and what the button means.
 func (c *alarmCard) explainDuty(r *web.Request) {
 	switch {
@@ -119,7 +151,7 @@ func (c *alarmCard) addContent(r *web.Request, i *session.Session) {
 	c.TLP, c.Title = h.TLP, w.Title
 	c.TitleLeads = w.TitleLeads && c.Correction == nil
 	c.Corrects = slices.Concat(c.Corrects, w.Notes)
-	showsCodes := c.Outcomes != nil || h.Requests != nil
+	showsCodes := c.Outcomes != nil || h.Requests != nil || h.Confirms != 0
 	if !showsCodes || !prose.RepeatsCodes(h, w.Words, w.Language) {
 		c.Quoted = web.Words{Text: web.Shorten(w.Words, maxTextColumns), Language: w.Language}
 		c.TextGoesOn = c.Quoted.Text != w.Words

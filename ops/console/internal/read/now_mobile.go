@@ -42,12 +42,10 @@ func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Bo
 			b.Rings = append(b.Rings, a.Task)
 		}
 		for _, t := range slices.Concat(n.Tasks.Rows, n.Later.Rows) {
-			if !t.isAlarm {
-				b.Owed = append(b.Owed, t.Task)
-			}
+			b.Owed = append(b.Owed, t.Task)
 		}
 		for _, a := range n.Attacks.Rows {
-			b.Attacks = append(b.Attacks, a.Attack)
+			b.Attacks = append(b.Attacks, a.goingOn()...)
 		}
 	}
 	return b

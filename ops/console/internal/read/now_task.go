@@ -17,7 +17,6 @@ import (
 // task is a view.Task with the texts and links that Now shows for it.
 type task struct {
 	view.Task
-	isAlarm    bool
 	Instrument string
 	Headline   string
 	Folded     string        // says for how many similar duties the task stands; "" for a single one
@@ -55,6 +54,9 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	if of.Count > 1 {
 		count, late := strconv.FormatUint(of.Count, 10), strconv.FormatUint(of.Late, 10)
 		t.Folded = codebook.Sentence(r.Say("folded", "count", count, "late", late))
+	}
+	if of.Together != nil {
+		t.Folded = p.TaskName(&of)
 	}
 	addTrouble(r, i, &t)
 	if of.Case != nil && of.Signer == "" && of.Item.Cause != desk.CauseRefused {

@@ -3,7 +3,7 @@
 //
 // A screen has the files that begin with its name, and uses no other screen:
 //
-//	now*.go              what rings, the attacks that go on, and what else needs the officer
+//	now*.go              what rings, and the queue: our turn, and what we wait for
 //	cases.go, case*.go   the list of cases, and one case
 //	states.go, state.go  the list of parties, and the conversation with one
 //	statement.go         one statement or draft; download.go sends its file and its exports
@@ -16,7 +16,7 @@
 // Several screens show these parts:
 //
 //	thread.go   a conversation, with its marks of delivery
-//	attack.go   an attack as one row of a list
+//	attack.go   an attack, or all states of a flood, as one row of a list
 //	buttons.go  the buttons of an attack
 //	summary.go  a case as one row of a list, with what each side owes
 //	party.go    a party as one row of a list
@@ -50,6 +50,7 @@ func Routes() map[string]web.View {
 		"GET /export/{instrument}/{id}/{format}": web.WithSession(downloadExport),
 		"GET /states":                            statesView,
 		"GET /state/{instrument}/{party}":        web.WithSession(stateView),
+		"GET /note/{instrument}/{party}/{id}":    web.WithSession(callDirectorView),
 		"POST /note/{instrument}/{party}/{id}":   web.WithSession(handleNote),
 		"GET /hits":                              hitsView,
 		"POST /hits/filter":                      handleHitFilter,

@@ -102,7 +102,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		a := &s.Attacks.Rows[n]
 		s.quote(a.TLP)
 		k := slices.IndexFunc(s.Cases, func(c caseLine) bool { return c.ID == a.ID })
-		if k >= 0 && !slices.ContainsFunc(s.Attacks.Rows[:n], func(x attackRow) bool { return x.ID == a.ID }) {
+		if k >= 0 && a.Card == nil && !slices.ContainsFunc(s.Attacks.Rows[:n], func(x attackRow) bool { return x.ID == a.ID }) {
 			a.addLine(s.withJoinedDebts(r, s.Cases[k], a.Cases))
 			s.addStepsBesideRow(r, i, a, p.Attacks)
 		}
@@ -218,7 +218,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 
 // hasAttack reports whether a case has a row among the attacks.
 func (s *shift) hasAttack(id hotline.CaseID) bool {
-	return slices.ContainsFunc(s.Attacks.Rows, func(a attackRow) bool { return a.ID == id })
+	return slices.ContainsFunc(s.Attacks.Rows, func(a attackRow) bool { return a.covers(id) })
 }
 
 // OtherCases returns the cases that no row of an attack tells.
@@ -410,7 +410,7 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 		}
 		return r.List([]string{text, summarizeDeadline(r, at)})
 	}
-	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), r.Translate("attack-route", "from", a.From, "on", a.On)}
+	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), a.Route}
 	lines := []string{a.Title + " (" + r.List(about) + ")", a.Risk}
 	for _, l := range a.Lines {
 		lines = append(lines, l.Party+" "+web.UTCTime(l.Word.Time, r.Now())+" UTC: "+l.Text)
@@ -426,6 +426,13 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 	text := strings.Join(slices.DeleteFunc(lines, func(s string) bool { return s == "" }), "\n  ")
 	if a.Line != nil {
 		text += summarizeDebts(r, a.Line)
+	}
+	if a.Card != nil {
+		var cases []hotline.CaseID
+		for _, x := range a.Card.Rows {
+			cases = append(cases, x.ID)
+		}
+		return text + summarizeIDs(r, cases...)
 	}
 	return text + summarizeSources(r, &a.Attack) + summarizeIDs(r, a.Cases...)
 }

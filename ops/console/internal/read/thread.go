@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"slices"
 	"strconv"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -13,6 +14,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,25 +30,26 @@ type thread struct {
 	ReviewPath string
 	OlderPath  string
 	NewerPath  string
+
+	remarks []string // those that Messages show
 }
 
 // message is one statement or draft of a thread.
 type message struct {
 	*web.StatementPanel
-	At        hotline.Time
-	Ours      bool
-	Minor     bool   // shown as one line between the messages
-	Heading   string // "" for a free-text message, which has no heading
-	By        string
-	Quote     string // first words of the statement that this one replies to
-	Points    []bulletPoint
-	Details   []view.Row // coded facts and proofs
-	Described bool       // Details holds facts, not only proofs
-	Unproven  bool       // the signatures do not verify
-	Unread    string     // why the body cannot be read
-	Marks     []deliveryTick
-	Waits     string // for a draft: says who must sign it
-	File      *downloadProgress
+	At       hotline.Time
+	Ours     bool
+	Minor    bool   // shown as one line between the messages
+	Heading  string // "" for a free-text message, which has no heading
+	By       string
+	Quote    string // first words of the statement that this one replies to
+	Points   []bulletPoint
+	Details  []view.Row // coded facts and proofs
+	Unproven bool       // the signatures do not verify
+	Unread   string     // why the body cannot be read
+	Marks    []deliveryTick
+	Waits    string // for a draft: says who must sign it
+	File     *downloadProgress
 
 	Acknowledgements []proofList
 
@@ -136,7 +139,7 @@ type deliveryTick struct{ Sign, Text, Class string }
 // detailLabels names the rows that a message hides under "Details and proofs", because its heading
 // and the case's card "What was seen" already show most of them.
 var detailLabels = []string{"nature", "category", "relation", "state", "sectors", "actor", "title", "incident",
-	"severity", "ticket", "indicators", "typed-indicators", "networks", "observations", "advice", "taken", "hit",
+	"severity", "ticket", "indicators", "typed_indicators", "networks", "observations", "advice", "taken", "hit",
 	"pass-on"}
 
 // newThread lays out a conversation for the page at path. No message repeats the page's title.
@@ -166,6 +169,13 @@ func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, t
 
 func (t *thread) add(m *message) {
 	m.thread = t
+	// A disclaimer stands at the first message to which it applies. That a message is automatic
+	// is news each time.
+	m.Meaning = slices.DeleteFunc(m.Meaning, func(remark string) bool {
+		isRepeated := slices.Contains(t.remarks, remark) && m.Header.Kind != hotline.KindAutomaticAlert
+		t.remarks = append(t.remarks, remark)
+		return isRepeated
+	})
 	t.Messages = append(t.Messages, m)
 }
 
@@ -340,8 +350,22 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 		}
 		return false
 	})
-	m.Described = len(m.Details) > 0
+	m.foldUndatedNotes(r)
 	return m
+}
+
+// foldUndatedNotes moves the lines in which a desk has written that a row has no observed time
+// from the author's words to the details. They hold times with milliseconds.
+func (m *message) foldUndatedNotes(r *web.Request) {
+	var own []string
+	for line := range strings.SplitSeq(m.Words, "\n") {
+		if reading.IsUndatedNote(line) {
+			m.Details = append(m.Details, view.Row{Name: r.Label("note"), Value: line, Quote: line})
+		} else {
+			own = append(own, line)
+		}
+	}
+	m.Words = strings.TrimSpace(strings.Join(own, "\n"))
 }
 
 // requestsBeyondHeadline returns the requests that the headline of a statement does not state.

@@ -191,5 +191,8 @@ func DutyName(f *view.Formatter, d hotline.Duty) string {
 	if d == hotline.DutySupplement || d == hotline.DutyAwaitSupplement {
 		return f.KindName(hotline.KindSupplement)
 	}
+	if d == hotline.DutyAlert {
+		return f.KindName(hotline.KindAlert)
+	}
 	return f.Duty(d)
 }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/console/internal/planner"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -141,6 +142,9 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 		b.Attacks, b.Failed = p.Attacks, append(b.Failed, err)
 	}
 	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
+		b.Failed = append(b.Failed, err)
+	}
+	if b.UnsentLists, err = bystate.Unsent(ctx, i.Session); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
 	if b.LineTests, err = i.fetchLineTests(ctx, p.LineTests); err != nil {

@@ -29,6 +29,7 @@ import (
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -123,8 +124,9 @@ type CachedStatus struct {
 // backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
 // that it cannot delay an alarm.
 type backgroundData struct {
-	Questions []view.Task
-	Attacks   []view.Attack
+	Questions   []view.Task
+	UnsentLists []bystate.Waiting
+	Attacks     []view.Attack
 	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
 	UnreadCases int
 	AttacksRead bool

@@ -133,6 +133,9 @@ func (d *formPage) place(r *request, x *field, mayFocus bool) {
 	case d.Addition != nil && (x.Name == schema.Wrong || x.Name == schema.Remove):
 		// The button Correct asks these.
 	case d.Addition != nil && x.Name == schema.Releaser && !x.Must:
+	case d.Addition != nil && x.Name == schema.Traffic:
+		x.Shape = "segments" // In a closed menu, the victim would overlook "It goes on".
+		d.First = append(d.First, x)
 	case x.Must || x.Prominent || isOutcome(x.Name) || slices.Contains(prominent, x.Name):
 		d.First = append(d.First, x)
 	default:

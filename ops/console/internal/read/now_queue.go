@@ -1,0 +1,99 @@
+package read
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer/view"
+)
+
+// queueRows returns the rows of the attacks as Now shows them. tasks are the officer's own.
+func queueRows(r *web.Request, i *session.Session, p *session.CachedStatus, tasks []view.Task) []attackRow {
+	rows := newAttackRows(r, i, p)
+	now := r.Site.GroupTime()
+	for n := range rows {
+		a := &rows[n]
+		a.Notes = summarizeNotes(r, i, a.ID, a.Status)
+		if a.Card != nil {
+			continue // it names who has not answered, and opens to the row of each state
+		}
+		a.addTheirDuty(r, now)
+		form := formOfDuty(r, i, &a.Attack, tasks)
+		if a.fitsShortRow(now) {
+			a.shorten(form.Path)
+		} else if form.Path != "" {
+			a.offerForm(form)
+		}
+	}
+	return rows
+}
+
+// addTheirDuty adds the other side's next deadline. While it is our turn, that matters only once it
+// has passed.
+func (a *attackRow) addTheirDuty(r *web.Request, now hotline.Time) {
+	var first *desk.DutyView
+	for n := range a.Owed {
+		d := &a.Owed[n]
+		subject := a.File.Find(d.Subject)
+		// No officer waits for the receipt of an acknowledgement.
+		isRoutine := d.Class == hotline.DutyDeliver && (subject == nil || !subject.Kind.Rules().OpensAck)
+		if view.WhoOwes(d.Class) == view.Theirs && !isRoutine && (first == nil || d.Deadline < first.Deadline) {
+			first = d
+		}
+	}
+	if first == nil || a.Ours && first.Deadline >= now {
+		return
+	}
+	text := r.Formatter().OwedName(first)
+	if !slices.Equal(a.Movers, []hotline.Party{first.Peer}) { // the turn does not name who owes it
+		text = r.Translate("wait-party", "party", r.Formatter().PartyName(first.Peer), "kind", text)
+	}
+	a.TheirDuty = &rowDuty{Text: text, Due: first.Deadline, of: first}
+}
+
+// fitsShortRow reports whether we only wait, and nothing about the attack needs a second look.
+func (a *attackRow) fitsShortRow(now hotline.Time) bool {
+	hasRemark := a.Risk != "" || a.Reported != "" || len(a.StepTexts) > 0
+	isLate := slices.ContainsFunc(a.Owed, func(d desk.DutyView) bool { return d.Overdue || d.Deadline < now })
+	return !a.Ours && !hasRemark && !isLate
+}
+
+// shorten keeps only the newest word. A short row has no buttons, so our deadline links to its form.
+func (a *attackRow) shorten(formPath string) {
+	a.Short = true
+	a.Lines = a.Lines[:min(len(a.Lines), 1)]
+	for _, d := range a.Duties {
+		a.OurDuty = &rowDuty{Text: d.Text, Due: d.Due, Path: formPath}
+	}
+	a.Duties = nil
+}
+
+// showsWait reports whether the row shows the very duty for which a task waits, so that no other
+// list needs it. A wait about which somebody must telephone keeps its own row.
+func (a attackRow) showsWait(t *view.Task) bool {
+	if a.Card.Holds(t) {
+		return true
+	}
+	if a.TheirDuty == nil || t.Count > 1 || t.Item.Cause != desk.CauseDuty || t.Item.Step != desk.StepWait {
+		return false
+	}
+	d := a.TheirDuty.of
+	return d.Class == t.Class && d.Subject == t.Subject && d.Peer == t.Peer && d.Seat == t.Seat
+}
+
+// formOfDuty returns the button of the first duty that is shown as part of an attack's row, or
+// zero.
+func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, tasks []view.Task) web.Link {
+	for _, t := range tasks {
+		if t.Class == 0 || !t.IsToldBy([]view.Attack{*a}) {
+			continue
+		}
+		if held := newTask(r, i, t); held.Act != "" {
+			return web.Link{Path: held.Act, Label: held.Label}
+		}
+	}
+	return web.Link{}
+}
