@@ -137,7 +137,11 @@ func TestFloodInTheBrowser(t *testing.T) {
 		}
 
 		time.Sleep(time.Minute)
-		drafter.signTable(drafter.reviewLog(log+accessLog("100.30.0", 77, 77, 4)), "XC")
+		fresh := drafter.reviewLog(log + accessLog("100.30.0", 77, 77, 4) + accessLog("100.20.0", 1, 3, 1))
+		if text := fresh.first("id=states").text(); !strings.Contains(text, "counted since") || !strings.Contains(text, "still seen: 3") {
+			t.Errorf("XA looks as if it had stopped: %s", text)
+		}
+		drafter.signTable(fresh, "XC")
 		// Now has one card, with a box for each state.
 		now := drafter.refreshed().open("/", nil)
 		var states []string

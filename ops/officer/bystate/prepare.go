@@ -159,8 +159,8 @@ func (d *divider) divide(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var later map[hotline.Party][]hotline.TrafficRow
-	for _, state := range d.split.States {
+	var later map[hotline.Party]*Later
+	for _, state := range d.statesWith(earlier) {
 		if x, err := d.resume(ctx, d.act.jobOf(state.Party)); err != nil {
 			return err
 		} else if x != nil && x.Step != TakenBack {
@@ -169,24 +169,35 @@ func (d *divider) divide(ctx context.Context) error {
 		}
 		j, rows, c := &job{Party: state.Party, Step: Ask}, state.Sources.Rows(), earlier[state.Party]
 		if c != nil && later == nil {
-			if later, err = d.readLaterRows(ctx, earlier); err != nil {
+			if later, err = d.readLater(ctx, earlier); err != nil {
 				return err
 			}
 		}
 		if c != nil {
-			rows = d.withoutCorrected(c.Case, later[j.Party])
+			rows = d.withoutCorrected(c.Case, later[j.Party].rows)
 			j.Step = c.stepFor(rows)
 		}
 		if m.isDrafted(d.drafts, j.Party) {
 			j.Step = Drafted
 		}
 		j.Answers, j.List = d.answersFor(j, c, rows), string(flood.FormatList(rows))
-		x := &item{Line: &Line{Party: j.Party, Step: j.Step}, job: j}
+		x := &item{Line: &Line{Party: j.Party, Step: j.Step, Later: later[j.Party]}, job: j}
 		x.setRows(rows)
 		d.add(x)
 	}
 	d.noteWhatIsNotSent(later != nil)
 	return nil
+}
+
+// statesWith returns the states that have sources, and then the others that we have asked before.
+func (d *divider) statesWith(earlier map[hotline.Party]*earlierCase) []flood.State {
+	states := slices.Clone(d.split.States)
+	for _, p := range slices.Sorted(maps.Keys(earlier)) {
+		if !slices.ContainsFunc(states, func(s flood.State) bool { return s.Party == p }) {
+			states = append(states, flood.State{Party: p})
+		}
+	}
+	return states
 }
 
 func (c *earlierCase) stepFor(rows []hotline.TrafficRow) Step {
@@ -199,13 +210,14 @@ func (c *earlierCase) stepFor(rows []hotline.TrafficRow) Step {
 	return GoesOn
 }
 
-// readLaterRows reads the log again, and returns the rows of the sources that reach the least count
-// after the last word in their state's case. A log that has grown would otherwise lift an ordinary
-// visitor over that count, or tell a state that has acted of traffic from before.
-func (d *divider) readLaterRows(ctx context.Context, earlier map[hotline.Party]*earlierCase) (map[hotline.Party][]hotline.TrafficRow, error) {
-	since := map[hotline.Party]hotline.Time{}
+// readLater reads the log again, and counts each state's sources only after the last word in its
+// case. A log that has grown would otherwise lift an ordinary visitor over the least count, or tell
+// a state that has acted of traffic from before.
+func (d *divider) readLater(ctx context.Context, earlier map[hotline.Party]*earlierCase) (map[hotline.Party]*Later, error) {
+	since, later := map[hotline.Party]hotline.Time{}, map[hotline.Party]*Later{}
 	for p, c := range earlier {
 		since[p] = c.since
+		later[p] = &Later{Since: c.since, LogIsOlder: d.counts.Last <= c.since}
 	}
 	l, err := read(ctx, d.session, d.counts.reading, d.owners.After(since))
 	if err != nil {
@@ -219,15 +231,33 @@ func (d *divider) readLaterRows(ctx context.Context, earlier map[hotline.Party]*
 	if err != nil {
 		return nil, err
 	}
-	split, err := tally.Split(d.Least, d.owners)
+	seen, err := tally.Split(1, d.owners)
 	if err != nil {
 		return nil, err
 	}
-	rows := map[hotline.Party][]hotline.TrafficRow{}
-	for _, state := range split.States {
-		rows[state.Party] = state.Sources.Rows()
+	isBusy := map[netip.Addr]bool{}
+	for _, state := range d.split.States {
+		for _, s := range state.Sources {
+			isBusy[s.Addr] = true
+		}
 	}
-	return rows, nil
+	for _, state := range seen.States {
+		x := later[state.Party]
+		if x == nil {
+			continue
+		}
+		for _, s := range state.Sources {
+			if s.Count >= d.Least {
+				x.rows = append(x.rows, flood.Sources{s}.Rows()...)
+				continue
+			}
+			x.Below++
+			if isBusy[s.Addr] {
+				x.StillSeen++
+			}
+		}
+	}
+	return later, nil
 }
 
 // withoutCorrected takes out the addresses that we have called wrong in a case, and says so.

@@ -61,6 +61,7 @@ type Line struct {
 	Count   uint64
 	// Networks gives the date and the widest network of the state's list.
 	Networks string
+	Later    *Later // nil unless we have asked the state about the same targets before
 
 	// Request is the statement with the sample, which the officer can open. It is nil unless it is
 	// to be signed, and then has no signature yet at the drafter's desk.
@@ -78,6 +79,19 @@ type Line struct {
 	Err            error
 
 	reviews []*officer.SigningReview
+}
+
+// Later is what a later log shows of a state beside the sources that are sent. Soon after an answer,
+// even the busiest source is below the least count, so a line without sources proves no end.
+type Later struct {
+	Since hotline.Time `json:"since"` // only traffic after this counts
+	Below int          `json:"below"` // sources seen since then that do not reach the least count
+	// StillSeen counts those of Below that reach the least count over the whole log.
+	StillSeen int `json:"still_seen"`
+	// LogIsOlder is set if the log ends before Since, and so says nothing about the state.
+	LogIsOlder bool `json:"log_is_older"`
+
+	rows []hotline.TrafficRow // of the sources that reach the least count
 }
 
 // List returns the state's rows as the file that it gets.
@@ -143,6 +157,10 @@ func (l *Line) Says(b *codebook.Book) string {
 		return b.Text("write.flood-step-unticked")
 	case l.RequestWaits:
 		return b.Text("write.flood-step-later")
+	case l.Step == NothingNew && l.Later.LogIsOlder:
+		return b.Text("write.flood-step-old-log")
+	case l.Step == NothingNew && l.Later.StillSeen > 0:
+		return b.Text("write.flood-step-still-seen", "count", strconv.Itoa(l.Later.StillSeen))
 	}
 	var parts []string
 	if l.Step != ListOnly {
@@ -162,6 +180,17 @@ func (t *Table) Grid(f *view.Formatter) Grid {
 		f.Text("write.flood-networks"), f.Text("write.flood-sent")}}
 	for _, l := range t.Lines {
 		g = append(g, []string{f.PartyName(l.Party), strconv.Itoa(l.Sources), decimal(l.Count), l.Networks, l.Says(f.Book)})
+	}
+	if slices.ContainsFunc(t.Lines, func(l *Line) bool { return l.Later != nil }) {
+		const afterCount = 3
+		g[0] = slices.Insert(g[0], afterCount, f.Text("write.flood-since"), f.Text("write.flood-seen-below"))
+		for n, l := range t.Lines {
+			since, below := "", ""
+			if l.Later != nil {
+				since, below = f.Clock(l.Later.Since), strconv.Itoa(l.Later.Below)
+			}
+			g[n+1] = slices.Insert(g[n+1], afterCount, since, below)
+		}
 	}
 	return g
 }

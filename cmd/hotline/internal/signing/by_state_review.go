@@ -153,6 +153,9 @@ func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
 	for _, l := range t.Lines {
 		state := map[string]any{"party": l.Party, "step": l.Step, "ticked": l.Ticked, "sources": l.Sources, "count": l.Count,
 			"request_waits": l.RequestWaits, "list_waits": l.ListWaits}
+		if l.Later != nil {
+			state["later"] = l.Later
+		}
 		if l.Sent != nil {
 			state["request"], sent = viewing.SentStatementJSON(l.Sent), append(sent, l.Sent)
 		}
