@@ -53,8 +53,8 @@ func (m matter) isDrafted(drafts []view.Draft, p hotline.Party) bool {
 type earlierCase struct {
 	*history.Case
 	request *history.Entry
-	// needsRequest is set if no request to stop holds: we have made none, or have since told the
-	// state that the traffic has ended.
+	// needsRequest is set if no request to stop is open: we have made none, it has had its last
+	// reply, or we have since said that the traffic has ended. Only a request starts a deadline.
 	needsRequest bool
 	// since is the time of the state's last answer, or of our last word if that came later. Traffic
 	// before it is no news, and must not pass for traffic that goes on.
@@ -94,7 +94,7 @@ func newEarlierCase(c *history.Case, request *history.Entry, suite uint64) *earl
 	state := request.To[0]
 	attack := c.File.Between(c.Self, state)
 	x := &earlierCase{Case: c, request: request}
-	x.needsRequest = attack.Says == hotline.TrafficEnded || suite >= hotline.Suite3 && attack.Stop == nil
+	x.needsRequest = attack.Says == hotline.TrafficEnded || suite >= hotline.Suite3 && !attack.OwesReply()
 	for _, e := range c.Entries {
 		said := c.File.Find(e.ID)
 		if said == nil || !c.File.Stands(said) {

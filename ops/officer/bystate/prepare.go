@@ -350,7 +350,11 @@ func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) 
 		words = append([]string{say("write.adds-traffic")}, seq.Without(words, say("write.stop-question"))...)
 		a[schema.Text] = []string{strings.Join(append(words, closing...), "\n")}
 	} else {
-		maps.Copy(a, form.WithDefault(given, schema.Precedence, hotline.Immediate.String()))
+		urgency := hotline.Immediate
+		if c != nil {
+			urgency = min(urgency, c.request.Precedence)
+		}
+		maps.Copy(a, form.WithDefault(given, schema.Precedence, urgency.String()))
 		if d.log.Convention().Suite >= hotline.Suite3 && a[schema.Request] == nil {
 			a[schema.Request] = []string{hotline.RequestStop.String()}
 		}

@@ -38,7 +38,7 @@ type Step string
 // The steps. Only the first four can be ticked.
 const (
 	Ask      Step = "ask"       // a request opens a case
-	AskAgain Step = "ask-again" // a request in the old case, as after we had said that the traffic had ended
+	AskAgain Step = "ask-again" // a request in the old case, after its last reply or our word that it had ended
 	GoesOn   Step = "goes-on"   // we say that the traffic continues, which needs no release
 	ListOnly Step = "list"      // the request has been signed, and its list has not
 
