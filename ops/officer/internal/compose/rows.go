@@ -120,7 +120,7 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 		return c.Traffic, m.Hit.Direction == hotline.HitInbound
 	case m.Kind == hotline.KindInquiry && len(m.Requests) > 0 && len(m.To) == 1:
 		// The addressee knows these rows, but can pass on only what the inquiry holds.
-		return m.correction.without(plan.Merge(c.ReportedBy(m.To[0]), history.SentTo(c, m.To[0]))), true
+		return m.correction.without(plan.Merge(c.ReportedBy(m.To[0]), history.LastSentTo(c, m.To[0]))), true
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
 		return c.Traffic, false
 	case m.Kind == hotline.KindAlert:

@@ -125,6 +125,33 @@ func SentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 			t.Rows, t.Omitted = seq.Union(t.Rows, sent.Rows), max(t.Omitted, sent.Omitted)
 		}
 	}
+	return withoutTakenBack(c, t)
+}
+
+// LastSentTo is SentTo for a new request. Samples of a flood do not add up: the newest says which
+// sources are still seen, and how many. Rows that were added since come before it.
+func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
+	isFlood := false
+	for _, e := range c.Standing() {
+		sent := view.TrafficOf(e.Body)
+		if len(sent.Rows) == 0 || !slices.Contains(e.To, p) {
+			continue
+		}
+		saysWhatGoesOn := e.Kind == hotline.KindInquiry || c.File.Find(e.ID).Says() == hotline.TrafficContinues
+		switch {
+		case sent.Omitted > 0, isFlood && saysWhatGoesOn:
+			isFlood = true
+			t = hotline.Traffic{Rows: slices.Clone(sent.Rows), Omitted: sent.Omitted}
+		case t.Omitted > 0:
+			t.Rows = seq.Union(sent.Rows, t.Rows)
+		default:
+			t.Rows = seq.Union(t.Rows, sent.Rows)
+		}
+	}
+	return withoutTakenBack(c, t)
+}
+
+func withoutTakenBack(c *Case, t hotline.Traffic) hotline.Traffic {
 	for _, l := range c.Addresses() {
 		if l.State != indicators.Added && !IsDisputed(&l) {
 			t.Rows = seq.Without(t.Rows, l.Row)
