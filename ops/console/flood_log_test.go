@@ -141,6 +141,10 @@ func TestFloodInTheBrowser(t *testing.T) {
 		if text := fresh.first("id=states").text(); !strings.Contains(text, "counted since") || !strings.Contains(text, "still seen: 3") {
 			t.Errorf("XA looks as if it had stopped: %s", text)
 		}
+		mistyped := drafter.press(drafter.open("/flood/hotline", nil).reviewButton(), url.Values{"server": {"203.0.113.6"}})
+		if !strings.Contains(mistyped.text(), floodTarget) || !strings.Contains(fresh.first("id=states").text(), floodTarget) {
+			t.Errorf("a review does not name the target of the flood: %s\n%s", mistyped.text(), fresh.text())
+		}
 		drafter.signTable(fresh, "XC")
 		// Now has one card, with a box for each state.
 		now := drafter.refreshed().open("/", nil)

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -35,11 +36,21 @@ func (a *act) matter() matter {
 
 // isIn reports whether a statement asks a single state about the matter, in our own name.
 func (m matter) isIn(h *hotline.Header, body hotline.Body) bool {
+	return slices.ContainsFunc(m.targetsIn(h, body), func(target string) bool { return m.targets[target] })
+}
+
+// targetsIn returns the targets about which a statement with the matter's status asks a single
+// state, in our own name.
+func (m matter) targetsIn(h *hotline.Header, body hotline.Body) []string {
 	forwards := h.Case == nil && h.Re != nil
 	if h.Kind != hotline.KindInquiry || h.Status != m.status || len(h.To) != 1 || forwards {
-		return false
+		return nil
 	}
-	return slices.ContainsFunc(view.TrafficOf(body).Rows, func(row hotline.TrafficRow) bool { return m.targets[row.Target] })
+	return targetsOf(view.TrafficOf(body).Rows)
+}
+
+func targetsOf(rows []hotline.TrafficRow) []string {
+	return seq.Without(seq.Unique(seq.Map(rows, func(row hotline.TrafficRow) string { return row.Target })), "")
 }
 
 // isDrafted reports whether a draft asks a state about the matter.
@@ -63,13 +74,32 @@ type earlierCase struct {
 
 // findEarlierCases returns the newest such case with each state.
 func findEarlierCases(ctx context.Context, log *query.Log, m matter) (map[hotline.Party]*earlierCase, error) {
+	return findCases(ctx, log, m.isIn)
+}
+
+// findOtherAttacks returns those of some states whose newest attack on other targets than the
+// matter's goes on, and those targets.
+func findOtherAttacks(ctx context.Context, log *query.Log, m matter, states []hotline.Party) (from []hotline.Party, targets []string, _ error) {
+	cases, err := findCases(ctx, log, func(h *hotline.Header, body hotline.Body) bool {
+		return len(m.targetsIn(h, body)) > 0 && !m.isIn(h, body) && slices.Contains(states, h.To[0])
+	})
+	for _, p := range states {
+		if c := cases[p]; c != nil && c.File.Between(c.Self, p).GoesOn() {
+			from, targets = append(from, p), seq.Union(targets, targetsOf(view.TrafficOf(c.request.Body).Rows))
+		}
+	}
+	return from, targets, err
+}
+
+// findCases returns for each state the case of our newest request that matches, and stands.
+func findCases(ctx context.Context, log *query.Log, matches func(*hotline.Header, hotline.Body) bool) (map[hotline.Party]*earlierCase, error) {
 	recent := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry}, Since: max(0, log.Time()-needs.RecentSpan)}
 	requests, err := query.OpenNewest(ctx, log, needs.Gather(recent, desk.OnlyOurs, maxEarlierRequests))
 	if err != nil {
 		return nil, err
 	}
 	requests = slices.DeleteFunc(requests, func(e *history.Entry) bool {
-		return e.Statement == nil || !m.isIn(&e.Statement.Header, e.Body)
+		return e.Statement == nil || !matches(&e.Statement.Header, e.Body)
 	})
 	for _, e := range requests {
 		log.Conn.ExpectCase(ctx, *e.Case)

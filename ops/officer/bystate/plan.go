@@ -189,6 +189,7 @@ func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
 		return err
 	}
 	p.shareRoom()
+	p.Targets = p.act.Targets
 	p.complete(ctx, p.format, p.log, p.claims)
 	return nil
 }

@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -73,7 +74,31 @@ func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log,
 	if err := d.divide(ctx); err != nil {
 		return nil, err
 	}
-	return p, p.review(ctx, c.To)
+	if err := p.review(ctx, c.To); err != nil {
+		return nil, err
+	}
+	return p, p.cautionOfOtherTargets(ctx)
+}
+
+// cautionOfOtherTargets cautions if a state gets a new case while its attack on another target goes
+// on. A mistyped target would otherwise turn a later round into a first one.
+func (p *Plan) cautionOfOtherTargets(ctx context.Context) error {
+	var asked []hotline.Party
+	for _, l := range p.Ticked() {
+		if l.Step == Ask {
+			asked = append(asked, l.Party)
+		}
+	}
+	if asked == nil || p.act.NewCases {
+		return nil
+	}
+	from, targets, err := findOtherAttacks(ctx, p.log, p.act.matter(), asked)
+	if from != nil {
+		text := p.format.Text("write.flood-other-attack", "parties", p.format.List(hotline.Strings(from)),
+			"list", joinTargets(targets), "address", joinTargets(p.Targets))
+		p.Review.Cautions = slices.Insert(p.Review.Cautions, 0, review.Caution{Code: review.OtherTarget, Text: text})
+	}
+	return err
 }
 
 // checkChoice refuses what needs no look at our log. It returns the status of the act.

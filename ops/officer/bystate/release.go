@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -143,6 +144,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	}
 	for _, l := range r.Lines {
 		l.ListWaits = !l.HasList && view.TrafficOf(l.Body).Omitted > 0
+		r.Targets = seq.Union(r.Targets, targetsOf(l.Rows))
 	}
 	r.complete(ctx, f, log, c)
 	return r, nil

@@ -25,7 +25,8 @@ import (
 
 // Table is the review of an act, for its drafter or its releaser. Its texts are in their language.
 type Table struct {
-	Lines []*Line
+	Lines   []*Line
+	Targets []string // the attacked addresses
 	// Notes say what is not sent, what waits, and how far the lists of networks can be trusted.
 	Notes []string
 	// Review has the readers, the cautions and the addresses that need consent, of all ticked lines.
@@ -172,6 +173,18 @@ func (l *Line) Says(b *codebook.Book) string {
 		parts = append(parts, b.Text("write.flood-step-list"))
 	}
 	return b.List(parts)
+}
+
+// Caption names the targets above the table. It is "" if there are none.
+func (t *Table) Caption(b *codebook.Book) string {
+	if len(t.Targets) == 0 {
+		return ""
+	}
+	return b.Text("write.flood-targets", "list", joinTargets(t.Targets))
+}
+
+func joinTargets(targets []string) string {
+	return strings.Join(seq.Abridge(targets, maxTargetsShown), ", ")
 }
 
 // Grid returns the texts of the table. After the headings, it has a row for each of Lines.

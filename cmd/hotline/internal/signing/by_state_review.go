@@ -48,6 +48,8 @@ func writeTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table) {
 		p.Line()
 		p.WriteStatement(s.Documents, l.Request, l.WithoutRows())
 	}
+	p.Line()
+	cli.WriteWrappedText(p, t.Caption(p.Formatter().Book))
 	writeGrid(p, t.Grid(p.Formatter()))
 	p.Line()
 	cli.WriteWrappedText(p, t.Notes...)

@@ -25,8 +25,9 @@ var (
 // has signed, it shows what became of each state.
 type floodReviewPage struct {
 	signingPage
-	Label  hotline.TLP
-	States *gridChoice
+	Label   hotline.TLP
+	Caption string
+	States  *gridChoice
 
 	Cautions           cautions
 	Says               string
@@ -46,7 +47,7 @@ func (r *request) showFloodReview(s *confirmation, frame signingPage) *web.Respo
 	defer s.mu.Unlock()
 	p := s.flood
 	d := &floodReviewPage{signingPage: frame, Label: p.Review.Label, States: newGrid(p.Grid(r.Formatter())),
-		Done: s.outcome.Load() != nil}
+		Caption: p.Caption(r.Book), Done: s.outcome.Load() != nil}
 	if d.Done {
 		d.addResults(r, s)
 	} else {

@@ -55,6 +55,7 @@ const (
 	Unassessed     Code = "unassessed"
 	Alone          Code = "alone"
 	Repeated       Code = "repeated"
+	OtherTarget    Code = "other-target"
 
 	NotPassed      Code = "not-passed"
 	AskedTwice     Code = "asked-twice"
