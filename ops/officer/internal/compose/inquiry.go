@@ -47,7 +47,11 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
 			m.Body = &r
 		}
-		return checkOutcomes(m, s.From.Find(*m.Re).Statement.Header.Requests)
+		request := s.From.Find(*m.Re)
+		if n := view.TrafficOf(request.Body).Omitted; n > 0 && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultDone) {
+			m.addRemark("reply-sample", "count", strconv.FormatUint(n, 10))
+		}
+		return checkOutcomes(m, request.Statement.Header.Requests)
 	}
 	if m.Confirms != 0 {
 		return s.completeWordOnTraffic(m, in)
@@ -279,11 +283,13 @@ func passNewRowsOn(s *Composer, m *Message) error {
 func (s *Composer) passRowsOn(m *Message, since uint64) error {
 	all := hotline.TrafficOf(m.Body)
 	var wrong []string
+	var omitted uint64
 	for _, e := range s.From.Copied() {
 		if e.Index < since {
 			continue
 		}
 		theirs := hotline.TrafficOf(e.Body)
+		omitted = max(omitted, theirs.Omitted)
 		if q, ok := e.Body.(*hotline.Inquiry); !ok || !q.PassOn {
 			theirs = theirs.WithoutTargets()
 			theirs.Rows = seq.Without(theirs.Rows, all.WithoutTargets().Rows...)
@@ -296,6 +302,9 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 		history.ReadUndated(&m.undated, e.Body)
 	}
 	m.addListRemark("onward-wrong", wrong)
+	if omitted > 0 {
+		m.addRemark("onward-sample", "count", strconv.FormatUint(omitted, 10))
+	}
 	return s.setTraffic(m, all, m.To, nil)
 }
 

@@ -310,7 +310,7 @@ var remarkCodes = map[string]Code{
 	"rows-label": Marking, "rows-label-wider": Marking, "rows-label-unknown": Marking, "rows-status-other": Marking,
 	"adopted-status": Marking, "rows-keep-label": Marking,
 	"stricter-left-out": LeftOut, "removal-unseen": LeftOut, "rows-all-removed": LeftOut, "rows-cut": LeftOut,
-	"onward-wrong": LeftOut, "rows-stricter": LeftOut, "onward-again": AskedTwice,
+	"onward-wrong": LeftOut, "onward-sample": LeftOut, "rows-stricter": LeftOut, "onward-again": AskedTwice,
 	"retraction-waits": Retracts,
 }
 
