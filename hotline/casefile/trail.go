@@ -197,10 +197,17 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 	allConcluded := true
 	var unpassed *Request
 	for _, x := range copies {
+		isStale := false
 		if c := q.correctionUntold(x); c != nil {
 			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Main))
+			// Passed back once more, the old answer would seem to answer the corrected request.
+			isStale = x.newestResult() != nil && q.isAnsweredInEarlierVersion(x)
 		}
 		steps = append(steps, q.retractedResults(x, copies)...)
+		if isStale {
+			allConcluded = false
+			continue
+		}
 		if result, _ := x.Result(hotline.RequestStop); result == hotline.ResultDone && t.isDoneOutdated(x.Attack()) {
 			allConcluded = false
 			continue
@@ -223,6 +230,14 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 		return append(steps, t.ifLabelAllows(back, answer, unpassed.Attack())...)
 	}
 	return steps
+}
+
+// isAnsweredInEarlierVersion reports whether we have already passed back the newest result of
+// further, in a reply to a version of q that was corrected since.
+func (q *Request) isAnsweredInEarlierVersion(further *Request) bool {
+	return slices.ContainsFunc(q.Versions(), func(x *Request) bool {
+		return x != q && loggedAfter(x.Answer, further.newestResult())
+	})
 }
 
 // lacksResultOf reports whether the victim has yet to hear the answer to further, the request with
@@ -271,18 +286,38 @@ func (t *trail) stepToForward(q *Request) []*Step {
 			answered = x
 		}
 	}
-	to := answered.Details(hotline.ResultLeadsOn).LeadsTo
+	lead, to := answered.Answer, answered.Details(hotline.ResultLeadsOn).LeadsTo
+	if earlier := t.earlierLead(q); to == "" && earlier != nil {
+		lead, to = earlier, hotline.AsReply(earlier.Body).LeadsTo
+	}
 	switch {
 	case q.Withdrawn() || to == "" || to == q.From || q.Traffic == hotline.TrafficEnded,
 		t.Convention == nil || t.Convention.Member(to) == nil:
 	case q.TLP >= hotline.TLPAmber:
-		onward := newStep(Onward, to, answered.Answer, answered.Answer)
+		onward := newStep(Onward, to, lead, lead)
 		// A second case would show the attack twice at that state's desks, so passOn asks again in
 		// the existing case.
 		onward.Idle = q == t.asked.Stop && slices.ContainsFunc(t.neighbours(), func(a *Attack) bool { return a.Other == to })
 		return []*Step{onward}
-	case !q.file.hasWritten(q.Asked, q.From, answered.Answer):
-		return []*Step{newStep(AskPermission, q.From, q.Statement, answered.Answer)}
+	case !q.file.hasWritten(q.Asked, q.From, lead):
+		return []*Step{newStep(AskPermission, q.From, q.Statement, lead)}
+	}
+	return nil
+}
+
+// earlierLead returns our reply that said where the trail of a corrected request leads, as long as
+// the correction has no answer of its own. Otherwise it returns nil. After we have retracted our
+// forwarded request, the rest of it must go on again, even if our newest answer only passed back
+// the further state's.
+func (t *trail) earlierLead(q *Request) *Statement {
+	if q.Answer != nil || !t.asked.GoesOn() {
+		return nil
+	}
+	leadsOn := func(o hotline.Outcome) bool { return o.Result == hotline.ResultLeadsOn }
+	for _, lead := range t.asked.Leads() {
+		if slices.ContainsFunc(lead.Outcomes, leadsOn) && slices.Contains(q.answersToAllVersions(), lead) {
+			return lead
+		}
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/testnet/long"
 )
@@ -385,6 +386,74 @@ func TestRetractionTravelsAlongATrail(t *testing.T) {
 			p.acknowledge()
 			check(p)
 		})
+	})
+}
+
+// Promise: a request that is corrected after the further state has answered goes on again. Its old
+// answer is not passed back for it, and what we have done ourselves stays done.
+func TestCorrectionTravelsAlongATrail(t *testing.T) {
+	long.Test(t, "plays a case among three states")
+	t.Parallel()
+	begin := func(p *play) {
+		q := p.desks["XB"].send(hotline.KindInquiry, nil, p.firstAnswers("to=XA", "request=stop", "request=inform-owner",
+			"question=Stop it.", "observation="+rowFrom(secondHost))...)
+		p.begun(q, &attackNotes{victim: "XB", other: "XA"})
+		p.desks["XA"].send(hotline.KindReply, q, "outcome=stop=leads-on", "outcome=inform-owner=done", "leads-to=XC",
+			"disposition=interim")
+	}
+	scene{parties: 3, begin: begin, acts: []string{"XA onward"}}.play(t, func(p *play) {
+		decline := func() {
+			p.desks["XC"].send(hotline.KindReply, p.newest("XC", hotline.KindInquiry).Statement, "outcome=stop=refused",
+				"outcome=inform-owner=not-found", "ground=needs-legal-request")
+			p.acknowledge()
+		}
+		offered := func() map[string]element {
+			_, controls := buttonsIn(p.rowAt("XA", "XB").element)
+			return controls
+		}
+		forwarded := p.newest("XC", hotline.KindInquiry).Statement
+		decline()
+		p.doWith("XA pass-reply", offered()["pass-reply"])
+		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "wrong="+secondHost)
+		p.acknowledge()
+		if offered()["pass-reply"].Node != nil {
+			p.Error("the old refusal is offered for the corrected request")
+		}
+
+		p.desks["XA"].send(hotline.KindRetract, forwarded, "reason=mistaken", "text=One address was wrong.")
+		p.acknowledge()
+		onward := offered()["onward"]
+		if onward.Node == nil {
+			p.Fatalf("nothing offers to pass the rest on again: %s", p.rowAt("XA", "XB").text())
+		}
+		p.cases["XC"] = ""
+		p.doWith("XA onward", onward)
+		if listed := casefile.Listed(p.newest("XC", hotline.KindInquiry).Body); len(listed) == 0 || slices.Contains(listed, secondHost) {
+			p.Errorf("XC is now asked about %q", listed)
+		}
+		decline()
+		p.doWith("XA pass-reply", offered()["pass-reply"])
+		informed := hotline.Outcome{Request: hotline.RequestInformOwner, Result: hotline.ResultDone}
+		if got := p.newest("XB", hotline.KindReply).Header.Outcomes; !slices.Contains(got, informed) {
+			p.Errorf("XB is told %v", got)
+		}
+	})
+}
+
+// Promise: both desks say that a corrected request awaits a new reply, and the state that owes it
+// finds it under "Our turn", even though the victim has yet to answer the old refusal.
+func TestCorrectedRequestAwaitsANewReply(t *testing.T) {
+	long.Test(t, "plays a case")
+	t.Parallel()
+	scene{"", 2, (*play).ask, []string{"XA reply=refused"}}.play(t, func(p *play) {
+		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "wrong="+p.lastHost(),
+			"observation="+p.freshRow())
+		p.acknowledge()
+		remark := prose.English("console.attack-corrected", "party", "XB", "other", "XA")
+		p.wantAll("the row of XB", p.rowAt("XB", "XB").text(), []string{remark})
+		if row := p.desks["XA"].queueRow("our-turn"); row.first("href=/reply").Node == nil {
+			p.Errorf("XA has no button to reply: %s", row.text())
+		}
 	})
 }
 

@@ -103,7 +103,7 @@ func TestBusyDeskFitsOneScreen(t *testing.T) {
 
 	b.acknowledged("XC", b.hotline("XA-L1", "send", "text", "--to", "XC", "--case", reported,
 		"--text", "We no longer see the harmful traffic."))
-	b.send("XC", "XA", "reply", ask("XA", "XC", "Flood on the tax office's portal"), "--outcome", "stop=done")
+	ask("XA", "XC", "Flood on the tax office's portal")
 	b.send("XC", "XA", "reply", ask("XA", "XC", "A control server for a banking trojan"), "--disposition", "interim",
 		"--text", "We are working on it.")
 	ask("XA", "XB", "Phishing of the port authority's staff")

@@ -116,6 +116,11 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 			remarks = append(remarks, p.Text("console.attack-answer-retracted", "party", p.PartyName(x.Other)))
 		}
 	}
+	isCorrected := a.GoesOn() && a.OwesReply() && a.Reply != nil && len(a.Stop.Versions()) > 1 && a.Reply.Index < a.Stop.Index
+	if isCorrected {
+		remarks = append(remarks,
+			p.Text("console.attack-corrected", "party", p.PartyName(a.Victim), "other", p.PartyName(a.Other)))
+	}
 	if a.Unread > 0 && !a.Known() {
 		return append(remarks, p.Text("attention.word-unknown", "party", p.PartyName(a.Victim)))
 	}

@@ -38,9 +38,12 @@ type attackRow struct {
 	TheirDuty *rowDuty // the other side's next deadline, if the row shows it
 	OurDuty   *rowDuty // in a short row, in place of Duties
 
-	isDrafted    bool // our next step is a draft that waits for its release
-	opensCase    bool // the last button opens the case
-	isOnCasePage bool // the row has no title of its own
+	isDrafted bool // our next step is a draft that waits for its release
+	opensCase bool // the last button opens the case
+	// owesFirstReply is set if a request to stop has no reply at all. After a correction that can
+	// be so while the turn is the victim's.
+	owesFirstReply bool
+	isOnCasePage   bool // the row has no title of its own
 }
 
 // rowDuty is a deadline in the row of an attack.

@@ -144,12 +144,12 @@ func (n *nowPage) PointsToColleague() bool { return n.ForColleague && n.Cards ==
 
 // OurAttacks returns the attacks in which we must act next.
 func (n *nowPage) OurAttacks() []attackRow {
-	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return !a.Ours })
+	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return !a.needsUs() })
 }
 
 // AwaitedAttacks returns the other attacks.
 func (n *nowPage) AwaitedAttacks() []attackRow {
-	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return a.Ours })
+	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return a.needsUs() })
 }
 
 // WorstFindings returns the findings for which Now has room. The page System has them all.

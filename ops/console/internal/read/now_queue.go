@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -21,7 +22,15 @@ func queueRows(r *web.Request, i *session.Session, p *session.CachedStatus, task
 			continue // it names who has not answered, and opens to the row of each state
 		}
 		a.addTheirDuty(r, now)
+		if x := &a.First; x.Other == i.Party() && x.GoesOn() && x.OwesReply() && x.Further == nil {
+			a.owesFirstReply = x.Stop.Answer == nil
+		}
 		form := formOfDuty(r, i, &a.Attack, tasks)
+		if a.owesFirstReply && !a.Ours && i.MaySignKind(hotline.KindReply) {
+			a.Calm = false
+			form.Path = i.FormURL(hotline.KindReply, a.First.Stop.ID)
+			form.Label = codebook.Sentence(r.KindName(hotline.KindReply))
+		}
 		if a.fitsShortRow(now) {
 			a.shorten(form.Path)
 		} else if form.Path != "" {
@@ -58,8 +67,11 @@ func (a *attackRow) addTheirDuty(r *web.Request, now hotline.Time) {
 func (a *attackRow) fitsShortRow(now hotline.Time) bool {
 	hasRemark := a.Risk != "" || a.Reported != "" || len(a.StepTexts) > 0
 	isLate := slices.ContainsFunc(a.Owed, func(d desk.DutyView) bool { return d.Overdue || d.Deadline < now })
-	return !a.Ours && !hasRemark && !isLate
+	return !a.needsUs() && !hasRemark && !isLate
 }
+
+// needsUs reports whether the row belongs under "Our turn".
+func (a *attackRow) needsUs() bool { return a.Ours || a.owesFirstReply }
 
 // shorten keeps only the newest word. A short row has no buttons, so our deadline links to its form.
 func (a *attackRow) shorten(formPath string) {

@@ -64,6 +64,7 @@ func ResultOfTrail(received *casefile.Request, further []*casefile.Request) *vie
 		return nil
 	}
 	reply := progressOf(received)
+	keepWhatWasDone(&reply, received)
 	for n, o := range reply.Outcomes {
 		// If our earlier outcome only repeated a further state's result, forget it, so that this
 		// state's newer result replaces it.
@@ -77,6 +78,25 @@ func ResultOfTrail(received *casefile.Request, further []*casefile.Request) *vie
 		}
 	}
 	return new(PassBack(&reply, seq.Map(further, progressOf)))
+}
+
+// keepWhatWasDone adds what we have reported as done for an earlier version of a corrected request,
+// such as that the logs are kept. That the traffic was stopped is not carried over: the correction
+// may name other sources.
+func keepWhatWasDone(reply *view.ReplyState, received *casefile.Request) {
+	for _, version := range received.Versions() {
+		earlier := progressOf(version)
+		for n, o := range reply.Outcomes {
+			done := view.Outcome{Request: o.Request, Result: hotline.ResultDone}
+			if o.Result != 0 || o.Request == hotline.RequestStop || !slices.Contains(earlier.Outcomes, done) {
+				continue
+			}
+			reply.Outcomes[n] = done
+			if o.Request == hotline.RequestPreserve {
+				reply.Preserved = earlier.Preserved
+			}
+		}
+	}
 }
 
 // Origin returns the id of the received inquiry that this case of ours passes on, or nil. Such an

@@ -224,6 +224,9 @@ func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id str
 		return err
 	}
 	from.Earlier, from.LeadsTo = q.Case, q.Progress()[0].LeadsTo
+	if followsReply && from.LeadsTo == "" { // a later reply has passed the further state's answer back
+		from.LeadsTo = hotline.AsReply(e.Body).LeadsTo
+	}
 	if current := q.Case.File.Current(q.Case.File.Find(q.ID)); followsReply && current != nil && current.ID != q.ID {
 		from.Onward, err = s.readInquiryToForward(ctx, current.ID.String())
 	}
