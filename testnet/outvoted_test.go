@@ -278,7 +278,7 @@ func (x *outvoted) withdrawWarning() {
 		x.t.Error("the desk says that nothing was sent")
 	}
 	x.must(contains(out, note))
-	x.must(contains(out, "If no alert is released by about 20"))
+	x.must(contains(out, "If no warning is released by about 20"))
 	x.must(contains(out, "our group sends this assessment to XB"))
 	x.until("the words reach XB", func() error {
 		out, err := x.try(x.newDesk, x.XB.Officer("L1"), "status")

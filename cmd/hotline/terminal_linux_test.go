@@ -280,7 +280,7 @@ func TestWarnAtATerminal(t *testing.T) {
 	s.press("What part does your territory have in it?", "1\n")
 	s.press("Is it still going on?", "1\n")
 	s.press("Your words to the other side", "Look at your portal.\n")
-	s.see("If no alert is released by about")
+	s.see("If no warning is released by about")
 	s.press("[y/N/+]", "+\n")
 	s.see("Readers, releaser and references")
 	if _, menu, _ := strings.Cut(s.screen, "What do you want to change"); strings.Count(menu, "\n") > 13 {
@@ -306,7 +306,7 @@ func TestWarnAtATerminal(t *testing.T) {
 	end = s.start("release")
 	s.press("passphrase: ", testnet.Passphrase+"\n")
 	s.press("[1] > ", "\n")
-	s.press("Sign and send all these alerts as XA-R1?", "y\n")
+	s.press("Sign and send all these warnings as XA-R1?", "y\n")
 	s.see("on its way to XB")
 	s.see("on its way to XC")
 	end()

@@ -182,7 +182,7 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 		{now, true, "by about " + Clock(now+term) + ", our group sends this assessment to XB"},
 		{now - limit + 1000, true, "by about " + Clock(now+1000)},
 		{now - limit, true, "as soon as you sign, our group sends this assessment to XB"},
-		{now, false, "No automatic alert sends this assessment. But XB can read"},
+		{now, false, "No automatic warning sends this assessment. But XB can read"},
 	} {
 		terms.Automatic = c.automatic
 		st := l.xa.Assessment(now, l.add(l.xa.Detection(c.opened)), toXB)

@@ -141,7 +141,7 @@ func (b *bed) routineAndFlash(t *testing.T) {
 		t.Error("the renewed page has lost the focus or the typed text")
 	}
 	p.click(`.waits a`)
-	p.see(`#tasks:has-text("Our lines are tested on Monday.")`)
+	p.see(`#our-turn:has-text("Our lines are tested on Monday.")`)
 	p.gone(`.alarm`)
 	p.click(`#nav-system`)
 	p.see(`.view-system`)
