@@ -25,12 +25,14 @@ func TestByState(t *testing.T) {
 	quick.Omit(t, "a network for each script")
 	terms := patientTerms()
 	terms.Reply = terms.Alert
-	for suite, dir := range map[uint64]string{hotline.Suite3: "by_state", hotline.Suite2: "by_state/older", hotline.Suite1: "by_state/older"} {
-		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
-			runScenes(t, dir, terms, func(o *testnet.Options) {
-				o.Parties, o.Suite, o.Territory, o.Sensor = 3, suite, []string{"198.51.100.0/24"}, false
-			})
-		})
+	under := func(suite uint64) func(*testnet.Options) {
+		return func(o *testnet.Options) {
+			o.Parties, o.Suite, o.Territory, o.Sensor = 3, suite, []string{"198.51.100.0/24"}, false
+		}
+	}
+	t.Run("suite3", func(t *testing.T) { runScenes(t, "by_state", terms, under(hotline.Suite3)) })
+	for _, suite := range []uint64{hotline.Suite1, hotline.Suite2} {
+		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) { runScenes(t, "by_state/older", terms, under(suite)) })
 	}
 }
 

@@ -42,6 +42,10 @@ func TestQueueFollowsTheTurn(t *testing.T) {
 			t.Error("the row is short where it is our turn, or whole where it is not")
 		}
 
+		if xa.queueRow("our-turn"); !strings.Contains(xa.page, `Now</span> <span class="counter">1<`) {
+			t.Error("the counter of Now is not that of the list")
+		}
+
 		xb.acknowledge(xa.send(hotline.KindReply, request, "disposition=interim", "text=We are working on it."))
 		row := xb.queueRow("their-turn")
 		if !isShort(row) || !strings.Contains(row.text(), prose.English("console.word-interim")) {

@@ -125,7 +125,7 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 		}
 		if p.Agenda != nil {
 			soon, _ := p.SplitTasksByUrgency(i.Time() + p.Drift)
-			a.Waiting += uint64(len(soon))
+			a.Waiting += p.countOurTurn(i.Party(), soon)
 		}
 	}
 	alarms := s.Alarms()
@@ -145,6 +145,18 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 		a.Urgent, a.Waits = &alarms[0], alarms[0].summarySentence(translations)
 	}
 	return a
+}
+
+// countOurTurn returns how many attacks and tasks Now lists under "Our turn". A flood counts once.
+func (p *CachedStatus) countOurTurn(self hotline.Party, tasks []view.Task) uint64 {
+	ours := slices.DeleteFunc(slices.Clone(p.Attacks), func(a view.Attack) bool { return !slices.Contains(a.Movers, self) })
+	count := len(view.FoldCards(ours))
+	for n := range tasks {
+		if !tasks[n].IsToldBy(ours) {
+			count++
+		}
+	}
+	return uint64(count)
 }
 
 // SplitTasksByUrgency returns the officer's tasks that are due soon, and the others.
