@@ -36,6 +36,7 @@ var notCrawled = byWay(map[string]string{
 		POST /flood/{instrument}/log, GET /flood/{instrument}, POST /flood/{instrument}, GET /flood/{instrument}/progress,
 		GET /flood/{instrument}/unsent/{name}, POST /flood/{instrument}/unsent/{name},
 		GET /sheet/{sheet}/line/{line}, GET /sheet/{sheet}/not-sent, GET /sheet/{sheet}/result`,
+	"is an empty form for a note":                                  `GET /note/{instrument}/{party}/{id}`,
 	"repeats the steps of /traffic and /review, which are crawled": `POST /together/{instrument}`,
 	"has only counts and times": `hotline send tally, hotline drill evaluate, hotline picture send, hotline picture show,
 		POST /picture/{instrument}`,

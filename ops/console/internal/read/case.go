@@ -162,7 +162,9 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 		if i.IsOnlyReleaser(a.Form, p.Status) || a.Form == hotline.KindLateReason {
 			continue
 		}
-		if p.State == view.CaseOpen && a.Form != hotline.KindProgress && slices.Contains(web.ShortForms, a.Form) {
+		// The menu is folded away, and a mistake must be quick to take back even after the end.
+		isInSight := p.State == view.CaseOpen || a.Form == hotline.KindRetract
+		if isInSight && a.Form != hotline.KindProgress && slices.Contains(web.ShortForms, a.Form) {
 			p.Reports = append(p.Reports, p.linkToForm(r, i, a))
 		} else {
 			p.Further = append(p.Further, p.linkToForm(r, i, a))
