@@ -173,6 +173,9 @@ func TestFloodInTheBrowser(t *testing.T) {
 			if state == xc && (len(sources) != 6 || !slices.Contains(sources, "100.30.0.77")) {
 				t.Errorf("XC has got %q", sources)
 			}
+			if state == xc {
+				(&watch{state, openFarConsole(t, w, 2, "L1")}).acknowledge(q)
+			}
 			state.send(hotline.KindReply, q, "outcome=stop=done")
 		}
 		for _, word := range []string{"acknowledge", "continues", "ended"} {
@@ -187,7 +190,12 @@ func TestFloodInTheBrowser(t *testing.T) {
 			}
 			victim.press(together.signButton(), nil)
 			time.Sleep(10 * time.Second)
-			card := drafter.refreshed().open("/", nil).first("id=flood-").first("class=last-words").text()
+			row := drafter.refreshed().open("/", nil).first("id=flood-")
+			card := row.first("class=last-words").text()
+			silent := prose.English("console.attack-card-unacknowledged", "parties", "XA")
+			if word == "continues" && !strings.Contains(row.text(), silent) {
+				t.Errorf("XA is not the only state that counts as silent: %s", row.text())
+			}
 			if word == "continues" && !strings.Contains(card, prose.English("console.word-stopped")) {
 				t.Errorf("after our answer, the card hides what the states have said: %s", card)
 			}

@@ -53,7 +53,7 @@ var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.on
 func IsStock(text, tag string) bool {
 	b := codebook.Open(cmp.Or(deskLanguage(tag), codebook.English))
 	stock := []codebook.Key{"write.stop-question", "write.onward-question", "write.adds-traffic", "write.passes-sources",
-		"write.replaces-ours", "write.final-words", "write.flood-forged", "write.flood-sample"}
+		"write.replaces-ours", "write.final-words", "write.flood-forged", "write.flood-sample", "write.flood-list"}
 	return slices.ContainsFunc(stock, func(k codebook.Key) bool { return text == codebook.WithoutIsolates(b.Text(k)) })
 }
 

@@ -74,7 +74,7 @@ const (
 // which counts and names the states that stand so.
 func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 	t := AttackText{Title: TitleOf(c.Rows[0].Body), On: p.PartyName(self), Lines: p.cardLines(c, self)}
-	var asked, awaited, silent, lackingList []hotline.Party
+	var asked, awaited, silent, lackingNewer, lackingList []hotline.Party
 	var remarks, trails []string
 	var ours []cardPart
 	for n := range c.Rows {
@@ -87,9 +87,12 @@ func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 			awaited = append(awaited, a.Movers...)
 		}
 		waits := a.awaitedAcknowledgements()
-		if slices.ContainsFunc(waits, func(d desk.DutyView) bool { return !isList(a.File.Find(d.Subject)) }) {
-			silent = append(silent, a.First.Other)
-		} else if len(waits) > 0 {
+		switch {
+		case slices.ContainsFunc(waits, func(d desk.DutyView) bool { return d.Subject == a.ID.ID }):
+			silent = append(silent, a.First.Other) // it has not even acknowledged the first request
+		case slices.ContainsFunc(waits, func(d desk.DutyView) bool { return !isList(a.File.Find(d.Subject)) }):
+			lackingNewer = append(lackingNewer, a.First.Other)
+		case len(waits) > 0:
 			lackingList = append(lackingList, a.First.Other)
 		}
 		t.Risk, t.Reported = cmp.Or(t.Risk, row.Risk), cmp.Or(t.Reported, row.Reported)
@@ -106,6 +109,9 @@ func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 	t.StepTexts = seq.Abridge(seq.Unique(remarks), maxRemarksOnCard)
 	if silent != nil {
 		t.StepTexts = append(t.StepTexts, p.Text("console.attack-card-unacknowledged", "parties", p.statesOf(c, silent)))
+	}
+	if lackingNewer != nil {
+		t.StepTexts = append(t.StepTexts, p.Text("console.attack-card-newer-unacknowledged", "parties", p.statesOf(c, lackingNewer)))
 	}
 	if lackingList != nil {
 		t.StepTexts = append(t.StepTexts, p.Text("console.attack-card-list-unacknowledged", "parties", p.statesOf(c, lackingList)))

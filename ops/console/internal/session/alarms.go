@@ -148,8 +148,12 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 }
 
 // countOurTurn returns how many attacks and tasks Now lists under "Our turn". A flood counts once.
+// An attack in which we only go on reporting counts by its tasks, so not while the report is due
+// in a month.
 func (p *CachedStatus) countOurTurn(self hotline.Party, tasks []view.Task) uint64 {
-	ours := slices.DeleteFunc(slices.Clone(p.Attacks), func(a view.Attack) bool { return !slices.Contains(a.Movers, self) })
+	ours := slices.DeleteFunc(slices.Clone(p.Attacks), func(a view.Attack) bool {
+		return !slices.Contains(a.Movers, self) || a.First.Move == casefile.MoveReport
+	})
 	count := len(view.FoldCards(ours))
 	for n := range tasks {
 		if !tasks[n].IsToldBy(ours) {
