@@ -25,7 +25,7 @@ var byHand = map[string]bool{
 	"nothing was written":                       true,
 	"try again with the passphrase of this key": true,
 	"see --passphrase":                          true, "leave it out": true, "leave ID out": true,
-	"no statement of ID needs an acknowledgement": true,
+	"no statement of ID needs an acknowledgement":               true,
 	"run the same command again: it sends only what is missing": true,
 	"name the draft": true, "name the right key file": true, "name each signer once": true,
 	"check the name": true, "check the permissions of the file": true,
