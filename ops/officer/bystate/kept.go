@@ -131,6 +131,10 @@ func (st *store) save(a *act) error {
 	if err := keys.Replace(path, st.aead.Seal(nil, nil, text, []byte(a.name)), 0o600); err != nil {
 		return err
 	}
+	// removeOld goes by this time, which must not depend on the clock of a file server.
+	if err := os.Chtimes(path, time.Time{}, time.UnixMilli(int64(a.Issued))); err != nil {
+		return err
+	}
 	return os.RemoveAll(other)
 }
 
