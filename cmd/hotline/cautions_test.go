@@ -42,8 +42,12 @@ func TestEveryCautionIsShownEverywhere(t *testing.T) {
 	if codes == nil {
 		t.Fatal("package review has no codes")
 	}
+	// A flood takes several pages in the browser, so each side has a test of its own.
+	floodAtTerminal, floodInBrowser := read("testdata/by_state/rounds.txt"), read("../../ops/console/flood_log_test.go")
 	for _, m := range codes {
-		if !regexp.MustCompile(`(?m)^(! )?cautioned (\S+,)?`+m[1]+`[, ]`).MatchString(script) || !strings.Contains(manual, "`"+m[1]+"`") {
+		inScript := regexp.MustCompile(`(?m)^(! )?cautioned (\S+,)?` + m[1] + `[, ]`).MatchString(script)
+		inFlood := strings.Contains(floodAtTerminal, `"code": "`+m[1]+`"`) && strings.Contains(floodInBrowser, `"data-code=`+m[1]+`"`)
+		if !inScript && !inFlood || !strings.Contains(manual, "`"+m[1]+"`") {
 			t.Errorf("the script or the manual lacks the code %s", m[1])
 		}
 	}

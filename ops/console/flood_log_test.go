@@ -142,7 +142,7 @@ func TestFloodInTheBrowser(t *testing.T) {
 			t.Errorf("XA looks as if it had stopped: %s", text)
 		}
 		mistyped := drafter.press(drafter.open("/flood/hotline", nil).reviewButton(), url.Values{"server": {"203.0.113.6"}})
-		if !strings.Contains(mistyped.text(), floodTarget) || !strings.Contains(fresh.first("id=states").text(), floodTarget) {
+		if !strings.Contains(mistyped.first("data-code=other-target").text(), floodTarget) || !strings.Contains(fresh.first("id=states").text(), floodTarget) {
 			t.Errorf("a review does not name the target of the flood: %s\n%s", mistyped.text(), fresh.text())
 		}
 		drafter.signTable(fresh, "XC")

@@ -58,7 +58,9 @@ func TestNowSaysTheAgeOfAnOldStatement(t *testing.T) {
 	b.Group.Take(b.XB.Text(issued, "XA", "Call us.", hotlinetest.Precedence(hotline.Flash)))
 	b.Until("/", "The statement is dated 3 h before it arrived").Lacks("Act at once")
 	b.Group.AlterStatus(func(v *desk.StatusView) { v.Clock = issued }) // it is our log that is ahead
-	b.Until("/", "Act at once").Lacks("before it arrived")
+	// The status can change between a page's view and its frame, so the next page is checked.
+	b.Until("/", "Act at once")
+	b.Browser.Get("/").Has("Act at once").Lacks("before it arrived")
 }
 
 // Promise: after the loss of our log, Now says whom to telephone, although no statement is known.
