@@ -186,7 +186,8 @@ func askFortyStates(f *floodTrial) {
 		list := &hotline.Networks{List: sha256.Sum256([]byte(text)), Part: 1, Parts: 1, Networks: hotline.NetworkText(text)}
 		send(p, p.Make(p.Header(hotline.KindNetworks, hotlinetest.To("XA"), hotlinetest.Precedence(hotline.Routine)), list))
 	}
-	// The older attack is with a state that the flood comes from too, so it has no place of its own.
+	// The older attack is with a state that the flood comes from too, so it has no place of its
+	// own.
 	warner := parties[0]
 	detection := hotline.CaseID{Party: warner.Code, ID: hotline.ID{1}} // which never leaves its party
 	alert := warner.Make(warner.Header(hotline.KindAlert, hotlinetest.To("XA"), hotlinetest.In(detection),

@@ -309,8 +309,8 @@ func (a *Attack) Sources() (values []string) {
 	return sortedSet(values)
 }
 
-// Leads returns the replies that stand in which the other state has named a state to which the
-// trail leads, the newest first. A later answer or request does not outdate them.
+// Leads returns the replies in which the other state names the next state on the trail, the newest
+// first. It leaves out retracted replies. A later answer or request does not outdate one.
 func (a *Attack) Leads() (replies []*Statement) {
 	for _, q := range a.inquiries {
 		for _, x := range q.Answers {

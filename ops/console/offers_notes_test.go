@@ -313,7 +313,7 @@ func (a *attackNotes) isToPassOn() bool { return slices.Contains(a.words, word{a
 func (p *play) checkRow(state string, r row, a *attackNotes) {
 	words := a.words
 	isInterim := func(line string) bool { return strings.HasSuffix(line, prose.English("console.word-interim")) }
-	if a.owed && slices.ContainsFunc(r.lines, isInterim) { // it stands in place of its author's older word
+	if a.owed && slices.ContainsFunc(r.lines, isInterim) { // it replaces its author's older word
 		r.lines = slices.DeleteFunc(slices.Clone(r.lines), isInterim)
 		words = slices.DeleteFunc(slices.Clone(words), func(w word) bool { return w.by == a.other })
 	}

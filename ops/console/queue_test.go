@@ -31,8 +31,8 @@ func (b *farBrowser) queueRow(section string) element {
 	return rows[0]
 }
 
-// Promise: an attack is under "Our turn" only while we must act. Otherwise it has a short row, which
-// says that an interim reply has come. Life at risk keeps the row whole.
+// Promise: an attack is under "Our turn" only while we must act. Otherwise it has a short row,
+// which says that an interim reply has come. Life at risk keeps the row whole.
 func TestQueueFollowsTheTurn(t *testing.T) {
 	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {

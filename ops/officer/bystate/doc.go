@@ -1,6 +1,6 @@
 // Package bystate asks many states at once to stop a flood. Each state gets a request in a case of
-// its own, with its own sources and none of another's. If they do not all fit, the request holds the
-// busiest, and a list of all follows as evidence.
+// its own, with its own sources and none of another's. If they do not all fit, the request holds
+// the busiest, and a list of all follows as evidence.
 //
 // The drafter's desk calls these in turn, and shows what they return:
 //

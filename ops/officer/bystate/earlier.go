@@ -141,8 +141,8 @@ func newEarlierCase(c *history.Case, request *history.Entry, suite uint64) *earl
 	return x
 }
 
-// speaksOfTraffic reports whether a statement of ours says how the traffic stood when it was signed.
-// A correction only repeats what is older.
+// speaksOfTraffic reports whether a statement of ours says how the traffic stood when it was
+// signed. A correction only repeats what is older.
 func speaksOfTraffic(f *casefile.File, x *casefile.Statement) bool {
 	corrects := slices.ContainsFunc(f.Corrections(), func(c *casefile.Correction) bool { return c.Main == x })
 	return !corrects && (x.Says() != 0 || len(view.TrafficOf(x.Body).Rows) > 0)

@@ -57,8 +57,8 @@ type job struct {
 	List      string          `json:"list"`                 // all rows, as CSV
 	NeedsList bool            `json:"needs_list,omitempty"` // the request holds only a sample of them
 
-	// Request and ListID are set before the statement is submitted. Submitted says that the group has
-	// taken the request, and Done that nothing is left to sign.
+	// Request and ListID are set before the statement is submitted. Submitted says that the group
+	// has taken the request, and Done that nothing is left to sign.
 	Request   hotline.ID `json:"request"`
 	ListID    hotline.ID `json:"list_id"`
 	Submitted bool       `json:"submitted,omitempty"`

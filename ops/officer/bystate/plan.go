@@ -46,7 +46,8 @@ type item struct {
 	*Line
 	job      *job
 	unsigned *officer.Unsigned // nil if the request has been signed before
-	// sample is the statement that the list follows. If isPending is set, our group may not have it.
+	// sample is the statement that the list follows. If isPending is set, our group may not have
+	// it.
 	sample    *hotline.Statement
 	isPending bool
 }

@@ -41,8 +41,8 @@ type Choice struct {
 	Ignore []hotline.Party // the states whose lists of networks count for nothing
 	// NewCases says that this is another attack than the one about which we have asked before.
 	NewCases bool
-	// Answers are those to the form of an inquiry that hold for all states, such as the releaser, the
-	// title and the officer's words. By default each state is asked to stop, as IMMEDIATE.
+	// Answers are those to the form of an inquiry that hold for all states, such as the releaser,
+	// the title and the officer's words. By default each state is asked to stop, as IMMEDIATE.
 	Answers officer.Answers
 }
 
@@ -328,8 +328,8 @@ type NotSent struct {
 	split *flood.Split
 }
 
-// File returns those of the sources that reach the least count, or nil if there are none. It has the
-// columns of a list, and then the reason.
+// File returns those of the sources that reach the least count, or nil if there are none. It has
+// the columns of a list, and then the reason.
 func (n *NotSent) File() []byte {
 	if n.Own+n.Spared+n.Unlisted+n.Shared == 0 {
 		return nil
@@ -400,8 +400,8 @@ func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) 
 	return a
 }
 
-// roomForRows returns how many rows the statement of a job holds. Before suite 3 they share the room
-// of a request's indicators, and so does the count of those left out.
+// roomForRows returns how many rows the statement of a job holds. Before suite 3 they share the
+// room of a request's indicators, and so does the count of those left out.
 func (d *divider) roomForRows(j *job) int {
 	if d.log.Convention().Suite >= hotline.Suite3 || j.Step == GoesOn {
 		return hotline.MaxTrafficRows

@@ -66,8 +66,8 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 	return nil
 }
 
-// untickAskedMeanwhile leaves out the states that were asked about the same attack while the officer
-// read the review.
+// untickAskedMeanwhile leaves out the states that were asked about the same attack while the
+// officer read the review.
 func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()

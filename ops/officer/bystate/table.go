@@ -29,7 +29,8 @@ type Table struct {
 	Targets []string // the attacked addresses
 	// Notes say what is not sent, what waits, and how far the lists of networks can be trusted.
 	Notes []string
-	// Review has the readers, the cautions and the addresses that need consent, of all ticked lines.
+	// Review has the readers, the cautions and the addresses that need consent, of all ticked
+	// lines.
 	Review *officer.SigningReview
 }
 
@@ -82,8 +83,9 @@ type Line struct {
 	reviews []*officer.SigningReview
 }
 
-// Later is what a later log shows of a state beside the sources that are sent. Soon after an answer,
-// even the busiest source is below the least count, so a line without sources proves no end.
+// Later is what a later log shows of a state beside the sources that are sent. Soon after an
+// answer, even the busiest source is below the least count, so a line without sources proves no
+// end.
 type Later struct {
 	Since hotline.Time `json:"since"` // only traffic after this counts
 	Below int          `json:"below"` // sources seen since then that do not reach the least count

@@ -72,8 +72,8 @@ type Task struct {
 	// The drafts of a correction have only Parts.
 	Correction *casefile.Correction
 	Parts      []Task
-	// Together holds the other drafts of the same act, if the task stands for the requests of a flood
-	// and their lists. They are released with this one.
+	// Together holds the other drafts of the same act, if the task stands for the requests of a
+	// flood and their lists. They are released with this one.
 	Together []Task
 	Added    []string // what a follow-up lists for the first time, if its case was read
 	// Rank orders Agenda.Tasks before urgency does: 0 for what needs somebody now, 1 for a step

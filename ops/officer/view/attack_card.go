@@ -19,8 +19,8 @@ type AttackCard struct {
 	Incomplete bool     // we may have asked more states, whose cases were not read
 }
 
-// FoldCards returns the rows of a list, but only the first of each card. That one gets the strictest
-// label and the highest precedence of its card.
+// FoldCards returns the rows of a list, but only the first of each card. That one gets the
+// strictest label and the highest precedence of its card.
 func FoldCards(rows []Attack) (folded []Attack) {
 	seen := map[*AttackCard]bool{}
 	for _, a := range rows {
@@ -141,8 +141,8 @@ type cardPart struct {
 
 func (x cardPart) party() hotline.Party { return x.state }
 
-// cardLines returns a line for each different newest word, with the newest such statement. Where that
-// word is ours, the last words of the states follow.
+// cardLines returns a line for each different newest word, with the newest such statement. Where
+// that word is ours, the last words of the states follow.
 func (p *Formatter) cardLines(c *AttackCard, self hotline.Party) (lines []wordLine) {
 	var parts, earlier []cardPart
 	for n := range c.Rows {

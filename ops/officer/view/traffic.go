@@ -121,8 +121,8 @@ type Sample struct {
 	Shown, Total uint64
 }
 
-// SamplesIn returns the samples of a case that stand, and whose list has arrived and stands too, the
-// oldest first. The file needs its bodies.
+// SamplesIn returns the samples of a case that stand, and whose list has arrived and stands too,
+// the oldest first. The file needs its bodies.
 func SamplesIn(f *casefile.File) (samples []Sample) {
 	for _, list := range f.Standing(hotline.KindEvidence) {
 		of := f.Find(list.Re)

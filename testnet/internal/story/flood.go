@@ -21,8 +21,8 @@ const (
 	floodLength   = 10 * time.Minute
 )
 
-// writeFloodLog writes the access log of a web server of XB, as nginx does. The flood comes from the
-// first network of each other party, and from one that nobody lists.
+// writeFloodLog writes the access log of a web server of XB, as nginx does. The flood comes from
+// the first network of each other party, and from one that nobody lists.
 func (s *scenario) writeFloodLog(context.Context) error {
 	networks := []netip.Prefix{netip.MustParsePrefix("2001:db8:ffff::/48")}
 	for n, p := range s.w.Parties {

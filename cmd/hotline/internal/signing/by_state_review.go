@@ -56,8 +56,9 @@ func writeTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table) {
 	writeReview(p, t.Review)
 }
 
-// confirmTable asks whether to sign a table, and shows the statement and the list of each state that
-// the officer names. It returns the line that the officer wants ticked or unticked first, or nil.
+// confirmTable asks whether to sign a table, and shows the statement and the list of each state
+// that the officer names. It returns the line that the officer wants ticked or unticked first, or
+// nil.
 func confirmTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table, mayUntick bool) (toggled *bystate.Line, _ error) {
 	if mayUntick {
 		cli.WriteWrappedText(p, p.Text("write.flood-untick"))

@@ -67,7 +67,8 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// findDrafts returns the draft with an id and its lists, or else the alerts that wait in the case with that id.
+// findDrafts returns the draft with an id and its lists, or else the alerts that wait in the case
+// with that id.
 func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, error) {
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {

@@ -18,8 +18,8 @@ func TestOnePeerGetsItsShareOfTheCases(t *testing.T) {
 	}
 }
 
-// Promise: requests of ours to many states push neither a peer's attack nor an older request of ours
-// out of the first cases, which are all that an older desk reads.
+// Promise: requests of ours to many states push neither a peer's attack nor an older request of
+// ours out of the first cases, which are all that an older desk reads.
 func TestOurRequestsComeLast(t *testing.T) {
 	warning := liveCase{id: hotline.CaseID{Party: "XB"}, peer: "XB", precedence: hotline.Routine}
 	older := liveCase{id: hotline.CaseID{Party: "XA"}, peer: "XB", precedence: hotline.Routine, batch: casefile.Batch{Issued: 1}}

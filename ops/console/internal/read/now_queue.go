@@ -73,7 +73,8 @@ func (a *attackRow) fitsShortRow(now hotline.Time) bool {
 // needsUs reports whether the row belongs under "Our turn".
 func (a *attackRow) needsUs() bool { return a.Ours || a.owesFirstReply }
 
-// shorten keeps only the newest word. A short row has no buttons, so our deadline links to its form.
+// shorten keeps only the newest word. A short row has no buttons, so our deadline links to its
+// form.
 func (a *attackRow) shorten(formPath string) {
 	a.Short = true
 	a.Lines = a.Lines[:min(len(a.Lines), 1)]

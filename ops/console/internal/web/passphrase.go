@@ -2,7 +2,8 @@ package web
 
 import "example.org/hotline/ops/console/internal/session"
 
-// Passphrase is the data of the part "passphrase": the field for the passphrase of an officer's key.
+// Passphrase is the data of the part "passphrase": the field for the passphrase of an officer's
+// key.
 type Passphrase struct {
 	ID         string
 	Officer    string

@@ -125,7 +125,8 @@ func literalOf(x ast.Expr) string {
 
 var wholeKey = regexp.MustCompile(`^([a-z-]+\.)[a-z0-9-]*[a-z0-9]$`)
 
-// looksLikeKey reports whether a text is the name of one of the codebook's tables, a dot and a word.
+// looksLikeKey reports whether a text is the name of one of the codebook's tables, a dot and a
+// word.
 func looksLikeKey(text string) bool {
 	m := wholeKey.FindStringSubmatch(text)
 	isFile := slices.Contains([]string{".css", ".html", ".js", ".json", ".csv", ".txt"}, filepath.Ext(text))

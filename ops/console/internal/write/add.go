@@ -122,8 +122,8 @@ func (r *request) keepListedIndicators(i *session.Session, u *unsent.Form) error
 	return nil
 }
 
-// keepRolesOfCase names as attackers the called ends that the case already blames, such as a control
-// server in a further beacon. Otherwise its victim would join the addresses to block.
+// keepRolesOfCase names as attackers the called ends that the case already blames, such as a
+// control server in a further beacon. Otherwise its victim would join the addresses to block.
 func (r *request) keepRolesOfCase(i *session.Session, u *unsent.Form) error {
 	read, err := i.Composer().ReadObservations(r.kindOfRows(i, hotline.KindSupplement, u),
 		officer.Answers{schema.Observation: u.Answers[schema.Observation]})

@@ -43,7 +43,8 @@ type floodQuestion struct {
 	TakesText bool
 }
 
-// gridChoice is the data of the part "flood-grid": a table whose rows may be the choices of a field.
+// gridChoice is the data of the part "flood-grid": a table whose rows may be the choices of a
+// field.
 type gridChoice struct {
 	Name, Label, Hint string
 	Many              bool

@@ -83,7 +83,8 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		if answered || len(answer) > 0 {
 			shown[q.Name] = answer
 		}
-		// A victim that adds traffic must say whether it goes on, though the statement allows silence.
+		// A victim that adds traffic must say whether it goes on, though the statement allows
+		// silence.
 		isRequired := d.Addition != nil && q.Name == schema.Traffic
 		q.Must = q.Must || isRequired
 		x := r.newField(i, &q, answer)

@@ -173,7 +173,8 @@ func (r *request) formOfDesk(kind string) (*session.Session, *unsent.Form, error
 	return i, u, err
 }
 
-// maxFormRows limits the observations that the door shows of a hit. The next form shows all that are sent.
+// maxFormRows limits the observations that the door shows of a hit. The next form shows all that
+// are sent.
 const maxFormRows = 8
 
 // saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer

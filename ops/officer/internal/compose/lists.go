@@ -12,8 +12,8 @@ import (
 // A statement has room for only a sample of a flood's sources. The list of all follows as evidence,
 // and is withdrawn, retracted and corrected together with that statement.
 
-// ListAfter returns the message of the list that completes the sample in a statement. It is ROUTINE,
-// because the statement has already woken the addressee.
+// ListAfter returns the message of the list that completes the sample in a statement. It is
+// ROUTINE, because the statement has already woken the addressee.
 func ListAfter(sample *hotline.Statement, file *hotline.File, cosigner *hotline.Officer) *Message {
 	h := &sample.Header
 	fromLogs := uint8(slices.Index(hotline.FactCodes["obtained"], "sensors") + 1)
@@ -23,8 +23,8 @@ func ListAfter(sample *hotline.Statement, file *hotline.File, cosigner *hotline.
 		Body: &hotline.Evidence{Obtained: fromLogs, Language: "en", Text: prose.English("write.flood-list"), File: file}}
 }
 
-// ListsRetractedWith returns the lists that complete the statement which m retracts. It returns none
-// for a message of another kind.
+// ListsRetractedWith returns the lists that complete the statement which m retracts. It returns
+// none for a message of another kind.
 func ListsRetractedWith(m *Message) []*history.Entry {
 	if m.Kind != hotline.KindRetract || m.Re == nil || KnownOf(m) == nil {
 		return nil

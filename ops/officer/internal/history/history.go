@@ -38,7 +38,8 @@ type Entry struct {
 	Statement *hotline.Statement
 	Record    *desk.ShowView
 	Body      hotline.Body
-	// Listed holds the rows of the lists that complete the statement's sample, if they were fetched.
+	// Listed holds the rows of the lists that complete the statement's sample, if they were
+	// fetched.
 	Listed []hotline.TrafficRow
 }
 

@@ -64,8 +64,8 @@ func pendingPath(s *profile.Profile, id hotline.ID) string {
 	return filepath.Join(s.Settings.Home, pendingDir, id.String())
 }
 
-// Pending returns the signed statement with this id if the outcome of its submission is unknown, and
-// otherwise nil. Sending it again settles that.
+// Pending returns the signed statement with this id if the outcome of its submission is unknown,
+// and otherwise nil. Sending it again settles that.
 func Pending(s *profile.Profile, id hotline.ID) *hotline.Statement {
 	st, _ := readPendingStatement(pendingPath(s, id)) // ResubmitPending reports a damaged file
 	return st
