@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -114,6 +115,13 @@ func TestFloodInTheBrowser(t *testing.T) {
 			accessLog("100.40.0", 1, 2, 4)
 
 		review := drafter.reviewLog(log)
+		var wordings string
+		for _, wording := range review.all("class=wording") {
+			wordings += wording.text()
+		}
+		if !strings.Contains(wordings, "XA") || !strings.Contains(wordings, "XC") {
+			t.Errorf("the review does not say which states read its words: %s", wordings)
+		}
 		drafter.fetch(review.first("id=not-sent").attr("href"), nil)
 		if !strings.Contains(drafter.page, "100.40.0.2") {
 			t.Errorf("the unlisted sources are not offered: %s", drafter.page)
@@ -140,6 +148,9 @@ func TestFloodInTheBrowser(t *testing.T) {
 		fresh := drafter.reviewLog(log + accessLog("100.30.0", 77, 77, 4) + accessLog("100.20.0", 1, 3, 1))
 		if text := fresh.first("id=states").text(); !strings.Contains(text, "counted since") || !strings.Contains(text, "still seen: 3") {
 			t.Errorf("XA looks as if it had stopped: %s", text)
+		}
+		if text := fresh.first("id=states").text(); regexp.MustCompile(`\dT\d\d:`).MatchString(text) {
+			t.Errorf("the table has a time that is written for programs: %s", text)
 		}
 		mistyped := drafter.press(drafter.open("/flood/hotline", nil).reviewButton(), url.Values{"server": {"203.0.113.6"}})
 		if !strings.Contains(mistyped.first("data-code=other-target").text(), floodTarget) || !strings.Contains(fresh.first("id=states").text(), floodTarget) {

@@ -114,9 +114,10 @@ func (l *Line) WithoutRows() hotline.Body {
 }
 
 // Representatives returns one ticked line for each different wording among the requests. A review
-// shows these without their rows, so that its reader has seen every word that is signed.
+// shows these without their rows, so that its reader has seen every word that is signed. They are
+// copies, whose requests name all the states that get these words, and are not for signing.
 func (t *Table) Representatives() (lines []*Line) {
-	seen := map[string]bool{}
+	seen := map[string]*hotline.Header{}
 	for _, l := range t.Ticked() {
 		if l.Request == nil {
 			continue
@@ -128,10 +129,14 @@ func (t *Table) Representatives() (lines []*Line) {
 			shared.Re = nil // each names the request in its own case
 		}
 		wording := string(hotline.MustMarshal(&shared)) + string(hotline.MustMarshal(l.WithoutRows()))
-		if !seen[wording] {
-			seen[wording] = true
-			lines = append(lines, l)
+		if first := seen[wording]; first != nil {
+			first.To = slices.Concat(first.To, h.To)
+			continue
 		}
+		line, request := *l, *l.Request
+		line.Request = &request
+		seen[wording] = &request.Header
+		lines = append(lines, &line)
 	}
 	return lines
 }

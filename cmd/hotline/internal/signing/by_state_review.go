@@ -42,7 +42,7 @@ func writeGrid(p *terminal.Sheet, g bystate.Grid) {
 	}
 }
 
-// writeTable prints a review. The requests differ only in their rows, so the first stands for all.
+// writeTable prints a review: each different wording once, and then the table of states.
 func writeTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table) {
 	for _, l := range t.Representatives() {
 		p.Line()

@@ -48,6 +48,11 @@ func (r *request) showFloodReview(s *confirmation, frame signingPage) *web.Respo
 	p := s.flood
 	d := &floodReviewPage{signingPage: frame, Label: p.Review.Label, States: newGrid(p.Grid(r.Formatter())),
 		Caption: p.Caption(r.Book), Done: s.outcome.Load() != nil}
+	for _, row := range d.States.Rows {
+		for n, cell := range row.Cells {
+			row.Cells[n].Label = r.ShortenTimes(cell.Label)
+		}
+	}
 	if d.Done {
 		d.addResults(r, s)
 	} else {
@@ -74,7 +79,6 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation) {
 		d.Button.Status = l.Request.Header.Status
 		letter := r.newFloodLetter(s.in, l, l.WithoutRows())
 		letter.Headline = codebook.Sentence(r.KindName(l.Request.Header.Kind))
-		letter.Rows = slices.DeleteFunc(letter.Rows, func(row view.Row) bool { return row.Label == "to" })
 		d.Wordings = append(d.Wordings, letter)
 	}
 	d.Says = r.TranslateFormText("flood-signs", "officer", s.in.Self.Name)
