@@ -40,21 +40,7 @@ type formPage struct {
 // nil.
 func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form,
 	failure *officer.Failure) (*web.Response, error) {
-	given := officer.Answers{}
-	if _, answered := u.Answers[schema.Language]; !answered {
-		given[schema.Language] = []string{string(r.Language())} // for the texts that the guide proposes
-	}
-	for name, values := range u.Answers {
-		if len(values) > 0 {
-			given[name] = values
-		}
-	}
-	if u.Change == unsent.Add && given[schema.Observation] == nil {
-		// A key with a nil value tells the guide that the officer is about to add traffic, so that
-		// it does not propose to call the attack ended.
-		given[schema.Observation] = nil
-	}
-	g, err := i.GuideTo(r.Context(), f, u.About, given)
+	g, err := i.GuideTo(r.Context(), f, u.About, r.answersForGuide(u))
 	if err != nil {
 		return web.ErrorView(r.Request, err, u.TypedText()), nil
 	}
@@ -118,6 +104,25 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		d.Failure = failure
 	}
 	return v, nil
+}
+
+// answersForGuide returns the answers from which the guide works out the remaining questions.
+func (r *request) answersForGuide(u *unsent.Form) officer.Answers {
+	given := officer.Answers{}
+	if _, answered := u.Answers[schema.Language]; !answered {
+		given[schema.Language] = []string{string(r.Language())} // for the texts that the guide proposes
+	}
+	for name, values := range u.Answers {
+		if len(values) > 0 {
+			given[name] = values
+		}
+	}
+	if u.Change == unsent.Add && given[schema.Observation] == nil {
+		// A key with a nil value tells the guide that the officer is about to add traffic, so that
+		// it does not propose to call the attack ended.
+		given[schema.Observation] = nil
+	}
+	return given
 }
 
 func (d *formPage) asks(name string) bool {
