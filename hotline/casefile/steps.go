@@ -117,6 +117,13 @@ type Step struct {
 	// confirmation, so we pass on the victim's report as a phrase.
 	Early bool
 
+	// These belong to CorrectOnward. Wrong holds the values that the further state must drop, if we
+	// can read them. A correction takes those out, and leaves the rest in force. But if IsAllWrong is
+	// set, nothing would remain, and About must be retracted.
+	Wrong      []string
+	IsAllWrong bool
+	In         hotline.CaseID // the case of About
+
 	isNew bool // older desks and scripts would misread Do here; see isListed
 }
 
@@ -127,6 +134,10 @@ func (s *Step) Addressee() hotline.Party {
 	}
 	return s.Party
 }
+
+// Corrects reports whether a correction takes the step. Form is a retraction all the same, for the
+// scripts that know no other way.
+func (s *Step) Corrects() bool { return s.Do == CorrectOnward && !s.IsAllWrong }
 
 // isListed reports whether a node may show the step to its clients. Older desks and scripts decide
 // what to send from Do alone, so steps that they would not know or would misread are left out.

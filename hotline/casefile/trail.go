@@ -199,7 +199,8 @@ func (t *trail) stepsAbout(q *Request) (steps []*Step) {
 	for _, x := range copies {
 		isStale := false
 		if c := q.correctionUntold(x); c != nil {
-			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Main))
+			wrong, _ := c.Wrong()
+			steps = append(steps, stepToCorrect(x.Attack(), x.Statement, c.Main, wrong))
 			// Passed back once more, the old answer would seem to answer the corrected request.
 			isStale = x.newestResult() != nil && q.isAnsweredInEarlierVersion(x)
 		}
@@ -501,6 +502,25 @@ func (q *Request) correctionUntold(further *Request) *Correction {
 	return nil
 }
 
+// stepToCorrect returns the step that takes wrong values out of ours, a statement to a further
+// state. The retraction of a request ends the attack for its reader, so that is right only if none
+// of the attack's sources remains.
+func stepToCorrect(further *Attack, ours, cause *Statement, wrong []string) *Step {
+	step := newStep(CorrectOnward, further.Other, ours, cause)
+	step.In = further.file.ID
+	told := Listed(ours.Body)
+	if ours.Kind == hotline.KindInquiry {
+		told = sortedSet(append(told, further.Sources()...))
+	}
+	for _, value := range told {
+		if slices.Contains(wrong, value) {
+			step.Wrong = append(step.Wrong, value)
+		}
+	}
+	step.IsAllWrong = len(told) > 0 && len(step.Wrong) == len(told)
+	return step
+}
+
 // retractedResults finds the answers to our forwarded request x that the further state has
 // retracted. For each that we have already passed back, it returns a step to retract ours too.
 func (q *Request) retractedResults(x *Request, copies []*Request) (steps []*Step) {
@@ -542,7 +562,7 @@ func (t *trail) retractedPhrase(further *Attack) []*Step {
 }
 
 // retractedSources returns a step for each message in which we have passed on a source that the
-// victim has since corrected or retracted. The further state blocks it until we retract too.
+// victim has since corrected or retracted. The further state blocks it until we do the same.
 func (t *trail) retractedSources(further *Attack) (steps []*Step) {
 	a, known := t.asked, t.asked.Sources()
 	for _, x := range a.file.Statements {
@@ -553,7 +573,7 @@ func (t *trail) retractedSources(further *Attack) (steps []*Step) {
 		wrong := slices.DeleteFunc(slices.Clone(x.listed), func(v string) bool { return slices.Contains(known, v) })
 		for _, ours := range further.file.Standing(hotline.KindInformation) {
 			if ours.From == t.Self && overlap(ours.listed, wrong) && isWrittenBefore(ours, by) {
-				step := newStep(CorrectOnward, further.Other, ours, by)
+				step := stepToCorrect(further, ours, by, wrong)
 				step.isNew = true
 				steps = append(steps, step)
 			}

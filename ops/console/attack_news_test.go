@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/url"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -177,37 +176,59 @@ func TestCorrectionReachesTheTrail(t *testing.T) {
 	})
 }
 
-// Promise: when the victim corrects a request that we have passed on, the buttons of its case
-// retract that copy and nothing else, and then pass the corrected request on.
+// Promise: when the victim corrects a request that we have passed on, one button takes the wrong
+// source back from the further state. For that state the attack goes on, unless no source remains.
 func TestVictimsCorrectionReachesTheTrail(t *testing.T) {
-	playAmongThree(t, func(xa, xb, xc *watch) {
-		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.",
-			"observation=192.0.2.90:4000->*:443", "observation=192.0.2.91:4000->*:443")
-		xa.acknowledge(q)
-		xa.send(hotline.KindReply, q, "outcome=stop=leads-on", "leads-to=XC", "disposition=interim")
-		onward := xa.send(hotline.KindInquiry, nil, "onward="+q.ID.String(), "to=XC", "question=Is it yours?")
-		corrected := xb.send(hotline.KindSupplement, q, "wrong=192.0.2.91", "text=A typing error.")
-		xa.acknowledge(q)
-		xc.send(hotline.KindReply, onward, "outcome=stop=done")
-		if page := xa.open(xa.session().ProposalURL(hotline.KindReply, corrected.ID), nil); page.signButton().Node == nil {
-			xa.Errorf("the result cannot be passed back: %s", page.text())
+	for name, wrong := range map[string][]string{
+		"one source": {"wrong=192.0.2.91"},
+		"all":        {"wrong=192.0.2.90", "wrong=192.0.2.91", "observation=192.0.2.92:4000->*:443"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			playAmongThree(t, func(xa, xb, xc *watch) { correctAlongTrail(xa, xb, xc, wrong) })
+		})
+	}
+}
+
+func correctAlongTrail(xa, xb, xc *watch, wrong []string) {
+	q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.",
+		"observation=192.0.2.90:4000->*:443", "observation=192.0.2.91:4000->*:443")
+	xa.acknowledge(q)
+	xa.send(hotline.KindReply, q, "outcome=stop=leads-on", "leads-to=XC", "disposition=interim")
+	onward := xa.send(hotline.KindInquiry, nil, "onward="+q.ID.String(), "to=XC", "question=Is it yours?")
+	corrected := xb.send(hotline.KindSupplement, q, append(wrong, "text=A typing error.")...)
+	xa.acknowledge(q)
+	xc.send(hotline.KindReply, onward, "outcome=stop=done")
+	page := xa.open(xa.session().ProposalURL(hotline.KindReply, corrected.ID), nil)
+	if len(wrong) == 1 && page.signButton().Node == nil {
+		xa.Errorf("the result cannot be passed back: %s", page.text())
+	}
+	xa.acknowledge(onward)
+	take := func(step string, typed url.Values) {
+		page := xa.refreshed().open(casePathOf(q), nil)
+		form := xa.press(page.first("id=step-"+step).first("href=/"), nil)
+		xa.press(xa.press(form.reviewButton(), typed).signButton(), nil)
+		time.Sleep(5 * time.Second)
+	}
+	want := "192.0.2.90"
+	if len(wrong) == 1 {
+		requests, err := xa.session().Reader().InquiryRequestProgress(xa.Context(), corrected)
+		xa.must(err)
+		if got := requests.Next.Command; got != "hotline send supplement "+onward.ID.Short()+" --wrong 192.0.2.91" {
+			xa.Errorf("a terminal proposes %q", got)
 		}
-		xa.acknowledge(onward)
-		take := func(step string, typed url.Values) string {
-			page := xa.refreshed().open(casePathOf(q), nil)
-			form := xa.press(page.first("id=step-"+step).first("href=/"), nil)
-			sheet := xa.press(form.reviewButton(), typed)
-			xa.press(sheet.signButton(), nil)
-			time.Sleep(5 * time.Second)
-			return sheet.text()
-		}
-		take("correct-onward", url.Values{"reason": {"mistaken"}, "text": {"One address was wrong."}})
+		take("correct-onward", nil)
+	} else {
+		want = "192.0.2.92"
+		take("correct-onward", url.Values{"reason": {"mistaken"}, "text": {"The addresses were wrong."}})
 		xc.shows("status", "!Attacks that go on")
-		if sheet := take("onward", nil); !strings.Contains(sheet, "192.0.2.90") || strings.Contains(sheet, "192.0.2.91") {
-			xa.Errorf("the request is passed on again as: %s", sheet)
-		}
-		xc.shows("status", "Attacks that go on")
-	})
+		take("onward", nil)
+	}
+	xa.shows("status", "!still lists something")
+	xc.shows("status", "Attacks that go on")
+	if rows := xc.refreshed().session().CurrentStatus().Attacks; len(rows) != 1 ||
+		!slices.Equal(rows[0].First.Sources(), []string{want}) {
+		xc.Errorf("XC does not see one attack from %s: %+v", want, rows)
+	}
 }
 
 // Promise: nobody is sent after a colleague while our only step is to say when the traffic ends.

@@ -96,6 +96,8 @@ func passButton(r *web.Request, i *session.Session, s *casefile.Step) button {
 	switch {
 	case s.Do == casefile.Onward:
 		return button{Link: web.Link{Path: i.FormURL(s.Form, s.About.ID), Label: label}}
+	case s.Corrects():
+		return button{Link: correctLink(r, i, s.In, s.About.ID)}
 	case s.Form == hotline.KindRetract:
 		return button{Link: web.Link{Path: i.FormURL(s.Form, s.About.ID), Label: r.Translate("do-retract")}}
 	case s.Form == hotline.KindReply:
@@ -104,6 +106,12 @@ func passButton(r *web.Request, i *session.Session, s *casefile.Step) button {
 		label = r.Translate("step-permission")
 	}
 	return wordButton(i, label, "pass", s.Addressee(), s.About)
+}
+
+// correctLink links to the short form that takes back values of a statement.
+func correctLink(r *web.Request, i *session.Session, in hotline.CaseID, about hotline.ID) web.Link {
+	return web.Link{Path: i.CaseURL(in) + "?write=supplement&about=" + about.String() + "&change=correct",
+		Label: r.Translate("seen-correct")}
 }
 
 // writeButton leads to the message box on the page of a case.

@@ -243,6 +243,8 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 				x.Other = web.Link{Path: x.Button.Path, Label: r.Translate("report-full")}
 			}
 			x.Button = passButton(r, i, a.Step)
+		case a.Step != nil && a.Step.Corrects():
+			x.Button = passButton(r, i, a.Step)
 		case do == casefile.Confirm || do == casefile.ConfirmEnd: // the victim's buttons follow the steps
 			x.Button = button{}
 			a.Allowed = i.MaySignKind(hotline.KindText)

@@ -118,8 +118,9 @@ func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.
 	s.Changes = []web.Link{{ID: "add-address", Path: i.FormURL(hotline.KindSupplement, about) + "&change=add", Label: r.Translate("seen-add")}}
 	lists := func(e *view.Entry) bool { return len(casefile.Listed(e.Body)) > 0 }
 	if s.Copy != "" && (len(c.Alerts) > 0 || slices.ContainsFunc(c.Retractable, lists)) {
-		s.Changes = append(s.Changes, web.Link{ID: "correct-address", Label: r.Translate("seen-correct"),
-			Path: i.CaseURL(c.ID) + "?write=supplement&about=" + about.String() + "&change=correct"})
+		correct := correctLink(r, i, c.ID, about)
+		correct.ID = "correct-address"
+		s.Changes = append(s.Changes, correct)
 	}
 }
 

@@ -107,7 +107,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
 	if change == unsent.Correct {
-		f.addCorrection(r, g, stored)
+		f.addCorrection(r, g, stored, wrongOnTrail(c))
 	}
 	for _, name := range []string{schema.State, schema.Precedence, schema.Reason, schema.Releaser} {
 		for _, q := range g.Questions {
@@ -133,8 +133,19 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	return f, nil
 }
 
-// addCorrection adds the questions of the button Correct.
-func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored officer.Answers) {
+// wrongOnTrail returns the values that we have passed on in a case, and that the victim has taken
+// back since.
+func wrongOnTrail(c *view.Case) (values []string) {
+	for _, a := range c.Next {
+		if a.Step != nil && c.File.Find(a.About) != nil {
+			values = append(values, a.Step.Wrong...)
+		}
+	}
+	return values
+}
+
+// addCorrection adds the questions of the button Correct. The values in wrong are ticked.
+func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored officer.Answers, wrong []string) {
 	f.Title = r.Translate("seen-correct-title")
 	for _, q := range g.Questions {
 		if q.Name == schema.Observation {
@@ -144,7 +155,11 @@ func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored offi
 			f.Fields = append(f.Fields, newShortFormField(r, &q, stored[q.Name]...))
 		}
 		if q.Name == schema.Wrong || q.Name == schema.Remove {
-			x := newShortFormField(r, &q, stored[q.Name]...)
+			chosen := stored[q.Name]
+			if q.Name == schema.Wrong {
+				chosen = slices.Concat(chosen, wrong)
+			}
+			x := newShortFormField(r, &q, chosen...)
 			x.Several, x.Values = true, true
 			f.Changes = append(f.Changes, x)
 		}

@@ -3,11 +3,14 @@ package history
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // Command returns the command line that takes a step other than a reply.
@@ -20,6 +23,8 @@ func Command(s *casefile.Step) string {
 		return PhraseCommand(to, s.About, casefile.PhraseLives)
 	case s.Do == casefile.PassNews:
 		return fmt.Sprintf("hotline inquire --case %s --to %s --request stop --question TEXT", id, to)
+	case s.Corrects():
+		return correctionCommand(id, s.Wrong)
 	case s.Early:
 		return "hotline send supplement " + id + " --traffic " + s.Untold.Says.String()
 	}
@@ -44,11 +49,20 @@ func Command(s *casefile.Step) string {
 	case hotline.KindInquiry:
 		return "hotline inquire --onward " + s.About.Re.Short()
 	case hotline.KindSupplement:
-		return "hotline send supplement " + id + " --wrong VALUE"
+		return correctionCommand(id, nil)
 	case hotline.KindRetract:
 		return "hotline retract " + id + " --reason mistaken --text TEXT"
 	}
 	return "hotline show " + id
+}
+
+// correctionCommand returns the command line that takes back values. It has a placeholder if they
+// are not known.
+func correctionCommand(id string, wrong []string) string {
+	if len(wrong) == 0 {
+		wrong = []string{"VALUE"}
+	}
+	return "hotline send supplement " + id + " --wrong " + strings.Join(seq.Map(wrong, strict.Shell), " --wrong ")
 }
 
 // PhraseCommand returns the command line that sends a fixed phrase in the case of a statement.
