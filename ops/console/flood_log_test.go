@@ -28,14 +28,16 @@ import (
 )
 
 // giveLog posts a file to "Report an attack", and returns the status of the answer.
-func (b *farBrowser) giveLog(log string) int {
+func (b *farBrowser) giveLog(log string) int { return b.postLog("/flood/hotline/log", log) }
+
+func (b *farBrowser) postLog(path, log string) int {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	file, err := form.CreateFormFile("log", "access.log")
 	b.must(err)
 	_, err = io.WriteString(file, log)
 	b.must(errors.Join(err, form.Close()))
-	r := httptest.NewRequest(http.MethodPost, "http://"+b.console.auth.Host+"/flood/hotline/log", &body)
+	r := httptest.NewRequest(http.MethodPost, "http://"+b.console.auth.Host+path, &body)
 	r.Header.Set("Content-Type", form.FormDataContentType())
 	r.SetBasicAuth(auth.LoginUser, b.console.auth.Password)
 	got := httptest.NewRecorder()
@@ -66,7 +68,8 @@ func (b *farBrowser) reviewLog(log string) element {
 	if choices.first("name=min-count").Node == nil || choices.first("name=min-count", "checked=").Node != nil {
 		b.Fatalf("the least count is not left to the officer: %s", choices.text())
 	}
-	return b.press(choices.reviewButton(), url.Values{"other-min-count": {"3"}, "status": {"EXERCISE"}, "releaser": {"XB-R1"}})
+	return b.press(choices.reviewButton(), url.Values{"other-min-count": {"3"}, "status": {"EXERCISE"},
+		"releaser": {"XB-R1"}, "title": {"The tax portal"}})
 }
 
 // signTable signs a table for some states.
@@ -145,7 +148,19 @@ func TestFloodInTheBrowser(t *testing.T) {
 		}
 
 		time.Sleep(time.Minute)
-		fresh := drafter.reviewLog(log + accessLog("100.30.0", 77, 77, 4) + accessLog("100.20.0", 1, 3, 1))
+		card := drafter.refreshed().open("/", nil).first("li", "id=flood-")
+		if !strings.Contains(card.text(), prose.English("console.attack-card-sources", "count", "105")) {
+			t.Errorf("the card does not count the sources: %s", card.text())
+		}
+		// The officer gives only the least count and the releaser again.
+		door := drafter.press(card.first("href=/report/"), nil)
+		drafter.postLog(door.first("id=log-file").attr("action"),
+			log+accessLog("100.30.0", 77, 77, 4)+accessLog("100.20.0", 1, 3, 1))
+		choices := drafter.open("/flood/hotline", nil)
+		if choices.first("name=title", "value=The tax portal").Node == nil {
+			t.Errorf("a fresh log does not get the title: %s", choices.text())
+		}
+		fresh := drafter.press(choices.reviewButton(), url.Values{"other-min-count": {"3"}, "releaser": {"XB-R1"}})
 		if text := fresh.first("id=states").text(); !strings.Contains(text, "counted since") || !strings.Contains(text, "still seen: 3") {
 			t.Errorf("XA looks as if it had stopped: %s", text)
 		}

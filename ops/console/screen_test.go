@@ -37,7 +37,8 @@ func (b *farBrowser) press(e element, typed url.Values) element {
 		b.Fatalf("no such button in: %s", wordsOf(b.page, `<main.*</main>`))
 	}
 	if e.has("href") {
-		return b.open(e.attr("href"), nil)
+		path, _, _ := strings.Cut(e.attr("href"), "#") // A browser sends no fragment.
+		return b.open(path, nil)
 	}
 	form := e.form().answers()
 	maps.Copy(form, typed)

@@ -106,7 +106,7 @@ func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 	t.Trail = strings.Join(seq.Without(trails, ""), " ")
 	t.Sentence = p.Text("console.attack-card", "count", strconv.Itoa(len(asked)))
 	t.Title = cmp.Or(t.Title, t.Sentence)
-	t.StepTexts = seq.Abridge(seq.Unique(remarks), maxRemarksOnCard)
+	t.StepTexts = append(p.sizeOf(c), seq.Abridge(seq.Unique(remarks), maxRemarksOnCard)...)
 	if silent != nil {
 		t.StepTexts = append(t.StepTexts, p.Text("console.attack-card-unacknowledged", "parties", p.statesOf(c, silent)))
 	}
@@ -130,6 +130,28 @@ func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 		t.Who = p.Text("console.move-theirs", "parties", p.PartyNames(sortedParties(awaited)))
 	}
 	return t
+}
+
+// sizeOf says how many sources the first requests of a card report, with those in their lists. It
+// says nothing unless all were read. Later rounds are left out, since they may repeat a source.
+func (p *Formatter) sizeOf(c *AttackCard) []string {
+	var count uint64
+	targets := map[string]bool{}
+	for _, a := range c.Rows {
+		request := a.File.Current(a.File.Opening())
+		if request.Body == nil || c.Incomplete {
+			return nil
+		}
+		traffic := TrafficOf(request.Body)
+		count += uint64(len(traffic.Rows)) + traffic.Omitted
+		for _, row := range traffic.Rows {
+			targets[row.Target] = true
+		}
+	}
+	if len(targets) > 1 {
+		return []string{p.Text("console.attack-card-pairs", "count", decimal(count))}
+	}
+	return []string{p.Text("console.attack-card-sources", "count", decimal(count))}
 }
 
 // cardPart is what a card says of one state.

@@ -187,7 +187,8 @@ func (a *attackRow) foldFlood(r *web.Request, i *session.Session, tasks []view.T
 		s.Rows = append(s.Rows, row)
 	}
 	if i.MaySignKind(hotline.KindInquiry) {
-		a.Buttons = []button{{Link: web.Link{Path: "/report/" + i.Name + "#log-file", Label: r.Translate("attack-card-fresh-log")}}}
+		path := "/report/" + i.Name + "?flood=" + a.ID.Key() + "#log-file"
+		a.Buttons = []button{{Link: web.Link{Path: path, Label: r.Translate("attack-card-fresh-log")}}}
 	}
 }
 

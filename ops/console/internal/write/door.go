@@ -43,6 +43,7 @@ type doorPage struct {
 // logPicker is the form that takes the log of a flood.
 type logPicker struct {
 	Path     string // of the choices
+	Flood    string // the key of a case of the flood that the log continues, or ""
 	MaxBytes int64
 	TooLarge string // what the script says of a larger file
 	IsBegun  bool   // the console holds a log
@@ -102,7 +103,7 @@ func doorView(r *request) (*web.Response, error) {
 	}
 	if a.Hit == nil && i.MaySignKind(hotline.KindInquiry) && bystate.CheckSuite(i.Session) == nil {
 		d.Log = &logPicker{Path: floodPath(i), MaxBytes: bystate.MaxBytes, IsBegun: r.signing.floods.find(i) != nil,
-			TooLarge: codebook.Sentence(r.Text("failure.flood-too-long"))}
+			Flood: r.FormValue("flood"), TooLarge: codebook.Sentence(r.Text("failure.flood-too-long"))}
 	}
 	d.addSameAttacks(r, i, a)
 	d.addActs(r, i, a)

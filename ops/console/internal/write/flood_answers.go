@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -63,10 +64,44 @@ func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 		return nil, err
 	}
 	upload = nil
+	x.continueFlood(i, r.URL.Query().Get("flood"))
+	x.spreadLocked(r) // No other request can reach x yet.
 	x.expiry = time.AfterFunc(floodLifetime, func() { logs.drop(x) })
 	logs.drop(logs.current.Load())
 	logs.current.Store(x)
 	return web.Redirect(floodPath(i)), nil
+}
+
+// continueFlood proposes the answers that we gave for the flood to which a case belongs, if it goes
+// on. With another status or target, a fresh log would open a second case with each state. The
+// least count is not proposed, because it depends on the log.
+func (x *floodLog) continueFlood(i *session.Session, caseKey string) {
+	rows := i.CurrentStatus().Attacks
+	n := slices.IndexFunc(rows, func(a view.Attack) bool { return a.ID.Key() == caseKey && a.Card != nil })
+	if n < 0 || rows[n].Header == nil {
+		return
+	}
+	request := rows[n]
+	x.answers[schema.Status] = []string{request.Status.String()}
+	if title := view.TitleOf(request.Body); title != "" {
+		x.answers[schema.Title] = []string{title}
+	}
+	if request.Header.TLP < hotline.TLPAmber {
+		x.answers[schema.TLP] = []string{strings.TrimPrefix(request.Header.TLP.String(), "TLP:")}
+	}
+	var targets []string
+	for _, a := range request.Card.Rows {
+		for _, row := range view.TrafficOf(a.Body).Rows {
+			if row.Target != "" && !slices.Contains(targets, row.Target) {
+				targets = append(targets, row.Target)
+			}
+		}
+	}
+	if len(x.counts.Targets) > 0 {
+		x.answers[otherTargetsAnswer] = []string{strings.Join(targets, ", ")}
+	} else if len(targets) == 1 {
+		x.answers[bystate.FieldServer] = targets
+	}
 }
 
 // floodProgress tells the script of a waiting page how far the log has been read.
@@ -117,11 +152,22 @@ func (x *floodLog) takeLocked(r *request, i *session.Session) {
 	}
 	maps.Copy(x.answers, readAnswers(floodFields(), r.PostForm))
 	x.spread, x.failure = nil, nil
-	err := x.readAgainLocked(r, i)
-	if targets := x.targetsLocked(); err == nil && len(x.counts.Doubts) == 0 && (len(targets.Chosen) > 0 || targets.Server != "") {
-		x.spread, err = x.counts.Spread(r.Book, targets)
+	if err := x.readAgainLocked(r, i); err != nil {
+		x.failure = officer.Explain(err)
+		return
 	}
-	if err != nil {
+	x.spreadLocked(r)
+}
+
+// spreadLocked counts the sources, once the targets are chosen and no line is in doubt.
+func (x *floodLog) spreadLocked(r *request) {
+	targets := x.targetsLocked()
+	hasTargets := len(targets.Chosen) > 0 || targets.Server != ""
+	if !hasTargets || len(x.counts.Doubts) > 0 {
+		return
+	}
+	var err error
+	if x.spread, err = x.counts.Spread(r.Book, targets); err != nil {
 		x.failure = officer.Explain(err)
 	}
 }
