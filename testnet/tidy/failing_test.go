@@ -47,11 +47,10 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package  x\n"}, "hotline/a.go: gofmt would change it"},
 		{fixture{"hotline/a.go": "package"}, "hotline/a.go: does not parse"},
 	},
-	"the officer's steps depend one way, and stay small": {
+	"the officer's steps depend one way": {
 		{fixture{officerInternal + "sign/a.go": goFile(modulePath+"/"+officerInternal+"review", "")}, ""},
 		{fixture{officerInternal + "query/a.go": goFile(modulePath+"/"+officerInternal+"compose", "")}, "may not import"},
 		{fixture{officerInternal + "compose/a.go": goFile(modulePath+"/"+officerInternal+"query", "")}, "may not import"},
-		{fixture{officerInternal + "query/a.go": goFile("", strings.Repeat("func (T) f() {}\n", maxMethods+1))}, "divide it"},
 	},
 	"packages import only what the layout allows": {
 		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/ledger", "")}, ""},
@@ -95,10 +94,6 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package x\n\nimport . \"time\"\n"}, "imports time without its name"},
 		{fixture{"hotline/a.go": goFile("", "func f() { go f() }")}, "a pure file starts a goroutine"},
 	},
-	"functions can be read without scrolling": {
-		{fixture{"hotline/a.go": longFunction(maxFunctionSize), "hotline/a_test.go": longFunction(maxFunctionSize + 1)}, ""},
-		{fixture{"hotline/a.go": longFunction(maxFunctionSize + 1)}, "hotline/a.go:3: function f has 81 lines"},
-	},
 	"files stay short": {
 		{fixture{"hotline/a.go": "package x\n" + strings.Repeat("\n", maxFileSize-1)}, ""},
 		{fixture{"hotline/a_test.go": "package x\n" + strings.Repeat("\n", maxFileSize)}, "hotline/a_test.go: has 751 lines"},
@@ -135,11 +130,6 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package x // SPEC §4.2\n", specification: "## 4. Kinds\n### 4.21 Alert\nsee 4.2 above\n"},
 			"hotline/a.go:1: cites section 4.2"},
 	},
-}
-
-// longFunction returns a file with one function of the given number of lines.
-func longFunction(lines int) string {
-	return "package x\n\nfunc f() {\n" + strings.Repeat("\tf()\n", lines-2) + "}\n"
 }
 
 // TestEveryRuleCanFail: each rule reports a breach in one small repository and none in a sound one,

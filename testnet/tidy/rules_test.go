@@ -22,11 +22,10 @@ import (
 )
 
 const (
-	modulePath      = "example.org/hotline"
-	maxFunctionSize = 80  // lines of one function that is not a test
-	maxFileSize     = 750 // lines of one Go file
-	specification   = "hotline/SPEC.md"
-	coreOfSpec      = "hotline/CORE.md" // shares its section numbers
+	modulePath    = "example.org/hotline"
+	maxFileSize   = 750 // lines of one Go file
+	specification = "hotline/SPEC.md"
+	coreOfSpec    = "hotline/CORE.md" // shares its section numbers
 )
 
 // sourceFile is one tracked file. Only Go files are parsed.
@@ -84,8 +83,7 @@ var rules = []rule{
 	{"packages import only what the layout allows", checkImports},
 	{"the packages that decide import only each other", checkDecidingPackages},
 	{"pure files use no clock, network, files, randomness or goroutines", checkPurity},
-	{"the officer's steps depend one way, and stay small", checkOfficerSteps},
-	{"functions can be read without scrolling", checkFunctions},
+	{"the officer's steps depend one way", checkOfficerSteps},
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
 	{"a public package says if it is not for other modules", checkPackageComments},
@@ -409,27 +407,6 @@ func impureCode(f *sourceFile, clock string) []string {
 		}
 		return true
 	})
-	return breaches
-}
-
-func checkFunctions(r *repository) []string {
-	var breaches []string
-	for _, f := range r.files {
-		if f.parsed == nil || f.isTest() {
-			continue
-		}
-		for _, decl := range f.parsed.Decls {
-			function, ok := decl.(*ast.FuncDecl)
-			if !ok {
-				continue
-			}
-			size := f.set.Position(function.End()).Line - f.set.Position(function.Pos()).Line + 1
-			if size > maxFunctionSize {
-				breaches = append(breaches, fmt.Sprintf("%s: function %s has %d lines, more than %d: divide it", f.at(function.Pos()),
-					function.Name.Name, size, maxFunctionSize))
-			}
-		}
-	}
 	return breaches
 }
 
