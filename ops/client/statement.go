@@ -88,7 +88,7 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 	if err := s.Reader().CompleteReport(ctx, &v.Item, st, report); err != nil {
 		return nil, err
 	}
-	read.known = indicators.Report{Nodes: report.Nodes, Spared: report.Spared, Case: report.Case}
+	read.known = indicators.Report{Nodes: report.Nodes, Spared: report.Spared, Foreign: report.Foreign, Case: report.Case}
 	return read, nil
 }
 
@@ -108,7 +108,7 @@ func (s *Statement) Export(format string) ([]byte, error) {
 func (s *Statement) Report() *indicators.Report {
 	r := officer.IndicatorReportOf(s.Statement, s.Body)
 	r.Retracted = s.Retracted
-	r.Nodes, r.Spared, r.Case = s.known.Nodes, s.known.Spared, s.known.Case
+	r.Nodes, r.Spared, r.Foreign, r.Case = s.known.Nodes, s.known.Spared, s.known.Foreign, s.known.Case
 	return r
 }
 

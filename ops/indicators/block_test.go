@@ -35,7 +35,12 @@ func blockedIn(t *testing.T, format string, reports []Report) string {
 	var values []string
 	for n, line := range lines {
 		if column := slices.Index(lines[0], "block"); n > 0 && column >= 0 {
-			values = append(values, strings.Fields(line[column])...)
+			if cell := line[column]; cell != "" { // a firewall takes each cell as one value
+				values = append(values, cell)
+			}
+			if strings.Contains(line[column], " ") {
+				t.Errorf("one cell blocks %q", line[column])
+			}
 		}
 	}
 	for _, o := range file.Objects {

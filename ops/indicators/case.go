@@ -75,7 +75,8 @@ var csvColumns = strings.Split(
 // statementColumns is how many of csvColumns the table of a single report has.
 const statementColumns = 13
 
-// encodeCSV returns a line for each listing, with the first of csvColumns.
+// encodeCSV returns a line for each listing, with the first of csvColumns. Scripts hand each cell
+// of the column "block" to a firewall, so a listing that blocks several values has a line for each.
 func encodeCSV(reports []Report, columns int) ([]byte, error) {
 	lines := [][]string{csvColumns[:columns]}
 	add := func(kind string, l Listing) {
@@ -87,11 +88,17 @@ func encodeCSV(reports []Report, columns int) ([]byte, error) {
 		if l.isDisputed() {
 			listing = disputed
 		}
-		lines = append(lines, []string{kind, timeCell(t.First), timeCell(t.Last),
-			hotline.EscapeSpreadsheetFormulas(t.Protocol), t.Source, numberCell(uint64(t.SourcePort)),
-			t.Target, numberCell(uint64(t.TargetPort)), numberCell(t.Count),
-			hotline.EscapeSpreadsheetFormulas(l.Indicator + l.Network), status, l.TLP.String(), l.Report.Party,
-			listing, l.Report.ID, hotline.EscapeSpreadsheetFormulas(strings.Join(l.blocked(), " "))}[:columns])
+		blocked := l.blocked()
+		if blocked == nil || columns < len(csvColumns) {
+			blocked = []string{""}
+		}
+		for _, value := range blocked {
+			lines = append(lines, []string{kind, timeCell(t.First), timeCell(t.Last),
+				hotline.EscapeSpreadsheetFormulas(t.Protocol), t.Source, numberCell(uint64(t.SourcePort)),
+				t.Target, numberCell(uint64(t.TargetPort)), numberCell(t.Count),
+				hotline.EscapeSpreadsheetFormulas(l.Indicator + l.Network), status, l.TLP.String(), l.Report.Party,
+				listing, l.Report.ID, hotline.EscapeSpreadsheetFormulas(value)}[:columns])
+		}
 	}
 	listings := Listings(withDropped(reports))
 	for _, l := range listings {

@@ -84,6 +84,9 @@ type Report struct {
 	// the reader's own list, or nil. Neither is marked for blocking.
 	Nodes  []netip.Addr `json:",omitzero"`
 	Spared *spared.List `json:"-"`
+	// Foreign holds those of Networks that a warning gives as its origin, although they are
+	// another member's. What that member lists is not marked for blocking either.
+	Foreign []spared.Foreign `json:",omitzero"`
 
 	// withDropped sets these from the other reports of the case.
 	dropped  droppedValues

@@ -20,19 +20,46 @@ func (r *Report) sparing(o observable) (spared.Reason, []netip.Prefix) {
 	host, _, _ := strings.Cut(o.value, "|")
 	switch o.kind {
 	case "ip-src", "ip-dst", "ip-dst|port":
-		return r.Spared.Network(o.network(), r.Nodes)
-	case "domain", "hostname|port":
+		return r.Spared.Network(o.network(), r.Nodes, r.foreign(o).Listed...)
+	case "domain":
+		_, below := r.Spared.Below(host)
+		return cmp.Or(r.Spared.Domain(host), below), nil
+	case "hostname|port":
 		return r.Spared.Domain(host), nil
 	case "url":
 		// Blocking a single web page does no wider harm. But a URL without a path would block the
 		// whole host, so it is checked as that host.
 		_, address, _ := strings.Cut(o.value, "://")
 		whole, ok := parseObservable(strings.TrimSuffix(cmp.Or(address, o.value), "/"), "host", false)
+		if whole.kind == "domain" {
+			whole.kind = "hostname|port" // the URL blocks no name below its host
+		}
 		if ok && whole.kind != "url" {
 			return r.sparing(whole)
 		}
 	}
 	return r.Spared.Other(o.value), nil
+}
+
+// foreign returns what other members list of an origin network. It is zero for any other value,
+// also for an observed source with the same address.
+func (r *Report) foreign(o observable) spared.Foreign {
+	for _, f := range r.Foreign {
+		if f.Network.String() == o.value {
+			return f
+		}
+	}
+	return spared.Foreign{}
+}
+
+// nameBelow returns a spared name that a block of the value would hit, if the value is a domain
+// that is not spared for its own sake.
+func (r *Report) nameBelow(o observable) string {
+	if o.kind != "domain" || r.Spared.Domain(o.value) != "" {
+		return ""
+	}
+	name, _ := r.Spared.Below(o.value)
+	return name
 }
 
 func (r *Report) spares(o observable) bool {
@@ -59,28 +86,33 @@ var sparedRemarks = map[spared.Reason]string{
 	spared.Node:   "do not block: this would cut a node of the hotline",
 	spared.DNS:    "do not block: this would cut a DNS root server or a large public resolver",
 	spared.Suffix: "do not block: this is a public suffix",
+	spared.Member: "do not block: a member other than the author lists this network as its own",
 	spared.Listed: "do not block: our own list spares this",
 }
 
 // remarkOn returns the remark of a value, and why it is spared.
 func (r *Report) remarkOn(o observable, remark string) string {
 	why, _ := r.sparing(o)
-	if why == "" || remark == "" {
-		return remark + sparedRemarks[why]
+	remarks := []string{remark, sparedRemarks[why]}
+	if name := r.nameBelow(o); name != "" {
+		remarks = append(remarks, "a block would also hit "+name)
 	}
-	return remark + "; " + sparedRemarks[why]
+	return strings.Join(slices.DeleteFunc(remarks, func(text string) bool { return text == "" }), "; ")
 }
 
-// sparedStep returns the time to add to the timestamp of a MISP event: one second if the reports
-// have a spared value, and otherwise 0. An earlier release may have exported the same event with
-// that value marked for blocking, and MISP only accepts an update with a newer timestamp.
+// sparedStep returns the time to add to the timestamp of a MISP event: one second for each spared
+// value. An earlier release or a shorter list may have exported the same event with that value
+// marked for blocking, and MISP only accepts an update with a newer timestamp.
 func sparedStep(reports ...Report) time.Duration {
+	values := map[string]bool{}
 	for _, r := range reports {
-		if slices.ContainsFunc(append(r.observables(), r.sources()...), r.spares) {
-			return time.Second
+		for _, o := range append(r.observables(), r.sources()...) {
+			if r.spares(o) {
+				values[o.value] = true
+			}
 		}
 	}
-	return 0
+	return time.Duration(len(values)) * time.Second
 }
 
 // Spared returns the values of a listing that exports do not mark for blocking, because that would
@@ -91,7 +123,22 @@ func (l *Listing) Spared() (list []spared.Value) {
 	}
 	for _, o := range l.values() {
 		if why, rest := l.Report.sparing(o); why != "" {
-			list = append(list, spared.Value{Text: o.value, Why: why, InPart: rest != nil})
+			list = append(list, spared.Value{Text: o.value, Why: why, InPart: rest != nil,
+				Below: l.Report.nameBelow(o), Parties: strings.Join(l.Report.foreign(o).Parties, ", ")})
+		}
+	}
+	return list
+}
+
+// AboveListed returns the domains of a listing that exports mark for blocking, although the
+// reader's MISP warning list has a name below them.
+func (l *Listing) AboveListed() (list []spared.Value) {
+	if l.Report == nil {
+		return nil
+	}
+	for _, o := range l.values() {
+		if name := l.Report.nameBelow(o); name != "" && l.Report.blocks(o) {
+			list = append(list, spared.Value{Text: o.value, Below: name})
 		}
 	}
 	return list

@@ -24,6 +24,17 @@ func TestAllFormatsSpareTheSame(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	plain, plainErr := spared.Parse([]byte("portal.one.example\nportal.two.example\nblock two.example\nblock dns.quad9.net"))
+	misp, mispErr := spared.Parse([]byte(`{"type": "hostname", "list": ["portal.one.example"]}`))
+	if plainErr != nil || mispErr != nil {
+		t.Fatal(plainErr, mispErr)
+	}
+	above := func(list *spared.List) func(alert, request *Report) {
+		return func(a, q *Report) {
+			a.Indicators = []string{"one.example", "two.example", "www.one.example", "one.example:443", "quad9.net"}
+			a.Spared, q.Spared = list, list
+		}
+	}
 	reflected := func(r *Report) {
 		r.Labels = []string{"incident:c2-server"}
 		r.Traffic.Rows = append(slices.Clip(r.Traffic.Rows), hotline.TrafficRow{Source: "8.8.8.8"}, hotline.TrafficRow{Source: "198.41.0.4"})
@@ -45,6 +56,8 @@ func TestAllFormatsSpareTheSame(t *testing.T) {
 			a.Networks, a.Nodes, q.Nodes = []string{"198.51.100.8/29"}, node, node
 			a.Retracted = q.Time.Add(time.Minute)
 		}},
+		"above our list":                    {sources + " one.example|443 quad9.net two.example www.one.example", above(plain)},
+		"above MISP's list":                 {sources + " one.example one.example|443 two.example www.one.example", above(misp)},
 		"called a node once it was accused": {sources, func(_, q *Report) { q.Nodes = node }},
 	} {
 		reports := copiedCase()
@@ -94,6 +107,24 @@ func TestSparingEndsAnEarlierBlock(t *testing.T) {
 	}
 	if events[1].Event.Timestamp <= events[0].Event.Timestamp {
 		t.Error("MISP would ignore the new version")
+	}
+}
+
+// Promise: MISP gets a newer event for each value that joins the list, not only for the first.
+func TestLongerListGivesANewerEvent(t *testing.T) {
+	r := Report{ID: "01", Party: "XA", Time: time.Unix(1e9, 0), TLP: hotline.TLPAmber,
+		Indicators: []string{"one.example", "two.example"}}
+	last := ""
+	for _, list := range []string{"#", "one.example", "one.example,two.example"} {
+		r.Spared, _ = spared.Parse([]byte(list))
+		var d mispDocument
+		if data, err := Write(MISP, &r); err != nil || json.Unmarshal(data, &d) != nil {
+			t.Fatal(err)
+		}
+		if d.Event.Timestamp <= last {
+			t.Errorf("MISP would ignore the event with the list %q", list)
+		}
+		last = d.Event.Timestamp
 	}
 }
 

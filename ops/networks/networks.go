@@ -30,6 +30,7 @@ type trie interface {
 	Contains(netip.Addr) bool
 	OverlapsPrefix(netip.Prefix) bool
 	Supernets(netip.Prefix) iter.Seq2[netip.Prefix, string]
+	Subnets(netip.Prefix) iter.Seq2[netip.Prefix, string]
 	AllSorted() iter.Seq2[netip.Prefix, string]
 }
 
@@ -69,6 +70,26 @@ func (t *Table) Contains(addr netip.Addr) bool {
 // Overlaps reports whether any address of a network lies in a network of the table.
 func (t *Table) Overlaps(network netip.Prefix) bool {
 	return t.trie != nil && t.trie.OverlapsPrefix(network)
+}
+
+// Within returns the parts of a network that each party lists. They may overlap.
+func (t *Table) Within(network netip.Prefix) map[hotline.Party][]netip.Prefix {
+	if !t.Overlaps(network) {
+		return nil
+	}
+	parts := map[hotline.Party][]netip.Prefix{}
+	add := func(part netip.Prefix, codes string) {
+		for _, party := range split(codes) {
+			parts[party] = append(parts[party], part)
+		}
+	}
+	for _, codes := range t.trie.Supernets(network) {
+		add(network, codes)
+	}
+	for part, codes := range t.trie.Subnets(network) {
+		add(part, codes)
+	}
+	return parts
 }
 
 // Parties returns the parties that list an address, sorted. A narrower network does not beat a

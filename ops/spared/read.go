@@ -2,11 +2,14 @@ package spared
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 
@@ -49,12 +52,13 @@ func (f *File) List() *List {
 	}
 	data, err := chain.ReadFile(f.path, maxFile)
 	if err != nil {
-		return &List{err: fmt.Errorf("the list of spared values cannot be read: %w", err)}
+		return &List{path: f.path, err: fmt.Errorf("the list of spared values cannot be read: %w", err)}
 	}
 	list, err := Parse(data)
 	if err != nil {
-		return &List{err: fmt.Errorf("%s: %w", f.path, err)}
+		list = &List{err: fmt.Errorf("%s: %w", f.path, err)}
 	}
+	list.path = f.path
 	f.list, f.read = list, info
 	return list
 }
@@ -78,6 +82,7 @@ func Parse(data []byte) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
+	b.indexParents()
 	networks, err := b.spare.IPSet()
 	forced, forcedErr := b.force.IPSet()
 	b.networks, b.forcedNetworks = networks.Ranges(), forced.Ranges()
@@ -88,6 +93,23 @@ func Parse(data []byte) (*List, error) {
 type builder struct {
 	List
 	spare, force netipx.IPSetBuilder
+}
+
+// indexParents fills in [List.below]. Of several names below a domain it takes the first in
+// alphabetical order, so that the same list gives the same export.
+func (b *builder) indexParents() {
+	b.below = map[string]string{}
+	for _, names := range []map[string]bool{b.domains, b.exact} {
+		for name := range names {
+			if strings.Count(name, ".") < 2 || b.forced[name] || !domain().MatchString(name) {
+				continue
+			}
+			_, parent, _ := strings.Cut(name, ".")
+			for ; strings.Contains(parent, "."); _, parent, _ = strings.Cut(parent, ".") {
+				b.below[parent] = min(name, cmp.Or(b.below[parent], name))
+			}
+		}
+	}
 }
 
 // maxFaults limits the faulty lines that are collected. A file with more is of another kind.
@@ -181,29 +203,55 @@ func domainIn(entry string) string {
 }
 
 // readWarningList reads MISP's format. Its type says how an entry matches.
+//
+// MISP takes any text as an entry, and its own lists hold typing errors that their user cannot
+// correct. So an entry that fits no value is skipped. So is a top-level domain, which would spare
+// every attacker below it.
 func (b *builder) readWarningList(text []byte) error {
-	lineAt := func(offset int) int { return 1 + bytes.Count(text[:max(0, offset)], []byte("\n")) }
 	var file struct {
-		Type string   `json:"type"`
-		List []string `json:"list"`
+		Type string         `json:"type"`
+		List warningEntries `json:"list"`
 	}
 	err := json.Unmarshal(text, &file)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return strict.Faults{{Line: lineAt(int(syntax.Offset) - 1), Text: "this is no valid JSON: " + err.Error()}}
+		line := 1 + bytes.Count(text[:max(0, syntax.Offset-1)], []byte("\n"))
+		return strict.Faults{{Line: line, Text: "this is no valid JSON: " + err.Error()}}
 	}
 	if err != nil || file.List == nil {
-		return errors.New(`this is no MISP warning list: it needs "list", with a text for each entry`)
+		return errors.New(`this is no MISP warning list: it needs "list", as in MISP's export of a list as JSON`)
 	}
 	if file.Type != "cidr" && file.Type != "hostname" && file.Type != "string" {
 		return fmt.Errorf("a warning list of type %.40q is not read: take one of type cidr, hostname or string", file.Type)
 	}
+	b.isMISP = true
 	for _, entry := range file.List {
-		if !b.addWarningEntry(file.Type, strings.TrimSpace(entry)) {
-			return strict.Faults{{Line: lineAt(bytes.Index(text, []byte(`"`+entry+`"`))),
-				Text: fmt.Sprintf("%.80q does not fit a list of type %s: correct or remove it", entry, file.Type)}}
+		entry = strings.TrimSpace(entry)
+		if entry == "" || !b.addWarningEntry(file.Type, entry) {
+			b.skipped++
 		}
 	}
+	if b.skipped > 0 && b.skipped == len(file.List) {
+		return fmt.Errorf("no entry fits a list of type %s: correct the type, or take another list", file.Type)
+	}
 	return nil
+}
+
+// warningEntries is the "list" of a warning list: an array of values, or an object that maps each
+// value to a comment. An element that is no text is left empty.
+type warningEntries []string
+
+func (w *warningEntries) UnmarshalJSON(data []byte) error {
+	if data[0] == '{' {
+		var comments map[string]json.RawMessage
+		err := json.Unmarshal(data, &comments)
+		*w = slices.AppendSeq([]string{}, maps.Keys(comments))
+		return err
+	}
+	err := json.Unmarshal(data, (*[]string)(w))
+	if _, wrongType := errors.AsType[*json.UnmarshalTypeError](err); wrongType && data[0] == '[' {
+		return nil
+	}
+	return err
 }
 
 func (b *builder) addWarningEntry(listType, entry string) (ok bool) {

@@ -45,7 +45,9 @@ func TestListsAsPeopleSaveThem(t *testing.T) {
 			"198.51.100.0/24": "own-list [198.51.100.64/26 198.51.100.128/25]", "192.0.2.0/30": "node [192.0.2.0/32 192.0.2.2/31]",
 			"8.8.8.8": "", "8.8.4.4": "dns", "2001:503:ba3e::2:30": "dns", "a.root-servers.net": "dns",
 			"www.xn--bcher-kva.example": "own-list", "axn--bcher-kva.example": "",
-			"co.uk": "", "org.uk": "suffix", "bad.org.uk": "", "github.io": "",
+			"co.uk": "", "org.uk": "suffix", "bad.org.uk": "", "9.9.9.10": "dns", "1.1.1.2": "dns",
+			"github.io": "suffix", "bad.github.io": "", "compute-1.amazonaws.com": "suffix",
+			"ec2-192-0-2-9.compute-1.amazonaws.com": "",
 		} {
 			if got := decide(l, value); got != want {
 				t.Errorf("%s: %s is %q, want %q", name, value, got, want)
@@ -68,12 +70,29 @@ func TestWarningLists(t *testing.T) {
 	}
 }
 
+// Promise: MISP takes any text as an entry, so an odd one is skipped and counted, and spares nothing.
+func TestOddEntriesOfAWarningList(t *testing.T) {
+	for list, skipped := range map[string]int{
+		`[".bank", "one.example", "0/24.2.0.192.example.net", "", 7]`: 4,
+		`{"one.example": "our portal", "bank": null}`:                 1,
+	} {
+		l, err := Parse([]byte(`{"type": "hostname", "list": ` + list + `}`))
+		if err != nil {
+			t.Errorf("%s: %v", list, err)
+			continue
+		}
+		if decide(l, "www.one.example") != "own-list" || decide(l, "bad.bank") != "" || l.Skipped() != skipped {
+			t.Errorf("%s: %d skipped", list, l.Skipped())
+		}
+	}
+}
+
 // Promise: a faulty list is refused with the place of the fault, and never read in part.
 func TestFaultyListIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"198.51.100.1\n\n198.51.100.300": "line 3", "address\n198.51.100.1": "line 1", "a.example\n198.51.100.9/24": "line 2",
 		"198.51.100.1 our resolver": "line 1", "198.51.100.1,our resolver": "line 1", "block": "line 1", "https://a.example/": "line 1",
-		"{\"type\": \"cidr\", \"list\": [\n\"198.51.100.1\",\n\"a.example\"]}": "line 3", "{\"list\": [\n\"a.example\",\n]}": "line 3",
+		"{\"type\": \"cidr\", \"list\": [\"a.example\"]}": "no entry", "a.example\n.gov": "line 2", "{\"list\": [\n\"a.example\",\n]}": "line 3",
 		"": "empty", `{"type": "regex", "list": []}`: "regex", `{"Event": {}}`: "no MISP warning list",
 	} {
 		if _, err := Parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {

@@ -35,7 +35,7 @@ var releasedNames = map[string]int{
 	"ops/deploy":             1,
 	"ops/drill":              50,
 	"ops/enclosed":           5,
-	"ops/indicators":         37,
+	"ops/indicators":         38,
 	"ops/ladder":             13,
 	"ops/manual":             2,
 	"ops/officer":            440,

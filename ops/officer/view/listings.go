@@ -74,26 +74,42 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 	return append(advice, p.SparedAdvice(list)...)
 }
 
-// SparedAdvice says which values exports do not mark for blocking, and why.
+// SparedAdvice says which values exports do not mark for blocking, and why. It also names the
+// domains that they do mark, although a name on our list lies below.
 func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
-	var values []spared.Value
+	if len(list) == 0 || list[0].Report == nil {
+		return nil
+	}
+	ours := list[0].Report.Spared
+	file := OneLine(ours.Path()) // a feed of the bridge may follow another list
+	var values, above []spared.Value
 	for _, l := range list {
 		if l.State != indicators.Retracted {
 			values = append(values, l.Spared()...)
+			above = append(above, l.AboveListed()...)
 		}
 	}
-	alike := func(v spared.Value) spared.Value { return spared.Value{Why: v.Why, InPart: v.InPart} }
+	alike := func(v spared.Value) spared.Value {
+		v.Text = ""
+		return v
+	}
 	for _, same := range seq.Group(seq.Unique(values), alike) {
-		text := codebook.Key("write.spared")
-		if same[0].InPart {
+		first, text := same[0], codebook.Key("write.spared")
+		if first.InPart {
 			text = "write.spared-in-part"
 		}
+		why := p.Text(codebook.Key("write.spared-"+first.Why), "file", file, "parties", first.Parties)
+		if first.Below != "" {
+			why = p.Text("write.spared-below", "name", first.Below, "why", why)
+		}
 		names := seq.Map(same, func(v spared.Value) string { return Cut(OneLine(v.Text), maxAdvisedLength) })
-		advice = append(advice, p.Text(text, "list", strings.Join(seq.Abridge(names, maxAdvised), ", "),
-			"why", p.Text(codebook.Key("write.spared-"+same[0].Why))))
+		advice = append(advice, p.Text(text, "list", strings.Join(seq.Abridge(names, maxAdvised), ", "), "why", why))
 	}
-	if len(list) > 0 && list[0].Report != nil && list[0].Report.Spared.Err() != nil {
-		advice = append(advice, p.Text("write.spared-unread", "why", OneLine(list[0].Report.Spared.Err().Error())))
+	for _, v := range seq.Unique(above) {
+		advice = append(advice, p.Text("write.spared-above-listed", "domain", v.Text, "name", v.Below, "file", file))
+	}
+	if err := ours.Err(); err != nil {
+		advice = append(advice, p.Text("write.spared-unread", "why", OneLine(err.Error())))
 	}
 	return advice
 }

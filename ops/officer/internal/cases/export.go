@@ -53,7 +53,9 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 	if by := v.Item.Retracted; by != nil {
 		r.Retracted = time.UnixMilli(int64(by.Issued))
 	}
-	return r, s.CompleteReport(ctx, &v.Item, st, r)
+	err = s.CompleteReport(ctx, &v.Item, st, r)
+	s.warnOfSkipped(r.Spared)
+	return r, err
 }
 
 func (s *Reader) historyWithOrigins(ctx context.Context, id hotline.CaseID) (*history.Case, error) {
@@ -99,6 +101,7 @@ func (s *Reader) ExportCase(ctx context.Context, id hotline.CaseID, format strin
 	if len(reports) == 0 {
 		return nil, failure.Say(hotline.CodeUnreadable, "hotline show "+id.ID.Short()+" shows what the case holds", "no-addresses")
 	}
+	s.warnOfSkipped(reports[0].Spared)
 	return indicators.WriteCase(format, id.Key(), reports)
 }
 

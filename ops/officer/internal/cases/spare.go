@@ -6,12 +6,17 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/spared"
 )
 
 // CompleteReport gives the report of a statement what its export needs from our log and our
@@ -19,6 +24,15 @@ import (
 func (s *Reader) CompleteReport(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, r *indicators.Report) (err error) {
 	if err := s.addSpared(ctx, it, st, r); err != nil {
 		return err
+	}
+	if st.InCase() != nil && len(r.Networks) > 0 {
+		c, err := s.History(ctx, *st.InCase())
+		if err != nil {
+			return err
+		}
+		if r.Foreign, err = s.foreignNetworks(ctx, c, r.Networks); err != nil {
+			return err
+		}
 	}
 	if st.InCase() != nil && (!r.Retracted.IsZero() || r.Nodes != nil) {
 		r.Case, err = s.CaseReports(ctx, *st.InCase())
@@ -29,6 +43,14 @@ func (s *Reader) CompleteReport(ctx context.Context, it *desk.InboxItem, st *hot
 // reportsOf returns the reports of a case that accept admits, with the values to spare.
 func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*hotline.Statement) bool) ([]indicators.Report, error) {
 	reports := c.Reports(accept)
+	var networks []string
+	for _, r := range reports {
+		networks = seq.Union(networks, r.Networks)
+	}
+	foreign, err := s.foreignNetworks(ctx, c, networks)
+	if err != nil {
+		return nil, err
+	}
 	for _, e := range c.Entries {
 		id := e.ID.String()
 		i := slices.IndexFunc(reports, func(r indicators.Report) bool { return r.ID == id })
@@ -38,8 +60,54 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 		if err := s.addSpared(ctx, &e.InboxItem, e.Statement, &reports[i]); err != nil {
 			return nil, err
 		}
+		for _, f := range foreign {
+			if slices.Contains(reports[i].Networks, f.Network.String()) {
+				reports[i].Foreign = append(reports[i].Foreign, f)
+			}
+		}
 	}
 	return reports, nil
+}
+
+// foreignNetworks returns those of some networks of a case that a warning has given as its origin,
+// although they were another member's.
+//
+// The first statement that names a network decides. So a request that repeats the warning does not
+// block the network after all. And a party cannot unblock a network by listing it once it has been
+// accused.
+func (s *Reader) foreignNetworks(ctx context.Context, c *history.Case, networks []string) (list []spared.Foreign, _ error) {
+	for _, e := range c.Entries {
+		facts := view.IncidentFactsOf(e.Body)
+		if facts == nil || len(e.To) == 0 {
+			continue
+		}
+		later := seq.Without(networks, facts.Networks...)
+		named := seq.Without(networks, later...)
+		networks = later
+		if len(named) == 0 || !casefile.IsReport(e.Kind) {
+			continue
+		}
+		// Usually the networks are the author's, and then the lists of third members do not count.
+		// With many members it is slow to read them all.
+		owners, err := query.OwnersBefore(ctx, s.Log, e.Index, e.From, s.Party())
+		if err == nil && slices.ContainsFunc(indicators.Networks(named), func(p netip.Prefix) bool {
+			return !p.IsSingleIP() && !owners.Covers(e.From, p)
+		}) {
+			owners, err = query.OwnersBefore(ctx, s.Log, e.Index)
+		}
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, owners.Foreign(named, e.From, s.Party())...)
+	}
+	return list, nil
+}
+
+// warnOfSkipped tells whoever exports that our list has entries which spare nothing.
+func (s *Reader) warnOfSkipped(list *spared.List) {
+	if list.Skipped() > 0 {
+		s.Warn(failure.Say(failure.CodeFile, "", "spared-skipped", "file", list.Path(), "count", list.Skipped()))
+	}
 }
 
 // addSpared gives a report our own list, and the members' nodes that its values cover.

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/view"
 )
@@ -27,13 +28,32 @@ func ignoreSkip(*desk.InboxItem, error) {}
 func (s *Log) ForEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
 ) error {
+	return s.forEachSelected(ctx, selection{kind: k, since: since}, skip, take)
+}
+
+// selection names statements of one kind.
+type selection struct {
+	kind   hotline.Kind
+	since  hotline.Time
+	before uint64          // only those below this index of the log, unless it is 0
+	from   []hotline.Party // only those of these parties, unless it is nil
+}
+
+// forEachSelected is like [Log.ForEachRecent], for a narrower selection.
+func (s *Log) forEachSelected(ctx context.Context, only selection,
+	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
+) error {
+	k, since := only.kind, only.since
 	// For each party, when the newest statement that this scan has accepted was signed.
 	signed := map[hotline.Party]hotline.Time{}
 	actual := map[hotline.Party]bool{} // whether that statement is ACTUAL
-	return s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+	return s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since, Before: only.before},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Time < since {
 				return false, nil
+			}
+			if only.from != nil && !slices.Contains(only.from, it.From) {
+				return true, nil
 			}
 			isActual, newest := it.Status == hotline.Actual, signed[it.From]
 			if isActual && !actual[it.From] {
@@ -127,6 +147,10 @@ func (s *Log) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, err
 // NetworksByParty is like Networks, but includes our party. unread holds the other parties that
 // have sent lists, of which none can be read.
 func (s *Log) NetworksByParty(ctx context.Context) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
+	return s.networkLists(ctx, selection{kind: hotline.KindNetworks})
+}
+
+func (s *Log) networkLists(ctx context.Context, only selection) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
 	type list struct {
 		from hotline.Party
 		id   hotline.ID
@@ -134,7 +158,7 @@ func (s *Log) NetworksByParty(ctx context.Context) (_ map[hotline.Party]*Network
 	found := map[hotline.Party]*NetworkList{}
 	parts, newest := map[list]map[uint64]hotline.NetworkText{}, map[list]hotline.Time{}
 	skip := func(it *desk.InboxItem, _ error) { unread = append(unread, it.From) }
-	err := s.ForEachRecent(ctx, hotline.KindNetworks, 0, skip, func(it *desk.InboxItem, body hotline.Body) bool {
+	err := s.forEachSelected(ctx, only, skip, func(it *desk.InboxItem, body hotline.Body) bool {
 		n := body.(*hotline.Networks)
 		of := list{it.From, n.List}
 		if parts[of] == nil {
@@ -173,6 +197,28 @@ func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
 		return nil, err
 	}
 	delete(lists, s.Party()) // ours come from the settings
+	return s.ownersOf(lists, unread)
+}
+
+// OwnersBefore returns the owners of addresses by the lists that our log had before an index, and
+// by our settings. If parties are given, it reads only their lists. Unlike [Log.ReadAddressOwners],
+// it includes the list that we have sent: the profile of a program may name no networks.
+func OwnersBefore(ctx context.Context, s *Log, index uint64, parties ...hotline.Party) (*history.Owners, error) {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	if parties == nil {
+		all := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindNetworks}, Before: index}
+		s.Conn.Client.Expect(ctx, needs.Gather(all, desk.OnlyLatest, 0))
+	}
+	lists, unread, err := s.networkLists(ctx, selection{kind: hotline.KindNetworks, before: index, from: parties})
+	if err != nil {
+		return nil, err
+	}
+	return s.ownersOf(lists, unread)
+}
+
+// ownersOf returns the owners of addresses by some lists, and by our settings.
+func (s *Log) ownersOf(lists map[hotline.Party]*NetworkList, unread []hotline.Party) (*history.Owners, error) {
 	o := &history.Owners{Unread: unread}
 	for party, list := range lists {
 		networks, err := list.Networks.Prefixes()

@@ -108,7 +108,7 @@ func (x *adviser) addWrongAct() {
 }
 
 // addNotBlocked names the indicators that the reader's exports keep from blocking, because they
-// cover a victim or are always spared, and the sources that may be victims.
+// cover a victim or are spared, and the sources that may be victims.
 func (x *adviser) addNotBlocked() {
 	if view.IncidentFactsOf(x.Body) == nil {
 		return
@@ -116,6 +116,9 @@ func (x *adviser) addNotBlocked() {
 	var list, advice, spared []string
 	for _, part := range compose.SplitByAddressees(x.Message) {
 		report := history.ReportOf(&hotline.Statement{Header: x.Header}, part.Body)
+		if casefile.IsReport(x.Header.Kind) && x.Around.Owners != nil {
+			report.Foreign = x.Around.Owners.Foreign(report.Networks, x.signer.Party(), part.To...)
+		}
 		list = append(list, report.IndicatorsCoveringVictims()...)
 		listings := indicators.Listings([]indicators.Report{*report})
 		advice = append(advice, x.format.ListingAdvice(listings)...)

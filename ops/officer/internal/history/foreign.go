@@ -1,0 +1,69 @@
+package history
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+
+	"go4.org/netipx"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/spared"
+)
+
+// Foreign returns those origin networks of a warning that are not its author's, but wholly or in
+// part another member's. An officer who enters the attacked network there would otherwise make the
+// victim block itself.
+//
+// The lists of the readers always count. A third member could list the whole internet, so its list
+// does not count against the author's own, and not for a single address, which accuses one host.
+func (o *Owners) Foreign(networks []string, author hotline.Party, readers ...hotline.Party) (list []spared.Foreign) {
+	for _, text := range networks {
+		network, err := netip.ParsePrefix(text)
+		if err != nil {
+			continue
+		}
+		parts := o.lists.Within(network)
+		var parties []string
+		var listed netipx.IPSetBuilder
+		for _, party := range slices.Sorted(maps.Keys(parts)) {
+			var theirs []netip.Prefix
+			switch {
+			case party == author:
+			case slices.Contains(readers, party):
+				theirs = parts[party]
+			case !network.IsSingleIP():
+				theirs = without(parts[party], parts[author])
+			}
+			if len(theirs) > 0 {
+				parties = append(parties, string(party))
+			}
+			for _, part := range theirs {
+				listed.AddPrefix(part)
+			}
+		}
+		if parties != nil {
+			set, _ := listed.IPSet() // it fails only for invalid prefixes
+			list = append(list, spared.NewForeign(network, parties, set.Prefixes()))
+		}
+	}
+	return list
+}
+
+// Covers reports whether the list of a party holds all of a network.
+func (o *Owners) Covers(party hotline.Party, network netip.Prefix) bool {
+	return len(without([]netip.Prefix{network}, o.lists.Within(network)[party])) == 0
+}
+
+// without returns the addresses of some networks that are in none of the others.
+func without(networks, others []netip.Prefix) []netip.Prefix {
+	var b netipx.IPSetBuilder
+	for _, p := range networks {
+		b.AddPrefix(p)
+	}
+	for _, p := range others {
+		b.RemovePrefix(p)
+	}
+	set, _ := b.IPSet() // it fails only for invalid prefixes
+	return set.Prefixes()
+}
