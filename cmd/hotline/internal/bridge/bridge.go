@@ -61,9 +61,11 @@ func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error
 			return nil, officer.Refuse(hotline.CodeDenied, "lower the target's tlp, or give the key another role",
 				"target %s is to get %s, but %s reads only up to %s", cfg.Name, cfg.TLP, s.Self.Name, who.Ceiling())
 		}
-		cfg.Spared = cmp.Or(cfg.Spared, s.Settings.Spared)
 		t := &target{targetConfig: cfg, client: c, find: find, dir: filepath.Join(b.dir, cfg.Name),
 			log: log.With("target", cfg.Name)}
+		if cfg.Kind == kindFeed {
+			t.list = openList(cmp.Or(cfg.Spared, s.Settings.Spared))
+		}
 		if t.sink, err = newSink(t, language); err != nil {
 			return nil, officer.Refuse(officer.CodeFile, "correct "+ConfigFile, "target %s: %v", cfg.Name, err)
 		}
@@ -105,6 +107,14 @@ const codeTarget hotline.Code = "target"
 
 // forEachTarget runs f for all targets concurrently, while no other bridge can use their state.
 func (b *Bridge) forEachTarget(f func(*target) error) error {
+	for _, t := range b.targets {
+		// Without its list, a feed would mark for blocking what the team has listed.
+		if fault := t.list.fault(); fault != "" {
+			return officer.Refuse(officer.CodeFile, "correct the list, or its name in "+ConfigFile,
+				"target %s: %s", t.Name, fault)
+		}
+		t.logList()
+	}
 	if err := os.MkdirAll(b.dir, 0o700); err != nil {
 		return err
 	}
@@ -142,6 +152,11 @@ type Status struct {
 	Oldest  hotline.Time `json:"oldest,omitempty"`  // when the oldest waiting statement was logged
 	Error   string       `json:"error,omitempty"`   // why the last attempt failed
 	Refused string       `json:"refused,omitempty"` // which addresses the last mail has missed
+
+	// Spared is the file of a feed's spared values, and SparedError says why it cannot be used.
+	Spared      string `json:"spared,omitempty"`
+	SparedError string `json:"spared_error,omitempty"`
+	Skipped     int    `json:"spared_skipped,omitempty"` // its entries that cannot be used
 }
 
 // maxLag is how long a statement may wait before its target counts as failing, in milliseconds.
@@ -156,6 +171,9 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 			return nil, err
 		}
 		s := Status{Target: t.Name, Cursor: p.Cursor, Error: p.Error, Refused: p.Refused}
+		// The running bridge may lack a permission that this process has, so its word counts too.
+		s.SparedError = cmp.Or(t.list.fault(), p.SparedError)
+		s.Spared, s.Skipped = t.list.latest.Path(), t.list.latest.Skipped()
 		for e, err := range t.client.Events(ctx, p.Cursor) {
 			if err != nil {
 				return nil, fmt.Errorf("target %s: %w", t.Name, err)
@@ -176,6 +194,10 @@ func (s *Status) CheckHealth(now hotline.Time) error {
 	switch {
 	case s.Error != "":
 		return officer.Refuse(codeTarget, "nothing is lost: correct the cause", "target %s fails: %s", s.Target, s.Error)
+	case s.SparedError != "":
+		return officer.Refuse(officer.CodeFile,
+			"correct the list; until then a running bridge keeps the last good one, and a stopped one does not start",
+			"target %s cannot use its list of spared values: %s", s.Target, s.SparedError)
 	case s.Refused != "":
 		return officer.Refuse(codeTarget, "correct or remove the address; this ends with the next mail",
 			"target %s reaches only some of its addresses: %s", s.Target, s.Refused)

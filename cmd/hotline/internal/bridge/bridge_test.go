@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -68,7 +70,7 @@ func statementItem(n byte, kind hotline.Kind, from hotline.Party, label hotline.
 }
 
 func TestFeed(t *testing.T) {
-	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{hotline.TLPRed}}
+	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{hotline.TLPRed}, list: new(sparedList)}
 	alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "one.example.com")
 	path := filepath.Join(f.dir, indicators.CaseUUID(alert.event.Case.Key())+".json")
 	deliver := func(items ...*outgoingStatement) []byte {
@@ -110,7 +112,7 @@ func TestFeed(t *testing.T) {
 // feedOf returns a feed with a ceiling, and a function that reads the event of statementItem's
 // case.
 func feedOf(t *testing.T, label hotline.TLP) (*feed, func() string) {
-	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{label}}
+	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{label}, list: new(sparedList)}
 	if err := f.initStorage(); err != nil {
 		t.Fatal(err)
 	}
@@ -209,29 +211,45 @@ func TestWithheldRetractionEndsItsAlert(t *testing.T) {
 	}
 }
 
-// Promise: a feed flags nothing that its list spares, also in the events that it had before, and
-// does not start without that list.
-func TestFeedFollowsItsList(t *testing.T) {
-	list, err := load(t, feedTarget+"tlp = 'RED'\nspared = 'ours.txt'\n")
-	if err != nil {
-		t.Fatal(err)
-	}
-	k := &target{targetConfig: list[0]}
-	if _, err := newSink(k, "en"); err == nil {
-		t.Error("a missing list counts as empty")
-	}
-	if err := os.WriteFile(k.Spared, []byte("example.com\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	configured, err := newSink(k, "en")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f, event := feedOf(t, hotline.TLPRed)
-	err = f.deliver(t.Context(), statementItem(2, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "one.example.com"))
-	before := event()
-	f.spared = configured.(*feed).spared
-	if err != nil || f.initStorage() != nil || !strings.Contains(before, `"to_ids": true`) || strings.Contains(event(), `"to_ids": true`) {
-		t.Errorf("%v; before:\n%s\nafter:\n%s", err, before, event())
-	}
+// Promise: a feed takes a changed list, but neither one with a fault nor one that is half written.
+func TestOnlyAWholeListIsTaken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "ours.txt")
+		write := func(text string) {
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write("one.example")
+		l := openList(path)
+		change := func(act func()) error {
+			ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+			defer stop()
+			return l.untilChanged(ctx, func(ctx context.Context) error {
+				act()
+				<-ctx.Done()
+				return nil
+			})
+		}
+		err := change(func() {
+			write("two.example\n")
+			time.Sleep(listPoll + listPoll/2)
+			write("two.example\none.example\n")
+		})
+		if err != errListChanged || l.good.Domain("one.example") == "" || l.good.Domain("two.example") == "" {
+			t.Errorf("the whole list was not taken: %v", err)
+		}
+		good := l.good
+		for name, act := range map[string]func(){
+			"faulty":  func() { write("198.51.100.300") },
+			"missing": func() { os.Remove(path) },
+		} {
+			if err := change(act); err != errListChanged || l.fault() == "" || l.good != good {
+				t.Errorf("a %s list: %v, fault %q", name, err, l.fault())
+			}
+			if err := change(func() {}); err != nil {
+				t.Errorf("a list that stays %s: %v", name, err)
+			}
+		}
+	})
 }

@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/spared"
 )
 
 // feed keeps a MISP feed directory with one event for each case. The directory is derived from the
@@ -29,7 +28,7 @@ type feed struct {
 	cases   string // directory with one caseRecord for each case
 	ceiling tlpCeiling
 	publish bool
-	spared  *spared.List // or nil
+	list    *sparedList
 
 	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
 	hashes   map[string][]byte          // its lines of hashes.csv, by event UUID
@@ -201,7 +200,7 @@ func (f *feed) nextVersion(r *caseRecord) (*indicators.FeedEvent, error) {
 	}
 	reports := r.currentReports()
 	for i := range reports {
-		reports[i].Spared = f.spared
+		reports[i].Spared = f.list.good
 	}
 	if len(reports)+len(options.Earlier) == 0 {
 		return nil, nil

@@ -172,7 +172,7 @@ func (x *followedFeed) retract(n byte, label hotline.TLP) {
 // restart starts the bridge again. With replay, its state has been removed before.
 func (x *followedFeed) restart(ceiling hotline.TLP, replay bool, afterEach ...func()) {
 	x.Helper()
-	x.feed = &feed{dir: x.dir, cases: x.cases, ceiling: tlpCeiling{ceiling}, publish: x.publish}
+	x.feed = &feed{dir: x.dir, cases: x.cases, ceiling: tlpCeiling{ceiling}, publish: x.publish, list: x.list}
 	var again []*outgoingStatement
 	if replay {
 		x.must(os.RemoveAll(x.cases))

@@ -11,18 +11,13 @@ import (
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/page"
-	"example.org/hotline/ops/spared"
 )
 
 // newSink returns the sink for a target's kind.
 func newSink(t *target, language string) (sink, error) {
 	if t.Kind == kindFeed {
-		f := &feed{dir: t.Dir, cases: filepath.Join(t.dir, "cases"), ceiling: t.TLP, publish: t.Publish}
-		if t.Spared != "" {
-			// The list is read once, so that all events follow the same version of it.
-			f.spared = spared.NewFile(t.Spared).List()
-		}
-		return f, f.spared.Err()
+		return &feed{dir: t.Dir, cases: filepath.Join(t.dir, "cases"), ceiling: t.TLP, publish: t.Publish,
+			list: &t.list}, nil
 	}
 	send, err := page.NewForwarder(&t.Page)
 	if t.Kind == kindWebhook {

@@ -53,7 +53,8 @@ type target struct {
 	// find looks up a statement in the log by its id.
 	find func(context.Context, hotline.ID) (*hotline.Statement, error)
 	sink sink
-	dir  string // directory of the target's stored state
+	list sparedList // zero unless the sink is a feed
+	dir  string     // directory of the target's stored state
 	log  *slog.Logger
 
 	pause   time.Duration // delay before the next attempt; 0 while the target works
@@ -66,12 +67,36 @@ type progress struct {
 	Error  string `json:"error,omitempty"`
 	// Refused says which addresses the last mail has missed.
 	Refused string `json:"refused,omitempty"`
+	// SparedError says why the feed keeps an earlier list of spared values.
+	SparedError string `json:"spared_error,omitempty"`
 }
 
 const progressFile = "cursor.json"
 
-// followLog delivers statements until ctx ends, or until the group denies the key.
+// followLog delivers statements until ctx ends, or until the group denies the key. After a change
+// of the list of spared values it begins again, which publishes all events of a feed anew.
 func (t *target) followLog(ctx context.Context) error {
+	for {
+		err := t.list.untilChanged(ctx, t.deliverAndRetry)
+		if !errors.Is(err, errListChanged) {
+			return err
+		}
+		t.logList()
+	}
+}
+
+func (t *target) logList() {
+	switch list := t.list.latest; {
+	case list == nil:
+	case list.Err() != nil:
+		t.log.Error("the feed keeps its earlier list of spared values: correct the file", "why", t.list.fault())
+	default:
+		t.log.Info("the feed follows its list of spared values", "file", list.Path(), "skipped", list.Skipped())
+	}
+}
+
+// deliverAndRetry is followLog for one version of the list.
+func (t *target) deliverAndRetry(ctx context.Context) error {
 	for {
 		err := t.deliverAll(ctx, t.client.Follow)
 		if ctx.Err() != nil {
@@ -227,7 +252,8 @@ func (t *target) loadProgress() (p progress, err error) {
 }
 
 func (t *target) recordSuccess(cursor string) error {
-	if err := writeJSON(filepath.Join(t.dir, progressFile), progress{Cursor: cursor, Refused: t.refused}); err != nil {
+	p := progress{Cursor: cursor, Refused: t.refused, SparedError: t.list.fault()}
+	if err := writeJSON(filepath.Join(t.dir, progressFile), p); err != nil {
 		return err
 	}
 	if t.pause > 0 {

@@ -58,7 +58,7 @@ func newBridgeCmd(a *cli.App) *cobra.Command {
 	}
 	once := cmd.Flags().Bool("once", false, "stop at the end of the log; exit with 1 if a target fails")
 	status := cmd.Flags().Bool("status", false,
-		"deliver nothing: show what waits; exit with 1 if a target fails or is over a minute behind")
+		"deliver nothing: show what waits; exit with 1 if a target or its list fails, or it is over a minute behind")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if *once && *status {
 			return cli.NewUsageError("--once and --status: give one of them")
@@ -103,6 +103,14 @@ func showBridgeStatus(ctx context.Context, s *cli.Session, b *bridge.Bridge) err
 			}
 			if t.Refused != "" {
 				fmt.Fprintf(w, "; NOT TO ALL: %s", view.OneLine(t.Refused))
+			}
+			switch {
+			case t.SparedError != "":
+				fmt.Fprintf(w, "; NEW LIST NOT USED: %s", view.OneLine(t.SparedError))
+			case t.Skipped > 0:
+				fmt.Fprintf(w, "; spares %s (entries skipped: %d)", view.OneLine(t.Spared), t.Skipped)
+			case t.Spared != "":
+				fmt.Fprintf(w, "; spares %s", view.OneLine(t.Spared))
 			}
 			fmt.Fprintln(w)
 		}
