@@ -100,7 +100,7 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 		}
 		why := p.Text(codebook.Key("write.spared-"+first.Why), "file", file, "parties", first.Parties)
 		if first.Below != "" {
-			why = p.Text("write.spared-below", "name", first.Below, "why", why)
+			why = p.Isolate(first.Below) + " (" + why + ")"
 		}
 		names := seq.Map(same, func(v spared.Value) string { return Cut(OneLine(v.Text), maxAdvisedLength) })
 		advice = append(advice, p.Text(text, "list", strings.Join(seq.Abridge(names, maxAdvised), ", "), "why", why))

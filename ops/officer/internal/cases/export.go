@@ -54,7 +54,7 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 		r.Retracted = time.UnixMilli(int64(by.Issued))
 	}
 	err = s.CompleteReport(ctx, &v.Item, st, r)
-	s.warnOfSkipped(r.Spared)
+	warnOfSkipped(s, r.Spared)
 	return r, err
 }
 
@@ -101,7 +101,7 @@ func (s *Reader) ExportCase(ctx context.Context, id hotline.CaseID, format strin
 	if len(reports) == 0 {
 		return nil, failure.Say(hotline.CodeUnreadable, "hotline show "+id.ID.Short()+" shows what the case holds", "no-addresses")
 	}
-	s.warnOfSkipped(reports[0].Spared)
+	warnOfSkipped(s, reports[0].Spared)
 	return indicators.WriteCase(format, id.Key(), reports)
 }
 

@@ -30,7 +30,7 @@ func (s *Reader) CompleteReport(ctx context.Context, it *desk.InboxItem, st *hot
 		if err != nil {
 			return err
 		}
-		if r.Foreign, err = s.foreignNetworks(ctx, c, r.Networks); err != nil {
+		if r.Foreign, err = foreignNetworks(ctx, s, c, r.Networks); err != nil {
 			return err
 		}
 	}
@@ -47,7 +47,7 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 	for _, r := range reports {
 		networks = seq.Union(networks, r.Networks)
 	}
-	foreign, err := s.foreignNetworks(ctx, c, networks)
+	foreign, err := foreignNetworks(ctx, s, c, networks)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 // The first statement that names a network decides. So a request that repeats the warning does not
 // block the network after all. And a party cannot unblock a network by listing it once it has been
 // accused.
-func (s *Reader) foreignNetworks(ctx context.Context, c *history.Case, networks []string) (list []spared.Foreign, _ error) {
+func foreignNetworks(ctx context.Context, s *Reader, c *history.Case, networks []string) (list []spared.Foreign, _ error) {
 	for _, e := range c.Entries {
 		facts := view.IncidentFactsOf(e.Body)
 		if facts == nil || len(e.To) == 0 {
@@ -104,7 +104,7 @@ func (s *Reader) foreignNetworks(ctx context.Context, c *history.Case, networks 
 }
 
 // warnOfSkipped tells whoever exports that our list has entries which spare nothing.
-func (s *Reader) warnOfSkipped(list *spared.List) {
+func warnOfSkipped(s *Reader, list *spared.List) {
 	if list.Skipped() > 0 {
 		s.Warn(failure.Say(failure.CodeFile, "", "spared-skipped", "file", list.Path(), "count", list.Skipped()))
 	}

@@ -28,7 +28,7 @@ func ignoreSkip(*desk.InboxItem, error) {}
 func (s *Log) ForEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
 ) error {
-	return s.forEachSelected(ctx, selection{kind: k, since: since}, skip, take)
+	return forEachSelected(ctx, s, selection{kind: k, since: since}, skip, take)
 }
 
 // selection names statements of one kind.
@@ -40,7 +40,7 @@ type selection struct {
 }
 
 // forEachSelected is like [Log.ForEachRecent], for a narrower selection.
-func (s *Log) forEachSelected(ctx context.Context, only selection,
+func forEachSelected(ctx context.Context, s *Log, only selection,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
 ) error {
 	k, since := only.kind, only.since
@@ -147,10 +147,10 @@ func (s *Log) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, err
 // NetworksByParty is like Networks, but includes our party. unread holds the other parties that
 // have sent lists, of which none can be read.
 func (s *Log) NetworksByParty(ctx context.Context) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
-	return s.networkLists(ctx, selection{kind: hotline.KindNetworks})
+	return networkLists(ctx, s, selection{kind: hotline.KindNetworks})
 }
 
-func (s *Log) networkLists(ctx context.Context, only selection) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
+func networkLists(ctx context.Context, s *Log, only selection) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
 	type list struct {
 		from hotline.Party
 		id   hotline.ID
@@ -158,7 +158,7 @@ func (s *Log) networkLists(ctx context.Context, only selection) (_ map[hotline.P
 	found := map[hotline.Party]*NetworkList{}
 	parts, newest := map[list]map[uint64]hotline.NetworkText{}, map[list]hotline.Time{}
 	skip := func(it *desk.InboxItem, _ error) { unread = append(unread, it.From) }
-	err := s.forEachSelected(ctx, only, skip, func(it *desk.InboxItem, body hotline.Body) bool {
+	err := forEachSelected(ctx, s, only, skip, func(it *desk.InboxItem, body hotline.Body) bool {
 		n := body.(*hotline.Networks)
 		of := list{it.From, n.List}
 		if parts[of] == nil {
@@ -197,7 +197,7 @@ func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
 		return nil, err
 	}
 	delete(lists, s.Party()) // ours come from the settings
-	return s.ownersOf(lists, unread)
+	return ownersOf(s, lists, unread)
 }
 
 // OwnersBefore returns the owners of addresses by the lists that our log had before an index, and
@@ -210,15 +210,15 @@ func OwnersBefore(ctx context.Context, s *Log, index uint64, parties ...hotline.
 		all := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindNetworks}, Before: index}
 		s.Conn.Client.Expect(ctx, needs.Gather(all, desk.OnlyLatest, 0))
 	}
-	lists, unread, err := s.networkLists(ctx, selection{kind: hotline.KindNetworks, before: index, from: parties})
+	lists, unread, err := networkLists(ctx, s, selection{kind: hotline.KindNetworks, before: index, from: parties})
 	if err != nil {
 		return nil, err
 	}
-	return s.ownersOf(lists, unread)
+	return ownersOf(s, lists, unread)
 }
 
 // ownersOf returns the owners of addresses by some lists, and by our settings.
-func (s *Log) ownersOf(lists map[hotline.Party]*NetworkList, unread []hotline.Party) (*history.Owners, error) {
+func ownersOf(s *Log, lists map[hotline.Party]*NetworkList, unread []hotline.Party) (*history.Owners, error) {
 	o := &history.Owners{Unread: unread}
 	for party, list := range lists {
 		networks, err := list.Networks.Prefixes()
