@@ -146,6 +146,7 @@ func (h *httpChannel) openAndEnd(ctx context.Context, n *Notice) error {
 }
 
 func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Notice) (err error) {
+	someHaveIt := false
 	for _, r := range n.recipients {
 		addresses := h.shared
 		if r.address != "" {
@@ -157,10 +158,11 @@ func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Not
 			if failed == errNoDevice || answeredWith(failed, addressRefusals) {
 				failed = n.refusedAddress(r, failed)
 			}
+			someHaveIt = someHaveIt || failed == nil
 			err = errors.Join(err, failed)
 		}
 	}
-	return err
+	return unsureIf(someHaveIt, err)
 }
 
 // sendWithinLimits sends one request, unless the service would take that as abuse.

@@ -93,22 +93,25 @@ func (m *mailer) Send(ctx context.Context, n *Notice) error {
 		return err
 	}
 	defer done()
-	shared := false
+	shared, someHaveIt := false, false
 	for _, r := range n.recipients {
 		if r.address == "" {
 			shared = true
 		} else {
-			err = errors.Join(err, m.sendToOfficer(client, n, r))
+			failed := m.sendToOfficer(client, n, r)
+			someHaveIt = someHaveIt || failed == nil
+			err = errors.Join(err, failed)
 		}
 	}
 	if shared {
-		if failed := m.sendToChannelAddresses(client, n, m.to...); failed != nil {
-			err = errors.Join(err, failed)
-			m.retryAddressesSeparately(client, n, failed)
+		failed := m.sendToChannelAddresses(client, n, m.to...)
+		err = errors.Join(err, failed)
+		if failed == nil || m.retryAddressesSeparately(client, n, failed) {
+			someHaveIt = true
 		}
 	}
 	_ = client.Close()
-	return err
+	return unsureIf(someHaveIt, err)
 }
 
 func (m *mailer) sendToChannelAddresses(client *mail.Client, n *Notice, to ...string) error {
@@ -224,13 +227,16 @@ func heloName(conn net.Conn) string {
 
 // retryAddressesSeparately retries each recipient separately after the server refused one of
 // several, in which case the library sends to none. The attempt still counts as failed.
-func (m *mailer) retryAddressesSeparately(client *mail.Client, n *Notice, firstSendErr error) {
+func (m *mailer) retryAddressesSeparately(client *mail.Client, n *Notice, firstSendErr error) (someHaveIt bool) {
 	if len(m.to) < 2 || refusalAt(mail.ErrSMTPRcptTo, firstSendErr) == 0 {
-		return
+		return false
 	}
 	for _, to := range m.to {
-		_ = m.sendToChannelAddresses(client, n, to)
+		if m.sendToChannelAddresses(client, n, to) == nil {
+			someHaveIt = true
+		}
 	}
+	return someHaveIt
 }
 
 // handshakeIfImplicitTLS performs the TLS handshake if the channel uses implicit TLS, and otherwise

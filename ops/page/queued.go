@@ -13,7 +13,8 @@ import (
 // maxQueued limits the queued messages that a channel remembers. A forgotten one may be copied.
 const maxQueued = 4096
 
-var errQueued = errors.New("the gateway has only queued the message: check its link to the SMS centre")
+var errQueued error = unsureError{
+	errors.New("the gateway has only queued the message: check its link to the SMS centre")}
 
 // queuedMessages remembers what a service has queued. The zero value is ready to use.
 type queuedMessages struct {

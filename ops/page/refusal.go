@@ -39,6 +39,21 @@ type pausedError struct {
 func (e pausedError) Unwrap() error { return e.error }
 func (e pausedError) EndPause()     { e.end() }
 
+// unsureError is the failure of an attempt whose notice may reach somebody all the same. A caller
+// who retries without end would send them ever more copies.
+type unsureError struct{ error }
+
+func (e unsureError) Unwrap() error { return e.error }
+func (unsureError) MayHaveArrived() {}
+
+// unsureIf marks the failure of an attempt that has got through to some of its addresses.
+func unsureIf(someHaveIt bool, err error) error {
+	if err == nil || !someHaveIt {
+		return err
+	}
+	return unsureError{err}
+}
+
 // refusalPauses keeps a channel from repeating a request that its service has refused. The zero
 // value is ready to use.
 type refusalPauses struct {

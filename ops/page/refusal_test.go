@@ -2,6 +2,7 @@ package page
 
 import (
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -91,5 +92,44 @@ func TestRefusedMailQuotesNoAddress(t *testing.T) {
 	text := try(t, openForOfficers(t, s.page(), "gone@xb.test"), alarmFor("XB-L1"), hotline.PageRefused).Err.Error()
 	if strings.Contains(strings.ToLower(text), "gone@") || !strings.Contains(text, "<XB-L1>: no such mailbox") {
 		t.Error(text)
+	}
+}
+
+// Promise: a failed attempt says whether somebody may get the page all the same, so that the caller
+// can limit its retries.
+func TestFailureSaysThatItMayHaveArrived(t *testing.T) {
+	mail := newTalk(t, "8BITMIME", func(line string) string {
+		return map[string]string{"RCPT TO:<gone@xb.test>": "550 no such mailbox"}[line]
+	})
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/down" {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+		_, _ = io.WriteString(w, "3: Queued for later delivery")
+	}))
+	defer web.Close()
+	service := config.Page{Kind: "http", Method: "POST", URL: web.URL + "/{address}?text={text}"}
+	gateway := config.Page{Kind: "http", Preset: "kannel", URL: web.URL, User: "hotline",
+		Password: "file:" + write(t, "password", []byte("word"))}
+	exchange := startExchange(t, "udp").channel
+	for name, c := range map[string]struct {
+		channel *Pager
+		want    bool
+	}{
+		"one shared mailbox has it": {openOne(t, mail.page("duty@xb.test", "gone@xb.test")), true},
+		"no shared mailbox has it":  {openOne(t, mail.page("gone@xb.test")), false},
+		"one officer has the mail":  {openForOfficers(t, mail.page(), "duty@xb.test", "gone@xb.test"), true},
+		"one request was taken":     {openForOfficers(t, service, "ok", "down"), true},
+		"no request was taken":      {openForOfficers(t, service, "down", "down"), false},
+		"queued":                    {openForOfficers(t, gateway, "+999 555 0101", "+999 555 0102"), true},
+		"one call was put through":  {openForOfficers(t, exchange, "486", "404"), true},
+		"no call was put through":   {openForOfficers(t, exchange, "404", "404"), false},
+	} {
+		n := alarmFor("XB-L1", "XB-L2")
+		n.Precedence, n.Overdue, n.Due = hotline.Routine, false, n.Due.AddDate(100, 0, 0)
+		err := try(t, c.channel, n, hotline.PageRefused).Err
+		if _, got := errors.AsType[unsureError](err); got != c.want {
+			t.Errorf("%s: %v may have arrived: %t", name, err, got)
+		}
 	}
 }

@@ -157,7 +157,7 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	if err != nil && !slices.ContainsFunc(errs, isFault) {
 		return notReachedError{err}
 	}
-	return err
+	return unsureIf(slices.ContainsFunc(errs, call.MayHaveRung), err)
 }
 
 // callIfDue calls a number, unless it has answered this notice, or the page is not urgent and has
