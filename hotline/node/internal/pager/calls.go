@@ -130,7 +130,21 @@ func (s *unloggedPages) names(p *ledger.Paging) pageNames {
 func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
 	x := s.describeCall(s.callOf(p), p)
 	x.notice.Stale = s.calls.Stale
+	sent := alarmOf(p)
+	x.onRetried = func(c *copies) { s.noteRetries(sent, c) }
 	return x
+}
+
+// noteRetries notes which channels have taken a call's page after its outcome was recorded.
+func (s *unloggedPages) noteRetries(a alarm, c *copies) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x := s.pages[a.due]
+	if x == nil || x.repeat != a.repeat || x.isUnderWay() {
+		return
+	}
+	x.taken = c.taken(len(x.routes))
+	s.tellIfWoken(x)
 }
 
 func (pg *Pager) describeCall(c *attention.Call, p *ledger.Paging) *openPage {
@@ -161,9 +175,14 @@ func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {
 		return !e.Intent()
 	}
 	x.note(e, s.Now())
+	s.tellIfWoken(x)
+	return true
+}
+
+// tellIfWoken calls Calls.Woke if that is due. The caller holds mu.
+func (s *unloggedPages) tellIfWoken(x *callState) {
 	wakes := func(a hotline.PageAttempt) bool { return !s.Channels.Informs(a.Channel) }
 	if s.calls.Woke != nil && slices.ContainsFunc(x.taken, wakes) {
 		s.calls.Woke(x.call.Key)
 	}
-	return true
 }

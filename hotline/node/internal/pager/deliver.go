@@ -26,7 +26,12 @@ type openPage struct {
 	withoutSpares bool   // another node's spare has taken it
 	onlyOver      string // if set, no other channel gets the page
 	progress      *progress
+	copies        *copies
 	need          *need // says how other nodes report the same page
+	isStandIn     bool  // a follower sends it in the leader's place
+	// onRetried is set if the source begins the page again for as long as no channel has taken it.
+	// It tells the source what the retries have achieved.
+	onRetried func(*copies)
 }
 
 // officersToPage returns the officers who get a message.
@@ -89,7 +94,7 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (attempts []hotline.PageAttemp
 			wg.Go(func() {
 				n := p.noticeForRoute(i)
 				by := pg.Channels.Deliver(j.ctx, retrying.Done(), n, order, func(a page.Attempt) {
-					pg.recordAttempt(p, &n, &a)
+					pg.recordAttempt(p, uint64(i), &n, &a)
 					mu.Lock()
 					defer mu.Unlock()
 					attempts = tallyPageAttempt(attempts, uint64(i), &a)
@@ -127,8 +132,12 @@ func takenAttempts(all []hotline.PageAttempt) []hotline.PageAttempt {
 	return slices.DeleteFunc(slices.Clone(all), func(a hotline.PageAttempt) bool { return a.Result != hotline.PageTaken })
 }
 
-// recordAttempt notes an attempt to deliver a notice of a page.
-func (pg *Pager) recordAttempt(p *openPage, n *page.Notice, a *page.Attempt) {
+// recordAttempt notes an attempt to deliver the notice for one route of a page.
+func (pg *Pager) recordAttempt(p *openPage, route uint64, n *page.Notice, a *page.Attempt) {
+	if isLast := p.copies.note(route, a); isLast {
+		pg.Log.Error("a channel may have delivered a page many times, and is not tried again: call the officers",
+			"channel", a.Channel, "targets", n.Targets, "statement", p.Page.ID.Short())
+	}
 	p.progress.note(n, a)
 	pg.recordIncident(p.Key, *n, a)
 	pg.recordPage(a, n.Targets)
@@ -153,6 +162,7 @@ func (pg *Pager) logAttempt(a *page.Attempt) {
 	pg.evidence.noteChannel(a)
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {
+		pg.successes.noteMessage(a.Channel)
 		pg.Failing.WithLabelValues(a.Channel).Set(0) // as its next test would, but that may be an hour away
 		pg.Log.Info("a page channel took it", "channel", a.Channel, "took", a.Took)
 		return

@@ -175,6 +175,9 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 // test, because the command may have rights that the node lacks.
 func (pg *Pager) RecordTest(channel, officer string, passed bool) {
 	defer wake.Up(pg.attempted)
+	if passed {
+		pg.successes.noteTest(address{channel, officer})
+	}
 	if officer != "" {
 		pg.recordAddresses(channel, []string{officer}, passed)
 		return

@@ -100,7 +100,7 @@ func TestLeaderHearsOfAnIncident(t *testing.T) {
 			follower, _ := pagerAt(t, n)
 			notice := incidentOf("XA-2", 0).Notice
 			notice.Rung = 1
-			follower.recordAttempt(new(openPage), &notice, &page.Attempt{Channel: "team", Result: result})
+			follower.recordAttempt(new(openPage), 0, &notice, &page.Attempt{Channel: "team", Result: result})
 			leader, _ := pagerAt(t, n)
 			ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
 			leader.EndOrphanedIncidents(ctx,

@@ -48,7 +48,8 @@ func (pg *Pager) run(ctx context.Context, name string, from source, changed <-ch
 	defer loop.End()
 	d := &pageJobs{Pager: pg, source: from, ended: make(chan jobResult, maxJobs),
 		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
-		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}, everywhere: everywhereTimes{},
+		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{},
+		followUps: map[alarm]*followUp{}, everywhere: everywhereTimes{},
 		progress: map[uint64]*progress{}, newest: map[string]*progress{}, failed: failures{added: make(chan struct{}, 1)},
 		seenReloads: pg.reloads.Load(), seenChannels: pg.Channels.Names()}
 	defer d.logWaitingFailures()
@@ -102,9 +103,12 @@ type pageJobs struct {
 	jobs       map[uint64]*job            // deliveries in progress, by index of the page's Due entry
 	unresolved map[uint64]*unresolvedPage // pages that channels keep open, by index of the page's Due entry
 
-	retries    map[alarm]context.CancelFunc // of alarms that only a spare has taken
+	retries    map[alarm]context.CancelFunc // of alarms whose outcome is recorded
 	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
 	everywhere everywhereTimes
+
+	followUps   map[alarm]*followUp
+	laterSecond int64 // the Unix time at which a later attempt last began
 
 	failed   failures
 	progress map[uint64]*progress // by index
@@ -128,7 +132,7 @@ type job struct {
 type jobResult struct {
 	page       *openPage
 	attempts   []hotline.PageAttempt // those of the logged outcome; nil if the page was stopped
-	afterSpare bool                  // whether these were the retries after a spare
+	afterSpare bool                  // whether these were the retries after a spare, or a later attempt
 	// unresolved lists the routes whose channels keep the page open. It is nil if they are unknown.
 	unresolved *unresolvedPage
 }
@@ -140,10 +144,14 @@ func (d *pageJobs) finishPageJob(ctx context.Context, x jobResult) {
 	if x.afterSpare {
 		d.retries[alarmOf(&x.page.Paging)]()
 		delete(d.retries, alarmOf(&x.page.Paging))
+		d.planNextAttempt(alarmOf(&x.page.Paging))
 	} else {
 		j := d.jobs[due]
 		j.stop()
 		delete(d.jobs, due)
+		if x.attempts != nil {
+			d.keepNextAttempt(x.page)
+		}
 		// Routes from before a reload may name channels that are gone: see resumeInheritedPage.
 		if x.attempts != nil && j.reloads == d.seenReloads {
 			d.startRetries(ctx, x.page, d.routesTakenBySpares(x.page, x.attempts))
@@ -168,6 +176,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 	d.forgetRetriesAfterReload()
 	now := d.Now()
 	open := d.source.open(now)
+	d.holdBackUnsureCalls(open)
 	d.stopRetriesAfterSpare(open)
 	if len(d.Channels.Names()) > 0 {
 		d.source.startDue(open, now, func(p *ledger.Paging) bool { return d.startPageJob(ctx, p) })
@@ -196,6 +205,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 			d.resumeInheritedPage(ctx, p)
 		}
 	}
+	d.startLaterAttempt(ctx, open, now)
 	d.everywhere.keep(still)
 	d.publishProgress(open, still)
 	keys := make([]hotline.PageKey, len(open))
@@ -216,11 +226,22 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 	return len(open)
 }
 
-func (d *pageJobs) hasFreeSlot(p *ledger.Paging) bool {
+func (d *pageJobs) hasFreeSlot(p *ledger.Paging) bool { return len(d.jobs) < slotsFor(p) }
+
+// slotsFor returns how many jobs, or series of retries, may run once this page has begun one.
+func slotsFor(p *ledger.Paging) int {
 	if p.Page.Status == hotline.Actual && p.Page.Precedence == hotline.Flash {
-		return len(d.jobs) < maxJobs
+		return maxJobs
 	}
-	return len(d.jobs) < maxJobs-flashSlots
+	return maxJobs - flashSlots
+}
+
+// prepare gives a page that is about to be sent what records its attempts.
+func (d *pageJobs) prepare(p *openPage) {
+	p.progress, p.copies = d.progressOf(&p.Paging), newCopies(p)
+	if p.need == nil {
+		p.need = &need{names: d.source.names(&p.Paging).list(), due: d.Now()}
+	}
 }
 
 // startPageJob starts delivering a page. It returns false if that is already in progress or no slot
@@ -230,10 +251,7 @@ func (d *pageJobs) startPageJob(ctx context.Context, next *ledger.Paging) (start
 		return false
 	}
 	p, j := d.source.describe(next), &job{reloads: d.seenReloads}
-	p.progress = d.progressOf(next)
-	if p.need == nil {
-		p.need = &need{names: d.source.names(next).list(), due: d.Now()}
-	}
+	d.prepare(p)
 	if p.Stage != ledger.PageBreak && p.isUrgentAgain() && d.everywhere.isDue(p.Page.Index, d.Now(), d.term(&p.notice)) {
 		p.everywhere = true
 	}

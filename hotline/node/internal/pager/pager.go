@@ -8,9 +8,13 @@
 // channels for an officer; if not, the node's first channel is used. These are the officer's "own"
 // channels, and all others are "spares". The pager tries the own channels and then the spares,
 // until one takes the page (routes.go, deliver.go). If none does, it tries again for about eight
-// minutes. If only a spare does, it keeps trying the own channels, because a spare may wake nobody
-// (spare.go). An urgent page that nobody has answered goes over every channel at once
+// minutes. If only a spare does, it tries the own channels for as long, because a spare may wake
+// nobody (spare.go). An urgent page that nobody has answered goes over every channel at once
 // (everywhere.go).
+//
+// If the own channels still lack the page after that first series, it gets single attempts at
+// growing pauses for as long as it is open (later.go). A channel that may have delivered the page
+// without saying so gets only a limited number of them (copies.go).
 //
 // One loop does this for every page (jobs.go). It reads the open pages from a source, and starts a
 // job for each one that is due. There are three sources:
@@ -102,6 +106,7 @@ type Pager struct {
 	reloaded chan struct{} // signals one to TestChannels
 
 	evidence         evidence
+	successes        successes
 	incidents        incidents
 	incidentsAtStart string // as encodeAll returned them
 

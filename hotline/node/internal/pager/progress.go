@@ -111,6 +111,21 @@ func (x *progress) setRunning(running bool) {
 	x.running = running
 }
 
+// unreached returns the officers whose own channels have not got the page so far.
+func (x *progress) unreached() (officers []string) {
+	if x == nil {
+		return nil
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for name, o := range x.officers {
+		if !o.taken.isReached() {
+			officers = append(officers, name)
+		}
+	}
+	return officers
+}
+
 // note records an attempt. A channel that is busy with other pages counts as failed only if it is
 // known to be failing.
 func (x *progress) note(n *page.Notice, a *page.Attempt) {

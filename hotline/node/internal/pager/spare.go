@@ -16,7 +16,7 @@ import (
 // A spare channel, such as syslog, may take a page and wake nobody. So the officers' own channels
 // are tried further. The outcome of the page is logged first, and these attempts are not in it:
 // otherwise a new leader would send the page over the spare again. A new leader cannot tell whether
-// they succeeded, so it makes them anew.
+// they succeeded, so it makes them anew. If this series of retries fails too, later.go goes on.
 
 // pauseAfterSpare is the time until the officers' channels are tried again.
 const pauseAfterSpare = 5 * time.Second
@@ -116,14 +116,19 @@ func (d *pageJobs) forgetRetriesAfterReload() {
 func (d *pageJobs) resumeInheritedPage(ctx context.Context, next *ledger.Paging) {
 	running := d.jobs[next.Page.Index] != nil || d.retries[alarmOf(next)] != nil
 	if running || next.Again || d.followedUp[alarmOf(next)] ||
-		len(d.retries) == maxJobs || len(d.Channels.Names()) == 0 {
+		len(d.retries) >= slotsFor(next) || len(d.Channels.Names()) == 0 {
 		return
 	}
 	p := d.source.describe(next)
-	p.progress = d.progressOf(next)
+	if f := d.followUps[alarmOf(next)]; f != nil {
+		// The source may not know what the retries have achieved.
+		p.Taken, p.need = slices.Concat(p.Taken, f.page.copies.taken(len(p.Routes))), f.page.need
+	}
+	d.prepare(p)
 	p.progress.inherit(p)
+	d.keepNextAttempt(p)
 	routes := d.routesTakenBySpares(p, p.Taken)
-	for _, i := range untakenRoutes(next) {
+	for _, i := range untakenRoutes(&p.Paging) {
 		routes[i] = d.withNewChannels(p.Routes[i])
 	}
 	d.startRetries(ctx, p, routes)
@@ -143,15 +148,21 @@ func untakenRoutes(p *ledger.Paging) (list []uint64) {
 // if they reach one of its officers.
 func (pg *Pager) withNewChannels(route hotline.PageRoute) []string {
 	return slices.Concat(route.Channels, slices.DeleteFunc(pg.Channels.Names(), func(name string) bool {
-		reaches := func(officer string) bool { return pg.Channels.Reaches(name, officer) }
-		return slices.Contains(route.Channels, name) || len(route.Targets) > 0 && !slices.ContainsFunc(route.Targets, reaches)
+		return slices.Contains(route.Channels, name) || !pg.reachesAny(name, route.Targets)
 	}))
+}
+
+// reachesAny reports whether a channel reaches one of the officers. A page without any goes to the
+// channel's own destinations.
+func (pg *Pager) reachesAny(channel string, officers []string) bool {
+	reaches := func(officer string) bool { return pg.Channels.Reaches(channel, officer) }
+	return len(officers) == 0 || slices.ContainsFunc(officers, reaches)
 }
 
 // startRetries tries the given channels of each route in the background. While too many retries
 // run, it leaves the page to resumeInheritedPage.
 func (d *pageJobs) startRetries(ctx context.Context, p *openPage, routes map[uint64][]string) {
-	if len(routes) > 0 && len(d.retries) == maxJobs {
+	if len(routes) > 0 && len(d.retries) >= slotsFor(&p.Paging) {
 		d.Log.Warn("only a spare channel took a page, and too many retries are running", "targets", p.Page.Targets)
 		return
 	}
@@ -159,10 +170,19 @@ func (d *pageJobs) startRetries(ctx context.Context, p *openPage, routes map[uin
 	if len(routes) == 0 {
 		return
 	}
+	d.retryInBackground(ctx, p, func(wanted context.Context) []hotline.PageAttempt {
+		sleep.For(wanted, pauseAfterSpare)
+		return d.retryRoutes(wanted, nil, p, routes)
+	})
+}
+
+// retryInBackground runs retry with a context that ends when the alarm is no longer wanted.
+func (d *pageJobs) retryInBackground(ctx context.Context, p *openPage,
+	retry func(wanted context.Context) []hotline.PageAttempt) {
 	wanted, stop := context.WithCancel(ctx)
 	d.retries[alarmOf(&p.Paging)] = stop
 	d.wg.Go(func() {
-		attempts := d.retryRoutes(wanted, p, routes)
+		attempts := retry(wanted)
 		select {
 		case d.ended <- jobResult{page: p, unresolved: d.unresolvedPageFromAttempts(p, attempts), afterSpare: true}:
 		case <-ctx.Done():
@@ -171,18 +191,17 @@ func (d *pageJobs) startRetries(ctx context.Context, p *openPage, routes map[uin
 }
 
 // retryRoutes tries the given channels of each route until one takes the page, and returns the
-// attempts.
-func (pg *Pager) retryRoutes(ctx context.Context, p *openPage,
+// attempts. stopRetrying is as for page.Pager.Deliver.
+func (pg *Pager) retryRoutes(ctx context.Context, stopRetrying <-chan struct{}, p *openPage,
 	routes map[uint64][]string) (attempts []hotline.PageAttempt) {
-	sleep.For(ctx, pauseAfterSpare)
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for i, channels := range routes {
 		for _, order := range p.orders(channels) {
 			wg.Go(func() {
 				n := p.noticeForRoute(int(i))
-				pg.Channels.Deliver(ctx, nil, n, order, func(a page.Attempt) {
-					pg.recordAttempt(p, &n, &a)
+				pg.Channels.Deliver(ctx, stopRetrying, n, order, func(a page.Attempt) {
+					pg.recordAttempt(p, i, &n, &a)
 					mu.Lock()
 					defer mu.Unlock()
 					attempts = tallyPageAttempt(attempts, i, &a)
@@ -208,4 +227,5 @@ func (d *pageJobs) stopRetriesAfterSpare(open []ledger.Paging) {
 		}
 	}
 	maps.DeleteFunc(d.followedUp, func(a alarm, _ bool) bool { return !wanted[a] })
+	maps.DeleteFunc(d.followUps, func(a alarm, _ *followUp) bool { return !wanted[a] })
 }

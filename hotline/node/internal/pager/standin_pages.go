@@ -214,7 +214,7 @@ func (s *standInPages) describe(p *ledger.Paging) *openPage {
 	n := x.page.notice
 	key := pageKeyOf(fmt.Sprint(s.Node, x.name(), n.Statement, x.officers))
 	n.Key, n.Repeat = hex.EncodeToString(key[:]), p.Repeat
-	sent := &openPage{Paging: *p, notice: n, reminds: x.page.reminds, need: x.need,
+	sent := &openPage{Paging: *p, notice: n, reminds: x.page.reminds, need: x.need, isStandIn: true,
 		withoutSpares: !x.needsSpare, everywhere: x.everywhere, onlyOver: x.channel}
 	if x.page.substitutes != nil && x.needsSpare && x.channel == "" {
 		sent.substitutes = x.officers
