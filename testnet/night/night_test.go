@@ -3,11 +3,13 @@
 //
 // Three or four parties play. Officers open sessions of ops/officer, as the commands do, and nodes
 // page over real webhooks and syslog. The seed draws from nightActs. On even seeds a party starts
-// with a wrong clock. On seeds 2, 7, 12 and so on, a fourth party joins and leaves.
+// with a wrong clock. On seeds 2, 7, 12 and so on, a fourth party joins and leaves. Seeds 2, 3, 6,
+// 7 and so on end with a long failure of one party's phone.
 //
 // Each check has a file, which says exactly what must hold:
 //   - woken_test.go: an urgent item pages somebody who can act, once a term. Time skips up to a
 //     minute, so a page may be 150 seconds late.
+//   - attempts_test.go: an open page reaches its officers' own channel once that works again.
 //   - uplinks_test.go: a FLASH has its receipt within 3 seconds while any node reaches the peer.
 //   - guest_test.go: each duty on a desk can be done, and a leaver's last warning pages.
 //   - clocks_test.go: a wrong clock pages the technician, and one wrong node of three dates no
@@ -256,6 +258,9 @@ func (n *night) play() {
 	clear(n.asleep)
 	for _, p := range n.Parties {
 		n.clearDesk(p)
+	}
+	if n.seed%4 >= 2 {
+		n.losePhoneForLong()
 	}
 	n.wait(40 * minute)
 	n.over = true

@@ -52,10 +52,11 @@ type SentPage struct {
 
 	Event, Key, Summary, Node string
 	Status, Precedence, Duty  string
-	Statement                 string
+	Statement, Office         string
 	Peer                      hotline.Party
 	Targets                   []string
 	Repeat                    uint64
+	Waiting                   int
 	Overdue                   bool
 	Due                       time.Time
 }
