@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/articles"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -58,10 +59,10 @@ func (a *Amendment) ReplacesRootOf(p hotline.Party) bool {
 // Changes returns what the amendment does, a sentence each, the weightiest first: root keys that
 // it replaces, the parties that sign for it, and each article that differs.
 func (a *Amendment) Changes(b *codebook.Book) (list []string) {
-	w, previous := &articleWriter{book: b}, a.earlier[len(a.earlier)-1]
+	previous := a.earlier[len(a.earlier)-1]
 	for _, m := range a.Parties {
 		if a.ReplacesRootOf(m.Party) {
-			list = append(list, w.text("without-former", "party", string(m.Party)))
+			list = append(list, b.Text("convention.without-former", "party", string(m.Party)))
 		}
 	}
 	var signers []string
@@ -70,28 +71,8 @@ func (a *Amendment) Changes(b *codebook.Book) (list []string) {
 			signers = append(signers, string(m.Party))
 		}
 	}
-	list = append(list, w.text("signers", "parties", b.List(signers)))
-	before, after, unchanged := Articles(b, &previous.Convention), Articles(b, a.Convention), len(list)
-	say := func(name string, x Article) { list = append(list, w.text(name, "number", x.Number, "text", x.Text)) }
-	for _, x := range after {
-		i := slices.IndexFunc(before, func(y Article) bool { return y.Number == x.Number })
-		if i < 0 {
-			say("added", x)
-			continue
-		}
-		if before[i] != x {
-			say("was", before[i])
-			say("becomes", x)
-		}
-		before = slices.Delete(before, i, i+1)
-	}
-	for _, x := range before {
-		say("removed", x)
-	}
-	if len(list) == unchanged {
-		list = append(list, w.text("unchanged"))
-	}
-	return list
+	list = append(list, b.Text("convention.signers", "parties", b.List(signers)))
+	return append(list, articles.Changes(b, &previous.Convention, a.Convention)...)
 }
 
 // SuiteWarning returns a warning if raw is a version of the convention that has a later suite than

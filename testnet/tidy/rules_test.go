@@ -215,6 +215,7 @@ var layers = []layer{
 	{"hotline", []string{"crypto/", "hotline/schema", "hotline/spelling"}},
 	{"hotline/rota", []string{"hotline"}},
 	{"hotline/lineage", []string{"hotline"}},
+	{"hotline/articles", []string{"hotline", "hotline/codebook"}},
 	{"hotline/casefile", []string{"hotline", "crypto/keys"}},
 	{"hotline/timeline", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
 	{"hotline/testdata/", nil}, // the second implementation
@@ -237,7 +238,7 @@ var layers = []layer{
 	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/",
 		"hotline/internal/paths"}},
 	{"hotline/replica", []string{"hotline/sleep", "crypto/keys", "hotline/internal/inplace"}},
-	{"hotline/audit", []string{"hotline", "hotline/casefile", "hotline/timeline", "hotline/lineage",
+	{"hotline/audit", []string{"hotline", "hotline/casefile", "hotline/timeline", "hotline/lineage", "hotline/articles",
 		"hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/"}},
 	{"hotline/files", []string{"hotline", "crypto/keys"}},
 	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "hotline/internal/wake",
@@ -288,7 +289,7 @@ var layers = []layer{
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
-		"hotline/packed", "hotline/rota", "hotline/schema", "crypto/", "ops/"}},
+		"hotline/articles", "hotline/packed", "hotline/rota", "hotline/schema", "crypto/", "ops/"}},
 }
 
 // readerLayer lets a package of the reader of logs import only those that come before it.
@@ -349,7 +350,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
+		"hotline/articles", "hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
 		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
