@@ -5,6 +5,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"example.org/hotline/testnet/quick"
 )
 
 // packed is one entry of an archive.
@@ -198,5 +201,84 @@ func TestNothingIsSkippedInSilence(t *testing.T) {
 		if (code == 2) != x.refused || !strings.Contains(errs, x.want) {
 			t.Errorf("%s: exit code %d and %q, want %q", x.name, code, errs, x.want)
 		}
+	}
+}
+
+// repeated returns n entries with the same content. format takes the number of each.
+func repeated(n int, format string, data []byte) (list []packed) {
+	for i := range n {
+		list = append(list, packed{fmt.Sprintf(format, i), data})
+	}
+	return list
+}
+
+// paddedTar returns a tar of folders that each have an extended header of half a megabyte.
+func paddedTar(folders int) []byte {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	for range folders {
+		w.WriteHeader(&tar.Header{Name: "a/", Typeflag: tar.TypeDir,
+			PAXRecords: map[string]string{"comment": strings.Repeat("a", 1<<19)}})
+	}
+	w.Close()
+	return b.Bytes()
+}
+
+// Promise: what an archive may cost follows from its size, whether it asks for files, folders,
+// headers or further archives. That holds for exports and for dossiers, and for many archives
+// together.
+func TestSmallArchivesCostLittle(t *testing.T) {
+	quick.Omit(t, "it packs and unpacks some hundred megabytes")
+	const files, headers = "more files and folders than", "more headers than"
+	deep := "%d" + strings.Repeat("/a", 14)
+	emptyGzip := gzipOf(nil)
+	zeros := zipOf(packed{"zeros", make([]byte, 60<<20)})
+	for name, x := range map[string]struct {
+		given []packed
+		want  string
+	}{
+		"deep folders":          {[]packed{{"got", gzipOf(tarOf(repeated(30_000, deep, nil)...))}}, files},
+		"deep folders in a zip": {[]packed{{"got", zipOf(repeated(2000, deep, nil)...)}}, files},
+		"empty files":           {[]packed{{"got", gzipOf(tarOf(repeated(30_000, "%d", nil)...))}}, files},
+		"empty files in a zip":  {[]packed{{"got", gzipOf(tarOf(packed{"a", zipOf(repeated(30_000, "%d", nil)...)}))}}, files},
+		"empty archives":        {[]packed{{"got", gzipOf(tarOf(repeated(1900, "%d", emptyGzip)...))}}, files},
+		"long headers":          {[]packed{{"got", gzipOf(paddedTar(60))}}, headers},
+		"headers in each part":  {[]packed{{"got", zipOf(repeated(8, "%d", gzipOf(paddedTar(8)))...)}}, headers},
+		"long name":             {[]packed{{"got", zipOf(packed{strings.Repeat("a", 60_000), nil})}}, "a name of more than"},
+		"empty streams":         {[]packed{{"got", zipOf(packed{"a", bytes.Repeat(emptyGzip, 400_000)})}}, "holds archives of more than"},
+		"many archives":         {repeated(8, "got%d", zeros), "unpacks to more than"},
+	} {
+		dir, temp := inbox(t, x.given...), t.TempDir()
+		commands := [][]string{{"report", dir}}
+		if len(x.given) == 1 {
+			commands = append(commands, []string{"dossier", "--check", filepath.Join(dir, "got")})
+		}
+		for _, args := range commands {
+			code, _, errs := runCommand(append(args, "--temp", temp)...)
+			if code != 2 || !strings.Contains(errs, x.want) || len(errs) > 1000 {
+				t.Errorf("%s, %s: exit code %d and %.300q, want 2 and %q", name, args[0], code, errs, x.want)
+			}
+		}
+	}
+}
+
+// Promise: many small honest files are no reason for a refusal. A dossier has two for each entry,
+// and macOS adds one to each with a long header.
+func TestManyHonestFilesAreUnpacked(t *testing.T) {
+	quick.Omit(t, "it unpacks 6,000 files")
+	story := t.TempDir()
+	writeStoryExports(t, story)
+	list := filesOf(t, filepath.Join(story, "XA"), "XA/")
+	var manifest []byte
+	for i := range 6000 {
+		// No file of a dossier packs better than this: one new hash in it, and one in the manifest.
+		content := sha256.Sum256(fmt.Append(nil, i))
+		manifest = fmt.Appendf(manifest, "%x\n", sha256.Sum256(content[:]))
+		folder := "доказательства/" // not ASCII, so each entry gets an extended header
+		list = append(list, packed{fmt.Sprint(folder, i), content[:]}, packed{fmt.Sprint(folder, "._", i), make([]byte, 163)})
+	}
+	archive := gzipOf(tarOf(append(list, packed{"MANIFEST", manifest})...))
+	if code, _, errs := runCommand("report", inbox(t, packed{"got", archive})); code == 2 {
+		t.Errorf("exit code %d: %.300s", code, errs)
 	}
 }

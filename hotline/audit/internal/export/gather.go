@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -40,17 +41,29 @@ type Gathered struct {
 	Refused []error
 
 	temp     string
-	unpacked []unpackedArchive
+	unpacked map[string]string // the name of each archive, by the number of its directory in temp
 }
 
-type unpackedArchive struct{ dir, name string }
+// unpackedSuffix follows the number in the name of an archive's directory.
+const unpackedSuffix = ".d"
 
 // Rename replaces each temporary directory in a text by the name of the archive that it came from.
 func (g *Gathered) Rename(text string) string {
-	for _, a := range g.unpacked {
-		text = strings.ReplaceAll(text, a.dir, a.name)
+	if g.temp == "" {
+		return text
 	}
-	return text
+	// An archive can hold thousands of others, so each directory is looked up by its number.
+	prefix := g.temp + string(filepath.Separator)
+	parts := strings.Split(text, prefix)
+	for i, part := range parts[1:] {
+		number, rest, found := strings.Cut(part, unpackedSuffix)
+		if name, known := g.unpacked[number]; found && known {
+			parts[i+1] = name + rest
+		} else {
+			parts[i+1] = prefix + part
+		}
+	}
+	return strings.Join(parts, "")
 }
 
 // Close removes what was unpacked.
@@ -65,7 +78,8 @@ func (g *Gathered) Close() error {
 // zip, tar or tar.gz archive of either. Archives are unpacked below tempDir. A path without an
 // export or a proof of a fork is an error, so that no party is left out by mistake.
 func Gather(ctx context.Context, paths []string, tempDir string) (*Gathered, error) {
-	s := &search{ctx: ctx, tempDir: tempDir, seen: map[[sha256.Size]byte]bool{}}
+	s := &search{ctx: ctx, tempDir: tempDir, seen: map[[sha256.Size]byte]bool{}, spare: spareBytes}
+	s.unpacked = map[string]string{}
 	if err := s.addGivenPaths(paths); err != nil {
 		return nil, errors.Join(&renamedError{err, s.Rename(err.Error())}, s.Close())
 	}
@@ -90,6 +104,7 @@ type search struct {
 	found, lookedAt int                        // found counts copies too
 	convention      hotline.ID                 // of the first export
 	forks           []forkFile
+	spare           int64 // what is left of spareBytes
 }
 
 // place says where the search is.
@@ -213,7 +228,12 @@ func (s *search) addFile(name string, at place) error {
 	case at.nesting >= maxNesting:
 		return UnusableErrorf(name, "", "is an archive within %d others: unpack it first", maxNesting)
 	case at.allowance == nil:
-		at.allowance = newAllowance(info.Size())
+		at.allowance = newAllowance(info.Size(), s.spare)
+		defer func() { s.spare -= at.allowance.spareUsed() }()
+	default:
+		if err := at.allowance.takeInner(format, info.Size()); err != nil {
+			return UnusableErrorf(name, "", "%v", err)
+		}
 	}
 	dir, err := s.newDirFor(name)
 	if err != nil {
@@ -231,7 +251,6 @@ var (
 	splitPart   = lazy.Regexp(`(?i)\.(z\d\d+|(zip|7z|tar|gz|tgz)\.\d+)$`)
 	archiveName = lazy.Regexp(`(?i)\.(zip|tar|gz|tgz|bz2|xz|zst|7z|rar)$`)
 	mailName    = lazy.Regexp(`(?i)\.(eml|mbox|msg)$`)
-	attachment  = lazy.Regexp(`(?i)filename|application/|__attach_`)
 )
 
 // maxLetter is the size of the largest mail that is searched for attachments, in bytes.
@@ -239,8 +258,14 @@ const maxLetter = 1 << 20
 
 func mayHaveAttachments(mail io.Reader) bool {
 	text, err := io.ReadAll(io.LimitReader(mail, maxLetter+1))
+	if err != nil || len(text) > maxLetter {
+		return true
+	}
 	// Outlook writes the names of a mail's parts in UTF-16.
-	return err != nil || len(text) > maxLetter || attachment().Match(bytes.ReplaceAll(text, []byte{0}, nil))
+	text = bytes.ToLower(bytes.ReplaceAll(text, []byte{0}, nil))
+	return slices.ContainsFunc([]string{"filename", "application/", "__attach_"}, func(sign string) bool {
+		return bytes.Contains(text, []byte(sign))
+	})
 }
 
 // isOfficeDocument reports whether a file is a letter or table, which is a zip archive too.
@@ -258,9 +283,9 @@ func (s *search) newDirFor(archive string) (dir string, err error) {
 			return "", fmt.Errorf("temporary directory: %w", err)
 		}
 	}
-	// The suffix keeps one name from being the beginning of another.
-	dir = filepath.Join(s.temp, strconv.Itoa(len(s.unpacked))+".d")
-	s.unpacked = append(s.unpacked, unpackedArchive{dir, s.Rename(archive)})
+	number := strconv.Itoa(len(s.unpacked))
+	s.unpacked[number] = s.Rename(archive)
+	dir = filepath.Join(s.temp, number+unpackedSuffix)
 	return dir, os.Mkdir(dir, 0o700)
 }
 

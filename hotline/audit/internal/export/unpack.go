@@ -17,38 +17,11 @@ import (
 	"example.org/hotline/hotline/packed"
 )
 
-// Limits on unpacking one archive, together with the archives in it. A log is mostly signatures and
-// hashes, which hardly shrink, so an honest archive stays far below maxExpansion.
+// Limits on the name of a file in an archive.
 const (
-	maxUnpackedFiles = 100_000 // a log of a million entries has about 8,000
-	maxPathDepth     = 16
-	maxExpansion     = 20
-	minAllowance     = 64 << 20
+	maxPathDepth  = 16
+	maxPathLength = 4096 // bytes
 )
-
-var errTooManyFiles = fmt.Errorf("holds more than %d files: unpack it yourself, if you trust it", maxUnpackedFiles)
-
-// allowance is what an archive may still unpack to.
-type allowance struct{ files, bytes, limit int64 }
-
-func newAllowance(packedSize int64) *allowance {
-	limit := max(minAllowance, maxExpansion*packedSize)
-	return &allowance{maxUnpackedFiles, limit, limit}
-}
-
-// take counts one entry with the size that the archive declares for it. Both readers refuse an
-// entry that is longer, and the size of a sparse file includes its holes.
-func (a *allowance) take(size int64) error {
-	switch a.files--; {
-	case a.files < 0:
-		return errTooManyFiles
-	case size < 0 || size > a.bytes:
-		return fmt.Errorf("unpacks to more than %d MiB, which no export of its size does: ask for it again",
-			a.limit>>20)
-	}
-	a.bytes -= size
-	return nil
-}
 
 type packing uint8
 
@@ -86,6 +59,7 @@ type unpacker struct {
 	ctx       context.Context
 	root      *os.Root
 	allowance *allowance
+	folders   map[string]bool // that it has made
 }
 
 func unpack(ctx context.Context, f *os.File, size int64, format packing, dir string, a *allowance) error {
@@ -94,7 +68,7 @@ func unpack(ctx context.Context, f *os.File, size int64, format packing, dir str
 		return err
 	}
 	defer root.Close()
-	u := &unpacker{ctx, root, a}
+	u := &unpacker{ctx, root, a, map[string]bool{".": true}}
 	switch format {
 	case zipped:
 		return u.unzip(f, size)
@@ -103,18 +77,22 @@ func unpack(ctx context.Context, f *os.File, size int64, format packing, dir str
 		if err != nil {
 			return damaged(err)
 		}
-		// The extended headers of a tar are no entries, so the allowance does not count them.
-		return u.untar(io.LimitReader(z, 2*a.limit))
+		return u.untar(z)
 	}
 	return u.untar(f)
 }
 
-func damaged(err error) error { return fmt.Errorf("cannot be unpacked (%w): ask for it again", err) }
+func damaged(err error) error {
+	if errors.Is(err, errTooManyHeaders) {
+		return err
+	}
+	return fmt.Errorf("cannot be unpacked (%w): ask for it again", err)
+}
 
 func (u *unpacker) unzip(f io.ReaderAt, size int64) error {
-	z, err := packed.OpenZIP(f, size, int(max(0, u.allowance.files))) // write checks each path
+	z, err := packed.OpenZIP(f, size, int(max(0, u.allowance.entries))) // write checks each path
 	if errors.Is(err, packed.ErrTooManyEntries) {
-		return errTooManyFiles
+		return errTooManyEntries
 	} else if err != nil {
 		return damaged(err)
 	}
@@ -135,8 +113,11 @@ func (u *unpacker) unzip(f io.ReaderAt, size int64) error {
 }
 
 func (u *unpacker) untar(stream io.Reader) error {
-	for r := tar.NewReader(stream); ; {
+	counter := &headerCounter{Reader: stream, allowance: u.allowance}
+	for r := tar.NewReader(counter); ; {
+		counter.inHeader = true
 		h, err := r.Next()
+		counter.inHeader = false
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -153,13 +134,20 @@ func (u *unpacker) untar(stream io.Reader) error {
 		if err := u.write(h.Name, kind, h.Size, r); err != nil {
 			return err
 		}
+		// Otherwise Next would read the content of a skipped file, which is no header.
+		if _, err := io.Copy(io.Discard, r); err != nil {
+			return damaged(err)
+		}
 	}
 }
 
 // write writes one entry. Folders are made only for the files in them.
 func (u *unpacker) write(name string, kind fs.FileMode, size int64, content io.Reader) error {
-	if err := errors.Join(u.ctx.Err(), u.allowance.take(size)); err != nil {
+	if err := errors.Join(u.ctx.Err(), u.allowance.takeEntry(size)); err != nil {
 		return err
+	}
+	if len(name) > maxPathLength {
+		return fmt.Errorf("holds %.200q, a name of more than %d bytes: ask for it again", name, maxPathLength)
 	}
 	name = strings.ReplaceAll(name, `\`, "/") // as some programs of Windows write it
 	isDir := kind.IsDir() || strings.HasSuffix(name, "/")
@@ -175,11 +163,8 @@ func (u *unpacker) write(name string, kind fs.FileMode, size int64, content io.R
 	case limitOfTile(name) > 0 && size > limitOfTile(name):
 		return fmt.Errorf("holds %.200q, which %w", name, errTooLong(size, limitOfTile(name)))
 	}
-	if _, err := u.root.Lstat(path.Dir(name)); err != nil {
-		u.allowance.files -= int64(strings.Count(name, "/")) // folders take room too
-		if err := u.root.MkdirAll(path.Dir(name), 0o700); err != nil {
-			return damaged(err)
-		}
+	if err := u.makeRoomFor(name); err != nil {
+		return err
 	}
 	f, err := u.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
@@ -187,6 +172,22 @@ func (u *unpacker) write(name string, kind fs.FileMode, size int64, content io.R
 	}
 	_, err = io.Copy(f, content)
 	if err := errors.Join(err, f.Close()); err != nil {
+		return damaged(err)
+	}
+	return nil
+}
+
+// makeRoomFor takes a file and the folders that it lacks from the allowance, and makes the folders.
+func (u *unpacker) makeRoomFor(file string) error {
+	var missing int64
+	for dir := path.Dir(file); !u.folders[dir]; dir = path.Dir(dir) {
+		u.folders[dir] = true
+		missing++
+	}
+	if err := u.allowance.takeFiles(missing + 1); err != nil || missing == 0 {
+		return err
+	}
+	if err := u.root.MkdirAll(path.Dir(file), 0o700); err != nil {
 		return damaged(err)
 	}
 	return nil
