@@ -22,6 +22,7 @@ type reportFlags struct {
 	auditFlags
 	html, lang       string
 	inCase, from, to string
+	terms            bool
 }
 
 func newReportCmd(code *int) *cobra.Command {
@@ -29,11 +30,12 @@ func newReportCmd(code *int) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "report DIR...",
 		Short: "the result: broken rules, attacks and parties, as text or as one page to hand on",
-		Long: "report audits the exports together, and concludes in one of six languages: the broken rules, then the attacks by what their\n" +
-			"victims last said, then one table of all parties, then the findings on each. Those marked with ! withhold the all-clear.\n" +
+		Long: "report audits the exports together, and concludes in one of six languages: the broken rules; whether each party warned,\n" +
+			"and whether attacks ended; the attacks by what their victims last said; one table of all parties; the findings on each; and what\n" +
+			"each amendment changed. Findings marked with ! withhold the all-clear.\n" +
 			"Each DIR is an export, a folder with exports and proofs of forks in it, or a zip or tar archive.\n\n" +
 			"--html writes one file of HTML without script and without anything from elsewhere. It adds what cannot be said, each case\n" +
-			"with its timeline, and the evidence. The same exports make the same page.\n" +
+			"with its timeline, the terms, and the evidence. The same exports make the same page.\n" +
 			"--disclose takes files that `hotline show --disclose` wrote, and shows what those statements say. The page names officers by\n" +
 			"role, cases and statements: it is as confidential as the logs, and only this user may read it. stats is for publication.\n\n" +
 			"--case, --from and --to choose what is shown. Broken rules and the exit code are those of the whole audit.",
@@ -50,6 +52,8 @@ func newReportCmd(code *int) *cobra.Command {
 	f.StringVar(&in.to, "to", "", "only before this day, as 2027-01-01")
 	f.Var(&in.disclosed, "disclose",
 		"file of a disclosed body to show in its case, or a folder of them; may be given several times")
+	f.BoolVar(&in.terms, "terms", false, "print the articles of each version of the convention instead")
+	c.MarkFlagsMutuallyExclusive("terms", "html")
 	in.addBannerFlag(c)
 	return in.overExports(c)
 }
@@ -79,6 +83,8 @@ func (in *reportFlags) run(cmd *cobra.Command, paths []string, code *int) (err e
 			switch {
 			case err != nil:
 				return err
+			case in.terms:
+				return r.WriteTerms(out, language)
 			case in.html == "":
 				return r.WriteConclusion(out, language)
 			}

@@ -125,8 +125,8 @@ var stories = map[string]struct {
 
 var partyCode = regexp.MustCompile(`\bX[A-Z]\b`)
 
-// Promise: a report begins with the attack that did not end and who was asked to end it. Its headline
-// names nobody for being late, and a stop that the victim confirms is told too.
+// Promise: a report's attacks begin with the one that did not end and who was asked to end it. Its
+// headline names nobody for being late, and a stop that the victim confirms is told too.
 func TestReportBeginsWithTheAttackThatDidNotEnd(t *testing.T) {
 	t.Parallel()
 	for name, story := range stories {
@@ -140,13 +140,15 @@ func TestReportBeginsWithTheAttackThatDidNotEnd(t *testing.T) {
 			if named := partyCode.FindString(parts[1]); named != "" {
 				t.Errorf("the headline names %s: %s", named, parts[1])
 			}
-			wantText(t, parts[3], story.first...)
+			_, attacks, _ := strings.Cut(text, "Attacks, in the words of the parties")
+			parts = strings.Split(attacks, "\n\n")
+			wantText(t, parts[1], story.first...)
 			honest := name == "warning"
 			if conductIn(t, r, Selection{}).AllClear != honest || (r.ExitCode() == ExitClean) != honest {
 				t.Errorf("exit code %d:\n%s", r.ExitCode(), text)
 			}
 			if !honest {
-				wantText(t, parts[4], "The victim confirms the end", "We see that the traffic has ended.")
+				wantText(t, parts[2], "The victim confirms the end", "We see that the traffic has ended.")
 			}
 			_, first, _ := strings.Cut(page, "<main>")
 			if first, _, _ = strings.Cut(first, `id="standing"`); regexp.MustCompile(`class="[^"]*(bad|late)`).MatchString(first) {

@@ -56,10 +56,11 @@ type Conduct = tally.Conduct
 
 // These types are the parts of a Conduct.
 type (
-	PartyConduct = tally.PartyConduct
-	Reach        = tally.Reach
-	Finding      = tally.Finding
-	Amendment    = tally.Amendment
+	PartyConduct   = tally.PartyConduct
+	Reach          = tally.Reach
+	Finding        = tally.Finding
+	Amendment      = tally.Amendment
+	ShortenedCount = tally.ShortenedCount
 )
 
 // Conduct concludes, party by party, what the report selects.

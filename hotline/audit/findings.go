@@ -47,6 +47,9 @@ type Verdict = judge.Verdict
 // Awaited is the waiting party's provisional view of a duty.
 type Awaited = judge.Awaited
 
+// Shortening says that an amendment had shortened the term of a duty.
+type Shortening = judge.Shortening
+
 // ClockDifference is a period in which the signed times of two parties contradict each other.
 type ClockDifference = judge.ClockDifference
 

@@ -35,6 +35,12 @@ func (r *Report) WriteConclusion(w io.Writer, language codebook.Language) error 
 	return render.WriteConclusion(r.asJudgeReport(), w, language)
 }
 
+// WriteTerms writes the articles of each version of the convention that is in force in the selected
+// period, as text in a language. Without an end to the period, that includes versions still to come.
+func (r *Report) WriteTerms(w io.Writer, language codebook.Language) error {
+	return render.WriteTerms(r.asJudgeReport(), w, language)
+}
+
 // WriteVerdicts writes the verdicts on duties as text. If keep is not nil, it selects the verdicts.
 // Line timers that never expired are left out unless options.All is set.
 func (r *Report) WriteVerdicts(w io.Writer, options Text, keep func(*Verdict) bool) error {

@@ -17,6 +17,8 @@ type Attack struct {
 	Case   string // as PARTY/ID
 	Status hotline.Status
 	Began  hotline.Time
+	// Urgency is the highest precedence of the warnings, requests and complaints that stand, or 0.
+	Urgency hotline.Precedence
 	// Selected is set if it is of the selected case, and went on at some time in the period.
 	Selected bool
 	Warned   bool // To sent its first warning that stands in the period
@@ -40,9 +42,15 @@ type Attack struct {
 	// Dispute is set if the logs cannot tell whether the attack comes from the networks of To.
 	Dispute Dispute
 
-	// Opening says whether a warning or a request to stop came first. It is 0 if that was before
-	// the period, or if there is none that was not retracted.
-	Opening Opening
+	// Opening says whether a warning or a request to stop came first, and OpenedAt when, even if
+	// that was before the period. Both are 0 if there is none that was not retracted.
+	Opening  Opening
+	OpenedAt hotline.Time
+	// OpenRequests holds the times in which the request to stop was open, unless it is retracted.
+	OpenRequests []Span
+	// SeenAfterNotOurs is set if the victim has said that the traffic continues since To last
+	// answered "not our network".
+	SeenAfterNotOurs bool
 
 	// Before and Request say how the request to stop stood when the period began and ended.
 	Before, Request Stand
@@ -66,6 +74,9 @@ const (
 	WarnedFirst Opening = iota + 1
 	AskedFirst
 )
+
+// Span is the time in [From, Until). Until is hotline.LastTime if it has no end yet.
+type Span struct{ From, Until hotline.Time }
 
 // Stand is how a request to stop stands at one time.
 type Stand struct {
@@ -101,6 +112,11 @@ func (r *Report) Attacks() iter.Seq2[Attack, error] {
 	return withOrigins(r, func(rows caseRows, o origins) []Attack {
 		return slices.DeleteFunc(o.attacksIn(rows, r.selection), func(a Attack) bool { return !a.Selected })
 	})
+}
+
+// AllAttacks yields the attacks that began before the selected period ended, selected or not.
+func (r *Report) AllAttacks() iter.Seq2[Attack, error] {
+	return withOrigins(r, func(rows caseRows, o origins) []Attack { return o.attacksIn(rows, r.selection) })
 }
 
 // withOrigins is like fromCases, for readers that follow trails.
@@ -167,7 +183,8 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 		a := Attack{Word: p.word(&x), Case: rows[0].Case, Status: x.Began.Status, Began: x.Began.Time,
 			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: standOf(before), Request: standOf(&x),
 			Warned: inPeriod(p.file.Alert(x.Other, x.Victim)), Speaker: o.speaker(p.file, x.Victim, x.Word),
-			LastPassedBack: o.passedBack(p.file, &x, x.Claim)}
+			LastPassedBack: o.passedBack(p.file, &x, x.Claim), Urgency: x.Urgency,
+			OpenRequests: openRequestsOf(&x), SeenAfterNotOurs: isSeenAfterNotOurs(p.file, &x)}
 		if x.Trail != nil {
 			a.LedOn = x.Trail.Time
 		}
@@ -191,15 +208,16 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 		if a.PassedOn {
 			o.follow(&a, rows.passesOn())
 		}
-		a.Dispute, a.Opening = disputeOf(&a, onward), openingOf(p.file, &x, s.From)
+		a.Dispute = disputeOf(&a, onward)
+		a.Opening, a.OpenedAt = openingOf(p.file, &x)
 		a.Selected = a.Selected && (s.Case == "" || s.Case == a.Case)
 		list = append(list, a)
 	}
 	return list
 }
 
-// openingOf returns the opening of an attack, or 0 if that was before from.
-func openingOf(f *casefile.File, a *casefile.Attack, from hotline.Time) Opening {
+// openingOf returns the opening of an attack and its time.
+func openingOf(f *casefile.File, a *casefile.Attack) (Opening, hotline.Time) {
 	var asked *casefile.Statement
 	i := slices.IndexFunc(a.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeAsked })
 	if i >= 0 && a.Stop != nil {
@@ -209,12 +227,48 @@ func openingOf(f *casefile.File, a *casefile.Attack, from hotline.Time) Opening 
 		return x == asked || casefile.IsAlert(x.Kind) && x.From == a.Other && slices.Contains(x.To, a.Victim) && f.Stands(x)
 	})
 	switch {
-	case i < 0 || f.Statements[i].Time < from:
-		return 0
+	case i < 0:
+		return 0, 0
 	case f.Statements[i] == asked:
-		return AskedFirst
+		return AskedFirst, asked.Time
 	}
-	return WarnedFirst
+	return WarnedFirst, f.Statements[i].Time
+}
+
+// openRequestsOf returns a span from the first request to stop until the victim confirms the end,
+// and another each time that the traffic comes back.
+func openRequestsOf(a *casefile.Attack) (list []Span) {
+	if a.Stop == nil {
+		return nil
+	}
+	for _, c := range a.Changes {
+		isOpen := len(list) > 0 && list[len(list)-1].Until == hotline.LastTime
+		switch {
+		case isOpen && c.Kind == casefile.ChangeEnded:
+			list[len(list)-1].Until = c.Statement.Time
+		case !isOpen && (c.Kind == casefile.ChangeAsked || c.Kind == casefile.ChangeRelapse):
+			list = append(list, Span{c.Statement.Time, hotline.LastTime})
+		}
+	}
+	return list
+}
+
+// isSeenAfterNotOurs stays true after the attack has ended. Otherwise a false answer would look
+// like a true one as soon as the traffic stops by itself.
+func isSeenAfterNotOurs(f *casefile.File, a *casefile.Attack) bool {
+	if a.LastAnswer != casefile.NotOurs {
+		return false
+	}
+	notOurs := hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultNotOurs}
+	for _, x := range slices.Backward(f.Statements) {
+		isDenial := x.From == a.Other && slices.Contains(x.To, a.Victim) && slices.Contains(x.Outcomes, notOurs)
+		if isDenial && f.Stands(x) {
+			return slices.ContainsFunc(a.Changes, func(c casefile.Change) bool {
+				return c.Kind.Says() == hotline.TrafficContinues && c.Statement.Time >= x.Time
+			})
+		}
+	}
+	return false
 }
 
 // disputeOf returns the dispute that arises if one state forwards a request and the next denies the

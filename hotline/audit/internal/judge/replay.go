@@ -185,7 +185,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 func (r *Report) addDocuments(docs *documents) {
 	r.chains = append(r.chains, docs.conventions)
 	if len(docs.conventions) > len(r.conventions) {
-		r.conventions = docs.conventions
+		r.conventions, r.signers = docs.conventions, signersOf(docs.conventions)
 	}
 	for p := range docs.directories {
 		if d, known := docs.newestDirectory(p), r.directories[p]; known == nil || d.Number > known.Number {

@@ -53,6 +53,7 @@ type Report struct {
 	countInputs []countInput               // statements that affect the counts of questions
 
 	conventions []*hotline.SignedConvention                // the longest chain of convention versions in any log
+	signers     [][]hotline.Party                          // of each version in conventions
 	chains      [][]*hotline.SignedConvention              // the versions in each log
 	directories map[hotline.Party]*hotline.SignedDirectory // the newest of each party in any log
 	unshown     map[hotline.Party]UnshownEntries

@@ -96,12 +96,7 @@ func (r *Report) reopenIfRetracted(v *Verdict) {
 	if v.Retracted == nil {
 		return
 	}
-	end := v.Retracted.Time
-	for i := range r.Logs {
-		if l := &r.Logs[i]; l.Party == v.Log {
-			end = max(end, l.Last)
-		}
-	}
+	end := max(v.Retracted.Time, r.endOfLog(v.Log))
 	if v.Outcome = NotDone; !v.Overdue && end < v.Due {
 		v.Outcome = Running
 	}

@@ -74,6 +74,9 @@ type Verdict struct {
 	// Unreadable is set on a duty to alert. It is the first party that says that it could read no
 	// warning of the case. The outcome stays that of the log.
 	Unreadable hotline.Party `json:"unreadable,omitempty"`
+	// Shortened is set if the duty is overdue under a term that an amendment had shortened. A
+	// dossier's verdicts lack it.
+	Shortened *Shortening `json:"shortened,omitempty"`
 	// view of the waiting party; absent if its log was not given
 	Awaited *Awaited `json:"awaited,omitempty"`
 	// the burst of statements awaiting acknowledgement during which the deadline was missed; set
@@ -154,6 +157,7 @@ func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 		r.addClockDifference(v)
 		v.completeFromOtherLogs()
 		r.reopenIfRetracted(v)
+		r.applyAmendments(v)
 		return r.selection.Covers(v.Due, v.Case)
 	})
 }

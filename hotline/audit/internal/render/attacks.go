@@ -20,7 +20,7 @@ import (
 type attackGroup struct {
 	Heading, Note string
 	Attacks       []*attackText
-	More          uint64
+	More          string // says what is left out, or is ""
 }
 
 type attackText struct {
@@ -44,7 +44,8 @@ var courseKeys = [...]codebook.Key{tally.Continuing: "audit.attacks-continuing",
 
 func (w translator) describeAttacks(groups []tally.AttackGroup) (list []attackGroup) {
 	for _, g := range groups {
-		out := attackGroup{Heading: w.underStatus(g.Status, w.book.Text(courseKeys[g.Course])), More: g.More}
+		out := attackGroup{Heading: w.underStatus(g.Status, w.book.Text(courseKeys[g.Course])),
+			More: w.describeOmitted(&g)}
 		if g.Course == tally.OnlyWarned {
 			out.Note = w.book.Text("audit.attacks-other-note")
 		}
@@ -70,6 +71,23 @@ func (w translator) describeAttacks(groups []tally.AttackGroup) (list []attackGr
 		list = append(list, out)
 	}
 	return list
+}
+
+// describeOmitted counts the attacks that a group leaves out, in all and by pair.
+func (w translator) describeOmitted(g *tally.AttackGroup) string {
+	if g.More == 0 {
+		return ""
+	}
+	var pairs []string
+	for _, p := range g.MoreByPair[:min(len(g.MoreByPair), MaxPageGroups)] {
+		names := w.partyNames([]hotline.Party{p.Victim, p.Other})
+		pairs = append(pairs, string(w.labelWithCount(rendered(names), p.Count)))
+	}
+	if len(pairs) < len(g.MoreByPair) {
+		pairs = append(pairs, "…")
+	}
+	return w.joinSentences(w.book.Text("audit.more", "count", formatCount(g.More)),
+		w.book.Text("audit.attacks-more-pairs", "list", w.book.List(pairs)))
 }
 
 var warningKeys = map[judge.ActKind]codebook.Key{judge.Warned: "audit.warned-of",
@@ -293,8 +311,8 @@ func (w translator) writeAttacks(out io.Writer, groups []attackGroup) {
 				}
 			}
 		}
-		if g.More > 0 {
-			fmt.Fprintf(out, "  %s\n", w.book.Text("audit.more", "count", formatCount(g.More)))
+		if g.More != "" {
+			fmt.Fprintf(out, "  %s\n", g.More)
 		}
 	}
 }
@@ -310,7 +328,7 @@ func (w translator) writeStandings(out io.Writer, c *conclusion) {
 		fmt.Fprintf(out, "\n%s\n", w.underStatus(status, w.book.Text("audit.standing")))
 		for rows := range slices.Chunk(t.Rows, partiesInRow) {
 			for _, row := range rows {
-				fmt.Fprintf(out, "%10s", starred(row.Party, row.Partial))
+				fmt.Fprintf(out, "%10s", row.Party)
 			}
 			for i, name := range tally.StandingColumns {
 				fmt.Fprintln(out)
@@ -322,7 +340,7 @@ func (w translator) writeStandings(out io.Writer, c *conclusion) {
 			fmt.Fprintln(out)
 		}
 	}
-	if c.HasPartialRow() {
-		fmt.Fprintln(out, w.book.Text("audit.standing-partial"))
+	for _, note := range c.StandingNotes {
+		fmt.Fprintln(out, note)
 	}
 }

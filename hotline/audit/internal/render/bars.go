@@ -12,14 +12,15 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// bar is what a review shows first of a party that was asked to stop attacks.
+// bar is what a report or review shows first of a party that was asked to stop attacks.
 type bar struct {
-	Party   hotline.Party
-	Partial bool // its logs were not given whole
+	Party   partyLabel
 	Parts   []barPart
 	Total   uint64
 	Percent uint64 // its length, beside the longest
 	Notes   []string
+	// Unanswered says that the party owes an overdue reply, and who says so.
+	Unanswered []findingText
 }
 
 type barPart struct {
@@ -42,18 +43,19 @@ func (p barPart) Pattern() string {
 }
 
 // describeBars returns the bars in the order of the parties, and the parties that have none.
-func (w translator) describeBars(s *tally.Review) (bars []bar, unasked []string) {
+func (w translator) describeBars(s *tally.Stops, conduct *tally.Conduct) (bars []bar, unasked []string) {
 	var longest uint64
-	for _, p := range s.Stops.Parties {
+	for _, p := range s.Parties {
 		c := p.Period
-		b := bar{Party: p.Party, Partial: hasGaps(s, p.Party), Total: c.CarriedOver + c.New}
+		b := bar{Party: labelOf(conduct, p.Party), Total: c.CarriedOver + c.New}
 		if b.Total == 0 {
-			unasked = append(unasked, starred(b.Party, b.Partial))
+			unasked = append(unasked, b.Party.String())
 			continue
 		}
-		for _, part := range s.Stops.Bars[p.Party] {
-			b.Parts = append(b.Parts, barPart{part, w.sayOfStops(part.Stands), w.explain(string(p.Party), part)})
+		for _, part := range s.Bars[p.Party] {
+			b.Parts = append(b.Parts, barPart{part, w.sayOfStops(part.Stands), w.explain(printableParty(p.Party), part)})
 		}
+		b.Unanswered = w.describeUnanswered(conductOf(conduct, p.Party))
 		note := func(name, value string) {
 			if !isNothing(value) {
 				b.Notes = append(b.Notes, w.sayOfStops(name)+": "+value)
@@ -69,6 +71,25 @@ func (w translator) describeBars(s *tally.Review) (bars []bar, unasked []string)
 		bars[i].Percent = 100 * bars[i].Total / longest
 	}
 	return bars, unasked
+}
+
+// describeUnanswered tells a party that has let its deadline to reply pass from one that was only
+// just asked. Both have given no outcome.
+func (w translator) describeUnanswered(p *tally.PartyConduct) (list []findingText) {
+	for i := range p.Findings {
+		f := &p.Findings[i]
+		isUnanswered := f.Code == tally.NotDone && f.Duty == hotline.DutyReply.String()
+		if !isUnanswered || f.Status != hotline.Actual.String() {
+			continue
+		}
+		sentences := []string{w.describeLapse(p.Party, f)}
+		if f.Source == tally.OthersWord {
+			sentences = append(sentences, w.book.Text("audit.conduct-others-word", "others", w.partyNames(f.Others)))
+		}
+		sentences = append(sentences, w.describeEffectsOfAmendments(p.Party, f)...)
+		list = append(list, findingText{Text: w.joinSentences(sentences...), Grave: isLeftUndone(f)})
+	}
+	return list
 }
 
 // explain says what a party did about the attacks in one part of its bar.
@@ -88,7 +109,9 @@ func (w translator) explain(party string, p tally.BarPart) string {
 	if p.PassedOnTo != nil {
 		list = append(list, w.sayOfStops("passed-on", "party", party, "others", w.partyNames(p.PassedOnTo)))
 	}
-	if p.Answer != "" {
+	if p.OwnRefusal {
+		list = append(list, w.sayOfStops("said-own-refusal", "party", party))
+	} else if p.Answer != "" {
 		list = append(list, w.sayOfStops("said-"+p.Answer, "party", party))
 	}
 	return w.joinSentences(list...)
@@ -112,14 +135,9 @@ func writeBars(out io.Writer, bars []bar) {
 			drawn += strings.Repeat(sign, max(1, int(barWidth*b.Percent*p.Count/b.Total/100)))
 			lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s %d %s. %s", sign, p.Count, p.Says, p.Why)))
 		}
-		fmt.Fprintf(out, "\n  %-3s %s\n      %s\n", starred(b.Party, b.Partial), drawn, strings.Join(append(lines, b.Notes...), "\n      "))
+		for _, f := range b.Unanswered {
+			lines = append(lines, f.Text)
+		}
+		fmt.Fprintf(out, "\n  %-3s %s\n      %s\n", b.Party, drawn, strings.Join(append(lines, b.Notes...), "\n      "))
 	}
-}
-
-// starred marks a party whose logs were not given whole.
-func starred(p hotline.Party, partial bool) string {
-	if partial {
-		return string(p) + "*"
-	}
-	return string(p)
 }

@@ -21,16 +21,19 @@ type conclusion struct {
 	Result, Rest string   // the headline
 	Broken       bool     // Result names a broken rule
 	Rules        []string // which, for the text; the page has a table of them
+	Opening      *opening // statistics have none
 	// Statistics and reviews have neither attacks nor standings: they name no case, and have tables
 	// of their own.
-	Attacks    []attackGroup
-	Standings  []tally.Standings
-	Stops      *stopsTable // of a review
-	Scope      []string
-	Legend     string // of the marks, if a finding is Unended
-	Sections   []partySection
-	Amendments []string
-	Exports    []string // how far each party's exports reach
+	Attacks        []attackGroup
+	Standings      []standingsTable
+	StandingNotes  []string    // explain the marks beside the parties
+	Stops          *stopsTable // of a review
+	Scope          []string
+	Legend         string // of the marks, if a finding is Unended
+	Sections       []partySection
+	Amendments     []amendmentText
+	MoreAmendments int      // the oldest ones, which are left out
+	Exports        []string // how far each party's exports reach
 }
 
 type partySection struct {
@@ -38,9 +41,21 @@ type partySection struct {
 	Findings []findingText
 }
 
+// standingsTable is tally.Standings with each party's marks.
+type standingsTable struct {
+	Status string
+	Rows   []standingRow
+}
+
+type standingRow struct {
+	Party  partyLabel
+	Counts []uint64
+}
+
 type findingText struct {
 	Text              string
 	Withholds, Proved bool
+	Grave             bool // it is a broken rule, or a duty that is proved to be left undone
 	Unended           bool // it tells of an attack without a confirmed end
 }
 
@@ -50,11 +65,6 @@ var unendedCodes = []tally.FindingCode{tally.Continues, tally.ContinuesUnasked, 
 // isEndUnseen reports whether the exports cannot show if the attacks of a finding have ended.
 func isEndUnseen(f *tally.Finding) bool {
 	return f.Code == tally.EndUnconfirmed && tally.IsOnlyRelayed(f)
-}
-
-// HasPartialRow reports whether the table has a party whose logs were not given whole.
-func (c *conclusion) HasPartialRow() bool {
-	return len(c.Standings) > 0 && slices.ContainsFunc(c.Standings[0].Rows, func(s tally.Standing) bool { return s.Partial })
 }
 
 // StandingColumns names the columns of the table.
@@ -77,10 +87,38 @@ func (w translator) concludeReport(r *judge.Report) (*conclusion, *tally.Conduct
 	if err != nil {
 		return nil, nil, err
 	}
+	var parties []hotline.Party
+	for _, p := range c.Parties {
+		parties = append(parties, p.Party)
+	}
+	stops, err := tally.CountSelectedStops(r, parties)
+	if err != nil {
+		return nil, nil, err
+	}
+	standings, err := tally.CountStandings(r, c)
+	if err != nil {
+		return nil, nil, err
+	}
 	out := w.conclude(c, r.Floods, r.InDossier())
 	out.Rules, out.Attacks = w.describeBrokenRules(r), w.describeAttacks(attacks)
-	out.Standings, err = tally.CountStandings(r, c)
-	return out, c, err
+	out.Opening, out.StandingNotes = w.describeOpening(stops, c), w.explainMarks(c)
+	for _, s := range standings {
+		t := standingsTable{Status: s.Status}
+		for _, row := range s.Rows {
+			t.Rows = append(t.Rows, standingRow{labelOf(c, row.Party), row.Counts[:]})
+		}
+		out.Standings = append(out.Standings, t)
+	}
+	return out, c, nil
+}
+
+// concludeCounts returns the conclusion of a review, or of statistics if review is nil.
+func (w translator) concludeCounts(c *tally.Conduct, review *tally.Review) *conclusion {
+	out := w.conclude(c, nil, false)
+	if review != nil && review.Stops != nil { // the review of an earlier release has none
+		out.Opening, out.Stops = w.describeOpening(review.Stops, c), w.describeStops(review)
+	}
+	return out
 }
 
 // describeBrokenRules says once for each party which rules or proofs it broke.
@@ -107,6 +145,10 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 	out.Result, out.Rest = w.headline(c, inDossier)
 	for _, p := range c.Parties {
 		s := partySection{Party: p.Party}
+		if p.LeftIn != 0 {
+			s.Findings = []findingText{{Text: w.book.Text("audit.left", "party", printableParty(p.Party),
+				"version", formatCount(p.LeftIn))}}
+		}
 		findings := tally.AllFindings(&p)
 		for i := range findings {
 			f := &findings[i]
@@ -119,24 +161,22 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 			}
 			// The table has the duties in time. In a large convention, most parties have given no log.
 			if f.Code != tally.InTime && (f.Code != tally.NoExport || len(findings) > 1) {
-				s.Findings = append(s.Findings,
-					findingText{w.describeFinding(p.Party, f), f.Withholds, broken || tally.IsProvedLapse(f), unended})
+				s.Findings = append(s.Findings, findingText{Text: w.describeFinding(p.Party, f),
+					Withholds: f.Withholds, Proved: broken || tally.IsProvedLapse(f),
+					Grave: broken || isLeftUndone(f), Unended: unended})
 			}
 		}
 		if len(findings) == 0 {
-			s.Findings = []findingText{{Text: w.book.Text("audit.conduct-nothing", "party",
-				w.partyNames([]hotline.Party{p.Party}))}}
+			s.Findings = append(s.Findings, findingText{Text: w.book.Text("audit.conduct-nothing", "party",
+				w.partyNames([]hotline.Party{p.Party}))})
 		}
 		if len(s.Findings) > 0 {
 			out.Sections = append(out.Sections, s)
 		}
 	}
-	for _, a := range c.Amendments[max(0, len(c.Amendments)-MaxPageGroups):] {
-		text := w.book.Text("audit.amendment", "version", formatCount(a.Version), "parties", w.partyNames(a.Signers))
-		if a.From != "" {
-			text = w.joinSentences(text, w.book.Text("audit.amendment-day", "day", a.From))
-		}
-		out.Amendments = append(out.Amendments, text)
+	out.MoreAmendments = max(0, len(c.Amendments)-MaxPageGroups)
+	for _, a := range c.Amendments[out.MoreAmendments:] {
+		out.Amendments = append(out.Amendments, w.describeAmendment(&a))
 	}
 	for _, x := range c.Exports {
 		if x.Entries > 0 { // statistics and reviews have a table of the logs instead
@@ -229,6 +269,7 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	} else if f.Longest > 0 {
 		say(longestKeys[f.Code], f.Longest)
 	}
+	list = append(list, w.describeEffectsOfAmendments(p, f)...)
 	if f.SinceAdoption > 0 {
 		say("since-adoption", f.SinceAdoption)
 	}
@@ -288,11 +329,13 @@ func (w translator) joinSentences(list ...string) string {
 	return strings.Join(list, " ")
 }
 
+func printableParty(p hotline.Party) string { return hotline.Printable(formatValueTruncated(p)) }
+
 // partyNames lists parties as in speech, with "and" before the last.
 func (w translator) partyNames(parties []hotline.Party) string {
 	var names []string
 	for _, p := range parties {
-		names = append(names, hotline.Printable(formatValueTruncated(p)))
+		names = append(names, printableParty(p))
 	}
 	last := len(names) - 1
 	if last < 1 {
@@ -322,6 +365,7 @@ func (w translator) writeConclusion(out io.Writer, c *conclusion) {
 	if len(c.Rules) > 0 {
 		writeLines(out, append([]string{w.book.Text("audit.broken")}, c.Rules...))
 	}
+	w.writeOpening(out, c.Opening)
 	if c.Standings != nil {
 		w.writeAttacks(out, c.Attacks)
 		w.writeStandings(out, c)
@@ -329,9 +373,11 @@ func (w translator) writeConclusion(out io.Writer, c *conclusion) {
 	w.writeStops(out, c.Stops)
 	writeLines(out, c.Scope)
 	c.writeSections(out)
+	w.writeAmendments(out, c)
+	writeLines(out, c.Exports)
 }
 
-// writeSections writes each party's section, the amendments and the reach of the exports as text.
+// writeSections writes each party's section as text.
 func (c *conclusion) writeSections(w io.Writer) {
 	if c.Legend != "" {
 		fmt.Fprintf(w, "\n%s\n", c.Legend)
@@ -348,19 +394,15 @@ func (c *conclusion) writeSections(w io.Writer) {
 			fmt.Fprintf(w, "  %s %s\n", mark, f.Text)
 		}
 	}
-	writeLines(w, c.Amendments)
-	writeLines(w, c.Exports)
 }
 
 // writeCountedConduct writes the conclusion of statistics or a review, in English.
-func writeCountedConduct(w io.Writer, c *tally.Conduct, stops *stopsTable) {
+func writeCountedConduct(w io.Writer, c *tally.Conduct, review *tally.Review) {
 	if c == nil { // read from the JSON of an earlier release
 		return
 	}
 	fmt.Fprintln(w)
-	out := english().conclude(c, nil, false)
-	out.Stops = stops
-	english().writeConclusion(w, out)
+	english().writeConclusion(w, english().concludeCounts(c, review))
 }
 
 // writeLabel begins a text that disclosed bodies have shaped. A dossier labels its texts itself.
@@ -384,6 +426,12 @@ func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language)
 	}
 	w.writeConclusion(b, c)
 	w.writeOutsideWitnesses(b, r)
+	w.writeFooter(b, r)
+	return b.Flush()
+}
+
+// writeFooter says which convention a text rests on, and how far its translation is checked.
+func (w translator) writeFooter(b io.Writer, r *judge.Report) {
 	convention := codebook.Key("audit.unpinned")
 	if r.Pinned {
 		convention = "audit.pinned"
@@ -392,8 +440,7 @@ func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language)
 	if !r.Pinned {
 		fmt.Fprintln(b, w.book.Text("audit.id-source"))
 	}
-	if language != codebook.English {
+	if w.book.Language() != codebook.English {
 		fmt.Fprintln(b, strings.Join(w.book.Notice(), "\n"))
 	}
-	return b.Flush()
 }

@@ -26,6 +26,7 @@ const (
 	MaxPageCases     = 40  // most cases shown; in the order of the attacks
 	MaxPageRungs     = 400 // most rungs shown, over all ladders
 	maxPageNotes     = 200 // most caveats shown with their full English text
+	maxPageVersions  = 8   // most versions of the convention shown in full; the newest
 	MaxPageText      = 400 // most characters shown of one text
 )
 
@@ -63,6 +64,8 @@ type htmlReport struct {
 	Lines      []lineOutage
 	Notes      []string
 	NotesMore  int
+	Terms      []termsText
+	TermsMore  int
 
 	tr translator
 }
@@ -84,6 +87,9 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 	p.First, p.Last = coveredPeriod(r, conduct)
 	p.Conclusion, p.Limits = conclusion, words.describeSelection(r.Selection())
 	p.fillViolations()
+	versions := r.VersionsInForce(r.Selection().From, tally.EndOfSelection(r))
+	p.TermsMore = max(0, len(versions)-maxPageVersions)
+	p.Terms = words.describeTerms(versions[p.TermsMore:])
 	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
 	p.NotesMore = len(r.NotJudged) - len(p.Notes)
 	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.drawTimelines, p.fillRequests,
@@ -118,7 +124,9 @@ func coveredPeriod(r *judge.Report, c *tally.Conduct) (first, last hotline.Time)
 
 // executeTemplate fills an HTML template with data. It builds the result in memory first.
 func (w translator) executeTemplate(out io.Writer, source string, data any) error {
-	t, err := template.New("page").Funcs(w.templateFuncs()).Parse(partsSource + source)
+	// Tabs only indent the templates, and hotline.Printable would show them as code points.
+	source = strings.ReplaceAll(partsSource+source, "\t", "")
+	t, err := template.New("page").Funcs(w.templateFuncs()).Parse(source)
 	if err != nil {
 		return fmt.Errorf("page: %w", err)
 	}

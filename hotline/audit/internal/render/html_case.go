@@ -254,6 +254,9 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
 		c.lapses = append(c.lapses, timeline.Act{Time: v.Due, By: v.Party, Missed: judge.OwedDutyClass(v)})
 	}
 	c.addLineToPartyCell(row, party, text)
+	if v.Shortened != nil {
+		c.addLineToPartyCell(row, party, escapeCodebookText(tr.describeShortening(v.Party, v.Shortened)))
+	}
 	if v.Reason != "" {
 		c.addLineToPartyCell(row, party,
 			tr.translateAuditText("reason", "reason", tr.renderCode("reason", v.Reason)))

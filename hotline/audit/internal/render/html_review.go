@@ -29,8 +29,7 @@ func WriteHTMLReview(s *tally.Review, w io.Writer, language codebook.Language) e
 	words := translator{codebook.Open(language)}
 	page := &htmlReview{Review: s, Language: language, Direction: language.Direction(), Notices: words.book.Notice()}
 	if s.Conduct != nil {
-		page.Conclusion = words.conclude(s.Conduct, nil, false)
-		page.Conclusion.Stops = words.describeStops(s)
+		page.Conclusion = words.concludeCounts(s.Conduct, s)
 	}
 	return words.executeTemplate(w, reviewSource, page)
 }

@@ -29,7 +29,8 @@ func (w translator) templateFuncs() template.FuncMap {
 		"fields":        func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
 		"sentences":     func(list []string) template.HTML { return escapeCodebookText(w.joinSentences(list...)) },
 		"requestBadges": requestBadges, "unknown": unknownParties, "second": human.Second,
-		"add": func(a uint64, b int) uint64 { return a + uint64(b) },
+		"shortening": w.describeShortening,
+		"add":        func(a uint64, b int) uint64 { return a + uint64(b) },
 		"witnesses": func(l judge.Log) (list []hotline.Party) {
 			for _, w := range l.Witnesses {
 				if w.Independent {

@@ -22,7 +22,7 @@ func WriteReview(s *tally.Review, w io.Writer, options TextOptions) error {
 	fmt.Fprintf(b, "%s\n\nConvention %s. Duties with a deadline from %s until before %s, both at 00:00 UTC.\n"+
 		"A delay counts whole, also beyond the period. No text, case, statement or person is named.\n",
 		Disclaimer, s.Convention, s.From, s.To)
-	writeCountedConduct(b, s.Conduct, english().describeStops(s))
+	writeCountedConduct(b, s.Conduct, s)
 	writeTable(b, "Logs", "party\tshown", s.Parties, func(c *tally.Coverage) string {
 		return fmt.Sprintf("%s\t%s", c.Party, DescribeLogCoverage(c))
 	})

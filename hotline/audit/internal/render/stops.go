@@ -6,19 +6,16 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// stopsTable is tally.Stops in the words of one language. Text and HTML only lay it out.
+// stopsTable holds all figures of tally.Stops in the words of one language. Text and HTML only lay
+// it out.
 type stopsTable struct {
-	Warnings *warningsTable // or nil
-	Bars     []bar
-	BarNotes []string
-	Groups   []stopsGroup
-	Columns  []string
-	Rows     []stopsRow
-	Notes    []string
+	Groups  []stopsGroup
+	Columns []string
+	Rows    []stopsRow
+	Notes   []string
 }
 
 // stopsGroup is the heading over some columns.
@@ -28,9 +25,8 @@ type stopsGroup struct {
 }
 
 type stopsRow struct {
-	Party   hotline.Party
-	Partial bool // its logs were not given whole
-	Cells   []stopsCell
+	Party partyLabel
+	Cells []stopsCell
 }
 
 // stopsCell holds a value of the period, and that of the period before unless that is nothing.
@@ -45,27 +41,16 @@ func isNothing(cell string) bool { return cell == "0" || cell == "-" }
 // before the two counts that are not about requests to the party.
 const timeColumn = len(tally.StopColumns) - 2
 
-// describeStops returns nil for the review of an earlier release.
 func (w translator) describeStops(s *tally.Review) *stopsTable {
-	if s.Stops == nil {
-		return nil
-	}
 	say := w.sayOfStops
 	t := &stopsTable{
 		Groups: []stopsGroup{{say("received"), 2}, {say("at-end"), 6}, {say("course"), 7}, {say("apart"), 2}},
 		Notes:  []string{say("before", "from", s.Stops.BeforeFrom, "until", s.From)}}
-	t.Warnings = w.describeWarningCounts(s)
-	var unasked []string
-	t.Bars, unasked = w.describeBars(s)
-	if unasked != nil {
-		t.BarNotes = []string{say("unasked", "parties", w.book.List(unasked))}
-	}
-	t.BarNotes = append(t.BarNotes, say("note"))
 	for _, name := range slices.Insert(slices.Clone(tally.StopColumns[:]), timeColumn, "passed-back", "not-ended", "time") {
 		t.Columns = append(t.Columns, say(name))
 	}
 	for _, p := range s.Stops.Parties {
-		row := stopsRow{Party: p.Party, Partial: hasGaps(s, p.Party)}
+		row := stopsRow{Party: labelOf(s.Conduct, p.Party)}
 		before := w.stopCells(p.Before)
 		for i, text := range w.stopCells(p.Period) {
 			if isNothing(before[i]) {
@@ -75,16 +60,7 @@ func (w translator) describeStops(s *tally.Review) *stopsTable {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	if slices.ContainsFunc(t.Rows, func(r stopsRow) bool { return r.Partial }) {
-		t.BarNotes = append(t.BarNotes, w.book.Text("audit.standing-partial"))
-	}
 	return t
-}
-
-func hasGaps(s *tally.Review, p hotline.Party) bool {
-	return s.Conduct != nil && slices.ContainsFunc(s.Conduct.Parties, func(c tally.PartyConduct) bool {
-		return c.Party == p && tally.HasGaps(&c)
-	})
 }
 
 func (w translator) stopCells(c tally.StopCount) (cells []string) {
@@ -104,21 +80,16 @@ func (w translator) timeToEnd(c tally.StopCount) string {
 	return string(w.renderDuration(c.MedianToEnd) + " / " + w.renderDuration(c.LongestToEnd))
 }
 
-// writeStops writes who has warned, the bars, and then one table for each party that has something
-// to count.
+// writeStops writes one table for each party that has something to count.
 func (w translator) writeStops(out io.Writer, t *stopsTable) {
 	if t == nil {
 		return
 	}
-	writeWarningCounts(out, t.Warnings)
-	fmt.Fprintf(out, "\n%s\n", w.book.Text("audit.stops"))
-	writeBars(out, t.Bars)
-	writeLines(out, t.BarNotes)
 	for _, row := range t.Rows {
 		if !slices.ContainsFunc(row.Cells, func(c stopsCell) bool { return !c.IsZero() || c.Before != "" }) {
 			continue
 		}
-		fmt.Fprintf(out, "\n  %s\n", starred(row.Party, row.Partial))
+		fmt.Fprintf(out, "\n  %s\n", row.Party)
 		column := 0
 		for _, g := range t.Groups {
 			fmt.Fprintf(out, "    %s\n", g.Title)
@@ -141,7 +112,8 @@ const stopsTitle = "Requests to stop, as the parties claim"
 // The prefix sets them apart from the columns of all requests.
 var stopsCSVColumns = "stop_period,stop_" + strings.Join(tally.StopColumns[:], ",stop_") +
 	",stop_median_to_end_ms,stop_longest_to_end_ms,export,stop_not_ended,stop_passed_back" +
-	",stop_answered_declined,stop_cannot_tell,stop_" + strings.Join(tally.WarningColumns, ",stop_")
+	",stop_answered_declined,stop_cannot_tell,stop_" + strings.Join(tally.WarningColumns, ",stop_") +
+	",stop_warned_while_asked,stop_unwarned_not_ours,stop_not_ours_still_seen"
 
 func stopsCSVCells(period string, c tally.StopCount) []string {
 	cells := []string{period}
@@ -153,7 +125,8 @@ func stopsCSVCells(period string, c tally.StopCount) []string {
 		median, longest = formatCount(uint64(c.MedianToEnd)), formatCount(uint64(c.LongestToEnd))
 	}
 	cells = append(cells, median, longest)
-	for _, n := range append([]uint64{c.NotEnded, c.PassedBack, c.AnsweredDeclined, c.CannotTell}, tally.WarningNumbers(c)...) {
+	for _, n := range slices.Concat([]uint64{c.NotEnded, c.PassedBack, c.AnsweredDeclined, c.CannotTell},
+		tally.WarningNumbers(c), []uint64{c.WarnedWhileAsked, c.UnwarnedNotOurs, c.NotOursStillSeen}) {
 		cells = append(cells, formatCount(n))
 	}
 	return cells

@@ -129,6 +129,9 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {
 		fmt.Fprintf(b, "      %s says that it could not read a warning by %s in this case, and no readable one is shown\n",
 			v.Unreadable, v.Party)
 	}
+	if v.Shortened != nil {
+		fmt.Fprintf(b, "      %s\n", english().describeShortening(v.Party, v.Shortened))
+	}
 	if v.Flood != nil {
 		fmt.Fprintf(b, "      during a flood: %s\n", describeFlood(v.Flood))
 	}

@@ -5,35 +5,67 @@ import (
 	"io"
 	"slices"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// warningsTable answers the first question of a review: did each party warn? It gives counts and no
-// ratio, because the logs do not show how many attacks a party could have detected.
+// warningsTable answers the first question of a report or review: did each party warn? It gives
+// counts and no ratio, because the logs do not show how many attacks a party could have detected.
 type warningsTable struct {
 	Title, Note string
-	Columns     []string
+	Columns     []warningsCell
 	Rows        []warningsRow
 }
 
 type warningsRow struct {
-	Party   hotline.Party
-	Partial bool // its logs were not given whole
-	Counts  []uint64
+	Party partyLabel
+	Cells []warningsCell
+}
+
+// warningsCell is the heading of a column, or a count in it.
+type warningsCell struct {
+	Text    string
+	OfWhich bool // the column counts a part of what stands before it
+}
+
+// IsZero reports whether the cell has nothing to count.
+func (c warningsCell) IsZero() bool { return isNothing(c.Text) }
+
+// warningsColumns lists the columns in their order.
+var warningsColumns = []struct {
+	name    string
+	ofWhich bool
+	cell    func(tally.StopCount) string
+}{
+	{"warned-and-seen", false, func(c tally.StopCount) string { return formatCount(c.WarnedAndSeen) }},
+	{"warned-no-word", false, func(c tally.StopCount) string { return formatCount(c.WarnedNoWord) }},
+	{"warned-while-asked", true, func(c tally.StopCount) string { return formatCount(c.WarnedWhileAsked) }},
+	{"asked-unwarned", false, func(c tally.StopCount) string { return formatCount(c.AskedUnwarned) }},
+	{"unwarned-not-ours", true, notOursCell},
+	{"asked-on-trail", false, func(c tally.StopCount) string { return formatCount(c.AskedOnTrail) }},
+}
+
+func notOursCell(c tally.StopCount) string {
+	if c.UnwarnedNotOurs == 0 {
+		return "0"
+	}
+	return fmt.Sprintf("%d (%d)", c.UnwarnedNotOurs, c.NotOursStillSeen)
 }
 
 // describeWarningCounts returns nil if there is nothing to count.
-func (w translator) describeWarningCounts(s *tally.Review) *warningsTable {
+func (w translator) describeWarningCounts(s *tally.Stops, c *tally.Conduct) *warningsTable {
 	t := &warningsTable{Title: w.sayOfStops("warned"), Note: w.sayOfStops("warned-note")}
-	for _, name := range tally.WarningColumns {
-		t.Columns = append(t.Columns, w.sayOfStops(name))
+	for _, column := range warningsColumns {
+		t.Columns = append(t.Columns, warningsCell{w.sayOfStops(column.name), column.ofWhich})
 	}
-	for _, p := range s.Stops.Parties {
-		counts := tally.WarningNumbers(p.Period)
-		if slices.Max(counts) > 0 {
-			t.Rows = append(t.Rows, warningsRow{p.Party, hasGaps(s, p.Party), counts})
+	for _, p := range s.Parties {
+		if slices.Max(tally.WarningNumbers(p.Period)) == 0 {
+			continue
 		}
+		row := warningsRow{Party: labelOf(c, p.Party)}
+		for _, column := range warningsColumns {
+			row.Cells = append(row.Cells, warningsCell{column.cell(p.Period), column.ofWhich})
+		}
+		t.Rows = append(t.Rows, row)
 	}
 	if t.Rows == nil {
 		return nil
@@ -46,18 +78,27 @@ func writeWarningCounts(out io.Writer, t *warningsTable) {
 	if t == nil {
 		return
 	}
+	width := 5
+	for _, row := range t.Rows {
+		for _, cell := range row.Cells {
+			width = max(width, len(cell.Text)+2)
+		}
+	}
 	fmt.Fprintf(out, "\n%s\n", t.Title)
 	for rows := range slices.Chunk(t.Rows, partiesInRow) {
 		fmt.Fprintln(out)
 		for _, row := range rows {
-			fmt.Fprintf(out, "%5s", starred(row.Party, row.Partial))
+			fmt.Fprintf(out, "%*s", width, row.Party)
 		}
-		for i, name := range t.Columns {
+		for i, column := range t.Columns {
 			fmt.Fprintln(out)
 			for _, row := range rows {
-				fmt.Fprintf(out, "%5d", row.Counts[i])
+				fmt.Fprintf(out, "%*s", width, row.Cells[i].Text)
 			}
-			fmt.Fprint(out, "   ", name)
+			if column.OfWhich {
+				fmt.Fprint(out, "  ")
+			}
+			fmt.Fprint(out, "   ", column.Text)
 		}
 		fmt.Fprintln(out)
 	}

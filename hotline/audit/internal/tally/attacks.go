@@ -47,6 +47,17 @@ type Attack struct {
 	More     int // inquiries and words that are left out
 
 	speaker hotline.Party
+	urgency hotline.Precedence
+	pairs   []Pair
+}
+
+// Pair names the parties to an attack. Victim is the one that has asked, or was warned.
+type Pair struct{ Victim, Other hotline.Party }
+
+// PairCount is a number of attacks between two parties.
+type PairCount struct {
+	Pair
+	Count uint64
 }
 
 // Trail is an inquiry, and those by which its addressee passed it on.
@@ -64,6 +75,9 @@ type AttackGroup struct {
 	Course  Course
 	Attacks []*Attack // oldest first
 	More    uint64
+	// MoreByPair counts the attacks of More again, the largest count first. A case with several
+	// pairs counts for each.
+	MoreByPair []PairCount
 }
 
 type groupKey struct {
@@ -78,6 +92,7 @@ type attackLister struct {
 	passedOn  map[passedKey][]*judge.Story // cases that are not yet part of a trail
 	kept      map[groupKey]map[hotline.Party][]*Attack
 	all       map[groupKey]uint64
+	byPair    map[groupKey]map[Pair]uint64
 }
 
 // passedKey names an inquiry at the party that passes it on.
@@ -101,7 +116,8 @@ func passes(s *judge.Story) (key passedKey, ok bool) {
 // ListAttacks returns the selected attacks in the order of a report.
 func ListAttacks(r *judge.Report) ([]AttackGroup, error) {
 	l := &attackLister{report: r, selection: r.Selection(), passedOn: map[passedKey][]*judge.Story{},
-		kept: map[groupKey]map[hotline.Party][]*Attack{}, all: map[groupKey]uint64{}}
+		kept: map[groupKey]map[hotline.Party][]*Attack{}, all: map[groupKey]uint64{},
+		byPair: map[groupKey]map[Pair]uint64{}}
 	held := map[string]bool{}
 	for s, err := range r.Stories() {
 		if err != nil {
@@ -177,18 +193,22 @@ type storyParts struct {
 	byCourse  [OnlyWarned + 1]*Attack
 }
 
-func (p *storyParts) part(c Course, began hotline.Time) *Attack {
+func (p *storyParts) part(c Course, pair Pair, began hotline.Time) *Attack {
 	if p.byCourse[c] == nil {
-		p.byCourse[c] = &Attack{Case: p.story.Case, Course: c, Began: began}
+		p.byCourse[c] = &Attack{Case: p.story.Case, Course: c, Began: began, urgency: hotline.Routine}
 	}
 	a := p.byCourse[c]
 	a.Began = min(a.Began, began)
+	if !slices.Contains(a.pairs, pair) {
+		a.pairs = append(a.pairs, pair)
+	}
 	return a
 }
 
 func (p *storyParts) addAttack(x *judge.Attack) {
 	p.attacks[[2]hotline.Party{x.Victim, x.To}] = x
-	a := p.part(courseOf(x), x.Began)
+	a := p.part(courseOf(x), Pair{x.Victim, x.To}, x.Began)
+	a.urgency = min(a.urgency, cmp.Or(x.Urgency, hotline.Routine))
 	a.Status = x.Status
 	if x.Asked {
 		a.speaker = x.Victim
@@ -206,10 +226,10 @@ func (p *storyParts) addAttack(x *judge.Attack) {
 // of returns the part for a statement between two parties, or nil if that is not selected.
 func (p *storyParts) of(victim, other hotline.Party, t hotline.Time) *Attack {
 	if x := cmp.Or(p.attacks[[2]hotline.Party{victim, other}], p.attacks[[2]hotline.Party{other, victim}]); x != nil {
-		return p.part(courseOf(x), t)
+		return p.part(courseOf(x), Pair{x.Victim, x.To}, t)
 	}
 	if p.selection.Covers(t, p.story.Case) {
-		return p.part(OnlyWarned, t)
+		return p.part(OnlyWarned, Pair{victim, other}, t)
 	}
 	return nil
 }
@@ -230,10 +250,13 @@ func (l *attackLister) keep(a *Attack, s *judge.Story) {
 	}
 	key := groupKey{a.Status, a.Course}
 	if l.all[key]++; l.kept[key] == nil {
-		l.kept[key] = map[hotline.Party][]*Attack{}
+		l.kept[key], l.byPair[key] = map[hotline.Party][]*Attack{}, map[Pair]uint64{}
+	}
+	for _, pair := range a.pairs {
+		l.byPair[key][pair]++
 	}
 	list := append(l.kept[key][a.speaker], a)
-	slices.SortFunc(list, func(x, y *Attack) int { return compareAttacks(y, x) })
+	slices.SortFunc(list, compareByImportance)
 	l.kept[key][a.speaker] = list[:min(len(list), maxAttacksOfParty)]
 }
 
@@ -272,23 +295,55 @@ func compareAttacks(a, b *Attack) int {
 	return cmp.Or(cmp.Compare(a.Began, b.Began), cmp.Compare(a.Case, b.Case))
 }
 
-// groups takes the newest attack of each party, then the second newest, until a group is full.
+// compareByImportance orders the attacks of one group by which a reader would miss most. While an
+// attack has no end, that is the most urgent, and then the one that has lasted longest. Of the
+// others it is the newest.
+func compareByImportance(a, b *Attack) int {
+	if a.Course == Continuing || a.Course == Unconfirmed {
+		return cmp.Or(cmp.Compare(a.urgency, b.urgency), compareAttacks(a, b))
+	}
+	return compareAttacks(b, a)
+}
+
+// groups takes the most important attack of each party, then the second, until a group is full.
 func (l *attackLister) groups() (list []AttackGroup) {
 	for key, byParty := range l.kept {
 		g := AttackGroup{Status: key.status, Course: key.course}
 		for round := range maxAttacksOfParty {
-			for _, p := range slices.Sorted(maps.Keys(byParty)) {
-				if round < len(byParty[p]) && len(g.Attacks) < maxAttacks {
-					g.Attacks = append(g.Attacks, byParty[p][round])
+			var next []*Attack
+			for _, kept := range byParty {
+				if round < len(kept) {
+					next = append(next, kept[round])
 				}
 			}
+			slices.SortFunc(next, compareByImportance)
+			g.Attacks = append(g.Attacks, next[:min(len(next), maxAttacks-len(g.Attacks))]...)
 		}
 		slices.SortFunc(g.Attacks, compareAttacks)
 		g.More = l.all[key] - uint64(len(g.Attacks))
+		g.MoreByPair = countOmitted(l.byPair[key], g.Attacks)
 		list = append(list, g)
 	}
 	slices.SortFunc(list, func(a, b AttackGroup) int {
 		return cmp.Or(CompareActualFirst(a.Status.String(), b.Status.String()), cmp.Compare(a.Course, b.Course))
+	})
+	return list
+}
+
+// countOmitted subtracts the attacks that are shown from the counts of all, which it changes.
+func countOmitted(all map[Pair]uint64, shown []*Attack) (list []PairCount) {
+	for _, a := range shown {
+		for _, pair := range a.pairs {
+			all[pair]--
+		}
+	}
+	for pair, count := range all {
+		if count > 0 {
+			list = append(list, PairCount{pair, count})
+		}
+	}
+	slices.SortFunc(list, func(a, b PairCount) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Victim, b.Victim), cmp.Compare(a.Other, b.Other))
 	})
 	return list
 }

@@ -28,12 +28,15 @@ type BarPart struct {
 	// CannotTell is set if the logs cannot tell whose attack it is. It is the same in the bars of
 	// both states.
 	CannotTell judge.Dispute `json:"cannot_tell,omitzero"`
+	// OwnRefusal is set if the party's last answer is a refusal that cannot be a further state's.
+	OwnRefusal bool `json:"own_refusal,omitempty"`
 }
 
 var barOrder = []string{"traffic_continues", "no_word", "confirmed_ended", "withdrawn"}
 
 func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	p := BarPart{Stands: "no_word", PassedOnTo: a.PassedOnTo, Answer: string(a.Reply)}
+	p.OwnRefusal = a.Reply == casefile.Declined && !a.GotReply && !hidesTrail(r, a)
 	if cannotTell(a) {
 		p.CannotTell = a.Dispute
 	}
@@ -41,11 +44,12 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	case isStillSeen(a):
 		p.Stands = "traffic_continues"
 	case a.LeftDeclined():
-		return BarPart{Stands: "withdrawn", Answer: string(casefile.Declined)}
+		return BarPart{Stands: "withdrawn", Answer: string(casefile.Declined), OwnRefusal: p.OwnRefusal}
 	case !a.Request.Stands:
 		return BarPart{Stands: "withdrawn"}
 	case !a.Request.Open():
-		return BarPart{Stands: "confirmed_ended", HadAnswered: answerBeforeEnd(a), CannotTell: p.CannotTell}
+		return BarPart{Stands: "confirmed_ended", HadAnswered: answerBeforeEnd(a), CannotTell: p.CannotTell,
+			OwnRefusal: p.OwnRefusal}
 	}
 	if a.PassedOn {
 		p.PassedOnBy = a.Victim
@@ -99,7 +103,8 @@ func addToBar(bar []BarPart, p BarPart) []BarPart {
 		return cmp.Or(slices.Index(barOrder, a.Stands)-slices.Index(barOrder, b.Stands),
 			slices.Compare(a.PassedOnTo, b.PassedOnTo), cmp.Compare(a.PassedOnBy, b.PassedOnBy), cmp.Compare(a.Answer, b.Answer),
 			cmp.Compare(a.HadAnswered, b.HadAnswered), cmp.Compare(a.CannotTell.From, b.CannotTell.From),
-			cmp.Compare(a.CannotTell.To, b.CannotTell.To), cmp.Compare(a.CannotTell.Answer, b.CannotTell.Answer))
+			cmp.Compare(a.CannotTell.To, b.CannotTell.To), cmp.Compare(a.CannotTell.Answer, b.CannotTell.Answer),
+			CompareBool(a.OwnRefusal, b.OwnRefusal))
 	})
 	if !found {
 		bar = slices.Insert(bar, i, p)

@@ -53,6 +53,8 @@ type PartyConduct struct {
 	Party    hotline.Party `json:"party"`
 	Clear    bool          `json:"clear"` // no finding withholds the all-clear
 	Findings []Finding     `json:"findings"`
+	// LeftIn is the version of the convention since which the party no longer takes part, or 0.
+	LeftIn uint64 `json:"left_in,omitempty"`
 	// AttackFindings holds further findings about attacks. They stand apart, so that a program
 	// which reads Findings gets the same list for the same logs as from earlier releases.
 	AttackFindings []Finding `json:"attack_findings,omitempty"`
@@ -87,6 +89,11 @@ type Finding struct {
 	Replaced uint64 `json:"replaced,omitempty"`
 	// NotYetDue is how many of the requests without an outcome were still within their term.
 	NotYetDue uint64 `json:"not_yet_due,omitempty"`
+	// AfterLeaving is how many of those requests, or of the missed deadlines, were due only after
+	// one of the two parties had left the convention.
+	AfterLeaving uint64 `json:"after_leaving,omitempty"`
+	// Shortened counts the missed deadlines whose term an amendment had shortened.
+	Shortened []ShortenedCount `json:"shortened,omitempty"`
 	// Others are the parties whose logs are the source, or else the other parties in the fact.
 	Others   []hotline.Party `json:"others,omitempty"`
 	Versions []uint64        `json:"versions,omitempty"` // of the convention
@@ -134,13 +141,6 @@ func GroundOf(s *judge.RequestState) Ground {
 
 // GroundsOf returns the first few grounds of a finding about refusals.
 func GroundsOf(f *Finding) []Ground { return f.grounds }
-
-// Amendment is a version of the convention after the first.
-type Amendment struct {
-	Version uint64          `json:"version"`
-	From    string          `json:"from,omitempty"` // the UTC day on which it comes into force
-	Signers []hotline.Party `json:"signers"`
-}
 
 // Source says what proves a missed deadline.
 type Source string
@@ -282,10 +282,12 @@ func (c *Conduct) removeCases() {
 	}
 }
 
-// removeTimes makes the conduct fit for statistics, which give no single delay and no moment.
+// removeTimes makes the conduct fit for statistics, which give no single delay and no moment. Nor
+// do they quote articles, which hold free text and the fingerprints of keys.
 func (c *Conduct) removeTimes() {
 	c.eachFinding(func(f *Finding) { f.Longest, f.Term, f.SinceAdoption = 0, 0, 0 })
 	for i := range c.Amendments {
-		c.Amendments[i].From = ""
+		a := &c.Amendments[i]
+		a.From, a.Changes, a.previous, a.next = "", nil, nil, nil
 	}
 }

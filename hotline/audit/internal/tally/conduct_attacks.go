@@ -60,7 +60,8 @@ type owedReply struct {
 }
 
 // countNotYetDue counts the requests without any answer whose deadline lies after all exports. An
-// old export of the asked party would call a missed one running.
+// old export of the asked party would call a missed one running. A request is counted apart if one
+// of its parties has left by then, because it will never be due.
 func (c *conductCounter) countNotYetDue() error {
 	if len(c.unanswered) == 0 {
 		return nil
@@ -74,12 +75,20 @@ func (c *conductCounter) countNotYetDue() error {
 		if err != nil {
 			return err
 		}
-		if judge.OwedDutyClass(&v) != hotline.DutyReply || v.Outcome != judge.Running || v.Retracted != nil || v.Due <= last {
+		if judge.OwedDutyClass(&v) != hotline.DutyReply || v.Retracted != nil {
+			continue
+		}
+		hasLeft := fallsAfterLeaving(whole, &v)
+		if !hasLeft && (v.Outcome != judge.Running || v.Due <= last) {
 			continue
 		}
 		key := owedReply{v.Subject, v.Party}
 		for _, f := range c.unanswered[key] {
-			f.NotYetDue++
+			if hasLeft {
+				f.AfterLeaving++
+			} else {
+				f.NotYetDue++
+			}
 		}
 		delete(c.unanswered, key)
 	}

@@ -2,7 +2,6 @@ package tally
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -82,9 +81,10 @@ func countConduct(r *judge.Report, all outages) (*Conduct, error) {
 	}
 	c.countBrokenRules()
 	c.countOutages()
-	if err := errors.Join(c.countExports(), c.countAmendments()); err != nil {
+	if err := c.countExports(); err != nil {
 		return nil, err
 	}
+	c.countAmendments()
 	return c.conclude(), nil
 }
 
@@ -201,6 +201,12 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	}
 	f := c.add(v.Party, key, by, v.Case)
 	f.Longest, f.Reasons = max(f.Longest, v.Delay()), withOneOfFew(f.Reasons, v.Reason, maxFindingReasons)
+	if v.Shortened != nil {
+		f.addShortened(*v.Shortened)
+	}
+	if fallsAfterLeaving(c.report, v) {
+		f.AfterLeaving++
+	}
 	if judge.OwedDutyClass(v) == hotline.DutyAcknowledge {
 		if f.Senders = withParty(f.Senders, v.Peer); v.Case == "" {
 			noteCase(&f.Statements, &f.MoreStatements, v.Statement)
@@ -473,8 +479,7 @@ func (c *conductCounter) countExports() error {
 	for i := range c.Exports {
 		c.Exports[i].Uninvolved = c.selection.Case != "" && !c.concerned[c.Exports[i].Party]
 	}
-	_, last := r.TimeSpan()
-	for _, cover := range logCoverageByParty(r, c.selection.From, min(cmp.Or(c.selection.Until, last+1), last+1)) {
+	for _, cover := range logCoverageByParty(r, c.selection.From, EndOfSelection(r)) {
 		p := cover.Party
 		if cover.Shown == ShownNothing && r.KeepsLog(p) {
 			c.Exports = append(c.Exports, Reach{Party: p, Missing: true,
@@ -545,70 +550,13 @@ func isStale(r *judge.Report, p hotline.Party, until hotline.Time) bool {
 	return u.Business != 0 && u.Business < until || u.Any != 0 && u.Any+staleAfter < min(last, until)
 }
 
-// countAmendments notes who signed each amendment, and each root key that one of them changed.
-func (c *conductCounter) countAmendments() error {
-	var parties []hotline.Party // also those that have left, since they may sign and return
-	versions := c.report.ConventionVersions()
-	for i, v := range versions {
-		st, err := hotline.Parse(v.Raw)
-		if err != nil {
-			return err
-		}
-		for _, m := range v.Parties {
-			parties = withParty(parties, m.Party)
-		}
-		a := Amendment{Version: v.Version, From: human.Day(v.ValidFrom)}
-		var changed []hotline.Party
-		for _, p := range parties {
-			// A new key of a known party signs too, but that is not yet the party's signature.
-			newRoot, signed := v.RootChange(p, versions[:i], st.Header.Authors)
-			if m := v.Member(p); newRoot {
-				changed = append(changed, p)
-			} else if m != nil {
-				signed = slices.Contains(st.Header.Authors, m.Root.ID())
-			}
-			if signed {
-				a.Signers = withParty(a.Signers, p)
-			}
-		}
-		if v.Version > 1 {
-			c.addAmendment(a, v.ValidFrom, changed)
-		}
-	}
-	return nil
-}
-
-func (c *conductCounter) addAmendment(a Amendment, validFrom hotline.Time, newRoots []hotline.Party) {
-	note := func(p hotline.Party, code FindingCode, others ...hotline.Party) {
-		if c.selection.Case != "" && !c.concerned[p] {
-			return
-		}
-		f := c.add(p, findingKey{code: code}, "", "")
-		f.Versions = append(f.Versions, a.Version)
-		for _, other := range others {
-			f.Others = withParty(f.Others, other)
-		}
-	}
-	if !c.selection.Overlaps(validFrom, validFrom) {
-		return
-	}
-	c.Amendments = append(c.Amendments, a)
-	for _, p := range a.Signers {
-		note(p, Amended)
-	}
-	for _, p := range newRoots {
-		if slices.Contains(a.Signers, p) {
-			note(p, RootChanged)
-		} else {
-			note(p, RootUnconfirmed, a.Signers...)
-		}
-	}
-}
-
 func (c *conductCounter) conclude() *Conduct {
 	c.AllClear, c.Parties = c.Timers == 0 && c.Disputed == 0, []PartyConduct{}
 	for _, party := range slices.Sorted(maps.Keys(c.findings)) {
 		p := PartyConduct{Party: party, Clear: true, Findings: []Finding{}}
+		if left := c.report.LeftBy(party, EndOfSelection(c.report)-1); left != nil {
+			p.LeftIn = left.Version
+		}
 		all := slices.SortedFunc(maps.Values(c.findings[party]), func(a, b *Finding) int {
 			return cmp.Or(cmp.Compare(slices.Index(FindingCodes, a.Code), slices.Index(FindingCodes, b.Code)),
 				CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Duty, b.Duty),

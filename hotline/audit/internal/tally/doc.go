@@ -11,7 +11,8 @@
 // (audit/internal/judge/admission.go, audit/internal/judge/acts.go), so withholding a log hides
 // little. A dossier keeps each log's own verdicts, because every release compares them.
 //
-// A report adds the attacks (attacks.go) and a table of the parties (standing.go).
+// Reports and reviews begin with the same counts of warnings and requests to stop (stops.go). A
+// report adds the attacks (attacks.go) and a table of the parties (standing.go).
 //
 // A new finding needs its code in conduct.go, its count in conduct_count.go, the sentence
 // audit.conduct-CODE in the codebook, and a row in SPEC §10.8.

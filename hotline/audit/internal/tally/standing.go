@@ -19,9 +19,8 @@ type Standings struct {
 
 // Standing is the row of one party.
 type Standing struct {
-	Party   hotline.Party
-	Partial bool // its logs were not given whole
-	Counts  [len(StandingColumns)]uint64
+	Party  hotline.Party
+	Counts [len(StandingColumns)]uint64
 }
 
 // StandingColumns names the columns: deadlines, warnings, and the attacks that the party was asked
@@ -79,7 +78,7 @@ func CountStandings(r *judge.Report, c *Conduct) (list []Standings, _ error) {
 		t := Standings{Status: status}
 		for _, p := range c.Parties {
 			row := *cmp.Or(tables[status][p.Party], new(Standing))
-			row.Party, row.Partial = p.Party, HasGaps(&p)
+			row.Party = p.Party
 			t.Rows = append(t.Rows, row)
 		}
 		list = append(list, t)

@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"cmp"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -76,6 +77,14 @@ type StopCount struct {
 	// AskedOnTrail is counted instead of AskedUnwarned if another state forwarded the request to
 	// the party, or if two states dispute where the attack comes from.
 	AskedOnTrail uint64 `json:"asked_on_trail"`
+
+	// WarnedWhileAsked counts those of WarnedAndSeen and WarnedNoWord that left while a request of
+	// that victim to the party was open in another case, at most one for each request.
+	WarnedWhileAsked uint64 `json:"warned_while_asked"`
+	// UnwarnedNotOurs counts those of AskedUnwarned whose last answer is "not our network", and
+	// NotOursStillSeen those of them in which the victim then said that the traffic continues.
+	UnwarnedNotOurs  uint64 `json:"unwarned_not_ours"`
+	NotOursStillSeen uint64 `json:"not_ours_still_seen"`
 }
 
 // WarningColumns names the counts that WarningNumbers returns.
@@ -98,20 +107,27 @@ func (c StopCount) Numbers() [len(StopColumns)]uint64 {
 }
 
 // countStops returns a row for each of the parties, in their order.
-func countStops(r *judge.Report, parties []Coverage, from, until hotline.Time) (*Stops, error) {
+func countStops(r *judge.Report, covered []Coverage, from, until hotline.Time) (*Stops, error) {
+	var parties []hotline.Party
+	for _, c := range covered {
+		parties = append(parties, c.Party)
+	}
 	before := startOfPeriodBefore(from, until)
-	now, bars, err := countStopsIn(r, parties, judge.Selection{From: from, Until: until})
-	if err != nil {
-		return nil, err
-	}
+	var periods [2]*Stops
 	// An Until of 0 would select everything.
-	earlier, _, err := countStopsIn(r, parties, judge.Selection{From: before, Until: max(from, 1)})
-	if err != nil {
-		return nil, err
+	for i, period := range []judge.Selection{{From: from, Until: until}, {From: before, Until: max(from, 1)}} {
+		view, err := r.Selected(period)
+		if err != nil {
+			return nil, err
+		}
+		if periods[i], err = CountSelectedStops(view, parties); err != nil {
+			return nil, err
+		}
 	}
-	s := &Stops{BeforeFrom: human.Day(before), Parties: []PartyStops{}, Bars: bars}
-	for i, p := range parties {
-		s.Parties = append(s.Parties, PartyStops{Party: p.Party, Period: now[i], Before: earlier[i]})
+	s := periods[0]
+	s.BeforeFrom = human.Day(before)
+	for i, earlier := range periods[1].Parties {
+		s.Parties[i].Before = earlier.Period
 	}
 	return s, nil
 }
@@ -126,48 +142,62 @@ func startOfPeriodBefore(from, until hotline.Time) hotline.Time {
 	return from - min(from, until-from)
 }
 
-func countStopsIn(r *judge.Report, parties []Coverage,
-	period judge.Selection) ([]StopCount, map[hotline.Party][]BarPart, error) {
-	view, err := r.Selected(period)
-	if err != nil {
-		return nil, nil, err
-	}
-	counts, rowOf := make([]StopCount, len(parties)), map[hotline.Party]int{}
+// CountSelectedStops counts what a report selects, without a period before.
+func CountSelectedStops(r *judge.Report, parties []hotline.Party) (*Stops, error) {
+	s := &Stops{Parties: make([]PartyStops, len(parties)), Bars: map[hotline.Party][]BarPart{}}
+	rowOf := map[hotline.Party]int{}
 	for i, p := range parties {
-		rowOf[p.Party] = i
+		s.Parties[i].Party, rowOf[p] = p, i
 	}
-	delays, bars := percentile.NewDelays(r.TempDir()), map[hotline.Party][]BarPart{}
+	delays, late := percentile.NewDelays(r.TempDir()), newLateWarnings(r.TempDir())
 	_, last := r.TimeSpan()
-	for a, err := range view.Attacks() {
+	end := min(last, cmp.Or(r.Selection().Until, last))
+	for a, err := range r.AllAttacks() {
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		if a.Status != hotline.Actual {
 			continue
 		}
-		if i, ok := rowOf[a.Victim]; ok && a.Requested() && !a.PassedOn {
-			counts[i].Asked++
+		opensInPeriod := a.Selected && a.OpenedAt >= r.Selection().From
+		if err := late.add(&a, opensInPeriod); err != nil {
+			return nil, err
+		}
+		if i, ok := rowOf[a.Victim]; ok && a.Selected && a.Requested() && !a.PassedOn {
+			s.Parties[i].Period.Asked++
 		}
 		i, ok := rowOf[a.To]
-		if ok && a.Warned {
-			counts[i].Warnings++
-		}
-		if ok {
-			counts[i].addOpening(&a)
-		}
-		if !ok || !a.Requested() {
+		if !ok || !a.Selected {
 			continue
 		}
-		counts[i].add(&a, min(last, period.Until))
-		bars[a.To] = addToBar(bars[a.To], barPartOf(r, &a))
-		if s := a.Request; s.Stands && s.Ended > s.Since {
-			if err := delays.Add(uint64(i), s.Ended-s.Since); err != nil {
-				return nil, nil, err
+		count := &s.Parties[i].Period
+		if a.Warned {
+			count.Warnings++
+		}
+		if opensInPeriod {
+			count.addOpening(&a)
+		}
+		if !a.Requested() {
+			continue
+		}
+		count.add(&a, end)
+		s.Bars[a.To] = addToBar(s.Bars[a.To], barPartOf(r, &a))
+		if q := a.Request; q.Stands && q.Ended > q.Since {
+			if err := delays.Add(uint64(i), q.Ended-q.Since); err != nil {
+				return nil, err
 			}
 		}
 	}
-	return counts, bars, delays.Visit(1, []uint64{50, 100}, func(i uint64, values []hotline.Time) {
-		counts[i].MedianToEnd, counts[i].LongestToEnd = values[0], values[1]
+	whileAsked, err := late.count()
+	if err != nil {
+		return nil, err
+	}
+	for i, p := range parties {
+		s.Parties[i].Period.WarnedWhileAsked = whileAsked[p]
+	}
+	return s, delays.Visit(1, []uint64{50, 100}, func(i uint64, values []hotline.Time) {
+		count := &s.Parties[i].Period
+		count.MedianToEnd, count.LongestToEnd = values[0], values[1]
 	})
 }
 
@@ -182,6 +212,12 @@ func (c *StopCount) addOpening(a *judge.Attack) {
 		c.AskedOnTrail++
 	default:
 		c.AskedUnwarned++
+		if a.Reply == casefile.NotOurs {
+			c.UnwarnedNotOurs++
+		}
+		if a.SeenAfterNotOurs {
+			c.NotOursStillSeen++
+		}
 	}
 }
 
