@@ -66,6 +66,19 @@ func TestFileRoundTrip(t *testing.T) {
 	}
 }
 
+// Promise: Inspect reports no key for a damaged file.
+func TestInspectRefusesADamagedFile(t *testing.T) {
+	file := mustFile(t, mustKey(t, Ed25519, 1).Encrypt, PurposeLog)
+	for name, damaged := range map[string][]byte{
+		"cut short":      file[:len(file)/2],
+		"another format": reencode(t, file, func(h *keyFileHeader) { h.Format += "x" }),
+	} {
+		if _, public, err := Inspect(damaged); !errors.Is(err, ErrFile) || public != nil {
+			t.Errorf("%s: key %x, %v", name, public, err)
+		}
+	}
+}
+
 // Promise: the default cost is the one that is documented, and works.
 func TestFileDefaultCost(t *testing.T) {
 	file, err := mustKey(t, Ed25519, 1).Encrypt(PurposeRoot, pass, DefaultCost())

@@ -55,6 +55,17 @@ func TestFingerprintIsFixed(t *testing.T) {
 	}
 }
 
+// Promise: a sealing key has the fingerprint of its ID, and a missing key has none to compare.
+func TestFingerprintOfASealingKey(t *testing.T) {
+	p := mustSealing(t).Public()
+	if got, want := p.Fingerprint(), formatFingerprint(p.ID()); got != want {
+		t.Errorf("fingerprint %q, want %q", got, want)
+	}
+	if got := (SealingPublic{}).Fingerprint(); got != "" {
+		t.Errorf("the zero key has the fingerprint %q", got)
+	}
+}
+
 // Promise: the check character shows each wrong character, each two exchanged
 // ones, and the lines in the wrong order.
 func TestFingerprintCheckCharacter(t *testing.T) {

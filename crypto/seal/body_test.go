@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -122,6 +124,28 @@ func TestBodyRefused(t *testing.T) {
 	}
 	if _, _, err := OpenBody(make([]byte, maxSealed+1), testContext, commitment, a); !errors.Is(err, ErrTooLarge) {
 		t.Errorf("too large: %v", err)
+	}
+	_, _, err = OpenBody(make([]byte, maxSealed), testContext, commitment, a)
+	if !errors.Is(err, ErrMalformed) || errors.Is(err, ErrTooLarge) {
+		t.Errorf("malformed, of the largest size: %v", err)
+	}
+}
+
+// Promise: where Go forbids the body's cipher, as in its FIPS 140-only mode, sealing returns an
+// error and does not panic. The mode is fixed when a process starts, so the test runs itself again.
+func TestSealingFailsWithoutItsCipher(t *testing.T) {
+	const mode = "fips140=only"
+	if os.Getenv("GODEBUG") != mode {
+		again := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		again.Env = append(os.Environ(), "GODEBUG="+mode)
+		if out, err := again.CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
+	}
+	to := []Recipient{{"XA", mustSealing(t, 1).Public()}}
+	if payload, _, err := SealBlinded([]byte("text"), testContext, to); err == nil || payload != nil {
+		t.Errorf("a payload of %d bytes, %v", len(payload), err)
 	}
 }
 

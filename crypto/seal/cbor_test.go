@@ -206,3 +206,12 @@ func TestHeadsAreShortestAtEachBorder(t *testing.T) {
 		}
 	}
 }
+
+// Promise: an integer changes its major type below zero, as the other library writes it.
+func TestIntegersAroundZero(t *testing.T) {
+	for _, n := range []int64{-1, 0, 1} {
+		if got, want := appendInt(nil, n), mustEncode(t, n); !bytes.Equal(got, want) {
+			t.Errorf("%d is written as %x, want %x", n, got, want)
+		}
+	}
+}

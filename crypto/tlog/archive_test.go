@@ -243,6 +243,40 @@ func TestArchiveRefusesAPipe(t *testing.T) {
 	}
 }
 
+// flakyFS fails the first listing of each opened directory with errStop. Later listings work, so a
+// reader that ignores the error still ends.
+type flakyFS struct{ fstest.MapFS }
+
+func (f flakyFS) Open(name string) (fs.File, error) {
+	file, err := f.MapFS.Open(name)
+	if dir, ok := file.(fs.ReadDirFile); ok {
+		return &flakyDir{ReadDirFile: dir}, nil
+	}
+	return file, err
+}
+
+type flakyDir struct {
+	fs.ReadDirFile
+	failed bool
+}
+
+func (d *flakyDir) ReadDir(n int) ([]fs.DirEntry, error) {
+	if d.failed {
+		return d.ReadDirFile.ReadDir(n)
+	}
+	d.failed = true
+	return nil, errStop
+}
+
+// Promise: a directory that cannot be listed ends the reading of an archive with the disk's error.
+func TestArchiveReportsAFailedListing(t *testing.T) {
+	t.Parallel()
+	files := exportOf(t, openStore(t, storeOf(t, 10)), 10)
+	if _, err := OpenArchive(flakyFS{mapFS(files)}, 10); !errors.Is(err, errStop) {
+		t.Errorf("the disk's error is not passed on: %v", err)
+	}
+}
+
 // Any part of an archive can be read alone, and a reader that stops early leaves
 // the root uncomputed until it is asked for.
 func TestArchiveParts(t *testing.T) {
@@ -301,8 +335,22 @@ func TestExportRefusesCorruptFiles(t *testing.T) {
 			t.Errorf("%s: %v", p, err)
 		}
 	}
-	s := openStore(t, storeOf(t, 10))
-	if err := s.Export(func(string, []byte) error { return errStop }, 10); err != errStop {
-		t.Errorf("the writer's error is not passed on: %v", err)
+}
+
+// Promise: an export fails if any one of its files cannot be written.
+func TestExportNeedsEveryFileWritten(t *testing.T) {
+	t.Parallel()
+	const size = tileWidth + 1 // full and partial tiles
+	s := openStore(t, storeOf(t, size))
+	for failing := range exportOf(t, s, size) {
+		err := s.Export(func(p string, _ []byte) error {
+			if p == failing {
+				return errStop
+			}
+			return nil
+		}, size)
+		if err != errStop {
+			t.Errorf("%s: the writer's error is not passed on: %v", failing, err)
+		}
 	}
 }

@@ -108,6 +108,10 @@ func TestProofRefusals(t *testing.T) {
 			t.Errorf("%s: %v %v", name, p, err)
 		}
 	}
+	_, err := ParseProof([]byte(strings.Replace(b, "@v1", "@v2", 1)))
+	if err == nil || !strings.Contains(err.Error(), proofHeader) {
+		t.Errorf("the refusal of another version does not name the one that is read: %v", err)
+	}
 	for name, p := range map[string]*Proof{
 		"of another entry":    proofs[2],
 		"without its path":    {Index: 3, Checkpoint: proofs[3].Checkpoint},

@@ -99,3 +99,18 @@ func TestHashTileRefusals(t *testing.T) {
 		t.Error("a tile that was changed:", err)
 	}
 }
+
+// Promise: a tile that cannot be read is reported with the disk's error, not as a changed log.
+func TestUnreadableTileIsNotCalledCorrupt(t *testing.T) {
+	t.Parallel()
+	dir := storeOf(t, tileWidth+1)
+	s := openStore(t, dir)
+	tile := filepath.Join(dir, "tile/0/000")
+	// A directory in its place cannot be read even by root.
+	if err := errors.Join(os.Remove(tile), os.Mkdir(tile, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.HashTile("tile/0/000", tileWidth+1); err == nil || errors.Is(err, ErrCorrupt) {
+		t.Errorf("it is reported as %v", err)
+	}
+}
