@@ -189,3 +189,16 @@ func TestUnreadPositionsLeaveACountUndecided(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a position that was signed in time is known to be late only from the log of its
+// addressee. The logs of other parties leave it unproven.
+func TestOnlyItsAddresseeProvesAPositionLate(t *testing.T) {
+	for loggedBy, unproven := range map[Party]bool{"XB": false, "XD": true} {
+		a := newAssembly()
+		a.position("XC", 1, 1, 0) // addressed to XB
+		a.said[0].Seen = []Sighting{{Party: loggedBy, Time: a.asks.Closes}}
+		if x := a.count().Positions[0]; x.State != StandLate || x.Unproven() != unproven {
+			t.Errorf("logged late by %s: %s, unproven: %v", loggedBy, x.State, x.Unproven())
+		}
+	}
+}

@@ -95,6 +95,10 @@ func TestWrittenMethodsAgreeWithMarshal(t *testing.T) {
 	sender := must(ParseSenderEntry(x.sent.Sender))
 	for _, v := range []Coded{&x.st.Header, &x.st.ID, sender, &sender.Scope, &sender.Sent, &receipt.Claims, receipt.Of,
 		&ledger.Command{Type: ledger.Tick, Time: at}, &link.Question{Version: 1, Flash: true}, &link.Answer{Text: "t"},
+		x.st.InCase(), &Delivery{Statement: x.st.Raw}, &Due{Duty: DutyLineTest, Due: at},
+		&Entry{Type: EntrySent, Time: at, Scope: sender.Scope, Content: MustMarshal(&sender.Sent)},
+		&Outcome{Request: 1, Result: 1}, &PeerHead{Origin: "origin", Size: 1}, &Receipted{Index: 1},
+		&Received{Statement: x.st.Raw}, &Sequence{To: "XB", N: 1},
 	} {
 		want := MustMarshal(v)
 		if got := MustMarshal(forwarding{v}); !bytes.Equal(got, want) {

@@ -111,6 +111,9 @@ func TestLimitsOfStatementsAreExact(t *testing.T) {
 		"recorded requests": {1<<53 - 1, setIn(question, func(q *Question, n int) {
 			q.Record.Requests = []RequestCountRow{{Request: 1, Count: uint64(n)}}
 		})},
+		"code of a refusal": {32, func(n int) error {
+			return (&PassedOn{To: "XB", Code: Code(strings.Repeat("c", n))}).Validate()
+		}},
 		"choice": {MaxOptions, func(n int) error { return (&Position{Choice: uint8(n), Confidence: 1}).Validate() }},
 		"file": {MaxFile, setIn(evidence, func(e *Evidence, n int) {
 			e.File.Size = uint64(n)
@@ -143,6 +146,15 @@ func TestLimitsOfStatementsAreExact(t *testing.T) {
 			return errorOf(OpenHitReceipt(must(SignHitReceipt(r, w.a.Service)), w.a.Service.Public()))
 		}},
 	})
+}
+
+// Promise: a question may close at any time but 0, which stands for a missing time.
+func TestEarliestClosingTimeIsExact(t *testing.T) {
+	q := fullBody(newWorld(), KindQuestion).(*Question)
+	q.Closes = 1
+	wantCode(t, "closing time 1", q.Validate(), "")
+	q.Closes = 0
+	wantCode(t, "no closing time", q.Validate(), CodeMalformed)
 }
 
 // Promise: each limit of a ladder admits its largest value, and refuses the next.

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"testing"
 
+	"example.org/hotline/crypto/tlog"
 	. "example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -247,6 +248,16 @@ func TestReceiptIsAlwaysInTheTreeThatEndsWithIt(t *testing.T) {
 	}
 	_, err := ParseReceipt(make([]byte, MaxReceipt+1))
 	wantCode(t, "bytes over the limit", err, CodeTooLarge)
+}
+
+// Promise: a receipt whose path leads to no root proves no leaf, even if the log key has signed the
+// zero hash as its root.
+func TestReceiptWithoutARootProvesNothing(t *testing.T) {
+	w := newWorld()
+	beyond := Claims{Party: "XB", Generation: 1, Statement: someID("s"), Index: tlog.MaxSize, Time: at, Voters: 1}
+	r := must(ParseReceipt(must(SignReceipt(beyond, w.conv.ID, tlog.Hash{}, make([]tlog.Hash, 1), w.b.Log))))
+	_, err := r.Verify(tlog.LeafHash([]byte("any entry")), w.conv.ID, w.b.Log.Public())
+	wantCode(t, "an index beyond every log", err, CodeReceipt)
 }
 
 // TestReceiptClaimsAreInRange: a claim that no log could make is malformed.

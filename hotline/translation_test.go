@@ -53,3 +53,13 @@ func TestTranslationIsOfItsLanguage(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the language of a translation is a language tag, and never free text.
+func TestTranslationNeedsALanguageTag(t *testing.T) {
+	c := minimalConvention(newWorld())
+	c.Suite, c.Always = Suite3, []string{"hospital"}
+	for language, code := range map[string]Code{"pt-br": "", "pt_br": CodeDocument, "pt-": CodeDocument} {
+		c.Translations = []Translation{{Language: language, Always: c.Always}}
+		wantCode(t, language, c.Validate(), code)
+	}
+}

@@ -39,6 +39,16 @@ func TestStateOfABackupOpens(t *testing.T) {
 	}
 }
 
+// Promise: the state of a backup that is cut short is refused.
+func TestDamagedStateOfABackupIsRefused(t *testing.T) {
+	_, a := anchorWorld(t)
+	state := snapshot(t, a.state)
+	open := func(b []byte) ([]byte, error) { return b, nil }
+	if _, err := ledger.OpenBackup(state[:len(state)-1], open); err == nil {
+		t.Error("it was opened")
+	}
+}
+
 func reversed(b []byte) []byte {
 	r := make([]byte, len(b))
 	for i := range b {

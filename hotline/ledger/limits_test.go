@@ -47,6 +47,9 @@ func TestClockStepIsExact(t *testing.T) {
 	if s.NeedsReadings(step) || !s.NeedsReadings(step+1) {
 		t.Error("readings are needed from another time on")
 	}
+	if s.AtLimit(step-1) || !s.AtLimit(step) || s.AtLimit(step+1) {
+		t.Error("another time counts as the limit")
+	}
 	for at, unproven := range map[hotline.Time]bool{step: false, step + 1: true} {
 		r := &commandRun{s: s, c: &Command{Time: at}}
 		r.setTime()

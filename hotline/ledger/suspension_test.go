@@ -49,6 +49,28 @@ func TestSuspension(t *testing.T) {
 	}
 }
 
+// Promise: a suspension bars the officer whom it names, and no other.
+func TestSuspensionBarsOnlyItsOfficer(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	d := a.Page(2)
+	d.OfficerByName("XA-R1").Roles = []hotline.Role{hotline.Authority}
+	w.must(a, &ledger.Command{Type: ledger.Document, Document: a.SignDirectory(d)})
+	suspend := func(officer, by string) hotline.Code {
+		return a.state.Apply(&ledger.Command{Type: ledger.Suspend, Time: w.now, Key: officer, By: by}).Code
+	}
+	wantCode(t, "of an authority", suspend("XA-R1", "XA-A1"), "")
+	wantCode(t, "of the same once more", suspend("XA-R1", "XA-A1"), "")
+	wantCode(t, "by the suspended authority", suspend("XA-O2", "XA-R1"), hotline.CodeDenied)
+	wantCode(t, "by the other authority", suspend("XA-O1", "XA-A1"), "")
+	var suspended []string
+	for _, x := range a.state.Suspensions() {
+		suspended = append(suspended, x.Officer)
+	}
+	if want := []string{"XA-R1", "XA-O1"}; !slices.Equal(suspended, want) {
+		t.Errorf("%v are suspended, want %v", suspended, want)
+	}
+}
+
 // Promise: a suspension wakes every authority whose key is not revoked, also a suspended one, and
 // no other officer. A revoked authority suspends nobody.
 func TestSuspensionWakesTheAuthorities(t *testing.T) {

@@ -45,6 +45,18 @@ func TestSettledHitDoesNotRingAgain(t *testing.T) {
 	}
 }
 
+// Promise: InTriage, and the released name Waits, report the hits in the queue and no others.
+func TestOnlyAQueuedHitIsInTriage(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	queued := hit("1")
+	w.must(a, &ledger.Command{Type: ledger.Hit, Hit: queued})
+	for key, want := range map[string]bool{queued.Key: true, "another": false} {
+		if in, waits := a.state.InTriage(key), a.state.Waits(key); in != want || waits != want {
+			t.Errorf("hit %s: InTriage %v and Waits %v, want %v", key, in, waits, want)
+		}
+	}
+}
+
 // Promise: the right to dismiss hits takes no draft out of the group.
 func TestDismissalOfAHitKeepsDrafts(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)

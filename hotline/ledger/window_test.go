@@ -35,3 +35,20 @@ func TestSequenceGapIsExact(t *testing.T) {
 		}
 	}
 }
+
+// Promise: when the replay of one case skips the sequence numbers of hidden entries, it still
+// refuses a number that it has seen, and keeps none that the watermark covers.
+func TestSkippingHiddenSequencesKeepsTheUsedOnes(t *testing.T) {
+	s := New()
+	s.self = "XA"
+	s.directories["XB"] = []*hotline.SignedDirectory{{Directory: hotline.Directory{Number: 1, Generation: 1}}}
+	w := &s.getOrCreatePair("XB").In
+	w.markUsed(1, 10)
+	w.markUsed(1, 20)
+	sent := hotline.Sent{Directory: 1, Sequences: []hotline.Sequence{{To: "XA", N: 10 + hotline.MaxSequenceGap}}}
+	st := &hotline.Statement{Header: hotline.Header{From: "XB"}}
+	(&Replay{s: s}).inferUsedSequences(st, &hotline.SenderEntry{Sent: sent})
+	if w.Watermark != 10 || len(w.Above) != 1 || !w.Above[20] {
+		t.Errorf("watermark %d, with %v above it", w.Watermark, w.Above)
+	}
+}
