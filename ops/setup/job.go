@@ -128,6 +128,9 @@ func (e *editor) isJobEditSaved(j job) (bool, error) {
 // trace.
 func (e *editor) editAndSignDirectory(j job) error {
 	e.directoryFile.Number = max(e.directoryFile.Number, e.ourDirectory().Number+1)
+	if !e.asksNothing() {
+		e.People.Tell("    You may leave with Ctrl-C. To go on, run the same command again.")
+	}
 	var signed *hotline.SignedDirectory
 	err := e.stageNodes(func() (err error) {
 		if err := j.edit(); err != nil {
@@ -190,17 +193,17 @@ func describeMissingRoles(directoryChange ready.Preview) (gaps []string) {
 
 // summarizeSignedDirectory describes the party's newest directory, with the instructions for
 // importing it into the group.
-func (e *editor) summarizeSignedDirectory() *Changed {
-	d := e.ourDirectory()
+func (f *folder) summarizeSignedDirectory() *Changed {
+	d := f.ourDirectory()
 	name := documentName(d.Raw)
-	preview := e.docs.Preview(&d.Directory, e.currentTime())
-	r := &Changed{Party: string(e.party), Number: d.Number, File: e.pathInFolder(PublicDir, name),
+	preview := f.docs.Preview(&d.Directory, f.currentTime())
+	r := &Changed{Party: string(f.party), Number: d.Number, File: f.pathInFolder(PublicDir, name),
 		Changes: preview.Changes}
 	file := name
 	if preview.LocksOut {
 		file += " --lock-out"
 	}
-	if d.KeepsLog() && len(ceremony.ReturningKeys(e.docs.Of(e.party), &d.Directory)) > 0 {
+	if d.KeepsLog() && len(ceremony.ReturningKeys(f.docs.Of(f.party), &d.Directory)) > 0 {
 		file += " --reinstate"
 	}
 	if !d.KeepsLog() {

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/strict"
 )
 
 // launch takes a party from its finished folders to working lines.
@@ -29,7 +28,7 @@ func (l *launch) startSingleNode(ctx context.Context, r *Result) error {
 	if !slices.ContainsFunc(l.docs.Parties(), func(p hotline.Party) bool { return p != l.party }) {
 		return waiting("The directory of another party is not here yet.")
 	}
-	l.printImportSteps()
+	l.adviseImport()
 	for _, public := range l.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)
 		if err != nil {
@@ -67,14 +66,15 @@ func (l *launch) startSingleNode(ctx context.Context, r *Result) error {
 	return nil
 }
 
-// printImportSteps prints how to import the new directory into the running group.
-func (l *launch) printImportSteps() {
-	d := l.ourDirectory()
+// adviseImport says how a later directory reaches the running group. That comes before the start
+// of a new node, which cannot join without it.
+func (l *launch) adviseImport() {
 	if !l.hasLaterDirectory() {
 		return
 	}
-	l.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n",
-		d.Number, strict.Shell(l.pathInFolder(PublicDir, documentName(d.Raw))))
+	signed := l.summarizeSignedDirectory()
+	step := signed.Next[0]
+	l.advise(fmt.Sprintf("Import directory %d, unless you have done so. %s", signed.Number, step.Text), step.Command)
 	if len(l.directoryFile.Nodes) > 1 && !l.amends {
 		l.People.Tell("    A group that has never run needs no import. Start each of its nodes once with: hotline node start NODE --new-group")
 	}
