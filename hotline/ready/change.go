@@ -15,13 +15,15 @@ type Preview struct {
 	Findings []Finding `json:"findings"` // problems that the new directory causes or does not fix
 	// LocksOut is set if the directory leaves no officer able to act.
 	LocksOut bool `json:"locks_out"`
+	// Warning says if the directory drops more voters than the group can remove at once.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Preview returns the changes and findings that would result if proposed replaced our current
 // directory, which may be nil.
 func (f Facts) Preview(proposed *hotline.Directory) Preview {
 	p := Preview{Changes: diffDirectories(f.Directory, proposed), Findings: []Finding{},
-		LocksOut: f.locksOutAllOfficers(proposed)}
+		LocksOut: f.locksOutAllOfficers(proposed), Warning: f.warnOfDroppedVoters(proposed)}
 	f.Directory, f.Nodes = proposed, nil
 	for _, found := range Check(&f).Findings {
 		if !slices.Contains(aboutOthers, found.Code) {
@@ -71,6 +73,9 @@ func (p Preview) String() string {
 			// Editing the directory fixes every other finding.
 			fmt.Fprintf(&b, "      fix: %s\n", printableSingleLine(f.Fix))
 		}
+	}
+	if p.Warning != "" {
+		fmt.Fprintf(&b, "    WARNING: %s\n", printableSingleLine(p.Warning))
 	}
 	return b.String()
 }

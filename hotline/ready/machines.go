@@ -64,6 +64,7 @@ func (c *readinessChecker) checkGroupHealth() {
 				"node %s is in the directory, but has not joined the group", n.Name)
 		}
 	}
+	c.adviseOnLeavingVoters()
 }
 
 // followerWakes reports whether a follower would page in the leader's place, and reach these

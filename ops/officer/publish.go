@@ -87,7 +87,12 @@ func (s *Session) previewDirectoryChanges(ctx context.Context, documents *ceremo
 	}
 	p := documents.Preview(d, s.Time(), ladders...)
 	if d.Party != s.Party() {
-		p.Findings, p.LocksOut = []ready.Finding{}, false
+		return &ready.Preview{Changes: p.Changes, Findings: []ready.Finding{}}
+	}
+	// The documents do not show whether the group has followed the earlier directories yet.
+	if status, err := s.Connection().Status(ctx); err == nil && len(status.Voters) > 0 {
+		group := ready.Facts{Directory: &s.Directory().Directory, Voters: status.Voters}
+		p.Warning = group.Preview(d).Warning
 	}
 	return &p
 }

@@ -129,6 +129,10 @@ func publishDocument(ctx context.Context, s *cli.Session, req desk.PublishReques
 		st.Header.From == s.Party() && st.Header.Directory < s.Directory().Number { // only an older node takes it
 		r.Warning = imports.NotInForce
 	}
+	if r.preview != nil && r.preview.Warning != "" { // move it to where the JSON output has it too
+		r.Warning = r.preview.Warning
+		r.preview.Warning = ""
+	}
 	return err
 }
 

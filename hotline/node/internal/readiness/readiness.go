@@ -233,6 +233,7 @@ func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
 		}
 		if next.Party == s.Self() {
 			f.Ladders, f.Suspended = s.Ladders(), officerKeySuspensions(s)
+			f.Voters = s.Voters()
 		}
 	})
 	if f.Directory != nil && next.Number <= f.Directory.Number {
@@ -240,7 +241,7 @@ func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
 	}
 	p := f.Preview(&next.Directory)
 	if next.Party != ch.Docs.Party { // another party's staffing is not ours to judge
-		p.Findings, p.LocksOut = []ready.Finding{}, false
+		p = ready.Preview{Changes: p.Changes, Findings: []ready.Finding{}}
 	}
 	return &p
 }
