@@ -30,8 +30,9 @@ var examples = map[string][]string{
 	"line":    {"hotline line", "hotline line XB --test"},
 	"backup":  {"hotline backup backups/monday", "hotline backup backups/tuesday --previous backups/monday"},
 	"ladder":  {"hotline ladder show", "hotline ladder check ladder.toml", "hotline ladder submit ladder.toml"},
-	"officer": {"hotline officer add XA-L2=liaison --dir XA", "hotline officer suspend XA-L2"},
-	"node":    {"hotline node start XA-1", "hotline node replace XA-1 --settings /media/stick/XA-2"},
+	"officer": {"hotline officer list", "hotline officer add XA-L2=liaison --dir XA", "hotline officer suspend XA-L2"},
+	"node": {"hotline node list", "hotline node start XA-1", "hotline node add 192.0.2.2:4870 192.0.2.3:4870",
+		"hotline node replace XA-1 --settings /media/stick/XA-2"},
 }
 
 // addHelp orders root's commands by role. The daily sections fill a screen of 24 lines.

@@ -12,6 +12,8 @@ import (
 type ReadyRequest struct {
 	// Desks asks for Report.Desks. A node of 0.7 or earlier refuses that with CodeMalformed.
 	Desks bool `cbor:"1,keyasint,omitempty"`
+	// Listing asks for Report.Listing. A node of 0.10 or earlier refuses that in the same way.
+	Listing bool `cbor:"2,keyasint,omitempty"`
 }
 
 // Ready returns the readiness findings of the node that answers. For a node too old to run the

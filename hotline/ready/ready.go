@@ -18,6 +18,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/listing"
 	"example.org/hotline/hotline/internal/visits"
 )
 
@@ -69,6 +70,8 @@ type Report struct {
 	// Desks says when each officer's desk last connected. A desk gets it only on request, for the
 	// same reason.
 	Desks []visits.Desk `cbor:"7,keyasint,omitempty" json:"desks,omitempty"`
+	// Listing is no part of the check. A node adds it for a desk that asks.
+	Listing *listing.Details `cbor:"8,keyasint,omitempty" json:"-"`
 }
 
 // Program is the software version that a node runs.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/netip"
 	"os"
 	"path"
@@ -35,30 +36,30 @@ type table = map[string]any
 
 // chooseConfigToCopy selects the configuration that a new node copies. Technicians add paging
 // channels on the nodes' machines, so the copy in the party's folder is suggested only if it has
-// some.
-func (j *nodeJobs) chooseConfigToCopy(r Replacement) (*nodeTemplate, error) {
-	names := []string{r.Node}
+// some. The folder of the preferred node is suggested first.
+func (j *nodeJobs) chooseConfigToCopy(preferred, given string, withoutChannels bool) (*nodeTemplate, error) {
+	names := []string{preferred}
 	for _, n := range j.ourDirectory().Nodes {
 		names = append(names, n.Name)
 	}
 	usual := ""
 	for _, name := range names {
 		if m, err := j.readNodeTemplate(j.pathInFolder(name)); err == nil &&
-			(len(m.cfg.Pages) > 0 || r.WithoutChannels) {
+			(len(m.cfg.Pages) > 0 || withoutChannels) {
 			usual = j.pathInFolder(name)
 			break
 		}
 	}
 	var m *nodeTemplate
 	read := func(place string) (err error) {
-		if m, err = j.readNodeTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !r.WithoutChannels {
+		if m, err = j.readNodeTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !withoutChannels {
 			err = officer.Refuse(hotline.CodeNeed, "bring "+packaged.folders+"/NAME from the machine of a node "+
 				"that has channels, or accept this with --without-channels",
 				"%s has no page channel, so the new node would wake no one", m.file)
 		}
 		return err
 	}
-	place, err := j.givenAnswerOrAsk(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
+	place, err := j.givenAnswerOrAsk(given, Question{Flag: "settings", Usual: usual, Check: read,
 		Text: "Copy of " + packaged.folders +
 			"/NAME from the machine of this or another node, for its settings and page channels"})
 	if err == nil {
@@ -86,6 +87,37 @@ func (j *nodeJobs) readNodeTemplate(folderOrConfigPath string) (*nodeTemplate, e
 			m.file, j.party)
 	}
 	return m, nil
+}
+
+// dropTasksOfOneMachine removes the settings that an additional node must not share, and says what
+// they were. A sensor's file lies on the template's machine, and each node with a gateway would
+// send the same envelopes again.
+func (m *nodeTemplate) dropTasksOfOneMachine() (dropped []string) {
+	if len(m.cfg.Sensors) > 0 {
+		delete(m.tree, "sensor")
+		dropped = append(dropped, "the sensors")
+	}
+	if m.cfg.Envelopes.Dir != "" {
+		m.cfg.Envelopes.Dir = ""
+		maps.DeleteFunc(ensureSubtable(m.tree, "envelopes"), func(key string, _ any) bool {
+			return slices.Contains([]string{"dir", "mail", "maildir", "only_mail", "parties"}, key)
+		})
+		dropped = append(dropped, "the gateway for envelopes")
+	}
+	return dropped
+}
+
+// makeInheritingNode makes the folder of a new node from a template, and lists it in the draft.
+func (j *nodeJobs) makeInheritingNode(m *nodeTemplate, name string, addr netip.AddrPort) error {
+	dir := j.newNodeFolder(name)
+	if err := j.maker.ensureNewNodeKeys(dir, name, addr); err != nil {
+		return err
+	}
+	if err := j.inheritConfig(m, dir, name, addr); err != nil {
+		return err
+	}
+	j.directoryFile.Nodes = append(j.directoryFile.Nodes, publicKeyOfNode(dir, name))
+	return nil
 }
 
 // inheritConfig writes the configuration of a new node into dir, and copies the files that the

@@ -182,7 +182,7 @@ type officerText struct {
 	Person  string        `toml:"person,omitempty"`
 }
 
-const pageHead = `# Nodes and officers of the party. hotline officer add, remove and renew change this file.
+const pageHead = `# Nodes and officers of the party. The commands hotline node and hotline officer change this file.
 # For other changes, correct it, raise its number by one, and run hotline setup again.
 # hotline directory new --help explains every line.
 

@@ -104,19 +104,28 @@ func (j *nodeJobs) checkMoves() error {
 // confirmUnlikelyMoves warns of each address that would probably cut its node off.
 func (j *nodeJobs) confirmUnlikelyMoves() error {
 	for _, n := range j.ourDirectory().Nodes {
-		from, _ := netip.ParseAddrPort(n.Addr) // a signed directory has valid addresses
 		to, moves := j.signer.newAddresses[n.Name]
-		if !moves || !isUnlikelyMove(from.Addr(), to.Addr()) {
+		if !moves {
 			continue
 		}
-		j.People.Tell("    WARNING: other parties probably cannot reach %s at %s. Behind NAT, give the outer address.", n.Name, to)
-		if j.asksBriefly() {
-			if err := j.requireConsent("Is that address right?"); err != nil {
-				return err
-			}
+		if err := j.confirmUnlikelyAddress(n.Name, n, to); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// confirmUnlikelyAddress warns if fewer machines can reach a node at addr than reach a listed node.
+func (j *nodeJobs) confirmUnlikelyAddress(name string, listed hotline.Node, addr netip.AddrPort) error {
+	known, _ := netip.ParseAddrPort(listed.Addr) // a signed directory has valid addresses
+	if !isUnlikelyMove(known.Addr(), addr.Addr()) {
+		return nil
+	}
+	j.People.Tell("    WARNING: other parties probably cannot reach %s at %s. Behind NAT, give the outer address.", name, addr)
+	if !j.asksBriefly() {
+		return nil
+	}
+	return j.requireConsent("Is that address right?")
 }
 
 // isUnlikelyMove reports whether fewer machines can reach the new address than the old. Parties on
@@ -184,7 +193,8 @@ func (j *nodeJobs) moveListeners(dir, node string, to netip.AddrPort) error {
 // moveInstructions returns the steps on the machines. A group imports a directory only while a
 // majority of its nodes find each other. Otherwise each node must read it from its own folder.
 func (j *nodeJobs) moveInstructions(path string) []Step {
-	var addresses, staying []string
+	var moving []hotline.Node
+	var staying []string
 	var restarts []Step
 	nodes := j.ourDirectory().Nodes
 	for _, n := range nodes {
@@ -193,13 +203,12 @@ func (j *nodeJobs) moveInstructions(path string) []Step {
 			staying = append(staying, n.Name)
 			continue
 		}
-		addresses = append(addresses, n.Addr)
+		moving = append(moving, n)
 		restarts = append(restarts, Step{Text: fmt.Sprintf("Give the machine of %s its new address. In its %s, listen "+
 			"and listen_tcp must fit that, as %q does. Then run there as root:", n.Name, ConfigFile, listenAddress(addr)),
 			Command: "systemctl restart hotlined@" + n.Name})
 	}
-	steps := []Step{{Text: "Open your firewalls for UDP and TCP to and from " + strings.Join(addresses, ", ") +
-		", and ask the other parties to open theirs."}}
+	steps := []Step{firewallStep(moving...)}
 	check := Step{Text: "On a node, check until no finding names a node or a line:", Command: "sudo hotlined ready"}
 	if 2*len(staying) > len(nodes) {
 		steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the machine of %s. The group passes it on to the other "+

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,7 +15,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// nodeJobs replace and move nodes.
+// nodeJobs add, remove, replace and move nodes.
 type nodeJobs struct{ *editor }
 
 // Replacement describes the machine that replaces a node.
@@ -64,31 +63,30 @@ func (j *nodeJobs) replaceNodeInDraft(r Replacement) error {
 	if err != nil {
 		return err
 	}
-	model, err := j.chooseConfigToCopy(r)
+	model, err := j.chooseConfigToCopy(r.Node, r.Settings, r.WithoutChannels)
 	if err != nil {
 		return err
 	}
-	name := j.unusedNodeName()
-	dir := j.newNodeFolder(name)
-	if err := j.maker.ensureNewNodeKeys(dir, name, addr); err != nil {
+	if err := j.makeInheritingNode(model, j.unusedNodeName(), addr); err != nil {
 		return err
 	}
-	if err := j.inheritConfig(model, dir, name, addr); err != nil {
-		return err
-	}
-	// Identify the old node by each file's content, because a public key file made elsewhere may
-	// have any name.
+	return j.dropNodeFromDraft(r.Node)
+}
+
+// dropNodeFromDraft identifies the node by each file's content, because a public key file made
+// elsewhere may have any name.
+func (j *nodeJobs) dropNodeFromDraft(name string) error {
 	var kept []string
 	for _, file := range j.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
 		if err != nil {
 			return err
 		}
-		if node.Name != r.Node {
+		if node.Name != name {
 			kept = append(kept, file)
 		}
 	}
-	j.directoryFile.Nodes = append(kept, publicKeyOfNode(dir, name))
+	j.directoryFile.Nodes = kept
 	return nil
 }
 
@@ -191,37 +189,24 @@ func (j *nodeJobs) replacementInstructions(name, path string) ([]Step, error) {
 	survivor := nodes[slices.IndexFunc(nodes, func(n hotline.Node) bool {
 		return n.Name != next.Name || len(nodes) == 1
 	})].Name
-	configOf := func(node string) string { return filepath.ToSlash(filepath.Join(packaged.folders, node, ConfigFile)) }
-	stop := Step{Text: "If the machine of " + name + " still works, stop that node for good. Run there:",
-		Command: "systemctl disable --now hotlined@" + name}
 	var steps []Step
 	if old.Addr != next.Addr {
-		steps = append(steps, Step{Text: fmt.Sprintf("Open your firewalls for UDP and TCP to and from %s, and ask the "+
-			"other parties to open theirs.", next.Addr)})
+		steps = append(steps, firewallStep(*next))
 	}
-	steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the machine of %s, or of another node that stays. "+
-		"The group passes it on to the other parties and to the desks. Run there as root:", path, survivor),
-		Command: "hotlined import " + filepath.Base(path) + " --config " + configOf(survivor)})
+	steps = append(steps, importOnNodeStep(path, survivor))
 	if old.Addr == next.Addr {
-		steps = append(steps, stop)
+		steps = append(steps, stopNodeStep(name))
 	}
-	steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the new machine, at %s. It holds secret keys.",
-		j.pathInFolder(next.Name), next.Addr)})
-	if !j.away[next.Name] {
-		needs, err := instructionsForMissingFiles(j.pathInFolder(next.Name))
-		if err != nil {
-			return nil, err
-		}
-		steps = append(steps, needs...)
+	start, err := j.stepsToStartNewNode(next)
+	if err != nil {
+		return nil, err
 	}
-	steps = append(steps,
-		Step{Text: "Start " + next.Name + ". Run there as root:", Command: "hotline node start " + next.Name},
-		Step{Text: "Check until no finding names " + name + " or " + next.Name + ":",
-			Command: "hotlined ready --config " + configOf(next.Name)})
+	steps = append(steps, start...)
+	steps = append(steps, Step{Text: "Check until no finding names " + name + " or " + next.Name + ":",
+		Command: "hotlined ready --config " + packagedConfigOf(next.Name)})
 	if old.Addr != next.Addr {
 		// Stop the old node last: the group may need its vote until the new node can vote.
-		steps = append(steps, stop)
+		steps = append(steps, stopNodeStep(name))
 	}
-	return append(steps, Step{Text: "Wipe the old disk. If it may be in other hands, go on with KEYS.md, " +
-		"A node's disk is in other hands."}), nil
+	return append(steps, wipeDiskStep), nil
 }

@@ -45,7 +45,7 @@ var releasedNames = map[string]int{
 	"ops/page/kinds":         3,
 	"ops/recovery":           29,
 	"ops/sensor":             79,
-	"ops/setup":              30,
+	"ops/setup":              33,
 	"ops/strict":             22,
 	"testnet":                107,
 	"testnet/browser":        30,

@@ -25,6 +25,7 @@ var notCrawled = byWay(map[string]string{
 		hotline convention verify, hotline directory new, hotline directory show, hotline directory sign,
 		hotline directory update, hotline directory verify, hotline key destroy, hotline key passphrase, hotline key rotate,
 		hotline key show, hotline ladder check, hotline ladder show, hotline ladder submit, hotline node new,
+		hotline node add, hotline node list, hotline node remove, hotline officer list,
 		hotline node replace, hotline node start, hotline officer add, hotline officer new, hotline officer remove,
 		hotline officer renew, hotline officer suspend, hotline recover finish, hotline recover sign, hotlined keys add`,
 	"leaves bodies sealed": `hotline envelope read, hotline envelope status, hotline resend, hotline retry,

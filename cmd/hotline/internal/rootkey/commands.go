@@ -3,7 +3,8 @@
 //
 // setup.go leads a party through its first ceremony. Later changes are guided jobs (job.go): of
 // officers in officer_jobs.go, of nodes in node.go, of keys in rotate.go, and after a total loss in
-// recover.go. The verb key is in keyfile.go.
+// recover.go. The verb key is in keyfile.go. node_list.go and officer_list.go ask a running group
+// what has come of those jobs.
 //
 // convention.go and directory.go draft and sign one document each. document_file.go shows and
 // verifies a convention's file, and documents.go lists what a desk holds.

@@ -14,8 +14,50 @@ import (
 )
 
 func newNodeCmd(a *cli.App) *cobra.Command {
-	return cli.NewParentCmd("node", "Start a node, replace its machine, or make its keys",
-		newNodeNewCmd(a), newNodeStartCmd(a), newNodeReplaceCmd(a))
+	return cli.NewParentCmd("node", "List, start, add, remove or replace nodes", newNodeListCmd(a),
+		newNodeNewCmd(a), newNodeStartCmd(a), newNodeAddCmd(a), newNodeRemoveCmd(a), newNodeReplaceCmd(a))
+}
+
+func newNodeAddCmd(a *cli.App) *cobra.Command {
+	var addition setup.Addition
+	cmd := &cobra.Command{
+		Use:   "add ADDRESS...",
+		Short: "Add machines to the group, with the settings and page channels of a node",
+		Long: "Signs one directory with a new node for each ADDRESS, and makes their folders. An address is IP:port,\n" +
+			"as other parties reach the machine. One that is listed already changes nothing.\n\n" +
+			"Three nodes keep working if one fails, and five if two fail. Two nodes stop if either fails, so\n" +
+			"add two at once. A group has at most five.\n\n" +
+			"Settings, page channels and their secrets come from --settings: a copy of /etc/hotline/NAME from\n" +
+			"the machine of a node. Its sensors and its gateway for envelopes stay with that node.",
+		Example: "  hotline node add 192.0.2.2:4870 192.0.2.3:4870 --settings /media/stick/XA-1",
+		Args:    cobra.MinimumNArgs(1),
+	}
+	addSettingsFlags(cmd, &addition.Settings, &addition.WithoutChannels)
+	return configureSetupJobCmd(a, cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+		addition.Addresses = args
+		return c.AddNodes(addition)
+	})
+}
+
+// addSettingsFlags adds the flags that say from where a new node takes its settings.
+func addSettingsFlags(cmd *cobra.Command, settings *string, withoutChannels *bool) {
+	cmd.Flags().StringVar(settings, "settings", "", "folder or hotlined.toml of a node, as it is on its machine")
+	cmd.Flags().BoolVar(withoutChannels, "without-channels", false, "accept settings without a page channel")
+}
+
+func newNodeRemoveCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "remove NODE",
+		Short: "Take one node out of the group",
+		Long: "Signs a directory without NODE, which may be the leader, but not the last node. After the import,\n" +
+			"stop its machine, or remove another node, only when hotline node list no longer shows NODE as a\n" +
+			"voter. A removed node never returns; hotline node add gives its machine a new one.",
+		Example: "  hotline node remove XA-3",
+		Args:    cobra.ExactArgs(1),
+	}
+	return configureSetupJobCmd(a, cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+		return c.RemoveNode(args[0])
+	})
 }
 
 func newNodeReplaceCmd(a *cli.App) *cobra.Command {
@@ -47,8 +89,7 @@ func newNodeReplaceCmd(a *cli.App) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&moves, "move", nil, "NODE=IP:PORT: only give this node a new address; repeat it for more nodes")
 	flags.StringVar(&r.Address, "addr", "", "IP:port of the new machine; with --yes the default is that of NODE")
-	flags.StringVar(&r.Settings, "settings", "", "folder or hotlined.toml of a node, as it is on its machine")
-	flags.BoolVar(&r.WithoutChannels, "without-channels", false, "accept settings without a page channel")
+	addSettingsFlags(cmd, &r.Settings, &r.WithoutChannels)
 	return configureSetupJobCmd(a, cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		r.Moves = strings.Join(moves, " ")
 		if len(args) > 0 {

@@ -17,8 +17,8 @@ import (
 )
 
 func newOfficerCmd(a *cli.App) *cobra.Command {
-	return cli.NewParentCmd("officer", "Add, remove, renew or suspend officers", newOfficerAddCmd(a),
-		newOfficerRemoveCmd(a), newOfficerRenewCmd(a), newOfficerSuspendCmd(a), newOfficerNewCmd(a))
+	return cli.NewParentCmd("officer", "List, add, remove, renew or suspend officers", newOfficerListCmd(a),
+		newOfficerAddCmd(a), newOfficerRemoveCmd(a), newOfficerRenewCmd(a), newOfficerSuspendCmd(a), newOfficerNewCmd(a))
 }
 
 func newOfficerNewCmd(a *cli.App) *cobra.Command {

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/internal/listing"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/attention"
@@ -26,6 +27,7 @@ type Status struct {
 	Now      func() hotline.Time
 	Member   *replica.Member
 	Ready    func() ready.Report
+	Listing  func() *listing.Details
 	Cosigned func() *desk.CosignedView
 	Lines    func() []link.PeerStatus
 	PeerView func(*ledger.State, link.PeerStatus) desk.PeerView
@@ -207,12 +209,15 @@ func (st *Status) listNetworkPaths(r *desk.PathsRequest, send sendFunc) error {
 	return nil
 }
 
-// sendReadiness sends the readiness report. It lists the desks only on request, because released
-// desks refuse a field that they do not know.
+// sendReadiness sends the readiness report. It adds the desks and the listing only on request,
+// because released desks refuse a field that they do not know.
 func (st *Status) sendReadiness(r *desk.ReadyRequest, send sendFunc) error {
 	report := st.Ready()
 	if !r.Desks {
 		report.Desks = nil
+	}
+	if r.Listing {
+		report.Listing = st.Listing()
 	}
 	return send(&desk.Reply{Ready: &report})
 }

@@ -13,9 +13,8 @@
 //   - A node that leaves the directory is shut out at once, since it may be stolen. If the others
 //     have no quorum without it, it is admitted again until the group can remove it.
 //
-// The leader adds nodes, promotes them when they have caught up, and removes them. Technicians have
-// no command for that. The directory already lists the nodes, and a command could only contradict
-// it.
+// The leader adds nodes, promotes them when they have caught up, and removes them. Technicians
+// only sign a directory, as with hotline node add. A command to the leader could contradict it.
 package membership
 
 import (

@@ -184,6 +184,20 @@ func (p *Poller) HasLine(to hotline.Party) bool {
 	})
 }
 
+// Lags returns, for each node that reported in the last poll, how many entries its log was behind
+// the longest one. Sizes from different moments would show a lag in any busy group.
+func (p *Poller) Lags() map[string]uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	lags := map[string]uint64{}
+	for name, x := range p.nodes {
+		if x.silent.IsZero() && !x.Unreported {
+			lags[name] = p.size - x.Size
+		}
+	}
+	return lags
+}
+
 // Reports returns the newest report of each node, sorted by name. It omits nodes that have never
 // answered but are still within the grace period.
 func (p *Poller) Reports() (list []ready.Node) { return p.reportsGivenOwnLines(nil) }

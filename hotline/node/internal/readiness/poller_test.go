@@ -1,6 +1,7 @@
 package readiness
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -50,5 +51,16 @@ func TestSilentLeaderGetsNoGrace(t *testing.T) {
 		if leads := p.Reports()[0].Leads; leads != (answer != nil) {
 			t.Errorf("answered: %t; leads: %t", answer != nil, leads)
 		}
+	}
+}
+
+// Promise: a lag compares the sizes of one poll, and is unknown as soon as a node does not answer.
+func TestLagsComeFromOnePoll(t *testing.T) {
+	var p Poller
+	now := time.Now()
+	p.recordPoll(map[string]*ready.Node{"A": {Size: 5}, "B": {Size: 5}, "C": {Size: 5}, "D": {Size: 5}}, now)
+	p.recordPoll(map[string]*ready.Node{"A": {Size: 9}, "B": {Size: 7}, "C": nil, "D": {Unreported: true}}, now)
+	if got := p.Lags(); !maps.Equal(got, map[string]uint64{"A": 0, "B": 2}) {
+		t.Errorf("the lags are %v", got)
 	}
 }

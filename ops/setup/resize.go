@@ -1,0 +1,233 @@
+package setup
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
+)
+
+// Addition describes the machines that join a group.
+type Addition struct {
+	Addresses []string // IP:port of each new machine
+	// folder or configuration file to copy the settings from; if empty, the user is asked
+	Settings        string
+	WithoutChannels bool // accept settings without a page channel
+}
+
+// AddNodes signs one directory with a new node for each address that is not listed yet, and makes
+// the folders of those nodes.
+func (c *Ceremony) AddNodes(a Addition) (*Changed, error) {
+	j := &nodeJobs{newEditor(c)}
+	addresses, err := parseNewAddresses(a.Addresses)
+	if err != nil {
+		return nil, err
+	}
+	name := "hotline node add"
+	for _, addr := range slices.SortedFunc(slices.Values(addresses), netip.AddrPort.Compare) {
+		name += " " + strict.Shell(addr.String())
+	}
+	edit := func() error { return j.addNodesToDraft(addresses, a) }
+	changed, err := j.runDirectoryChange(job{name: name, edit: edit})
+	if err != nil {
+		return nil, err
+	}
+	changed.Next, err = j.additionInstructions(addresses, changed.File)
+	return changed, err
+}
+
+func parseNewAddresses(given []string) (addresses []netip.AddrPort, err error) {
+	for _, text := range splitList(strings.Join(given, " ")) {
+		addr, err := parseNodeAddress(text)
+		if err != nil {
+			return nil, officer.Wrong("", "%v", err)
+		}
+		addr = netip.AddrPortFrom(addr.Addr().Unmap(), addr.Port()) // or one machine could be listed twice
+		if slices.Contains(addresses, addr) {
+			return nil, officer.Wrong("", "%s is named twice: give each node its own address", addr)
+		}
+		addresses = append(addresses, addr)
+	}
+	if len(addresses) == 0 {
+		return nil, officer.Wrong("", "no address is named: write IP:port for each new machine")
+	}
+	return addresses, nil
+}
+
+// nodeAt returns the node that a directory lists at an address, or nil.
+func nodeAt(d *hotline.SignedDirectory, addr netip.AddrPort) *hotline.Node {
+	for i := range d.Nodes {
+		if d.Nodes[i].Addr == addr.String() {
+			return &d.Nodes[i]
+		}
+	}
+	return nil
+}
+
+func (j *nodeJobs) addNodesToDraft(addresses []netip.AddrPort, a Addition) error {
+	held := j.ourDirectory()
+	if !held.KeepsLog() {
+		return officer.Refuse(hotline.CodeNeed, "open a log first, as the comment on post in "+PageFile+" says",
+			"%s has no nodes, so a new node has no group to join", j.party)
+	}
+	var fresh []netip.AddrPort
+	for _, addr := range addresses {
+		if listed := nodeAt(held, addr); listed != nil {
+			j.People.Tell("    %s is the address of %s already, so nothing changes for it.", addr, listed.Name)
+		} else {
+			fresh = append(fresh, addr)
+		}
+	}
+	if len(fresh) == 0 {
+		return errNoChange
+	}
+	size := len(j.directoryFile.Nodes) + len(fresh)
+	if size > hotline.MaxNodes {
+		return officer.Refuse(hotline.CodeDocument, "name fewer addresses; to change a machine, run hotline node replace",
+			"%s would have %d nodes, and a group has at most %d", j.party, size, hotline.MaxNodes)
+	}
+	model, err := j.chooseConfigToCopy(held.Nodes[0].Name, a.Settings, a.WithoutChannels)
+	if err != nil {
+		return err
+	}
+	for _, addr := range fresh {
+		if err := j.addNodeToDraft(addr, model.file); err != nil {
+			return err
+		}
+	}
+	j.People.Tell("    %s", describeSurvival(size))
+	return nil
+}
+
+func (j *nodeJobs) addNodeToDraft(addr netip.AddrPort, settingsFile string) error {
+	name := j.unusedNodeName()
+	if err := j.confirmUnlikelyAddress(name, j.ourDirectory().Nodes[0], addr); err != nil {
+		return err
+	}
+	// Each node needs a fresh copy of the template, because inheritConfig edits it.
+	model, err := j.readNodeTemplate(settingsFile)
+	if err != nil {
+		return err
+	}
+	if left := model.dropTasksOfOneMachine(); len(left) > 0 {
+		j.People.Tell("    %s does not take over %s from %s", name, strings.Join(left, " or "), model.cfg.Node)
+	}
+	return j.makeInheritingNode(model, name, addr)
+}
+
+// describeSurvival says which failures a group of that size survives.
+func describeSurvival(nodes int) string {
+	switch nodes {
+	case 1:
+		return "WARNING: one node survives no failure. If its disk is lost, so is all since the last backup."
+	case 2:
+		return "WARNING: two nodes stop if either fails. Do not stay at two."
+	case 3:
+		return "Three nodes keep working if one fails."
+	case 4:
+		return "Four nodes keep working if one fails, as three do. They stop if two fail."
+	}
+	return "Five nodes keep working if two fail."
+}
+
+// additionInstructions returns the steps on the machines. They are derived from the party's folder,
+// so a repeated run prints them again.
+func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort, path string) ([]Step, error) {
+	d := j.ourDirectory()
+	check := Step{Text: "At a desk, check until each node is a voter. Only then is the change complete:",
+		Command: "hotline node list"}
+	var added, earlier []hotline.Node
+	for _, n := range d.Nodes {
+		isNamed := slices.ContainsFunc(addresses, func(a netip.AddrPort) bool { return a.String() == n.Addr })
+		if isNamed && j.isNodeAddedLater(n.Name) {
+			added = append(added, n)
+		} else {
+			earlier = append(earlier, n)
+		}
+	}
+	if len(added) == 0 || len(earlier) == 0 {
+		return []Step{check}, nil
+	}
+	steps := []Step{firewallStep(added...), importOnNodeStep(path, earlier[0].Name)}
+	for _, n := range added {
+		start, err := j.stepsToStartNewNode(&n)
+		if err != nil {
+			return nil, err
+		}
+		steps = append(steps, start...)
+	}
+	steps = append(steps, check, Step{Text: "If a node stays without a vote, this says why. For a wrong address, " +
+		"run hotline node replace NODE --addr ADDRESS here:", Command: "hotline ready"})
+	// An error only drops this step, because the folder may have left for its machine.
+	cfg, _, err := readNodeConfig(j.pathInFolder(added[0].Name, ConfigFile))
+	if err == nil && len(earlier) == 1 && cfg.Group.DiskWait.Duration >= onlyNodeDiskWait {
+		steps = append(steps, Step{Text: "The nodes have the long disk_wait of an only node, so a leader with a " +
+			"stalled disk would stay that long. Unless your machines need it, remove that line from each " +
+			ConfigFile + ", and restart one node at a time."})
+	}
+	return steps, nil
+}
+
+// onlyNodeDiskWait is the disk_wait that setup advises for a party's only node.
+const onlyNodeDiskWait = time.Minute
+
+// RemoveNode signs a directory without one node.
+func (c *Ceremony) RemoveNode(name string) (*Changed, error) {
+	j := &nodeJobs{newEditor(c)}
+	name = strict.Party(name)
+	edit := func() error { return j.removeNodeFromDraft(name) }
+	changed, err := j.runDirectoryChange(job{name: "hotline node remove " + name, edit: edit})
+	if err != nil {
+		return nil, err
+	}
+	changed.Next = j.removalInstructions(name, changed.File)
+	return changed, nil
+}
+
+func (j *nodeJobs) removeNodeFromDraft(name string) error {
+	held := j.ourDirectory()
+	lists := func(d *hotline.SignedDirectory) bool { return d.Node(name) != nil }
+	switch {
+	case !held.KeepsLog() || !slices.ContainsFunc(j.docs.Of(j.party), lists):
+		return j.unknownNodeError(name)
+	case !lists(held):
+		j.People.Tell("    %s has left the directory already, so nothing changes.", name)
+		return errNoChange
+	case len(held.Nodes) == 1:
+		return officer.Refuse(hotline.CodeNeed, "first add another with hotline node add",
+			"%s is the last node of %s, and holds its log", name, j.party)
+	}
+	if err := j.dropNodeFromDraft(name); err != nil {
+		return err
+	}
+	j.People.Tell("    %s", describeSurvival(len(j.directoryFile.Nodes)))
+	return nil
+}
+
+func (j *nodeJobs) removalInstructions(name, path string) []Step {
+	var staying []string
+	for _, n := range j.ourDirectory().Nodes {
+		staying = append(staying, n.Name)
+	}
+	steps := []Step{{Text: "At a desk, check that the nodes that stay are up: " + strings.Join(staying, ", ") +
+		". If a node that you removed earlier is still a voter, finish that removal first:",
+		Command: "hotline node list"}}
+	isOriginal := func(node string) bool { return !j.isNodeAddedLater(node) }
+	if !slices.ContainsFunc(staying, isOriginal) {
+		steps = append(steps, Step{Text: "A desk or party that has not connected since those nodes were added would " +
+			"find no node. Check that no line is down, and have each officer run hotline status. " +
+			"This shows when each desk last connected:",
+			Command: "hotline officer list"})
+	}
+	return append(steps,
+		Step{Text: "If " + name + " has [[sensor]] or [envelopes] in its " + ConfigFile + ", set them up on a node that stays."},
+		importOnNodeStep(path, staying[0]),
+		Step{Text: "Keep " + name + " running, and remove no other node, until this no longer shows it as a voter:",
+			Command: "hotline node list"},
+		stopNodeStep(name),
+		wipeDiskStep)
+}
