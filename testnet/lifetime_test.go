@@ -15,12 +15,14 @@ var playedSections = []string{
 	"Change the directory", "Add an officer", "Remove an officer", "Renew the officers' keys",
 	"A key is lost or stolen", "Replace a machine", "Rotate the group's keys", "Destroy a retired key",
 	"Recover from total loss", "A party floods us", "An old copy of the party's folder",
-	"Change an officer's address", "A node's disk is in other hands",
+	"Change an officer's address", "A node's disk is in other hands", "From one node to three", "Remove a node",
 }
 
 // unplayedCommands holds the exceptions, each with its reason.
 var unplayedCommands = map[string]string{
 	"cp -r /etc/hotline/XA-2 /media/stick/":                      "only a packaged node has this folder",
+	"cp -r /etc/hotline/XA-1 /media/stick/":                      "only a packaged node has this folder",
+	"systemctl disable --now hotlined@XA-3":                      "only a packaged node is a service",
 	"systemctl disable --now hotlined@XA-1":                      "only a packaged node is a service",
 	"sudo systemctl restart hotlined@XA-1":                       "only a packaged node is a service",
 	"hotline node start /etc/hotline/XA-1":                       "moves a packaged node",

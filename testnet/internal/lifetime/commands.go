@@ -166,7 +166,7 @@ func runForJSON[T any](c *programCall) (v T, err error) {
 }
 
 // allNodeNames returns the names of the nodes of all parties.
-func (l *scenario) allNodeNames() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
+func (l *scenario) allNodeNames() []string { return slices.Concat(l.xa, []string{"XB-1"}, l.xc.nodes) }
 
 // otherNodes returns XA's nodes except the named one, oldest first.
 func (l *scenario) otherNodes(except string) []string {

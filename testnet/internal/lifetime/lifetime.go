@@ -43,6 +43,7 @@ var allJobs = []job{
 	{"officer", "an officer on the ladder is added, suspended and removed", (*scenario).addAndRemoveOfficer},
 	{"replace", "the leader's machine is lost, and replaced at the same address", (*scenario).playLostMachine},
 	{"move", "a machine is replaced at a new address, and the new node leads", (*scenario).playNodeMove},
+	{"grow", "XC goes from one node to three, and back", (*scenario).growAndShrink},
 	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*scenario).rotateGroupKeys},
 	{"folder", "jobs are run in an old copy of the party's folder", (*scenario).playOldFolder},
 	{"recover", "all disks are lost, and the backup and the party's folder are old", (*scenario).recoverFromLoss},
@@ -80,6 +81,11 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
+	isLeftOut := func(j job) bool { return len(t.Only) > 0 && !slices.Contains(t.Only, j.name) }
+	return t.playJobs(ctx, out, slices.DeleteFunc(slices.Clone(allJobs), isLeftOut))
+}
+
+func (t *Lifetime) playJobs(ctx context.Context, out io.Writer, jobs []job) error {
 	dir, err := network.EnsureEmptyDir(t.Dir)
 	if err != nil {
 		return err
@@ -93,10 +99,8 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 		return errors.Join(err, l.close())
 	}
 	l.playRunbookJob("install", "three parties sign a convention, and start their nodes", (*scenario).installParties)
-	for _, j := range allJobs {
-		if len(t.Only) == 0 || slices.Contains(t.Only, j.name) {
-			l.playRunbookJob(j.name, j.what, j.play)
-		}
+	for _, j := range jobs {
+		l.playRunbookJob(j.name, j.what, j.play)
 	}
 	l.printHeading("audit", "both verifiers check all logs")
 	l.auditAllLogs()
@@ -121,6 +125,8 @@ type scenario struct {
 	daemons    *daemonMonitor
 	pager      *pageInbox
 	disk       *disk.Loop // the test disk; nil until one is mounted
+
+	xc growingParty
 
 	xa        []string // XA's nodes, oldest first
 	replaced  int      // how many of XA's nodes were replaced
@@ -248,6 +254,7 @@ func (l *scenario) installParties() {
 	}
 	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
+	l.xc = growingParty{nodes: []string{"XC-1"}, directory: 1, named: 1}
 	for _, party := range []string{"XA", "XB", "XC"} {
 		l.installOfficerFolder(party + "-O1")
 		l.installOfficerFolder(party + "-R1")
