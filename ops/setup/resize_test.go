@@ -99,7 +99,7 @@ func TestAdditionIsRefused(t *testing.T) {
 	_, b := setUp(t, false)
 	before := names(t, b)
 	for _, addresses := range []string{",", "node.example.org", "192.0.2.7:0", "0.0.0.0", "192.0.2.7 192.0.2.7:4870",
-		"192.0.2.7 192.0.2.8 192.0.2.9", "192.0.2.7 [::ffff:192.0.2.2]:4000"} {
+		"192.0.2.7 192.0.2.8 192.0.2.9", "192.0.2.7 ::ffff:192.0.2.7"} {
 		_, err := staying(t, b, Answers{}).AddNodes(Addition{Addresses: []string{addresses}, WithoutChannels: true})
 		if after := names(t, b); err == nil || !slices.Equal(before, after) {
 			t.Errorf("%s: %v, and the folder holds %q", addresses, err, after)

@@ -229,7 +229,8 @@ var layers = []layer{
 	{"hotline/elapsed", nil},
 	{"hotline/packed", nil},
 	{"hotline/logqueue", nil},
-	{"hotline/ready", []string{"hotline", "crypto/keys", "hotline/internal/visits"}},
+	{"hotline/ready", []string{"hotline", "crypto/keys", "hotline/internal/listing", "hotline/internal/visits"}},
+	{"hotline/internal/listing", nil},
 	{"hotline/internal/visits", []string{"hotline"}},
 	{"hotline/codebook", []string{"hotline", "crypto/"}},
 	{"hotline/hotlinetest", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
@@ -350,7 +351,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/articles", "hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
+		"hotline/articles", "hotline/internal/listing", "hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
 		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
