@@ -135,7 +135,17 @@ func TestScriptTakesNoKeysFromDeepInAFolder(t *testing.T) {
 	}
 	besideDamage, besideDeep := in("XB"), in("XB")
 	besideDamage["XC.zip"] = archive[:len(archive)/2]
-	besideDeep["old/XC.zip"] = string(zipOf(filesOf(os.DirFS(impostor(t, "XC")))))
+	third := filesOf(os.DirFS(impostor(t, "XC")))
+	thirdArchive := string(zipOf(third))
+	besideDeep["old/XC.zip"] = thirdArchive
+	sent := string(zipOf(filesOf(os.DirFS(filepath.Join(a, PublicDir)))))
+	// rejectedAnd adds the files of XC, unpacked in the subfolder "rejected".
+	rejectedAnd := func(files map[string]string) map[string]string {
+		for name, content := range third {
+			files[filepath.Join("rejected", name)] = content
+		}
+		return files
+	}
 	for name, c := range map[string]struct {
 		files  map[string]string
 		drafts bool
@@ -147,6 +157,16 @@ func TestScriptTakesNoKeysFromDeepInAFolder(t *testing.T) {
 		"an archive put aside":     {map[string]string{"rejected/XB.zip": archive}, false},
 		"beside a damaged archive": {besideDamage, false},
 		"beside a deep party":      {besideDeep, false},
+
+		"an archive under its code":    {map[string]string{"XB/XB-keys.zip": archive}, true},
+		"under another party's code":   {map[string]string{"XC/XB-keys.zip": archive}, false},
+		"under its code, put aside":    {map[string]string{"rejected/XB/XB-keys.zip": archive}, false},
+		"put aside under its code":     {map[string]string{"XB/rejected/XB-keys.zip": archive}, false},
+		"beside our own mail":          {map[string]string{"XB.zip": archive, "sent/XA-keys.zip": sent}, true},
+		"sorted, with our own mail":    {map[string]string{"XB/XB.zip": archive, "sent/2027/XA.zip": sent}, true},
+		"sorted, beside a deep party":  {map[string]string{"XB/XB.zip": archive, "rejected/XC.zip": thirdArchive}, false},
+		"sorted, beside unpacked keys": {rejectedAnd(map[string]string{"XB/XB.zip": archive}), false},
+		"our mail and unpacked keys":   {rejectedAnd(map[string]string{"sent/XA.zip": sent}), false},
 	} {
 		ours, inbox := t.TempDir(), t.TempDir()
 		if err := os.CopyFS(ours, os.DirFS(a)); err != nil {

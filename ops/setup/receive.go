@@ -88,6 +88,7 @@ func (x *exchange) findParcels(from string) error {
 		if err := search.All(from); err != nil {
 			return err
 		}
+		x.sortDeepParcels(&search)
 		x.below = append(x.below, search.Found...)
 	}
 	x.warnOfSkipped(&search)
@@ -102,6 +103,34 @@ func (x *exchange) findParcels(from string) error {
 	}
 	x.parcels = append(x.parcels, search.Found...)
 	return nil
+}
+
+// sortDeepParcels goes through the parcels that a search has set aside. It takes an archive that
+// lies under its sender's code, such as XB/XB-keys.zip, and forgets copies of our own mail.
+//
+// If a subfolder of another name holds a new key, it changes nothing. In an inbox that is sorted by
+// party, such a folder may hold what people have rejected.
+func (x *exchange) sortDeepParcels(search *parcel.Search) {
+	isNew := func(k *ceremony.PublicKey) bool {
+		held := x.roots[hotline.Party(k.Name)]
+		return held == nil || held.Signing != k.Signing
+	}
+	for _, p := range search.Found {
+		if p.Subfolder != "" && !p.IsUnderItsCode() && slices.ContainsFunc(p.Roots, isNew) {
+			return
+		}
+	}
+	var rest []*parcel.Parcel
+	for _, p := range search.Deep {
+		switch {
+		case x.isOurs(p):
+		case p.IsUnderItsCode():
+			search.Found = append(search.Found, p)
+		default:
+			rest = append(rest, p)
+		}
+	}
+	search.Deep = rest
 }
 
 // warnOfSkipped says what a search has left out.

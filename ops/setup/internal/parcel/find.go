@@ -61,8 +61,10 @@ func (s *Search) skip(err error) {
 type place struct {
 	fs.FS
 	name    string
-	nesting int  // the number of archives around its files
-	deep    bool // it is an archive in a subfolder, or lies in one
+	nesting int // the number of archives around its files
+	// subfolder is set if it is an archive in a subfolder, or lies in one. It is the path of that
+	// subfolder.
+	subfolder string
 }
 
 // isDeep reports whether dir is nested so deeply that it may hold files which were set aside on
@@ -70,7 +72,15 @@ type place struct {
 // public folders.
 func (p place) isDeep(dir string) bool {
 	_, below, ok := strings.Cut(dir, "/")
-	return p.deep || p.nesting == 0 && ok && below != PublicDir
+	return p.subfolder != "" || p.nesting == 0 && ok && below != PublicDir
+}
+
+// subfolderOf returns the Subfolder of a parcel in dir.
+func (p place) subfolderOf(dir string) string {
+	if p.nesting > 0 || dir == "." {
+		return p.subfolder
+	}
+	return strings.TrimSuffix(dir, "/"+PublicDir)
 }
 
 func (p place) pathOf(name string) string { return view.OneLine(filepath.Join(p.name, name)) }
@@ -174,8 +184,11 @@ func (s *Search) walkArchive(in place, name string) error {
 	if err != nil {
 		return fmt.Errorf("%w; if a party has sent this file, ask for it again", err)
 	}
-	deep := in.deep || in.nesting == 0 && path.Dir(name) != "."
-	return s.walk(place{archive, shown, in.nesting + 1, deep}, ".")
+	subfolder := in.subfolder
+	if in.nesting == 0 && path.Dir(name) != "." {
+		subfolder = path.Dir(name)
+	}
+	return s.walk(place{archive, shown, in.nesting + 1, subfolder}, ".")
 }
 
 // checkPaths refuses a path that no honest sender writes. Nothing is unpacked to the disk here, but
@@ -209,7 +222,7 @@ func (s *Search) list(in place, dir string) (names []string, err error) {
 
 // readParcel returns all that it can read of a folder's files, and the first fault.
 func (s *Search) readParcel(in place, dir string, names []string) (p *Parcel, fault error) {
-	p = &Parcel{Path: in.pathOf(dir)}
+	p = &Parcel{Path: in.pathOf(dir), Subfolder: in.subfolderOf(dir)}
 	for _, name := range names {
 		fault = cmp.Or(fault, s.addFile(p, in, name))
 	}

@@ -48,6 +48,16 @@ type Parcel struct {
 	Drafts    []*ceremony.ConventionDraft
 	Documents []chain.File
 	Pending   []chain.File
+
+	// Subfolder is the path, below the searched folder, of the folder that holds the parcel's files,
+	// its public folder or its archive. It is empty for the searched folder itself.
+	Subfolder string
+}
+
+// IsUnderItsCode reports whether the parcel lies in a direct subfolder that has its sender's code as
+// its name. Case matters, because a sender chooses its own code, and could choose REJECTED.
+func (p *Parcel) IsUnderItsCode() bool {
+	return p.Subfolder != "" && p.Subfolder == string(p.Sender.Party)
 }
 
 func (p *Parcel) isEmpty() bool {
