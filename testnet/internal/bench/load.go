@@ -32,8 +32,10 @@ type benchLoad struct {
 	waiting map[hotline.ID]chan time.Time
 }
 
-// connect connects the officers to both leaders. The caller must call close, also after an error.
+// connect connects the officers to both leaders, in place of any earlier connections. The caller
+// must call close, also after an error.
 func (l *benchLoad) connect(ctx context.Context) (err error) {
+	l.close()
 	if l.leader, err = l.from.Leader(ctx, nil); err != nil {
 		return err
 	}
@@ -46,9 +48,25 @@ func (l *benchLoad) connect(ctx context.Context) (err error) {
 	for _, post := range []string{"L1", "L2"} {
 		l.answers = append(l.answers, network.CloneConnectedTo(l.to.Officer(post), l.far))
 	}
+	// An officer connects at the first request, and that handshake must not be measured.
+	for _, o := range l.desks {
+		if _, err := o.Status(ctx); err != nil {
+			return err
+		}
+	}
 	l.ears = network.CloneConnectedTo(l.from.Officer("U1"), l.leader)
 	l.deaf, err = watchSettled(ctx, l.ears, l.recordReceiptTime)
 	return err
+}
+
+// hasNewLeader reports whether either party has another leader than when connect was called.
+func (l *benchLoad) hasNewLeader(ctx context.Context) (bool, error) {
+	leader, err := l.from.Leader(ctx, nil)
+	if err != nil {
+		return false, err
+	}
+	far, err := l.to.Leader(ctx, nil)
+	return leader != l.leader || far != l.far, err
 }
 
 // watchSettled calls settled whenever the officer's group commits a receipt, until stop is called.
@@ -104,6 +122,7 @@ func (l *benchLoad) close() {
 	if l.ears != nil {
 		network.Disconnect(l.ears)
 	}
+	l.desks, l.answers = nil, nil
 }
 
 // signTexts returns n text statements, signed by the sending officers in turn.
@@ -322,39 +341,20 @@ func (b *runner) measureLatencyAndThroughput(ctx context.Context, w *network.Net
 	minimumOps operationCounts) error {
 	l := &benchLoad{from: w.Parties[0], to: w.Parties[1], waiting: map[hotline.ID]chan time.Time{}, deaf: func() {}}
 	defer l.close()
-	if err := l.connect(ctx); err != nil {
-		return err
-	}
 	for _, level := range b.loadLevels() {
 		b.logf("%s: %d statements with %d outstanding", name, level.count, level.concurrency)
+		warmUp := loadLevel{level.concurrency, max(1, level.count/8)} // it only fills the caches
+		if _, err := l.playRound(ctx, w, warmUp); err != nil {
+			return err
+		}
 		s := &loadSeries{processor: map[string][]float64{}}
-		for i := range 1 + b.opt.Repeats {
-			list, err := l.signTexts(level.count)
+		for range b.opt.Repeats {
+			r, err := b.repeatUntilSteady(name, func() (loadRound, error) { return l.playRound(ctx, w, level) })
 			if err != nil {
 				return err
 			}
-			if i == 0 { // the first round only warms the caches
-				list = list[:max(1, len(list)/8)]
-			}
-			var perStatement []latencies
-			var elapsed time.Duration
-			c, err := measureResourceUsage(w, l.raftRoleByNode(), len(list), func() (err error) {
-				perStatement, elapsed, err = runConcurrently(ctx, len(list), level.concurrency,
-					func(ctx context.Context, i int) (latencies, error) {
-						return l.timeOneStatement(ctx, l.desks[i%len(l.desks)], list[i])
-					})
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			if err := l.acknowledge(ctx, list); err != nil {
-				return err
-			}
-			b.report.Statement = len(list[0].Raw)
-			if i > 0 {
-				s.add(perStatement, elapsed, level.count, c)
-			}
+			b.report.Statement = r.statementBytes
+			s.add(r.perStatement, r.elapsed, level.count, r.use)
 		}
 		if b.shouldRun("load") || name != "3+3" {
 			b.addLoadResults(fmt.Sprintf("%s nodes, %d outstanding: ", name, level.concurrency), level.concurrency,
@@ -362,6 +362,65 @@ func (b *runner) measureLatencyAndThroughput(ctx context.Context, w *network.Net
 		}
 	}
 	return nil
+}
+
+// loadRound is the result of one repeat of a load test.
+type loadRound struct {
+	perStatement   []latencies
+	elapsed        time.Duration
+	use            resourceUse
+	statementBytes int
+	// leaderChanged means that the times include an election, or were taken at a follower, which
+	// learns of a commit late.
+	leaderChanged bool
+	failure       error // why a round in which a leader changed has no result, or nil
+}
+
+// playRound measures one round at the current leaders, and leaves both parties idle.
+func (l *benchLoad) playRound(ctx context.Context, w *network.Network, level loadLevel) (r loadRound, err error) {
+	if err := l.connect(ctx); err != nil {
+		return r, err
+	}
+	list, err := l.signTexts(level.count)
+	if err != nil {
+		return r, err
+	}
+	r.statementBytes = len(list[0].Raw)
+	r.use, r.failure = measureResourceUsage(w, l.raftRoleByNode(), len(list), func() (err error) {
+		r.perStatement, r.elapsed, err = runConcurrently(ctx, len(list), level.concurrency,
+			func(ctx context.Context, i int) (latencies, error) {
+				return l.timeOneStatement(ctx, l.desks[i%len(l.desks)], list[i])
+			})
+		return err
+	})
+	r.leaderChanged, err = l.hasNewLeader(ctx)
+	if err != nil || r.failure != nil && !r.leaderChanged {
+		return r, errors.Join(r.failure, err)
+	}
+	if err := l.acknowledge(ctx, list); err != nil {
+		return r, errors.Join(r.failure, err)
+	}
+	return r, nil
+}
+
+// maxAttempts limits how often one round is played. A busy machine may change its leaders in each.
+const maxAttempts = 3
+
+// repeatUntilSteady plays a round until no leader changes in it. After maxAttempts it returns the
+// last one, and says so in the report.
+func (b *runner) repeatUntilSteady(name string, play func() (loadRound, error)) (loadRound, error) {
+	for attempt := 1; ; attempt++ {
+		r, err := play()
+		if err != nil || !r.leaderChanged {
+			return r, err
+		}
+		if attempt == maxAttempts {
+			b.report.Notes = append(b.report.Notes, fmt.Sprintf(
+				"%s nodes: a leader changed in all %d attempts at one round, so that round is too slow", name, attempt))
+			return r, r.failure
+		}
+		b.logf("%s: a leader has changed, so the round is repeated", name)
+	}
 }
 
 // addLoadResults adds the results of a load test to the report.
