@@ -150,14 +150,22 @@ func TestFirstDay(t *testing.T) {
 	wantLogged(t, log, 3, announced...)
 }
 
+// loginText returns the text of all files that run a command at login.
+func loginText(system string, command ...string) (text string) {
+	for _, f := range firstday.LoginFiles(system, "config", "name", command) {
+		text += f.Text
+	}
+	return text
+}
+
 // Promise: at login, a path stays one word, whatever characters it has.
 func TestLoginFilesQuotePaths(t *testing.T) {
 	for system, want := range map[string]string{
-		"linux":   `"sh" "hotline" "a \\$b\\\\ 5%%&"`,
+		"linux":   `.sh" "hotline" "a \\$b\\\\ 5%%&"`,
 		"darwin":  `exec "hotline" "a \$b\\ 5%&"`,
 		"windows": `"hotline" "a $b\ 5%%&"` + "\r",
 	} {
-		text := firstday.LoginFiles(system, "config", "name", []string{"hotline", `a $b\ 5%&`})[0].Text
+		text := loginText(system, "hotline", `a $b\ 5%&`)
 		if !strings.Contains(text, want+"\n") {
 			t.Errorf("%s: no line ends with %s in:\n%s", system, want, text)
 		}
@@ -168,7 +176,7 @@ func TestLoginFilesQuotePaths(t *testing.T) {
 func TestLoginFollowsTheProgram(t *testing.T) {
 	for _, system := range []string{"linux", "darwin", "windows"} {
 		entry := func(program string) string {
-			return firstday.LoginFiles(system, "config", "name", []string{program, "console", "--home", "/a $b", "--port=1"})[0].Text
+			return loginText(system, program, "console", "--home", "/a $b", "--port=1")
 		}
 		const old, current = "/old 5%/hotline", "/new $1/hotline"
 		for home, want := range map[string]string{"/a $b": current, "/a": old} {

@@ -32,7 +32,7 @@ func (d *Day) offerLogin(flags []string) error {
 		return err
 	}
 	for _, f := range files {
-		if err := errors.Join(os.MkdirAll(filepath.Dir(f.Path), 0o700), keys.Replace(f.Path, []byte(f.Text), f.Mode)); err != nil {
+		if err := f.write(); err != nil {
 			return err
 		}
 	}
@@ -50,6 +50,13 @@ func (f LoginFile) differs() bool {
 	return string(old) != f.Text
 }
 
+func (f LoginFile) write() error {
+	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
+		return err
+	}
+	return keys.Replace(f.Path, []byte(f.Text), f.Mode)
+}
+
 const launchAgent = `<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0"><dict>
 <key>Label</key><string>%s</string>
@@ -60,11 +67,25 @@ const launchAgent = `<?xml version="1.0" encoding="UTF-8"?>
 
 // inTerminal is a script that runs its arguments in a terminal. KDE runs autostart entries through
 // systemd, without a terminal, and the desk needs one to ask for the passphrase.
+//
+// Release 0.10 put this text into the entry itself, where systemd adds a backslash to each $. Those
+// entries are recognised by it, so it must not change.
 const inTerminal = `test -t 0 || for t in xdg-terminal-exec "konsole -e" "x-terminal-emulator -e" "xterm -e"; ` +
 	`do command -v ${t% -e} && exec $t "$@"; done; exec "$@"`
 
-// LoginFiles returns the files that make a system run a command in a terminal at each login. On
-// macOS these are a script and then the launch agent that starts it; other systems need one file.
+// terminalScript returns the file that holds inTerminal, for all entries of the user.
+func terminalScript(dir string) LoginFile {
+	const head = "# Hotline's entries in the folder autostart run this, to open the desk in a terminal.\n"
+	return LoginFile{filepath.Join(dir, "hotline-in-terminal.sh"), head + inTerminal + "\n", 0o600}
+}
+
+// execInTerminal returns the beginning of an entry's command line, up to the program.
+func execInTerminal(dir string) string {
+	return "\nExec=" + quoteAll("linux", "/bin/sh", terminalScript(dir).Path) + " "
+}
+
+// LoginFiles returns the files that make a system run a command in a terminal at each login. The
+// system reads the last one. On macOS and Linux a script comes before it.
 // dir is the folder Startup on Windows, and elsewhere the user's configuration directory.
 func LoginFiles(system, dir, name string, command []string) []LoginFile {
 	line := quoteAll(system, command...)
@@ -78,9 +99,8 @@ func LoginFiles(system, dir, name string, command []string) []LoginFile {
 		return []LoginFile{{script, "#!/bin/sh\nexec " + line + "\n", 0o700},
 			{filepath.Join(dir, "../LaunchAgents", name+".plist"), fmt.Sprintf(launchAgent, name, html.EscapeString(script)), 0o600}}
 	}
-	line = quoteAll(system, "/bin/sh", "-c", inTerminal, "sh") + " " + line
-	return []LoginFile{{filepath.Join(dir, "autostart", name+".desktop"),
-		"[Desktop Entry]\nType=Application\nName=Hotline\nTerminal=true\nExec=" + line + "\n", 0o600}}
+	return []LoginFile{terminalScript(dir), {filepath.Join(dir, "autostart", name+".desktop"),
+		"[Desktop Entry]\nType=Application\nName=Hotline\nTerminal=true" + execInTerminal(dir) + line + "\n", 0o600}}
 }
 
 // quoteAll puts each word in double quotes, and escapes it for the system's autostart file.
@@ -102,7 +122,7 @@ func quoteAll(system string, words ...string) string {
 
 // UpdateLogin makes the next login start this program, if the officer has chosen to open the desk
 // of home at each login. Each version's archive unpacks into a folder of its own, so the program
-// moves with an upgrade.
+// moves with an upgrade. It also repairs the entries of earlier releases.
 func UpdateLogin(officer, home string) error {
 	program, programErr := os.Executable()
 	dir, dirErr := loginDir()
@@ -110,19 +130,49 @@ func UpdateLogin(officer, home string) error {
 	if errors.Join(programErr, dirErr, homeErr) != nil {
 		return nil // without these paths, no autostart file can have been written
 	}
-	f := LoginFiles(runtime.GOOS, dir, "hotline-"+officer, nil)[0]
+	files := LoginFiles(runtime.GOOS, dir, "hotline-"+officer, nil)
+	f := files[0]
+	isDesktopEntry := f == terminalScript(dir)
+	if isDesktopEntry {
+		f = files[1]
+	}
 	old, err := os.ReadFile(f.Path)
 	if err != nil {
 		return nil
 	}
-	text := WithProgram(runtime.GOOS, string(old), program, home)
-	if text == string(old) {
-		return nil
+	f.Text = WithProgram(runtime.GOOS, string(old), program, home)
+	if isDesktopEntry {
+		f.Text = withTerminalScript(f.Text, dir, program)
+		err = restoreTerminalScript(f.Text, dir)
 	}
-	if err := keys.Replace(f.Path, []byte(text), f.Mode); err != nil {
-		return fmt.Errorf("each login still starts another program: correct %s: %w", f.Path, err)
+	if err == nil && f.differs() {
+		err = f.write()
+	}
+	if err != nil {
+		return fmt.Errorf("a login may not open this desk: correct %s: %w", f.Path, err)
 	}
 	return nil
+}
+
+// withTerminalScript repairs a desktop entry of an earlier release, which opens no desk under KDE.
+// An entry in which people have put a command of their own before the program stays as it is.
+func withTerminalScript(text, dir, program string) string {
+	quoted := quoteAll("linux", program)
+	repaired := execInTerminal(dir) + quoted
+	return strings.NewReplacer(
+		"\nExec="+quoted, repaired, // 0.9
+		"\nExec="+quoteAll("linux", "/bin/sh", "-c", inTerminal, "sh")+" "+quoted, repaired, // 0.10
+	).Replace(text)
+}
+
+// restoreTerminalScript writes the script if an entry needs it and it is missing. People may have
+// named another terminal in one that exists.
+func restoreTerminalScript(entry, dir string) error {
+	script := terminalScript(dir)
+	if _, err := os.Stat(script.Path); err == nil || !strings.Contains(entry, execInTerminal(dir)) {
+		return nil
+	}
+	return script.write()
 }
 
 // WithProgram changes the text of an autostart file so that it runs program to open the desk of
