@@ -16,9 +16,11 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/manual"
 )
 
@@ -37,8 +39,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	if err := root.ExecuteContext(ctx); err != nil {
-		fmt.Fprint(stderr, hotline.ErrorLine("hotline-audit", err.Error()))
+	if cmd, err := root.ExecuteContextC(ctx); err != nil {
+		fmt.Fprint(stderr, hotline.ErrorLine("hotline-audit", help.WithSuggestion(err, cmd, args)))
 		return audit.ExitUnusable
 	}
 	return code
@@ -59,6 +61,8 @@ func newRootCmd(code *int) *cobra.Command {
 		newReportCmd(code), newReviewCmd(code), newStatsCmd(code), newCSVCmd(code), newJSONCmd(code),
 		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), manual.Command("1"))
 	addHelp(root)
+	help.CompleteFlags(root, map[string][]string{"lang": hotline.Strings(codebook.Languages),
+		"what": audit.Tables, "withhold": {"observations", "text", "both"}})
 	return root
 }
 

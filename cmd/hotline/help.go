@@ -46,6 +46,7 @@ func addHelp(root *cobra.Command) {
 		{Title: "An officer's day", Commands: []string{
 			"console", "warn", "release", "watch", "ack", "status", "inbox", "show", "send", "search"}},
 		{Title: "A technician's day", Commands: []string{"ready", "line", "backup", "ladder", "officer", "node"}},
+		{Title: "Before the first day", Commands: []string{"setup"}},
 	}
 	help.ArrangeBriefly(root, daily, []help.Section{
 		{Title: "A warning in single steps", Commands: []string{
@@ -55,9 +56,9 @@ func addHelp(root *cobra.Command) {
 		{Title: "At the desk", Commands: []string{"note", "file", "picture", "drill", "codebook", "lock"}},
 		{Title: "When a line or a group fails", Commands: []string{"card", "envelope", "retry", "recover"}},
 		{Title: "Setting up", Commands: []string{
-			"setup", "documents", "contacts", "networks", "resend", "key", "convention", "directory", "party"}},
+			"documents", "contacts", "networks", "resend", "key", "convention", "directory", "party"}},
 		{Title: "For auditors and programs", Commands: []string{
-			"export", "proof", "events", "bridge", "completion", "man"}},
+			"export", "proof", "events", "bridge", "version", "completion", "man"}},
 	})
 	root.AddCommand(
 		help.Topic("exit-codes", "What errors and exit codes mean", exitCodesHelp),

@@ -30,8 +30,8 @@ func printedBy(t *testing.T, args ...string) string {
 	return out.String()
 }
 
-// Promise: the first help has only the daily commands, on one screen. It also has every root flag,
-// and says how to see the rest.
+// Promise: the first help has only the daily commands, on one screen. It also has setup and every
+// root flag, and says how to see the rest.
 func TestHelpBeginsWithTheDailyCommands(t *testing.T) {
 	for _, args := range [][]string{{}, {"--help"}, {"help"}} {
 		out, root := printedBy(t, args...), newRootCmd()
@@ -47,13 +47,13 @@ func TestHelpBeginsWithTheDailyCommands(t *testing.T) {
 			}
 		}
 		for _, c := range root.Commands() {
-			isRare := c.IsAvailableCommand() && !slices.Contains(dailyVerbs, c.Name())
+			isRare := c.IsAvailableCommand() && !slices.Contains(dailyVerbs, c.Name()) && c.Name() != "setup"
 			if isRare && strings.Contains(out, "\n  "+c.Name()+" ") {
 				t.Errorf("%v lists %s", args, c.Name())
 			}
 		}
 		for _, want := range []string{"--home", "--json", "--lang", "--passphrase", "--verbose", "--version",
-			"hotline help commands"} {
+			"hotline help commands", "\n  setup "} {
 			if !strings.Contains(out, want) {
 				t.Errorf("%v lacks %s", args, want)
 			}

@@ -36,6 +36,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/cmd/hotline/internal/technician"
 	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
@@ -54,6 +55,9 @@ func execute(a *cli.App, root *cobra.Command, args []string) int {
 	}
 	asJSON, flagErr := cmd.Flags().GetBool("json")
 	f, code := classifyFailure(cmd, err)
+	if question := help.DidYouMean(cmd, args); question != "" && code == exitUsage {
+		f.Next = question
+	}
 	f.Write(a.Err, asJSON && flagErr == nil)
 	return code
 }
@@ -82,11 +86,25 @@ func newRootCmdOf(a *cli.App) *cobra.Command {
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.NewUsageError("%v", err) })
 	root.AddCommand(slices.Concat(signing.Commands(a), viewing.Commands(a), rootkey.Commands(a),
 		technician.Commands(a))...)
-	root.AddCommand(newManCmd(a), cli.NewAgentCmd(a))
+	root.AddCommand(newManCmd(a), newVersionCmd(a), cli.NewAgentCmd(a))
 	a.AuditDuties = technician.AuditDutyHistory
 	installArgumentChecks(a, root)
 	addHelp(root)
+	a.AddCompletions(root)
 	return root
+}
+
+func newVersionCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "version", Short: "Print the version of this program", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.PrintJSONOrTextf(struct {
+				hotline.Build
+				Protocol uint64 `json:"protocol"`
+				Suite    uint64 `json:"suite"` // the newest that the program supports
+			}{hotline.ThisBuild(), hotline.Protocol, hotline.MaxSuite}, "%s\n", cmd.Root().Version)
+		},
+	}
 }
 
 // installArgumentChecks makes wrong arguments and unknown subcommands exit as usage errors, for cmd

@@ -26,9 +26,11 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/hotlined/internal/service"
+	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
@@ -52,7 +54,7 @@ func (f runFailure) Unwrap() error { return f.error }
 
 func main() {
 	node.ServeParser()
-	err := newRootCmd().Execute()
+	cmd, err := newRootCmd().ExecuteC()
 	if err == nil {
 		os.Exit(exitOK)
 	}
@@ -63,7 +65,7 @@ func main() {
 	if stderrIsJournal() {
 		stderr = &priorityWriter{to: os.Stderr, level: slog.LevelError}
 	}
-	fmt.Fprint(stderr, hotline.ErrorLine("hotlined", err.Error()))
+	fmt.Fprint(stderr, hotline.ErrorLine("hotlined", help.WithSuggestion(err, cmd, os.Args[1:])))
 	if errors.As(err, new(runFailure)) {
 		os.Exit(exitStopped)
 	}
@@ -75,7 +77,7 @@ func newRootCmd() *cobra.Command {
 		Use:          "hotlined",
 		Short:        "the daemon of one node of a party",
 		Long:         "hotlined runs one node of a party's group: it receives, delivers, wakes and records.",
-		SilenceUsage: true, SilenceErrors: true,
+		SilenceUsage: true, SilenceErrors: true, DisableSuggestions: true,
 	}
 	// Define our own version flag. Cobra's uses text/template, which makes the linker keep every
 	// exported method and costs a node 4 MB of memory.
@@ -106,6 +108,7 @@ func newRootCmd() *cobra.Command {
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)
 	addHelp(root)
+	help.CompleteFlags(root, map[string][]string{"language": hotline.Strings(codebook.Languages)})
 	return root
 }
 

@@ -109,3 +109,14 @@ func writeFlags(w io.Writer, root *cobra.Command) {
 	fmt.Fprintf(w, "\nFlags:\n%s\n\"%s help NAME\" explains a command or a topic.\n",
 		root.LocalFlags().FlagUsages(), root.Name())
 }
+
+// CompleteFlags has the shell complete the flags with these names, in cmd and all commands below it.
+func CompleteFlags(cmd *cobra.Command, wordsByFlag map[string][]string) {
+	for name, words := range wordsByFlag {
+		// This fails only for a command without that flag.
+		_ = cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
+	}
+	for _, child := range cmd.Commands() {
+		CompleteFlags(child, wordsByFlag)
+	}
+}

@@ -2,37 +2,90 @@ package cli
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // completionTime is the timeout of a shell completion. It is short because the shell blocks on it.
 const completionTime = 2 * time.Second
 
 // RegisterFlagCompletion registers shell completion for one flag, with choices from the local
-// documents.
+// documents. If there are none, the flag completes as it does in other commands.
 func (a *App) RegisterFlagCompletion(cmd *cobra.Command, flag string,
 	choices func(*officer.Session) []cobra.Completion) {
-	err := cmd.RegisterFlagCompletionFunc(flag,
-		func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			s, err := officer.Local(a.Home, a.Clock)
-			if err != nil {
+	a.completeFlag(cmd, flag, func(a *App, cmd *cobra.Command) (list []cobra.Completion) {
+		if s, err := officer.Local(a.Home, a.Clock); err == nil {
+			list = choices(s)
+		}
+		if usual := choicesOfFlag(cmd, flag); len(list) == 0 && usual != nil {
+			return usual(a, cmd)
+		}
+		return list
+	})
+}
+
+// AddCompletions has the shell complete the flags and arguments in choices.go, for cmd and all
+// commands below it. It leaves those that have a completion of their own.
+func (a *App) AddCompletions(cmd *cobra.Command) {
+	add := func(f *pflag.Flag) {
+		_, has := cmd.GetFlagCompletionFunc(f.Name)
+		if list := choicesOfFlag(cmd, f.Name); !has && list != nil && f.NoOptDefVal == "" {
+			a.completeFlag(cmd, f.Name, list)
+		}
+	}
+	cmd.Flags().VisitAll(add)
+	cmd.PersistentFlags().VisitAll(add)
+	if list := argumentChoices[verbOf(cmd)]; list != nil && cmd.ValidArgsFunction == nil {
+		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			if len(args) > 0 && !strings.Contains(cmd.Use, "...") {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return choices(s), cobra.ShellCompDirectiveNoFileComp
+			unused := slices.DeleteFunc(list(a, cmd), func(word string) bool { return slices.Contains(args, word) })
+			return plainCompletions("", unused), cobra.ShellCompDirectiveNoFileComp
+		}
+	}
+	for _, child := range cmd.Commands() {
+		a.AddCompletions(child)
+	}
+}
+
+func (a *App) completeFlag(cmd *cobra.Command, flag string, list choices) {
+	err := cmd.RegisterFlagCompletionFunc(flag,
+		func(cmd *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			before := typed[:strings.LastIndex(typed, ",")+1] // the earlier words of a list
+			return plainCompletions(before, list(a, cmd)), cobra.ShellCompDirectiveNoFileComp
 		})
 	if err != nil {
 		panic(err) // the flag is misspelt, or has two completions
 	}
 }
 
-// PartyCompletions returns the codes of all parties.
-func PartyCompletions(s *officer.Session) []cobra.Completion {
-	return hotline.Strings(s.Documents.Parties())
+// plainCompletions puts prefix before each completion, and leaves out those with a character that
+// means something to a shell. Some texts come from other parties or from sensors, and we do not
+// rely on each shell's script to quote them.
+func plainCompletions(prefix string, list []cobra.Completion) (plain []cobra.Completion) {
+	const harmless = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+,-./:=_"
+	for _, c := range list {
+		word, description, _ := strings.Cut(prefix+c, "\t")
+		if strings.Trim(word, harmless) != "" {
+			continue
+		}
+		description = strings.Map(func(r rune) rune {
+			if strings.ContainsRune("$`\\<>", r) {
+				return ' '
+			}
+			return r
+		}, view.OneLine(description))
+		plain = append(plain, strings.TrimSuffix(cobra.CompletionWithDesc(word, description), "\t"))
+	}
+	return plain
 }
 
 // NewIDCompleter returns a function that completes the first argument of a command with ids from
@@ -55,7 +108,7 @@ func (a *App) NewIDCompleter(ids func(context.Context,
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return list, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+		return plainCompletions("", list), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 	}
 }
 

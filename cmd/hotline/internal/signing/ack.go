@@ -56,7 +56,6 @@ func newAckCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().StringVar(&from, "from", "", "review and acknowledge all waiting statements of this party")
 	cmd.Flags().BoolVar(&wholeCase, "case", false, "review and acknowledge all waiting statements in the case of ID")
 	a.AddAllowFlag(cmd)
-	a.RegisterFlagCompletion(cmd, "from", cli.PartyCompletions)
 	cmd.ValidArgsFunction = a.NewIDCompleter(unacknowledgedIDs)
 	needs := func(args []string) officer.Needs {
 		return officer.Needs{Status: true, Attention: len(args) == 0 || wholeCase, Statements: args}

@@ -168,13 +168,6 @@ func (c *inboxFlags) register(a *cli.App, cmd *cobra.Command) {
 	flags.StringVar(&c.since, "since", "",
 		"only those since a time, as 2026-01-31T12:00:00Z, or of the last hours or days, as 8h or 2d")
 	flags.BoolVar(&c.lineTests, "line-tests", false, "line tests and their replies too")
-	a.RegisterFlagCompletion(cmd, "party", cli.PartyCompletions)
-	a.RegisterFlagCompletion(cmd, "kind", func(*officer.Session) (list []cobra.Completion) {
-		for i := range officer.Forms {
-			list = append(list, officer.Forms[i].Kind.String())
-		}
-		return list
-	})
 }
 
 // narrow reports whether the flags leave out statements that a plain inbox lists.

@@ -37,7 +37,6 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about what is late, or else about all that we wait for")
-	a.RegisterFlagCompletion(cmd, "telephoned", cli.PartyCompletions)
 	printed.register(cmd, "the night")
 	cmd.Flags().StringVar(&since, "since", "24h", "with --report: since a time, as 2026-01-31T18:00:00Z, or the last hours or days, as 12h or 2d")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) (err error) {
