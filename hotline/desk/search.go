@@ -1,6 +1,9 @@
 package desk
 
-import "example.org/hotline/hotline"
+import (
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+)
 
 // BodiesRequest requests statements with their opened bodies, newest first, for the search index on
 // an officer's machine (SPEC §12.3). An older node refuses it with CodeMalformed.
@@ -29,7 +32,11 @@ type BodyView struct {
 
 // CacheKeyRequest requests the key of the officer's search cache. An older node refuses it with
 // CodeMalformed.
-type CacheKeyRequest struct{}
+type CacheKeyRequest struct {
+	// Earlier asks instead for the key that went with an earlier signing key of the same officer.
+	// Nodes before 0.11 refuse it with CodeMalformed.
+	Earlier *keys.ID `cbor:"1,keyasint,omitempty"`
+}
 
 // CacheKeyView holds the 32-byte key of one officer's search cache.
 type CacheKeyView struct {

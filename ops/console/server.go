@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
@@ -202,24 +203,33 @@ func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 
 // keepFormKeyLoop follows the key of the forms, which changes with the group's sealing keys.
 func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[session.Session]) {
+	first := true
 	for ok := true; ok; ok = sleep.For(ctx, session.RenewEvery) {
 		i := current.Load()
-		key, known := fetchFormKey(ctx, i)
+		key, known := fetchFormKey(ctx, i, nil)
 		if !known {
 			continue // every page tells of a group that does not answer
 		}
-		if err := c.site.Unsent.SetKey(i.Name, key); err != nil {
+		var earlier []unsent.Key
+		if previous := i.PreviousKey(); first && previous != nil {
+			if key, known := fetchFormKey(ctx, i, new(previous.ID())); known {
+				earlier = append(earlier, key)
+			}
+		}
+		first = false
+		if err := c.site.Unsent.SetKey(i.Name, key, earlier...); err != nil {
 			c.warn(err)
 		}
 	}
 }
 
-// fetchFormKey derives the key of the forms from the group's key of the search cache.
-func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.Key, known bool) {
+// fetchFormKey derives the key of the forms from the group's key of the search cache. With earlier,
+// it returns the one that went with that key of the officer.
+func fetchFormKey(ctx context.Context, i *session.Session, earlier *keys.ID) (key unsent.Key, known bool) {
 	if !(&desk.Officer{Roles: i.Self.Roles}).MayRead() {
 		return unsent.Key{None: true}, true
 	}
-	r, err := i.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{}})
+	r, err := i.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{Earlier: earlier}})
 	if err != nil || r.CacheKey == nil {
 		return key, false
 	}

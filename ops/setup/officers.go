@@ -348,7 +348,7 @@ func (j *officerJobs) officerFolderHandoverSteps(officerName string) []Step {
 			", or names its location in " + officer.SettingsFile + "."
 	}
 	if !j.cannotAnswerPages(officerName) {
-		text += " On the first day, the officer installs it with hotline console " + officerName + "."
+		text += " The officer installs it with hotline console " + officerName + "."
 	}
 	verb := "status"
 	if j.hasOnlyReaderRole(officerName) {

@@ -34,9 +34,12 @@ type Day struct {
 	app    *cli.App
 	source *folder
 	home   string // absolute
+	// installed holds the officer's settings that were in home before, or nil.
+	installed *officer.Settings
 }
 
-// Install copies the officer's folder at path to o.Home, unless it is there already. If the officer
+// Install copies the officer's folder at path to o.Home, unless it is there already. Of a folder
+// with a new key for the officer in o.Home, it takes only the key and its documents. If the officer
 // chooses a passphrase, it changes o so that opening the key does not ask for it again.
 func Install(a *cli.App, path string, o *officer.Options) (*Day, error) {
 	path, pathErr := filepath.Abs(path)
@@ -46,8 +49,14 @@ func Install(a *cli.App, path string, o *officer.Options) (*Day, error) {
 	}
 	d := &Day{app: a, home: home}
 	files, err := d.readSource(path)
-	if err != nil || files == nil {
+	switch {
+	case err != nil || files == nil:
 		return d, err
+	case !a.IsInteractive():
+		return d, officer.Refuse(officer.CodeStopped, "run it at a terminal, or "+d.source.openInPlace(),
+			"installing a folder asks questions")
+	case d.installed != nil:
+		return d, d.replaceKey(files, o)
 	}
 	return d, d.install(files, o)
 }
@@ -69,8 +78,14 @@ func (d *Day) readSource(path string) (files map[string][]byte, err error) {
 		return nil, err
 	}
 	f := d.source
-	if installed, err := f.isInstalledIn(d.home); err != nil || installed {
+	if d.installed, err = f.findInstalled(d.home); err != nil {
 		return nil, err
+	}
+	if d.installed != nil {
+		d.home = d.installed.Home
+		if isNew, err := d.bringsNewKey(); err != nil || !isNew {
+			return nil, err
+		}
 	}
 	if !f.isKeyAt(f.Key) {
 		return nil, officer.Refuse(officer.CodeKey, "put your key there, or ask your technician",
@@ -82,10 +97,6 @@ func (d *Day) readSource(path string) (files map[string][]byte, err error) {
 // install writes only after the last question, because an interrupt there ends the program at once.
 func (d *Day) install(files map[string][]byte, o *officer.Options) (err error) {
 	f := d.source
-	if !d.app.IsInteractive() {
-		return officer.Refuse(officer.CodeStopped, "run it at a terminal, or "+f.openInPlace(),
-			"installing a folder asks questions")
-	}
 	files[unfinishedFile] = nil
 	if files[officer.SettingsFile], err = f.movedSettings(files[officer.SettingsFile]); err != nil {
 		return err
@@ -112,6 +123,11 @@ func (d *Day) relock(file []byte, o *officer.Options) ([]byte, error) {
 	defer clear(given)
 	if err != nil {
 		return nil, err
+	}
+	if d.installed != nil {
+		if err := d.checkGroupAccepts(key); err != nil {
+			return nil, err
+		}
 	}
 	var chosen []byte
 	err = d.retryTypos(func() (err error) {

@@ -27,8 +27,9 @@ const (
 // folder is an officer's folder where it was delivered. Its paths are absolute.
 type folder struct {
 	*officer.Settings
-	public keys.Public // the officer's key, by the folder's signed directory
-	zip    string      // the archive in which it came, or ""; the paths then lead into a temporary copy
+	documents *ceremony.Documents
+	public    keys.Public // the officer's key, by the folder's signed directory
+	zip       string      // the archive in which it came, or ""; the paths then lead into a temporary copy
 }
 
 // findFolder opens the officer's folder at path, or the only one directly below it.
@@ -50,7 +51,7 @@ func findFolder(path string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &folder{Settings: s.Settings, public: s.Self.Key}, nil
+	return &folder{Settings: s.Settings, documents: s.Documents, public: s.Self.Key}, nil
 }
 
 func isHome(dir string) bool {
@@ -108,16 +109,16 @@ func isCopyOf(a, b string) bool {
 	return errA == nil && errB == nil && bytes.Equal(dataA, dataB)
 }
 
-// isInstalledIn reports whether home holds this folder already. It refuses a home with anything
-// else in it.
-func (f *folder) isInstalledIn(home string) (bool, error) {
+// findInstalled returns the settings of the same officer and convention in home, or nil if home is
+// empty. It refuses a home that holds only something else.
+func (f *folder) findInstalled(home string) (*officer.Settings, error) {
 	entries, err := os.ReadDir(home)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0 {
-		return false, nil
+		return nil, nil
 	}
 	homes, err := officer.Homes(home)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	holds, hint := "other files", "name an empty directory with --home, or "+f.openInPlace()
 	for _, dir := range homes {
@@ -128,14 +129,11 @@ func (f *folder) isInstalledIn(home string) (bool, error) {
 		case there.Pin != f.Pin:
 			holds = "your folder for another convention"
 			hint = "to serve both, add --home " + strict.Shell(filepath.Join(home, "NAME"))
-		case f.isKeyAt(there.Key):
-			return true, nil
 		default:
-			return false, officer.Refuse(hotline.CodeDuplicate,
-				"if your key was replaced, rename that directory and try again", "%s holds another key of %s", dir, f.Officer)
+			return there, nil
 		}
 	}
-	return false, officer.Refuse(hotline.CodeDuplicate, hint, "%s holds %s, and stays as it is", home, holds)
+	return nil, officer.Refuse(hotline.CodeDuplicate, hint, "%s holds %s, and stays as it is", home, holds)
 }
 
 func (f *folder) openInPlace() string {

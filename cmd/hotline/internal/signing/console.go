@@ -28,7 +28,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 			"way in is a file in your home directory that only you can read, and the command prints its path.\n\n" +
 			"On your first day, name the FOLDER or ZIP file from your technician. The command installs it in --home, which must be empty, and you\n" +
 			"choose a passphrase. It offers to delete the key in FOLDER, to open the desk at each login, and to send your party's numbers, networks\n" +
-			"and a TEST if nobody has yet.\n\n" +
+			"and a TEST if nobody has yet. If you get a new key, name its FOLDER in the same way: your settings and files stay.\n\n" +
 			"Safari and browsers installed as a snap may not open that file, or the name it leads to. With --by-address the command prints\n" +
 			"an address and a password instead.\n\n" +
 			"While something waits and no window with sound is open, this terminal rings.\n\n" +

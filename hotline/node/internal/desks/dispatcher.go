@@ -150,7 +150,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Bodies != nil:
 		return d.Reader.listDecryptedBodies(ctx, r.Bodies, send)
 	case r.CacheKey != nil:
-		return d.Reader.sendSearchCacheKey(who, send)
+		return d.Reader.sendSearchCacheKey(who, r.CacheKey, send)
 	case r.Documents != nil:
 		return d.sendDocuments(who, r.Documents, send)
 	case r.Drafts != nil:

@@ -69,8 +69,15 @@ func (rd *Reader) decryptedBodyView(log *logscan.Cursor, i uint64) (*desk.BodyVi
 	return item, nil
 }
 
-func (rd *Reader) sendSearchCacheKey(who *desk.Officer, send sendFunc) error {
-	key, err := rd.Keys.SearchCacheKey(who.Key)
+func (rd *Reader) sendSearchCacheKey(who *desk.Officer, r *desk.CacheKeyRequest, send sendFunc) error {
+	id := who.Key
+	if r.Earlier != nil {
+		id = *r.Earlier
+		if !rd.Keys.WasKeyOf(who.Name, id) {
+			return hotline.Refuse(hotline.CodeNotFound, "this node knows no such key of %s", who.Name)
+		}
+	}
+	key, err := rd.Keys.SearchCacheKey(id)
 	if err != nil {
 		return err
 	}

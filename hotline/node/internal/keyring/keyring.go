@@ -233,6 +233,14 @@ func (k *Keyring) SearchCacheKey(officer keys.ID) ([]byte, error) {
 	return sum[:], nil
 }
 
+// WasKeyOf reports whether one of our directories in the ledger lists the key for this officer.
+func (k *Keyring) WasKeyOf(officer string, id keys.ID) bool {
+	return slices.ContainsFunc(k.docs.OwnDirectoriesInLedger(), func(d *hotline.SignedDirectory) bool {
+		o := d.Officer(id)
+		return o != nil && o.Name == officer
+	})
+}
+
 // DescribeMissingRetiredKeys describes the keys of earlier directories that this node lacks, or
 // returns "".
 func (k *Keyring) DescribeMissingRetiredKeys() (alarmText string) {

@@ -63,6 +63,13 @@ func (p *Pairing) QR(l codebook.Language) (*QR, error) {
 func (s *Site) BeginPairing(name string) error {
 	defer s.desk.Changed()
 	if err := s.telephones.update(func(l *List) error {
+		if l.inherited {
+			// The key may have been replaced because one of these telephones was lost. Pairing its
+			// successor must not let it in again.
+			for _, t := range l.Paired() {
+				l.remove(t.ID, s.time())
+			}
+		}
 		if len(l.Paired()) >= maxPaired {
 			return errTooMany()
 		}

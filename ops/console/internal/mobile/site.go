@@ -65,8 +65,8 @@ type Site struct {
 // New returns the site that the settings of a desk ask for, or nil if they ask for none. It opens
 // no port before [Site.Run]. warn receives the faults that the site survives.
 func New(d Desk, warn func(error)) (*Site, error) {
-	session := d.State().Session.Session
-	c, err := readConfig(session)
+	session := d.State().Session
+	c, err := readConfig(session.Session)
 	if c == nil {
 		return nil, err
 	}

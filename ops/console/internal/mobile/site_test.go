@@ -37,6 +37,33 @@ func TestChangedListAllowsNoRelease(t *testing.T) {
 	}
 }
 
+// Promise: telephones that were paired under the officer's previous key stay on the list. They can
+// do nothing until the officer allows them again, and pairing another does not allow them.
+func TestTelephonesOfThePreviousKey(t *testing.T) {
+	for _, resumes := range []bool{true, false} {
+		b := newBed(t, "R1")
+		file := b.site.telephones
+		old := file.key.Public()
+		file.key = b.XA.Officer("L1")
+		if s := b.site.Status(); !errors.Is(s.Fault, errNotOurList()) {
+			t.Errorf("the list of an unknown key: %v", s.Fault)
+		}
+		file.previous = &old
+		if s := b.site.Status(); len(s.Paired()) != 1 || s.InUse() || s.Releases() {
+			t.Errorf("the list of the previous key: %+v", s.List)
+		}
+		if resumes {
+			b.must(b.site.Resume())
+		} else {
+			b.must(b.site.BeginPairing("new"))
+		}
+		file.previous = nil
+		if l, err := file.read(); err != nil || l.InUse() != resumes {
+			t.Errorf("allowed again: %t; the list is %+v, %v", resumes, l, err)
+		}
+	}
+}
+
 // Promise: style and script have their media types, without which "nosniff" makes browsers drop
 // them.
 func TestFilesHaveTheirTypes(t *testing.T) {

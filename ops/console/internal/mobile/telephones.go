@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/officer"
 )
 
@@ -29,6 +30,8 @@ const (
 type List struct {
 	Stopped    bool        `json:"stopped,omitempty"`
 	Telephones []Telephone `json:"telephones"` // the newest first
+
+	inherited bool // only the officer's previous key has signed it
 }
 
 // Telephone is a passkey that the officer has paired.
@@ -132,6 +135,9 @@ type signedList struct {
 type telephoneFile struct {
 	path string
 	key  keys.Signer
+	// previous is the officer's key before that, or nil. It may have been stolen, so its list counts
+	// as stopped until the officer has seen it and allows the telephones again.
+	previous *keys.Public
 	// scope begins each signed message. No statement or handshake begins like it, and it keeps a
 	// list from being used under another convention or name.
 	scope []byte
@@ -139,8 +145,8 @@ type telephoneFile struct {
 	mu sync.Mutex
 }
 
-func newTelephoneFile(s *officer.Session, host string) *telephoneFile {
-	return &telephoneFile{path: filepath.Join(s.Settings.Home, listFile), key: s.Key,
+func newTelephoneFile(s *session.Session, host string) *telephoneFile {
+	return &telephoneFile{path: filepath.Join(s.Settings.Home, listFile), key: s.Key, previous: s.PreviousKey(),
 		scope: fmt.Appendf(nil, "hotline/telephones/1\x00%s\x00%s\x00", s.Settings.Pin, host)}
 }
 
@@ -165,10 +171,18 @@ func (f *telephoneFile) read() (List, error) {
 	var l List
 	if json.Unmarshal(bytes.TrimPrefix(text, []byte("\ufeff")), &signed) != nil ||
 		json.Compact(&compact, signed.List) != nil ||
-		f.key.Public().Verify(slices.Concat(f.scope, compact.Bytes()), signed.Signature) != nil ||
 		json.Unmarshal(signed.List, &l) != nil {
 		return List{}, errNotOurList()
 	}
+	message := slices.Concat(f.scope, compact.Bytes())
+	if f.key.Public().Verify(message, signed.Signature) == nil {
+		return l, nil
+	}
+	if f.previous == nil || f.previous.Verify(message, signed.Signature) != nil {
+		return List{}, errNotOurList()
+	}
+	l.Stopped = true
+	l.inherited = true
 	return l, nil
 }
 

@@ -20,6 +20,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
@@ -311,3 +312,18 @@ func (i *Session) FindCases(f officer.CaseFilter, limit int) officer.CaseList {
 
 // SharesState reports whether two sessions differ at most in their documents.
 func (i *Session) SharesState(other *Session) bool { return i.state == other.state }
+
+// PreviousKey returns the key that the officer had before the one in use, or nil.
+func (s *Session) PreviousKey() *keys.Public {
+	inUse := false
+	for _, d := range slices.Backward(s.Documents.Of(s.Party())) {
+		switch o := d.OfficerByName(s.Settings.Officer); {
+		case o == nil:
+		case o.Key == s.Key.Public():
+			inUse = true
+		case inUse:
+			return &o.Key
+		}
+	}
+	return nil
+}

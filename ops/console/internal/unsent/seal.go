@@ -63,8 +63,8 @@ type formFiles struct {
 }
 
 // SetKey seals all forms of a convention under a key: those in memory, those that an earlier
-// release left unsealed, and those under the key before.
-func (l *formFiles) SetKey(instrument string, key Key) (err error) {
+// release left unsealed, and those under the key before or under one of earlier.
+func (l *formFiles) SetKey(instrument string, key Key, earlier ...Key) (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	old, had := l.keys[instrument]
@@ -76,7 +76,13 @@ func (l *formFiles) SetKey(instrument string, key Key) (err error) {
 		if f.Instrument != instrument || f.Sealed != nil && f.open(path, key) != nil {
 			continue
 		}
-		switch text := f.open(path, old); {
+		text := f.open(path, old)
+		for _, k := range earlier {
+			if text == nil {
+				text = f.open(path, k)
+			}
+		}
+		switch {
 		case text == nil:
 			err = errors.Join(err, fmt.Errorf("an unsent form does not open, as after a change of keys: write it again, "+
 				"and remove %s", path))

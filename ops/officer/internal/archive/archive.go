@@ -148,7 +148,9 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Duties != nil:
 		return r.Duties.Answer(a.openDuties(), send)
 	case r.CacheKey != nil && who.MayRead():
-		key := sha256.Sum256(a.Sealing.Derive(append([]byte("hotline/search-cache/1"), who.Key[:]...)))
+		// Whoever has opened the archive holds the sealing key, so any officer's key may be named.
+		id := cmp.Or(r.CacheKey.Earlier, &who.Key)
+		key := sha256.Sum256(a.Sealing.Derive(append([]byte("hotline/search-cache/1"), id[:]...)))
 		return send(&desk.Reply{CacheKey: &desk.CacheKeyView{Key: key[:]}})
 	case r.Ready != nil:
 		return send(&desk.Reply{Ready: a.checkReadiness()})
