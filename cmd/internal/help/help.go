@@ -110,7 +110,7 @@ func writeFlags(w io.Writer, root *cobra.Command) {
 		root.LocalFlags().FlagUsages(), root.Name())
 }
 
-// CompleteFlags has the shell complete the flags with these names, in cmd and all commands below it.
+// CompleteFlags has the shell complete the flags with these names, in cmd and the commands below.
 func CompleteFlags(cmd *cobra.Command, wordsByFlag map[string][]string) {
 	for name, words := range wordsByFlag {
 		// This fails only for a command without that flag.

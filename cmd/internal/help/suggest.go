@@ -11,8 +11,8 @@ import (
 // maxSuggestions limits the commands that DidYouMean names.
 const maxSuggestions = 3
 
-// DidYouMean returns a question that names the commands which resemble a mistyped one, or "". cmd is
-// the command that has failed, and args is the whole command line without the program.
+// DidYouMean returns a question that names the commands which resemble a mistyped one, or "".
+// cmd is the command that has failed, and args is the whole command line without the program.
 //
 // Cobra's own suggestions take several lines, and leave out the verbs below a verb.
 func DidYouMean(cmd *cobra.Command, args []string) string {

@@ -21,7 +21,7 @@ import (
 type choices func(*App, *cobra.Command) []cobra.Completion
 
 // flagChoices has the choices of flags by name. A key that begins with a verb counts only for that
-// verb, and comes first. Coded fields of a body need no row, because package schema has their codes.
+// verb, and comes first. Coded fields of a body need no row: package schema has their codes.
 var flagChoices = map[string]choices{
 	"lang":          fixed(hotline.Strings(codebook.Languages)...),
 	schema.Language: fixed(hotline.Strings(codebook.Languages)...),

@@ -54,8 +54,8 @@ type Parcel struct {
 	Subfolder string
 }
 
-// IsUnderItsCode reports whether the parcel lies in a direct subfolder that has its sender's code as
-// its name. Case matters, because a sender chooses its own code, and could choose REJECTED.
+// IsUnderItsCode reports whether the parcel lies in a direct subfolder that has its sender's code
+// as its name. Case matters, because a sender chooses its own code, and could choose REJECTED.
 func (p *Parcel) IsUnderItsCode() bool {
 	return p.Subfolder != "" && p.Subfolder == string(p.Sender.Party)
 }
