@@ -20,7 +20,7 @@ var errSent = errors.New("the request was sent")
 // Do sends a request that has one reply, and waits until hotline.DeskExchange passes or ctx ends.
 // If a node fails or has no leader, Do retries on the next one, provided the request is idempotent.
 // Statements, drafts and hits are, because the group deduplicates them by id. If no node is
-// current, the reply to a read has Stale set.
+// current, the reply to a read has Stale set. After CodeBehind, Do tries each other node once.
 //
 // A refusal is returned, together with its reply, as a *hotline.Refusal. An error that wraps
 // ErrUnreachable means that no node got the request. A Refusal with CodeUnknown means that the
@@ -42,6 +42,7 @@ func (c *quicTransport) do(ctx context.Context, req *Request) (*Reply, error) {
 	defer cancel()
 	var failed *quic.Conn
 	var sent, moved bool
+	var behind *Reply // the first refusal with CodeBehind
 	for left := len(c.nodesInUse()); ; {
 		reply, conn, err := c.tryOneNode(ctx, req, failed, !moved)
 		if errors.Is(err, errMoved) {
@@ -64,13 +65,29 @@ func (c *quicTransport) do(ctx context.Context, req *Request) (*Reply, error) {
 			sent = sent || code == hotline.CodeUnknown
 			err = &hotline.Refusal{Code: code, Text: reply.Text}
 		}
-		// This node sent no reply, so try the next one without a pause.
-		next := conn != nil && reply == nil && left > 0
+		isBehind := hotline.CodeOf(err) == hotline.CodeBehind
+		if isBehind && behind == nil {
+			behind, left = reply, len(c.nodesInUse())-1
+		}
+		if behind != nil {
+			again = left > 0 && (again || isBehind || hotline.CodeOf(err) == hotline.CodeBusy)
+		}
+		// Waiting helps neither a node that sent no reply nor one that is behind.
+		next := conn != nil && (reply == nil || isBehind) && left > 0
 		if !again || isPermanentError(err) || !next && !sleep.For(ctx, hotline.DeskRetry) {
+			if behind != nil && !outranksBehind(err) {
+				reply, err = behind, &hotline.Refusal{Code: behind.Code, Text: behind.Text}
+			}
 			return reply, errorAfterLastAttempt(req, err, sent)
 		}
 		failed = conn
 	}
+}
+
+// outranksBehind reports whether another node's error tells the officer more than that a node is
+// behind.
+func outranksBehind(err error) bool {
+	return Decided(err) || hotline.CodeOf(err) == hotline.CodeDenied
 }
 
 // isPermanentError reports whether a retry would be useless.
@@ -147,7 +164,8 @@ func (c *quicTransport) tryOneNode(ctx context.Context, req *Request, failed *qu
 // except in a watch, which has none.
 //
 // If no node is current, the replies have Stale set. A watch is then refused with CodeNotLeader,
-// and so are a backup and an export unless ctx comes from [TrackStale].
+// and so are a backup and an export unless ctx comes from [TrackStale]. If the first reply has
+// CodeBehind, Stream tries each other node once.
 func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	if req.mayOutdate() {
 		defer actOf(ctx).Forget()
@@ -159,12 +177,37 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 }
 
 func (c *quicTransport) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
-	var failed *quic.Conn
+	var begun bool
+	note := func(r *Reply) error {
+		begun = true
+		return fn(r)
+	}
+	conn, first := c.streamFromAnyNode(ctx, req, nil, note)
+	if begun || hotline.CodeOf(first) != hotline.CodeBehind {
+		return first
+	}
+	for range len(c.nodesInUse()) - 1 {
+		var err error
+		conn, err = c.streamFromAnyNode(ctx, req, conn, note)
+		if err == nil || begun || ctx.Err() != nil || outranksBehind(err) {
+			return err
+		}
+		if conn == nil {
+			break
+		}
+	}
+	return first
+}
+
+// streamFromAnyNode streams the replies of the first node that answers, on another connection than
+// failed. If that node refuses, it also returns the connection to it.
+func (c *quicTransport) streamFromAnyNode(ctx context.Context, req *Request, failed *quic.Conn,
+	fn func(*Reply) error) (refusing *quic.Conn, _ error) {
 	fault, moved := ErrUnreachable, false
 	for left := 1 + len(c.nodesInUse()); left > 0; left-- {
 		conn, name, err := c.connect(ctx, failed)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		var begun bool
 		var own, refusal error
@@ -187,25 +230,25 @@ func (c *quicTransport) stream(ctx context.Context, req *Request, fn func(*Reply
 		cancel()
 		switch {
 		case err == nil || own != nil:
-			return own
+			return nil, own
 		case refusal != nil:
-			return refusal
+			return conn, refusal
 		case ctx.Err() != nil:
-			return ctx.Err()
+			return nil, ctx.Err()
 		case errors.Is(err, errMoved):
 			moved, left = true, left+1
 		case errors.Is(err, ErrAnswer):
-			return err
+			return nil, err
 		case isKeyRejected(err):
-			return errorFromCloseCode(err)
+			return nil, errorFromCloseCode(err)
 		case begun:
-			return fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, singleLineErrorText(errorFromCloseCode(err)))
+			return nil, fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, singleLineErrorText(errorFromCloseCode(err)))
 		case errors.Is(err, errSent):
 			fault = ErrNoAnswer
 		}
 		failed = conn
 	}
-	return fmt.Errorf("%w: every node was asked", fault)
+	return nil, fmt.Errorf("%w: every node was asked", fault)
 }
 
 // sendAndStreamReplies sends one request on a new stream and calls fn for each reply until the end

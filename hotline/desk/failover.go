@@ -23,12 +23,14 @@ var errMoved = errors.New("the node is not current")
 // stale answer from passing for a current one (SPEC §12.4). If the first reply to a read is
 // stale, or says that the node cannot answer yet, and mayMove is set, exchange looks for a better
 // node. If it finds one, it returns errMoved without having called fn.
+//
+// It also looks if the node does not know our key, which may be newer than the node's disk. Only a
+// current node is better then: any other may not have heard that the key was removed.
 func (c *quicTransport) exchange(ctx context.Context, conn *quic.Conn, req *Request,
 	mayMove bool, fn func(*Reply) error) error {
-	mayMove = mayMove && !req.Changes()
-	return c.sendAndMarkReplies(ctx, conn, req, func(r *Reply) error {
+	err := c.sendAndMarkReplies(ctx, conn, req, func(r *Reply) error {
 		unfit := r.Stale != nil || r.Code == hotline.CodeNotLeader || r.Code == hotline.CodeBusy
-		if mayMove && unfit && c.moveToBetterNode(ctx, conn, r.Stale) {
+		if mayMove && unfit && !req.Changes() && c.moveToBetterNode(ctx, conn, r.Stale) {
 			return errMoved
 		}
 		mayMove = false
@@ -49,6 +51,10 @@ func (c *quicTransport) exchange(ctx context.Context, conn *quic.Conn, req *Requ
 		}
 		return nil
 	})
+	if mayMove && isRejectedInHandshake(err) && c.moveToBetterNode(ctx, conn, nil) {
+		return errMoved
+	}
+	return err
 }
 
 // probe returns the mark that the node at conn would put on an answer now; nil means current.

@@ -319,8 +319,12 @@ func unreachableError(errs []error) error {
 // isKeyRejected reports whether the node ended the handshake or the connection because of our key.
 // In TLS 1.3 the refusal may come after our own handshake is complete.
 func isKeyRejected(err error) bool {
-	var transport *quic.TransportError
 	var app *quic.ApplicationError
-	return errors.As(err, &transport) && transport.Remote && transport.ErrorCode.IsCryptoError() ||
-		errors.As(err, &app) && app.Remote && app.ErrorCode == CloseDenied
+	return isRejectedInHandshake(err) || errors.As(err, &app) && app.Remote && app.ErrorCode == CloseDenied
+}
+
+// isRejectedInHandshake reports whether the node refused our key before it read any request.
+func isRejectedInHandshake(err error) bool {
+	var transport *quic.TransportError
+	return errors.As(err, &transport) && transport.Remote && transport.ErrorCode.IsCryptoError()
 }

@@ -10,11 +10,12 @@ import (
 )
 
 // Stale marks the answer of a node that cannot confirm that it holds all that its group has
-// committed. The node is cut off, removed or still catching up, or the group has no leader.
+// committed. The node is cut off, removed or still catching up, has an old disk, or the group has
+// no leader.
 type Stale struct {
 	Node string `cbor:"1,keyasint" json:"node"`
 	// AsOf is the latest time at which the node is known to have been current, or 0 if it holds
-	// nothing yet.
+	// nothing yet, or lacks entries that another party has seen.
 	AsOf hotline.Time `cbor:"2,keyasint" json:"as_of"`
 	// Age is the time since AsOf in milliseconds, by the node's clock.
 	Age uint64 `cbor:"3,keyasint" json:"age_ms"`
@@ -31,7 +32,7 @@ func NewStale(node string, asOf, now hotline.Time) *Stale {
 
 // refusal is the error of a request for which a stale answer is of no use.
 func (s *Stale) refusal() error {
-	holds := "nothing yet"
+	holds := "nothing yet, or lacks part of the log"
 	if s.AsOf > 0 {
 		holds = fmt.Sprintf("the state of %v ago", (time.Duration(s.Age) * time.Millisecond).Round(time.Second))
 	}

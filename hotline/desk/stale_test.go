@@ -3,6 +3,7 @@ package desk
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -225,6 +226,53 @@ func TestRecentStatusVouchesForAnOlderNode(t *testing.T) {
 		_, err := c.Do(t.Context(), requests()["inbox"])
 		if calls := host.calls(); err != nil || len(calls) != want {
 			t.Errorf("at the age of %s, the requests are %v: %v", age, calls, err)
+		}
+	}
+}
+
+// Promise: after CodeBehind a desk asks each other node once, also to sign. It keeps that code
+// unless another node answers, decides, or may have taken the request.
+func TestNodeThatIsBehindIsLeft(t *testing.T) {
+	t.Parallel()
+	p := hotlinetest.NewParty("XA", "desk")
+	const behind = hotline.CodeBehind
+	for _, test := range []struct {
+		request string
+		answers [3]hotline.Code
+		want    hotline.Code
+	}{
+		{"submit", [3]hotline.Code{behind, behind, ""}, ""},
+		{"withdraw", [3]hotline.Code{behind, hotline.CodeNotLeader, ""}, ""},
+		{"backup", [3]hotline.Code{behind, behind, ""}, ""},
+		{"submit", [3]hotline.Code{behind, behind, behind}, behind},
+		{"backup", [3]hotline.Code{behind, behind, behind}, behind},
+		{"submit", [3]hotline.Code{behind, hotline.CodeBusy, ""}, ""},
+		{"submit", [3]hotline.Code{behind, behind, hotline.CodeNotLeader}, behind},
+		{"submit", [3]hotline.Code{behind, behind, hotline.CodeNotOwed}, hotline.CodeNotOwed},
+		{"submit", [3]hotline.Code{behind, hotline.CodeUnknown, behind}, hotline.CodeUnknown},
+	} {
+		var nodes []*node
+		var hosts []*fakeHost
+		for i, code := range test.answers {
+			h := &fakeHost{handle: func(_ context.Context, _ Officer, _ *Request, send func(*Reply) error) error {
+				return send(&Reply{Code: code})
+			}}
+			nodes, hosts = append(nodes, startNode(t, p, fmt.Sprint("XA-", i+1), h)), append(hosts, h)
+		}
+		c, req := dialFirst(t, p, nodes...), requests()[test.request]
+		var err error
+		if req.accessMode() == streams {
+			err = c.Stream(t.Context(), req, func(*Reply) error { return nil })
+		} else {
+			_, err = c.Do(t.Context(), req)
+		}
+		if (err == nil) != (test.want == "") || err != nil && hotline.CodeOf(err) != test.want {
+			t.Errorf("%v: %v", test, err)
+		}
+		for i, h := range hosts {
+			if len(h.calls()) != 1 {
+				t.Errorf("%v: node %d was asked %v", test, i+1, h.calls())
+			}
 		}
 	}
 }

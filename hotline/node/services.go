@@ -108,6 +108,7 @@ func (n *Node) startServices() {
 	n.startGoroutine(n.local.verifier.Run)
 	n.startGoroutine(n.local.scrubber.Run)
 	n.startGoroutine(n.local.desks.Visitors.Run)
+	n.startGoroutine(n.local.desks.EndWatchesWhileBehind)
 	n.startChannelTests()
 	n.startGoroutine(n.local.pager.Save)
 	n.startGoroutine(func(ctx context.Context) {
@@ -237,7 +238,7 @@ func (n *Node) openWitnessServices() error {
 
 func (n *Node) initDesks() {
 	n.local.desks = desks.Dispatcher{Node: n.cfg.Node, Store: n.store, Now: n.now, Log: n.log,
-		CatchUp: n.catchUpWithLeader,
+		CatchUp: n.catchUpWithLeader, Behind: n.heads.Behind,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, Keys: n.keys,
 			Tender: n.peers.prover.signTender, Receipt: n.peers.prover.signReceipt,
 			RecordsRelays: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) }},

@@ -149,7 +149,7 @@ func TestNoticeSparesThoseWhoCannotAnswer(t *testing.T) {
 func TestStaleGroupShowsNoEmptyList(t *testing.T) {
 	t.Parallel()
 	b := newFaultyBed(t, "O1", "hotline")
-	calm := map[string]string{"/shift": "Nothing is open", "/hits": "No hit waits",
+	calm := map[string]string{"/shift": "Nothing is open", "/hits": "No hit waits", "/": "Nothing needs you",
 		"/cases": "There is no case yet", "/write/hotline/final": "No statement waits"}
 	for path, text := range calm {
 		b.Until(path, text)

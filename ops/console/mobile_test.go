@@ -525,3 +525,14 @@ func TestStrangerAtTheMobilePort(t *testing.T) {
 	m.ring(secret, hotline.TLPAmber)
 	m.Browser.Get("/").Has(`data-ring="flash"`)
 }
+
+// Promise: the telephone is never calm on the word of a node that lacks part of our log.
+func TestTelephoneIsNotCalmAtANodeThatIsBehind(t *testing.T) {
+	m := newMobileBed(t)
+	p := m.pair()
+	p.open().Is(http.StatusOK).Has(`id="calm"`)
+	m.Group.Alter(func(_ *desk.Request, r *desk.Reply) { r.Stale = desk.NewStale("XA-1", 0, 0) })
+	m.Refresh()
+	m.Until("/", "lacks part of our log")
+	p.open().Is(http.StatusOK).Has(`id="lost"`).Lacks(`id="calm"`)
+}

@@ -72,7 +72,8 @@ func (ask Ask) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, send
 		case reply.Code != "":
 			return fmt.Errorf("the node refuses: %s", reply.Text)
 		case reply.Stale != nil:
-			return fmt.Errorf("node %s is not up to date with a leader: run hotlined ready", reply.Stale.Node)
+			return fmt.Errorf("node %s is not up to date with a leader, or has lost entries: run hotlined ready",
+				reply.Stale.Node)
 		}
 		if err := send(reply); err != nil {
 			return err

@@ -8,6 +8,7 @@
 package desks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -17,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/filestore"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
 
@@ -31,6 +33,8 @@ type Dispatcher struct {
 	Log   *slog.Logger
 	// CatchUp waits briefly until this node has applied all that the group has committed.
 	CatchUp func(context.Context) error
+	// Behind returns an error if a peer has proven entries that this node's log lacks.
+	Behind func() error
 
 	Reader    *Reader
 	Submitter *Submitter
@@ -71,20 +75,33 @@ func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Reque
 
 // catchUpAndDispatch catches up with the leader before a read, so that an officer finds every
 // statement that any node of the group has confirmed. If it cannot, it marks each reply as stale.
+//
+// So does a node that is behind. It may well have a leader: with an old or empty disk, it can lead
+// a group of its own.
 func (d *Dispatcher) catchUpAndDispatch(ctx context.Context, who desk.Officer, r *desk.Request, send sendFunc) error {
 	if r.Changes() {
-		return d.dispatch(ctx, &who, r, send)
+		err := d.dispatch(ctx, &who, r, send)
+		if hotline.CodeOf(err) == hotline.CodeNotFound {
+			return cmp.Or(d.Behind(), err)
+		}
+		return err
 	}
 	asked := d.Now()
-	behind := d.CatchUp(ctx)
-	if behind == nil && d.Store.Complete() == nil {
+	lags := d.CatchUp(ctx)
+	behind := d.Behind()
+	if lags == nil && behind == nil && d.Store.Complete() == nil {
 		d.lastCurrent.Store(int64(asked))
 		return d.dispatch(ctx, &who, r, send)
 	}
-	if behind != nil && r.Events != nil {
-		return behind // a node that lags cannot tell whether there are newer events
-	}
 	stale, empty := d.staleMark(), true
+	if behind != nil {
+		// The time of such a log proves nothing, and a desk must prefer any other node.
+		stale = desk.NewStale(d.Node, 0, d.Now())
+		lags = d.refusalOfReads(behind)
+	}
+	if lags != nil && r.Events != nil {
+		return lags // a node that lags cannot tell whether there are newer events
+	}
 	mark := func(reply *desk.Reply) error {
 		reply.Stale, empty = stale, false
 		return send(reply)
@@ -93,10 +110,30 @@ func (d *Dispatcher) catchUpAndDispatch(ctx context.Context, who desk.Officer, r
 	if err == nil && empty {
 		return mark(new(desk.Reply)) // an empty list may be out of date too
 	}
-	if behind != nil && hotline.CodeOf(err) == hotline.CodeNotFound {
-		return behind // this node lags, so another node may have the requested item
+	if lags != nil && hotline.CodeOf(err) == hotline.CodeNotFound {
+		return lags // another node may have the requested item
 	}
 	return err
+}
+
+// refusalOfReads gives an error of Behind the code at which desks of every release ask another
+// node.
+func (d *Dispatcher) refusalOfReads(behind error) error {
+	return hotline.Refuse(hotline.CodeNotLeader, "node %s is not up to date (%v)", d.Node, behind)
+}
+
+// EndWatchesWhileBehind sends watching desks away from a node that is behind, until ctx ends. No
+// alarm would reach them there.
+func (d *Dispatcher) EndWatchesWhileBehind(ctx context.Context) {
+	for sleep.Second(ctx) {
+		// A sound follower may hear of an entry from a peer before it does from its leader.
+		if d.Behind() == nil || d.CatchUp(ctx) != nil {
+			continue
+		}
+		if behind := d.Behind(); behind != nil {
+			d.Events.Watchers.endAll(d.refusalOfReads(behind))
+		}
+	}
 }
 
 // staleMark says how old this node's state is. The committed time alone would overstate the age,

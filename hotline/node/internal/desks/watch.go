@@ -23,7 +23,8 @@ type Watchers struct {
 type watcher struct {
 	key    keys.ID // the watching officer's key
 	events chan desk.Event
-	lost   uint64 // events dropped because the queue was full; guarded by Watchers.mu
+	ended  chan error // receives the refusal with which the node ends the watch
+	lost   uint64     // events dropped because the queue was full; guarded by Watchers.mu
 }
 
 // watchQueueSize limits the events queued for a slow desk. The desk is told how many were dropped.
@@ -45,7 +46,7 @@ func (w *Watchers) add(key keys.ID) *watcher {
 	if w.closed || len(w.all) >= hotline.MaxWatchers || own >= maxDesksPerKey {
 		return nil
 	}
-	x := &watcher{key: key, events: make(chan desk.Event, watchQueueSize)}
+	x := &watcher{key: key, events: make(chan desk.Event, watchQueueSize), ended: make(chan error, 1)}
 	w.all[x] = true
 	return x
 }
@@ -54,6 +55,16 @@ func (w *Watchers) remove(x *watcher) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.all, x)
+}
+
+// endAll ends every open watch with a refusal.
+func (w *Watchers) endAll(refusal error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for x := range w.all {
+		x.ended <- refusal // never blocks, because each watcher is ended only once
+	}
+	clear(w.all)
 }
 
 // Close refuses new watchers.
@@ -139,7 +150,7 @@ type Events struct {
 	Substitutes func(duty hotline.Duty, targets []string) []string
 }
 
-// streamLiveEvents streams events to a desk until it disconnects.
+// streamLiveEvents streams events to a desk until it disconnects, or the node ends the watch.
 func (ev *Events) streamLiveEvents(ctx context.Context, who *desk.Officer, send sendFunc) error {
 	x := ev.Watchers.add(who.Key)
 	if x == nil {
@@ -164,6 +175,8 @@ func (ev *Events) streamLiveEvents(ctx context.Context, who *desk.Officer, send 
 			if err := ev.reportDroppedEvents(x, send); err != nil {
 				return err
 			}
+		case refusal := <-x.ended:
+			return refusal
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -139,6 +139,18 @@ func (g *Guard) MaySign() error {
 	return waitingForPeersError(silent, nodeless, headless, forged)
 }
 
+// Behind returns an error with CodeBehind if a peer has proven entries that this node's log lacks.
+// A node that only waits for its peers, or is recovering, is not behind. Otherwise a peer could
+// turn our desks away by staying silent.
+func (g *Guard) Behind() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if err := g.checkLogExtendsHeads(); hotline.CodeOf(err) == hotline.CodeBehind {
+		return err
+	}
+	return nil
+}
+
 // IsUnconfirmed reports whether this node's log comes from a backup or a recovery, and has not been
 // fit for signing since.
 func (g *Guard) IsUnconfirmed() bool {
