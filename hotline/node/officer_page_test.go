@@ -389,3 +389,33 @@ func TestChatAddressWakesNobody(t *testing.T) {
 		}
 	})
 }
+
+// Promise: ready names a liaison who lacks the channel that wakes the others. That is advice, so it
+// changes no exit code and pages nobody.
+func TestLiaisonWithOnlyOneOfTwoChannelsIsNamed(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		phones := serveHTTP(t, confirmTopic)
+		w := prepareWithoutLog(t, hotlinetest.Terms("crisis"), "XA", "XD")
+		a := w.parties["XA"]
+		for _, name := range []string{"app", "mail"} {
+			a.cfgs[0].Pages = append(a.cfgs[0].Pages, config.Page{Name: name, Kind: "http", Preset: "ntfy", URL: phones.URL})
+		}
+		for _, o := range a.page.Officers {
+			addresses := map[string]string{"app": o.Name, "mail": o.Name}
+			if o.Name == "XA-L1" {
+				delete(addresses, "app")
+			}
+			a.cfgs[0].Officers = append(a.cfgs[0].Officers, config.Officer{Name: o.Name, Addresses: addresses})
+		}
+		w.startAll(a)
+		w.ready()
+		advice := slices.DeleteFunc(a.nodes[0].Ready().Advice, func(text string) bool { return !strings.Contains(text, "=ADDRESS") })
+		if len(advice) != 1 || !strings.Contains(advice[0], "XA-L1:") || !strings.Contains(advice[0], "app=") {
+			t.Errorf("advice: %q", advice)
+		}
+		if f := finding(a.nodes[0], ready.NoAddress); f != nil {
+			t.Errorf("a finding: %v", f)
+		}
+	})
+}

@@ -34,6 +34,8 @@ func (n *Node) readinessReport() ready.Node {
 	r.OtherTCPPort = readiness.PortsDiffer(n.cfg.Listen, n.cfg.ListenTCP)
 	r.Leads = n.group.IsLeader()
 	r.Carries = n.heads.MaySign() == nil
+	r.Unable = !r.Carries || n.store.Complete() != nil || n.docs.OwnDirectoryInLedger() == nil
+	r.NoBackup = !n.local.backups.HasSucceeded()
 	r.Wakes = new(n.local.pager.WakesAny() && n.pulse.Stuck() == nil)
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()

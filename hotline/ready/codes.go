@@ -153,6 +153,7 @@ var usual = map[Code]Finding{
 	CannotSign: {Severity: Broken,
 		Fix: "first check that the volume with the node's data is mounted, and that no old copy of its folder " +
 			"was started: if either is wrong, stop the node, correct it and start again; " +
+			"if it was started with --new-group after a recovery, see RECOVERY.md, Recover from total loss, step 6; " +
 			"otherwise, if this lasts and a majority of the nodes can sign, stop this node and run hotline node replace; " +
 			"only if none can, see RECOVERY.md, Recover from total loss"},
 	Recovering: {Severity: Broken,

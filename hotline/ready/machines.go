@@ -447,6 +447,29 @@ func (c *readinessChecker) reportNodeFaults() {
 	}
 }
 
+// checkSomeNodeSigns keeps the report from saying that the party works while nothing can be signed.
+// A node that is only reading its log is a small fault, unless it leads, or all are like it. Call
+// it after all checks that may have named a cause.
+func (c *readinessChecker) checkSomeNodeSigns() {
+	var unable []string
+	someSigns := false
+	for _, n := range c.Nodes {
+		if n.Unable {
+			unable = append(unable, n.Name)
+		} else if n.Silent == 0 {
+			someSigns = true
+		}
+	}
+	works := len(unable) == 0 || someSigns && !slices.Contains(unable, c.Leader)
+	if works || slices.ContainsFunc(c.found, func(f Finding) bool { return f.Severity == Broken }) {
+		return
+	}
+	f := c.addFinding(NodeLags, unable, "nothing shows that the group can sign: the log is not complete on %s",
+		joinNames(unable))
+	f.Severity = Broken
+	f.Fix = "if the nodes have just started, wait and ask again; if not, " + usual[CannotSign].Fix
+}
+
 // isAdviser reports whether p is an adviser. No warning travels on the line to one, and an adviser
 // need not keep its nodes running.
 func (c *readinessChecker) isAdviser(p hotline.Party) bool {
@@ -483,6 +506,25 @@ func (c *readinessChecker) adviceOnChannels() (advice []string) {
 	return advice
 }
 
+// adviceOnLeftOut names the officers who lack a channel that wakes their colleagues. What remains
+// for them may be mail, which wakes few people. That is no finding, because it may be meant.
+func (c *readinessChecker) adviceOnLeftOut() (advice []string) {
+	leftOut := map[string][]string{}
+	for _, n := range c.Nodes {
+		for channel, officers := range n.LeftOut {
+			leftOut[channel] = append(leftOut[channel], officers...)
+		}
+	}
+	for _, channel := range slices.Sorted(maps.Keys(leftOut)) {
+		if names := c.pagedOfficers(leftOut[channel]); len(names) > 0 {
+			advice = append(advice, fmt.Sprintf("the page channel %[1]s wakes other officers, but has no address for %[2]s: "+
+				"unless their other channels wake them at night, run sudo hotlined address OFFICER %[1]s=ADDRESS",
+				channel, joinNames(names)))
+		}
+	}
+	return advice
+}
+
 // adviceToEnableTCP returns advice to enable TCP on nodes that cannot be reached from a network
 // that blocks UDP.
 func (c *readinessChecker) adviceToEnableTCP() (advice []string) {
@@ -503,13 +545,18 @@ func (c *readinessChecker) adviceToEnableTCP() (advice []string) {
 	return advice
 }
 
-// adviceOnBackups names the nodes whose own backups have never worked. That is no finding, because
-// an upgrade starts the timer for parties that back up in another way too.
+// adviceOnBackups names the nodes whose own backups have never worked, or says that none has tried.
+// That is no finding, because a party may back up in another way.
 func (c *readinessChecker) adviceOnBackups() (advice []string) {
 	for _, n := range c.Nodes {
 		if n.FirstBackupFails != "" {
 			advice = append(advice, "no backup of "+n.Name+" has succeeded yet: "+n.FirstBackupFails)
 		}
+	}
+	mayHaveOne := func(n Node) bool { return !n.NoBackup }
+	if advice == nil && len(c.Nodes) > 0 && !slices.ContainsFunc(c.Nodes, mayHaveOne) {
+		advice = append(advice, "no node has ever taken a backup: unless you take them at a desk, "+
+			"run sudo hotlined backup on a node (RECOVERY.md, Back up)")
 	}
 	return advice
 }

@@ -152,6 +152,9 @@ type Node struct {
 	Leads bool `json:"leads,omitempty"`
 	// Carries is set if the node delivers for its leader, and has other nodes deliver for it.
 	Carries bool `json:"carries,omitempty"`
+	// Unable is set if the node can sign nothing at present, if only because it is still reading its
+	// log. An older release does not say.
+	Unable bool `json:"unable,omitempty"`
 	// Wakes says whether a channel of the node wakes an officer. It is nil from an older release,
 	// which neither pages in its leader's place, nor lets its followers do so.
 	Wakes *bool `json:"wakes,omitempty"`
@@ -164,6 +167,9 @@ type Node struct {
 	// Unaddressed lists the officers whom the node reaches only by a substitute: a shared address
 	// where others have their own, or a channel that the ladder does not name for them.
 	Unaddressed []string `json:"unaddressed,omitempty"`
+	// LeftOut lists, for each channel that wakes officers at their own addresses, those who have
+	// none there, and are woken by another channel.
+	LeftOut map[string][]string `json:"left_out,omitempty"`
 	// AddressDigests holds a digest of each officer's own address, by channel and then by officer.
 	// No finding may show one: a telephone number can be found from its digest by trial.
 	AddressDigests map[string]map[string]string `json:"address_digests,omitempty"`
@@ -195,6 +201,8 @@ type Node struct {
 	CheapKeys bool     `json:"cheap_keys,omitempty"` // a key file has the cost of a test network
 	// Heartbeat says whether the node sends a heartbeat when it leads; nil from an older release.
 	Heartbeat *bool `json:"heartbeat,omitempty"`
+	// NoBackup is set if no backup of the node has ever succeeded. An older release does not say.
+	NoBackup bool `json:"no_backup,omitempty"`
 	// FirstBackupFails says why no backup of the node has succeeded yet, if one was tried.
 	FirstBackupFails string `json:"first_backup_fails,omitempty"`
 	// Faults lists the problems that only the node itself can detect. The node sets only their
@@ -272,6 +280,7 @@ func Check(f *Facts) Report {
 		c.checkLinesToPeers()
 		c.comparePeerClocks()
 		c.reportNodeFaults()
+		c.checkSomeNodeSigns()
 	}
 	slices.SortStableFunc(c.found, func(a, b Finding) int {
 		worse := slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)
@@ -283,8 +292,8 @@ func Check(f *Facts) Report {
 		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found, Desks: c.listDesks(),
-		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceToEnableTCP(), c.adviceOnBackups(),
-			c.adviceOnKeys(), c.advice)}
+		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceOnLeftOut(), c.adviceToEnableTCP(),
+			c.adviceOnBackups(), c.adviceOnKeys(), c.advice)}
 	if f.Self != "" {
 		r.OldestRelease = releaseBeforeNotes
 		if f.HasNotes {

@@ -488,3 +488,45 @@ func TestFixNamesTheParty(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the party is said to work only if its leader, or without a report of that some other
+// node, can sign.
+func TestWorksOnlyIfSomeNodeCanSign(t *testing.T) {
+	for name, test := range map[string]struct {
+		unable, reporting []int
+		works             bool
+	}{
+		"a follower reads its log":       {[]int{1}, []int{0, 1, 2}, true},
+		"the leader reads its log":       {[]int{0}, []int{0, 1, 2}, false},
+		"no other node has reported yet": {[]int{1}, []int{1}, false},
+	} {
+		f := sound()
+		for _, i := range test.unable {
+			f.Nodes[i].Unable = true
+			f.Nodes[i].Faults = []ready.Finding{{Code: ready.NodeLags}}
+		}
+		all := f.Nodes
+		f.Nodes = nil
+		for _, i := range test.reporting {
+			f.Nodes = append(f.Nodes, all[i])
+		}
+		if r := ready.Check(f); strings.Contains(r.String(), "works now") != test.works {
+			t.Errorf("%s:\n%s", name, r)
+		}
+	}
+}
+
+// Promise: a party is told if no node has ever taken a backup, and stays ready.
+func TestAdviceWithoutAnyBackup(t *testing.T) {
+	f := sound()
+	usual := len(ready.Check(f).Advice)
+	for i := range f.Nodes {
+		if r := ready.Check(f); len(r.Advice) != usual || strings.Contains(r.String(), "backup") {
+			t.Errorf("advice although a node may have a backup: %q", r.Advice)
+		}
+		f.Nodes[i].NoBackup = true
+	}
+	if r := ready.Check(f); !r.Ready || len(r.Advice) != usual+1 {
+		t.Errorf("without any backup:\n%s", r)
+	}
+}

@@ -82,6 +82,13 @@ func (m *Monitor) Alarm() string {
 	return text + "; the last attempt failed: " + m.last.Failure
 }
 
+// HasSucceeded reports whether any backup of the node was good.
+func (m *Monitor) HasSucceeded() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.last.Good != 0
+}
+
 // FirstFailure says why no attempt has succeeded yet. It is empty without attempts.
 func (m *Monitor) FirstFailure() string {
 	m.mu.Lock()

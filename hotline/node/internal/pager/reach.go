@@ -105,7 +105,11 @@ func (pg *Pager) ReportReach(r *ready.Node, officers []*hotline.Officer) {
 	isWokenInPerson := func(o *hotline.Officer) bool {
 		return slices.ContainsFunc(channels, func(channel string) bool { return pg.wakesInPerson(channel, o.Name) })
 	}
-	personal := slices.ContainsFunc(officers, isWokenInPerson)
+	personalChannels := slices.DeleteFunc(slices.Clone(channels), func(channel string) bool {
+		return !slices.ContainsFunc(officers, func(o *hotline.Officer) bool { return pg.wakesInPerson(channel, o.Name) })
+	})
+	personal := len(personalChannels) > 0
+	r.LeftOut = map[string][]string{}
 	for _, o := range officers {
 		reaches := func(channel string) bool { return pg.Channels.Reaches(channel, o.Name) }
 		wakes := func(channel string) bool { return pg.wakes(channel, o.Name) }
@@ -125,6 +129,12 @@ func (pg *Pager) ReportReach(r *ready.Node, officers []*hotline.Officer) {
 		if !canWake || personal && !isWokenInPerson(o) ||
 			slices.ContainsFunc(named, present) && !slices.ContainsFunc(named, reaches) {
 			r.Unaddressed = append(r.Unaddressed, o.Name)
+			continue
+		}
+		for _, channel := range personalChannels {
+			if !pg.wakesInPerson(channel, o.Name) {
+				r.LeftOut[channel] = append(r.LeftOut[channel], o.Name)
+			}
 		}
 	}
 }
