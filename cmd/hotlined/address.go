@@ -147,6 +147,18 @@ func usePagedOfficers(out io.Writer, cfg *config.Config) {
 	if err != nil {
 		fmt.Fprintf(out, "warning: only the addresses in the configuration are used: %v\n", err)
 	}
+	for _, text := range describeOverriddenTables(cfg, paged) {
+		fmt.Fprintln(out, "note:", text)
+	}
+	if len(cfg.Pages) > 0 && hasYetToJoin(cfg) {
+		fmt.Fprintln(out, "note: until this node has joined its group, it lacks what was set with hotlined address")
+	}
+	printWarnings(out, node.StrandedAddresses(cfg))
+	cfg.Officers = paged
+}
+
+// describeOverriddenTables names each [[officer]] table that differs from what the node pages by.
+func describeOverriddenTables(cfg *config.Config, paged []config.Officer) (texts []string) {
 	for i, written := range cfg.Officers { // paged begins with the same officers
 		replaced := written.Language != "" && written.Language != paged[i].Language
 		for _, p := range cfg.Pages {
@@ -156,15 +168,18 @@ func usePagedOfficers(out io.Writer, cfg *config.Config) {
 			}
 		}
 		if replaced {
-			fmt.Fprintf(out, "note: the [[officer]] table of %[1]s is out of date: the node uses what "+
-				"hotlined address %[1]s shows and changes\n", written.Name)
+			texts = append(texts, fmt.Sprintf("the [[officer]] table of %[1]s is out of date: the node uses what "+
+				"hotlined address %[1]s shows and changes", written.Name))
 		}
 	}
-	if len(cfg.Pages) > 0 && hasYetToJoin(cfg) {
-		fmt.Fprintln(out, "note: until this node has joined its group, it lacks what was set with hotlined address")
-	}
-	printWarnings(out, node.StrandedAddresses(cfg))
-	cfg.Officers = paged
+	return texts
+}
+
+// adviceOnOverriddenAddresses is for whoever has corrected an address in the file, and takes the
+// silence of ready for success.
+func adviceOnOverriddenAddresses(cfg *config.Config) []string {
+	paged, _ := node.PagedOfficers(cfg) // after an error, the node too pages by the file
+	return describeOverriddenTables(cfg, paged)
 }
 
 // hasYetToJoin reports whether a node has never run, and will join a group that has.

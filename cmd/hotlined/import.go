@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -52,7 +53,9 @@ func newImportCmd(path *string) *cobra.Command {
 		Args: cobra.MinimumNArgs(1),
 		Long: "import hands directories and versions of the convention to the node that runs on this machine, and\n" +
 			"says what each directory changes. It needs no key: the root key's signature is the authority.\n" +
-			"PATH is a file, or a folder or ZIP archive with files *.cbor. A known document is no error.\n\n" +
+			"PATH is a file, or a folder or ZIP archive with files *.cbor. A known document is no error.\n" +
+			"It also saves our own accepted directory in the node's folder of documents, so that the node still\n" +
+			"knows its group if it starts without its data.\n\n" +
 			"A directory of our own party that leaves no officer able to act is refused, unless --lock-out is\n" +
 			"given. So is one that brings back a key, unless --reinstate is given.\n" +
 			"The exit code is 1 if a document was refused or not confirmed.",
@@ -69,7 +72,7 @@ func newImportCmd(path *string) *cobra.Command {
 			return err
 		}
 		requestURI := fmt.Sprintf("/import?lock-out=%t&reinstate=%t&dry-run=%t", *lockOut, *reinstate, *dryRun)
-		results, err := importDocuments(c.Context(), cfg, requestURI, args)
+		results, err := importDocuments(c.Context(), cfg, requestURI, args, *dryRun)
 		if len(results) == 0 {
 			return err
 		}
@@ -87,7 +90,7 @@ func newImportCmd(path *string) *cobra.Command {
 // importDocuments submits documents in the order that the ledger needs. It continues after a
 // refusal.
 func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
-	documentPaths []string) (results []importResult, err error) {
+	documentPaths []string, dryRun bool) (results []importResult, err error) {
 	var list []ceremony.Gathered
 	for _, path := range documentPaths {
 		found, err := ceremony.GatherDocuments(path)
@@ -109,6 +112,7 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 	if err != nil { // a running node takes a document even if its folder is damaged
 		known = new(ceremony.Documents)
 	}
+	var accepted []ceremony.Gathered
 	for _, f := range list {
 		var r importResult
 		err := askRunningNode(ctx, cfg.Data, http.MethodPost, requestURI, bytes.NewReader(f.Statement.Raw), &r)
@@ -129,20 +133,30 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 		if r.Code == hotline.CodeOldNumber && imports.OvertakenByPeer(list, f, hotline.Party(cfg.Party), known) {
 			r.Outcome, r.Code, r.Why = imports.OutcomeSuperseded, "", ""
 		}
+		if !dryRun && (r.Outcome == outcomePublished || r.Outcome == outcomeKnown) {
+			accepted = append(accepted, f)
+		}
 		results = append(results, r)
 	}
 	excuseSuperseded(list, results)
+	if own := newestOwnDirectory(cfg, accepted); own != nil {
+		if err := saveAcceptedDirectory(cfg, own.Statement, conventionsOf(known, accepted)); err != nil {
+			r := resultOf(results, *own)
+			r.Warning = strings.TrimPrefix(r.Warning+"; "+warningOfUnsaved(cfg, err), "; ")
+		}
+	}
 	return results, nil
+}
+
+func resultOf(results []importResult, f ceremony.Gathered) *importResult {
+	return &results[slices.IndexFunc(results, func(r importResult) bool { return r.File == f.Path })]
 }
 
 // excuseSuperseded takes back the refusals of old directories that came with a known later one.
 func excuseSuperseded(list []ceremony.Gathered, results []importResult) {
-	resultOf := func(f ceremony.Gathered) *importResult {
-		return &results[slices.IndexFunc(results, func(r importResult) bool { return r.File == f.Path })]
-	}
-	isKnown := func(f ceremony.Gathered) bool { return resultOf(f).Outcome == outcomeKnown }
+	isKnown := func(f ceremony.Gathered) bool { return resultOf(results, f).Outcome == outcomeKnown }
 	for _, f := range list {
-		if r := resultOf(f); r.Code == hotline.CodeOldNumber && imports.Superseded(list, f, isKnown) {
+		if r := resultOf(results, f); r.Code == hotline.CodeOldNumber && imports.Superseded(list, f, isKnown) {
 			r.Outcome, r.Code, r.Why = imports.OutcomeSuperseded, "", ""
 		}
 	}

@@ -379,7 +379,7 @@ func run(path string) error {
 		RestartFaults: watchRestart(cfg, path, enabledUnits),
 		Fatal:         func(err error) { exitFatal(direct, err, os.Exit) }})
 	if err != nil {
-		return err
+		return explainFailedStart(cfg, path, err)
 	}
 	if err := recordVersion(cfg.Data, inherited); err != nil { // only a hint of ready depends on it
 		log.Warn("the version of the program cannot be saved", "why", err)

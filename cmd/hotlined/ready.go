@@ -84,7 +84,8 @@ func fetchReadiness(ctx context.Context, cfg *config.Config, path string) (*read
 		report.Advice = append(report.Advice, "no recovery kit is on record here, and backups cannot be opened without "+
 			"its keys: make one (RECOVERY.md, The recovery kit); when it is in its safe, run touch "+strict.Shell(mark))
 	}
-	report.Advice = slices.Concat(warningsOfOtherProgram(report), node.StrandedAddresses(cfg), report.Advice)
+	report.Advice = slices.Concat(warningsOfOtherProgram(report), packaged.adviceOnNextStart(cfg, path),
+		adviceToSaveDirectory(cfg), node.StrandedAddresses(cfg), adviceOnOverriddenAddresses(cfg), report.Advice)
 	if err == nil || errors.Is(err, fs.ErrPermission) {
 		return report, err
 	}
@@ -96,6 +97,9 @@ func fetchReadiness(ctx context.Context, cfg *config.Config, path string) (*read
 		f = ready.Recovering.Finding(r.DescribeProgress())
 	}
 	if warnings := packaged.warningsOfCopy(cfg, path); warnings != nil && f.Code == ready.NotRunning {
+		f.Fix = warnings[0]
+	}
+	if warnings := warningsOfFilesLeftByRoot(cfg, path, packaged.nodeUser(cfg)); warnings != nil && f.Code == ready.NotRunning {
 		f.Fix = warnings[0]
 	}
 	findings := []ready.Finding{f}

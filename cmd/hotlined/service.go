@@ -201,14 +201,18 @@ func chownFilesOwnedByRoot(dir string, o owner) error {
 	})
 }
 
-// warnAboutServiceAccess prints which of a packaged node's own files have an owner or a mode that
-// shuts the service out.
+// The permissions that a node needs, as the bits of one digit of a file's mode.
+const read, readWrite = 4, 6
+
+// warnAboutServiceAccess prints which of a node's own files have an owner or a mode that shuts its
+// user out. Without the packaged service, it knows that only of files that root has left.
 func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path string) {
+	leftByRoot := warningsOfFilesLeftByRoot(cfg, path, l.nodeUser(cfg))
+	printWarnings(out, leftByRoot)
 	o, ok := l.serviceUser(cfg)
 	if !ok {
 		return
 	}
-	const read, readWrite = 4, 6
 	report := func(top string, need fs.FileMode) {
 		if name := firstInaccessibleFile(top, o, need); name != "" {
 			fmt.Fprintf(out, "warning: the service cannot use %s: run chown -R %s: %s\n",
@@ -224,7 +228,9 @@ func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config,
 	for _, top := range []string{path, cfg.Keys.Dir, cfg.Documents} {
 		report(top, read)
 	}
-	report(cfg.Data, readWrite)
+	if leftByRoot == nil {
+		report(cfg.Data, readWrite)
+	}
 }
 
 // warnAboutOpenSecrets names the keys and credentials to which other users have access. The node
@@ -254,15 +260,20 @@ func warnAboutOpenSecrets(out io.Writer, cfg *config.Config, path string) {
 
 // firstInaccessibleFile returns the first file in a tree whose mode denies the user the needed
 // permissions, or "".
-func firstInaccessibleFile(rootDir string, account owner, need fs.FileMode) (denied string) {
+func firstInaccessibleFile(rootDir string, account owner, need fs.FileMode) string {
+	return firstFile(rootDir, func(info fs.FileInfo) bool { return !hasFilePermission(info, account, need) })
+}
+
+// firstFile returns the first file in a tree that matches, or "".
+func firstFile(rootDir string, matches func(fs.FileInfo) bool) (found string) {
 	_ = filepath.WalkDir(rootDir, func(name string, _ fs.DirEntry, _ error) error {
-		if info, err := os.Stat(name); err == nil && !hasFilePermission(info, account, need) {
-			denied = name
+		if info, err := os.Stat(name); err == nil && matches(info) {
+			found = name
 			return fs.SkipAll
 		}
 		return nil // the commands themselves report files that they cannot read
 	})
-	return denied
+	return found
 }
 
 // hasFilePermission reports whether a file's mode gives the user the needed permissions and, for a

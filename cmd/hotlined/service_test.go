@@ -125,7 +125,7 @@ func TestRootWritesForTheService(t *testing.T) {
 	writeFile(t, stray, "")
 	var out strings.Builder
 	l.warnAboutServiceAccess(&out, cfg, filepath.Join(home, "hotlined.toml"))
-	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "cannot use "+stray) {
+	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, stray+" belongs to root") {
 		t.Errorf("check says:\n%s", got)
 	}
 }

@@ -9,7 +9,11 @@ import (
 	"slices"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/recovery"
 )
 
 // A group of several nodes is founded once, by a person. A node with an empty data directory cannot
@@ -34,10 +38,27 @@ func Found(cfg *config.Config) error {
 	}
 	isMark := func(e fs.DirEntry) bool { return e.Name() == foundMark }
 	if len(list) > 0 && !slices.ContainsFunc(list, isMark) {
-		return fmt.Errorf("data directory %s is not empty: only a node that was never started can found a group",
-			cfg.Data)
+		return refuseToFound(cfg, list[0].Name())
 	}
 	return os.WriteFile(filepath.Join(cfg.Data, foundMark), nil, 0o600)
+}
+
+// refuseToFound says what a data directory holds, and what to do instead of founding a group. "Not
+// empty" alone would invite people to delete the log.
+func refuseToFound(cfg *config.Config, firstFile string) error {
+	const startPlainly = "start the node without --new-group, and do not run hotlined found"
+	hasRun, err := hasRaftState(cfg)
+	switch {
+	case err != nil:
+		return err
+	case recovery.IsMarkedToJoin(cfg.Data):
+		return fmt.Errorf("node %s is prepared to join its recovered group, which is not new: %s", cfg.Node, startPlainly)
+	case hasRun:
+		return fmt.Errorf("data directory %s holds this node's log, so its group is not new. "+
+			"Do NOT delete or empty it: %s", cfg.Data, startPlainly)
+	}
+	return fmt.Errorf("data directory %s is not empty: it holds %s. Delete nothing. If this node has run before, "+
+		"see RECOVERY.md; if it never has, set data in its configuration to a new folder", cfg.Data, firstFile)
 }
 
 // hasRaftState reports whether this node has taken part in its group before.
@@ -69,6 +90,37 @@ func mayBootstrap(cfg *config.Config, raftStateExists bool, groupSize int) (bool
 		"if this node has lost its disk, run hotline node replace %s where the root key is: it returns under a new name with join = true; "+
 		"if most nodes have, see hotlined recover --help; only if the group is new and has never run, start each node once with "+
 		"hotline node start NODE --new-group, or run hotlined found", cfg.Data, groupSize, cfg.Node)
+}
+
+// refuseDataFromBeforeGrowth refuses data from the time when this node was alone, if an import on
+// this machine has since made the group larger. The node would elect itself, take the directory
+// from its folder, and call the other nodes. Raft could then put the old log in place of theirs.
+func refuseDataFromBeforeGrowth(cfg *config.Config, docs *documents.View) error {
+	if _, err := os.Stat(filepath.Join(cfg.Data, recovery.RestoredFile)); err == nil {
+		return nil // people have chosen this data, and the node adds no member before it has heard its peers
+	}
+	var inData *hotline.SignedDirectory
+	for _, d := range docs.Folder.Of(docs.Party) {
+		if documents.IsCached(cfg.Data, d) {
+			inData = d
+		}
+	}
+	wasAlone := inData != nil && len(inData.Nodes) == 1 && inData.Node(cfg.Node) != nil
+	if !wasAlone || inData.Generation != docs.OwnDirectoryInFolder().Generation {
+		return nil
+	}
+	for _, d := range docs.Folder.Of(docs.Party) {
+		proof := chain.AcceptedPath(cfg.Documents, d.Party, d.Number)
+		if _, err := os.Stat(proof); err == nil && d.Number > inData.Number && len(d.Nodes) > 1 {
+			return fmt.Errorf("data directory %s is old: it ends at directory %d, but the group has accepted directory %d "+
+				"with %d nodes; first check that the right volume is mounted; "+
+				"if the newer data is lost, run hotline node replace %s where the root key is; "+
+				"if most nodes have lost theirs, see hotlined recover --help; "+
+				"only if the other nodes have never joined, remove %s, start again, and repeat the import",
+				cfg.Data, inData.Number, d.Number, len(d.Nodes), cfg.Node, proof)
+		}
+	}
+	return nil
 }
 
 // writeBootstrapMarker creates the file that allows founding the group, so that the next start may

@@ -25,8 +25,8 @@ func TestWipedNodeDoesNotFoundItsGroupAgain(t *testing.T) {
 		w.ready()
 		p := w.parties["XA"]
 		p.stop(t, 2)
-		if err := node.Found(p.cfgs[2]); err == nil {
-			t.Error("a data directory that is not empty may be marked as new")
+		if err := node.Found(p.cfgs[2]); err == nil || !strings.Contains(err.Error(), "NOT delete") {
+			t.Errorf("marking a data directory with a log as new: %v", err)
 		}
 		if err := os.RemoveAll(p.cfgs[2].Data); err != nil {
 			t.Fatal(err)

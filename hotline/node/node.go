@@ -159,6 +159,9 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	if err = n.loadDocumentsAndSecrets(); err == nil {
 		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnDirectoryInFolder().Nodes))
 	}
+	if restart && err == nil {
+		err = refuseDataFromBeforeGrowth(n.cfg, n.docs)
+	}
 	if restart || err == nil { // a refused first start writes no file
 		err = errors.Join(err, openStore())
 	}

@@ -142,6 +142,13 @@ func IsDocument(name string) bool {
 	return strings.EqualFold(filepath.Ext(name), Ext) && !strings.HasPrefix(name, ".")
 }
 
+// AcceptedPath returns where, in a node's folder of documents, hotlined import saves a directory
+// that the node's group has accepted. The name tells it from one that somebody has put there for
+// the group to accept.
+func AcceptedPath(dir string, p hotline.Party, number uint64) string {
+	return filepath.Join(dir, fmt.Sprintf("directory-%s-%d.accepted%s", p, number, Ext))
+}
+
 // Read reads one file; its error names the path.
 func Read(path string) (File, error) {
 	raw, err := ReadFile(path, hotline.MaxDocument)

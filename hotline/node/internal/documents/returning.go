@@ -32,12 +32,9 @@ func (v *View) CheckReturningKeys(raw []byte) error {
 // the cache of its data directory. It leaves out a directory of ours that the group would refuse
 // for bringing back a key, because the node would admit that key until its ledger has caught up.
 func MergeWithCache(folder *ceremony.Documents, self hotline.Party, data string) *ceremony.Documents {
-	cache := filepath.Join(data, CacheDir)
-	all := folder.MergedWithNodeCache(cache)
+	all := folder.MergedWithNodeCache(filepath.Join(data, CacheDir))
 	accepted := slices.DeleteFunc(slices.Clone(all.Of(self)), func(d *hotline.SignedDirectory) bool {
-		name, _ := ceremony.DocumentName(d.Raw) // a verified directory has a name
-		_, err := os.Stat(filepath.Join(cache, name))
-		return err != nil
+		return !IsCached(data, d)
 	})
 	return all.WithoutDirectories(self, func(d *hotline.SignedDirectory) error {
 		if slices.Contains(accepted, d) {
@@ -45,4 +42,11 @@ func MergeWithCache(folder *ceremony.Documents, self hotline.Party, data string)
 		}
 		return ceremony.CheckReturningKeys(accepted, &d.Directory)
 	})
+}
+
+// IsCached reports whether the cache in a data directory has a directory of this party and number.
+func IsCached(data string, d *hotline.SignedDirectory) bool {
+	name, _ := ceremony.DocumentName(d.Raw) // a verified directory has a name
+	_, err := os.Stat(filepath.Join(data, CacheDir, name))
+	return err == nil
 }
