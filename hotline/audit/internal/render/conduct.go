@@ -269,13 +269,13 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	} else if f.Longest > 0 {
 		say(longestKeys[f.Code], f.Longest)
 	}
-	list = append(list, w.describeEffectsOfAmendments(p, f)...)
 	if f.SinceAdoption > 0 {
 		say("since-adoption", f.SinceAdoption)
 	}
 	if f.Source != "" {
 		say(string(f.Source), 0)
 	}
+	list = append(list, w.describeEffectsOfAmendments(p, f)...)
 	for _, g := range tally.GroundsOf(f) {
 		list = append(list, w.describeGround(g))
 	}
