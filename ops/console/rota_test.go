@@ -241,6 +241,8 @@ func TestRotaTableComesBack(t *testing.T) {
 	saved := b.Browser.Get(rotaPath + "?save=csv").Text
 	paste(saved).Has(`class="unchanged"`)
 	paste("<b>\r\n03/04/2027\t08:00\t20:00\tXA-L1").Has("&lt;b&gt;\n03/04/2027&#9;08:00&#9;20:00&#9;XA-L1</textarea>", `name="order"`)
+	paste("2027-04-03,20:00,08:00,L1\n2027-04-03,08:00,20:00,L2").Has(`name="times"`)
+	paste("2027-04-05,08:00,08:00,L1\n2027-04-13,08:00,08:00,L2").Has(`name="length"`)
 	if s := paste("2999-01-01 08:00 20:00 XA-L1"); s.Status != http.StatusUnprocessableEntity {
 		t.Errorf("a watch beyond the limits: %d", s.Status)
 	}

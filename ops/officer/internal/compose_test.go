@@ -6,10 +6,12 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/compose"
@@ -91,6 +93,21 @@ func TestEachVictimGetsItsOwnAlert(t *testing.T) {
 	for _, m := range parts {
 		if len(m.To) != 1 || holds(m, ofXB) != (m.To[0] == "XB") || holds(m, ofXC) != (m.To[0] == "XC") || m.TLP != hotline.TLPRed {
 			t.Errorf("to %v, %s: %+v", m.To, m.TLP, m.Body)
+		}
+	}
+}
+
+// Promise: the author sees the offset that this machine gave a zone, since its rules may be old.
+func TestOffsetOfAPlaceIsShown(t *testing.T) {
+	for zone, shown := range map[string]bool{"Asia/Tokyo": true, "+09:00": false, "UTC": false} {
+		m, err := fill(assessed(t, "AMBER"), hotline.KindDetection,
+			form.Answers{"observation": {"2020-01-02 03:04:05 " + zone + " 198.51.100.7 -> " + ofXB}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		remarks := strings.Join(m.ObservationCautions(codebook.Open(codebook.English)), "\n")
+		if strings.Contains(remarks, "+09:00") != shown {
+			t.Errorf("%s: %s", zone, remarks)
 		}
 	}
 }

@@ -376,5 +376,9 @@ func describeTimeZone(zone *time.Location) string {
 	if zone == time.Local {
 		return "the zone of this machine (now UTC" + time.Now().Format("-07:00") + ")"
 	}
-	return "zone " + zone.String()
+	if zone == time.UTC {
+		return "zone UTC"
+	}
+	// The machine's rules for the zone may be out of date, and a technician can see that from this.
+	return "zone " + zone.String() + " (now UTC" + time.Now().In(zone).Format("-07:00") + " by this machine's rules)"
 }

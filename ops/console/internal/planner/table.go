@@ -24,6 +24,24 @@ const (
 	MonthFirst DateOrder = "month"
 )
 
+// TimeOrder says which of the two times in a row is the beginning.
+type TimeOrder string
+
+// These are the answers to the question which time comes first.
+const (
+	StartFirst TimeOrder = "start"
+	EndFirst   TimeOrder = "end"
+)
+
+// RowLength says how long the watch of a row lasts, if the rows are days apart.
+type RowLength string
+
+// These are the answers to the question how long a row lasts.
+const (
+	OneDay    RowLength = "day"
+	UntilNext RowLength = "next" // and the last row lasts a week
+)
+
 // WriteTable returns the planned watches of a rota as CSV, which [Party.ReadTable] reads.
 func WriteTable(r *rota.Rota) []byte {
 	zone, _ := rota.LoadZone(r.Zone)
@@ -51,11 +69,13 @@ type TableAnswers struct {
 	Order    DateOrder
 	Columns  []string // the keys of the columns that count, if officers are in several
 	Handover string   // when the watch changes, such as "08:00", if the rows have no times
+	Times    TimeOrder
+	Length   RowLength
 }
 
 // ReadTable returns the watches of a pasted table that have not ended, in order. Each row has a
-// beginning, an end, and officers; or else each row has a day and officers. Where rows overlap, all
-// their officers are on call.
+// beginning, an end, and officers; or else each row has a first day and officers. Where rows
+// overlap, all their officers are on call.
 func (p *Party) ReadTable(text string, zone *time.Location, a TableAnswers) ([]rota.Watch, error) {
 	t := p.splitTable(text)
 	if err := t.checkZones(zone, p.Now); err != nil {
@@ -68,15 +88,27 @@ func (p *Party) ReadTable(text string, zone *time.Location, a TableAnswers) ([]r
 	if err != nil {
 		return nil, err
 	}
-	daily := !slices.ContainsFunc(rows, func(r row) bool { return r.times() > 0 })
+	rows, err = t.startFirst(rows, zone, a)
+	if err != nil {
+		return nil, err
+	}
+	watchOf := func(r row) (rota.Watch, error) { return r.dayWatch(zone, a) }
+	if slices.ContainsFunc(rows, func(r row) bool { return r.times() > 0 }) {
+		watchOf = func(r row) (rota.Watch, error) { return r.watch(zone, a) }
+	}
+	turns, err := turnsOfRows(rows, watchOf, zone, a)
+	if err != nil {
+		return nil, err
+	}
 	var shifts []rota.Watch
 	var read []datedRow
 	for _, r := range rows {
-		watch := r.watch
-		if daily {
-			watch = r.dayWatch
+		w, err := watchOf(r)
+		// A turn would reach up to a row with a wrong year, and so hide it from checkYears.
+		asWritten := datedRow{r.number, w}
+		if err == nil && turns != nil {
+			w.Until = endOfTurn(w.From, turns, zone)
 		}
-		w, err := watch(zone, a)
 		switch {
 		case err == nil && w.Until <= p.Now: // It may name an officer who has left since.
 		case len(r.unknown) > 0:
@@ -88,12 +120,9 @@ func (p *Party) ReadTable(text string, zone *time.Location, a TableAnswers) ([]r
 		default:
 			shifts = append(shifts, w)
 		}
-		read = append(read, datedRow{r.number, w})
+		read = append(read, asWritten)
 	}
 	slices.SortStableFunc(read, func(a, b datedRow) int { return cmp.Compare(a.From, b.From) })
-	if daily && areWeeksApart(read, zone) {
-		return nil, unreadLayout()
-	}
 	if err := p.checkYears(read); err != nil {
 		return nil, err
 	}
@@ -124,16 +153,4 @@ func (p *Party) checkYears(rows []datedRow) error {
 		}
 	}
 	return nil
-}
-
-// areWeeksApart reports whether sorted rows without times seem to stand for a week each. If each
-// were read as one day, the other six days would silently keep their old officers.
-func areWeeksApart(rows []datedRow, zone *time.Location) bool {
-	for i := 1; i < len(rows); i++ {
-		step := wallClock(rows[i].From, zone).Sub(wallClock(rows[i-1].From, zone))
-		if step != 0 && step != 7*24*time.Hour {
-			return false
-		}
-	}
-	return len(rows) > 1 && rows[0].From != rows[len(rows)-1].From
 }

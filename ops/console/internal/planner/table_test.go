@@ -2,6 +2,7 @@ package planner
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -168,12 +169,90 @@ func TestGridsAreRefused(t *testing.T) {
 		"Shift,Mon,Tue\n08:00-20:00,L1,L2",
 		"Day,08:00-20:00,20:00-08:00\n2027-04-03,L1,L2",
 		"Week,Mon,Tue,Wed,Thu,Fri,Sat,Sun\n2027-04-05,L1,L2,L3,L4,L1,L2,L3",
-		"Week,Officer\n2027-04-05,L1\n2027-04-12,L2",
 		"2027-04-03,08:00,XA-L1,20:00,XA-L2",
 	} {
 		_, err := newParty().ReadTable(text, zurich, TableAnswers{Handover: "08:00"})
 		if err == nil || err.Error() != unreadLayout().Error() {
 			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+// watchesOf returns watches in UTC that follow each other. Times and officers take turns in list.
+func watchesOf(list ...string) (watches []rota.Watch) {
+	for n := 1; n < len(list); n += 2 {
+		watches = append(watches, rota.Watch{From: utc(list[n-1]), Until: utc(list[n+1]), Officers: []string{"XA-" + list[n]}})
+	}
+	return watches
+}
+
+// Promise: a table that names the end before the beginning does not swap day and night.
+func TestEndBeforeStart(t *testing.T) {
+	const (
+		forwards  = "2027-04-03,08:00,20:00,L1\n2027-04-03,20:00,08:00,L2\n2027-04-04,08:00,20:00,L3"
+		backwards = "2027-04-03,20:00,08:00,L1\n2027-04-03,08:00,20:00,L2\n2027-04-04,20:00,08:00,L3"
+		dated     = "2027-04-03 20:00,2027-04-03 08:00,L1\n2027-04-04T08:00Z,2027-04-03 20:00,L2\n" +
+			"2027-04-04 20:00,2027-04-04T08:00Z,L3"
+	)
+	want := watchesOf("2027-04-03 08:00", "L1", "2027-04-03 20:00", "L2", "2027-04-04 08:00", "L3", "2027-04-04 20:00")
+	for text, answer := range map[string]TimeOrder{
+		"Day,End,Start,Officer\n" + backwards:                 "",
+		"Day,To (UTC),From (UTC),Officer\n" + backwards:       "",
+		"Jour,Heure de fin,Heure de début,Qui\n" + backwards:  "",
+		"Día,Hasta,Desde,Oficial\n" + backwards:               "",
+		"Дата,Окончание,Начало,Кто\n" + backwards:             "",
+		"日期,结束时间,开始时间,人员\n" + backwards:                       "",
+		"اليوم,النهاية,البداية,الضابط\n" + backwards:          "",
+		"EndTime,StartTime,Officer\n" + dated:                 "",
+		"Weekend day,Start,End,Handed over to\n" + forwards:   "",
+		"Den,Začátek,Konec,Kdo\n" + forwards:                  "",
+		"Den,Konec,Začátek,Kdo\n" + backwards:                 EndFirst,
+		"Day,End,Relieves at,Officer\n" + backwards:           EndFirst,
+		"Day,End of the last watch,Relieved,Who\n" + forwards: StartFirst,
+		backwards: EndFirst,
+		dated:     EndFirst,
+		// The only date of a row may be that of its end.
+		"08:00,2027-04-03 20:00,L1\n20:00,2027-04-04 08:00,L2\n08:00,2027-04-04 20:00,L3":                "",
+		"End,Start,Who\n2027-04-03 20:00,08:00,L1\n2027-04-04 08:00,20:00,L2\n2027-04-04 20:00,08:00,L3": "",
+	} {
+		if _, err := newParty().ReadTable(text, time.UTC, TableAnswers{}); answer != "" && asksFor(err) != "times" {
+			t.Errorf("%q is not asked about: %v", text, err)
+		}
+		if got, err := newParty().ReadTable(text, time.UTC, TableAnswers{Times: answer}); !reflect.DeepEqual(got, want) {
+			t.Errorf("%q reads as %v, %v", text, got, err)
+		}
+	}
+}
+
+// Promise: a row for a week is never taken for a day, also if a handover has moved.
+func TestOneRowAWeek(t *testing.T) {
+	for text, want := range map[string][]rota.Watch{
+		"Week,Officer\n2027-04-05,L1\n2027-04-12,L2": watchesOf("2027-04-05 08:00", "L1", "2027-04-12 08:00", "L2", "2027-04-19 08:00"),
+		"2027-04-05,L1\n2027-04-13,L2\n2027-04-19,L3": watchesOf("2027-04-05 08:00", "L1", "2027-04-13 08:00", "L2",
+			"2027-04-19 08:00", "L3", "2027-04-26 08:00"),
+		"2027-04-13,L3\n2027-04-12,L2\n2027-04-05,L1": watchesOf("2027-04-05 08:00", "L1", "2027-04-12 08:00", "L2",
+			"2027-04-13 08:00", "L3", "2027-04-20 08:00"),
+		"2027-04-05,08:00,10:00,L1\n2027-04-12,10:00,08:00,L2\n2027-04-19,08:00,08:00,L3": watchesOf("2027-04-05 08:00", "L1",
+			"2027-04-12 10:00", "L2", "2027-04-19 08:00", "L3", "2027-04-26 08:00"),
+		// The first row is not past, although its first day is.
+		"2027-02-24,L1\n2027-03-04,L2": watchesOf("2027-02-24 08:00", "L1", "2027-03-04 08:00", "L2", "2027-03-11 08:00"),
+	} {
+		a := TableAnswers{Handover: "08:00"}
+		if _, err := newParty().ReadTable(text, time.UTC, a); asksFor(err) != "length" {
+			t.Errorf("%q is not asked about: %v", text, err)
+		}
+		a.Length = UntilNext
+		if got, err := newParty().ReadTable(text, time.UTC, a); !reflect.DeepEqual(got, want) {
+			t.Errorf("%q reads as %v, %v", text, got, err)
+		}
+	}
+	for text, answer := range map[string]RowLength{
+		"2027-04-05,L1\n2027-05-01,L2":                               OneDay,
+		"2027-04-03,L1\n2027-04-04,L2\n2027-04-10,L3\n2027-04-11,L4": "",
+	} {
+		got, err := newParty().ReadTable(text, time.UTC, TableAnswers{Handover: "08:00", Length: answer})
+		if err != nil || slices.ContainsFunc(got, func(w rota.Watch) bool { return w.Until-w.From != 24*hour }) {
+			t.Errorf("%q reads as %v, %v", text, got, err)
 		}
 	}
 }

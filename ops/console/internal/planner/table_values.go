@@ -54,6 +54,7 @@ type row struct {
 	exact, dates, clocks []string
 	officers, unknown    []string // the words that name an officer in force, and the others
 	officerCells         []int    // the columns that have officers, in order
+	timeCells, dateCells []int    // the column of each time, and of each of dates
 	exactFirst           bool     // the watch's beginning has an offset
 	interleaved          bool     // as in "08:00 XA-L1 20:00 XA-L2", which are two watches
 }
@@ -67,10 +68,13 @@ func (t *table) newRow(number int, cells []string) row {
 			case m[1] != "":
 				r.exact = append(r.exact, m[1])
 				r.exactFirst = r.clocks == nil
+				r.timeCells = append(r.timeCells, column)
 			case m[2] != "":
 				r.dates = append(r.dates, m[2])
+				r.dateCells = append(r.dateCells, column)
 			case m[4] != "":
 				r.clocks = append(r.clocks, m[4]+":"+m[5]+halfOfDay.Replace(m[3]+m[6]))
+				r.timeCells = append(r.timeCells, column)
 			case name != "":
 				r.officers = append(r.officers, name)
 				r.officerCells = append(r.officerCells, column)
@@ -110,18 +114,23 @@ func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error
 	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate || !r.hasWords() {
 		return w, officer.SayWrong("table", "rota-row-form", "row", r.number)
 	}
-	var ends []hotline.Time
-	var previous time.Time
+	walls := make([]time.Time, len(r.clocks))
 	for i, clock := range r.clocks {
-		wall, err := r.wallTime(r.dates[i%len(r.dates)], clock, a.Order)
+		walls[i], err = r.wallTime(r.dates[i%len(r.dates)], clock, a.Order)
 		if err != nil {
 			return w, err
 		}
-		if oneDate && !wall.After(previous) {
-			wall = wall.AddDate(0, 0, 1) // A night ends on the next day.
-		}
-		previous = wall
-		first, last, exists := rota.Resolve(wall, zone)
+	}
+	switch {
+	case !oneDate || walls[1].After(walls[0]):
+	case r.datesOnlyItsEnd():
+		walls[0] = walls[0].AddDate(0, 0, -1)
+	default:
+		walls[1] = walls[1].AddDate(0, 0, 1) // A night ends on the next day.
+	}
+	var ends []hotline.Time
+	for i, clock := range r.clocks {
+		first, last, exists := rota.Resolve(walls[i], zone)
 		if !exists || first != last {
 			return w, officer.SayWrong("table", "rota-row-clocks", "row", r.number, "value", clock,
 				"time", formatCell(first, zone))
@@ -142,6 +151,12 @@ func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error
 		return w, officer.SayWrong("table", "rota-row-backwards", "row", r.number)
 	}
 	return rota.Watch{From: ends[0], Until: ends[1], Officers: rota.Names(r.officers)}, nil
+}
+
+// datesOnlyItsEnd reports whether the one date of a row shares a cell with the end of the watch,
+// and not with its beginning.
+func (r row) datesOnlyItsEnd() bool {
+	return len(r.timeCells) == 2 && r.dateCells[0] == r.timeCells[1] && r.dateCells[0] != r.timeCells[0]
 }
 
 // wallTime returns a date and a time of day as if they were UTC.

@@ -24,6 +24,7 @@ type rotaFormPage struct {
 	Today            string
 	From, Until      minuteField
 	Hours, Order     optionGroup
+	Times, Length    optionGroup
 }
 
 // minuteField is the data of the part "rota-minute": a field for a date and a time.
@@ -121,19 +122,25 @@ func rotaFormView(r *request, i *session.Session) (*web.Response, error) {
 func (r *request) renderRotaForm(f *rotaForm) *web.Response {
 	text := func(name string) string { return r.Text(codebook.Key("rota." + name)) }
 	minute := func(name string) minuteField { return minuteField{name, text(name), f.Form.Get(name), f.Wrong(name)} }
+	oneOf := func(field string, values ...string) optionGroup {
+		g := f.OneOf(field, values)
+		for n, o := range g.Options {
+			g.Options[n].Text = text(field + "-" + o.Value)
+		}
+		return g
+	}
 	now := planner.Local(f.Now, f.Zone)
 	d := &rotaFormPage{rotaForm: f, Heading: text(f.Way), Purpose: text(f.Way + "-means"), Today: now.Format(time.DateOnly),
 		From: minute("from"), Until: minute("until"),
-		Hours: f.OneOf("hours", []string{"8", "12", "24", "168"}), Order: f.OneOf("order", []string{"day", "month"})}
+		Hours: oneOf("hours", "8", "12", "24", "168"), Order: f.OneOf("order", []string{"day", "month"}),
+		Times: oneOf("times", "start", "end"), Length: oneOf("length", "day", "next")}
 	if f.Way == "turns" {
 		d.From.Label = r.Text("rota.first-turn")
 	} else {
 		d.From.Value = cmp.Or(d.From.Value, now.Format(web.LocalMinute))
 	}
-	for n, o := range d.Hours.Options {
-		d.Hours.Options[n].Text = text("hours-" + o.Value)
-	}
-	d.Order.Required = false
+	// The officer may correct the table instead of answering these.
+	d.Order.Required, d.Times.Required, d.Length.Required = false, false, false
 	for n, o := range d.Order.Options {
 		d.Order.Options[n].Text = text(o.Value + "-first")
 	}

@@ -64,7 +64,8 @@ func (f *rotaForm) changes() ([]planner.Change, error) {
 		watches, err = f.turns(zone)
 	default:
 		watches, err = f.ReadTable(f.Form.Get("table"), zone, planner.TableAnswers{
-			Order: planner.DateOrder(f.Form.Get("order")), Columns: f.Form["column"], Handover: f.Form.Get("handover")})
+			Order: planner.DateOrder(f.Form.Get("order")), Columns: f.Form["column"], Handover: f.Form.Get("handover"),
+			Times: planner.TimeOrder(f.Form.Get("times")), Length: planner.RowLength(f.Form.Get("length"))})
 	}
 	if err != nil {
 		return nil, err

@@ -68,6 +68,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 	if len(p.With(reading.GuessedZone)) > 0 {
 		m.addRemark("rows-unzoned")
 	}
+	m.addListRemark("rows-places", p.Places)
 	direction := func(row reading.Row) string { return row.Direction(false) }
 	for _, x := range []struct {
 		name  string

@@ -133,6 +133,7 @@ func (j *judge) setTimes(row *Row, r *assign.Record) (open, wrong *values.Proble
 		start = later
 	}
 	j.Unzoned = j.Unzoned || guessed&values.GuessedZone != 0 || first.Zone.At == nil && j.doc.Corrections.Zone.At != nil
+	j.Remarks.NotePlace(start)
 	row.First, row.Guessed = hotline.Time(start.UnixMilli()), row.Guessed|guessed
 	if !last.HasClock {
 		return open, nil

@@ -3,6 +3,8 @@ package values
 import (
 	"net/netip"
 	"slices"
+	"strings"
+	"time"
 
 	"example.org/hotline/ops/internal/reading/internal/scan"
 )
@@ -14,6 +16,9 @@ type Remarks struct {
 	Unused   []string // the addresses, times and numbers that are in no row
 	Skipped  []int    // the numbers of the lines with text that gave no row
 	Attached []string // the parts of a mail that were not read, because they are not text
+	// Places has each zone that was given as a place, with the offset that this machine's rules
+	// gave it. A state can change its clocks at short notice, so the rules may be out of date.
+	Places []string
 
 	expected map[netip.Addr]bool
 }
@@ -29,7 +34,14 @@ func (r Remarks) After(before Remarks) Remarks {
 	}
 	before.Add(r.Marks)
 	return Remarks{before.Marks, join(before.Fields, r.Fields), join(before.Unused, r.Unused),
-		slices.Concat(before.Skipped, r.Skipped), join(before.Attached, r.Attached), r.expected}
+		slices.Concat(before.Skipped, r.Skipped), join(before.Attached, r.Attached), join(before.Places, r.Places), r.expected}
+}
+
+// NotePlace notes the zone of a time, if that is a place and no fixed offset.
+func (r *Remarks) NotePlace(t time.Time) {
+	if place := t.Location().String(); strings.Contains(place, "/") && !strings.HasPrefix(place, "Etc/") {
+		AddName(&r.Places, place+" "+t.Format("-07:00"))
+	}
 }
 
 // Skip notes a line that gave no row.
