@@ -38,6 +38,9 @@ type Count struct {
 	// that holds every position.
 	Partial bool         `json:"partial,omitempty"`
 	Tallies []TallyCheck `json:"tallies,omitempty"`
+
+	// TLP is the strictest label of the question and its positions. Only a desk sets it.
+	TLP TLP `json:"-"`
 }
 
 // OptionCount lists the parties that voted for one option.
@@ -57,6 +60,7 @@ type Stand struct {
 	Position *Position `json:"position,omitempty"`
 	// earliest record in another party's log; nil if there is none
 	First *Sighting `json:"first,omitempty"`
+	TLP   TLP       `json:"-"` // the statement's label; only a desk sets it
 
 	issued Time // issued is the time of issue, which orders the positions of a party without a log.
 

@@ -186,6 +186,18 @@ func (c *Correction) Parts() []*Statement {
 	return slices.Concat([]*Statement{c.Main}, c.Restatements, c.Retractions)
 }
 
+// Label returns the strictest label of the parts, and of the statements that they retract: the
+// values that were wrong come from those.
+func (c *Correction) Label() (label hotline.TLP) {
+	for _, x := range c.Parts() {
+		label = hotline.StrictestTLP(label, x.TLP)
+	}
+	for _, by := range c.Retractions {
+		label = hotline.StrictestTLP(label, c.file.byID[by.Re].TLP)
+	}
+	return label
+}
+
 // Stands reports whether the main statement has not been taken back since.
 func (c *Correction) Stands() bool { return c.file.Stands(c.Main) }
 

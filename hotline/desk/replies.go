@@ -219,8 +219,9 @@ type InboxItem struct {
 	Read     bool                 `cbor:"22,keyasint,omitempty" json:"-"`
 	// Retracted is never sent. The desk sets it from the retractions in the log.
 	Retracted *Retraction `cbor:"-" json:"retracted,omitempty"`
-	// Title is never sent either. The desk sets it from the opened body.
-	Title string `cbor:"-" json:"title,omitempty"`
+	// Title and its label are never sent either. The desk sets them from the opened statement.
+	Title string      `cbor:"-" json:"title,omitempty"`
+	TLP   hotline.TLP `cbor:"-" json:"tlp,omitempty"`
 }
 
 // Retraction names the statement by which an author retracted another.

@@ -151,6 +151,20 @@ func TestRetractionNamesItsWarningOnTheTelephone(t *testing.T) {
 	}
 }
 
+// Promise: the title of a case does not stand under the weaker label of a message in it.
+func TestTelephoneMarksAStricterTitle(t *testing.T) {
+	m := newMobileBed(t)
+	p := m.pair()
+	h := m.alert().Header
+	h.TLP = hotline.TLPAmber
+	alert := m.XB.By(h, &hotline.Alert{Facts: hotlinetest.Facts(), Text: secret}, "O1", "R1")
+	text := m.XB.Text(m.Time(), "XA", "Greetings.", hotlinetest.In(*alert.InCase()), hotlinetest.Precedence(hotline.Flash),
+		func(h *hotline.Header) { h.TLP = hotline.TLPGreen })
+	m.Group.Take(alert, text)
+	m.Until("/", "Greetings.")
+	p.openTask(text.ID).Has("TLP:GREEN", secret, "TLP:AMBER")
+}
+
 // Promise: a FLASH shows on the screen of a ROUTINE message, whose button still signs only for
 // that. A ROUTINE does not disturb the reader of a FLASH.
 func TestFlashShowsOnAnOpenScreen(t *testing.T) {

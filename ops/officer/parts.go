@@ -212,6 +212,12 @@ func (s *Reader) Conversation(ctx context.Context, c *Cases, p hotline.Party, sk
 
 // ContactsOf returns the newest contact points that a party has sent with a valid signature.
 func (s *Reader) ContactsOf(ctx context.Context, c *Cases, p hotline.Party) ([]hotline.ContactPoint, error) {
+	points, _, err := s.LabelledContactsOf(ctx, c, p)
+	return points, err
+}
+
+// LabelledContactsOf is like ContactsOf, and also returns the label of the contact points.
+func (s *Reader) LabelledContactsOf(ctx context.Context, c *Cases, p hotline.Party) ([]hotline.ContactPoint, hotline.TLP, error) {
 	return s.cases.ContactsOf(ctx, &c.index, p)
 }
 

@@ -11,12 +11,11 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// QuestionLines returns a question in two lines: its id, its author and its first words, then its
-// closing time and its count.
+// QuestionLines returns a question in two lines: its id, its author, its label and its first words,
+// then its closing time and its count.
 func (p *Sheet) QuestionLines(questionWithVotes *view.Counted) []string {
-	return []string{p.Short(strings.Join([]string{questionWithVotes.ID.Short(), p.party(questionWithVotes.From),
-		p.Formatter().FirstWords(questionWithVotes.Asks)},
-		"  "), 0),
+	head := p.withLabel(questionWithVotes.ID.Short()+"  "+p.party(questionWithVotes.From), questionWithVotes.Count.TLP)
+	return []string{p.Short(head+"  "+p.Formatter().FirstWords(questionWithVotes.Asks), 0),
 		"    " + p.Label("closes") + " " + p.Clock(questionWithVotes.Count.Closes) + "; " + p.Formatter().VoteSummary(questionWithVotes.Count)}
 }
 
@@ -68,12 +67,13 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 	if a := it.Ack; a != nil && a.Seats != 0 && a.Seats != it.Seats {
 		parts = append(parts, p.Formatter().FormatAwaitedSeats(a.Seats))
 	}
-	if it.Title != "" {
-		// The title comes last and is quoted, so that the sender's text cannot be mistaken for
-		// another column.
-		parts = append(parts, `"`+p.bidiIsolatedLine(it.Title)+`"`)
+	line := strings.Join(parts, "  ")
+	if it.Title == "" {
+		return line
 	}
-	return strings.Join(parts, "  ")
+	// The title comes last and is quoted, so that the sender's text cannot be mistaken for another
+	// column.
+	return p.withLabel(line, it.TLP) + `  "` + p.bidiIsolatedLine(it.Title) + `"`
 }
 
 // DraftLine returns a draft as one line.

@@ -183,7 +183,7 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 		if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
 			head += ". " + p.Text("console.not-yours")
 		}
-		p.Line(head)
+		p.Line(p.withLabel(head, t.TLP()))
 		if !t.Subject.IsZero() {
 			p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
 		}
@@ -254,7 +254,11 @@ func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
 		p.Line(p.Say("marked"))
 	}
 	for _, c := range o.Marked {
-		p.Line("  "+p.Signed(c.Marks[0].Status), strings.Join(p.Formatter().Marks(c.Marks), "; "))
+		head := "  " + p.Signed(c.Marks[0].Status) + "  " + strings.Join(p.Formatter().Marks(c.Marks), "; ")
+		if c.Header != nil {
+			head = p.withLabel(head, c.Header.TLP)
+		}
+		p.Line(head)
 		p.writeSubject(c.Marks[0].About, c.Header, c.Body, reader)
 	}
 	if o.MarkedCut {

@@ -28,6 +28,7 @@ type Sheet struct {
 	Now     hotline.Time   // if not 0, a deadline also says how far away it is
 	NoAck   bool           // see view.Formatter
 	Brief   bool           // see view.Fields
+	Heading hotline.TLP    // see view.Formatter
 
 	widths map[string]int // cached column widths, by codebook group
 	// collects rows instead of printing them; set only by the deprecated function Rows
@@ -88,7 +89,7 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 // Formatter returns a formatter with the sheet's language and time zone.
 func (p *Sheet) Formatter() *view.Formatter {
 	return &view.Formatter{Book: p.Book, Zone: p.Zone, Compact: p.capture == nil, Plain: !p.Verbose && p.capture == nil,
-		NoAck: p.NoAck}
+		NoAck: p.NoAck, Heading: p.Heading}
 }
 
 // Clock returns a time in UTC, followed by the reader's local time.
@@ -166,6 +167,14 @@ func (p *Sheet) headerColumns(precedence hotline.Precedence, s hotline.Status, k
 // bidiIsolatedLine returns untrusted text as one printable line that cannot reorder the text around
 // it.
 func (p *Sheet) bidiIsolatedLine(text string) string { return p.Isolate(view.OneLine(text)) }
+
+// withLabel ends the first line of a row with the label of what the row quotes, unless that is 0.
+func (p *Sheet) withLabel(line string, label hotline.TLP) string {
+	if label == 0 {
+		return line
+	}
+	return line + "  " + p.Isolate(label.String())
+}
 
 // party returns a party's code, with its name if it has one.
 func (p *Sheet) party(code hotline.Party) string { return p.Isolate(p.Named(string(code))) }

@@ -30,7 +30,7 @@ func (p *Sheet) retractionMark(r *desk.Retraction) string {
 func (p *Sheet) writeHeading(st *hotline.Statement) {
 	h := &st.Header
 	title := []string{p.Sign(h.Status) + " " + strings.ToUpper(p.Kind(h.Kind)), p.Status(h.Status),
-		p.Precedence(h.Precedence), p.Isolate(h.TLP.String())}
+		p.Precedence(h.Precedence), p.Isolate(st.Label().String())}
 	if !st.ID.IsZero() { // an unsigned statement has no id
 		title = append(title, p.Isolate(st.ID.String()))
 	}
@@ -45,7 +45,7 @@ func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, 
 
 // WriteSaid prints all that a statement says, without its signers, ids and times.
 func (p *Sheet) WriteSaid(h *hotline.Header, body hotline.Body) {
-	p.Line(p.Title(h, nil), p.Isolate(h.TLP.String()))
+	p.Line(p.withLabel(p.Title(h, nil), h.TLP))
 	p.WriteRows(p.newFields().AddSaid(h, body).Rows...)
 }
 
@@ -109,7 +109,7 @@ func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {
 // WriteBulkAck prints every content of a review, and ends with what the officer would sign.
 func (p *Sheet) WriteBulkAck(r *view.ReviewText) {
 	for _, c := range r.Contents {
-		p.Line(p.Title(c.Header, nil))
+		p.Line(p.withLabel(p.Title(c.Header, nil), c.Header.TLP))
 		p.Line("  " + c.Count)
 		if c.Same != "" {
 			p.Line("  " + c.Same)

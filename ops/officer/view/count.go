@@ -14,7 +14,10 @@ import (
 func (p *Fields) AddResultAndVotes(votes *hotline.Count, now hotline.Time) *Fields {
 	p.AddVoteResult(votes, now)
 	for i := range votes.Positions {
-		p.addRow("count", p.Isolate(string(votes.Positions[i].Party)), p.formatPartyVote(votes, &votes.Positions[i]))
+		x := &votes.Positions[i]
+		vote := strings.Split(p.formatPartyVote(votes, x), "\n")
+		vote = seq.Map(vote, func(line string) string { return p.Labelled(x.TLP, line) })
+		p.addRow("count", p.Isolate(string(x.Party)), strings.Join(vote, "\n"))
 	}
 	p.addFixedRemark("positions")
 	return p
@@ -33,7 +36,7 @@ func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
 	} else if !votes.Undecided && !votes.Partial {
 		total += "\n" + p.Say("share-missed")
 	}
-	p.addLabelledRow("count", total)
+	p.addLabelledRow("count", p.Labelled(votes.TLP, total))
 	p.addTallies(votes, now)
 	if votes.Partial { // A partial count cannot tell which parties have no position.
 		return p

@@ -28,6 +28,7 @@ type Formatter struct {
 	Compact bool           // join party codes as commands take them, without spaces
 	Plain   bool           // leave out the protocol's own terms and numbers
 	NoAck   bool           // the reader may not acknowledge, so no command for that is shown
+	Heading hotline.TLP    // the label under which the phrases stand, if the screen has one
 }
 
 // PreSigningCautions returns the warnings about a hit and a body that an officer must see before

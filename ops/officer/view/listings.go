@@ -22,7 +22,7 @@ func (p *Fields) AddListings(list []indicators.Listing) *Fields {
 				if l.Owner != "" && l.Owner != l.Report.Party {
 					source += " ← " + l.Owner
 				}
-				return ListingText(&l) + "  (" + source + ")"
+				return p.Labelled(l.TLP, ListingText(&l)+"  ("+source+")")
 			}), "\n"))
 		}
 	}

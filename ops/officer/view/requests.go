@@ -28,6 +28,7 @@ type ReplyState struct {
 	LeadsTo   hotline.Party        `json:"leads_to,omitempty"`
 	Ground    string               `json:"ground,omitempty"`
 	Traffic   hotline.Confirmation `json:"confirms,omitempty"`
+	TLP       hotline.TLP          `json:"tlp,omitempty"` // the strictest label of the replies and the confirmation
 	// OwnRefusal is set in a result to pass back, if a refusal in it is not the further party's.
 	OwnRefusal bool `json:"-"`
 	// AsNotFound holds those results of further parties that we report to the asker as "not found".
@@ -132,7 +133,7 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 		if x.Traffic != 0 {
 			lines = append(lines, p.Say("asker-states", "text", p.Fact("confirmation", int(x.Traffic))))
 		}
-		p.addLabelledRow("standing", strings.Join(lines, "\n"))
+		p.addLabelledRow("standing", p.Labelled(x.TLP, strings.Join(lines, "\n")))
 	}
 	if r.Next != nil {
 		p.addLabelledRow("next-step", p.NextActionText(r.Next))

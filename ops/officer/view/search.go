@@ -44,6 +44,8 @@ type Match struct {
 	// Opening is the first line of free text, and Event holds the newest coded facts, if any.
 	Opening string         `json:"opening,omitempty"`
 	Event   *hotline.Facts `json:"-"`
+	// TLP is the label of the title, the opening and the heading. Each excerpt has its own.
+	TLP hotline.TLP `json:"tlp"`
 	// Retracts is the case, if something in it is retracted.
 	Retracts *hotline.CaseID `json:"-"`
 }
@@ -53,6 +55,7 @@ type Excerpt struct {
 	Statement string        `json:"statement"`
 	Kind      hotline.Kind  `json:"kind"`
 	From      hotline.Party `json:"from"`
+	TLP       hotline.TLP   `json:"tlp"`
 	Before    string        `json:"before"`
 	Match     string        `json:"match"`
 	After     string        `json:"after"`

@@ -52,6 +52,8 @@ type crawl struct {
 	desks    map[string]*browser
 	verbs    []string        // of all programs, such as "hotline send text"
 	reached  map[string]bool // the verbs and routes that did their job
+
+	mislabelled map[string]bool // the places on screens that were reported
 }
 
 // Run crawls the programs in the directory bin, or builds them if bin is empty. It must be called
@@ -61,6 +63,7 @@ func Run(t *testing.T, bin string) {
 	c.must(os.WriteFile(filepath.Join(c.home("XA-L1"), "contacts.toml"),
 		[]byte("[[contact]]\nparty = 'XA'\noffice = 'marked3desk'\nnumber = '+00 0 0100'\n"), 0o600))
 	c.play(script{}, "XA-L1 contacts send --to XB")
+	stopWatching := c.watch("XB-L1")
 	var all []script
 	for _, label := range labels {
 		s := script{"TLP": strings.TrimPrefix(label.String(), "TLP:"), "N": fmt.Sprint(uint8(label))}
@@ -70,6 +73,10 @@ func Run(t *testing.T, bin string) {
 		c.play(s, mixing)
 		c.desk("XB-L1").handOver("marked" + s["N"] + "talk")
 	}
+	strictest := all[len(all)-1]
+	c.play(strictest, quoting)
+	stopWatching()
+	c.play(strictest, showing)
 	for _, s := range all {
 		c.play(s, writingFiles)
 		c.desk("XB-L1").acknowledge(s["ALERT"])
@@ -89,7 +96,7 @@ func Run(t *testing.T, bin string) {
 
 func start(t *testing.T, bin string) *crawl {
 	c := &crawl{T: t, bin: bin, sessions: map[string]*officer.Session{}, desks: map[string]*browser{},
-		reached: map[string]bool{}}
+		reached: map[string]bool{}, mislabelled: map[string]bool{}}
 	if c.bin == "" {
 		c.bin = t.TempDir()
 		build := exec.Command("go", "build", "-o", c.bin, "./cmd/hotline", "./cmd/hotlined", "./cmd/hotline-audit")
@@ -165,12 +172,8 @@ func (c *crawl) run(dir, who string, args ...string) (stdout, stderr string, err
 func (c *crawl) checkShowsLabel(name, text string) {
 	c.Helper()
 	marker, need := strictestMarker(text)
-	for _, shown := range labelText.FindAllString(html.UnescapeString(text), -1) {
-		if slices.ContainsFunc(labels, func(l hotline.TLP) bool { return l <= need && strings.EqualFold(l.String(), shown) }) {
-			return
-		}
-	}
-	if marker != "" {
+	shown := strictestShown(html.UnescapeString(text))
+	if marker != "" && (shown == 0 || shown > need) {
 		c.Errorf("%s has %s, and does not show %s", name, marker, need)
 	}
 }

@@ -97,6 +97,7 @@ func (b *browser) open(path string, values url.Values) *page {
 	}
 	root, err := html.Parse(strings.NewReader(p.text))
 	b.c.must(err)
+	b.c.checkPage(p.path, root)
 	onPage := strings.Join(markers.FindAllString(p.text, -1), " ")
 	for n := range root.Descendants() {
 		b.c.checkShowsLabel("the clipboard of "+path, attribute(n, "data-copy"))
@@ -249,7 +250,7 @@ func likeness(path, context string) string {
 // crawl visits each case with a marker, and of all other links and forms one of each likeness. The
 // desks of a party share seen. It submits the forms last, because each makes new pages.
 func (b *browser) crawl(seen map[string]bool) {
-	queue, cases := []string{"/", "/board", "/cases", "/write", "/search?q=marked"}, map[string]bool{}
+	queue, cases := []string{"/", "/board", "/cases", "/write", "/search?q=marked", "/search?q=marked1"}, map[string]bool{}
 	var forms, ending []form
 	for n := 0; n < len(queue); n++ {
 		p := b.open(queue[n], nil)

@@ -39,6 +39,49 @@ const mixing = `
 MORE=XA-O1 send supplement $MIXED --tlp $TLP --text marked${N}more --observation 198.51.100.1${N}3->203.0.113.9:25 --releaser XA-R1
 `
 
+// quoting sends statements whose screens quote stricter ones. It follows planting under RED.
+const quoting = `
+ANSWER=XA-O1 send text --to XB --re $TEXT --tlp CLEAR --text marked5answer
+NEWS=XA-O1 send information --to XB --case $ALERT --tlp CLEAR --text marked5news
+ASKED=XA-A1 question ask --to XB --tlp CLEAR --matter joint-assessment --text marked5asked --option yes --option no ` +
+	`--share 2/3 --closes 2090-01-01
+XB-A1 position $ASKED --tlp RED --choice no --confidence high --text marked1reason
+WIDE=XA-O1 warn --yes --json --to XB --tlp GREEN --answer yes,yes,yes,yes --releaser XA-R1 --text marked4wide ` +
+	`--observation 198.51.100.144->203.0.113.9:80` + facts + `
+XA-O1 send supplement $WIDE --tlp RED --title marked1later --text Noted --observation 198.51.100.114->203.0.113.9:80 ` +
+	`--observation 198.51.100.115->203.0.113.9:80 --releaser XA-R1
+FIXED=XA-O1 send supplement $WIDE --wrong 198.51.100.114 --wrong 198.51.100.144 --text Noted --releaser XA-R1
+`
+
+// showing has the screens of the terminal. It follows quoting, while all still waits.
+const showing = `
+XB-L1 show $MIXED
+XB-L1 show $MIXED --json
+XB-L1 show $ANSWER
+XB-L1 show $NEWS
+XB-L1 show $WIDE
+XB-L1 show $WIDE --json
+XB-L1 show $FIXED
+XB-L1 show $ASKED
+XB-L1 inbox --limit 100
+XB-L1 inbox --limit 100 --json
+XB-L1 search marked
+XB-L1 search marked1
+XB-L1 search marked1 --json
+XB-L1 status
+XB-L1 status --verbose
+XB-L1 status --json
+XA-O1 status
+XB-L1 question list
+XB-L1 question list --json
+XB-L1 question show $ASKED
+XB-L1 question show $ASKED --json
+XB-L1 file list
+XB-L1 note $NEWS
+XB-L1 ack $TEXT --json
+XB-L1 ack $HELP
+`
+
 const writingFiles = `
 XB-L1 show $ALERT --report case.html
 XB-L1 show $MORE --report mixed.html
@@ -116,7 +159,10 @@ func (c *crawl) play(s script, lines string) {
 		}
 		if lines == writingFiles {
 			c.checkOutput(s, line, out, warned)
-		} else if ids := signedID.FindAllStringSubmatch(out, -1); ids != nil {
+			continue
+		}
+		c.checkPrinted(m[4], out)
+		if ids := signedID.FindAllStringSubmatch(out, -1); ids != nil && lines != showing {
 			last := ids[len(ids)-1]
 			s[name] = last[1] + last[2]
 			c.deliver(who, line, s[name])
@@ -145,8 +191,9 @@ func (c *crawl) checkOutput(s script, line, out, warned string) {
 // deliver releases a draft, and waits until the addressees have the statement.
 func (c *crawl) deliver(who, line, id string) {
 	if m := releaser.FindStringSubmatch(line); m != nil {
-		_, _, err := c.run("", m[1], "release", id, "--yes")
+		out, _, err := c.run("", m[1], "release", id, "--yes")
 		c.must(err)
+		c.checkPrinted("release", out)
 	}
 	_, st, err := c.session(who[:2]+"-L1").Connection().Find(c.Context(), id)
 	c.must(err)

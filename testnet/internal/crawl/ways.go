@@ -42,7 +42,7 @@ var notCrawled = byWay(map[string]string{
 	"repeats the steps of /traffic and /review, which are crawled": `POST /together/{instrument}`,
 	"has only counts and times": `hotline send tally, hotline drill evaluate, hotline picture send, hotline picture show,
 		POST /picture/{instrument}`,
-	"stays on the officer's screen":                                `GET /typed, POST /typed, hotline watch, hotline file list, hotline question list, hotline status`,
+	"stays on the officer's screen":                                `GET /typed, POST /typed`,
 	"needs an adviser; TestAdviserReadsOneCase follows its labels": `hotline admit`,
 	"pages; the night game follows marked words there":             `hotlined run`,
 })

@@ -166,9 +166,10 @@ func acknowledge(ctx context.Context, s *cli.Session, id string, note *hotline.N
 	result["cautions"] = viewing.CautionsJSON(r)
 	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.JSONValue(h.Kind),
 		"from": string(h.From), "status": view.JSONValue(h.Status),
-		"precedence": view.JSONValue(h.Precedence), "words": s.NewPrinter(s.Out).Formatter().FirstWords(body)}
+		"precedence": view.JSONValue(h.Precedence), "tlp": st.Label().String(),
+		"words": s.NewPrinter(s.Out).Formatter().FirstWords(body)}
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteSent(sent)
-		p.Line("  "+p.Say("acknowledged"), p.Title(h, body))
+		p.Line("  "+p.Say("acknowledged"), p.Isolate(st.Label().String()), p.Title(h, body))
 	})
 }

@@ -41,8 +41,9 @@ func newQuestionCmd(a *cli.App, ask *cobra.Command) *cobra.Command {
 			return discloseQuestionAndPositions(ctx, s, count, *disclose, *yes)
 		}
 		view := map[string]any{"header": view.JSONValue(st.Header), "body": view.BodyJSONValue(asks),
-			"signatures": s.Profile().SignatureStatus(st), "count": count}
+			"signatures": s.Profile().SignatureStatus(st), "count": newLabelledCount(count)}
 		return s.PrintJSONOrSheet(view, func(p *terminal.Sheet) {
+			p.Heading = st.Label()
 			p.WriteStatement(s.Documents, st, asks)
 			p.WriteProof(s.Profile().SignatureStatus(st))
 			p.WriteCount(count, s.Time())
@@ -52,6 +53,14 @@ func newQuestionCmd(a *cli.App, ask *cobra.Command) *cobra.Command {
 	return cli.NewParentCmd("question", "Ask parties for their positions, and count the positions", ask,
 		show, newQuestionListCmd(a))
 }
+
+// labelledCount is a count in JSON, with the strictest label of its question and positions.
+type labelledCount struct {
+	*hotline.Count
+	Label string `json:"tlp"`
+}
+
+func newLabelledCount(n *hotline.Count) labelledCount { return labelledCount{n, n.TLP.String()} }
 
 // discloseQuestionAndPositions writes the decrypted bodies of a question and of the positions on it
 // into a new folder, so that an outsider can count the positions again.
@@ -115,9 +124,9 @@ func newQuestionListCmd(a *cli.App) *cobra.Command {
 		if err := warnIfListTruncated(ctx, s); err != nil {
 			return err
 		}
-		counts := make([]*hotline.Count, 0, len(questions))
+		counts := make([]labelledCount, 0, len(questions))
 		for i := range questions {
-			counts = append(counts, questions[i].Count)
+			counts = append(counts, newLabelledCount(questions[i].Count))
 		}
 		return s.PrintJSONOrSheet(map[string]any{"questions": counts}, func(p *terminal.Sheet) {
 			for i := range questions {

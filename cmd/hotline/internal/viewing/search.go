@@ -85,10 +85,12 @@ func writeSearchResults(s *cli.Session, p *terminal.Sheet, found *view.Found) {
 		}
 		// The heading comes last and is quoted, so that the sender's text cannot be mistaken for
 		// another column.
-		p.Line(append(parts, `"`+p.Isolate(p.Formatter().MatchHeading(&m))+`"`)...)
+		p.Line(append(parts, p.Isolate(m.TLP.String()), `"`+p.Isolate(p.Formatter().MatchHeading(&m))+`"`)...)
+		p.Heading = m.TLP
 		for _, e := range m.Excerpts {
-			line := "    " + p.Kind(e.Kind) + " " + p.Isolate(e.Statement[:len(hotline.ID{}.Short())]) + `: "` +
-				p.Isolate(view.OneLine(e.Before+e.Match+e.After)) + `"`
+			quote := `"` + p.Isolate(view.OneLine(e.Before+e.Match+e.After)) + `"`
+			line := "    " + p.Kind(e.Kind) + " " + p.Isolate(e.Statement[:len(hotline.ID{}.Short())]) + ": " +
+				p.Formatter().Labelled(e.TLP, quote)
 			if e.Wrong {
 				line += "  " + p.Text("attention.corrected-wrong", "values", view.OneLine(e.Match))
 			} else if e.Retracted && !m.Retracted {

@@ -186,6 +186,7 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.NoAck = v.Item.Ack != nil && s.Self != nil && !s.Profile().MayAcknowledge(v.Item.Ack.Seats)
 		p.Brief = !p.Verbose
+		p.Heading = st.Label()
 		stands.writeCorrection(p)
 		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
 		if samples := stands.samplesOf(st.ID); len(samples) > 0 {

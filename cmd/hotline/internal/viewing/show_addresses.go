@@ -57,8 +57,12 @@ func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listi
 	}) {
 		fmt.Fprintln(p)
 		rows := slices.DeleteFunc(p.Formatter().Fields().AddListings(list).Rows, func(r view.Row) bool { return r.Label == "mark" })
+		var label hotline.TLP // advice may name any of the values
+		for _, l := range list {
+			label = hotline.StrictestTLP(label, l.TLP)
+		}
 		for _, text := range others.Advice(p.Formatter(), list) {
-			rows = append(rows, view.Row{Label: "mark", Name: p.Label("mark"), Value: text})
+			rows = append(rows, view.Row{Label: "mark", Name: p.Label("mark"), Value: p.Formatter().Labelled(label, text)})
 		}
 		p.WriteRows(rows...)
 	}

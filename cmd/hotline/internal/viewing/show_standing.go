@@ -47,7 +47,7 @@ func (x *Standing) writeCorrection(p *terminal.Sheet) {
 	if wrong, _ := x.correction.Wrong(); len(wrong) > 0 {
 		line = p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
 	}
-	p.Line(p.Text("console.corrected") + ". " + line)
+	p.Line(p.Text("console.corrected") + ". " + p.Formatter().Labelled(x.correction.Label(), line))
 	p.Line(p.Text("attention.corrected-stands"))
 	fmt.Fprintf(p, "  hotline show %s\n\n", x.correction.Main.ID.Short())
 }
@@ -121,13 +121,14 @@ type victimsWord struct {
 	To        hotline.Party `json:"to"`
 	Says      string        `json:"says"` // continues, ended or unknown
 	Statement string        `json:"statement,omitempty"`
+	TLP       string        `json:"tlp,omitempty"` // of that statement
 }
 
 func wordsJSON(words []casefile.Attack) (list []victimsWord) {
 	for _, w := range words {
 		x := victimsWord{Victim: w.Victim, To: w.Other, Says: "unknown"}
 		if w.Known() {
-			x.Says, x.Statement = w.Says.String(), w.Word.ID.String()
+			x.Says, x.Statement, x.TLP = w.Says.String(), w.Word.ID.String(), w.Word.TLP.String()
 		}
 		list = append(list, x)
 	}
@@ -140,8 +141,9 @@ func writeVictimsWords(s *cli.Session, p *terminal.Sheet, words []casefile.Attac
 	var lines, commands []string
 	for _, w := range words {
 		if w.Known() {
-			lines = append(lines, p.Text(codebook.Key("attention."+w.Says.String()), "party", string(w.Victim))+
-				" ("+p.Isolate(p.Formatter().Clock(w.Word.Time))+")")
+			line := p.Text(codebook.Key("attention."+w.Says.String()), "party", string(w.Victim)) +
+				" (" + p.Isolate(p.Formatter().Clock(w.Word.Time)) + ")"
+			lines = append(lines, p.Formatter().Labelled(w.Word.TLP, line))
 		}
 		if w.Victim == s.Party() && w.Sealed() {
 			commands = append(commands, fmt.Sprintf("hotline inquire --case %s --to %s --request stop --question TEXT",

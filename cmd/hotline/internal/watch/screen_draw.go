@@ -173,7 +173,7 @@ func (s *Screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 	if c.st == nil {
 		return terminal.Wrap(officer.Explain(c.why).Error(), width)
 	}
-	lines := []string{strings.ToUpper(p.Kind(c.st.Header.Kind))}
+	lines := []string{strings.ToUpper(p.Kind(c.st.Header.Kind)) + "  " + p.Isolate(c.st.Label().String())}
 	// The sender's words are indented, so that they cannot be mistaken for this program's output.
 	quote := func(text string) {
 		for _, line := range terminal.Wrap(text, width-2) {

@@ -23,7 +23,7 @@ func (w *Watch) draftStatusLine() string {
 // draftSummaryLines returns the headline and the first words of the most urgent draft.
 func (s *Screen) draftSummaryLines(p *terminal.Sheet, width int) []string {
 	d, f := &s.drafts[0], p.Formatter()
-	lines := terminal.Wrap(f.Headline(d.Header, d.Body, s.Party()), width)
+	lines := terminal.Wrap(f.Headline(d.Header, d.Body, s.Party())+"  "+p.Isolate(d.TLP().String()), width)
 	if words := f.FirstWords(d.Body); words != "" {
 		lines = append(lines, p.Short("  "+words, 0))
 	}

@@ -251,11 +251,12 @@ func (w *Watch) printReceivedWarningFacts(ctx context.Context, e *desk.Event) {
 		return // Print nothing; hotline show reports why the body is unreadable.
 	}
 	p := w.sheet().Formatter()
+	label := p.Isolate(st.Label().String())
 	if view.FactsOf(body) != nil {
-		w.printLine("    %s", p.FactsLine(w.Documents, st, body))
+		w.printLine("    %s  %s", label, p.FactsLine(w.Documents, st, body))
 	}
 	for _, line := range p.TrafficLines(view.TrafficOf(body)) {
-		w.printLine("    %s", p.Isolate(line))
+		w.printLine("    %s  %s", label, p.Isolate(line))
 	}
 }
 

@@ -45,7 +45,8 @@ type shownStatement struct {
 	Withheld    string
 	Label       hotline.TLP
 	Translation string
-	Case        string // its title, or ""
+	Case        string      // its title, or ""
+	CaseLabel   hotline.TLP // of that title, if it is stricter than Label
 	TakesBack   *shownStatement
 }
 
@@ -149,6 +150,9 @@ func (s *Site) newShownStatement(f *view.Formatter, state *State, r Reading, lab
 	shown := shownStatement{Reading: r, Label: label, Translation: prose.Translate(f.Book, r.Words, r.Language)}
 	if b.names != nil {
 		shown.Case = f.CaseTitle(&b.names.Header, b.names.Body, state.Party())
+		if b.names.Label() < label {
+			shown.CaseLabel = b.names.Label()
+		}
 	}
 	if b.retracted != nil {
 		shown.TakesBack = new(s.layOut(f, state, b.retracted))

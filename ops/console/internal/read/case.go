@@ -71,6 +71,7 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 		p.PartyPath = i.PartyURL(c.Parties[0])
 	}
 	p.Thread = newThread(r, i, &c.Conversation, p.Path, p.Title)
+	p.Thread.TLP = c.TLP
 	p.Thread.Several, p.Thread.ReviewPath = len(c.Parties) > 1, "/review/"+i.Name+"/"+in.Key()
 	p.Thread.showActs(r, i, c.File)
 	for _, it := range c.Awaited {

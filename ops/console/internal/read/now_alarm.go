@@ -28,9 +28,8 @@ type alarmCard struct {
 	ID            string
 	IsFirst       bool // the first card is large, and shows more of its statement
 	CallsDirector bool
-	TLP           hotline.TLP // 0 if the card quotes no statement
-	Owed          string      // says what is due by the deadline; "" if the card shows none
-	Kicker        string      // stands above the headline of a draft
+	Owed          string // says what is due by the deadline; "" if the card shows none
+	Kicker        string // stands above the headline of a draft
 	LinkLabel     string
 	ActMeans      string       // explains the main button
 	Also          taskList     // what else waits for an acknowledgement in its case
@@ -50,9 +49,9 @@ type alarmContent struct {
 	Traffic       view.TrafficTable
 	Addresses     []markedValue // networks and indicators
 	MoreAddresses int
-	Remarks       []string  // disclaimers, such as that this is an exercise
-	InCase        *web.Link // nil for an alert, and outside a case
-	Reason        string    // why a statement is retracted
+	Remarks       []string       // disclaimers, such as that this is an exercise
+	InCase        *web.Quotation // nil for an alert, and outside a case
+	Reason        string         // why a statement is retracted
 }
 
 func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alarmCard {
@@ -148,7 +147,7 @@ func (c *alarmCard) explainDuty(r *web.Request) {
 // addContent adds what every card shows of its statement.
 func (c *alarmCard) addContent(r *web.Request, i *session.Session) {
 	h, w := c.Header, web.NewWording(r.Formatter(), c.Body)
-	c.TLP, c.Title = h.TLP, w.Title
+	c.Title = w.Title
 	c.TitleLeads = w.TitleLeads && c.Correction == nil
 	c.Corrects = slices.Concat(c.Corrects, w.Notes)
 	showsCodes := c.Outcomes != nil || h.Requests != nil || h.Confirms != 0
@@ -161,14 +160,10 @@ func (c *alarmCard) addContent(r *web.Request, i *session.Session) {
 		c.Author = i.Profile().OfficerName(i.Party(), h.Authors[0])
 	}
 	c.InCase = r.LinkToCase(i, h, i.CurrentStatus().Subjects[c.Subject])
-	if c.InCase != nil && h.Requests != nil && c.InCase.Label == c.Words {
+	if c.InCase != nil && h.Requests != nil && c.InCase.Words == c.Words {
 		c.InCase = nil // the case has no other title than this request
 	}
-	if c.Correction != nil {
-		for _, part := range c.Correction.Parts() { // the card quotes from all parts
-			c.TLP = hotline.StrictestTLP(c.TLP, part.TLP)
-		}
-	} else if h.Reason != "" {
+	if c.Correction == nil && h.Reason != "" {
 		c.Reason = r.Word(codebook.Reasons, string(h.Reason))
 	}
 	for _, request := range requestsBeyondHeadline(h) {

@@ -18,6 +18,7 @@ import (
 type task struct {
 	view.Task
 	Instrument string
+	TLP        hotline.TLP // of all that the task quotes; 0 if its statement was not read
 	Headline   string
 	Folded     string        // says for how many similar duties the task stands; "" for a single one
 	Corrects   []string      // see DescribeCorrection; of a follow-up, what is new
@@ -37,7 +38,7 @@ type task struct {
 // newTask adds a headline, a link and a button to a task.
 func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	p, subject := r.Formatter(), i.Name+"/"+of.Subject.String()
-	t := task{Task: of, Instrument: i.Name, Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
+	t := task{Task: of, Instrument: i.Name, TLP: of.TLP(), Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
 	switch {
 	case of.Header != nil:
 		t.Headline = p.Headline(of.Header, of.Body, i.Party())

@@ -13,9 +13,8 @@ type partyRow struct {
 	view.Peer
 	Instrument string
 	Path       string
-	Words      string // first words of the newest text
-
-	label hotline.TLP // of Words
+	Words      string      // first words of the newest text
+	TLP        hotline.TLP // of Words
 }
 
 // LinkCSSClass returns the CSS class of the dot that shows whether the line to the party works.
@@ -51,7 +50,7 @@ func (s *partyRow) addLatestMessagePreview(r *web.Request, i *session.Session) {
 		return
 	}
 	if o := i.CachedStatement(r.Context(), s.LastText); o != nil {
-		s.Words, s.label = r.Formatter().FirstWords(o.Body), o.Label()
+		s.Words, s.TLP = r.Formatter().FirstWords(o.Body), o.Label()
 	}
 }
 

@@ -43,6 +43,9 @@ func (m searchMatch) Badges() hotline.Urgency {
 	return hotline.Urgency{Status: m.Status, Precedence: m.Precedence}
 }
 
+// MarkOf returns the label of an excerpt, or 0 if that of the match covers it.
+func (m searchMatch) MarkOf(e view.Excerpt) hotline.TLP { return web.IfStricter(e.TLP, m.TLP) }
+
 // searchView lists the cases, under all conventions, that match the words in the search box.
 func searchView(r *web.Request) (*web.Response, error) {
 	text := r.TypedWords("q")

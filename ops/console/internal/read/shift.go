@@ -53,6 +53,7 @@ type openQuestion struct {
 	Path, Words string
 	From        hotline.Party
 	Closes      hotline.Time
+	TLP         hotline.TLP
 }
 
 // shiftDraft is a draft that waits for a second signature.
@@ -189,7 +190,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 	slices.SortStableFunc(lines, func(x, y caseLine) int { return attacksFirst[s.hasAttack(x.ID)] - attacksFirst[s.hasAttack(y.ID)] })
 	s.Cases = addTitlesAndDuties(r, lines[:min(len(lines), maxShiftRows)])
 	for _, c := range s.Cases {
-		s.quote(c.label)
+		s.quote(c.TLP)
 		for _, a := range c.Attacks {
 			if a.Says != hotline.TrafficContinues || s.hasAttack(c.ID) { // a row has its own label
 				continue
@@ -211,7 +212,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 			continue
 		}
 		x.addLatestMessagePreview(r, i)
-		s.quote(x.label)
+		s.quote(x.TLP)
 		s.Conversations = append(s.Conversations, x)
 	}
 }
@@ -270,7 +271,7 @@ func (s *shift) addQuestionsAndDrafts(r *web.Request, i *session.Session, status
 	for _, e := range questions {
 		s.quote(e.Label())
 		s.Questions = append(s.Questions, openQuestion{i.CaseURL(*e.InCase()), r.Formatter().FirstWords(e.Body),
-			e.Header.From, e.Body.(*hotline.Question).Closes})
+			e.Header.From, e.Body.(*hotline.Question).Closes, e.Label()})
 	}
 	if status.Drafts == 0 {
 		return err

@@ -23,6 +23,8 @@ type statePage struct {
 	Composer *web.ComposeBox
 	MayWarn  bool
 	Outdated bool // see web.Request.MayBeOutdated
+
+	ContactsTLP hotline.TLP
 }
 
 // casesOfState limits the cases on the page of a state.
@@ -48,7 +50,7 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if d := i.Documents.Directory(party); d != nil {
 		p.Post = d.Post
 	}
-	if p.Contacts, err = i.Reader().ContactsOf(r.Context(), &i.Cases, party); err != nil {
+	if p.Contacts, p.ContactsTLP, err = i.Reader().LabelledContactsOf(r.Context(), &i.Cases, party); err != nil {
 		return nil, err
 	}
 	lines, list := listCases(i, officer.CaseFilter{Party: party}, casesOfState)

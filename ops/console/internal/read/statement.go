@@ -20,7 +20,7 @@ type statementPage struct {
 	session.StatementStanding
 	Instrument string
 	Letter     *web.StatementPanel
-	Answers    string          // first words of the other party's statement that this one answers
+	Answers    *web.Quotation  // first words of the other party's statement that this one answers
 	Item       *desk.InboxItem // the logged statement; nil for a draft
 	Deliveries []deliveryStep
 	Draft      *view.Draft // the draft; nil for a logged statement
@@ -143,6 +143,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 		f.Open = r.Now() < count.Closes && i.MaySignKind(hotline.KindPosition)
 	}
 	fields := web.NewLocalTimeFields(r.Book).AddLoggedStatement(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
+	fields.Heading = st.Header.TLP
 	if count != nil {
 		fields.AddResultAndVotes(count, r.Now())
 	}

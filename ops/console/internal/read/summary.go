@@ -67,12 +67,12 @@ type caseLine struct {
 	Instrument     string
 	Path           string
 	Title, With    string
+	TLP            hotline.TLP // of Title
 	WeOwe, TheyOwe []debt
 	Notes          notesSummary
 	Steps          []string // the next steps without a deadline
 
-	in    *session.Session
-	label hotline.TLP // of Title
+	in *session.Session
 }
 
 // badgesOf returns the status and the precedence of a case, for the part "urgency".
@@ -133,7 +133,7 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 				c := &part[n]
 				subject := c.in.CachedStatement(r.Context(), c.Subject)
 				if subject != nil {
-					c.label = subject.Label()
+					c.TLP = subject.Label()
 				}
 				c.Path, c.Title, c.With = c.in.CaseURL(c.ID), r.CaseTitle(c.in, subject),
 					r.Formatter().PartyNames(c.Parties)

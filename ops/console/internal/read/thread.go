@@ -22,8 +22,9 @@ import (
 type thread struct {
 	*view.Conversation
 	Instrument string
-	Path       string // of the page that shows the thread
-	Several    bool   // more than one other party takes part
+	Path       string      // of the page that shows the thread
+	TLP        hotline.TLP // the label of that page, or 0 if it has none
+	Several    bool        // more than one other party takes part
 	Messages   []*message
 	Records    []*message // the detection and assessments among Messages, folded into one line
 	// ReviewPath leads to the acknowledgement of all that waits here.
@@ -43,6 +44,7 @@ type message struct {
 	Heading  string // "" for a free-text message, which has no heading
 	By       string
 	Quote    string // first words of the statement that this one replies to
+	QuoteTLP hotline.TLP
 	Points   []bulletPoint
 	Details  []view.Row // coded facts and proofs
 	Unproven bool       // the signatures do not verify
@@ -89,6 +91,14 @@ func (m *message) ReplyPath() string {
 		path += "&skip=" + strconv.Itoa(m.thread.Newer)
 	}
 	return path
+}
+
+// TLP returns the label of the message, or 0 if that of the page covers it.
+func (m *message) TLP() hotline.TLP { return web.IfStricter(m.Header.TLP, m.thread.TLP) }
+
+// QuoteMark returns the label of Quote, or 0 if that of the message or of the page covers it.
+func (m *message) QuoteMark() hotline.TLP {
+	return web.IfStricter(m.QuoteTLP, hotline.StrictestTLP(m.Header.TLP, m.thread.TLP))
 }
 
 // IsUrgent reports whether the message is a FLASH or an IMMEDIATE.
@@ -285,7 +295,7 @@ func newMessage(r *web.Request, i *session.Session, e *view.Entry) *message {
 		m.Details = append(m.Details, view.Row{Name: r.Translate("detail"), Value: view.OneLine(e.Record.Unreadable)})
 	}
 	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Reason != "" && !m.Minor) {
-		m.Quote = r.Formatter().FirstWords(of.Body)
+		m.Quote, m.QuoteTLP = r.Formatter().FirstWords(of.Body), of.Label()
 	}
 	// The browser leaves out the row "acknowledge", which shows a terminal command.
 	proofs := slices.DeleteFunc(proofRows(r, i, e), func(row view.Row) bool { return row.Label == "acknowledge" })

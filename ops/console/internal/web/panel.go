@@ -96,16 +96,20 @@ func repeatsWords(row view.Row, words string) bool {
 }
 
 // RepliedToExcerpt returns the first words of another party's statement that a header answers, or
-// "".
-func (r *Request) RepliedToExcerpt(i *session.Session, h *hotline.Header) string {
+// nil.
+func (r *Request) RepliedToExcerpt(i *session.Session, h *hotline.Header) *Quotation {
 	if h.Re == nil {
-		return ""
+		return nil
 	}
 	o := i.CachedStatement(r.Context(), *h.Re)
 	if o == nil || o.Body == nil || o.Header.From == i.Party() {
-		return ""
+		return nil
 	}
-	return r.Formatter().FirstWords(o.Body)
+	words := r.Formatter().FirstWords(o.Body)
+	if words == "" {
+		return nil
+	}
+	return &Quotation{words, "/statement/" + i.Name + "/" + h.Re.String(), IfStricter(o.Label(), h.TLP)}
 }
 
 // NewCardFields is NewLocalTimeFields for a statement that is read, and not signed.

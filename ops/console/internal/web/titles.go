@@ -19,13 +19,30 @@ func (r *Request) CaseTitle(i *session.Session, o *session.DecryptedStatement) s
 	return r.Formatter().CaseTitle(&o.Header, o.Body, i.Party())
 }
 
-// LinkToCase returns a link to the case of h, titled after titleSource. It returns nil if
+// Quotation is the data of the part "quotation": words from another statement than the one that a
+// screen is about.
+type Quotation struct {
+	Words string
+	Path  string      // where they are from
+	TLP   hotline.TLP // 0 if the label of the screen covers them
+}
+
+// IfStricter returns a label if it is stricter than that of a heading, and otherwise 0. A heading
+// of 0 covers nothing.
+func IfStricter(label, heading hotline.TLP) hotline.TLP {
+	if heading != 0 && label >= heading {
+		return 0
+	}
+	return label
+}
+
+// LinkToCase returns the title of the case of h, which titleSource gives. It returns nil if
 // titleSource is nil.
-func (r *Request) LinkToCase(i *session.Session, h *hotline.Header, titleSource *session.DecryptedStatement) *Link {
+func (r *Request) LinkToCase(i *session.Session, h *hotline.Header, titleSource *session.DecryptedStatement) *Quotation {
 	if titleSource == nil || h.Case == nil {
 		return nil
 	}
-	return &Link{Path: i.CaseURL(*h.Case), Label: r.CaseTitle(i, titleSource)}
+	return &Quotation{r.CaseTitle(i, titleSource), i.CaseURL(*h.Case), IfStricter(titleSource.Label(), h.TLP)}
 }
 
 // DescribeCorrection returns the heading of a correction, and what was wrong and still holds.

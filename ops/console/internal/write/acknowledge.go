@@ -18,7 +18,7 @@ type acknowledgementPage struct {
 	session.StatementStanding
 	Corrects []string
 	Cautions cautions
-	InCase   *web.Link
+	InCase   *web.Quotation
 	Signed   []view.Row // the acknowledgement itself
 }
 

@@ -23,7 +23,7 @@ const addButton = "add"
 
 // addition names the case to which a form adds.
 type addition struct {
-	Case     *web.Link
+	Case     *web.Quotation
 	Subjects []web.Tab // one for each statement that the addition could follow, if there are several
 }
 
@@ -45,7 +45,7 @@ func (r *request) newAddition(i *session.Session, g *officer.Guide, u *unsent.Fo
 		return nil, err
 	}
 	subject := &session.DecryptedStatement{Statement: g.Subject, Body: g.Body}
-	x := &addition{Case: &web.Link{Path: i.CaseURL(*in), Label: r.CaseTitle(i, subject)}}
+	x := &addition{Case: &web.Quotation{Words: r.CaseTitle(i, subject), Path: i.CaseURL(*in), TLP: subject.Label()}}
 	subjects := subjectsOfAddition(f, i.Party())
 	if len(subjects) < 2 {
 		return x, nil

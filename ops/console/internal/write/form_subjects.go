@@ -30,6 +30,7 @@ type subjectChoice struct {
 	officer.Subject
 	Urgency hotline.Urgency
 	Words   string
+	TLP     hotline.TLP // of Words
 }
 
 // maxSubjects limits two things in the list of a form's subjects: the statements without an open
@@ -58,7 +59,7 @@ func subjectPickerView(r *request, i *session.Session, f *officer.Form) (*web.Re
 	for n, s := range list {
 		d.List[n] = subjectChoice{Subject: s, Urgency: hotline.Urgency{Status: s.Status, Precedence: s.Precedence}}
 		if read[n] != nil {
-			d.List[n].Words = bodyExcerpt(r.Formatter(), read[n].Body)
+			d.List[n].Words, d.List[n].TLP = bodyExcerpt(r.Formatter(), read[n].Body), read[n].Label()
 		}
 	}
 	d.MayBeOutdated = r.MayBeOutdated()

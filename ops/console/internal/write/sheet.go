@@ -22,10 +22,10 @@ type confirmationPage struct {
 	signingPage
 	Says      string
 	Letter    *web.StatementLayout
-	InCase    *web.Link // nil for an alert, and outside a case
-	Answers   string    // first words of the other party's statement that this one answers
-	Sources   string    // of the attack that a reply speaks of, or ""
-	Readers   []string  // who may come to read the content, and when
+	InCase    *web.Quotation // nil for an alert, and outside a case
+	Answers   *web.Quotation // first words of the other party's statement that this one answers
+	Sources   string         // of the attack that a reply speaks of, or ""
+	Readers   []string       // who may come to read the content, and when
 	Cautions  cautions
 	AsksWords bool // the page has a field whose words replace the proposed text
 
@@ -91,8 +91,8 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 			d.Parts = append(d.Parts, r.NewStatementLayout(r.Book, &part.Statement.Header, part.Body, rows, s.in.Party()))
 		}
 	}
-	if d.InCase != nil && strings.HasPrefix(d.InCase.Label, strings.TrimSuffix(d.Answers, "…")) {
-		d.Answers = "" // The title of the case says the same.
+	if d.InCase != nil && d.Answers != nil && strings.HasPrefix(d.InCase.Words, strings.TrimSuffix(d.Answers.Words, "…")) {
+		d.Answers = nil // The title of the case says the same.
 	}
 	return d
 }
@@ -170,6 +170,7 @@ func (p *reviewPage) addCautions(r *request, i *session.Session) {
 // correctionCard shows a correction as one act, with its statements folded away.
 type correctionCard struct {
 	Heading  string
+	TLP      hotline.TLP
 	Words    web.Words
 	Corrects []string
 	Parts    []*web.ContentCard
@@ -178,6 +179,7 @@ type correctionCard struct {
 // addCorrection moves the statements of a correction from the contents into a card.
 func (p *reviewPage) addCorrection(r *request, i *session.Session, c *casefile.Correction) {
 	card := correctionCard{Words: web.Words{Text: view.TextOf(c.Main.Body), Language: view.LanguageOf(c.Main.Body)}}
+	card.TLP = c.Label()
 	card.Heading, card.Corrects = r.DescribeCorrection(i, c)
 	var others []*web.ContentCard
 	for _, content := range p.Cards {

@@ -66,7 +66,7 @@ func (r *request) showConfirmation(s *confirmation, frame signingPage) *web.Resp
 		}
 	}
 	if s.isForMany && s.then != nil {
-		page.Says, page.InCase, page.Answers = r.TranslateFormText("flood-signs-all", "officer", s.in.Self.Name), nil, ""
+		page.Says, page.InCase, page.Answers = r.TranslateFormText("flood-signs-all", "officer", s.in.Self.Name), nil, nil
 	}
 	return confirmationTemplate.Show(r.Translate("sign"), page)
 }

@@ -87,6 +87,7 @@ var stillSeenTemplate = web.NewTemplate[*stillSeenPage]("still-seen")
 type stillSeenPage struct {
 	Instrument, To, Case string
 	Addresses            []officer.Choice
+	TLP                  hotline.TLP // the strictest label of the case
 }
 
 // askWhatIsStillSeen returns the question about the addresses that the other state has taken back,
@@ -98,9 +99,27 @@ func (r *request) askWhatIsStillSeen(i *session.Session, a officer.Answers) (*we
 	}
 	for _, q := range g.Questions {
 		if q.Name == schema.StillSeen {
-			d := &stillSeenPage{i.Name, a.Text(schema.To), a.Text(schema.Case), q.Choices}
-			return stillSeenTemplate.Show(r.Translate("step-continues"), d), nil
+			label, err := r.strictestLabelInCase(i, a.Text(schema.Case))
+			d := &stillSeenPage{i.Name, a.Text(schema.To), a.Text(schema.Case), q.Choices, label}
+			return stillSeenTemplate.Show(r.Translate("step-continues"), d), err
 		}
 	}
 	return nil, nil
+}
+
+// strictestLabelInCase returns the strictest label in the case of a statement, and at least AMBER.
+func (r *request) strictestLabelInCase(i *session.Session, id string) (hotline.TLP, error) {
+	_, in, err := i.Reader().FindCase(r.Context(), id)
+	if err != nil {
+		return 0, err
+	}
+	f, err := i.Reader().FileOfCase(r.Context(), *in)
+	if err != nil {
+		return 0, err
+	}
+	label := hotline.TLPAmber
+	for _, x := range f.Statements {
+		label = hotline.StrictestTLP(label, x.TLP)
+	}
+	return label, nil
 }

@@ -420,7 +420,7 @@ func (s *Reader) OpenQuestions(ctx context.Context) ([]view.Task, error) {
 			continue
 		}
 		list = append(list, view.Task{Count: 1, Action: view.FillForm, Form: hotline.KindPosition, Body: q.Asks,
-			Header: &hotline.Header{Kind: q.Kind, From: q.From, To: q.To},
+			Header: &hotline.Header{Kind: q.Kind, From: q.From, To: q.To, TLP: q.TLP},
 			DutyView: desk.DutyView{Subject: q.ID, Case: q.Case, Peer: q.From, Precedence: q.Precedence,
 				Status: q.Status, Opened: q.Time, Deadline: q.Count.Closes}})
 	}
@@ -461,9 +461,10 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 		if it.Code != "" || s.mergeSplitQuestion(ctx, list, &it) {
 			continue
 		}
-		_, _, asks, count, err := s.CountQuestion(ctx, it.ID.String())
+		_, st, asks, count, err := s.CountQuestion(ctx, it.ID.String())
 		switch {
 		case err == nil:
+			it.TLP = st.Label()
 			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
 		case failure.IsSingleStatementError(err):
 			s.Warn(failure.Skipped(it.Kind, it.ID, it.From, err))
@@ -485,6 +486,7 @@ func (s *Reader) mergeSplitQuestion(ctx context.Context, questions []view.Counte
 		}
 		_, st, err := s.Conn.Find(ctx, it.ID.String())
 		if err == nil && st.Header.Digest != nil && st.Header.Digest.String() == q.Count.Digest {
+			it.TLP = q.TLP
 			q.InboxItem, q.Count.Question = *it, it.ID.String()
 			return true
 		}

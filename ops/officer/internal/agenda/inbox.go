@@ -157,7 +157,7 @@ func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
 	s.setTitles(ctx, items, wanted, view.TitleOf)
 }
 
-// setTitles reads the body of each wanted item, and gives the item the title of that.
+// setTitles reads the body of each wanted item, and gives the item its title and label.
 func (s *Reader) setTitles(ctx context.Context, items []*desk.InboxItem, wanted func(*desk.InboxItem) bool,
 	title func(hotline.Body) string) {
 	ctx, cancel := context.WithTimeout(ctx, query.AdvisoryTimeout)
@@ -166,9 +166,9 @@ func (s *Reader) setTitles(ctx context.Context, items []*desk.InboxItem, wanted 
 		if !wanted(it) {
 			continue
 		}
-		_, _, body, err := s.Read(ctx, it.ID.String())
+		_, st, body, err := s.Read(ctx, it.ID.String())
 		if err == nil {
-			it.Title = title(body)
+			it.Title, it.TLP = title(body), st.Label()
 		} else if !failure.IsSingleStatementError(err) {
 			s.Warn(err)
 			return

@@ -194,8 +194,9 @@ func (c *Index) selectConversationPage(p hotline.Party, skip int) (page *view.Co
 // the log need not be the newest, because an envelope can deliver an old list late.
 const contactListsRead = 8
 
-// ContactsOf returns the newest contact points that a party has sent with a valid signature.
-func (s *Reader) ContactsOf(ctx context.Context, c *Index, p hotline.Party) ([]hotline.ContactPoint, error) {
+// ContactsOf returns the newest contact points that a party has sent with a valid signature, and
+// their label.
+func (s *Reader) ContactsOf(ctx context.Context, c *Index, p hotline.Party) ([]hotline.ContactPoint, hotline.TLP, error) {
 	var indexed []CaseEntry
 	c.mu.Lock()
 	if f := c.peers[p]; f != nil {
@@ -205,10 +206,11 @@ func (s *Reader) ContactsOf(ctx context.Context, c *Index, p hotline.Party) ([]h
 	list, err := s.readAndLinkEntries(ctx, new(CaseFile), new(history.Case), indexed)
 	var points []hotline.ContactPoint
 	var signed hotline.Time
+	var label hotline.TLP
 	for _, e := range list {
 		if body, ok := e.Body.(*hotline.Contacts); ok && e.Header.Issued >= signed && s.Verify(e.Statement) == nil {
-			points, signed = body.Points, e.Header.Issued
+			points, signed, label = body.Points, e.Header.Issued, e.Label()
 		}
 	}
-	return points, err
+	return points, label, err
 }

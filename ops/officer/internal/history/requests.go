@@ -30,6 +30,12 @@ func progressOf(q *casefile.Request) view.ReplyState {
 	if q.Answer != nil {
 		x.Reply = &q.Answer.ID
 	}
+	for _, y := range q.StandingAnswers() {
+		x.TLP = hotline.StrictestTLP(x.TLP, y.TLP)
+	}
+	if q.Confirmation != nil {
+		x.TLP = hotline.StrictestTLP(x.TLP, q.Confirmation.TLP)
+	}
 	if n := q.Details(hotline.ResultRefused).Ground; n != 0 {
 		x.Ground = hotline.FactCodes["ground"][n-1]
 		for _, y := range q.StandingAnswers() {

@@ -300,7 +300,18 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 		s.warn(failure.Skipped(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
 		return err != nil
 	})
-	return hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said), nil
+	count := hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said)
+	labels := map[string]hotline.TLP{}
+	for _, x := range said {
+		labels[x.Statement.ID.String()] = x.Statement.Label()
+	}
+	count.TLP = st.Label()
+	for n := range count.Positions {
+		x := &count.Positions[n]
+		x.TLP = labels[x.Statement]
+		count.TLP = hotline.StrictestTLP(count.TLP, x.TLP)
+	}
+	return count, nil
 }
 
 // LocateStatementInLogs pairs a statement with its index in each party's log, for counting

@@ -13,7 +13,7 @@ import (
 
 // cacheFormat is authenticated with the file. Change it when Record, IndexedKinds or foldAndRefang
 // changes: an older cache then fails to open, and is rebuilt from the log.
-const cacheFormat = "hotline/search-cache/4"
+const cacheFormat = "hotline/search-cache/5"
 
 func newAEAD(key []byte) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)
@@ -88,6 +88,7 @@ func (c *codec) readOrWriteRecord(r *Record) {
 	readOrWriteNumber(c, &r.Kind)
 	readOrWriteNumber(c, &r.Precedence)
 	readOrWriteNumber(c, &r.Status)
+	readOrWriteNumber(c, &r.TLP)
 	for _, n := range []*uint8{&r.Nature, &r.Incident, &r.State} {
 		readOrWriteNumber(c, n)
 	}

@@ -114,21 +114,15 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 	first := recordsOfCase[file.Opening().Index]
 	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
 		Precedence: first.Precedence, First: recordsOfCase[0].Time, Last: recordsOfCase[len(recordsOfCase)-1].Time,
-		Statements: len(recordsOfCase), Retracted: file.TakenBack(),
-		Title: first.Title, Opening: first.Opening}
+		Statements: len(recordsOfCase), Retracted: file.TakenBack()}
+	setHeading(&m, recordsOfCase[file.Subject().Index], first, recordsOfCase)
 	for _, r := range recordsOfCase {
-		m.Title, m.Opening = cmp.Or(m.Title, r.Title), cmp.Or(m.Opening, r.Opening)
-		if r.Nature != 0 {
-			m.Event = &hotline.Facts{Nature: r.Nature, Incident: r.Incident, State: r.State, Sectors: r.Sectors}
-		}
 		m.Precedence = min(m.Precedence, r.Precedence)
 		m.Parties = append(append(m.Parties, r.From), r.To...)
 	}
 	if len(file.Retractions()) > 0 {
 		m.Retracts = &file.ID
 	}
-	subject := recordsOfCase[file.Subject().Index]
-	m.Title, m.Opening = cmp.Or(subject.Title, m.Title), cmp.Or(prose.OwnWords(subject.Opening), m.Opening)
 	slices.Sort(m.Parties)
 	m.Parties = slices.Compact(m.Parties)
 	for n := range q {
@@ -144,6 +138,31 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 		}
 	}
 	return m
+}
+
+// setHeading gives a match the words by which it is named, and their label. What the subject of the
+// case lacks comes from its first statement, or else from a later one, whose label may be stricter.
+func setHeading(m *view.Match, subject, first *Record, all []*Record) {
+	m.Title, m.Opening, m.TLP = subject.Title, prose.OwnWords(subject.Opening), subject.TLP
+	for _, r := range slices.Concat([]*Record{first}, all) {
+		if m.Title == "" && r.Title != "" {
+			m.Title, m.TLP = r.Title, hotline.StrictestTLP(m.TLP, r.TLP)
+		}
+		if m.Opening == "" && r.Opening != "" {
+			m.Opening, m.TLP = r.Opening, hotline.StrictestTLP(m.TLP, r.TLP)
+		}
+	}
+	for _, r := range slices.Backward(all) {
+		if r.Nature == 0 {
+			continue
+		}
+		m.Event = &hotline.Facts{Nature: r.Nature, Incident: r.Incident, State: r.State, Sectors: r.Sectors}
+		namedByWords := m.Title != "" || m.Opening != "" && m.Kind != hotline.KindInquiry
+		if !namedByWords { // see view.Formatter.MatchHeading
+			m.TLP = hotline.StrictestTLP(m.TLP, r.TLP)
+		}
+		return
+	}
 }
 
 // MarkTakenBack marks the excerpts of a match that no longer stand in its case.
@@ -178,7 +197,7 @@ func fileOf(records []*Record) *casefile.File {
 
 // excerpt returns the place where the term matches the body of a record.
 func (t *searchTerm) excerpt(r *Record) (view.Excerpt, bool) {
-	e := view.Excerpt{Statement: r.ID, Kind: r.Kind, From: r.From}
+	e := view.Excerpt{Statement: r.ID, Kind: r.Kind, From: r.From, TLP: r.TLP}
 	if !t.matchesText(r.Normalized) && !slices.ContainsFunc(r.Networks, t.overlapsNetwork) {
 		e.Match = t.matchingIncidentLabel(r)
 		return e, e.Match != ""

@@ -28,6 +28,7 @@ type Record struct {
 	Kind       hotline.Kind
 	Precedence hotline.Precedence
 	Status     hotline.Status
+	TLP        hotline.TLP
 	From       hotline.Party
 	To         []hotline.Party
 
@@ -61,7 +62,7 @@ func IndexedKinds() (kinds []hotline.Kind) {
 func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotline.Body) Record {
 	h := &st.Header
 	r := Record{Index: index, Time: at, ID: st.ID.String(), Kind: h.Kind, Precedence: h.Precedence,
-		Status: h.Status, From: h.From, To: slices.Concat(h.To, h.Notify), Unreadable: body == nil}
+		Status: h.Status, TLP: st.Label(), From: h.From, To: slices.Concat(h.To, h.Notify), Unreadable: body == nil}
 	if in := st.InCase(); in != nil {
 		r.Case = in.Key()
 	}

@@ -124,6 +124,7 @@ func TestCacheKeepsEveryField(t *testing.T) {
 	x.Before = 7
 	r := &x.Records[len(x.Records)-1]
 	r.Index, r.Re, r.Unreadable, r.Nature, r.Incident, r.State = 300, "ab", true, 1, 2, 3
+	r.TLP = hotline.TLPRed
 	r.addObserved(r.Time, 0)
 	for field, value := range reflect.ValueOf(*r).Fields() {
 		if value.IsZero() {
