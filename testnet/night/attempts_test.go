@@ -125,7 +125,10 @@ func (r *partyRecord) endOfDuty(rung *hotline.Due, at hotline.Time) hotline.Time
 	for _, o := range r.duties {
 		isOfRung := o.Class == rung.Duty && o.Subject == rung.Subject && o.Peer == rung.Peer
 		if open := openSpan(o); isOfRung && open.from <= at && at < open.until {
-			return min(open.until, r.revised(o))
+			subject, _ := r.find(o.Subject)
+			it := &item{duty: o.Class, subject: subject, peers: []hotline.Party{o.Peer}, open: open}
+			r.endWithVisit(it)
+			return min(it.open.until, r.revised(o))
 		}
 	}
 	return 0
