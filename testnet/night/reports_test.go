@@ -71,6 +71,8 @@ func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *view.Repo
 
 // judge checks that each mark on a page is from a statement that the page is about, and that the
 // page is labelled as strictly as that. So an internal note, or another case, is a breach too.
+// One attack keeps one name along a trail, so the page of a request that we have passed on is also
+// about the request with which the trail began.
 func (c *reportsKeepLabels) judge(n *night) (list []breach) {
 	for _, x := range c.pages {
 		// The night's page also lists each statement that was rejected, with its first words.
@@ -78,21 +80,22 @@ func (c *reportsKeepLabels) judge(n *night) (list []breach) {
 		if x.in != nil {
 			log = acceptedStatements(log)
 		}
-		var statements []*hotline.Statement
+		var statements, origins []*hotline.Statement
 		for _, e := range log {
-			if e.Statement == nil {
+			if e.Statement == nil || e.Entry.Time > x.at {
 				continue
 			}
-			if in := e.Statement.InCase(); e.Entry.Time <= x.at && (x.in == nil || in != nil && *in == *x.in) {
+			switch in := e.Statement.InCase(); {
+			case x.in == nil || in != nil && *in == *x.in:
 				statements = append(statements, e.Statement)
+			case in != nil && *in == n.family(x.in) && e.Statement.Header.Kind == hotline.KindInquiry:
+				origins = append(origins, e.Statement)
 			}
 		}
 		for _, m := range x.marks {
-			var labels []hotline.TLP
-			for _, st := range statements {
-				if slices.Contains(n.contentOf(st).marks, m) {
-					labels = append(labels, st.Label())
-				}
+			labels := n.labelsOf(m, statements)
+			if labels == nil {
+				labels = n.labelsOf(m, origins)
 			}
 			if labels == nil {
 				list = append(list, breach{"a report shows what it is not about", x.party, x.at, fmt.Sprintf("%s is in the report of %v", m, x.in)})
@@ -110,6 +113,16 @@ func (c *reportsKeepLabels) judge(n *night) (list []breach) {
 		}
 	}
 	return list
+}
+
+// labelsOf returns the labels of those statements that hold a mark.
+func (n *night) labelsOf(m *mark, statements []*hotline.Statement) (labels []hotline.TLP) {
+	for _, st := range statements {
+		if slices.Contains(n.contentOf(st).marks, m) {
+			labels = append(labels, st.Label())
+		}
+	}
+	return labels
 }
 
 func isAsStrictAs(shown string, need hotline.TLP) bool {
