@@ -75,7 +75,7 @@ func changesOfOtherTerms() []termChange {
 	}
 	newKey := newMember("XB").Root.Public()
 	return []termChange{
-		{"ValidFrom", func(c *convention) { c.ValidFrom = 4102444800000 }, "in force from 2100-01-01"},
+		{"ValidFrom", func(c *convention) { c.ValidFrom = 4102444800000 }, "only on 2100-01-01"},
 		{"Name", func(c *convention) { c.Name = "<b>Another\u200b name" }, "<b>Another⟨U+200B⟩ name"},
 		{"Suite", func(c *convention) { c.Suite = hotline.Suite3 }, "suite 3"},
 		{"Amend.Den", func(c *convention) { c.Amend.Den = 11 }, "/11"},
@@ -314,5 +314,80 @@ func TestTermsThatApplied(t *testing.T) {
 				t.Errorf("%+v shows the two versions: %v, want %v", s, got, want)
 			}
 		}
+	}
+}
+
+// openingOf returns what a report says before its list of attacks.
+func openingOf(t *testing.T, r *Report) string {
+	t.Helper()
+	opening, _, _ := strings.Cut(conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.attacks"))
+	return opening
+}
+
+// Promise: a reply that was overdue stays "not done" when its asker leaves. So no party gets rid of
+// its silence by expelling the victim.
+func TestOverdueReplyStaysUndoneWhenTheAskerLeaves(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	q := c.say(c.requestToStop("XA"))
+	a.acknowledge(q)
+	term := hotline.Time(a.Convention.Terms.Reply.At(q.Header.Precedence))
+	w.pass(term + second)
+	a.tick()
+	w.amend(removing("XC"), a, b)
+	w.pass(3 * term) // the ledger drops the duty at its next rung
+	a.tick()
+	a.askToStop("XB") // a replay sees that only with a later entry
+	r := audited(t, w.exports()...)
+	isLifted := false
+	for v, err := range r.Verdicts() {
+		isLifted = isLifted || err == nil && v.Class == hotline.DutyReply && v.Overdue && v.Outcome == Lifted
+	}
+	isUndone := func(f Finding) bool { return f.Code == "not-done" && f.Duty == hotline.DutyReply.String() }
+	if got := conductIn(t, r, Selection{}).Parties[0].Findings; !isLifted || !slices.ContainsFunc(got, isUndone) {
+		t.Errorf("lifted: %v; XA has %+v", isLifted, got)
+	}
+}
+
+// Promise: the opening says what an amendment has spared a party that does not answer, and does not
+// tell of a future amendment as if it were in force.
+func TestOpeningSaysWhatAnAmendmentSpared(t *testing.T) {
+	t.Parallel()
+	en := codebook.Open(codebook.English)
+	for name, x := range map[string]struct {
+		change     func(*hotline.Convention)
+		want, lack string
+	}{
+		"the victim is expelled": {change: removing("XC"),
+			want: en.Text("audit.stops-asker-left", "party", "XA", "others", "XC"), lack: "only on"},
+		"the deadline is abolished": {change: func(c *hotline.Convention) { c.Terms.Reply[0] = 0 },
+			want: "after: " + en.Text("convention.none") + ")", lack: "only on"},
+		"the victim will be expelled": {change: func(c *hotline.Convention) {
+			removing("XC")(c)
+			c.ValidFrom = 4102444800000
+		}, want: en.Text("audit.amendment-later", "day", "2100-01-01"), lack: "XC°"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, a, b, c := newTrio(t, terms())
+			c.askToStop("XA")
+			w.amend(x.change, a, b)
+			if got := openingOf(t, audited(t, w.exports()...)); !strings.Contains(got, x.want) || strings.Contains(got, x.lack) {
+				t.Errorf("want %q, and not %q, in:\n%s", x.want, x.lack, got)
+			}
+		})
+	}
+}
+
+// Promise: a bar does not say "no word from the victim" if the victim has sent a sealed message.
+func TestBarTellsOfASealedWord(t *testing.T) {
+	t.Parallel()
+	w, _, _, c := newTrio(t, terms())
+	q := c.say(c.requestToStop("XA"))
+	noWord := "1 " + codebook.Open(codebook.English).Text("audit.stops-no-word")
+	wantText(t, openingOf(t, audited(t, w.exports()...)), noWord)
+	w.pass(second)
+	c.tell(c.about(hotline.KindInformation, q, "XA"), &hotline.Information{Text: "It continues."}, "O1")
+	if got := openingOf(t, audited(t, w.exports()...)); strings.Contains(got, noWord) {
+		t.Errorf("the report begins:\n%s", got)
 	}
 }

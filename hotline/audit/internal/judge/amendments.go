@@ -49,6 +49,27 @@ func termOf(t *hotline.Terms, duty hotline.Duty, p hotline.Precedence) hotline.T
 	return 0
 }
 
+// Relaxation says that an amendment has lengthened the term of a duty. After is 0 if it has
+// abolished the term.
+type Relaxation struct {
+	Duty          hotline.Duty
+	Before, After hotline.Time
+}
+
+// Relaxations returns, for each duty, the change at the highest precedence whose term is relaxed.
+func Relaxations(previous, next *hotline.Terms) (list []Relaxation) {
+	for duty := hotline.DutyAssess; duty <= hotline.DutyConsult; duty++ {
+		for p := hotline.Flash; p <= hotline.Routine; p++ {
+			before, after := termOf(previous, duty, p), termOf(next, duty, p)
+			if before != 0 && (after == 0 || after > before) {
+				list = append(list, Relaxation{duty, before, after})
+				break
+			}
+		}
+	}
+	return list
+}
+
 // shorteningOf returns the amendment that had shortened the term of a duty, or nil. It is nil too
 // if the export hides when the duty began.
 func (r *Report) shorteningOf(v *Verdict) *Shortening {

@@ -145,6 +145,12 @@ func (v *Verdict) Delay() hotline.Time {
 	return v.Late
 }
 
+// LeftUndone reports whether the deadline passed, and the party never did the duty. That stays so
+// if the duty is lifted afterwards, or a party could expel the victim that it has not answered.
+func (v *Verdict) LeftUndone() bool {
+	return v.Outcome == NotDone || v.Outcome == Lifted && v.Overdue && v.Role != Clock
+}
+
 // Routine reports whether the duty is a line or contact timer that never expired.
 func (v *Verdict) Routine() bool {
 	return v.Role == Clock && !v.Overdue && v.Class != hotline.DutyDeliver

@@ -18,7 +18,7 @@ import (
 // Limits on what the opening says of outvoted parties. The sections below it have the rest.
 const (
 	maxOutvoted       = 3 // amendments
-	maxOutvotedLapses = 3 // findings about missed deadlines, for each amendment
+	maxOutvotedLapses = 3 // missed or relaxed deadlines, for each amendment
 )
 
 // amendmentText says who signed an amendment, and what it changed.
@@ -39,16 +39,24 @@ type termsText struct {
 func (w translator) describeAmendment(a *tally.Amendment) amendmentText {
 	list := []string{w.book.Text("audit.amendment", "version", formatCount(a.Version),
 		"parties", w.partyNames(a.Signers))}
-	if a.From != "" {
-		list = append(list, w.book.Text("audit.amendment-day", "day", a.From))
-	}
-	list = append(list, w.sayOfAny("audit.amendment-unsigned", a.Unsigned),
+	list = append(list, w.describeBeginning(a), w.sayOfAny("audit.amendment-unsigned", a.Unsigned),
 		w.sayOfAny("audit.amendment-removes", a.Removed))
 	out := amendmentText{Text: w.joinSentences(list...)}
 	for _, change := range tally.ChangesOf(a, w.book) {
 		out.Changes = append(out.Changes, printableArticle(change))
 	}
 	return out
+}
+
+// describeBeginning says when an amendment comes into force, or is "" if that is not told.
+func (w translator) describeBeginning(a *tally.Amendment) string {
+	switch {
+	case a.From == "":
+		return ""
+	case a.Later:
+		return w.book.Text("audit.amendment-later", "day", a.From)
+	}
+	return w.book.Text("audit.amendment-day", "day", a.From)
 }
 
 // sayOfAny returns a sentence about parties, or "" if there are none.
@@ -73,15 +81,18 @@ func (w translator) describeOutvoted(c *tally.Conduct) (list []outvotedText, mor
 	all := slices.DeleteFunc(slices.Clone(c.Amendments), func(a tally.Amendment) bool { return a.Outvoted == nil })
 	more = max(0, len(all)-maxOutvoted)
 	for _, a := range all[more:] {
-		lapses := w.describeLapsesUnder(c, &a)
-		if omitted := truncateList(&lapses, maxOutvotedLapses); omitted > 0 {
-			lapses = append(lapses, w.book.Text("audit.more", "count", formatCount(omitted)))
+		effects := slices.Concat(w.describeLapsesUnder(c, &a), w.describeRelaxations(&a))
+		if omitted := truncateList(&effects, maxOutvotedLapses); omitted > 0 {
+			effects = append(effects, w.book.Text("audit.more", "count", formatCount(omitted)))
+		}
+		if a.Later {
+			effects = append(effects, w.describeBeginning(&a))
 		}
 		list = append(list, outvotedText{
 			Lead: w.book.Text("audit.outvoted-party", "version", formatCount(a.Version),
 				"parties", w.partyNames(a.Outvoted)),
 			Text: w.joinSentences(w.sayOfAny("audit.outvoted-by", a.Signers),
-				w.sayOfAny("audit.amendment-removes", a.Removed), w.joinSentences(lapses...)),
+				w.sayOfAny("audit.amendment-removes", a.Removed), w.joinSentences(effects...)),
 		})
 	}
 	return list, more
@@ -98,6 +109,16 @@ func (w translator) describeLapsesUnder(c *tally.Conduct, a *tally.Amendment) (l
 				list = append(list, w.underStatus(hotline.StatusByName(f.Status), text))
 			}
 		}
+	}
+	return list
+}
+
+// describeRelaxations tells of the deadlines that an amendment has lengthened or abolished. They
+// leave no trace among the missed ones.
+func (w translator) describeRelaxations(a *tally.Amendment) (list []string) {
+	for _, x := range tally.RelaxedBy(a) {
+		list = append(list, w.book.Text("audit.amendment-relaxes", "duty", string(w.renderCode("duty", x.Duty.String())),
+			"before", w.describeTerm(x.Before), "term", w.describeTerm(x.After)))
 	}
 	return list
 }
@@ -129,7 +150,8 @@ func (w translator) describeEffectsOfAmendments(p hotline.Party, f *tally.Findin
 		}
 	}
 	if f.AfterLeaving > 0 {
-		list = append(list, w.book.Text("audit.after-leaving", "count", formatCount(f.AfterLeaving)))
+		list = append(list, w.book.Text("audit.after-leaving", "parties", w.partyNames(f.Left),
+			"count", formatCount(f.AfterLeaving)))
 	}
 	return list
 }
@@ -143,12 +165,15 @@ func (w translator) describeShortening(p hotline.Party, s *judge.Shortening) str
 }
 
 func (w translator) describeShorterTerm(s *judge.Shortening) string {
-	before := w.book.Text("convention.none")
-	if s.Before != 0 {
-		before = string(w.renderDuration(s.Before))
+	return w.book.Text("audit.shortened", "version", formatCount(s.Version), "before", w.describeTerm(s.Before),
+		"term", w.describeTerm(s.Term))
+}
+
+func (w translator) describeTerm(term hotline.Time) string {
+	if term == 0 {
+		return w.book.Text("convention.none")
 	}
-	return w.book.Text("audit.shortened", "version", formatCount(s.Version), "before", before,
-		"term", string(w.renderDuration(s.Term)))
+	return string(w.renderDuration(term))
 }
 
 func (w translator) writeAmendments(out io.Writer, c *conclusion) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -19,7 +20,8 @@ type bar struct {
 	Total   uint64
 	Percent uint64 // its length, beside the longest
 	Notes   []string
-	// Unanswered says that the party owes an overdue reply, and who says so.
+	// Unanswered says that the party owes an overdue reply, and who says so, or that an amendment
+	// has spared it a reply.
 	Unanswered []findingText
 }
 
@@ -53,7 +55,11 @@ func (w translator) describeBars(s *tally.Stops, conduct *tally.Conduct) (bars [
 			continue
 		}
 		for _, part := range s.Bars[p.Party] {
-			b.Parts = append(b.Parts, barPart{part, w.sayOfStops(part.Stands), w.explain(printableParty(p.Party), part)})
+			says := w.sayOfStops(part.Stands)
+			if part.Sealed {
+				says = w.sayOfStops("sealed-word")
+			}
+			b.Parts = append(b.Parts, barPart{part, says, w.explain(printableParty(p.Party), part)})
 		}
 		b.Unanswered = w.describeUnanswered(conductOf(conduct, p.Party))
 		note := func(name, value string) {
@@ -78,8 +84,15 @@ func (w translator) describeBars(s *tally.Stops, conduct *tally.Conduct) (bars [
 func (w translator) describeUnanswered(p *tally.PartyConduct) (list []findingText) {
 	for i := range p.Findings {
 		f := &p.Findings[i]
-		isUnanswered := f.Code == tally.NotDone && f.Duty == hotline.DutyReply.String()
-		if !isUnanswered || f.Status != hotline.Actual.String() {
+		if f.Status != hotline.Actual.String() {
+			continue
+		}
+		askers := slices.DeleteFunc(slices.Clone(f.Left), func(x hotline.Party) bool { return x == p.Party })
+		if f.Code == tally.NoOutcome && len(askers) > 0 {
+			text := w.sayOfStops("asker-left", "party", printableParty(p.Party), "others", w.partyNames(askers))
+			list = append(list, findingText{Text: text})
+		}
+		if f.Code != tally.NotDone || f.Duty != hotline.DutyReply.String() {
 			continue
 		}
 		sentences := []string{w.describeLapse(p.Party, f)}

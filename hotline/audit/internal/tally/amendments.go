@@ -14,7 +14,8 @@ import (
 // Amendment is a version of the convention after the first.
 type Amendment struct {
 	Version uint64          `json:"version"`
-	From    string          `json:"from,omitempty"` // the UTC day on which it comes into force
+	From    string          `json:"from,omitempty"`  // the UTC day on which it comes into force
+	Later   bool            `json:"later,omitempty"` // that is after the end of the logs
 	Signers []hotline.Party `json:"signers"`
 	// Unsigned holds the members of the version before that did not sign, and Outvoted those of
 	// them that had a say in it.
@@ -36,6 +37,14 @@ func ChangesOf(a *Amendment, b *codebook.Book) []string {
 	return articles.Changes(b, a.previous, a.next)
 }
 
+// RelaxedBy returns the deadlines that a has lengthened or abolished, unless a was read from JSON.
+func RelaxedBy(a *Amendment) []judge.Relaxation {
+	if a.next == nil {
+		return nil
+	}
+	return judge.Relaxations(&a.previous.Terms, &a.next.Terms)
+}
+
 // ShortenedCount counts the missed deadlines of a finding that one amendment had shortened alike.
 type ShortenedCount struct {
 	judge.Shortening
@@ -51,9 +60,24 @@ func (f *Finding) addShortened(s judge.Shortening) {
 	f.Shortened[i].Count++
 }
 
-// fallsAfterLeaving reports whether one of the parties to a duty has left by its deadline.
-func fallsAfterLeaving(r *judge.Report, v *judge.Verdict) bool {
-	return r.LeftBy(v.Party, v.Due) != nil || r.LeftBy(v.Peer, v.Due) != nil
+// leaversOf returns those parties to a duty that have left by its deadline.
+func leaversOf(r *judge.Report, v *judge.Verdict) (left []hotline.Party) {
+	for _, p := range []hotline.Party{v.Party, v.Peer} {
+		if r.LeftBy(p, v.Due) != nil {
+			left = append(left, p)
+		}
+	}
+	return left
+}
+
+// addAfterLeaving counts a deadline, if any of its parties had left by then.
+func (f *Finding) addAfterLeaving(left []hotline.Party) {
+	if left != nil {
+		f.AfterLeaving++
+	}
+	for _, p := range left {
+		f.Left = withParty(f.Left, p)
+	}
 }
 
 // EndOfSelection returns the first moment after what a report covers.
@@ -66,11 +90,13 @@ func EndOfSelection(r *judge.Report) hotline.Time {
 // that it changed.
 func (c *conductCounter) countAmendments() {
 	versions := c.report.ConventionVersions()
+	_, last := c.report.TimeSpan()
 	for i, v := range versions {
 		if i == 0 || !c.selection.Overlaps(v.ValidFrom, v.ValidFrom) {
 			continue
 		}
 		a := describeAmendment(versions[i-1], v, c.report.Signers(i))
+		a.Later = v.ValidFrom > last
 		c.Amendments = append(c.Amendments, a)
 		for _, p := range a.Signers {
 			c.noteAmendment(p, Amended, v.Version)

@@ -30,6 +30,8 @@ type BarPart struct {
 	CannotTell judge.Dispute `json:"cannot_tell,omitzero"`
 	// OwnRefusal is set if the party's last answer is a refusal that cannot be a further state's.
 	OwnRefusal bool `json:"own_refusal,omitempty"`
+	// Sealed is set in a part "no_word" if the victim has sent messages that the audit cannot read.
+	Sealed bool `json:"sealed,omitempty"`
 }
 
 var barOrder = []string{"traffic_continues", "no_word", "confirmed_ended", "withdrawn"}
@@ -54,6 +56,7 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	if a.PassedOn {
 		p.PassedOnBy = a.Victim
 	}
+	p.Sealed = p.Stands == "no_word" && !a.PassedOn && a.Unread+a.UnreadSinceRequest > 0
 	switch {
 	case a.Reply == "" || a.Reply == casefile.NoResult:
 		p.Answer = "none"
@@ -104,7 +107,7 @@ func addToBar(bar []BarPart, p BarPart) []BarPart {
 			slices.Compare(a.PassedOnTo, b.PassedOnTo), cmp.Compare(a.PassedOnBy, b.PassedOnBy), cmp.Compare(a.Answer, b.Answer),
 			cmp.Compare(a.HadAnswered, b.HadAnswered), cmp.Compare(a.CannotTell.From, b.CannotTell.From),
 			cmp.Compare(a.CannotTell.To, b.CannotTell.To), cmp.Compare(a.CannotTell.Answer, b.CannotTell.Answer),
-			CompareBool(a.OwnRefusal, b.OwnRefusal))
+			CompareBool(a.OwnRefusal, b.OwnRefusal), CompareBool(a.Sealed, b.Sealed))
 	})
 	if !found {
 		bar = slices.Insert(bar, i, p)

@@ -8,8 +8,8 @@ type outcomeColumn uint8
 
 const (
 	ColumnInTime outcomeColumn = iota
-	// columnLate holds duties that became overdue and were then done, withdrawn, lifted or no
-	// longer shown.
+	// columnLate holds duties that became overdue and were then done, withdrawn or no longer
+	// shown.
 	columnLate
 	// ColumnNotDone holds duties past their deadline that are not done at the end of the log.
 	ColumnNotDone
@@ -20,7 +20,7 @@ const (
 
 func ColumnOf(v *judge.Verdict) outcomeColumn {
 	switch {
-	case v.Outcome == judge.NotDone:
+	case v.LeftUndone():
 		return ColumnNotDone
 	case v.Overdue || v.Outcome == judge.DoneLate:
 		return columnLate

@@ -90,8 +90,9 @@ type Finding struct {
 	// NotYetDue is how many of the requests without an outcome were still within their term.
 	NotYetDue uint64 `json:"not_yet_due,omitempty"`
 	// AfterLeaving is how many of those requests, or of the missed deadlines, were due only after
-	// one of the two parties had left the convention.
-	AfterLeaving uint64 `json:"after_leaving,omitempty"`
+	// one of the two parties had left the convention. Left holds the parties that had.
+	AfterLeaving uint64          `json:"after_leaving,omitempty"`
+	Left         []hotline.Party `json:"left,omitempty"`
 	// Shortened counts the missed deadlines whose term an amendment had shortened.
 	Shortened []ShortenedCount `json:"shortened,omitempty"`
 	// Others are the parties whose logs are the source, or else the other parties in the fact.

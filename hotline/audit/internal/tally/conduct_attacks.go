@@ -78,15 +78,14 @@ func (c *conductCounter) countNotYetDue() error {
 		if judge.OwedDutyClass(&v) != hotline.DutyReply || v.Retracted != nil {
 			continue
 		}
-		hasLeft := fallsAfterLeaving(whole, &v)
-		if !hasLeft && (v.Outcome != judge.Running || v.Due <= last) {
+		left := leaversOf(whole, &v)
+		if left == nil && (v.Outcome != judge.Running || v.Due <= last) {
 			continue
 		}
 		key := owedReply{v.Subject, v.Party}
 		for _, f := range c.unanswered[key] {
-			if hasLeft {
-				f.AfterLeaving++
-			} else {
+			f.addAfterLeaving(left)
+			if left == nil {
 				f.NotYetDue++
 			}
 		}

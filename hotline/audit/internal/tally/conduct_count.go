@@ -196,7 +196,7 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	switch {
 	case v.Automatic:
 		key.code = Automatic
-	case v.Outcome == judge.NotDone:
+	case v.LeftUndone():
 		key.code = NotDone
 	}
 	f := c.add(v.Party, key, by, v.Case)
@@ -204,9 +204,7 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	if v.Shortened != nil {
 		f.addShortened(*v.Shortened)
 	}
-	if fallsAfterLeaving(c.report, v) {
-		f.AfterLeaving++
-	}
+	f.addAfterLeaving(leaversOf(c.report, v))
 	if judge.OwedDutyClass(v) == hotline.DutyAcknowledge {
 		if f.Senders = withParty(f.Senders, v.Peer); v.Case == "" {
 			noteCase(&f.Statements, &f.MoreStatements, v.Statement)

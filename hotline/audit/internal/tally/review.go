@@ -108,8 +108,7 @@ type ReviewCount struct {
 	Log    hotline.Party `json:"log"` // owner of the log that shows the duties
 	Owed   uint64        `json:"owed"`
 	InTime uint64        `json:"in_time"`
-	// Late counts duties that became overdue and were then done, withdrawn, lifted or no longer
-	// shown.
+	// Late counts duties that became overdue and were then done, withdrawn or no longer shown.
 	Late uint64 `json:"late"`
 	// NotDone counts duties past their deadline that are not done at the end of the log.
 	NotDone   uint64 `json:"not_done"`
