@@ -46,14 +46,16 @@ var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.on
 	"write.adds-traffic", "write.passes-sources", "write.final-words", "write.refused-by", "write.asks-permission",
 	"write.disowned-further", "write.passes-back", "console.word-source", "console.word-traffic", "console.word-ongoing",
 	"console.word-contained", "console.word-marks-ended", "console.word-leads-to", "write.reason-not-passed",
-	"write.not-found-further", "write.flood-forged", "write.flood-sample", "write.flood-list"}
+	"write.not-found-further", "write.flood-forged", "write.flood-sample", "write.flood-list",
+	"write.lists-again"}
 
 // IsStock reports whether a text is one of the sentences that a desk proposes, and that say nothing
 // of their own.
 func IsStock(text, tag string) bool {
 	b := codebook.Open(cmp.Or(deskLanguage(tag), codebook.English))
 	stock := []codebook.Key{"write.stop-question", "write.onward-question", "write.adds-traffic", "write.passes-sources",
-		"write.replaces-ours", "write.final-words", "write.flood-forged", "write.flood-sample", "write.flood-list"}
+		"write.replaces-ours", "write.final-words", "write.flood-forged", "write.flood-sample", "write.flood-list",
+		"write.lists-again"}
 	return slices.ContainsFunc(stock, func(k codebook.Key) bool { return text == codebook.WithoutIsolates(b.Text(k)) })
 }
 

@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // tryForm fills in a form as a command does. about may be nil.
@@ -126,6 +128,51 @@ func TestVictimCorrectsItsRequest(t *testing.T) {
 			t.Errorf("%+v: requests %v in %+v", c, m.Requests, q)
 		}
 		d.expectRetracted(m, inEnglish().Text("write.check-asks-anew", "id", request.ID.Short()))
+	}
+}
+
+// Promise: a correction unblocks only the wrong value. Each reader keeps all others, even if the one
+// new request has no room for them, or a stricter label.
+func TestCorrectionUnblocksNoOtherSource(t *testing.T) {
+	many := func(block, count int) (sources []string) {
+		for n := range count {
+			sources = append(sources, fmt.Sprintf("198.18.%d.%d", block, n+1))
+		}
+		return sources
+	}
+	for name, c := range map[string]struct {
+		first, second []string
+		label         hotline.TLP // of the second request
+		omitted       uint64
+		further       int
+	}{
+		"room for all":     {many(1, 3), many(2, 3), hotline.TLPAmber, 0, 0},
+		"no room":          {many(1, 40), many(2, 40), hotline.TLPAmber, 0, 1},
+		"a newer sample":   {many(1, 63), many(2, 63), hotline.TLPAmber, 500, 1},
+		"a stricter label": {many(1, 1), many(2, 1), hotline.TLPRed, 0, 1},
+	} {
+		d := newMemoryDesk(t)
+		request := d.ask("XA", "XB", append(c.first, firstSource)...)
+		again := inquiryAbout(append(c.second, firstSource)...)
+		again.Traffic.Omitted = c.omitted
+		d.say("XA", "XB", hotline.KindInquiry, again, toStop, inCaseOf(request), withLabel(c.label))
+		m := d.fillForm(hotline.KindSupplement, request, takingBack(firstSource))
+		s := d.session
+		further, err := (&compose.Composer{Profile: profile.New(s.Settings, s.Documents, s.Self, s.Now, nil)}).Relistings(m)
+		d.must(err)
+		var all, amber []string
+		for _, x := range append(further, m) {
+			all = append(all, casefile.Listed(x.Body)...)
+			if x.TLP >= hotline.TLPAmber {
+				amber = append(amber, casefile.Listed(x.Body)...)
+			}
+		}
+		if len(further) != c.further || !seq.Covers(all, c.second) || !seq.Covers(amber, c.first) || slices.Contains(all, firstSource) {
+			t.Errorf("%s: %d further messages; they and the request list %q", name, len(further), all)
+		}
+		if c.label != hotline.TLPAmber && seq.Overlap(amber, c.second) {
+			t.Errorf("%s: a reader of AMBER gets %q", name, amber)
+		}
 	}
 }
 

@@ -125,7 +125,7 @@ func (c *correction) without(t hotline.Traffic) hotline.Traffic {
 	}
 	t = c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
 	if len(c.Lists) > 0 {
-		t.Omitted = countUnsampled(c.Relist, t.Rows)
+		t.Omitted = uint64(len(unsampled(c.Relist, t.Rows)))
 	}
 	return t
 }

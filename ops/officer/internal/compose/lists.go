@@ -42,16 +42,16 @@ func RetractionOfList(m *Message, list *history.Entry) *Message {
 // ReleaserOfRelist returns the second officer for the list that a correction sends anew, or nil.
 func ReleaserOfRelist(m *Message) *hotline.Officer { return cmp.Or(m.retractsWith, m.Cosigner) }
 
-// countUnsampled counts the rows of a list whose source and target are in no row of a sample.
-func countUnsampled(list, sample []hotline.TrafficRow) (n uint64) {
+// unsampled returns the rows of a list whose source and target are in no row of a sample.
+func unsampled(list, sample []hotline.TrafficRow) (rest []hotline.TrafficRow) {
 	sampled := map[[2]string]bool{}
 	for _, row := range sample {
 		sampled[[2]string{row.Source, row.Target}] = true
 	}
 	for _, row := range list {
 		if !sampled[[2]string{row.Source, row.Target}] {
-			n++
+			rest = append(rest, row)
 		}
 	}
-	return n
+	return rest
 }

@@ -21,20 +21,21 @@ import (
 
 // Check is the part of a review that comes before every signature. A nil Check has found nothing.
 type Check struct {
-	found     Result
-	label     hotline.TLP          // the widest label of the statements
-	retracts  []*history.Entry     // what a correction retracts
-	elsewhere []*history.Entry     // our statements that go on naming what it takes back
-	lost      []hotline.TrafficRow // whose targets it takes back with their wrong sources
-	waiting   []hotline.ID         // drafted reports that a new one does not build on
-	withheld  []compose.Withholding
-	missing   []compose.Withholding // withheld, as far as a releaser can tell
-	refusal   error                 // why a draft cannot be released
-	relisted  []string              // values that we have taken back as wrong
-	draft     *view.Draft           // what was checked, if it is a draft
-	news      []news                // from victims, since a draft was written
-	later     []laterWord
-	relists   bool // a correction sends a list of sources anew
+	found      Result
+	label      hotline.TLP          // the widest label of the statements
+	retracts   []*history.Entry     // what a correction retracts
+	elsewhere  []*history.Entry     // our statements that go on naming what it takes back
+	lost       []hotline.TrafficRow // whose targets it takes back with their wrong sources
+	waiting    []hotline.ID         // drafted reports that a new one does not build on
+	withheld   []compose.Withholding
+	missing    []compose.Withholding // withheld, as far as a releaser can tell
+	refusal    error                 // why a draft cannot be released
+	relisted   []string              // values that we have taken back as wrong
+	draft      *view.Draft           // what was checked, if it is a draft
+	news       []news                // from victims, since a draft was written
+	later      []laterWord
+	relists    bool // a correction sends a list of sources anew
+	listsAgain bool // see compose.UnsaidBy
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -107,6 +108,9 @@ func (c *Check) addTo(all *cautions) {
 	}
 	if c.relists {
 		all.say(Retracts, "write.check-relists")
+	}
+	if c.listsAgain {
+		all.say(Retracts, "write.check-lists-again")
 	}
 	if len(c.lost) > 0 {
 		targets, example := seq.Map(c.lost, func(r hotline.TrafficRow) string { return r.Target }), c.lost[0]
@@ -235,7 +239,7 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 	}
 	c := &Check{label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
 		retracts: slices.Concat(x.Retract, x.Lists, compose.ListsRetractedWith(m)), relists: len(x.Relist) > 0,
-		withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
+		listsAgain: compose.UnsaidBy(m) != nil, withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
 	for _, part := range compose.SplitByAddressees(m) {
 		c.compare(known, new(part.Header()), part.Body)
 	}

@@ -66,7 +66,11 @@ func (s *Sealer) Seal(ctx context.Context, m *compose.Message, found *review.Che
 	if err != nil {
 		return nil, err
 	}
-	u.Further = slices.Concat(u.Further, more, lists)
+	again, err := s.relistingParts(ctx, m, u.Header.Issued)
+	if err != nil {
+		return nil, err
+	}
+	u.Further = slices.Concat(u.Further, again, more, lists)
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
 		part.check = found
 	}
@@ -258,6 +262,20 @@ func (s *Sealer) correctionParts(ctx context.Context, m *compose.Message, issued
 		}
 		x.Status, x.Case, x.Cosigner = m.Status, m.Case, cmp.Or(x.Cosigner, m.Cosigner)
 		u, err := s.buildUnsigned(ctx, x, at)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, u)
+	}
+	return list, err
+}
+
+// relistingParts returns the statements of [compose.Composer.Relistings]. They are dated before the
+// correction, whose retractions would otherwise be taken for theirs.
+func (s *Sealer) relistingParts(ctx context.Context, m *compose.Message, issued hotline.Time) (list []*Unsigned, err error) {
+	parts, err := s.composer().Relistings(m)
+	for _, x := range parts {
+		u, err := s.buildUnsigned(ctx, x, issued-1)
 		if err != nil {
 			return nil, err
 		}
