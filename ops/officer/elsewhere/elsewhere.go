@@ -30,6 +30,8 @@ type Result struct {
 type Attack struct {
 	*view.Attack
 	Values []string
+	// TLP also covers Values. A follow-up may have added one under a stricter label than the row has.
+	TLP hotline.TLP
 }
 
 // AttacksListing returns those of the open attacks that list some of the values, each case once.
@@ -42,21 +44,32 @@ func AttacksListing(open []view.Attack, values []string) (list []Attack) {
 			continue
 		}
 		compared[a.ID] = true
-		var shared []string
-		for _, theirs := range standingIn(a.Listings.Addresses()) {
-			for _, ours := range wanted {
-				if theirs.covers(ours) {
-					shared = append(shared, ours.text)
-				} else if ours.covers(theirs) {
-					shared = append(shared, theirs.text)
-				}
+		x := Attack{Attack: a, TLP: a.TLP}
+		for _, l := range a.Listings.Addresses() {
+			if shared := sharedBy(wanted, l); shared != nil {
+				x.Values, x.TLP = append(x.Values, shared...), hotline.StrictestTLP(x.TLP, l.TLP)
 			}
 		}
-		if shared != nil {
-			list = append(list, Attack{a, seq.Unique(shared)})
+		if x.Values != nil {
+			x.Values = seq.Unique(x.Values)
+			list = append(list, x)
 		}
 	}
 	return list
+}
+
+// sharedBy returns what some blocks have in common with a listing that stands.
+func sharedBy(blocks []block, l indicators.Listing) (shared []string) {
+	for _, theirs := range standingIn([]indicators.Listing{l}) {
+		for _, ours := range blocks {
+			if theirs.covers(ours) {
+				shared = append(shared, ours.text)
+			} else if ours.covers(theirs) {
+				shared = append(shared, theirs.text)
+			}
+		}
+	}
+	return shared
 }
 
 // Of compares the listings of a case with the open attacks of its status. unread counts
@@ -173,11 +186,17 @@ func (a Attack) isOurRequest() bool {
 		!slices.Contains(a.Parties, x.Victim)
 }
 
-// valuesIn returns those of the attack's values that a listing covers.
+// valuesIn returns those of the attack's values that a listing covers. One that is only a part of
+// the listing is news from the other case, so it has that label if it is stricter.
 func (a Attack) valuesIn(l indicators.Listing) (values []string) {
 	for _, b := range blocksOf(blamedBy(l)) {
 		for _, other := range blocksOf(a.Values...) {
-			if b.covers(other) {
+			isStricterNews := b != other && a.TLP != 0 && a.TLP < l.TLP
+			switch {
+			case !b.covers(other):
+			case isStricterNews:
+				values = append(values, other.text+" ("+a.TLP.String()+")")
+			default:
 				values = append(values, other.text)
 			}
 		}

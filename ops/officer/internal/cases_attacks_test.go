@@ -10,7 +10,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -64,6 +66,38 @@ func TestRequestTakesUpAReport(t *testing.T) {
 	}
 	d.say("XA", "XB", hotline.KindText, &hotline.Note{Text: casefile.Phrase(hotline.TrafficEnded)}, inCaseOf(report))
 	d.expectRows("")
+}
+
+// correctReport logs a correction by XB that leaves only one source in its report.
+func (d *memoryDesk) correctReport(report *hotline.Statement, source string, label hotline.TLP) {
+	again := d.receiveReport(trafficFrom(source), inCaseOf(report), withLabel(label))
+	d.say("XB", "XA", hotline.KindRetract, &hotline.Words{Text: "Wrong."}, inCaseOf(report), hotlinetest.Re(report.ID),
+		withLabel(label), func(h *hotline.Header) { h.Issued, h.Reason = again.Header.Issued, "mistaken" })
+}
+
+// Promise: the row of our request names a source that the reporting state has since taken back.
+func TestRowTellsOfAReportersCorrection(t *testing.T) {
+	d := newMemoryDesk(t)
+	report := d.receiveReport(trafficFrom(firstSource, secondSource))
+	d.ask("XA", "XC", firstSource, secondSource)
+	d.correctReport(report, firstSource, hotline.TLPAmber)
+	row := d.expectRows("XA<XC+: [XC] stop")[0]
+	remarks := strings.Join(inEnglish().AttackText(&row, "XA").StepTexts, " ")
+	if !strings.Contains(remarks, secondSource) || strings.Contains(remarks, firstSource) {
+		t.Errorf("the remarks are %q", remarks)
+	}
+}
+
+// Promise: a task that names wrong values has their label, even if its statement was not read for it.
+func TestTaskHasTheLabelOfItsWrongValues(t *testing.T) {
+	d := newMemoryDesk(t)
+	report := d.receiveReport(trafficFrom(firstSource, secondSource), withLabel(hotline.TLPRed))
+	d.correctReport(report, firstSource, hotline.TLPRed)
+	task := view.Task{DutyView: desk.DutyView{Subject: report.ID}}
+	history.MarkTask(&task, d.expectRows("XA<XB: [XA] ask")[0].File)
+	if task.Wrong == nil || task.TLP() != hotline.TLPRed {
+		t.Errorf("%q under %v", task.Wrong, task.TLP())
+	}
 }
 
 // Promise: after "not our network", a later request for the same sources to another state stands

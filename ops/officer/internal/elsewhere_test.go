@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/elsewhere"
@@ -39,5 +40,27 @@ func TestAttacksShareAnAddressInAnySpelling(t *testing.T) {
 				t.Errorf("%q share %q, want %q", pair, got, x.want)
 			}
 		}
+	}
+}
+
+type listings []indicators.Listing
+
+func (l listings) Addresses() []indicators.Listing { return l }
+
+// Promise: an attack's shared values stand under their own label, if that is stricter than its row's.
+func TestSharedValuesKeepTheirLabel(t *testing.T) {
+	const green, red = "198.51.100.31", "198.51.100.99"
+	open := []view.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, TLP: hotline.TLPGreen, Listings: listings{
+		{Indicator: green, State: indicators.Added, TLP: hotline.TLPGreen},
+		{Indicator: red, State: indicators.Added, TLP: hotline.TLPRed}}}}
+	for value, want := range map[string]hotline.TLP{green: hotline.TLPGreen, "198.51.100.0/24": hotline.TLPRed} {
+		if got := elsewhere.AttacksListing(open, []string{value})[0].TLP; got != want {
+			t.Errorf("what is shared with %s is %s, want %s", value, got, want)
+		}
+	}
+	ours := []indicators.Listing{{Network: "198.51.100.0/24", State: indicators.Retracted, TLP: hotline.TLPAmber}}
+	found := elsewhere.Result{Attacks: elsewhere.AttacksListing(open, []string{ours[0].Network})}
+	if advice := strings.Join(found.Advice(inEnglish(), ours), " "); !strings.Contains(advice, red+" (TLP:RED)") {
+		t.Errorf("the advice is %q", advice)
 	}
 }

@@ -58,8 +58,10 @@ type Task struct {
 	// Corrected is set instead if a correction has only taken back the values in Wrong.
 	Corrected bool
 	Wrong     []string
-	Outdated  bool   // the draft would undo what we have sent since it was written
-	BlockedBy string // the author of a draft who can no longer sign it, or ""
+	// Quoted is the label of Wrong and Added, which are known even if Header was not read.
+	Quoted    hotline.TLP `json:"-"`
+	Outdated  bool        // the draft would undo what we have sent since it was written
+	BlockedBy string      // the author of a draft who can no longer sign it, or ""
 	// Stalled is set if the group turns to this officer about a draft that they cannot release.
 	Stalled bool
 	Call    *desk.CallView // the open call for the duty director, if it was read

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // Attack is the row of one attack, which every list shows. [Formatter.AttackText] words it.
@@ -22,6 +23,8 @@ type Attack struct {
 	// told us of the same addresses, or another state has disowned them.
 	Cases     []hotline.CaseID
 	Reporters []hotline.Party
+	// TakenBack holds the values that our request lists, and that one of Reporters has corrected.
+	TakenBack []string `json:",omitempty"`
 	// Header and Body are those of the statement that names the case, or nil.
 	Header *hotline.Header
 	Body   hotline.Body
@@ -99,6 +102,10 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	}
 	if t.StepTexts = p.remarksOn(&a.First); t.Advice != "" {
 		t.StepTexts = append(t.StepTexts, t.Advice)
+	}
+	if a.TakenBack != nil {
+		t.StepTexts = slices.Concat(t.StepTexts, prose.TakenBack(p.Book, a.TakenBack),
+			[]string{p.Text("console.attack-correct-too")})
 	}
 	if x := &a.First; x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !x.OwesReply() {
 		t.StepTexts = append(t.StepTexts, p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other)))

@@ -15,8 +15,8 @@ func (p *Formatter) Labelled(label hotline.TLP, text string) string {
 
 // TLP returns the strictest label of what a task quotes, or 0 if its statement was not read.
 func (t *Task) TLP() (label hotline.TLP) {
-	if t.Header != nil {
-		label = t.Header.TLP
+	if label = t.Quoted; t.Header != nil {
+		label = hotline.StrictestTLP(label, t.Header.TLP)
 	}
 	if t.Correction != nil {
 		label = hotline.StrictestTLP(label, t.Correction.Label())

@@ -159,6 +159,7 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 			}
 			if x.First.Report != nil {
 				into.Reporters = history.SortedParties(append(into.Reporters, x.First.Other))
+				into.TakenBack = seq.Union(into.TakenBack, takenBackByReporter(x, into))
 			}
 		}
 	}
@@ -168,6 +169,18 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 		}
 	}
 	return kept
+}
+
+// takenBackByReporter returns the sources of our request that a third state has since taken out of
+// its report. The request is in a case of its own, so nothing else would show that there.
+func takenBackByReporter(report, request *view.Attack) (values []string) {
+	for _, c := range report.File.Corrections() {
+		if wrong, _ := c.Wrong(); c.Main.From == report.First.Other {
+			values = append(values, seq.Without(wrong, report.First.Sources()...)...)
+		}
+	}
+	listed := request.First.Sources()
+	return slices.DeleteFunc(values, func(value string) bool { return !slices.Contains(listed, value) })
 }
 
 func hasStep(a *view.Attack, do casefile.Action) bool {

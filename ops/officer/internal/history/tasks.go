@@ -164,6 +164,6 @@ func MarkTask(t *view.Task, f *casefile.File) {
 	if x := f.Find(t.Subject); x != nil && t.Correction == nil {
 		t.Retracted = f.Retracted(x) && !f.Stands(x)
 		t.Corrected = f.CorrectedBy(x.ID) != nil
-		t.Wrong = f.WrongIn(x)
+		t.Wrong, t.Quoted = f.WrongIn(x), x.TLP
 	}
 }
