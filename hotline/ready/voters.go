@@ -14,7 +14,7 @@ func unlistedVoters(voters []string, d *hotline.Directory) []string {
 }
 
 // warnOfDroppedVoters returns a warning if the group could not follow a proposed directory at once.
-// A leader removes no voter while fewer than half of the voters are in the directory.
+// If most voters leave, the group needs them until its leader has removed them one by one.
 func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 	if f.Directory == nil || !proposed.KeepsLog() || proposed.Generation != f.Directory.Generation {
 		return "" // a new log begins with a new group
@@ -30,24 +30,19 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 		return ""
 	}
 	return fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group cannot do at once: %s",
-		proposed.Number, joinNames(dropped), adviceToDropVoters(dropped, proposed))
+		proposed.Number, joinNames(dropped), adviceToDropVoters(dropped))
 }
 
 // adviceToDropVoters says how a group gets rid of the voters that its directory does not list.
-func adviceToDropVoters(dropped []string, d *hotline.Directory) string {
-	advice := "keep " + joinNames(dropped) + " running, and stop a node only when hotline node list no longer " +
-		"shows it as a voter"
-	if missing := len(dropped) - len(d.Nodes); missing > 0 {
-		return fmt.Sprintf("%s; the directory must first list as many voters as are leaving, so add %d with "+
-			"hotline node add", advice, missing)
-	}
-	return advice + "; start every node that the directory lists"
+func adviceToDropVoters(dropped []string) string {
+	return "keep " + joinNames(dropped) + " running, and start every node that the directory lists; stop or restart " +
+		"a node only when hotline node list no longer shows it as a voter"
 }
 
 // adviseOnLeavingVoters names the machines that the group still needs, although people may believe
 // that they have removed them.
 func (c *readinessChecker) adviseOnLeavingVoters() {
 	if dropped := unlistedVoters(c.Voters, c.Directory); len(dropped) > 0 {
-		c.advice = append(c.advice, "not every voter is in the directory: "+adviceToDropVoters(dropped, c.Directory))
+		c.advice = append(c.advice, "not every voter is in the directory: "+adviceToDropVoters(dropped))
 	}
 }

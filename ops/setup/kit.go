@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/setup/internal/parcel"
 )
 
@@ -89,6 +90,9 @@ func (h *handout) writeKitNodes(kit string) error {
 		if err := h.writeKitNode(filepath.Join(kit, n.Name), n.Name); err != nil {
 			return err
 		}
+		if err := h.guardKitNode(filepath.Join(kit, n.Name, documentsDir), n.Name); err != nil {
+			return err
+		}
 	}
 	for _, old := range h.docs.Of(h.party) {
 		for _, n := range old.Nodes {
@@ -100,6 +104,26 @@ func (h *handout) writeKitNodes(kit string) error {
 				return err
 			}
 		}
+	}
+	return nil
+}
+
+// guardKitNode saves, as hotlined import does, the directory with which a node ceased to be alone.
+// Otherwise a machine that is built from the kit and an old disk could put its log in place of the
+// other nodes' log. The folder beside the kit gets no guard, because it may be in use before the
+// group has that directory.
+func (h *handout) guardKitNode(documents, name string) error {
+	if kept, err := exists(documents); err != nil || !kept {
+		return err
+	}
+	wasAlone := false
+	for _, d := range h.docs.Of(h.party) {
+		if wasAlone && len(d.Nodes) > 1 {
+			if err := replaceIfChanged(chain.AcceptedPath(documents, d.Party, d.Number), d.Raw); err != nil {
+				return err
+			}
+		}
+		wasAlone = len(d.Nodes) == 1 && d.Node(name) != nil
 	}
 	return nil
 }

@@ -78,6 +78,10 @@ func (j *nodeJobs) addNodesToDraft(addresses []netip.AddrPort, a Addition) error
 	for _, addr := range addresses {
 		if listed := nodeAt(held, addr); listed != nil {
 			j.People.Tell("    %s is the address of %s already, so nothing changes for it.", addr, listed.Name)
+			if a.Settings != "" && j.isNodeAddedLater(listed.Name) {
+				j.People.Tell("    WARNING: %s keeps the settings that it got when it was added. If they were not those of %s, "+
+					"correct its %s by hand.", listed.Name, a.Settings, ConfigFile)
+			}
 		} else {
 			fresh = append(fresh, addr)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
 )
@@ -65,6 +66,20 @@ func TestAddedNodesInheritChannels(t *testing.T) {
 			if secret, err := os.ReadFile(filepath.Join(dir, node, "hook")); string(secret) != "whsec" {
 				t.Errorf("%s in %s has the secret %q: %v", node, dir, secret, err)
 			}
+		}
+	}
+}
+
+// Promise: a first node that is built again from the kit refuses data from the time when it was
+// alone. Its folder beside the kit may be in use, and must start until the group has the directory.
+func TestKitGuardsTheFirstNode(t *testing.T) {
+	a, _ := setUp(t, false)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
+		return c.AddNodes(Addition{Addresses: []string{"192.0.2.7", "192.0.2.8"}, WithoutChannels: true})
+	})
+	for folder, want := range map[string]bool{kitDir + "/XA-1": true, kitDir + "/XA-2": false, "XA-1": false} {
+		if got, err := exists(chain.AcceptedPath(filepath.Join(a, folder, documentsDir), "XA", 2)); got != want {
+			t.Errorf("%s has the guard: %v, %v", folder, got, err)
 		}
 	}
 }

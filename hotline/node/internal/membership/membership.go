@@ -140,8 +140,8 @@ func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, wa
 }
 
 // removeDepartedMember removes one Raft member that has left the directory, even if its replacement
-// has not caught up. It keeps a voter while fewer than half of the voters are in the directory, or
-// while the remaining ones cannot reach a quorum.
+// has not caught up. It keeps a voter while the remaining ones cannot reach a quorum. If most voters
+// are leaving, it also waits until every listed node has a vote.
 func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Server, want []hotline.Node) {
 	inDirectory := func(id string) bool {
 		return slices.ContainsFunc(want, func(w hotline.Node) bool { return w.Name == id })
@@ -155,12 +155,13 @@ func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Se
 			}
 		}
 	}
+	enoughStay := 2*staying >= voters || staying == len(want)
 	for _, x := range members {
 		if inDirectory(x.ID) {
 			continue
 		}
 		rest := slices.DeleteFunc(slices.Clone(members), func(y replica.Server) bool { return y.ID == x.ID })
-		if !x.Voter || 2*staying >= voters && m.canReachQuorum(ctx, rest) {
+		if !x.Voter || enoughStay && m.canReachQuorum(ctx, rest) {
 			m.logMemberChange("removed", x.ID, m.Group.Remove(ctx, x.ID))
 			return
 		}

@@ -36,7 +36,7 @@ func TestDepartedVoterGoesOnlyIfAQuorumStays(t *testing.T) {
 	}{
 		"one of three has left": {3, 2, false, []string{"XA-2"}},
 		"another is down":       {3, 2, true, []string{"XA-2", "XA-3"}},
-		"two of three":          {3, 1, false, []string{"XA-2", "XA-3"}},
+		"two of three":          {3, 1, false, []string{"XA-3"}},
 		"one of two":            {2, 1, false, nil},
 	} {
 		nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
@@ -53,6 +53,19 @@ func TestDepartedVoterGoesOnlyIfAQuorumStays(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Promise: most voters do not go while a node that replaces them has no vote yet.
+func TestMostVotersWaitForTheirSuccessors(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		m := managerOf(w.Group(3)[0])
+		members, err := m.Group.Members()
+		nodetest.Must(t, err)
+		m.removeDepartedMember(t.Context(), members, []hotline.Node{{Name: "XA-1"}, {Name: "XA-4"}, {Name: "XA-5"}})
+		if got := m.Group.OtherVoters(); len(got) != 2 {
+			t.Errorf("the other voters are %v", got)
+		}
+	})
 }
 
 // Promise: a leader that lacks the group's keys hands over, even if there is only one other voter.
