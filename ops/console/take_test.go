@@ -47,7 +47,9 @@ func TestSuspensionEndsATake(t *testing.T) {
 	b.Group.Ask(&desk.Request{Take: &desk.TakeRequest{Peer: "XB"}})
 	b.Until("/", "XA-O2 has telephoned XB")
 	b.suspend("XA-O2")
-	b.Until("/", `data-ring="flash"`).Lacks("XA-O2 has telephoned XB")
+	// The status can change between a page's view and its frame, so the next page is checked.
+	b.Until("/", `data-ring="flash"`)
+	b.Browser.Get("/").Lacks("XA-O2 has telephoned XB")
 }
 
 // Promise: an old warning does not pass for a fresh one.

@@ -75,7 +75,7 @@ func (c *conductCounter) countNotYetDue() error {
 		if err != nil {
 			return err
 		}
-		if judge.OwedDutyClass(&v) != hotline.DutyReply || v.Retracted != nil {
+		if judge.OwedDutyClass(&v) != hotline.DutyReply || v.Retracted != nil || v.Overdue {
 			continue
 		}
 		left := leaversOf(whole, &v)

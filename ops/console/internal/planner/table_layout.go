@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
@@ -46,6 +47,8 @@ func (p *Party) splitTable(text string) *table {
 var (
 	quoted    = lazy.Regexp(`"[^"]*"`)
 	wideSpace = lazy.Regexp(`  +`)
+	// alignedCell matches words with single spaces between them.
+	alignedCell = lazy.Regexp(`\S+(?: \S+)*`)
 )
 
 // readRows returns the rows that have values.
@@ -54,7 +57,7 @@ func (t *table) readRows(text string) (rows []row) {
 	separator, lines := separatorOf(text)
 	aligned := wideSpace().ReplaceAllString(text, "\t")
 	if linesWith(aligned, '\t') > lines {
-		separator, text = '\t', aligned
+		separator, text = '\t', wideSpace().ReplaceAllString(markEmptyCells(text), "\t")
 	}
 	cells := csv.NewReader(strings.NewReader(text))
 	cells.Comma = separator
@@ -71,6 +74,39 @@ func (t *table) readRows(text string) (rows []row) {
 			rows = append(rows, r)
 		}
 	}
+}
+
+// markEmptyCells adds a tab for each empty cell of a table that is aligned with spaces. Otherwise
+// an officer who is on leave would move into an empty cell "On call". It counts only where a cell
+// begins exactly at a later column of the fullest row.
+func markEmptyCells(text string) string {
+	var columns []int
+	for line := range strings.Lines(text) {
+		if starts := cellStarts(line); len(starts) >= len(columns) {
+			columns = starts
+		}
+	}
+	var marked strings.Builder
+	for line := range strings.Lines(text) {
+		letters, copied, column := []rune(line), 0, 0
+		for n, start := range cellStarts(line) {
+			if empty := slices.Index(columns, start) - column; n > 0 && empty > 0 {
+				marked.WriteString(string(letters[copied:start]) + strings.Repeat("\t", empty))
+				copied, column = start, column+empty
+			}
+			column++
+		}
+		marked.WriteString(string(letters[copied:]))
+	}
+	return marked.String()
+}
+
+// cellStarts returns how many letters stand before each cell of an aligned line.
+func cellStarts(line string) (starts []int) {
+	for _, cell := range alignedCell().FindAllStringIndex(line, -1) {
+		starts = append(starts, utf8.RuneCountInString(line[:cell[0]]))
+	}
+	return starts
 }
 
 // separatorOf returns the separator that occurs in the most lines, and the number of those lines. A

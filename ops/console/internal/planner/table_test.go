@@ -144,6 +144,26 @@ func TestPersonChoosesTheColumns(t *testing.T) {
 	}
 }
 
+// Promise: in a table that is aligned with spaces, nobody moves into an empty cell of another column.
+func TestAlignedTableKeepsItsEmptyCells(t *testing.T) {
+	p := newParty()
+	read := func(text string, column int) ([]rota.Watch, error) {
+		answers := TableAnswers{Columns: []string{p.OfficerColumns(text)[column].Key()}, Handover: "08:00"}
+		return p.ReadTable(text, time.UTC, answers)
+	}
+	const rows = `
+2027-04-01  L2       L1
+2027-04-02           L1
+2027-04-03  L2       L1`
+	if got, err := read("Day         On call  On leave"+rows, 0); err == nil {
+		t.Errorf("a day without an officer on call reads as %v", got)
+	}
+	got, err := read("Day         Absent   On call"+rows, 1)
+	if len(got) == 0 || got[len(got)-1].Until != utc("2027-04-04 08:00") || !reflect.DeepEqual(got[0].Officers, liaisons[:1]) {
+		t.Errorf("a day without an absent officer reads as %v, %v", got, err)
+	}
+}
+
 // Promise: with one row a day, a person names the handover. It keeps its hour when the clocks
 // change.
 func TestOneRowADay(t *testing.T) {

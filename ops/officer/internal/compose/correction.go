@@ -123,11 +123,21 @@ func (c *correction) without(t hotline.Traffic) hotline.Traffic {
 	if len(c.wrong) == 0 {
 		return t
 	}
-	t = c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
-	if len(c.Lists) > 0 {
-		t.Omitted = uint64(len(unsampled(c.Relist, t.Rows)))
+	return c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
+}
+
+// sampleOfRelist returns t as a sample of the list that a correction sends anew, if there is one.
+// It holds each source and target of that list at most once, and counts the others. So its total is
+// that of the list, with any rows that the officer has entered.
+func (c *correction) sampleOfRelist(t, entered hotline.Traffic) hotline.Traffic {
+	if len(c.Relist) == 0 {
+		return t
 	}
-	return t
+	rows := slices.Clone(entered.Rows)
+	for _, row := range seq.Without(t.Rows, unsampled(t.Rows, c.Relist)...) {
+		rows = append(rows, unsampled([]hotline.TrafficRow{row}, rows)...)
+	}
+	return hotline.Traffic{Rows: rows, Omitted: uint64(len(unsampled(c.Relist, rows)))}
 }
 
 // correctsForwarded reports whether m replaces a request that we have passed on.

@@ -57,7 +57,7 @@ func (m *Message) bodiesThatStay(label hotline.TLP) (list []hotline.Body) {
 }
 
 func dropListed(t *history.Told, body hotline.Body) {
-	t.Traffic.Rows = unsampled(t.Traffic.Rows, view.TrafficOf(body).Rows)
+	t.Traffic.Rows = seq.Without(t.Traffic.Rows, view.TrafficOf(body).Rows...)
 	listed := casefile.Listed(body)
 	t.Facts.Indicators = seq.Without(t.Facts.Indicators, listed...)
 	t.Facts.Networks = seq.Without(t.Facts.Networks, listed...)

@@ -43,7 +43,9 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 		x.Drafts, _ = s.Drafts(ctx)
 	}
 	if h.Kind == hotline.KindHandover && h.TLP != hotline.TLPRed {
-		x.Quotable, _ = OpenNewest(ctx, s.Log, needs.Quotable(s.Time()))
+		var err error
+		x.Quotable, err = OpenNewest(ctx, s.Log, needs.Quotable(s.Time()))
+		x.Unanswered = x.Unanswered || err != nil && !failure.IsSingleStatementError(err)
 	}
 	if urgent {
 		x.Down = s.linesDown(ctx)

@@ -291,6 +291,9 @@ func (x *adviser) addQuoted() {
 			strictest = hotline.StrictestTLP(strictest, e.Label())
 		}
 	}
+	if x.Header.Kind == hotline.KindHandover && x.Around.Unanswered {
+		x.say(WiderLabel, "write.wider-unknown", "tlp", x.label().String())
+	}
 	if strictest != 0 {
 		x.drawOn(strictest)
 		x.say(StricterValue, "write.check-stricter", "list", quoteSome(seq.Unique(quoted)), "source", strictest.String(),
