@@ -147,7 +147,7 @@ func (v *Verdict) Delay() hotline.Time {
 
 // LeftUndone reports whether the deadline passed, and the party never did the duty. That stays so
 // if the duty is lifted afterwards, or a party could expel the victim that it has not answered.
-func (v *Verdict) LeftUndone() bool {
+func LeftUndone(v *Verdict) bool {
 	return v.Outcome == NotDone || v.Outcome == Lifted && v.Overdue && v.Role != Clock
 }
 

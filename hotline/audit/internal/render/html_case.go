@@ -241,7 +241,7 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
 		party, text = v.Log, tr.translateAuditText("in-vain", "party", v.Party, "duty", duty)
 	case v.Outcome == judge.DoneLate:
 		text = tr.translateAuditText("late-by", "span", tr.renderDuration(v.Late), "duty", duty)
-	case v.LeftUndone():
+	case judge.LeftUndone(v):
 		text = tr.translateAuditText("undone", "duty", duty)
 	default:
 		text = tr.translateAuditText("overdue", "duty", duty, "outcome", tr.renderCode("outcome", v.Outcome))

@@ -20,7 +20,7 @@ const (
 
 func ColumnOf(v *judge.Verdict) outcomeColumn {
 	switch {
-	case v.LeftUndone():
+	case judge.LeftUndone(v):
 		return ColumnNotDone
 	case v.Overdue || v.Outcome == judge.DoneLate:
 		return columnLate

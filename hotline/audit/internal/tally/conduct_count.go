@@ -196,7 +196,7 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	switch {
 	case v.Automatic:
 		key.code = Automatic
-	case v.LeftUndone():
+	case judge.LeftUndone(v):
 		key.code = NotDone
 	}
 	f := c.add(v.Party, key, by, v.Case)
