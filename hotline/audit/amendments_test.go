@@ -198,7 +198,8 @@ func shortenedIn(c *Conduct, p hotline.Party) (list []ShortenedCount) {
 }
 
 // Promise: a missed deadline says so if an amendment had shortened it, and whether its party signed
-// that. A later amendment that gives a second back hides nothing. A dossier's rows stay as they are.
+// that. A later amendment that gives a second back hides nothing. A dossier's rows stay as they
+// are.
 func TestMissedDeadlineNamesItsAmendment(t *testing.T) {
 	t.Parallel()
 	w, a, b, c := newTrio(t, terms())
@@ -288,7 +289,8 @@ func TestExpelledPartyIsMarked(t *testing.T) {
 	}
 }
 
-// Promise: the page and --terms give in full the versions that applied in the period, and no others.
+// Promise: the page and --terms give in full the versions that applied in the period, and no
+// others.
 func TestTermsThatApplied(t *testing.T) {
 	t.Parallel()
 	w, a, b, _ := newTrio(t, terms())

@@ -36,7 +36,8 @@ func (r *Report) WriteConclusion(w io.Writer, language codebook.Language) error 
 }
 
 // WriteTerms writes the articles of each version of the convention that is in force in the selected
-// period, as text in a language. Without an end to the period, that includes versions still to come.
+// period, as text in a language. Without an end to the period, that includes versions still to
+// come.
 func (r *Report) WriteTerms(w io.Writer, language codebook.Language) error {
 	return render.WriteTerms(r.asJudgeReport(), w, language)
 }

@@ -118,8 +118,8 @@ type Step struct {
 	Early bool
 
 	// These belong to CorrectOnward. Wrong holds the values that the further state must drop, if we
-	// can read them. A correction takes those out, and leaves the rest in force. But if IsAllWrong is
-	// set, nothing would remain, and About must be retracted.
+	// can read them. A correction takes those out, and leaves the rest in force. But if IsAllWrong
+	// is set, nothing would remain, and About must be retracted.
 	Wrong      []string
 	IsAllWrong bool
 	In         hotline.CaseID // the case of About

@@ -152,8 +152,8 @@ type Node struct {
 	Leads bool `json:"leads,omitempty"`
 	// Carries is set if the node delivers for its leader, and has other nodes deliver for it.
 	Carries bool `json:"carries,omitempty"`
-	// Unable is set if the node can sign nothing at present, if only because it is still reading its
-	// log. An older release does not say.
+	// Unable is set if the node can sign nothing at present, if only because it is still reading
+	// its log. An older release does not say.
 	Unable bool `json:"unable,omitempty"`
 	// Wakes says whether a channel of the node wakes an officer. It is nil from an older release,
 	// which neither pages in its leader's place, nor lets its followers do so.

@@ -70,7 +70,8 @@ func TestWarningLists(t *testing.T) {
 	}
 }
 
-// Promise: MISP takes any text as an entry, so an odd one is skipped and counted, and spares nothing.
+// Promise: MISP takes any text as an entry, so an odd one is skipped and counted, and spares
+// nothing.
 func TestOddEntriesOfAWarningList(t *testing.T) {
 	for list, skipped := range map[string]int{
 		`[".bank", "one.example", "0/24.2.0.192.example.net", "", 7]`: 4,

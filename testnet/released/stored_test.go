@@ -124,7 +124,8 @@ func store(old programs) *stored {
 			s.alert = event.ID
 		}
 	}
-	// A note and a draft are in no entry of the log. Once they are in a snapshot, only that has them.
+	// A note and a draft are in no entry of the log. Once they are in a snapshot, only that has
+	// them.
 	old.await("XA-O1", "note", s.alert, "--text", noteText)
 	var sent struct{ ID, Draft string }
 	old.must(json.Unmarshal(old.await("XA-O1", "inquire", "--to", "XB", "--question", "Is it over?", "--releaser", "XA-R1"), &sent))

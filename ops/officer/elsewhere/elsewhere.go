@@ -30,7 +30,8 @@ type Result struct {
 type Attack struct {
 	*view.Attack
 	Values []string
-	// TLP also covers Values. A follow-up may have added one under a stricter label than the row has.
+	// TLP also covers Values. A follow-up may have added one under a stricter label than the row
+	// has.
 	TLP hotline.TLP
 }
 

@@ -88,7 +88,8 @@ func TestRowTellsOfAReportersCorrection(t *testing.T) {
 	}
 }
 
-// Promise: a task that names wrong values has their label, even if its statement was not read for it.
+// Promise: a task that names wrong values has their label, even if its statement was not read for
+// it.
 func TestTaskHasTheLabelOfItsWrongValues(t *testing.T) {
 	d := newMemoryDesk(t)
 	report := d.receiveReport(trafficFrom(firstSource, secondSource), withLabel(hotline.TLPRed))

@@ -47,7 +47,8 @@ type listings []indicators.Listing
 
 func (l listings) Addresses() []indicators.Listing { return l }
 
-// Promise: an attack's shared values stand under their own label, if that is stricter than its row's.
+// Promise: an attack's shared values stand under their own label, if that is stricter than its
+// row's.
 func TestSharedValuesKeepTheirLabel(t *testing.T) {
 	const green, red = "198.51.100.31", "198.51.100.99"
 	open := []view.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, TLP: hotline.TLPGreen, Listings: listings{

@@ -131,8 +131,8 @@ func TestVictimCorrectsItsRequest(t *testing.T) {
 	}
 }
 
-// Promise: a correction unblocks only the wrong value. Each reader keeps all others, even if the one
-// new request has no room for them, or a stricter label.
+// Promise: a correction unblocks only the wrong value. Each reader keeps all others, even if the
+// one new request has no room for them, or a stricter label.
 func TestCorrectionUnblocksNoOtherSource(t *testing.T) {
 	many := func(block, count int) (sources []string) {
 		for n := range count {

@@ -38,7 +38,8 @@ func (d *Day) bringsNewKey() (bool, error) {
 		_, err := d.missingDocuments()
 		return err == nil, err
 	}
-	// The new key may be at the place of the old one, as in a token. Then only its directory is new.
+	// The new key may be at the place of the old one, as in a token. Then only its directory is
+	// new.
 	if local, err := officer.Local(d.home, nil); err != nil || local.Self.Key == f.public {
 		return false, nil // opening the desk reports any fault
 	}

@@ -18,8 +18,8 @@ const (
 	minBytes   = 64 << 20
 	spareBytes = 4 * minBytes
 
-	// An empty file or folder packs to almost nothing, but takes a block of the disk. Each file of a
-	// dossier brings two hashes that cannot shrink, and so bytesPerFile.
+	// An empty file or folder packs to almost nothing, but takes a block of the disk. Each file of
+	// a dossier brings two hashes that cannot shrink, and so bytesPerFile.
 	minFiles     = 2000
 	bytesPerFile = 64
 

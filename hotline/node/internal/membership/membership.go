@@ -140,8 +140,8 @@ func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, wa
 }
 
 // removeDepartedMember removes one Raft member that has left the directory, even if its replacement
-// has not caught up. It keeps a voter while the remaining ones cannot reach a quorum. If most voters
-// are leaving, it also waits until every listed node has a vote.
+// has not caught up. It keeps a voter while the remaining ones cannot reach a quorum. If most
+// voters are leaving, it also waits until every listed node has a vote.
 func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Server, want []hotline.Node) {
 	inDirectory := func(id string) bool {
 		return slices.ContainsFunc(want, func(w hotline.Node) bool { return w.Name == id })

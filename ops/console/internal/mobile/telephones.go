@@ -135,8 +135,8 @@ type signedList struct {
 type telephoneFile struct {
 	path string
 	key  keys.Signer
-	// previous is the officer's key before that, or nil. It may have been stolen, so its list counts
-	// as stopped until the officer has seen it and allows the telephones again.
+	// previous is the officer's key before that, or nil. It may have been stolen, so its list
+	// counts as stopped until the officer has seen it and allows the telephones again.
 	previous *keys.Public
 	// scope begins each signed message. No statement or handshake begins like it, and it keeps a
 	// list from being used under another convention or name.

@@ -144,7 +144,8 @@ func TestPersonChoosesTheColumns(t *testing.T) {
 	}
 }
 
-// Promise: in a table that is aligned with spaces, nobody moves into an empty cell of another column.
+// Promise: in a table that is aligned with spaces, nobody moves into an empty cell of another
+// column.
 func TestAlignedTableKeepsItsEmptyCells(t *testing.T) {
 	p := newParty()
 	read := func(text string, column int) ([]rota.Watch, error) {

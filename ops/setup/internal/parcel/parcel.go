@@ -49,8 +49,8 @@ type Parcel struct {
 	Documents []chain.File
 	Pending   []chain.File
 
-	// Subfolder is the path, below the searched folder, of the folder that holds the parcel's files,
-	// its public folder or its archive. It is empty for the searched folder itself.
+	// Subfolder is the path, below the searched folder, of the folder that holds the parcel's
+	// files, its public folder or its archive. It is empty for the searched folder itself.
 	Subfolder string
 }
 
