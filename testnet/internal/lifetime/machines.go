@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/chain"
 	"example.org/hotline/testnet/internal/disk"
 	"example.org/hotline/testnet/internal/network"
 )
@@ -98,6 +99,9 @@ func (l *scenario) recoverFromLoss() {
 	for _, node := range l.xa {
 		l.killNode(node)
 		l.failOnError(os.RemoveAll(l.path(nodeDataDir(node))))
+		// The import has saved the lost job beside the settings, and that disk is lost too.
+		saved := chain.AcceptedPath(l.path(nodeFolder(node), "documents"), "XA", uint64(l.directory+1))
+		l.failOnError(os.RemoveAll(saved))
 	}
 	// Forget the earlier pages, to check that the recovered group pages its officers again.
 	l.pager.reset()
