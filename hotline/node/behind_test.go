@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/long"
 )
 
 // copyOfFolder returns a new folder with the files of dir.
@@ -81,7 +81,7 @@ func waitsForAcknowledgement(s *desk.StatusView, id hotline.ID) bool {
 // Promise: whichever node of three starts with an empty or an old disk, a desk that dials it first
 // shows the waiting FLASH and can acknowledge it, once a peer has greeted that node.
 func TestNoDiskCapturesTheDesks(t *testing.T) {
-	quick.Omit(t, "runs seven networks")
+	long.Test(t, "runs seven networks")
 	t.Parallel()
 	for i, disks := range [][]string{{"empty", "old", "from before the growth"}, {"empty", "old"}, {"empty", "old"}} {
 		for _, disk := range disks {

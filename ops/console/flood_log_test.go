@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
-	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/long"
 )
 
 // giveLog posts a file to "Report an attack", and returns the status of the answer.
@@ -102,7 +102,7 @@ func requestTo(b *farBrowser) *hotline.Statement {
 // Promise: from a log in the browser, each ticked state gets its own sources and no visitor, with
 // one release. A fresh log and the ticked states of the card go to the same cases.
 func TestFloodInTheBrowser(t *testing.T) {
-	quick.Omit(t, "a whole case between real groups")
+	long.Test(t, "a whole case between real groups")
 	t.Parallel()
 	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
 		xa, xc := openFarConsole(t, w, 0, "O1"), openFarConsole(t, w, 2, "O1")
@@ -238,7 +238,7 @@ func TestFloodInTheBrowser(t *testing.T) {
 // Promise: a list for which the drafts had no room can be signed later, without the log. The
 // releaser can withdraw a whole act.
 func TestUnsentListInTheBrowser(t *testing.T) {
-	quick.Omit(t, "many drafts in a real group")
+	long.Test(t, "many drafts in a real group")
 	t.Parallel()
 	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
 		openFarConsole(t, w, 0, "O1").claim("100.20.0")

@@ -15,12 +15,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
 
-// after plays some acts among three states, and then runs a test.
+// after plays some acts among three states, and then runs a test. These tests are about what the
+// screens say. The race detector would take minutes for them, and sees the same goroutines in the
+// other whole cases.
 func after(t *testing.T, begin func(*play), acts []string, test func(*play)) {
-	quick.Omit(t, "a whole case between real groups")
+	long.Test(t, "a whole case between real groups")
 	t.Parallel()
 	scene{parties: 3, begin: begin, acts: acts}.play(t, test)
 }

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/testnet/far"
-	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/long"
 )
 
 // ask has XB ask XA to stop an attack, and XA acknowledge that.
@@ -34,7 +34,7 @@ func (b *farBrowser) queueRow(section string) element {
 // Promise: an attack is under "Our turn" only while we must act. Otherwise it has a short row,
 // which says that an interim reply has come. Life at risk keeps the row whole.
 func TestQueueFollowsTheTurn(t *testing.T) {
-	quick.Omit(t, "a whole case between real groups")
+	long.Test(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		request := ask(xa, xb)
 		isShort := func(row element) bool { return strings.Contains(row.attr("class"), "short") }
@@ -63,7 +63,7 @@ func TestQueueFollowsTheTurn(t *testing.T) {
 // Promise: Now shows each wait once: in the row if that names the very duty, and otherwise in the
 // list. A late duty makes the row whole.
 func TestQueueShowsEachWaitOnce(t *testing.T) {
-	quick.Omit(t, "a whole case between real groups")
+	long.Test(t, "a whole case between real groups")
 	playAttack(t, 2, func(_, xb *watch) {
 		request := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.", "precedence=FLASH")
 		waits := func() int { return len(xb.open("/", nil).first("id=waits").all("li")) }
@@ -84,7 +84,7 @@ func TestQueueShowsEachWaitOnce(t *testing.T) {
 // Promise: after a refusal, the row leads to the duty director, who is called only on a second
 // press. Only an authority is offered consultations.
 func TestRefusalOffersTheStepsThatExist(t *testing.T) {
-	quick.Omit(t, "a whole case between real groups")
+	long.Test(t, "a whole case between real groups")
 	t.Parallel()
 	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
 		open := func(n int) *watch { return &watch{openFarConsole(t, w, n, "O1"), openFarConsole(t, w, n, "L1")} }
@@ -118,7 +118,7 @@ func TestRefusalOffersTheStepsThatExist(t *testing.T) {
 // Promise: the alarm of a case has one button for all its statements, and one signature ends it. A
 // text that only repeats the codes is not shown in another language than the reader's.
 func TestAlarmOfACaseHasOneButton(t *testing.T) {
-	quick.Omit(t, "a whole case between real groups")
+	long.Test(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		request := ask(xa, xb, "precedence=FLASH")
 		xb.acknowledge(xa.send(hotline.KindReply, request, "outcome=stop=done"))
@@ -145,7 +145,7 @@ func TestAlarmOfACaseHasOneButton(t *testing.T) {
 
 // Promise: under suite 3 the victim's request to stop offers to ask for logs, and never by default.
 func TestRequestToStopOffersToAskForLogs(t *testing.T) {
-	quick.Omit(t, "a whole case between real groups")
+	long.Test(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		alert := xa.warn([]string{"XB"})[0]
 		xb.acknowledge(alert)
