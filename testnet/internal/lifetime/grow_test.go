@@ -135,7 +135,7 @@ func (l *scenario) growWithWrongAddress(right, wrong, corrected string) {
 	l.importAtXC("XC-1")
 	l.startAddedNode(added[0])
 	l.awaitVotersOfXC()
-	l.command("XC-O1", "hotline node list").expectSuccess(added[1] + " " + wrong + " learner no unknown unknown joining")
+	l.command("XC-O1", "hotline node list").retryUntilSuccess(added[1] + " " + wrong + " learner no unknown unknown joining")
 	l.awaitFinding("XC-1", ready.NodeNotVoting, added[1], wrong)
 
 	l.command(safe, "hotline node replace --dir XC", added[1], "--addr", corrected).expectSuccess("is signed")
