@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -66,7 +67,7 @@ template(name="parsed" type="list" option.jsonf="on") {
 action(type="ompipe" pipe=%q template="parsed")
 `, global, driver, port, pipe))
 	serve(t, program, "-n", "-i", "NONE", "-f", conf)
-	return "127.0.0.1:" + portFrom(t, port), bufio.NewReader(f)
+	return awaitListener(t, port), bufio.NewReader(f)
 }
 
 // copied returns the path of a copy of a program: the AppArmor profile of rsyslogd applies by path
@@ -84,12 +85,19 @@ func copied(t *testing.T, program, dir string) string {
 	return path
 }
 
-// portFrom waits for the file with rsyslog's port and returns the port.
-func portFrom(t *testing.T, path string) string {
+// awaitListener returns rsyslog's address once it takes connections. rsyslog writes the file with
+// its port before it listens.
+func awaitListener(t *testing.T, portFile string) string {
 	t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); <-time.After(10 * time.Millisecond) {
-		if b, err := os.ReadFile(path); err == nil && len(b) > 0 {
-			return strings.TrimSpace(string(b))
+		port, err := os.ReadFile(portFile)
+		if err != nil || len(port) == 0 {
+			continue
+		}
+		addr := "127.0.0.1:" + strings.TrimSpace(string(port))
+		if conn, err := net.Dial("tcp", addr); err == nil {
+			_ = conn.Close()
+			return addr
 		}
 	}
 	t.Fatal("rsyslogd does not come up")
