@@ -36,7 +36,7 @@ func (p *Party) splitTable(text string) *table {
 		if r.isLikeAWatch() && (r.filledCells() > 1 || !severalColumns || r.unknown == nil) {
 			break
 		}
-		if t.isHeading(r) {
+		if t.isHeading(r) && !r.hasTimesAbove(rows[i+1:]) {
 			headRows = i + 1
 		}
 	}
@@ -157,6 +157,17 @@ func (t *table) isHeading(r row) bool {
 	return !slices.ContainsFunc(r.officers, func(name string) bool {
 		return strings.Contains(text, name) || strings.ContainsAny(name, "0123456789")
 	})
+}
+
+// hasTimesAbove reports whether a row has its two times in the same columns as the next watch. It
+// is then a watch whose date and officer cannot be read. A heading that gives examples of times has
+// several words, and no other number.
+func (r row) hasTimesAbove(below []row) bool {
+	next := slices.IndexFunc(below, row.isLikeAWatch)
+	if next < 0 || r.times() != 2 || !slices.Equal(r.timeCells, below[next].timeCells) {
+		return false
+	}
+	return len(r.unknown) <= 1 || strings.ContainsAny(strings.Join(r.unknown, ""), "0123456789")
 }
 
 // headings returns the row above the body, or an empty row.

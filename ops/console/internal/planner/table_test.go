@@ -81,6 +81,22 @@ func TestUnclearRowsAreRefused(t *testing.T) {
 	}
 }
 
+// Promise: a first row that lacks both a date and an officer is refused, not skipped as a heading.
+func TestBadFirstRowIsNoHeading(t *testing.T) {
+	const rest = "\n2027-04-04 08:00,20:00,XA-L1"
+	for first, isRefused := range map[string]bool{
+		"3 Apr 08:00,20:00,tbd":                    true,
+		"From,Until,Who\nSat 3/4 08:00,20:00,open": true,
+		"08:00,20:00,tbd":                          true,
+		"From (e.g. 08:00),Until (e.g. 20:00),Who": false,
+		"Week 14: 08:00-20:00,,\nFrom,Until,Who":   false,
+	} {
+		if _, err := newParty().ReadTable(first+rest, zurich, TableAnswers{}); (asksFor(err) == "table") != isRefused {
+			t.Errorf("%q: %v", first, err)
+		}
+	}
+}
+
 // Promise: a row with a mistyped year is not dropped as a past watch.
 func TestWrongYearIsNamed(t *testing.T) {
 	const good, early, late = "2027-04-03 08:00 20:00 XA-L1\n", "2026-04-04 08:00 20:00 XA-L2\n", "2028-04-14 08:00 20:00 XA-L2\n"
