@@ -380,6 +380,28 @@ func TestOpeningSaysWhatAnAmendmentSpared(t *testing.T) {
 	}
 }
 
+// Promise: a party that escapes its deadline by outvoting the victim is red on the first screen. A
+// party whose victim chose to leave is not, nor is one that had no part in the amendment.
+func TestExpellingTheVictimIsRed(t *testing.T) {
+	t.Parallel()
+	for name, x := range map[string]struct {
+		signers []int
+		isRed   bool
+	}{"expels it": {[]int{0, 1}, true}, "it leaves": {[]int{0, 2}, false}, "others decide": {[]int{1, 2}, false}} {
+		t.Run(name, func(t *testing.T) {
+			w, a, b, c := newTrio(t, terms())
+			c.askToStop("XA")
+			all := []*peer{a, b, c}
+			w.amend(removing("XC"), all[x.signers[0]], all[x.signers[1]])
+			_, bars, _ := strings.Cut(pageOf(t, audited(t, w.exports()...)), `<section id="bars">`)
+			bars, _, _ = strings.Cut(bars, "</section>")
+			if strings.Contains(bars, `<li class="grave">`) != x.isRed {
+				t.Errorf("the bars are:\n%s", bars)
+			}
+		})
+	}
+}
+
 // Promise: a bar does not say "no word from the victim" if the victim has sent a sealed message.
 func TestBarTellsOfASealedWord(t *testing.T) {
 	t.Parallel()

@@ -325,6 +325,7 @@ func TestStallingIsInThePartysSection(t *testing.T) {
 	const rest = "traffic-continues:1 end-unconfirmed:1 refused:1 no-outcome:1 only-interim:1 " +
 		"%sbelow-threshold:1 retracted-alert:1 warned:2"
 	text := wantConduct(t, r, ExitTerms, "", "", "automatic-alert/own-log:1 "+fmt.Sprintf(rest, ""))
+	wantText(t, openingOf(t, r), " 1   "+codebook.Open(codebook.English).Text("audit.stops-below-threshold"))
 	if all := text + pageOf(t, r); strings.Contains(all, "by less than") || strings.Contains(all, "delay was less than") {
 		t.Error("a warning that nobody released is late by less than a second")
 	}

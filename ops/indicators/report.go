@@ -87,6 +87,9 @@ type Report struct {
 	// Foreign holds those of Networks that a warning gives as its origin, although they are
 	// another member's. What that member lists is not marked for blocking either.
 	Foreign []spared.Foreign `json:",omitzero"`
+	// ReadersOwn holds the indicators of a warning that lie in the reader's own networks. They are
+	// still marked for blocking, because a control server can be there.
+	ReadersOwn []string `json:"-"`
 
 	// withDropped sets these from the other reports of the case.
 	dropped  droppedValues
@@ -214,7 +217,7 @@ func (r *Report) observables() (list []observable) {
 		add(observablesFromTypedIndicator(i), "")
 	}
 	for _, text := range r.Networks {
-		add(parseObservables(text), "origin network")
+		add(parseObservables(text), remarkOrigin)
 	}
 	return list
 }

@@ -74,8 +74,8 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 	return append(advice, p.SparedAdvice(list)...)
 }
 
-// SparedAdvice says which values exports do not mark for blocking, and why. It also names the
-// domains that they do mark, although a name on our list lies below.
+// SparedAdvice says which values exports do not mark for blocking, and why. It also names what
+// they do mark, although it is in our own networks, or a name on our list lies below.
 func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 	if len(list) == 0 || list[0].Report == nil {
 		return nil
@@ -83,10 +83,12 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 	ours := list[0].Report.Spared
 	file := OneLine(ours.Path()) // a feed of the bridge may follow another list
 	var values, above []spared.Value
+	var own []string
 	for _, l := range list {
 		if l.State != indicators.Retracted {
 			values = append(values, l.Spared()...)
 			above = append(above, l.AboveListed()...)
+			own = append(own, l.ReadersOwn()...)
 		}
 	}
 	alike := func(v spared.Value) spared.Value {
@@ -107,6 +109,10 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 	}
 	for _, v := range seq.Unique(above) {
 		advice = append(advice, p.Text("write.spared-above-listed", "domain", v.Text, "name", v.Below, "file", file))
+	}
+	if own != nil {
+		names := seq.Abridge(seq.Unique(own), maxAdvised)
+		advice = append(advice, p.Text("write.blocks-our-own", "list", strings.Join(names, ", ")))
 	}
 	if err := ours.Err(); err != nil {
 		advice = append(advice, p.Text("write.spared-unread", "why", OneLine(err.Error())))

@@ -61,7 +61,7 @@ func (w translator) describeBars(s *tally.Stops, conduct *tally.Conduct) (bars [
 			}
 			b.Parts = append(b.Parts, barPart{part, says, w.explain(printableParty(p.Party), part)})
 		}
-		b.Unanswered = w.describeUnanswered(conductOf(conduct, p.Party))
+		b.Unanswered = w.describeUnanswered(conductOf(conduct, p.Party), conduct.Amendments)
 		note := func(name, value string) {
 			if !isNothing(value) {
 				b.Notes = append(b.Notes, w.sayOfStops(name)+": "+value)
@@ -81,7 +81,7 @@ func (w translator) describeBars(s *tally.Stops, conduct *tally.Conduct) (bars [
 
 // describeUnanswered tells a party that has let its deadline to reply pass from one that was only
 // just asked. Both have given no outcome.
-func (w translator) describeUnanswered(p *tally.PartyConduct) (list []findingText) {
+func (w translator) describeUnanswered(p *tally.PartyConduct, amendments []tally.Amendment) (list []findingText) {
 	for i := range p.Findings {
 		f := &p.Findings[i]
 		if f.Status != hotline.Actual.String() {
@@ -89,8 +89,7 @@ func (w translator) describeUnanswered(p *tally.PartyConduct) (list []findingTex
 		}
 		askers := slices.DeleteFunc(slices.Clone(f.Left), func(x hotline.Party) bool { return x == p.Party })
 		if f.Code == tally.NoOutcome && len(askers) > 0 {
-			text := w.sayOfStops("asker-left", "party", printableParty(p.Party), "others", w.partyNames(askers))
-			list = append(list, findingText{Text: text})
+			list = append(list, w.describeAskersWhoLeft(p.Party, askers, amendments))
 		}
 		if f.Code != tally.NotDone || f.Duty != hotline.DutyReply.String() {
 			continue
@@ -103,6 +102,25 @@ func (w translator) describeUnanswered(p *tally.PartyConduct) (list []findingTex
 		list = append(list, findingText{Text: w.joinSentences(sentences...), Grave: isLeftUndone(f)})
 	}
 	return list
+}
+
+// describeAskersWhoLeft says that the deadline of p fell away with its askers. That is grave if p
+// has outvoted them, because it has then spared itself the reply.
+func (w translator) describeAskersWhoLeft(p hotline.Party, askers []hotline.Party, amendments []tally.Amendment) findingText {
+	text := w.sayOfStops("asker-left", "party", printableParty(p), "others", w.partyNames(askers))
+	var expelled []hotline.Party
+	for _, asker := range askers {
+		if slices.ContainsFunc(amendments, func(a tally.Amendment) bool {
+			return slices.Contains(a.Signers, p) && slices.Contains(a.Removed, asker) && slices.Contains(a.Unsigned, asker)
+		}) {
+			expelled = append(expelled, asker)
+		}
+	}
+	if expelled == nil {
+		return findingText{Text: text}
+	}
+	signed := w.sayOfStops("asker-expelled", "party", printableParty(p), "others", w.partyNames(expelled))
+	return findingText{Text: w.joinSentences(text, signed), Grave: true}
 }
 
 // explain says what a party did about the attacks in one part of its bar.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
@@ -51,20 +52,34 @@ func notOursCell(c tally.StopCount) string {
 	return fmt.Sprintf("%d (%d)", c.UnwarnedNotOurs, c.NotOursStillSeen)
 }
 
+// countBelowThreshold counts the real detections of which a party decided not to warn. Without
+// them, a party that rates everything as small would look like one that detects nothing.
+func countBelowThreshold(p *tally.PartyConduct) (n uint64) {
+	for _, f := range p.Findings {
+		if (f.Code == tally.Below || f.Code == tally.InquiryBelow) && f.Status == hotline.Actual.String() {
+			n += f.Count
+		}
+	}
+	return n
+}
+
 // describeWarningCounts returns nil if there is nothing to count.
 func (w translator) describeWarningCounts(s *tally.Stops, c *tally.Conduct) *warningsTable {
 	t := &warningsTable{Title: w.sayOfStops("warned"), Note: w.sayOfStops("warned-note")}
 	for _, column := range warningsColumns {
 		t.Columns = append(t.Columns, warningsCell{w.sayOfStops(column.name), column.ofWhich})
 	}
+	t.Columns = append(t.Columns, warningsCell{Text: w.sayOfStops("below-threshold")})
 	for _, p := range s.Parties {
-		if slices.Max(tally.WarningNumbers(p.Period)) == 0 {
+		below := countBelowThreshold(conductOf(c, p.Party))
+		if below == 0 && slices.Max(tally.WarningNumbers(p.Period)) == 0 {
 			continue
 		}
 		row := warningsRow{Party: labelOf(c, p.Party)}
 		for _, column := range warningsColumns {
 			row.Cells = append(row.Cells, warningsCell{column.cell(p.Period), column.ofWhich})
 		}
+		row.Cells = append(row.Cells, warningsCell{Text: formatCount(below)})
 		t.Rows = append(t.Rows, row)
 	}
 	if t.Rows == nil {

@@ -51,6 +51,8 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 	if err != nil {
 		return nil, err
 	}
+	ours := new(history.Owners)
+	ours.AddList(s.Party(), profile.OurNetworks(&s.Profile))
 	for _, e := range c.Entries {
 		id := e.ID.String()
 		i := slices.IndexFunc(reports, func(r indicators.Report) bool { return r.ID == id })
@@ -59,6 +61,9 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 		}
 		if err := s.addSpared(ctx, &e.InboxItem, e.Statement, &reports[i]); err != nil {
 			return nil, err
+		}
+		if casefile.IsReport(e.Kind) && e.From != s.Party() {
+			reports[i].ReadersOwn = ours.IndicatorsOf(s.Party(), &reports[i])
 		}
 		for _, f := range foreign {
 			if slices.Contains(reports[i].Networks, f.Network.String()) {

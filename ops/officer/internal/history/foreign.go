@@ -8,6 +8,7 @@ import (
 	"go4.org/netipx"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/spared"
 )
 
@@ -48,6 +49,11 @@ func (o *Owners) Foreign(networks []string, author hotline.Party, readers ...hot
 		}
 	}
 	return list
+}
+
+// IndicatorsOf returns the indicators of a report that would make a party block its own addresses.
+func (o *Owners) IndicatorsOf(party hotline.Party, r *indicators.Report) []string {
+	return r.IndicatorsWithin(func(network netip.Prefix) bool { return o.Covers(party, network) })
 }
 
 // Covers reports whether the list of a party holds all of a network.

@@ -118,6 +118,7 @@ func (x *adviser) addNotBlocked() {
 		report := history.ReportOf(&hotline.Statement{Header: x.Header}, part.Body)
 		if casefile.IsReport(x.Header.Kind) && x.Around.Owners != nil {
 			report.Foreign = x.Around.Owners.Foreign(report.Networks, x.signer.Party(), part.To...)
+			x.addReadersOwnIndicators(report, part.To)
 		}
 		list = append(list, report.IndicatorsCoveringVictims()...)
 		listings := indicators.Listings([]indicators.Report{*report})
@@ -134,24 +135,13 @@ func (x *adviser) addNotBlocked() {
 	if list != nil {
 		x.say(NotBlocked, "write.check-not-blocked", "list", quoteSome(seq.Unique(list)))
 	}
-	x.addReadersOwnIndicators(list)
 }
 
-// addReadersOwnIndicators names the indicators of a warning that lie in the networks of the warned
-// state, apart from those that its exports do not block. They may be a control server there, or
-// else the attacked addresses in the wrong field.
-func (x *adviser) addReadersOwnIndicators(unblocked []string) {
-	if !casefile.IsReport(x.Header.Kind) || x.Around.Owners == nil {
-		return
-	}
-	facts := view.IncidentFactsOf(x.Body)
-	values := casefile.Listed(&hotline.Information{Facts: &hotline.Facts{Indicators: facts.Indicators, Typed: facts.Typed}})
-	for _, p := range x.Message.To {
-		own := slices.DeleteFunc(seq.Without(values, unblocked...), func(value string) bool {
-			networks := indicators.Networks([]string{value})
-			return len(networks) == 0 || !x.Around.Owners.Covers(p, networks[0])
-		})
-		if len(own) > 0 {
+// addReadersOwnIndicators names the indicators of a warning that lie in the networks of a warned
+// state. They may be a control server there, or else the attacked addresses in the wrong field.
+func (x *adviser) addReadersOwnIndicators(report *indicators.Report, readers []hotline.Party) {
+	for _, p := range readers {
+		if own := x.Around.Owners.IndicatorsOf(p, report); len(own) > 0 {
 			x.say(BothEnds, "write.check-own-indicator", "party", string(p), "list", quoteSome(own))
 		}
 	}
