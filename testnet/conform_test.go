@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/strict"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/conform"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
@@ -49,6 +50,9 @@ func TestSecondImplementation(t *testing.T) {
 
 // buildWithPeers builds programs of this module, the peer, and the peer with the planted faults.
 func buildWithPeers(t *testing.T, programs, source, overlay string) programFolder {
+	if err := builds.DependOnSources(".."); err != nil {
+		t.Fatal(err)
+	}
 	bin := programFolder(t.TempDir())
 	for _, args := range [][]string{
 		{"-C", "..", "-buildvcs=false", "-o", string(bin), programs},

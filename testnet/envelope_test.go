@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/long"
 )
 
@@ -20,9 +21,8 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 	t.Parallel() // mostly waits for elections
 	long.Test(t, "starts six processes and waits for elections")
 	bin := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "../cmd/hotline",
-		"../cmd/hotline-audit").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	if err := builds.Programs(t.Context(), bin, "hotline", "hotline-audit"); err != nil {
+		t.Fatal(err)
 	}
 	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: testnet.DemoTerms(), Relay: true})
 	if err != nil {

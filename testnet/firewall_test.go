@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/invariants"
 	"example.org/hotline/testnet/internal/netns"
 	"example.org/hotline/testnet/internal/network"
@@ -116,8 +117,8 @@ func rerunInNamespace(t *testing.T) {
 		t.Skip(err)
 	}
 	program := filepath.Join(t.TempDir(), "hotline")
-	if out, err := exec.Command("go", "build", "-o", program, "../cmd/hotline").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	if err := builds.Programs(t.Context(), filepath.Dir(program), "hotline"); err != nil {
+		t.Fatal(err)
 	}
 	cmd := newNamespace(t, "internet").Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=5m")
 	cmd.Env = append(cmd.Env, "HOTLINE_PROGRAM="+program)

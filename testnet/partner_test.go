@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/setup"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/long"
 )
 
@@ -77,8 +77,8 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	long.Test(t, "builds and runs a whole daemon")
 	dir := t.TempDir()
 	program := filepath.Join(dir, "hotlined")
-	if out, err := exec.Command("go", "build", "-o", program, "../cmd/hotlined").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	if err := builds.Programs(t.Context(), dir, "hotlined"); err != nil {
+		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

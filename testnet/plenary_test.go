@@ -19,6 +19,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/internal/verifier"
 	"example.org/hotline/testnet/long"
@@ -35,9 +36,8 @@ type plenary struct {
 
 func newPlenary(t *testing.T, parties int, suite uint64) *plenary {
 	p := &plenary{t: t, bin: t.TempDir()}
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", p.bin, "../cmd/hotline",
-		"../cmd/hotline-audit").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	if err := builds.Programs(t.Context(), p.bin, "hotline", "hotline-audit"); err != nil {
+		t.Fatal(err)
 	}
 	terms, _ := hotline.Profile("standard")
 	var err error

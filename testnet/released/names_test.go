@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/long"
 )
 
@@ -70,6 +71,9 @@ type module struct {
 }
 
 func loadModule(t *testing.T) *module {
+	if err := builds.DependOnSources("../.."); err != nil {
+		t.Fatal(err)
+	}
 	const format = "{{if .Export}}{{.ImportPath}} {{.Name}} {{.DepOnly}} {{.Export}}{{end}}"
 	list := exec.CommandContext(t.Context(), "go", "list", "-C", "../..", "-deps", "-export", "-f", format, "./...")
 	list.Stderr = t.Output()

@@ -30,6 +30,9 @@ func WithEdits(ctx context.Context, dir string, edits []Edit, programs ...string
 	if err != nil {
 		return err
 	}
+	if err := DependOnSources(root); err != nil {
+		return err
+	}
 	list, err := WriteOverlay(root, dir, edits)
 	if err != nil {
 		return err
@@ -45,6 +48,23 @@ func WithEdits(ctx context.Context, dir string, edits []Edit, programs ...string
 			err, out)
 	}
 	return nil
+}
+
+// Programs builds programs from the unchanged sources into dir.
+func Programs(ctx context.Context, dir string, programs ...string) error {
+	return WithEdits(ctx, dir, nil, programs...)
+}
+
+// DependOnSources is for a test that has the go command read the sources below root. The cache of
+// go test sees only what the test itself opens, and would repeat an old result after a change. For
+// a directory that was opened, it compares the size and time of each file.
+func DependOnSources(root string) error {
+	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && (entry.Name() == ".git" || entry.Name() == "node_modules") && entry.IsDir() {
+			return fs.SkipDir
+		}
+		return err
+	})
 }
 
 // ModuleDir returns the directory of this module.

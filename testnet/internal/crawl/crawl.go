@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/network"
 )
 
@@ -99,10 +100,8 @@ func start(t *testing.T, bin string) *crawl {
 		reached: map[string]bool{}, mislabelled: map[string]bool{}}
 	if c.bin == "" {
 		c.bin = t.TempDir()
-		build := exec.Command("go", "build", "-o", c.bin, "./cmd/hotline", "./cmd/hotlined", "./cmd/hotline-audit")
-		build.Dir = repository
-		if out, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
+		if err := builds.Programs(t.Context(), c.bin, "hotline", "hotlined", "hotline-audit"); err != nil {
+			t.Fatal(err)
 		}
 	}
 	terms, _ := hotline.Profile("standard")
