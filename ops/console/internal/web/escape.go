@@ -2,8 +2,8 @@ package web
 
 import (
 	"html"
-	"regexp"
 	"strings"
+	"unicode"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -12,32 +12,39 @@ import (
 
 // This file works on whole pages, so that no template can forget it.
 
-// textAfterTag matches a tag and the text that follows it. html/template has escaped every other
-// angle bracket.
-var textAfterTag = regexp.MustCompile(`<(/?[a-z0-9]+)[^<>]*>([^<]+)`)
-
 // isolateAddresses keeps each address whole where right-to-left text is around it. It uses elements
 // and not Unicode's isolates, which an officer would copy into a firewall with the address.
 func isolateAddresses(page string, rightToLeft bool) string {
-	var b strings.Builder
-	done := 0
-	for _, at := range textAfterTag.FindAllStringSubmatchIndex(page, -1) {
-		tag, text := page[at[2]:at[3]], page[at[4]:at[5]]
-		holdsNoElements := tag == "textarea" || tag == "option" || tag == "title" || tag == "text"
-		if holdsNoElements || !rightToLeft && !prose.HasRightToLeft(text) {
-			continue
+	// Each piece is a tag and the text after it: html/template has escaped every other bracket.
+	pieces := strings.Split(page, "<")
+	for i, piece := range pieces {
+		tag, text, _ := strings.Cut(piece, ">")
+		if text != "" && (rightToLeft || prose.HasRightToLeft(text)) && mayHoldElements(tag) {
+			pieces[i] = tag + ">" + wrapAddresses(text)
 		}
-		b.WriteString(page[done:at[4]])
-		for _, p := range prose.SplitAtAddresses(html.UnescapeString(text)) {
-			if p.Address {
-				b.WriteString(`<bdi dir="ltr">` + html.EscapeString(p.Text) + "</bdi>")
-			} else {
-				b.WriteString(html.EscapeString(p.Text))
-			}
-		}
-		done = at[5]
 	}
-	return b.String() + page[done:]
+	return strings.Join(pieces, "<")
+}
+
+// mayHoldElements reports whether a browser reads markup after a tag, given without its brackets.
+func mayHoldElements(tag string) bool {
+	if end := strings.IndexFunc(tag, unicode.IsSpace); end >= 0 {
+		tag = tag[:end]
+	}
+	return tag != "textarea" && tag != "option" && tag != "title" && tag != "text"
+}
+
+// wrapAddresses puts each address of an escaped text into an element of its own.
+func wrapAddresses(text string) string {
+	var b strings.Builder
+	for _, p := range prose.SplitAtAddresses(html.UnescapeString(text)) {
+		if p.Address {
+			b.WriteString(`<bdi dir="ltr">` + html.EscapeString(p.Text) + "</bdi>")
+		} else {
+			b.WriteString(html.EscapeString(p.Text))
+		}
+	}
+	return b.String()
 }
 
 // escapeUnprintable escapes characters that could move, hide or reverse the surrounding text. Bidi
