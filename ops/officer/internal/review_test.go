@@ -105,6 +105,9 @@ func TestEachMistakeHasItsCode(t *testing.T) {
 		"third's host":  {func(x *scene) { x.say("XC", "203.0.113.99") }, "foreign-address", true},
 		"label unknown": {func(x *scene) { x.Around.Unanswered = true }, "wider-label", true},
 		"RED for sure":  {func(x *scene) { x.TLP, x.Around.Unanswered = hotline.TLPRed, true }, "", false},
+		"handover, labels unknown": {func(x *scene) {
+			x.Kind, x.To, x.Around.Unanswered = hotline.KindHandover, nil, true
+		}, "wider-label", true},
 		"line down":     {func(x *scene) { x.Around.Down = x.To }, "line-down", false},
 		"another line":  {func(x *scene) { x.Around.Down = []hotline.Party{"XC"} }, "", false},
 		"one signature": {func(x *scene) { x.Kind, x.Body = hotline.KindInquiry, new(hotline.Inquiry) }, "alone", true},
