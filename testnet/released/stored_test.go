@@ -15,6 +15,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fxamacker/cbor/v2"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/testnet/internal/builds"
 )
@@ -49,7 +53,7 @@ func TestStoredDataOfTheLastRelease(t *testing.T) {
 	dir := t.TempDir()
 	old, current := programs{t, t.TempDir(), dir}, programs{t, t.TempDir(), dir}
 	old.must(builds.OfCommit(t.Context(), old.bin, commit, "testnet", "hotline", "hotlined", "hotline-audit"))
-	current.must(builds.WithEdits(t.Context(), current.bin, nil, "hotline", "hotlined", "hotline-audit"))
+	current.must(builds.Programs(t.Context(), current.bin, "hotline", "hotlined", "hotline-audit"))
 
 	s := store(old)
 	t.Log("the exports and the dossier")
@@ -58,6 +62,9 @@ func TestStoredDataOfTheLastRelease(t *testing.T) {
 			t.Errorf("hotline-audit %s exits with %d, and the release's with %d", args[0], is, was)
 		}
 	}
+
+	t.Log("the ledger's state")
+	checkStateReadsWhole(t, filepath.Join(dir, "backup", hotline.BackupState))
 
 	t.Log("the backup") // XB is down, so the restored node signs nothing.
 	current.must(os.Rename(filepath.Join(dir, dataOfXA), filepath.Join(dir, "kept")))
@@ -78,6 +85,34 @@ func TestStoredDataOfTheLastRelease(t *testing.T) {
 	current.await("XA-R1", "release", s.draft, "--yes")
 	current.await("XB-L1", "ack", s.draft)
 	current.await("XB-L1", "ack", s.unacknowledged)
+}
+
+// checkStateReadsWhole reads the release's state from a backup, which encodes it as a snapshot
+// does, and writes it again. A node could lose a deadline there, and still show every statement.
+func checkStateReadsWhole(t *testing.T, path string) {
+	must := programs{t: t}.must
+	raw, err := os.ReadFile(path)
+	must(err)
+	var was, is map[string]cbor.RawMessage
+	must(cbor.Unmarshal(raw, &was))
+	delete(was, "Sealed") // the notes and drafts, which only a node can open
+	var cases []cbor.RawMessage
+	must(cbor.Unmarshal(was["Cases"], &cases))
+	if len(cases) == 0 {
+		t.Fatal("the release has stored no case")
+	}
+	raw, err = cbor.Marshal(was)
+	must(err)
+	state, err := ledger.RestoreState(raw)
+	must(err)
+	raw, err = state.Snapshot()
+	must(err)
+	must(cbor.Unmarshal(raw, &is))
+	for field := range was {
+		if !bytes.Equal(is[field], was[field]) {
+			t.Errorf("reading the state changes its field %s", field)
+		}
+	}
 }
 
 const (
