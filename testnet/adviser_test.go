@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/long"
 )
 
@@ -22,7 +23,7 @@ func TestAdviserReadsOneCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	work, bin := t.TempDir(), t.TempDir()
-	command(t, "..", nil, "go", "build", "-o", bin, "./cmd/hotline", "./cmd/hotlined", "./cmd/hotline-audit")
+	check(t, builds.Programs(t.Context(), bin, "hotline", "hotlined", "hotline-audit"))
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", filepath.Join(root, "testnet/testdata/adviser.sh"))

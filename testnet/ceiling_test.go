@@ -15,6 +15,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
@@ -107,7 +108,7 @@ func TestCeilingStopsNoOutput(t *testing.T) {
 	t.Cleanup(func() { check(t, w.Close()) })
 	x := &team{xa: w.Party("XA"), xb: w.Party("XB"), program: filepath.Join(t.TempDir(), "hotline")}
 	check(t, w.Start(t.Context()))
-	command(t, "..", nil, "go", "build", "-o", x.program, "./cmd/hotline")
+	check(t, builds.Programs(t.Context(), filepath.Dir(x.program), "hotline"))
 	check(t, w.Ready(t.Context()))
 
 	var cases []*takenBack

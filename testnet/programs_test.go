@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
@@ -46,7 +47,7 @@ func TestResponseTeam(t *testing.T) {
 	x := &team{xa: w.Party("XA"), xb: w.Party("XB"), program: filepath.Join(t.TempDir(), "hotline")}
 	x.reader = x.xb.Officer("P1").Home
 	check(t, w.Start(t.Context()))
-	command(t, "..", nil, "go", "build", "-o", x.program, "./cmd/hotline")
+	check(t, builds.Programs(t.Context(), filepath.Dir(x.program), "hotline"))
 	check(t, w.Ready(t.Context()))
 
 	t.Run("the program of the guide", x.checkGuide)

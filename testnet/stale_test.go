@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/long"
 )
 
@@ -36,7 +37,7 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 	}
 	if program == "" {
 		program = filepath.Join(t.TempDir(), "hotline")
-		command(t, "..", nil, "go", "build", "-o", program, "./cmd/hotline")
+		check(t, builds.Programs(t.Context(), filepath.Dir(program), "hotline"))
 	}
 	w, err := testnet.New(options)
 	check(t, err)

@@ -4,7 +4,7 @@ set -Eeuo pipefail
 trap 'echo "line $LINENO failed"' ERR
 mkdir session && cd session
 printf 'choose your own words\n' > pass && chmod 600 pass
-setup() { hotline --passphrase file:pass setup --yes "$@"; }
+setup() { hotline --passphrase file:pass setup --yes --kdf testnet "$@"; }
 as() { local officer=$1; shift; hotline --home "${officer%%-*}/$officer" "$@"; }
 first() { sed -n 's/.*"id": *"\([0-9a-f]*\)".*/\1/p' | sed -n 1p; }
 newest() { as "$1" inbox --kind "$2" --json | first; }
