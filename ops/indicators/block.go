@@ -166,22 +166,7 @@ func (r *Report) IndicatorsCoveringVictims() (list []string) {
 	return list
 }
 
-// IndicatorsWithin returns the addresses and networks among the indicators that are neither spared
-// nor a target, and that covers accepts.
-func (r *Report) IndicatorsWithin(covers func(netip.Prefix) bool) (list []string) {
-	for _, o := range r.observables() {
-		isBlockable := o.pattern != "" && o.remark != remarkOrigin && !r.spares(o)
-		if network := o.network(); isBlockable && network.IsValid() && covers(network) {
-			list = append(list, o.value)
-		}
-	}
-	return list
-}
-
-const (
-	remarkTarget = "covers an observed target: do not block"
-	remarkOrigin = "origin network"
-)
+const remarkTarget = "covers an observed target: do not block"
 
 // namesTarget reports whether an indicator is the very address of an observed target.
 func (r *Report) namesTarget() bool {

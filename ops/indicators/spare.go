@@ -144,20 +144,6 @@ func (l *Listing) AboveListed() (list []spared.Value) {
 	return list
 }
 
-// ReadersOwn returns the values of a listing that exports mark for blocking, although they lie in
-// the reader's own networks.
-func (l *Listing) ReadersOwn() (list []string) {
-	if l.Report == nil || l.Indicator == "" {
-		return nil
-	}
-	for _, o := range l.values() {
-		if slices.Contains(l.Report.ReadersOwn, o.value) && l.Report.blocks(o) {
-			list = append(list, o.value)
-		}
-	}
-	return list
-}
-
 // keepNodesOfAll stops sparing a node's address if any report in all has named it before it was
 // listed as a node. Otherwise a state could list an accused host as its node, and wait for the next
 // report.
