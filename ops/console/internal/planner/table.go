@@ -88,6 +88,10 @@ func (p *Party) ReadTable(text string, zone *time.Location, a TableAnswers) ([]r
 	if err != nil {
 		return nil, err
 	}
+	// This comes before any question, whose answer could not make the row readable.
+	if i := slices.IndexFunc(rows, func(r row) bool { return !r.hasWords() }); i >= 0 {
+		return nil, officer.SayWrong("table", "rota-row-officer", "row", rows[i].number)
+	}
 	rows, err = t.startFirst(rows, zone, a)
 	if err != nil {
 		return nil, err

@@ -98,7 +98,7 @@ func (r row) hasValues() bool { return r.isDated() || r.times() > 0 || r.hasWord
 
 // dayWatch reads a row that has a day and no times.
 func (r row) dayWatch(zone *time.Location, a TableAnswers) (rota.Watch, error) {
-	if len(r.dates) != 1 || !r.hasWords() {
+	if len(r.dates) != 1 {
 		return rota.Watch{}, officer.SayWrong("table", "rota-row-form", "row", r.number)
 	}
 	if _, err := time.Parse("15:04", a.Handover); err != nil {
@@ -111,7 +111,7 @@ func (r row) dayWatch(zone *time.Location, a TableAnswers) (rota.Watch, error) {
 // watch reads a row that has a beginning and an end.
 func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error) {
 	oneDate := len(r.dates) == 1 && len(r.clocks) == 2
-	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate || !r.hasWords() {
+	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate {
 		return w, officer.SayWrong("table", "rota-row-form", "row", r.number)
 	}
 	walls := make([]time.Time, len(r.clocks))
