@@ -235,6 +235,50 @@ func TestFloodInTheBrowser(t *testing.T) {
 	})
 }
 
+// Promise: the desk takes back a source that is only in the list, and the asked state is told which.
+// A mistyped address loses none of the others.
+func TestListedSourceIsCorrectedInTheBrowser(t *testing.T) {
+	long.Test(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
+		xa := openFarConsole(t, w, 0, "L1")
+		openFarConsole(t, w, 0, "O1").claim("100.20.0")
+		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
+		release := func() {
+			review := releaser.press(releaser.refreshed().open("/", nil).first("href=/release/"), nil)
+			releaser.signTable(review, "XA")
+			time.Sleep(time.Minute)
+		}
+		drafter.signTable(drafter.reviewLog(accessLog("100.20.0", 1, 99, 5)+accessLog("100.20.0", 200, 200, 4)), "XA")
+		release()
+
+		const inSample, inList, mistyped = "100.20.0.1", "100.20.0.200", "100.20.0.222"
+		request := requestTo(xa)
+		form := drafter.press(drafter.refreshed().open(casePathOf(request), nil).first("id=correct-address"), nil)
+		if form.first("textarea", "name=wrong").Node == nil || form.first("name=wrong", "value="+inList).Node != nil {
+			t.Fatalf("the form has no place for an address of the list: %s", form.text())
+		}
+		drafter.refusable = true
+		refused := drafter.press(form.reviewButton(), url.Values{"wrong": {inSample, inList + "\r\n" + mistyped}})
+		if len(refused.all("name=wrong", "checked=")) != 3 {
+			t.Errorf("the refusal has lost an address: %s", refused.text())
+		}
+		review := drafter.press(refused.reviewButton(), url.Values{"wrong": {inSample, inList}, "releaser": {"XB-R1"}})
+		drafter.press(review.signButton(), nil)
+		time.Sleep(10 * time.Second)
+		release()
+
+		now := xa.refreshed().open("/", nil)
+		if want := prose.English("attention.corrected-wrong", "values", inSample+", "+inList); !strings.Contains(now.text(), want) {
+			t.Errorf("XA is not told both addresses: %s", now.text())
+		}
+		cells := now.first("tr", "class=wrong").all("td")
+		if len(cells) < 2 || cells[1].first("class=badge").Node == nil {
+			t.Errorf("the mark is not beside the wrong source: %s", now.text())
+		}
+	})
+}
+
 // Promise: a list for which the drafts had no room can be signed later, without the log. The
 // releaser can withdraw a whole act.
 func TestUnsentListInTheBrowser(t *testing.T) {

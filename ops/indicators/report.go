@@ -217,7 +217,7 @@ func (r *Report) observables() (list []observable) {
 		add(observablesFromTypedIndicator(i), "")
 	}
 	for _, text := range r.Networks {
-		add(parseObservables(text), remarkOrigin)
+		add(parseObservables(text), "origin network")
 	}
 	return list
 }

@@ -5,8 +5,12 @@ import (
 	"strconv"
 	"strings"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipvalue"
 )
 
 // maxValues limits the values in one sentence about a correction.
@@ -24,8 +28,7 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 		}
 		lines = append(lines, b.Text(key, "values", abridge(values)))
 	}
-	wrong, _ := c.Wrong()
-	say("attention.corrected-wrong", "attention.corrected-words", wrong)
+	say("attention.corrected-wrong", "attention.corrected-words", AllWrong(c))
 	if c.Stands() {
 		added := c.Added()
 		rest := slices.DeleteFunc(casefile.Listed(c.Main.Body), func(v string) bool { return slices.Contains(added, v) })
@@ -33,6 +36,44 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 		lines = append(lines, Added(b, added)...)
 	}
 	return lines
+}
+
+// AllWrong returns what a correction takes back. An address that was only in a list of sources is
+// in no body, so it comes from the fixed sentence of the retraction.
+func AllWrong(c *casefile.Correction) []string {
+	wrong, _ := c.Wrong()
+	listed := casefile.Listed(c.Main.Body)
+	for _, retraction := range c.Retractions {
+		for _, typed := range NamedAsWrong(retraction.Body) {
+			address := ipvalue.Of(defang.Undo(typed))
+			value := ipvalue.Text(address)
+			if address.IsSingleIP() && !slices.Contains(wrong, value) && !slices.Contains(listed, value) {
+				wrong = append(wrong, value)
+			}
+		}
+	}
+	return wrong
+}
+
+var quotedValue = lazy.Regexp(`"(?:[^"\\]|\\.)*"`)
+
+// NamedAsWrong returns the values that the retraction of a correction names. It returns none for
+// other words.
+func NamedAsWrong(retraction hotline.Body) (wrong []string) {
+	words, ok := retraction.(*hotline.Words)
+	if !ok {
+		return nil
+	}
+	quoted := quotedValue().FindAllString(words.Text, -1)
+	if words.Text != English("write.wrongly-lists", "values", strings.Join(quoted, ", ")) {
+		return nil
+	}
+	for _, q := range quoted {
+		if value, err := strconv.Unquote(q); err == nil {
+			wrong = append(wrong, value)
+		}
+	}
+	return wrong
 }
 
 // Corrected says what was wrong in a report that a correction has replaced, and that it stands.

@@ -88,7 +88,9 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 		if l.State != indicators.Retracted {
 			values = append(values, l.Spared()...)
 			above = append(above, l.AboveListed()...)
-			own = append(own, l.ReadersOwn()...)
+			if slices.Contains(l.Report.ReadersOwn, l.Indicator) {
+				own = append(own, Cut(OneLine(l.Indicator), maxAdvisedLength))
+			}
 		}
 	}
 	alike := func(v spared.Value) spared.Value {

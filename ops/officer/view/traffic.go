@@ -158,6 +158,7 @@ type TrafficCells struct {
 	Protocol       string
 	Count          uint64
 	Wrong          bool // a correction has taken back one of its ends
+	WrongSource    bool // that end is the source
 }
 
 // NewTrafficTable lays out at most limit observations, as seen at the time now.

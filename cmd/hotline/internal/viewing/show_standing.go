@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -44,7 +45,7 @@ func (x *Standing) writeCorrection(p *terminal.Sheet) {
 		return
 	}
 	line := p.Text("attention.corrected-words")
-	if wrong, _ := x.correction.Wrong(); len(wrong) > 0 {
+	if wrong := bystate.AllWrong(x.correction); len(wrong) > 0 {
 		line = p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
 	}
 	p.Line(p.Text("console.corrected") + ". " + p.Formatter().Labelled(x.correction.Label(), line))

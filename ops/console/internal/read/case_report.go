@@ -3,6 +3,7 @@ package read
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -45,6 +46,10 @@ type shortField struct {
 	Sole        string // the only possible answer, which is sent without a question; or ""
 	Several     bool   // any number of choices can be chosen, also none
 	Values      bool   // the choices are addresses or indicators
+	// TakesOthers is set if the choices are only a sample. Others holds the further values that
+	// the officer has typed, one on each line.
+	TakesOthers bool
+	Others      string
 }
 
 // maxReportSubjects limits the statements that the short form offers. The full form has them all.
@@ -107,7 +112,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
 	if change == unsent.Correct {
-		f.addCorrection(r, g, stored, wrongOnTrail(c))
+		f.addCorrection(r, g, stored, c)
 	}
 	for _, name := range []string{schema.State, schema.Precedence, schema.Reason, schema.Releaser} {
 		for _, q := range g.Questions {
@@ -144,8 +149,9 @@ func wrongOnTrail(c *view.Case) (values []string) {
 	return values
 }
 
-// addCorrection adds the questions of the button Correct. The values in wrong are ticked.
-func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored officer.Answers, wrong []string) {
+// addCorrection adds the questions of the button Correct. What the victim of a trail has taken back
+// is ticked.
+func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored officer.Answers, c *view.Case) {
 	f.Title = r.Translate("seen-correct-title")
 	for _, q := range g.Questions {
 		if q.Name == schema.Observation {
@@ -157,10 +163,14 @@ func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored offi
 		if q.Name == schema.Wrong || q.Name == schema.Remove {
 			chosen := stored[q.Name]
 			if q.Name == schema.Wrong {
-				chosen = slices.Concat(chosen, wrong)
+				chosen = slices.Concat(chosen, wrongOnTrail(c))
 			}
 			x := newShortFormField(r, &q, chosen...)
 			x.Several, x.Values = true, true
+			if q.Name == schema.Wrong && len(view.SamplesIn(c.File)) > 0 {
+				x.TakesOthers = true
+				x.Others = strings.Join(web.AnswersBeyondChoices(&q, stored[q.Name]), "\n")
+			}
 			f.Changes = append(f.Changes, x)
 		}
 	}

@@ -1,6 +1,9 @@
 package web
 
 import (
+	"slices"
+	"strings"
+
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 )
@@ -17,4 +20,14 @@ func SoleReleaser(q *officer.Question) string {
 		return ""
 	}
 	return q.Choices[0].Answer
+}
+
+// AnswersBeyondChoices returns the answers that are none of the choices of a question.
+func AnswersBeyondChoices(q *officer.Question, answers []string) (others []string) {
+	for _, answer := range answers {
+		if !slices.ContainsFunc(q.Choices, func(c officer.Choice) bool { return strings.EqualFold(c.Answer, answer) }) {
+			others = append(others, answer)
+		}
+	}
+	return others
 }

@@ -12,6 +12,7 @@ import (
 func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
 	isWrong := func(end string) bool { return slices.Contains(wrong, ipvalue.WithoutPort(end)) }
 	for n, row := range t.Rows {
+		t.Rows[n].WrongSource = isWrong(row.Source)
 		t.Rows[n].Wrong = isWrong(row.Source) || isWrong(row.Target)
 	}
 	return t

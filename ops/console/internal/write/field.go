@@ -212,6 +212,11 @@ func (r *request) translatedChoices(i *session.Session, q *officer.Question, ans
 		}
 		list = append(list, o)
 	}
+	if q.Name == schema.Wrong { // Of a flood, the choices are only a sample.
+		for _, other := range web.AnswersBeyondChoices(q, answer) {
+			list = append(list, web.Option{Value: other, Text: other, Chosen: true})
+		}
+	}
 	if parties {
 		order := collate.New(tags.Make(string(r.Language())))
 		named := slices.IndexFunc(list, func(o web.Option) bool { return o.Value == officer.Everybody })

@@ -62,7 +62,7 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 		if err := s.addSpared(ctx, &e.InboxItem, e.Statement, &reports[i]); err != nil {
 			return nil, err
 		}
-		if casefile.IsReport(e.Kind) && e.From != s.Party() {
+		if casefile.IsReport(e.Kind) && e.From != s.Party() && e.Status == hotline.Actual {
 			reports[i].ReadersOwn = ours.IndicatorsOf(s.Party(), &reports[i])
 		}
 		for _, f := range foreign {

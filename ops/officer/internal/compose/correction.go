@@ -183,7 +183,7 @@ func (s *Composer) VerifyCorrection(m *Message, d *view.Draft) error {
 		if x.Statement.Header.Kind != hotline.KindRetract {
 			continue // the words of a restatement may quote anything
 		}
-		wrong = append(wrong, draft.NamedAsWrong(x.Body)...) // a text that is not ours is refused below
+		wrong = append(wrong, prose.NamedAsWrong(x.Body)...) // a text that is not ours is refused below
 	}
 	wrong = slices.Compact(slices.Sorted(slices.Values(wrong)))
 	m.planCorrection(wrong)

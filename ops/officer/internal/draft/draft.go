@@ -5,9 +5,7 @@ package draft
 import (
 	"cmp"
 	"reflect"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -60,7 +58,7 @@ func CheckTurn(c *history.Case, d *view.Draft, drafts []view.Draft) error {
 			!begun && len(CorrectionParts(d)) > 0 && isOlder(d, other) {
 			continue
 		}
-		if wrong := NamedAsWrong(drafts[i].Body); slices.ContainsFunc(append([]*view.Draft{d}, d.Further...),
+		if wrong := plan.Values(prose.NamedAsWrong(drafts[i].Body)); slices.ContainsFunc(append([]*view.Draft{d}, d.Further...),
 			func(part *view.Draft) bool { return len(wrong.ListedIn(part.Statement, part.Body)) > 0 }) {
 			return failure.Say(hotline.CodeBusy, "hotline release lists the drafts that wait", "correction-waits",
 				"id", d.Statement.ID.Short(), "other", other.Statement.ID.Short())
@@ -81,24 +79,6 @@ func IsRestatement(b hotline.Body) bool {
 // MaxRestatements is how many milliseconds before its supplement a restatement may be dated. It
 // is the most reports of one party that the history of a case holds.
 const MaxRestatements = 128
-
-var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
-
-// NamedAsWrong returns the values that the retraction of a correction names. It returns none for
-// an officer's own words.
-func NamedAsWrong(retraction hotline.Body) (wrong plan.Values) {
-	text := view.TextOf(retraction)
-	quoted := quotedValue.FindAllString(text, -1)
-	if text != prose.English("write.wrongly-lists", "values", strings.Join(quoted, ", ")) {
-		return nil
-	}
-	for _, q := range quoted {
-		if value, err := strconv.Unquote(q); err == nil {
-			wrong = append(wrong, value)
-		}
-	}
-	return wrong
-}
 
 // CorrectionParts returns the restatements and retractions that leave with a drafted correction, in
 // the order in which they were written. It returns none for another draft.
@@ -215,7 +195,7 @@ func Warned(c *history.Case, drafts []view.Draft) (list []hotline.Party) {
 func TakenBack(cases ...*history.Case) (wrong plan.Values) {
 	for _, c := range cases {
 		for _, e := range c.Ours(hotline.KindRetract) {
-			wrong = append(wrong, NamedAsWrong(e.Body)...)
+			wrong = append(wrong, prose.NamedAsWrong(e.Body)...)
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(wrong)))

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/spared"
 )
 
@@ -53,7 +54,25 @@ func (o *Owners) Foreign(networks []string, author hotline.Party, readers ...hot
 
 // IndicatorsOf returns the indicators of a report that would make a party block its own addresses.
 func (o *Owners) IndicatorsOf(party hotline.Party, r *indicators.Report) []string {
-	return r.IndicatorsWithin(func(network netip.Prefix) bool { return o.Covers(party, network) })
+	return BlockedIndicators(r, func(network netip.Prefix) bool { return o.Covers(party, network) })
+}
+
+// BlockedIndicators returns the accepted addresses and networks among the indicators of a report,
+// except those that no export blocks: private ones, targets, and what is wholly spared.
+func BlockedIndicators(r *indicators.Report, accept func(netip.Prefix) bool) (list []string) {
+	targets := r.IndicatorsCoveringVictims()
+	for _, l := range indicators.Listings([]indicators.Report{*r}) {
+		networks := indicators.Networks([]string{l.Indicator})
+		if len(networks) == 0 || !ipscope.IsPublicNetwork(networks[0]) || !accept(networks[0]) {
+			continue
+		}
+		isSpared := slices.ContainsFunc(l.Spared(), func(v spared.Value) bool { return !v.InPart })
+		isTarget := slices.Contains(indicators.Networks(targets), networks[0])
+		if !isSpared && !isTarget {
+			list = append(list, l.Indicator)
+		}
+	}
+	return list
 }
 
 // Covers reports whether the list of a party holds all of a network.

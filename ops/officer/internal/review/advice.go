@@ -119,6 +119,7 @@ func (x *adviser) addNotBlocked() {
 		if casefile.IsReport(x.Header.Kind) && x.Around.Owners != nil {
 			report.Foreign = x.Around.Owners.Foreign(report.Networks, x.signer.Party(), part.To...)
 			x.addReadersOwnIndicators(report, part.To)
+			x.addWideIndicators(report, part.To)
 		}
 		list = append(list, report.IndicatorsCoveringVictims()...)
 		listings := indicators.Listings([]indicators.Report{*report})
@@ -144,6 +145,19 @@ func (x *adviser) addReadersOwnIndicators(report *indicators.Report, readers []h
 		if own := x.Around.Owners.IndicatorsOf(p, report); len(own) > 0 {
 			x.say(BothEnds, "write.check-own-indicator", "party", string(p), "list", quoteSome(own))
 		}
+	}
+}
+
+// addWideIndicators names the indicators of a warning that are networks of other members. Unlike
+// origin networks, exports block them whole.
+func (x *adviser) addWideIndicators(report *indicators.Report, readers []hotline.Party) {
+	owners := x.Around.Owners
+	networks := history.BlockedIndicators(report, func(network netip.Prefix) bool {
+		isNamedAlready := slices.ContainsFunc(readers, func(p hotline.Party) bool { return owners.Covers(p, network) })
+		return !network.IsSingleIP() && !isNamedAlready
+	})
+	for _, f := range owners.Foreign(networks, x.signer.Party()) {
+		x.say(BothEnds, "write.check-wide-indicator", "list", f.Network.String(), "parties", strings.Join(f.Parties, ", "))
 	}
 }
 
