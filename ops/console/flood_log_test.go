@@ -235,8 +235,8 @@ func TestFloodInTheBrowser(t *testing.T) {
 	})
 }
 
-// Promise: the desk takes back a source that is only in the list, and the asked state is told which.
-// A mistyped address loses none of the others.
+// Promise: the desk takes back a source that is only in the list, and the asked state is told
+// which. A mistyped address loses none of the others.
 func TestListedSourceIsCorrectedInTheBrowser(t *testing.T) {
 	long.Test(t, "a whole case between real groups")
 	t.Parallel()
@@ -271,6 +271,9 @@ func TestListedSourceIsCorrectedInTheBrowser(t *testing.T) {
 		now := xa.refreshed().open("/", nil)
 		if want := prose.English("attention.corrected-wrong", "values", inSample+", "+inList); !strings.Contains(now.text(), want) {
 			t.Errorf("XA is not told both addresses: %s", now.text())
+		}
+		if !strings.Contains(now.text(), prose.English("attention.corrected-stands")) {
+			t.Errorf("the sample is given as all that holds: %s", now.text())
 		}
 		cells := now.first("tr", "class=wrong").all("td")
 		if len(cells) < 2 || cells[1].first("class=badge").Node == nil {

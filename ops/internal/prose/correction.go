@@ -32,6 +32,9 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 	if c.Stands() {
 		added := c.Added()
 		rest := slices.DeleteFunc(casefile.Listed(c.Main.Body), func(v string) bool { return slices.Contains(added, v) })
+		if hotline.TrafficOf(c.Main.Body).Omitted > 0 {
+			rest = nil // A count of the sample would pass for all that holds.
+		}
 		say("attention.corrected-holds", "attention.corrected-stands", rest)
 		lines = append(lines, Added(b, added)...)
 	}

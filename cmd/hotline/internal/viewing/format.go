@@ -30,7 +30,9 @@ func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, 
 	}
 	if report.Traffic.Omitted > 0 {
 		stands := fetchStanding(ctx, s, st)
-		writeSamples(s.NewPrinter(s.Err), stands.samplesOf(st.ID))
+		p := s.NewPrinter(s.Err)
+		writeSamples(p, stands.samplesOf(st.ID))
+		stands.writeTakenOffLists(p)
 	}
 	if format == indicators.XARF {
 		return writeAbuseReports(s, report, abuse)

@@ -96,7 +96,9 @@ func writeCaseExport(ctx context.Context, s *cli.Session, st *hotline.Statement,
 	}
 	p, standing := s.NewPrinter(s.Err), slices.DeleteFunc(fetchAddresses(ctx, s, st), isRetracted)
 	cli.WriteWrappedText(p, p.Formatter().ListingAdvice(standing)...)
-	writeSamples(p, fetchStanding(ctx, s, st).samples)
+	stands := fetchStanding(ctx, s, st)
+	writeSamples(p, stands.samples)
+	stands.writeTakenOffLists(p)
 	data, err := s.Reader().ExportCase(ctx, *in, format)
 	if err == nil {
 		_, err = s.Out.Write(data)

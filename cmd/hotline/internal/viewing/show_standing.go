@@ -24,7 +24,9 @@ type Standing struct {
 	correction *casefile.Correction // that has replaced the statement, or nil
 	stages     *desk.CaseView       // see CaseStages
 	elsewhere  elsewhere.Result
-	samples    []view.Sample // of the whole case
+	// These two are of the whole case.
+	samples     []view.Sample
+	corrections []*casefile.Correction
 }
 
 // fetchStanding is silent about an error, because the lookup of the case's addresses has met and
@@ -34,7 +36,8 @@ func fetchStanding(ctx context.Context, s *cli.Session, st *hotline.Statement) (
 		return x
 	}
 	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
-		x = Standing{words: f.Words(s.Party()), correction: f.CorrectedBy(st.ID), samples: view.SamplesIn(f)}
+		x = Standing{words: f.Words(s.Party()), correction: f.CorrectedBy(st.ID),
+			samples: view.SamplesIn(f), corrections: f.Corrections()}
 	}
 	return x
 }
@@ -63,6 +66,19 @@ func writeSamples(p *terminal.Sheet, samples []view.Sample) {
 	for _, s := range samples {
 		cli.WriteWrappedText(p, p.Formatter().SampleText(s))
 		fmt.Fprintf(p, "  hotline file save %s\n", s.List.Short())
+	}
+}
+
+// writeTakenOffLists names the wrong addresses that were only in a list of sources. The rows of the
+// case and its exports have only the sample, so they cannot mark those as retracted.
+func (x *Standing) writeTakenOffLists(p *terminal.Sheet) {
+	for _, c := range x.corrections {
+		inRows, _ := c.Wrong()
+		wrong := bystate.AllWrong(c)
+		if c != x.correction && len(wrong) > len(inRows) {
+			line := p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
+			cli.WriteWrappedText(p, p.Formatter().Labelled(c.Label(), line))
+		}
 	}
 }
 
