@@ -46,12 +46,15 @@ func Must(t testing.TB, errs ...error) {
 	}
 }
 
-// Go runs a component's loop until stop is called, or the test ends. stop waits for the loop.
+// Go runs a component's loop on virtual time until stop is called, or the test ends. stop waits for
+// the loop. Go returns once the loop sleeps, or its first turn would see any part of what the test
+// does next.
 func Go(t testing.TB, loop func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() { loop(ctx) })
 	t.Cleanup(wg.Wait)
+	synctest.Wait()
 	return func() {
 		cancel()
 		wg.Wait()
