@@ -30,13 +30,17 @@ func (p *Party) splitTable(text string) *table {
 	}
 	rows := t.readRows(text)
 	severalColumns := slices.ContainsFunc(rows, func(r row) bool { return r.filledCells() > 1 })
-	headRows := 0
-	for i, r := range rows {
+	first := slices.IndexFunc(rows, func(r row) bool {
 		// A title has one cell, and may hold a period or its author's name.
-		if r.isLikeAWatch() && (r.filledCells() > 1 || !severalColumns || r.unknown == nil) {
-			break
-		}
-		if t.isHeading(r) && !r.hasTimesAbove(rows[i+1:]) {
+		return r.isLikeAWatch() && (r.filledCells() > 1 || !severalColumns || r.unknown == nil)
+	})
+	above, watch := rows, row{}
+	if first >= 0 {
+		above, watch = rows[:first], rows[first]
+	}
+	headRows := 0
+	for i, r := range above {
+		if t.isHeading(r) && !r.hasTimesLike(watch) {
 			headRows = i + 1
 		}
 	}
@@ -159,12 +163,11 @@ func (t *table) isHeading(r row) bool {
 	})
 }
 
-// hasTimesAbove reports whether a row has its two times in the same columns as the next watch. It
-// is then a watch whose date and officer cannot be read. A heading that gives examples of times has
-// several words, and no other number.
-func (r row) hasTimesAbove(below []row) bool {
-	next := slices.IndexFunc(below, row.isLikeAWatch)
-	if next < 0 || r.times() != 2 || !slices.Equal(r.timeCells, below[next].timeCells) {
+// hasTimesLike reports whether a row has its two times in the same columns as a watch. It is then a
+// watch whose date and officer cannot be read. A heading that gives examples of times has several
+// words, and no other number.
+func (r row) hasTimesLike(watch row) bool {
+	if r.times() != 2 || !slices.Equal(r.timeCells, watch.timeCells) {
 		return false
 	}
 	return len(r.unknown) <= 1 || strings.ContainsAny(strings.Join(r.unknown, ""), "0123456789")
