@@ -81,9 +81,17 @@ func (b *bed) withdrawDraft(t *testing.T) {
 	t.Logf("the desk falls silent %v after the withdrawal", time.Since(begin))
 }
 
+// whyButtonIsHidden is empty if the page shows both its top and the button of its first alarm.
+const whyButtonIsHidden = `(() => {
+	const button = document.getElementById('act'), r = button.getBoundingClientRect();
+	const top = document.elementFromPoint(r.x + r.width / 2, r.bottom - 2);
+	if (scrollY === 0 && r.bottom <= innerHeight && top === button) return '';
+	return 'scrolled by ' + scrollY + ', it ends at ' + r.bottom + ' under ' + top?.outerHTML.slice(0, 200);
+})()`
+
 // Promise: on a small telephone, the button of a long FLASH is on the first screen in every
-// language, and nothing covers it. Markup in the warning stays text. The alarm can be acknowledged
-// with script off.
+// language, and nothing covers it. In a low window its focus does not scroll the headline away.
+// Markup in the warning stays text. The alarm can be acknowledged with script off.
 func (b *bed) smallScreen(t *testing.T) {
 	const markup = `"><img src=x onerror=alert(1)><script>alert(1)</script>`
 	draft := b.draftWarning(markup+strings.Repeat(" The attack goes on.", 40), "--title", markup,
@@ -94,12 +102,7 @@ func (b *bed) smallScreen(t *testing.T) {
 	for _, l := range codebook.Languages {
 		p.read(l)
 		p.must(p.Goto(p.origin())) // A fresh document also shows that the sound is off.
-		if why := eval[string](p, `(() => {
-			const button = document.getElementById('act'), r = button.getBoundingClientRect();
-			const top = document.elementFromPoint(r.x + r.width / 2, r.bottom - 2);
-			if (scrollY === 0 && r.bottom <= innerHeight && top === button) return '';
-			return 'scrolled by ' + scrollY + ', it ends at ' + r.bottom + ' under ' + top?.outerHTML.slice(0, 200);
-		})()`); why != "" {
+		if why := eval[string](p, whyButtonIsHidden); why != "" {
 			t.Errorf("in %s the button is not on the first screen: %s", l, why)
 		}
 		p.picture("now-flash-360-" + string(l))
@@ -108,6 +111,12 @@ func (b *bed) smallScreen(t *testing.T) {
 		t.Error("markup of the other party became part of the page")
 	}
 	p.sound()
+	p = b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{Width: 1280, Height: 480})
+	p.see(`.alarm #act:focus`)
+	if why := eval[string](p, whyButtonIsHidden); why != "" {
+		t.Errorf("in a low window the button is not on the first screen: %s", why)
+	}
+	p.picture("now-flash-low")
 	p = b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{NoScript: true})
 	p.click(`.alarm #act`)
 	p.click(`form[action^="/sheet/"] #act`)
