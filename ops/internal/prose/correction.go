@@ -41,16 +41,38 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 	return lines
 }
 
-// AllWrong returns what a correction takes back. An address that was only in a list of sources is
-// in no body, so it comes from the fixed sentence of the retraction.
+// AllWrong returns what a correction takes back, also from lists of sources.
 func AllWrong(c *casefile.Correction) []string {
 	wrong, _ := c.Wrong()
-	listed := casefile.Listed(c.Main.Body)
+	return append(wrong, takenOffLists(c, wrong)...)
+}
+
+// AllWrongIn is like [casefile.File.WrongIn]. For a corrected sample it adds the addresses that its
+// author has since taken off the lists, under no stricter label.
+func AllWrongIn(f *casefile.File, x *casefile.Statement) []string {
+	wrong := f.WrongIn(x)
+	if f.CorrectedBy(x.ID) == nil || hotline.TrafficOf(x.Body).Omitted == 0 {
+		return wrong
+	}
+	for _, c := range f.Corrections() {
+		follows := c.Main.From == x.From && slices.Equal(c.Main.To, x.To) && c.Main.Signed() > x.Signed()
+		if follows && hotline.StrictestTLP(x.TLP, c.Label()) == x.TLP {
+			wrong = append(wrong, takenOffLists(c, wrong)...)
+		}
+	}
+	return wrong
+}
+
+// takenOffLists returns the addresses that a correction takes back beside the known ones. An
+// address that was only in a list of sources is in no body, so it comes from the fixed sentence of
+// the retraction.
+func takenOffLists(c *casefile.Correction, known []string) (wrong []string) {
+	known = slices.Concat(known, casefile.Listed(c.Main.Body))
 	for _, retraction := range c.Retractions {
 		for _, typed := range NamedAsWrong(retraction.Body) {
 			address := ipvalue.Of(defang.Undo(typed))
 			value := ipvalue.Text(address)
-			if address.IsSingleIP() && !slices.Contains(wrong, value) && !slices.Contains(listed, value) {
+			if address.IsSingleIP() && !slices.Contains(known, value) && !slices.Contains(wrong, value) {
 				wrong = append(wrong, value)
 			}
 		}

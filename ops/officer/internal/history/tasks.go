@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
@@ -164,6 +165,6 @@ func MarkTask(t *view.Task, f *casefile.File) {
 	if x := f.Find(t.Subject); x != nil && t.Correction == nil {
 		t.Retracted = f.Retracted(x) && !f.Stands(x)
 		t.Corrected = f.CorrectedBy(x.ID) != nil
-		t.Wrong, t.Quoted = f.WrongIn(x), x.TLP
+		t.Wrong, t.Quoted = prose.AllWrongIn(f, x), x.TLP
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/group"
@@ -320,11 +321,12 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 // maxCorrectedCases limits the cases that are read to tell corrections from retractions in a list.
 const maxCorrectedCases = 8
 
-// markCorrected finds the retracted reports that a correction has only replaced.
+// markCorrected finds the retracted statements that a correction has only replaced.
 func markCorrected(ctx context.Context, s *Log, items []*desk.InboxItem) error {
 	files := history.Files{}
 	for _, it := range items {
-		if it.Retracted == nil || it.Case == nil || !casefile.IsReport(it.Kind) {
+		isCorrectable := casefile.IsReport(it.Kind) || slices.Contains(casefile.SaidAnew, it.Kind)
+		if it.Retracted == nil || it.Case == nil || !isCorrectable {
 			continue
 		}
 		if files[*it.Case] == nil && len(files) < maxCorrectedCases {
@@ -336,7 +338,7 @@ func markCorrected(ctx context.Context, s *Log, items []*desk.InboxItem) error {
 		}
 		if f := files[*it.Case]; f != nil && f.CorrectedBy(it.ID) != nil {
 			it.Retracted.Corrected = true
-			it.Retracted.Wrong = f.WrongIn(f.Find(it.ID))
+			it.Retracted.Wrong = prose.AllWrongIn(f, f.Find(it.ID))
 		}
 	}
 	return nil

@@ -173,8 +173,7 @@ func MarkTakenBack(m *view.Match, f *casefile.File) {
 		if x := f.Find(id); x != nil {
 			var wrong []string
 			for _, c := range f.Corrections() { // the excerpt may be from a record or a text that lists nothing
-				values, _ := c.Wrong()
-				wrong = append(wrong, values...)
+				wrong = append(wrong, prose.AllWrong(c)...)
 			}
 			e.Wrong = slices.Contains(wrong, e.Match) || slices.Contains(wrong, e.Before+e.Match+e.After)
 			e.Retracted = !f.Stands(x)
