@@ -90,6 +90,9 @@ type Report struct {
 	// ReadersOwn holds the indicators of a warning that lie in the reader's own networks. They are
 	// still marked for blocking, because a control server can be there.
 	ReadersOwn []string `json:"-"`
+	// Wide holds the other indicators of a warning that are networks, with addresses of members
+	// other than its author. They too are marked for blocking.
+	Wide []spared.Foreign `json:"-"`
 
 	// withDropped sets these from the other reports of the case.
 	dropped  droppedValues

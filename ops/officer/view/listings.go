@@ -75,7 +75,7 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 }
 
 // SparedAdvice says which values exports do not mark for blocking, and why. It also names what
-// they do mark, although it is in our own networks, or a name on our list lies below.
+// they do mark, although it is ours or a third member's, or a name on our list lies below.
 func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 	if len(list) == 0 || list[0].Report == nil {
 		return nil
@@ -83,13 +83,16 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 	ours := list[0].Report.Spared
 	file := OneLine(ours.Path()) // a feed of the bridge may follow another list
 	var values, above []spared.Value
-	var own []string
+	var own, wide, owners []string
 	for _, l := range list {
 		if l.State != indicators.Retracted {
 			values = append(values, l.Spared()...)
 			above = append(above, l.AboveListed()...)
 			if slices.Contains(l.Report.ReadersOwn, l.Indicator) {
 				own = append(own, Cut(OneLine(l.Indicator), maxAdvisedLength))
+			}
+			if f := wideNetworkOf(&l); f != nil {
+				wide, owners = append(wide, f.Network.String()), seq.Union(owners, f.Parties)
 			}
 		}
 	}
@@ -116,10 +119,25 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 		names := seq.Abridge(seq.Unique(own), maxAdvised)
 		advice = append(advice, p.Text("write.blocks-our-own", "list", strings.Join(names, ", ")))
 	}
+	if wide != nil {
+		names := seq.Abridge(seq.Unique(wide), maxAdvised)
+		advice = append(advice, p.Text("write.blocks-wide", "list", strings.Join(names, ", "),
+			"parties", strings.Join(owners, ", ")))
+	}
 	if err := ours.Err(); err != nil {
 		advice = append(advice, p.Text("write.spared-unread", "why", OneLine(err.Error())))
 	}
 	return advice
+}
+
+// wideNetworkOf returns the element of its report's Wide that a listing names, or nil.
+func wideNetworkOf(l *indicators.Listing) *spared.Foreign {
+	for i, f := range l.Report.Wide {
+		if slices.Contains(indicators.Networks([]string{l.Indicator}), f.Network) {
+			return &l.Report.Wide[i]
+		}
+	}
+	return nil
 }
 
 // atBothEnds returns the addresses that are a source and a target in rows that are not retracted.

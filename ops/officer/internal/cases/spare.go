@@ -63,7 +63,9 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 			return nil, err
 		}
 		if casefile.IsReport(e.Kind) && e.From != s.Party() && e.Status == hotline.Actual {
-			reports[i].ReadersOwn = ours.IndicatorsOf(s.Party(), &reports[i])
+			if err := addHarmfulIndicators(ctx, s, e, ours, &reports[i]); err != nil {
+				return nil, err
+			}
 		}
 		for _, f := range foreign {
 			if slices.Contains(reports[i].Networks, f.Network.String()) {
@@ -72,6 +74,23 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 		}
 	}
 	return reports, nil
+}
+
+// addHarmfulIndicators notes in the report of a warning which indicators would make us block our
+// own addresses, or a third member's network.
+func addHarmfulIndicators(ctx context.Context, s *Reader, e *history.Entry, ours *history.Owners,
+	r *indicators.Report) error {
+	r.ReadersOwn = ours.IndicatorsOf(s.Party(), r)
+	wide := ours.WideIndicators(r, s.Party())
+	if len(wide) == 0 {
+		return nil
+	}
+	owners, err := ownersBefore(ctx, s, e, wide)
+	if err != nil {
+		return err
+	}
+	r.Wide = owners.Foreign(wide, e.From)
+	return nil
 }
 
 // foreignNetworks returns those of some networks of a case that a warning has given as its origin,
@@ -92,20 +111,28 @@ func foreignNetworks(ctx context.Context, s *Reader, c *history.Case, networks [
 		if len(named) == 0 || !casefile.IsReport(e.Kind) {
 			continue
 		}
-		// Usually the networks are the author's, and then the lists of third members do not count.
-		// With many members it is slow to read them all.
-		owners, err := query.OwnersBefore(ctx, s.Log, e.Index, e.From, s.Party())
-		if err == nil && slices.ContainsFunc(indicators.Networks(named), func(p netip.Prefix) bool {
-			return !p.IsSingleIP() && !owners.Covers(e.From, p)
-		}) {
-			owners, err = query.OwnersBefore(ctx, s.Log, e.Index)
-		}
+		owners, err := ownersBefore(ctx, s, e, named)
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, owners.Foreign(named, e.From, s.Party())...)
 	}
 	return list, nil
+}
+
+// ownersBefore returns the lists that count for some networks of a statement. Usually the networks
+// are the author's, and then the lists of third members do not count. With many members it is slow
+// to read them all.
+func ownersBefore(ctx context.Context, s *Reader, e *history.Entry, networks []string) (*history.Owners, error) {
+	owners, err := query.OwnersBefore(ctx, s.Log, e.Index, e.From, s.Party())
+	if err != nil {
+		return nil, err
+	}
+	mayBeForeign := func(p netip.Prefix) bool { return !p.IsSingleIP() && !owners.Covers(e.From, p) }
+	if slices.ContainsFunc(indicators.Networks(networks), mayBeForeign) {
+		return query.OwnersBefore(ctx, s.Log, e.Index)
+	}
+	return owners, nil
 }
 
 // warnOfSkipped tells whoever exports that our list has entries which spare nothing.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/ipscope"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/spared"
 )
 
@@ -54,12 +55,22 @@ func (o *Owners) Foreign(networks []string, author hotline.Party, readers ...hot
 
 // IndicatorsOf returns the indicators of a report that would make a party block its own addresses.
 func (o *Owners) IndicatorsOf(party hotline.Party, r *indicators.Report) []string {
-	return BlockedIndicators(r, func(network netip.Prefix) bool { return o.Covers(party, network) })
+	return blockedIndicators(r, func(network netip.Prefix) bool { return o.Covers(party, network) })
 }
 
-// BlockedIndicators returns the accepted addresses and networks among the indicators of a report,
+// WideIndicators returns the whole networks that the indicators of a report make its readers block.
+// It leaves out those that IndicatorsOf returns for one of the readers.
+func (o *Owners) WideIndicators(r *indicators.Report, readers ...hotline.Party) []string {
+	wide := blockedIndicators(r, func(network netip.Prefix) bool {
+		isReaders := slices.ContainsFunc(readers, func(p hotline.Party) bool { return o.Covers(p, network) })
+		return !network.IsSingleIP() && !isReaders
+	})
+	return seq.Map(indicators.Networks(wide), netip.Prefix.String)
+}
+
+// blockedIndicators returns the accepted addresses and networks among the indicators of a report,
 // except those that no export blocks: private ones, targets, and what is wholly spared.
-func BlockedIndicators(r *indicators.Report, accept func(netip.Prefix) bool) (list []string) {
+func blockedIndicators(r *indicators.Report, accept func(netip.Prefix) bool) (list []string) {
 	targets := r.IndicatorsCoveringVictims()
 	for _, l := range indicators.Listings([]indicators.Report{*r}) {
 		networks := indicators.Networks([]string{l.Indicator})

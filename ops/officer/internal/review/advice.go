@@ -152,11 +152,7 @@ func (x *adviser) addReadersOwnIndicators(report *indicators.Report, readers []h
 // origin networks, exports block them whole.
 func (x *adviser) addWideIndicators(report *indicators.Report, readers []hotline.Party) {
 	owners := x.Around.Owners
-	networks := history.BlockedIndicators(report, func(network netip.Prefix) bool {
-		isNamedAlready := slices.ContainsFunc(readers, func(p hotline.Party) bool { return owners.Covers(p, network) })
-		return !network.IsSingleIP() && !isNamedAlready
-	})
-	for _, f := range owners.Foreign(networks, x.signer.Party()) {
+	for _, f := range owners.Foreign(owners.WideIndicators(report, readers...), x.signer.Party()) {
 		x.say(BothEnds, "write.check-wide-indicator", "list", f.Network.String(), "parties", strings.Join(f.Parties, ", "))
 	}
 }
