@@ -145,10 +145,17 @@ type datedRow struct {
 
 // checkYears refuses a row in the past, or beyond the limit, that lies far from the other
 // sorted rows. Past rows are skipped, so last year's date would otherwise lose a watch in silence.
+// If only the beginning of a row has that date, the row would replace all watches until its end.
 func (p *Party) checkYears(rows []datedRow) error {
-	const far = 180 * 24 * 60 * rota.Minute
+	const day = 24 * 60 * rota.Minute
+	const far, year, month = 180 * day, 365 * day, 31 * day
 	for i := 1; i < len(rows); i++ {
-		switch before, after := rows[i-1], rows[i]; {
+		before, after := rows[i-1], rows[i]
+		length := before.Until - before.From
+		beginsAYearEarly := before.From+far < p.Now && year < length && length <= year+month
+		switch {
+		case beginsAYearEarly:
+			return officer.SayWrong("table", "rota-row-year", "row", before.number)
 		case after.From-before.Until < far:
 		case before.Until <= p.Now:
 			return officer.SayWrong("table", "rota-row-year", "row", before.number)

@@ -98,10 +98,11 @@ func TestBadFirstRowIsNoHeading(t *testing.T) {
 	}
 }
 
-// Promise: a row with a mistyped year is not dropped as a past watch.
+// Promise: a row with a mistyped year is not dropped as a past watch, and replaces no other.
 func TestWrongYearIsNamed(t *testing.T) {
 	const good, early, late = "2027-04-03 08:00 20:00 XA-L1\n", "2026-04-04 08:00 20:00 XA-L2\n", "2028-04-14 08:00 20:00 XA-L2\n"
-	for text, row := range map[string]int{good + early: 2, early + good: 1, good + late: 2} {
+	const earlyStart = "2026-04-02 08:00 2027-04-03 08:00 XA-L2\n"
+	for text, row := range map[string]int{good + early: 2, early + good: 1, good + late: 2, earlyStart + good: 1} {
 		_, err := newParty().ReadTable(text, zurich, TableAnswers{})
 		if want := officer.SayWrong("table", "rota-row-year", "row", row); err == nil || err.Error() != want.Error() {
 			t.Errorf("%q: got %v, want %v", text, err, want)
