@@ -279,6 +279,9 @@ func TestListedSourceIsCorrectedInTheBrowser(t *testing.T) {
 		if len(cells) < 2 || cells[1].first("class=badge").Node == nil {
 			t.Errorf("the mark is not beside the wrong source: %s", now.text())
 		}
+		if wrong := xa.session().Standing(request.InCase(), request.ID).Wrong; !slices.Equal(wrong, []string{inSample, inList}) {
+			t.Errorf("the card of the corrected request names %v", wrong)
+		}
 		old := xa.open("/statement/hotline/"+request.ID.String(), nil)
 		if old.first("tr", "class=wrong").Node == nil || !strings.Contains(old.text(), inSample+", "+inList) {
 			t.Errorf("the page of the corrected request does not say what was wrong: %s", old.text())

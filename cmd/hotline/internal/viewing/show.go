@@ -193,7 +193,7 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 			p.Line()
 			writeSamples(p, samples)
 		}
-		stands.writeTakenOffLists(p)
+		stands.writeTakenOffLists(p, stands.correctionsSince()...)
 		writeVictimsWords(s, p, stands.words)
 		writeAddresses(p, st.ID, addresses, stands.elsewhere)
 		writeInquiryProgress(p, requests)

@@ -47,13 +47,35 @@ func (x *Standing) writeCorrection(p *terminal.Sheet) {
 	if x.correction == nil {
 		return
 	}
+	since := x.correctionsSince()
+	for _, c := range since {
+		p.Line(p.Text("console.corrected") + ". " + whatWasWrong(p, c))
+	}
+	p.Line(p.Text("attention.corrected-stands"))
+	fmt.Fprintf(p, "  hotline show %s\n\n", since[len(since)-1].Main.ID.Short())
+}
+
+// correctionsSince returns the correction that has replaced the statement, and the later ones
+// between the same parties.
+func (x *Standing) correctionsSince() (list []*casefile.Correction) {
+	if x.correction == nil {
+		return nil
+	}
+	first := x.correction.Main
+	for _, c := range x.corrections {
+		if c.Main.From == first.From && slices.Equal(c.Main.To, first.To) && c.Main.Signed() > first.Signed() {
+			list = append(list, c)
+		}
+	}
+	return slices.Insert(list, 0, x.correction)
+}
+
+func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
 	line := p.Text("attention.corrected-words")
-	if wrong := bystate.AllWrong(x.correction); len(wrong) > 0 {
+	if wrong := bystate.AllWrong(c); len(wrong) > 0 {
 		line = p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
 	}
-	p.Line(p.Text("console.corrected") + ". " + p.Formatter().Labelled(x.correction.Label(), line))
-	p.Line(p.Text("attention.corrected-stands"))
-	fmt.Fprintf(p, "  hotline show %s\n\n", x.correction.Main.ID.Short())
+	return p.Formatter().Labelled(c.Label(), line)
 }
 
 // samplesOf returns the samples whose rows are in a statement, or whose list it is.
@@ -71,13 +93,11 @@ func writeSamples(p *terminal.Sheet, samples []view.Sample) {
 
 // writeTakenOffLists names the wrong addresses that were only in a list of sources. The rows of the
 // case and its exports have only the sample, so they cannot mark those as retracted.
-func (x *Standing) writeTakenOffLists(p *terminal.Sheet) {
+func (x *Standing) writeTakenOffLists(p *terminal.Sheet, except ...*casefile.Correction) {
 	for _, c := range x.corrections {
 		inRows, _ := c.Wrong()
-		wrong := bystate.AllWrong(c)
-		if c != x.correction && len(wrong) > len(inRows) {
-			line := p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
-			cli.WriteWrappedText(p, p.Formatter().Labelled(c.Label(), line))
+		if !slices.Contains(except, c) && len(bystate.AllWrong(c)) > len(inRows) {
+			cli.WriteWrappedText(p, whatWasWrong(p, c))
 		}
 	}
 }

@@ -268,7 +268,7 @@ func (i *Session) Standing(in *hotline.CaseID, id hotline.ID) (s StatementStandi
 		}
 	}
 	if x := best.Find(id); x != nil {
-		s = StatementStanding{best.Retracted(x) && !best.Stands(x), best.CorrectedBy(id) != nil, best.WrongIn(x)}
+		s = StatementStanding{best.Retracted(x) && !best.Stands(x), best.CorrectedBy(id) != nil, prose.AllWrongIn(best, x)}
 	}
 	return s
 }

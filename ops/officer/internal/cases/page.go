@@ -424,6 +424,16 @@ func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Stateme
 	if err != nil || len(q.Header.Requests) == 0 {
 		return nil, err
 	}
+	// Once an inquiry is corrected, the replies come to its newest version.
+	current := q.Case.File.Current(q.Case.File.Find(id))
+	if id == st.ID && current != nil && current.ID != id {
+		newest, err := s.ReadInquiry(ctx, current.ID)
+		if err == nil {
+			q = newest
+		} else if !failure.IsSingleStatementError(err) { // a reader may not open a stricter version
+			return nil, err
+		}
+	}
 	return s.requestsOf(ctx, q)
 }
 

@@ -66,6 +66,9 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 	var about *casefile.Statement
 	if m.Re != nil {
 		about = f.Find(*m.Re)
+		if newer := repliedInsteadOf(f, about); newer != nil {
+			about, m.Re = newer, &newer.ID
+		}
 	} else {
 		words := append(f.Words(s.Party()), f.Attacks()...) // those also have a third state's report
 		n := slices.IndexFunc(words, func(w casefile.Attack) bool {
@@ -85,6 +88,20 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 	// anyone.
 	if says == hotline.TrafficContinues && in.Precedence == 0 && about != nil {
 		m.Precedence = min(m.Precedence, about.Precedence)
+	}
+	return nil
+}
+
+// repliedInsteadOf returns the corrected version of an inquiry, if only that has got a reply. The
+// inquiry may be nil.
+func repliedInsteadOf(f *casefile.File, inquiry *casefile.Statement) *casefile.Statement {
+	hasReply := func(q *casefile.Statement) bool {
+		return slices.ContainsFunc(f.Statements, func(x *casefile.Statement) bool {
+			return x.Kind == hotline.KindReply && x.Re == q.ID
+		})
+	}
+	if current := f.Current(inquiry); current != inquiry && hasReply(current) && !hasReply(inquiry) {
+		return current
 	}
 	return nil
 }
