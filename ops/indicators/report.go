@@ -87,8 +87,8 @@ type Report struct {
 	// Foreign holds those of Networks that a warning gives as its origin, although they are
 	// another member's. What that member lists is not marked for blocking either.
 	Foreign []spared.Foreign `json:",omitzero"`
-	// ReadersOwn holds the indicators of a warning that lie in the reader's own networks. They are
-	// still marked for blocking, because a control server can be there.
+	// ReadersOwn holds the indicators and sources of a warning that lie in the reader's own
+	// networks. They are still marked for blocking, because a control server can be there.
 	ReadersOwn []string `json:"-"`
 	// Wide holds the other indicators of a warning that are networks, with addresses of members
 	// other than its author. They too are marked for blocking.

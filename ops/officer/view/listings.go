@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -49,7 +50,7 @@ func ListingText(l *indicators.Listing) string {
 }
 
 // ListingAdvice says what to do about the blocks for addresses that are no longer listed,
-// retracted, spared, or both a source and a target.
+// retracted, spared, only text, or both a source and a target.
 func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 	for _, state := range []indicators.ListingState{indicators.NoLongerListed, indicators.Retracted} {
 		if slices.ContainsFunc(list, func(l indicators.Listing) bool { return l.State == state && l.RetractedBy == "" }) {
@@ -71,7 +72,35 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 		advice = append(advice, p.Text("write.listing-advice-both-ends",
 			"list", strings.Join(seq.Abridge(both, maxAdvised), ", ")))
 	}
-	return append(advice, p.SparedAdvice(list)...)
+	return slices.Concat(advice, p.textOnlyAdvice(list), p.SparedAdvice(list))
+}
+
+// textOnlyAdvice names the indicators and networks that exports hold only as text.
+func (p *Formatter) textOnlyAdvice(list []indicators.Listing) (advice []string) {
+	var reports []*indicators.Report
+	for _, l := range list {
+		if l.Report != nil && l.State != indicators.Retracted && l.Indicator+l.Network != "" {
+			reports = append(reports, l.Report)
+		}
+	}
+	var unrecognised, covering []string
+	for _, r := range seq.Unique(reports) {
+		unrecognised = append(unrecognised, indicators.FilterUnrecognised(slices.Concat(r.Indicators, r.Networks))...)
+		covering = append(covering, r.IndicatorsCoveringVictims()...)
+	}
+	if unrecognised != nil {
+		advice = append(advice, p.Text("write.spared-unrecognised", "list", advisedNames(unrecognised)))
+	}
+	if covering != nil {
+		advice = append(advice, p.Text("write.spared", "list", advisedNames(covering), "why", p.Text("write.spared-target")))
+	}
+	return advice
+}
+
+// advisedNames returns values as a short list, each once.
+func advisedNames(values []string) string {
+	names := seq.Map(seq.Unique(values), func(v string) string { return Cut(OneLine(v), maxAdvisedLength) })
+	return strings.Join(seq.Abridge(names, maxAdvised), ", ")
 }
 
 // SparedAdvice says which values exports do not mark for blocking, and why. It also names what
@@ -88,8 +117,8 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 		if l.State != indicators.Retracted {
 			values = append(values, l.Spared()...)
 			above = append(above, l.AboveListed()...)
-			if slices.Contains(l.Report.ReadersOwn, l.Indicator) {
-				own = append(own, Cut(OneLine(l.Indicator), maxAdvisedLength))
+			if value := cmp.Or(l.Indicator, l.Row.Source); slices.Contains(l.Report.ReadersOwn, value) {
+				own = append(own, value)
 			}
 			if f := wideNetworkOf(&l); f != nil {
 				wide, owners = append(wide, f.Network.String()), seq.Union(owners, f.Parties)
@@ -109,20 +138,17 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 		if first.Below != "" {
 			why = p.Isolate(first.Below) + " (" + why + ")"
 		}
-		names := seq.Map(same, func(v spared.Value) string { return Cut(OneLine(v.Text), maxAdvisedLength) })
-		advice = append(advice, p.Text(text, "list", strings.Join(seq.Abridge(names, maxAdvised), ", "), "why", why))
+		names := seq.Map(same, func(v spared.Value) string { return v.Text })
+		advice = append(advice, p.Text(text, "list", advisedNames(names), "why", why))
 	}
 	for _, v := range seq.Unique(above) {
 		advice = append(advice, p.Text("write.spared-above-listed", "domain", v.Text, "name", v.Below, "file", file))
 	}
 	if own != nil {
-		names := seq.Abridge(seq.Unique(own), maxAdvised)
-		advice = append(advice, p.Text("write.blocks-our-own", "list", strings.Join(names, ", ")))
+		advice = append(advice, p.Text("write.blocks-our-own", "list", advisedNames(own)))
 	}
 	if wide != nil {
-		names := seq.Abridge(seq.Unique(wide), maxAdvised)
-		advice = append(advice, p.Text("write.blocks-wide", "list", strings.Join(names, ", "),
-			"parties", strings.Join(owners, ", ")))
+		advice = append(advice, p.Text("write.blocks-wide", "list", advisedNames(wide), "parties", strings.Join(owners, ", ")))
 	}
 	if err := ours.Err(); err != nil {
 		advice = append(advice, p.Text("write.spared-unread", "why", OneLine(err.Error())))

@@ -26,6 +26,9 @@ func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, 
 	}
 	if v.Item.Retracted == nil { // but the owner of a value that it repeats may have taken that back
 		p, list := s.NewPrinter(s.Err), indicators.Listings([]indicators.Report{*report})
+		if format == indicators.XARF { // abuse reports are only about observed traffic
+			list = slices.DeleteFunc(list, func(l indicators.Listing) bool { return l.Indicator+l.Network != "" })
+		}
 		cli.WriteWrappedText(p, fetchElsewhere(ctx, s, st, list).Advice(p.Formatter(), list)...)
 	}
 	if report.Traffic.Omitted > 0 {
@@ -40,12 +43,6 @@ func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, 
 	if r := v.Item.Retracted; r != nil {
 		fmt.Fprintf(s.Err, "hotline: %s retracted this in %s: import this version to end the detection. "+
 			"Then import what still stands, which --case gives\n", v.Item.From, r.ID.Short())
-	}
-	for _, text := range indicators.FilterUnrecognised(slices.Concat(report.Indicators, report.Networks)) {
-		fmt.Fprintf(s.Err, "hotline: tools will see only text, and detect nothing, for %q\n", text)
-	}
-	for _, text := range report.IndicatorsCoveringVictims() {
-		fmt.Fprintf(s.Err, "hotline: %q covers an observed target, so tools will see only text\n", text)
 	}
 	data, err := indicators.Write(format, report)
 	if err == nil {

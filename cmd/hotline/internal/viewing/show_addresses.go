@@ -49,14 +49,19 @@ func addressesJSON(list []indicators.Listing) (result []map[string]any) {
 
 func isRetracted(l indicators.Listing) bool { return l.State == indicators.Retracted }
 
-// writeAddresses prints the addresses of a case, unless the statement above has said it all.
+// writeAddresses prints the addresses of a case, unless the statement above has said it all, and
+// the advice on blocking them.
 func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing, others elsewhere.Result) {
 	doubtful := !slices.ContainsFunc(list, isRetracted) && len(p.Formatter().ListingAdvice(list)) > 0
-	if doubtful || len(others.Attacks) > 0 || slices.ContainsFunc(list, func(l indicators.Listing) bool {
+	saysMore := len(others.Attacks) > 0 || slices.ContainsFunc(list, func(l indicators.Listing) bool {
 		return l.Report.ID != shown.String() || l.State == indicators.NoLongerListed || l.RetractedBy != ""
-	}) {
+	})
+	if doubtful || saysMore {
 		fmt.Fprintln(p)
-		rows := slices.DeleteFunc(p.Formatter().Fields().AddListings(list).Rows, func(r view.Row) bool { return r.Label == "mark" })
+		var rows []view.Row
+		if saysMore {
+			rows = slices.DeleteFunc(p.Formatter().Fields().AddListings(list).Rows, func(r view.Row) bool { return r.Label == "mark" })
+		}
 		var label hotline.TLP // advice may name any of the values
 		for _, l := range list {
 			label = hotline.StrictestTLP(label, l.TLP)

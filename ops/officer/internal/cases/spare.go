@@ -51,8 +51,6 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 	if err != nil {
 		return nil, err
 	}
-	ours := new(history.Owners)
-	ours.AddList(s.Party(), profile.OurNetworks(&s.Profile))
 	for _, e := range c.Entries {
 		id := e.ID.String()
 		i := slices.IndexFunc(reports, func(r indicators.Report) bool { return r.ID == id })
@@ -61,11 +59,6 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 		}
 		if err := s.addSpared(ctx, &e.InboxItem, e.Statement, &reports[i]); err != nil {
 			return nil, err
-		}
-		if casefile.IsReport(e.Kind) && e.From != s.Party() && e.Status == hotline.Actual {
-			if err := addHarmfulIndicators(ctx, s, e, ours, &reports[i]); err != nil {
-				return nil, err
-			}
 		}
 		for _, f := range foreign {
 			if slices.Contains(reports[i].Networks, f.Network.String()) {
@@ -76,20 +69,24 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 	return reports, nil
 }
 
-// addHarmfulIndicators notes in the report of a warning which indicators would make us block our
-// own addresses, or a third member's network.
-func addHarmfulIndicators(ctx context.Context, s *Reader, e *history.Entry, ours *history.Owners,
-	r *indicators.Report) error {
-	r.ReadersOwn = ours.IndicatorsOf(s.Party(), r)
+// addHarmful notes in the report of a received warning which values would make us block our own
+// addresses, or a third member's network.
+func addHarmful(ctx context.Context, s *Reader, it *desk.InboxItem, r *indicators.Report) error {
+	if !casefile.IsReport(it.Kind) || it.From == s.Party() || it.Status != hotline.Actual {
+		return nil
+	}
+	ours := new(history.Owners)
+	ours.AddList(s.Party(), profile.OurNetworks(&s.Profile))
+	r.ReadersOwn = ours.BlockedValuesOf(s.Party(), r)
 	wide := ours.WideIndicators(r, s.Party())
 	if len(wide) == 0 {
 		return nil
 	}
-	owners, err := ownersBefore(ctx, s, e, wide)
+	owners, err := ownersBefore(ctx, s, it, wide)
 	if err != nil {
 		return err
 	}
-	r.Wide = owners.Foreign(wide, e.From)
+	r.Wide = owners.Foreign(wide, it.From)
 	return nil
 }
 
@@ -111,7 +108,7 @@ func foreignNetworks(ctx context.Context, s *Reader, c *history.Case, networks [
 		if len(named) == 0 || !casefile.IsReport(e.Kind) {
 			continue
 		}
-		owners, err := ownersBefore(ctx, s, e, named)
+		owners, err := ownersBefore(ctx, s, &e.InboxItem, named)
 		if err != nil {
 			return nil, err
 		}
@@ -123,14 +120,14 @@ func foreignNetworks(ctx context.Context, s *Reader, c *history.Case, networks [
 // ownersBefore returns the lists that count for some networks of a statement. Usually the networks
 // are the author's, and then the lists of third members do not count. With many members it is slow
 // to read them all.
-func ownersBefore(ctx context.Context, s *Reader, e *history.Entry, networks []string) (*history.Owners, error) {
-	owners, err := query.OwnersBefore(ctx, s.Log, e.Index, e.From, s.Party())
+func ownersBefore(ctx context.Context, s *Reader, it *desk.InboxItem, networks []string) (*history.Owners, error) {
+	owners, err := query.OwnersBefore(ctx, s.Log, it.Index, it.From, s.Party())
 	if err != nil {
 		return nil, err
 	}
-	mayBeForeign := func(p netip.Prefix) bool { return !p.IsSingleIP() && !owners.Covers(e.From, p) }
+	mayBeForeign := func(p netip.Prefix) bool { return !p.IsSingleIP() && !owners.Covers(it.From, p) }
 	if slices.ContainsFunc(indicators.Networks(networks), mayBeForeign) {
-		return query.OwnersBefore(ctx, s.Log, e.Index)
+		return query.OwnersBefore(ctx, s.Log, it.Index)
 	}
 	return owners, nil
 }
@@ -142,7 +139,8 @@ func warnOfSkipped(s *Reader, list *spared.List) {
 	}
 }
 
-// addSpared gives a report our own list, and the members' nodes that its values cover.
+// addSpared gives a report our own list, the members' nodes that its values cover, and the values
+// that may do harm although they are not spared.
 func (s *Reader) addSpared(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, r *indicators.Report) error {
 	r.Spared = profile.SparedList(s.Settings)
 	texts := slices.Concat(r.Indicators, r.Networks)
@@ -163,7 +161,7 @@ func (s *Reader) addSpared(ctx context.Context, it *desk.InboxItem, st *hotline.
 		}
 		r.Nodes = append(r.Nodes, nodes...)
 	}
-	return nil
+	return addHarmful(ctx, s, it, r)
 }
 
 // nodesListedBefore returns the nodes of a party within some networks, if our log listed them

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"maps"
 	"net/netip"
 	"slices"
@@ -53,34 +54,37 @@ func (o *Owners) Foreign(networks []string, author hotline.Party, readers ...hot
 	return list
 }
 
-// IndicatorsOf returns the indicators of a report that would make a party block its own addresses.
-func (o *Owners) IndicatorsOf(party hotline.Party, r *indicators.Report) []string {
-	return blockedIndicators(r, func(network netip.Prefix) bool { return o.Covers(party, network) })
+// BlockedValuesOf returns the indicators and sources of a report that would make a party block its
+// own addresses.
+func (o *Owners) BlockedValuesOf(party hotline.Party, r *indicators.Report) []string {
+	return blockedValues(r, func(network netip.Prefix) bool { return o.Covers(party, network) })
 }
 
 // WideIndicators returns the whole networks that the indicators of a report make its readers block.
-// It leaves out those that IndicatorsOf returns for one of the readers.
+// It leaves out those that BlockedValuesOf returns for one of the readers.
 func (o *Owners) WideIndicators(r *indicators.Report, readers ...hotline.Party) []string {
-	wide := blockedIndicators(r, func(network netip.Prefix) bool {
+	wide := blockedValues(r, func(network netip.Prefix) bool {
 		isReaders := slices.ContainsFunc(readers, func(p hotline.Party) bool { return o.Covers(p, network) })
 		return !network.IsSingleIP() && !isReaders
 	})
 	return seq.Map(indicators.Networks(wide), netip.Prefix.String)
 }
 
-// blockedIndicators returns the accepted addresses and networks among the indicators of a report,
-// except those that no export blocks: private ones, targets, and what is wholly spared.
-func blockedIndicators(r *indicators.Report, accept func(netip.Prefix) bool) (list []string) {
-	targets := r.IndicatorsCoveringVictims()
+// blockedValues returns the accepted addresses and networks among the indicators and sources of a
+// report, except those that no export blocks: private ones, targets, and what is wholly spared.
+func blockedValues(r *indicators.Report, accept func(netip.Prefix) bool) (list []string) {
+	covering := indicators.Networks(r.IndicatorsCoveringVictims())
 	for _, l := range indicators.Listings([]indicators.Report{*r}) {
-		networks := indicators.Networks([]string{l.Indicator})
+		value := cmp.Or(l.Indicator, l.Row.Source)
+		networks := indicators.Networks([]string{value})
 		if len(networks) == 0 || !ipscope.IsPublicNetwork(networks[0]) || !accept(networks[0]) {
 			continue
 		}
 		isSpared := slices.ContainsFunc(l.Spared(), func(v spared.Value) bool { return !v.InPart })
-		isTarget := slices.Contains(indicators.Networks(targets), networks[0])
-		if !isSpared && !isTarget {
-			list = append(list, l.Indicator)
+		isTarget := slices.Contains(covering, networks[0]) ||
+			slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Target == value })
+		if !isSpared && !isTarget && !slices.Contains(list, value) {
+			list = append(list, value)
 		}
 	}
 	return list

@@ -113,36 +113,37 @@ func (x *adviser) addNotBlocked() {
 	if view.IncidentFactsOf(x.Body) == nil {
 		return
 	}
-	var list, advice, spared []string
+	var list, bothEnds, spared []string
 	for _, part := range compose.SplitByAddressees(x.Message) {
 		report := history.ReportOf(&hotline.Statement{Header: x.Header}, part.Body)
 		if casefile.IsReport(x.Header.Kind) && x.Around.Owners != nil {
 			report.Foreign = x.Around.Owners.Foreign(report.Networks, x.signer.Party(), part.To...)
-			x.addReadersOwnIndicators(report, part.To)
+			x.addReadersOwn(report, part.To)
 			x.addWideIndicators(report, part.To)
 		}
 		list = append(list, report.IndicatorsCoveringVictims()...)
 		listings := indicators.Listings([]indicators.Report{*report})
-		advice = append(advice, x.format.ListingAdvice(listings)...)
 		spared = append(spared, x.format.SparedAdvice(listings)...)
+		// The reader's advice on indicators would repeat cautions that have codes of their own.
+		rows := slices.DeleteFunc(listings, func(l indicators.Listing) bool { return l.Indicator+l.Network != "" })
+		bothEnds = append(bothEnds, seq.Without(x.format.ListingAdvice(rows), x.format.SparedAdvice(rows)...)...)
 	}
-	for _, text := range seq.Unique(advice) {
-		if slices.Contains(spared, text) {
-			x.add(Spared, text)
-		} else {
-			x.add(BothEnds, text)
-		}
+	for _, text := range seq.Unique(bothEnds) {
+		x.add(BothEnds, text)
+	}
+	for _, text := range seq.Unique(spared) {
+		x.add(Spared, text)
 	}
 	if list != nil {
 		x.say(NotBlocked, "write.check-not-blocked", "list", quoteSome(seq.Unique(list)))
 	}
 }
 
-// addReadersOwnIndicators names the indicators of a warning that lie in the networks of a warned
+// addReadersOwn names the indicators and sources of a warning that lie in the networks of a warned
 // state. They may be a control server there, or else the attacked addresses in the wrong field.
-func (x *adviser) addReadersOwnIndicators(report *indicators.Report, readers []hotline.Party) {
+func (x *adviser) addReadersOwn(report *indicators.Report, readers []hotline.Party) {
 	for _, p := range readers {
-		if own := x.Around.Owners.IndicatorsOf(p, report); len(own) > 0 {
+		if own := x.Around.Owners.BlockedValuesOf(p, report); len(own) > 0 {
 			x.say(BothEnds, "write.check-own-indicator", "party", string(p), "list", quoteSome(own))
 		}
 	}
