@@ -172,17 +172,19 @@ const (
 // Instrument returns the default decision instrument (SPEC §6.11): four questions modelled on IHR
 // Annex 2, and the items that are always notifiable. A convention may define its own.
 func Instrument() (questions, always []string) {
-	return []string{
-			"Is the effect on a protected service, or on people, serious?",
-			"Is the event unusual or unexpected?",
-			"Does it come from or pass through the territory, or could it spread to that of another party?",
-			"Could another party take it for an attack, or act on knowing of it now?",
-		}, []string{
-			"health service",
-			"emergency or incident response team",
-			"nuclear installation",
-			"humanitarian organisation",
-		}
+	questions = []string{
+		"Is the effect on a protected service, or on people, serious?",
+		"Is the event unusual or unexpected?",
+		"Does it come from or pass through the territory, or could it spread to that of another party?",
+		"Could another party take it for an attack, or act on knowing of it now?",
+	}
+	always = []string{
+		"health service",
+		"emergency or incident response team",
+		"nuclear installation",
+		"humanitarian organisation",
+	}
+	return questions, always
 }
 
 // Profile returns the terms of a named profile: crisis (minutes) or standard (hours, as in NIS2).
