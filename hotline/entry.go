@@ -196,6 +196,30 @@ var fulfillingKinds = map[Duty]Kind{DutyAssess: KindAssessment, DutyAlert: KindA
 	DutySupplement: KindSupplement, DutyProgress: KindProgress, DutyFinal: KindFinal,
 	DutyReply: KindReply, DutyConsult: KindReply, DutyAssist: KindAssistanceResponse}
 
+// waits maps each duty that is owed to a peer to the duty with which that peer times its wait.
+var waits = map[Duty]Duty{
+	DutyAcknowledge: DutyAwait,
+	DutySupplement:  DutyAwaitSupplement,
+	DutyProgress:    DutyAwaitProgress,
+	DutyFinal:       DutyAwaitFinal,
+	DutyReply:       DutyAwaitReply,
+	DutyAssist:      DutyAwaitAssist,
+	DutyConsult:     DutyAwaitConsult,
+}
+
+// AwaitedAs returns the duty with which the peer waits for this one, or 0 if no peer does.
+func (d Duty) AwaitedAs() Duty { return waits[d] }
+
+// Awaits returns the peer's duty for which this one waits, or 0 if it waits for none.
+func (d Duty) Awaits() Duty {
+	for owed, wait := range waits {
+		if wait == d {
+			return owed
+		}
+	}
+	return 0
+}
+
 // Recorded reports whether the duty is owed to another party. That party sees whether it was done,
 // and can cite it in a record of lapses (SPEC §4.36).
 func (d Duty) Recorded() bool { return d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult }

@@ -139,6 +139,11 @@ func (t TLP) String() string {
 	return enumName(t, "tlp(%d)", "TLP:RED", "TLP:AMBER+STRICT", "TLP:AMBER", "TLP:GREEN", "TLP:CLEAR")
 }
 
+// MayPassOn reports whether the label lets a reader pass a text on to those who need it to act,
+// such as a further state. A missing label does not. Where it stands for the default, the caller
+// puts TLPAmber in its place first.
+func (t TLP) MayPassOn() bool { return t >= TLPAmber }
+
 // StrictestTLP returns the label of a text that quotes sources with these labels: the one that
 // allows the fewest readers. Zero means no label, and is returned only if no source has one.
 func StrictestTLP(sources ...TLP) (label TLP) {
