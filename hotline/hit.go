@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"example.org/hotline/hotline/spelling"
 )
 
 // Limits of one Hit. Sensor output is untrusted and may be huge. A feed reader aggregates within
@@ -206,6 +207,31 @@ func (h *Hit) SeenFrom() (list []Party) {
 	return list
 }
 
+// Portable returns a copy of the hit that every release accepts: "?" replaces each character that
+// is newer than Unicode 15. Call it before a hit is proposed or signed. A nil hit stays nil.
+func (h *Hit) Portable() *Hit {
+	if h == nil {
+		return nil
+	}
+	c := *h
+	c.Signatures = slices.Clone(h.Signatures)
+	c.Notes = slices.Clone(h.Notes)
+	texts := []*string{&c.Source, &c.Sensor, &c.Protocol}
+	for _, list := range [][]string{c.Signatures, c.Notes} {
+		for i := range list {
+			texts = append(texts, &list[i])
+		}
+	}
+	if h.Hint != nil {
+		c.Hint = new(*h.Hint)
+		texts = append(texts, &c.Hint.Table)
+	}
+	for _, text := range texts {
+		*text = spelling.Portable(*text)
+	}
+	return &c
+}
+
 // Validate returns an error for the first broken rule. The error refuses only this hit.
 func (h *Hit) Validate() error {
 	return prefixError(cmp.Or(h.validateKeyAndNames(), h.validateTimes(), h.validateCodes(),
@@ -365,7 +391,7 @@ func checkHitText(text string, maxBytes int) error {
 		return errors.New("text is not UTF-8")
 	}
 	for _, r := range text {
-		if !unicode.IsPrint(r) {
+		if !spelling.IsPrintable(r) {
 			return fmt.Errorf("text holds the unprintable character %U", r)
 		}
 	}

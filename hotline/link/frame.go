@@ -3,10 +3,10 @@ package link
 import (
 	"encoding/binary"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/spelling"
 )
 
 // Question is the request sent on a stream. It asks for exactly one thing (SPEC §9.4).
@@ -170,14 +170,14 @@ func DecodeAnswer(frame []byte) (*Answer, error) {
 	return a, nil
 }
 
-// Sanitize makes text safe to put in an answer: valid UTF-8, only printable characters and plain
-// spaces, at most MaxAnswerText bytes.
+// Sanitize makes text safe to put in an answer: valid UTF-8, only plain spaces and characters that
+// are printable in Unicode 15, at most MaxAnswerText bytes.
 func Sanitize(text string) string {
 	clean := strings.Map(func(r rune) rune {
 		if r == utf8.RuneError {
 			return '?'
 		}
-		if !unicode.IsPrint(r) {
+		if !spelling.IsPortable(r) {
 			return ' '
 		}
 		return r
@@ -187,6 +187,13 @@ func Sanitize(text string) string {
 		clean = clean[:len(clean)-last]
 	}
 	return clean
+}
+
+// isPrintableText reports whether a text in a frame is safe to show. It accepts more than Sanitize
+// leaves, because a peer's program may know a newer version of Unicode.
+func isPrintableText(text string) bool {
+	isRefused := func(r rune) bool { return r == utf8.RuneError || !spelling.IsPrintable(r) }
+	return len(text) <= MaxAnswerText && !strings.ContainsFunc(text, isRefused)
 }
 
 func (q *Question) check() error {
@@ -222,7 +229,7 @@ func (h *Hello) check() error {
 	switch {
 	case !h.Party.Valid():
 		return hotline.Refuse(hotline.CodeMalformed, "hello: %q is no party code", Sanitize(string(h.Party)))
-	case h.Node == "" || len(h.Node) > hotline.MaxRoleName || h.Node != Sanitize(h.Node):
+	case h.Node == "" || len(h.Node) > hotline.MaxRoleName || !isPrintableText(h.Node):
 		return hotline.Refuse(hotline.CodeMalformed, "hello: node name is not 1 to %d printable bytes",
 			hotline.MaxRoleName)
 	case h.Convention.IsZero() || h.Directory == 0 || h.ConventionVersion == 0:
@@ -243,7 +250,7 @@ func (a *Answer) check() error {
 	switch {
 	case len(a.Code) > MaxCode || strings.Trim(string(a.Code), "abcdefghijklmnopqrstuvwxyz0123456789-") != "":
 		return hotline.Refuse(hotline.CodeMalformed, "answer: code is not up to %d of a-z, 0-9 and -", MaxCode)
-	case a.Text != Sanitize(a.Text):
+	case !isPrintableText(a.Text):
 		return hotline.Refuse(hotline.CodeMalformed, "answer: text is not up to %d printable bytes", MaxAnswerText)
 	case len(a.Receipt) > hotline.MaxReceipt:
 		return tooLargeError("receipt", len(a.Receipt), hotline.MaxReceipt)
@@ -253,7 +260,7 @@ func (a *Answer) check() error {
 		return tooLargeError("envelope", len(a.Envelope), MaxEnvelope)
 	case len(a.Piece) > hotline.MaxPiece:
 		return tooLargeError("piece of a file", len(a.Piece), hotline.MaxPiece)
-	case len(a.Leader) > hotline.MaxRoleName || a.Leader != Sanitize(a.Leader):
+	case len(a.Leader) > hotline.MaxRoleName || !isPrintableText(a.Leader):
 		return hotline.Refuse(hotline.CodeMalformed, "answer: leader is not up to %d printable bytes",
 			hotline.MaxRoleName)
 	case (a.Need != nil) != (a.Code == hotline.CodeNeed):
@@ -265,7 +272,7 @@ func (a *Answer) check() error {
 }
 
 func checkPeerHeadOrigin(h *hotline.PeerHead) error {
-	if h != nil && (h.Origin == "" || len(h.Origin) > MaxOrigin || h.Origin != Sanitize(h.Origin)) {
+	if h != nil && (h.Origin == "" || len(h.Origin) > MaxOrigin || !isPrintableText(h.Origin)) {
 		return hotline.Refuse(hotline.CodeMalformed, "head: origin is not 1 to %d printable bytes", MaxOrigin)
 	}
 	return nil

@@ -5,10 +5,10 @@ import (
 	"net/netip"
 	"strings"
 	"time"
-	"unicode"
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/reading"
 )
@@ -175,15 +175,15 @@ func parseAddress(fieldName, text string) (netip.Addr, error) {
 }
 
 // sanitizeForDisplay makes text from a feed, which an attacker may control, safe to show. It
-// replaces unprintable characters with "?" and truncates the text to bound bytes at a character
-// boundary.
+// replaces with "?" what is not printable in Unicode 15, and truncates the text to bound bytes at a
+// character boundary.
 func sanitizeForDisplay(text string, bound int) string {
 	if len(text) <= bound && isPlainASCII(text) {
 		return text
 	}
 	var b strings.Builder
 	for _, r := range text {
-		if r == utf8.RuneError || !unicode.IsPrint(r) {
+		if r == utf8.RuneError || !spelling.IsPortable(r) {
 			r = '?'
 		}
 		if b.Len()+utf8.RuneLen(r) > bound {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/spelling"
 )
 
 // Defaults and limits of Options.
@@ -171,7 +172,8 @@ func (o *Options) Settle() error {
 				key, MergeFamily, MergePort, MergeDestination)
 		}
 	}
-	if sanitizeForDisplay(o.Sensor, hotline.MaxHitName) != o.Sensor {
+	if name := spelling.Portable(o.Sensor); sanitizeForDisplay(name, hotline.MaxHitName) != name ||
+		len(o.Sensor) > hotline.MaxHitName {
 		return fmt.Errorf("sensor: name %q is not printable text of up to %d bytes", o.Sensor, hotline.MaxHitName)
 	}
 	return nil

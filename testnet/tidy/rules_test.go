@@ -235,7 +235,8 @@ var layers = []layer{
 	{"hotline/codebook", []string{"hotline", "crypto/"}},
 	{"hotline/hotlinetest", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
 	{"hotline/ledger", []string{"hotline", "hotline/codebook", "crypto/"}},
-	{"hotline/link", []string{"hotline", "hotline/codebook", "hotline/sleep", "crypto/", "hotline/internal/shaper"}},
+	{"hotline/link", []string{"hotline", "hotline/codebook", "hotline/sleep", "hotline/spelling", "crypto/",
+		"hotline/internal/shaper"}},
 	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/",
 		"hotline/internal/paths"}},
 	{"hotline/replica", []string{"hotline/sleep", "crypto/keys", "hotline/internal/inplace"}},
@@ -291,7 +292,7 @@ var layers = []layer{
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
-		"hotline/articles", "hotline/packed", "hotline/rota", "hotline/schema", "crypto/", "ops/"}},
+		"hotline/articles", "hotline/packed", "hotline/rota", "hotline/schema", "hotline/spelling", "crypto/", "ops/"}},
 }
 
 // readerLayer lets a package of the reader of logs import only those that come before it.

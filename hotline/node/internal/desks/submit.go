@@ -133,7 +133,7 @@ func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.
 	var taken []string
 	for i := range r.Hits {
 		h := addReporterToHit(who, r.Hits[i])
-		if t := sb.Group.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h}); t.Code != "" {
+		if t := sb.Group.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: h.Portable()}); t.Code != "" {
 			reply.Code, reply.Text = t.Code, t.Text
 			break
 		}

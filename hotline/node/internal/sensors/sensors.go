@@ -263,7 +263,7 @@ func (tl *Tailer) submitHit(ctx context.Context, f *sensorFile, h hotline.Hit) e
 		return hotline.Refuse(hotline.CodeBusy, "%d hits wait: an operator must adopt or dismiss some (hotline triage)",
 			hotline.MaxTriage)
 	}
-	return tl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h})
+	return tl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: h.Portable()})
 }
 
 // countLines updates the feed's metrics after a read, and records lost or unparsable lines.

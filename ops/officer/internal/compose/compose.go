@@ -113,7 +113,7 @@ func (s *Composer) fillBody(m *Message, in *form.Input, subject hotline.Body) er
 	}
 	m.addDisputedRemark()
 	if d, ok := m.Body.(*hotline.Detection); ok {
-		if d.Hit, m.Detected = m.Hit, in.Detected; m.Detected == 0 {
+		if d.Hit, m.Detected = m.Hit.Portable(), in.Detected; m.Detected == 0 {
 			s.setDetectionTime(m)
 		}
 	}
