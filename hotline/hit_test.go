@@ -96,3 +96,31 @@ func TestHitNaturesHaveOneWord(t *testing.T) {
 		}
 	}
 }
+
+// Promise: with every compiler, each text of a hit may hold what is printable in Unicode 17, and
+// nothing else. Its portable copy holds only Unicode 15, and the original stays as it was.
+func TestHitTextsFollowFixedTables(t *testing.T) {
+	const of15, of16, of17, unassigned = "\U0001FAE8", "\U0001FAE9", "\U0001FAEA", "\u0378"
+	for name, text := range map[string]func(*Hit) *string{
+		"source":    func(h *Hit) *string { return &h.Source },
+		"sensor":    func(h *Hit) *string { return &h.Sensor },
+		"protocol":  func(h *Hit) *string { return &h.Protocol },
+		"signature": func(h *Hit) *string { return &h.Signatures[0] },
+		"note":      func(h *Hit) *string { return &h.Notes[0] },
+		"table":     func(h *Hit) *string { return &h.Hint.Table },
+	} {
+		h := soundHit()
+		h.Hint = &HitHint{Table: "feed", Countries: []string{"203.0.113.9=XB"}}
+		*text(&h) = of15 + of16 + of17
+		if err := h.Validate(); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		if got := *text(h.Portable()); got != of15+"??" || *text(&h) != of15+of16+of17 {
+			t.Errorf("%s: the copy has %+q, and the original %+q", name, got, *text(&h))
+		}
+		*text(&h) = unassigned
+		if h.Validate() == nil || h.Portable().Validate() == nil {
+			t.Errorf("%s: an unassigned character is accepted", name)
+		}
+	}
+}

@@ -363,3 +363,25 @@ func FuzzAnswer(f *testing.F) {
 	seedFrames(f)
 	f.Fuzz(func(t *testing.T, content []byte) { checkOneFrame(t, content, DecodeAnswer, EncodeAnswer) })
 }
+
+// Promise: with every compiler, an answer is accepted if it is printable in Unicode 17, and ours
+// hold only Unicode 15.
+func TestAnswersFollowFixedTables(t *testing.T) {
+	const of15, of17, unassigned = "\U0001FAE8", "\U0001FAEA", "\u0378"
+	for text, isAccepted := range map[string]bool{of15: true, of17: true, unassigned: false, "\ufffd": false} {
+		frame, err := padFrame(hotline.MustMarshal(&Answer{Code: hotline.CodeBusy, Text: text}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := DecodeAnswer(frame); (err == nil) != isAccepted {
+			t.Errorf("%+q: %v", text, err)
+		}
+	}
+	frame, err := EncodeAnswer(&Answer{Code: hotline.CodeBusy, Text: of15 + of17 + "."})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a, err := DecodeAnswer(frame); err != nil || a.Text != of15+" ." {
+		t.Errorf("our answer: %+v, %v", a, err)
+	}
+}

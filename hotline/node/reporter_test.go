@@ -95,3 +95,30 @@ func TestOnlyADetectionAdoptsAHit(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a node proposes no hit that an older node of its group would refuse for a character that
+// is newer than Unicode 15. The receipt still covers the hit as it was handed in.
+func TestProposedHitHoldsOnlyUnicode15(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w, _ := startScriptedPeer(t, nil)
+		p := w.parties["XA"]
+		hits := []hotline.Hit{reported("0a", "")}
+		hits[0].Signatures = []string{"scanner \U0001FAEA"}
+		r, err := p.ask(t, 0, &desk.Request{Hits: &desk.HitsRequest{Hits: hits}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		receipt, err := hotline.OpenHitReceipt(r.Hits.Receipt, p.Service.Public())
+		if err != nil || receipt.Digest != hotline.HitsDigest(hits) {
+			t.Errorf("the receipt says %+v, %v", receipt, err)
+		}
+		r, err = p.ask(t, 0, &desk.Request{Triage: &desk.TriageRequest{}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(r.Triage.Hits) != 1 || r.Triage.Hits[0].Signatures[0] != "scanner ?" {
+			t.Errorf("in triage wait %+v", r.Triage.Hits)
+		}
+	})
+}

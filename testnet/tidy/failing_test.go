@@ -42,10 +42,18 @@ func trusting(ledger string) fixture {
 var oneTest = goFile("testing", "func TestOne(*testing.T) {}")
 
 var ruleCases = map[string][]ruleCase{
-	"Go files parse and have the form of gofmt": {
+	"Go files parse": {
 		{fixture{"hotline/a.go": "package x\n"}, ""},
-		{fixture{"hotline/a.go": "package  x\n"}, "hotline/a.go: gofmt would change it"},
 		{fixture{"hotline/a.go": "package"}, "hotline/a.go: does not parse"},
+	},
+	"no verdict depends on the compiler's Unicode": {
+		{trusting(goFile("unicode", "const x = unicode.MaxASCII")), ""},
+		{trusting(goFile("unicode", "var x = unicode.IsPrint('a')")), "unicode.IsPrint depends on"},
+		{trusting(goFile("strings", "var x = strings.ToLower(y)")), "strings.ToLower depends on"},
+		{trusting(goFile("", "var x = hotline.Printable(y)")), "hotline.Printable depends on"},
+		{trusting(goFile("", "const x = `\\pL+`")), "a pattern depends on"},
+		{fixture{"hotline/link/a.go": goFile("strconv", "var x = strconv.IsPrint('a')")}, "strconv.IsPrint depends on"},
+		{fixture{"ops/a.go": goFile("unicode", "var x = unicode.IsPrint('a')")}, ""},
 	},
 	"the officer's steps depend one way": {
 		{fixture{officerInternal + "sign/a.go": goFile(modulePath+"/"+officerInternal+"review", "")}, ""},

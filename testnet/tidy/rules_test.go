@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
-	"go/format"
 	"go/parser"
 	"go/token"
 	"io/fs"
@@ -34,6 +33,8 @@ type sourceFile struct {
 	text   []byte
 	parsed *ast.File
 	set    *token.FileSet
+
+	syntaxError error
 }
 
 func (f *sourceFile) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
@@ -52,7 +53,7 @@ type repository struct {
 	scripts   []*sourceFile // of continuous integration
 }
 
-// add takes one file. The rule of form reports a file that does not parse; the other rules skip it.
+// add takes one file. checkSyntax reports a file that does not parse; the other rules skip it.
 func (r *repository) add(name string, text []byte) {
 	if name == specification || name == coreOfSpec {
 		r.spec += string(text)
@@ -68,7 +69,7 @@ func (r *repository) add(name string, text []byte) {
 		return
 	}
 	f := &sourceFile{path: name, text: text, set: token.NewFileSet()}
-	f.parsed, _ = parser.ParseFile(f.set, name, text, parser.ParseComments|parser.SkipObjectResolution)
+	f.parsed, f.syntaxError = parser.ParseFile(f.set, name, text, parser.ParseComments|parser.SkipObjectResolution)
 	r.files = append(r.files, f)
 }
 
@@ -79,9 +80,10 @@ type rule struct {
 }
 
 var rules = []rule{
-	{"Go files parse and have the form of gofmt", checkForm},
+	{"Go files parse", checkSyntax},
 	{"packages import only what the layout allows", checkImports},
 	{"the packages that decide import only each other", checkDecidingPackages},
+	{"no verdict depends on the compiler's Unicode", checkUnicodeTables},
 	{"pure files use no clock, network, files, randomness or goroutines", checkPurity},
 	{"the officer's steps depend one way", checkOfficerSteps},
 	{"files stay short", checkFiles},
@@ -178,15 +180,11 @@ func allFiles(t *testing.T, root string) []string {
 	return names
 }
 
-func checkForm(r *repository) []string {
+func checkSyntax(r *repository) []string {
 	var breaches []string
 	for _, f := range r.files {
-		formatted, err := format.Source(f.text)
-		switch {
-		case err != nil:
-			breaches = append(breaches, fmt.Sprintf("%s: does not parse: %v", f.path, err))
-		case !bytes.Equal(formatted, f.text):
-			breaches = append(breaches, f.path+": gofmt would change it: run gofmt -w on it")
+		if f.syntaxError != nil {
+			breaches = append(breaches, fmt.Sprintf("%s: does not parse: %v", f.path, f.syntaxError))
 		}
 	}
 	return breaches

@@ -29,14 +29,12 @@ func checkDecidingPackages(r *repository) (breaches []string) {
 		if !slices.Contains(trustLists, doc.path) {
 			continue
 		}
-		row := decidingRow.FindSubmatch(doc.text)
-		if row == nil {
+		named := decidingPackages(doc)
+		if named == nil {
 			breaches = append(breaches, doc.path+": no row names the packages that decide what is accepted and proved")
 			continue
 		}
-		named := codeSpan.FindAllString(string(row[1]), -1)
 		for i := range named {
-			named[i] = strings.Trim(named[i], "`")
 			if !slices.ContainsFunc(r.files, func(f *sourceFile) bool { return path.Dir(f.path) == named[i] }) {
 				breaches = append(breaches, fmt.Sprintf("%s: there is no package %s", doc.path, named[i]))
 			}
@@ -54,6 +52,18 @@ func checkDecidingPackages(r *repository) (breaches []string) {
 		}
 	}
 	return breaches
+}
+
+// decidingPackages returns the packages that a document names as those that decide.
+func decidingPackages(doc *sourceFile) (named []string) {
+	row := decidingRow.FindSubmatch(doc.text)
+	if row == nil {
+		return nil
+	}
+	for _, span := range codeSpan.FindAllString(string(row[1]), -1) {
+		named = append(named, strings.Trim(span, "`"))
+	}
+	return named
 }
 
 func mayDecide(target string, named []string) bool {
