@@ -328,10 +328,15 @@ func TestDeadConnectionIsDialledAgain(t *testing.T) {
 	g := startGroup(t, 3)
 	l := g.leader(ctx)
 	f := without(g.nodes, l)[0]
-	if _, err := l.AskMember(ctx, f.cfg.ID, nil); err != nil {
+	// The caller gets a pool that Raft does not share. Raft would dial again at once, and the closed
+	// member's socket could still complete that handshake. Such a connection dies unnoticed at the
+	// restart, and the outcome of a request on it is rightly unknown.
+	caller := &Member{links: newConnPool(l.ctx, l.links.network)}
+	defer caller.links.close()
+	if _, err := caller.roundTrip(ctx, f.cfg.ID, f.cfg.Address, kindRequest, nil); err != nil {
 		t.Fatal(err)
 	}
-	old, err := l.links.getOrDial(ctx, f.cfg.ID, f.cfg.Address)
+	old, err := caller.links.getOrDial(ctx, f.cfg.ID, f.cfg.Address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -345,7 +350,8 @@ func TestDeadConnectionIsDialledAgain(t *testing.T) {
 	}
 	g.restart(f)
 	want := fmt.Sprintf("%s to %s: again", l.cfg.ID, f.cfg.ID)
-	if got, err := l.AskMember(ctx, f.cfg.ID, []byte("again")); err != nil || string(got) != want {
+	got, err := caller.roundTrip(ctx, f.cfg.ID, f.cfg.Address, kindRequest, []byte("again"))
+	if err != nil || string(got) != want {
 		t.Fatalf("%q, %v", got, err)
 	}
 }
