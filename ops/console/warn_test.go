@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -221,6 +222,7 @@ func TestFormsLeakNoEnglish(t *testing.T) {
 		spoken = regexp.MustCompile(`(?:placeholder|aria-label|title)="([^"]*)"`)
 		latin  = regexp.MustCompile(`[A-Za-z]{2,}`)
 	)
+	zone, _ := time.UnixMilli(int64(hotlinetest.Epoch)).Zone() // such as CET, which is the same in every language
 	for _, post := range []string{"O1", "A1"} {
 		b := newBedUnder(t, hotline.Suite3, post, "hotline")
 		hits := []hotline.Hit{outboundHit(1), seenFromXB()}
@@ -235,7 +237,7 @@ func TestFormsLeakNoEnglish(t *testing.T) {
 				text += " " + html.UnescapeString(m[1])
 			}
 			words := slices.DeleteFunc(latin.FindAllString(text, -1), func(w string) bool {
-				return slices.Contains(technicalWords, w) || len(w) == 2 && w[0] == 'X'
+				return slices.Contains(technicalWords, w) || w == zone || len(w) == 2 && w[0] == 'X'
 			})
 			if len(words) > 0 {
 				t.Errorf("%s at %s reads %q", post, s.Path, words)
