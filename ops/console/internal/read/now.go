@@ -68,7 +68,9 @@ const justDoneFor = time.Minute
 // nowView shows all that needs the officer, from cached statuses. It sends no request, so that an
 // unresponsive node cannot delay an alarm.
 func nowView(r *web.Request) (*web.Response, error) {
-	return nowTemplate.Show(r.Translate("nav-now"), newNowPage(r, r.Site.Sessions)), nil
+	n := newNowPage(r, r.Site.Sessions)
+	n.lost = n.lost || r.MayBeOutdated() // a status may have changed since the page read it
+	return nowTemplate.Show(r.Translate("nav-now"), n), nil
 }
 
 func newNowPage(r *web.Request, sessions session.Set) *nowPage {

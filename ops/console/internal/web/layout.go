@@ -101,20 +101,21 @@ type unreachableGroup struct {
 }
 
 // unreachableGroups returns those of our groups that give no current answer.
-func (r *Request) unreachableGroups() (list []unreachableGroup) {
+func (r *Request) unreachableGroups() []unreachableGroup {
 	last := ""
 	for _, i := range r.Sessions() {
 		last = i.Name
-		if p := i.CurrentStatus(); p.Lost != nil {
-			list = append(list, unreachableGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
+		if p := i.CurrentStatus(); p.Lost != nil && !r.isLostRead {
+			r.lost = append(r.lost, unreachableGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
 		}
 	}
+	r.isLostRead = true
 	// This page may have met a stale answer before the cached status has.
-	if s := desk.StaleAnswer(r.Context()); s != nil && list == nil {
+	if s := desk.StaleAnswer(r.Context()); s != nil && r.lost == nil {
 		name := cmp.Or(r.PathValue("instrument"), last)
 		return []unreachableGroup{{name, s.AsOf, officer.Explain(officer.CheckCurrent(r.Context()))}}
 	}
-	return list
+	return r.lost
 }
 
 // MayBeOutdated reports whether some group gives no current answer, so that an empty list proves

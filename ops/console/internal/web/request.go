@@ -58,6 +58,11 @@ type Request struct {
 	Site      *Site
 	Forgotten uint64    // how often a state had been replaced when the request began
 	Act       *desk.Act // keeps the group's answers until the response is written
+
+	// lost lists the groups whose cached status said that they give no answer. It is read once,
+	// so that a view and the banner above it cannot contradict each other.
+	lost       []unreachableGroup
+	isLostRead bool
 }
 
 // Formatter returns a formatter for the reader's language.
