@@ -41,7 +41,7 @@ run_steps() {
 		echo "beside those, at a lower priority:"
 		cat "$scratch/times.background"
 	fi
-	[ "$SECONDS" -le 4500 ] || echo "(SLOW: over 75 minutes, where two cores usually need 65)" >>"$CI_NOTES"
+	[ "$SECONDS" -le 3300 ] || echo "(SLOW: over 55 minutes)" >>"$CI_NOTES"
 	notes=$(awk '{ printf " %s", $0 }' "$CI_NOTES")
 	if [ "${#failed[@]}" -gt 0 ]; then
 		[ ! -s "$scratch/failures" ] || head -n 20 "$scratch/failures" | cut -c1-240

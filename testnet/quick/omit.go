@@ -7,12 +7,11 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// Omit skips a slow test in an ordinary run. Unlike [long.Test], it lets the test run under the
-// race detector, when -run has chosen it, and when -update is to rewrite all golden files. cause
-// says why the test is slow.
+// Omit skips a slow test in an ordinary run. Unlike [long.Test], it lets the test run when -run
+// has chosen it, and when -update is to rewrite all golden files. cause says why the test is slow.
 func Omit(t testing.TB, cause string) {
 	t.Helper()
-	wanted := race
+	wanted := false
 	flag.Visit(func(f *flag.Flag) { wanted = wanted || f.Name == "test.run" || f.Name == "update" })
 	if !wanted {
 		long.Test(t, cause)
