@@ -237,12 +237,6 @@ func (f *File) stepsOfTurns(v *Viewpoint) (steps []*Step) {
 var ReportDuties = []hotline.Duty{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal,
 	hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
 
-var awaitedDuties = map[hotline.Duty]hotline.Duty{
-	hotline.DutySupplement: hotline.DutyAwaitSupplement, hotline.DutyProgress: hotline.DutyAwaitProgress,
-	hotline.DutyFinal: hotline.DutyAwaitFinal, hotline.DutyReply: hotline.DutyAwaitReply,
-	hotline.DutyAssist: hotline.DutyAwaitAssist, hotline.DutyConsult: hotline.DutyAwaitConsult,
-}
-
 func (g *Gap) step(v *Viewpoint) *Step {
 	for _, d := range g.Duties {
 		switch {
@@ -251,7 +245,7 @@ func (g *Gap) step(v *Viewpoint) *Step {
 			return &Step{Do: Replace, Party: g.To, Form: d.FulfilledBy(), About: g.Subject, Duty: d,
 				Since: g.Retraction.Time}
 		case g.To == v.Self:
-			return &Step{Do: Replace, Party: g.Retracted.From, About: g.Subject, Duty: awaitedDuties[d],
+			return &Step{Do: Replace, Party: g.Retracted.From, About: g.Subject, Duty: d.AwaitedAs(),
 				Since: g.Retraction.Time}
 		}
 	}

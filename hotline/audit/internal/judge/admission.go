@@ -110,11 +110,8 @@ func (d *dutyTracker) compareReceiptWithAcknowledgement(it *decodedLeaf, key dut
 // that duty.
 func (rows *dutyRows) addAdmission(v *Verdict) error {
 	v.Due = v.Admitted.Due
-	for awaited, owed := range awaits {
-		if owed == v.Class {
-			v.Class, v.Peer = awaited, v.Log
-			break
-		}
+	if awaited := v.Class.AwaitedAs(); awaited != 0 {
+		v.Class, v.Peer = awaited, v.Log
 	}
 	row := &dutyRow{*v, rowAdmission}
 	if err := rows.lapses.Add(row); err != nil {

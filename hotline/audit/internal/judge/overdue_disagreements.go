@@ -25,18 +25,6 @@ type View struct {
 	Text string       `json:"text"`
 }
 
-// awaits maps each class of duty that only waits for a peer to the class of duty that the peer
-// owes.
-var awaits = map[hotline.Duty]hotline.Duty{
-	hotline.DutyAwait:           hotline.DutyAcknowledge,
-	hotline.DutyAwaitSupplement: hotline.DutySupplement,
-	hotline.DutyAwaitProgress:   hotline.DutyProgress,
-	hotline.DutyAwaitFinal:      hotline.DutyFinal,
-	hotline.DutyAwaitReply:      hotline.DutyReply,
-	hotline.DutyAwaitAssist:     hotline.DutyAssist,
-	hotline.DutyAwaitConsult:    hotline.DutyConsult,
-}
-
 // maxViews limits, for each log, the overdue duties that are compared with the other party's log,
 // and the disagreements that are listed.
 const maxViews = 10_000
@@ -59,7 +47,7 @@ type awaitedDuty struct {
 // add records an entry of type Due that declares a duty overdue.
 func (o *overdueDuties) add(due *hotline.Due, entry uint64, inCase string) {
 	key := dutyID{due.Duty, due.Subject, due.Peer, due.Seat}
-	owed := awaits[due.Duty]
+	owed := due.Duty.Awaits()
 	switch {
 	case len(o.owed) >= maxViews || len(o.waited) >= maxViews:
 		o.more++
@@ -146,4 +134,4 @@ func describeDuty(d hotline.Duty, subject hotline.ID) string {
 
 // OwedDutyClass returns the class of a duty as its debtor sees it, even if v is the waiting
 // party's view.
-func OwedDutyClass(v *Verdict) hotline.Duty { return cmp.Or(awaits[v.Class], v.Class) }
+func OwedDutyClass(v *Verdict) hotline.Duty { return cmp.Or(v.Class.Awaits(), v.Class) }

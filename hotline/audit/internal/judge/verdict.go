@@ -233,7 +233,7 @@ func owedAwaitedOrTimed(d hotline.Duty) Role {
 // detection 1f2e3d4c".
 func (v *Verdict) describe() string {
 	short, d, peer := v.Subject.Short(), v.Class, v.Peer
-	if owed := awaits[d]; owed != 0 {
+	if owed := d.Awaits(); owed != 0 {
 		d, peer = owed, v.Log
 	}
 	switch d {
