@@ -81,7 +81,10 @@ func (x *floodLog) continueFlood(i *session.Session, caseKey string) {
 	if n < 0 || rows[n].Header == nil {
 		return
 	}
-	request := rows[n]
+	x.proposeAnswersOf(&rows[n])
+}
+
+func (x *floodLog) proposeAnswersOf(request *view.Attack) {
 	x.answers[schema.Status] = []string{request.Status.String()}
 	if title := view.TitleOf(request.Body); title != "" {
 		x.answers[schema.Title] = []string{title}

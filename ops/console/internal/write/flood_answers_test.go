@@ -1,0 +1,27 @@
+package write
+
+import (
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Promise: a later round of a flood keeps a label that is stricter than the default, and never
+// proposes a wider one. A missing label does not fall back to the default.
+func TestLaterRoundKeepsAStrictLabel(t *testing.T) {
+	for label, want := range map[hotline.TLP]string{
+		0: hotline.TLP(0).String(), hotline.TLPRed: "RED", hotline.TLPAmberStrict: "AMBER+STRICT",
+		hotline.TLPAmber: "", hotline.TLPGreen: "", hotline.TLPClear: "",
+	} {
+		x := &floodLog{answers: officer.Answers{}, counts: &bystate.Log{Log: new(flood.Log)}}
+		x.proposeAnswersOf(&view.Attack{Header: &hotline.Header{TLP: label}, Card: new(view.AttackCard)})
+		if got := x.answers.Text(schema.TLP); got != want {
+			t.Errorf("%s: proposes %q, want %q", label, got, want)
+		}
+	}
+}
