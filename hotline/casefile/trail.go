@@ -294,7 +294,7 @@ func (t *trail) stepToForward(q *Request) []*Step {
 	switch {
 	case q.Withdrawn() || to == "" || to == q.From || q.Traffic == hotline.TrafficEnded,
 		t.Convention == nil || t.Convention.Member(to) == nil:
-	case q.TLP >= hotline.TLPAmber:
+	case q.TLP.MayPassOn(): // without a label, we ask for permission
 		onward := newStep(Onward, to, lead, lead)
 		// A second case would show the attack twice at that state's desks, so passOn asks again in
 		// the existing case.

@@ -89,7 +89,7 @@ func (x *floodLog) proposeAnswersOf(request *view.Attack) {
 	if title := view.TitleOf(request.Body); title != "" {
 		x.answers[schema.Title] = []string{title}
 	}
-	if request.Header.TLP < hotline.TLPAmber {
+	if !request.Header.TLP.MayPassOn() { // a signed request always has a label
 		x.answers[schema.TLP] = []string{strings.TrimPrefix(request.Header.TLP.String(), "TLP:")}
 	}
 	var targets []string

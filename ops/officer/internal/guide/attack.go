@@ -248,7 +248,7 @@ func (a *Attack) Begin(act hotline.Kind, given form.Answers, language codebook.L
 	}
 	var chosen hotline.TLP
 	_ = form.ParseTLPInto(given, &chosen) // the next form refuses a bad label
-	if a.label != 0 && a.label < hotline.TLPAmber {
+	if !cmp.Or(a.label, hotline.TLPAmber).MayPassOn() {
 		first[schema.TLP] = tlpAsFormAnswer(hotline.StrictestTLP(a.label, chosen))
 	}
 	if act == hotline.KindThirdPartyReport {

@@ -304,7 +304,8 @@ func (s *Asker) requestDefaults(language string) form.Answers {
 	if !ok {
 		return a // "not our network" names no other state
 	}
-	if e.Label() >= hotline.TLPAmber { // the check before signing cannot trace a code
+	// The check before signing cannot trace a code, so none is copied without a label either.
+	if e.Label().MayPassOn() {
 		codes := form.AnswersFromFacts(&report.Facts)
 		a[schema.Incident], a[schema.Severity] = codes[schema.Incident], codes[schema.Severity]
 	}

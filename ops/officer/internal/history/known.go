@@ -185,9 +185,12 @@ func (k *Known) Trail() []*Case { return append([]*Case{k.Case}, k.trail...) }
 // that we passed on, if it is stricter than AMBER. Even an outcome's code tells of such an answer.
 func (k *Known) PassedBack() (label hotline.TLP) {
 	for _, c := range k.trail {
+		if c.Origin() == nil || k.Case.Find(*c.Origin()) == nil {
+			continue
+		}
 		for _, e := range c.Entries {
-			if c.Origin() != nil && k.Case.Find(*c.Origin()) != nil && e.From != c.Self && e.Label() < hotline.TLPAmber &&
-				e.Kind != hotline.KindAcknowledgement {
+			isAnswer := e.From != c.Self && e.Kind != hotline.KindAcknowledgement
+			if isAnswer && !cmp.Or(e.Label(), hotline.TLPAmber).MayPassOn() {
 				label = hotline.StrictestTLP(label, e.Label())
 			}
 		}

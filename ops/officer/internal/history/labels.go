@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -14,7 +15,8 @@ func (e *Entry) Label() (label hotline.TLP) {
 	if e == nil || e.Statement == nil {
 		return 0
 	}
-	if own := e.Statement.Label(); e.Statement.Header.Kind.Rules().Delivered || own < hotline.TLPAmber {
+	own := e.Statement.Label()
+	if e.Statement.Header.Kind.Rules().Delivered || !cmp.Or(own, hotline.TLPAmber).MayPassOn() {
 		label = own
 	}
 	if d, ok := e.Body.(*hotline.Detection); ok {

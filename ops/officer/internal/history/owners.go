@@ -160,7 +160,8 @@ func (k *Known) Restricted(readers []hotline.Party) Restricted {
 					words = append(words, word)
 				}
 			})
-		if source.Party == c.Self || source.Label >= hotline.TLPAmber || l.PassOn ||
+		// A value without a label is held back.
+		if source.Party == c.Self || source.Label.MayPassOn() || l.PassOn ||
 			seq.Covers(append(slices.Clip(l.Readers), source.Party), readers) {
 			free = append(free, words...)
 			continue
@@ -201,8 +202,8 @@ func (k *Known) RestrictedAnywhere(readers []hotline.Party) Restricted {
 // mayRestrict spares most statements the search for owners.
 func (k *Known) mayRestrict() bool {
 	strict := func(e *Entry) bool {
-		label := e.Label()
-		return label != 0 && label < hotline.TLPAmber && (e.From != k.Case.Self || k.Case.Adopts() != "")
+		label := cmp.Or(e.Label(), hotline.TLPAmber)
+		return !label.MayPassOn() && (e.From != k.Case.Self || k.Case.Adopts() != "")
 	}
 	return slices.ContainsFunc(k.Trail(), func(c *Case) bool { return slices.ContainsFunc(c.Entries, strict) })
 }
@@ -214,7 +215,8 @@ func (c *Case) RestrictedCodes(readers []hotline.Party) map[string]Source {
 		return nil
 	}
 	asked := c.adoptedReport()
-	if asked.TLP >= hotline.TLPAmber || asked.PassOn || seq.Covers(append(slices.Clip(asked.To), c.Adopts()), readers) {
+	// The codes of an inquiry without a label are held back.
+	if asked.TLP.MayPassOn() || asked.PassOn || seq.Covers(append(slices.Clip(asked.To), c.Adopts()), readers) {
 		return nil
 	}
 	incident, severity := sensor.Classify(c.Hit)

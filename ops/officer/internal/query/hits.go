@@ -91,7 +91,8 @@ func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID strin
 	case err != nil:
 		return detection, false, err
 	case s.Adoptable(st):
-		if key = history.InquiryHitKey(st.ID); st.Header.TLP < hotline.TLPAmber {
+		key = history.InquiryHitKey(st.ID)
+		if !st.Header.TLP.MayPassOn() { // a signed inquiry always has a label
 			s.Conn.Client.Expect(ctx, needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan)) // for SurveyOwners
 		}
 		since, status, noHit = v.Item.Time, st.Header.Status, nil

@@ -304,7 +304,7 @@ func (s *Gatherer) readInquiryToForward(ctx context.Context, id string) (*histor
 		return nil, failure.WithHint(failure.SayWrong(schema.Onward, "not-onward", "id", st.ID.Short()),
 			"hotline inbox --kind inquiry lists the inquiries")
 	}
-	if st.Header.TLP < hotline.TLPAmber && !q.PassOn {
+	if !st.Header.TLP.MayPassOn() && !q.PassOn { // a signed inquiry always has a label
 		return nil, failure.Say(hotline.CodeReference, "hotline send text asks "+string(st.Header.From)+" for permission",
 			"onward-label", "label", st.Header.TLP.String())
 	}

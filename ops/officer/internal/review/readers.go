@@ -26,7 +26,8 @@ func (x *adviser) readers() []string {
 		abroad = x.Text("write.readers-send", "parties", x.List(hotline.Strings(h.To)))
 	}
 	list := append([]string{abroad}, OwnReaders(s, x.Book, x.label(), x.label())...)
-	if x.label() < hotline.TLPAmber && (len(h.Requests)+len(h.Outcomes) > 0 || h.Confirms != 0) {
+	hasCodes := len(h.Requests)+len(h.Outcomes) > 0 || h.Confirms != 0
+	if hasCodes && !x.label().MayPassOn() { // a missing label is the default there
 		list = append(list, x.Text("write.readers-codes"))
 	}
 	return list
