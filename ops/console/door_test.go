@@ -1,11 +1,9 @@
 package console
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"html"
-	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -88,19 +86,7 @@ func newDoorBed(t *testing.T, lists bool) *bed {
 		if !lists {
 			break
 		}
-		text := netip.MustParsePrefix(hosts[p.Code]+"/24").Masked().String() + "\n"
-		list := &hotline.Networks{List: sha256.Sum256([]byte(text)), Part: 1, Parts: 1, Networks: hotline.NetworkText(text)}
-		st := p.By(p.Header(hotline.KindNetworks, hotlinetest.Epoch, hotlinetest.To("XA")), list, "O1")
-		journal := hotlinetest.NewJournal(p, hotlinetest.Epoch)
-		if p == b.XB {
-			journal = b.Group.peer
-		}
-		journal.Voters = 1
-		d := journal.Send(st, b.Time())
-		if a := b.Group.node.Deliver(b.Context(), st.Header.From, p.Name("1"),
-			&hotline.Delivery{Statement: st.Raw, Sender: d.Sender, Tender: d.Tender}); a.Code != "" {
-			t.Fatal(a.Text)
-		}
+		b.receiveNetworks(p, hosts[p.Code])
 	}
 	return b
 }

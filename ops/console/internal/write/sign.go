@@ -139,6 +139,12 @@ func signWarning(r *request, s *confirmation) (*web.Response, error) {
 		return r.renderWarning(i, w.form, true,
 			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime)))
 	}
+	if seen := s.shown.Load(); seen != nil && !s.tried {
+		if first := i.Composer().ReviewAgain(r.Context(), seen); first != nil {
+			return r.renderWarning(i, w.form, true, first)
+		}
+	}
+	s.tried = true
 	if err := i.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, w.form, true, err)
 	}

@@ -31,6 +31,7 @@ func submitWarning(r *request) (*web.Response, error) {
 		i.ContinueFormAct(r.Act)
 	}
 	if s := r.findPreviewedWarning(i, u); s != nil {
+		i.Reader().Expect(r.Context(), s.needs(true))
 		r.Site.Lock.UnlockForConvention(i.Name)
 		return signWarning(r, s)
 	}
