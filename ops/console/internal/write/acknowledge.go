@@ -3,7 +3,6 @@ package write
 import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -22,15 +21,26 @@ type acknowledgementPage struct {
 	Signed   []view.Row // the acknowledgement itself
 }
 
-func (r *request) newAcknowledgementPage(s *confirmation, review *officer.SigningReview, frame signingPage) *acknowledgementPage {
-	h, body := &s.subject.Header, s.subject.Body
-	rows := web.NewCardFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
-	page := &acknowledgementPage{signingPage: frame, Says: s.Says, Cautions: r.showReview(s, review),
-		Subject:           r.NewStatementLayout(r.Book, h, body, rows, s.in.Party()),
-		StatementStanding: s.in.Standing(s.subject.InCase(), s.subject.ID),
-		InCase:            r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
-		Signed:            s.fresh.AddRows(web.NewLocalTimeFields(r.Book), s.in.Documents).Rows}
+// acknowledgement is the act of acknowledging one statement whose body can be read.
+type acknowledgement struct {
+	*newStatements
+	subject *session.DecryptedStatement
+}
+
+func (a *acknowledgement) show(r *request, c *confirmation, frame signingPage) *web.Response {
+	i, s := c.in, a.list[0]
+	review, err := s.review(r, i)
+	if err != nil {
+		return a.showError(r, err)
+	}
+	h, body := &a.subject.Header, a.subject.Body
+	rows := web.NewCardFields(r.Book).AddStatement(i.Documents, a.subject.Statement, body).Rows
+	page := &acknowledgementPage{signingPage: frame, Says: s.says, Cautions: r.showReview(s, review),
+		Subject:           r.NewStatementLayout(r.Book, h, body, rows, i.Party()),
+		StatementStanding: i.Standing(a.subject.InCase(), a.subject.ID),
+		InCase:            r.LinkToCase(i, h, i.ReadCaseTitleSource(r.Context(), h)),
+		Signed:            s.unsigned.AddRows(web.NewLocalTimeFields(r.Book), i.Documents).Rows}
 	page.Corrects = page.Changes(r.Book)
 	page.Subject.Traffic = web.StrikeWrong(page.Subject.Traffic, page.Wrong)
-	return page
+	return acknowledgementTemplate.Show(r.Translate("sign"), page)
 }

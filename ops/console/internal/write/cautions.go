@@ -13,12 +13,15 @@ type cautions struct {
 	Grave []officer.Caution // shown at the button
 }
 
-// showReview returns the cautions of a review in the words of the desk. Signing s then allows the
-// addresses that they name. s is nil for a form that cannot sign.
-func (r *request) showReview(s *confirmation, review *officer.SigningReview) (c cautions) {
-	if s != nil {
-		s.shown.Store(review)
-	}
+// showReview is newCautions for the review of a part. Signing that part then allows the addresses
+// that the cautions name.
+func (r *request) showReview(of part, review *officer.SigningReview) cautions {
+	of.state().shown.Store(review)
+	return r.newCautions(review)
+}
+
+// newCautions returns the cautions of a review in the words of the desk.
+func (r *request) newCautions(review *officer.SigningReview) (c cautions) {
 	for _, x := range review.Cautions {
 		if x.Text = codebook.Sentence(r.ShortenTimes(x.Text)); x.Grave() {
 			c.Grave = append(c.Grave, x)
@@ -43,18 +46,4 @@ func (c *cautions) add(more cautions) {
 func (c cautions) without(code string) cautions {
 	c.List = slices.DeleteFunc(slices.Clone(c.List), func(x officer.Caution) bool { return string(x.Code) == code })
 	return c
-}
-
-// reviewToSign reviews what a confirmation is going to sign, as things are now.
-func (r *request) reviewToSign(s *confirmation) (*officer.SigningReview, error) {
-	s.reviewing.Lock()
-	defer s.reviewing.Unlock()
-	switch c := s.in.Composer(); {
-	case s.draft != nil:
-		return c.ReviewDraft(r.Context(), r.Formatter(), s.draft), nil
-	case s.warning != nil:
-		return c.ReviewWarning(r.Context(), r.Formatter(), s.warning.Warning), nil
-	default:
-		return c.ReviewMessage(r.Context(), r.Formatter(), s.message)
-	}
 }

@@ -10,52 +10,55 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// redirectToConfirmation prepares a message and redirects to its confirmation page. summary
-// describes the act in one sentence. onSent, if not nil, runs once when the statement is sent.
-func (r *request) redirectToConfirmation(i *session.Session, m *officer.Message, summary string,
-	onSent func()) (*web.Response, error) {
-	if err := i.Courier().SendFile(r.Context(), m); err != nil {
-		return nil, err
-	}
-	u, err := i.Composer().Prepare(r.Context(), m)
+// storeConfirmationAndRedirect stores what is about to be signed, and redirects to the web page on
+// which the officer reviews and signs it.
+func (r *request) storeConfirmationAndRedirect(i *session.Session, a act) *web.Response {
+	return web.Redirect(r.signing.confirmations.add(&confirmation{in: i, act: a}).path())
+}
+
+var signedTemplate = web.NewTemplate[signedPage]("signed")
+
+// signedPage replaces a confirmation page once all is signed.
+type signedPage struct {
+	Outcome string // path of the page that shows the result
+}
+
+// confirmationView shows exactly what the officer signs.
+func confirmationView(r *request) (*web.Response, error) {
+	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, Says: summary, fresh: u, message: m, after: onSent}), nil
+	if outcome := s.outcome.Load(); outcome != nil {
+		// Show a page instead of redirecting to the result: the browser's Back button would land
+		// here and be sent forward again.
+		return signedTemplate.Show(r.Translate("signed-already"), signedPage{*outcome}), nil
+	}
+	return r.showConfirmation(s, nil), nil
 }
 
-// storeConfirmationAndRedirect stores what is about to be signed, and redirects to the web page on
-// which the officer reviews and signs it.
-func (r *request) storeConfirmationAndRedirect(s *confirmation) *web.Response {
-	return web.Redirect("/sheet/" + r.signing.confirmations.add(s).Key)
-}
-
-// markSignedAndRedirect records that everything is signed, and redirects to the page that shows the
-// result.
-func (s *confirmation) markSignedAndRedirect(resultURL string) *web.Response {
-	s.outcome.Store(&resultURL)
-	return web.Redirect(resultURL)
-}
-
-// signingPage is what every confirmation page has.
-type signingPage struct {
-	Instrument string
-	Failure    *officer.Failure // why the last attempt failed, or nil
-	Button     signButton
-}
-
-// signButton is the data of the part "sign", the button that ends every confirmation page.
-type signButton struct {
-	Key        string
-	Act        string          // the words of the button
-	Back       string          // where the officer goes instead of signing
-	Passphrase *web.Passphrase // nil unless the desk is locked
-	Status     hotline.Status  // of a statement that the officer writes or releases, or zero
+// showConfirmation shows what the officer is about to sign. failure is why the last attempt failed,
+// or nil.
+func (r *request) showConfirmation(c *confirmation, failure *officer.Failure) *web.Response {
+	v := c.act.show(r, c, r.newSigningPage(c, failure))
+	v.Refused = failure != nil && v.Status == 0 // An error page keeps its own status.
+	return v
 }
 
 func (r *request) newSigningPage(s *confirmation, failure *officer.Failure) signingPage {
 	return signingPage{Instrument: s.in.Name, Failure: failure,
 		Button: signButton{Key: s.Key, Act: r.Translate("sign-and-send"), Back: "/", Passphrase: r.NewPassphrase(s.in)}}
+}
+
+// usualAct gives an act the methods in which most acts agree.
+type usualAct struct{}
+
+func (usualAct) revise(*request, *confirmation) (*web.Response, error) { return nil, nil }
+func (usualAct) needs(bool) officer.Needs                              { return officer.Needs{} }
+func (usualAct) signsFor(*request) hotline.ID                          { return hotline.ID{} }
+
+func (usualAct) refused(r *request, c *confirmation, err error) (*web.Response, error) {
+	return r.showConfirmation(c, officer.Explain(err)), nil
 }
 
 // signingSummary names the act of signing a message in one sentence.

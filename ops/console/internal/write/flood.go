@@ -235,6 +235,23 @@ func submitFlood(r *request, i *session.Session) (*web.Response, error) {
 	return review, nil
 }
 
+// plannedFlood is an act with many states that waits for its drafter or its releaser. It is its own
+// only part, and the mutex of its confirmation guards it.
+type plannedFlood struct {
+	usualAct
+	progress
+	*bystate.Table
+	plan    *bystate.Plan    // nil for the releaser
+	release *bystate.Release // nil for the drafter
+	draft   string           // id of one of the drafts of release
+	again   string           // path at which the act can be repeated
+
+	// These allow a new plan with other ticks. log is nil unless the plan was made from one.
+	log    *floodLog
+	counts *bystate.Log
+	choice bystate.Choice
+}
+
 // planFlood plans an act for the choice of p, and leads to its review.
 func (r *request) planFlood(i *session.Session, p *plannedFlood) (*web.Response, error) {
 	plan, err := bystate.Prepare(r.Context(), i.Session, r.Formatter(), p.counts, p.choice)
@@ -242,7 +259,7 @@ func (r *request) planFlood(i *session.Session, p *plannedFlood) (*web.Response,
 		return nil, err
 	}
 	next := &plannedFlood{Table: &plan.Table, plan: plan, log: p.log, counts: p.counts, choice: p.choice, again: floodPath(i)}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, flood: next}), nil
+	return r.storeConfirmationAndRedirect(i, next), nil
 }
 
 // unsentFloodView leads to the review of what an earlier act has left unsent.
@@ -252,7 +269,7 @@ func unsentFloodView(r *request, i *session.Session) (*web.Response, error) {
 		return nil, err
 	}
 	p := &plannedFlood{Table: &plan.Table, plan: plan, again: r.URL.Path}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, flood: p}), nil
+	return r.storeConfirmationAndRedirect(i, p), nil
 }
 
 func discardUnsentFlood(r *request, i *session.Session) (*web.Response, error) {

@@ -42,10 +42,9 @@ type floodReviewPage struct {
 	AgainPath string   // where the act can be completed; "" unless a state has failed
 }
 
-func (r *request) showFloodReview(s *confirmation, frame signingPage) *web.Response {
+func (p *plannedFlood) show(r *request, s *confirmation, frame signingPage) *web.Response {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p := s.flood
 	d := &floodReviewPage{signingPage: frame, Label: p.Review.Label, States: newGrid(p.Grid(r.Formatter())),
 		Caption: p.Caption(r.Book), Done: s.outcome.Load() != nil}
 	for _, row := range d.States.Rows {
@@ -54,16 +53,15 @@ func (r *request) showFloodReview(s *confirmation, frame signingPage) *web.Respo
 		}
 	}
 	if d.Done {
-		d.addResults(r, s)
+		d.addResults(r, s, p)
 	} else {
-		d.addReview(r, s)
+		d.addReview(r, s, p)
 	}
 	return floodReviewTemplate.Show(r.TranslateFormText("flood-title"), d)
 }
 
-func (d *floodReviewPage) addReview(r *request, s *confirmation) {
-	p := s.flood
-	d.Cautions = r.showReview(s, p.Review)
+func (d *floodReviewPage) addReview(r *request, s *confirmation, p *plannedFlood) {
+	d.Cautions = r.newCautions(p.Review)
 	d.Notes, d.Readers = p.Notes, r.CapitalizeAndShortenTimes(p.Review.Readers)
 	d.States.Name, d.States.Many, d.States.Form = schema.To, true, "signing"
 	for n, l := range p.Lines {
@@ -72,7 +70,7 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation) {
 			row.Value, row.Chosen, d.MaySign = string(l.Party), l.Ticked, true
 		}
 		if l.Ticked && l.Step.MayTick() {
-			row.Cells[len(row.Cells)-1].Path = "/sheet/" + s.Key + "/line/" + strconv.Itoa(n)
+			row.Cells[len(row.Cells)-1].Path = s.path() + "/line/" + strconv.Itoa(n)
 		}
 	}
 	for _, l := range p.Representatives() {
@@ -90,7 +88,7 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation) {
 	default:
 		d.MayReplan, d.Button.Back = d.MaySign, p.again
 		if p.plan.NotSent.File() != nil {
-			d.NotSentPath = "/sheet/" + s.Key + "/not-sent"
+			d.NotSentPath = s.path() + "/not-sent"
 		}
 	}
 	needsRelease := func(l *bystate.Line) bool { return l.Step != bystate.GoesOn || l.HasList }
@@ -104,8 +102,7 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation) {
 }
 
 // addResults adds a column that says where each state's statements are now.
-func (d *floodReviewPage) addResults(r *request, s *confirmation) {
-	p := s.flood
+func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFlood) {
 	d.States.Headings = append(d.States.Headings, r.TranslateFormText("flood-result"))
 	var waitsFor *hotline.Officer
 	for n, l := range p.Lines {
@@ -142,20 +139,24 @@ func (r *request) newFloodLetter(i *session.Session, l *bystate.Line, body hotli
 }
 
 // findFlood returns the confirmation of a flood that the path names.
-func (r *request) findFlood() (*confirmation, error) {
+func (r *request) findFlood() (*confirmation, *plannedFlood, error) {
 	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
-	if err == nil && s.flood == nil {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	if err != nil {
+		return nil, nil, err
 	}
-	return s, err
+	p, ok := s.act.(*plannedFlood)
+	if !ok {
+		return nil, nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	return s, p, nil
 }
 
 func floodResultView(r *request) (*web.Response, error) {
-	s, err := r.findFlood()
+	s, p, err := r.findFlood()
 	if err != nil {
 		return nil, err
 	}
-	return r.showFloodReview(s, r.newSigningPage(s, nil)), nil
+	return p.show(r, s, r.newSigningPage(s, nil)), nil
 }
 
 // floodStatePage shows what one state gets.
@@ -169,19 +170,19 @@ type floodStatePage struct {
 
 // floodStateView shows the request of a line in a review, or sends its list.
 func floodStateView(r *request) (*web.Response, error) {
-	s, err := r.findFlood()
+	s, p, err := r.findFlood()
 	if err != nil {
 		return nil, err
 	}
 	n, err := strconv.Atoi(r.PathValue("line"))
-	if err != nil || n < 0 || n >= len(s.flood.Lines) {
+	if err != nil || n < 0 || n >= len(p.Lines) {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
-	l := s.flood.Lines[n]
+	l := p.Lines[n]
 	if r.URL.Query().Has("list") {
 		return download("hotline-sources-"+string(l.Party)+".csv", l.List()), nil
 	}
-	d := &floodStatePage{Party: l.Party, Back: "/sheet/" + s.Key, Label: s.flood.Review.Label,
+	d := &floodStatePage{Party: l.Party, Back: s.path(), Label: p.Review.Label,
 		Traffic: view.NewTrafficTable(hotline.Traffic{Rows: l.Rows}, hotline.MaxTrafficRows, r.Now())}
 	if l.Request != nil {
 		d.Letter = r.newFloodLetter(s.in, l, l.Body)
@@ -194,14 +195,14 @@ func floodStateView(r *request) (*web.Response, error) {
 
 // downloadNotSent sends the sources that reach the least count and go to no state.
 func downloadNotSent(r *request) (*web.Response, error) {
-	s, err := r.findFlood()
+	_, p, err := r.findFlood()
 	if err != nil {
 		return nil, err
 	}
-	if s.flood.log == nil {
+	if p.log == nil {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
-	return download("hotline-not-sent.csv", s.flood.plan.NotSent.File()), nil
+	return download("hotline-not-sent.csv", p.plan.NotSent.File()), nil
 }
 
 // postedStates returns the ticked states. The list is not nil, which would tick all.
@@ -215,31 +216,46 @@ func (r *request) postedStates() []hotline.Party {
 	return ticked
 }
 
-// replanFlood leads to a new review if the drafter has changed the ticks, which can change the
-// cautions and the room for drafts. Otherwise it returns nil.
-func (r *request) replanFlood(s *confirmation) (*web.Response, error) {
+// revise leads to a new review if the drafter of a log has changed the ticks, which can change the
+// cautions and the room for drafts. Other officers can only take ticks away.
+func (p *plannedFlood) revise(r *request, s *confirmation) (*web.Response, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p, ticked := *s.flood, r.postedStates()
+	ticked := r.postedStates()
 	differs := func(l *bystate.Line) bool { return l.Step.MayTick() && l.Ticked != slices.Contains(ticked, l.Party) }
-	if p.log == nil || s.outcome.Load() != nil || !slices.ContainsFunc(p.Lines, differs) && !r.PostForm.Has("do") {
+	if p.log == nil || p.done || !slices.ContainsFunc(p.Lines, differs) && !r.PostForm.Has("do") {
 		return nil, nil
 	}
-	p.choice.To = ticked
-	return r.planFlood(s.in, &p)
+	next := &plannedFlood{log: p.log, counts: p.counts, choice: p.choice}
+	next.choice.To = ticked
+	return r.planFlood(s.in, next)
 }
 
-// signFlood signs or releases the ticked lines of a review. Posting twice does so once.
-func (r *request) signFlood(s *confirmation) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	p, ticked := s.flood, r.postedStates()
-	switch {
-	case s.outcome.Load() != nil:
-		return nil
-	case s.isExpired(r.Site.Now()):
-		return officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
-	case !slices.ContainsFunc(p.Ticked(), func(l *bystate.Line) bool { return slices.Contains(ticked, l.Party) }):
+func (p *plannedFlood) parts() []part { return []part{p} }
+func (p *plannedFlood) expires() bool { return true }
+
+func (p *plannedFlood) outcome(_ *request, s *confirmation) string { return s.path() + "/result" }
+
+// signsFor returns, of all the drafts of a release, the one that rings.
+func (p *plannedFlood) signsFor(r *request) (id hotline.ID) {
+	if p.release == nil {
+		return id
+	}
+	for _, a := range r.Site.Sessions.Alarms() {
+		for _, l := range p.Lines {
+			if slices.ContainsFunc(p.release.Drafts(l), func(d *view.Draft) bool { return d.Statement.ID == a.Subject }) {
+				return a.Subject
+			}
+		}
+	}
+	return id
+}
+
+// sign signs or releases the lines that were ticked in the review, and still are. Its review is
+// made with the plan and never renewed, so the consent is that of the plan.
+func (p *plannedFlood) sign(r *request, s *confirmation, _ *officer.Signer) error {
+	ticked := r.postedStates()
+	if !slices.ContainsFunc(p.Ticked(), func(l *bystate.Line) bool { return slices.Contains(ticked, l.Party) }) {
 		return officer.SayWrong("", "choose")
 	}
 	for _, l := range p.Lines {
@@ -262,7 +278,6 @@ func (r *request) signFlood(s *confirmation) error {
 		r.signing.floods.drop(p.log)
 	}
 	p.log, p.counts = nil, nil
-	s.outcome.Store(new("/sheet/" + s.Key + "/result"))
 	return nil
 }
 

@@ -3,6 +3,7 @@ package write
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -301,15 +302,15 @@ func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.
 	if err != nil {
 		return nil, err
 	}
-	unsigned, err := i.Composer().Prepare(r.Context(), m)
+	s, err := r.prepareStatement(i, m)
 	if err != nil {
 		return nil, err
 	}
-	s := &confirmation{in: i, Says: r.signingSummary(i, m), fresh: unsigned, message: m}
-	if f.Kind == hotline.KindFinal {
-		s.proposal = &unsent.Form{Instrument: u.Instrument, Kind: u.Kind, About: u.About, Answers: a}
+	if f.Kind != hotline.KindFinal {
+		return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 	}
-	return r.storeConfirmationAndRedirect(s), nil
+	proposal := &unsent.Form{Instrument: u.Instrument, Kind: u.Kind, About: u.About, Answers: a}
+	return r.storeConfirmationAndRedirect(i, &proposedReport{statementsOf(s), proposal}), nil
 }
 
 // reviewWithWords puts an officer's words in place of the proposed text of a final report, and
@@ -328,4 +329,28 @@ func (r *request) reviewWithWords(i *session.Session, proposal *unsent.Form, wor
 		return r.renderForm(i, f, &u, officer.Explain(err))
 	}
 	return review, nil
+}
+
+// proposedReport is a final report that the desk has filled in. Its review has a field for the
+// officer's own words.
+type proposedReport struct {
+	*newStatements
+	proposal *unsent.Form
+}
+
+func (a *proposedReport) show(r *request, c *confirmation, frame signingPage) *web.Response {
+	page, err := a.layOut(r, c.in, frame)
+	if err != nil {
+		return a.showError(r, err)
+	}
+	page.AsksWords = true
+	return confirmationTemplate.Show(r.Translate("sign"), page)
+}
+
+func (a *proposedReport) revise(r *request, c *confirmation) (*web.Response, error) {
+	words := officer.Typed(r.PostFormValue(schema.Text))
+	if strings.TrimSpace(words) == "" {
+		return nil, nil
+	}
+	return r.reviewWithWords(c.in, a.proposal, words)
 }

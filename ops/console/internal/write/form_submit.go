@@ -87,12 +87,12 @@ func handleHandover(r *request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	u, err := i.Composer().Prepare(r.Context(), m)
+	s, err := r.prepareStatement(i, m)
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, fresh: u, message: m,
-		Says: r.Translate("sign-handover", "officer", i.Self.Name, "successor", to)}), nil
+	s.says = r.Translate("sign-handover", "officer", i.Self.Name, "successor", to)
+	return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 }
 
 // handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.

@@ -136,23 +136,3 @@ func (r *request) answersOfStopped(i *session.Session, about string) (officer.An
 	}
 	return a, nil
 }
-
-// sourcesToStop names all sources of the attack that a reply to a victim speaks of, under their own
-// label. The request lacks those that were added since. It returns "" if there are none.
-func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim hotline.Party) string {
-	f, err := i.Reader().FileOfCase(r.Context(), *in)
-	if err != nil {
-		return r.Translate("seen-cut")
-	}
-	var sources []string
-	label := hotline.TLPClear
-	for _, x := range f.Between(victim, i.Party()).Lists {
-		label = hotline.StrictestTLP(label, x.TLP)
-		known := append(f.WrongIn(x), sources...)
-		sources = append(sources, slices.DeleteFunc(casefile.Listed(x.Body), func(v string) bool { return slices.Contains(known, v) })...)
-	}
-	if len(sources) == 0 {
-		return ""
-	}
-	return r.Translate("seen-sources") + ": " + r.Isolate(view.OneLine(strings.Join(sources, ", "))+" ("+label.String()+")")
-}

@@ -15,6 +15,27 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
+// plannedRota is a change of the rota that waits for the authority's signature.
+type plannedRota struct {
+	usualAct
+	*rotaForm
+	Changes   []planner.Change
+	Overtaken bool // another ladder came first, and this is the same change on top of it
+	Zones     map[string]*time.Location
+	begins    hotline.Time    // the first minute that changes
+	ladders   []*newStatement // one for each ladder that changes
+}
+
+// ShownUntil returns the end of the rotas that are to be signed, or 0 if there are none.
+func (p *plannedRota) ShownUntil() (until hotline.Time) {
+	for _, c := range p.Changes {
+		if c.Ladder.Ladder != nil {
+			until = max(until, c.Until)
+		}
+	}
+	return until
+}
+
 var rotaReviewTemplate = web.NewTemplate[*rotaReview]("rota-review")
 
 // rotaReview shows what a change of the rota does, before it is signed.
@@ -74,7 +95,7 @@ func (r *request) planRota(i *session.Session, way string, answers url.Values, o
 		f.Failure = officer.Explain(err)
 		return r.renderRotaForm(f)
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, rota: p})
+	return r.storeConfirmationAndRedirect(i, p)
 }
 
 func (p *plannedRota) prepare(r *request, i *session.Session) (err error) {
@@ -98,13 +119,12 @@ func (p *plannedRota) prepare(r *request, i *session.Session) (err error) {
 		if err != nil {
 			return err
 		}
-		p.ladders = append(p.ladders, &confirmation{in: i, made: r.Site.Now(), message: m, fresh: u})
+		p.ladders = append(p.ladders, &newStatement{message: m, unsigned: u})
 	}
 	return nil
 }
 
-func (r *request) newRotaReview(s *confirmation, frame signingPage) *rotaReview {
-	p := s.rota
+func (p *plannedRota) show(r *request, s *confirmation, frame signingPage) *web.Response {
 	page := &rotaReview{signingPage: frame, Plan: p}
 	page.Button.Act, page.Button.Back = r.Translate("sign"), r.keepRotaForm(s.in, p.Way, p.Form)
 	if until := p.ShownUntil(); until != 0 {
@@ -118,9 +138,22 @@ func (r *request) newRotaReview(s *confirmation, frame signingPage) *rotaReview 
 	}
 	for _, d := range s.in.KnownStatus().Duties {
 		ours := d.Class == hotline.DutyAcknowledge || d.Class.Owned()
-		if ours && (s.rota.begins <= max(d.Deadline, s.rota.Now) || d.Next != nil && s.rota.begins <= d.Next.Due) {
+		if ours && (p.begins <= max(d.Deadline, p.Now) || d.Next != nil && p.begins <= d.Next.Due) {
 			page.Duties = append(page.Duties, &d)
 		}
 	}
-	return page
+	return rotaReviewTemplate.Show(r.Text("rota.changes"), page)
+}
+
+func (p *plannedRota) parts() []part { return partsOf(p.ladders) }
+
+func (p *plannedRota) outcome(*request, *confirmation) string { return p.Path() }
+
+// refused plans the change again if a colleague's ladder came first. The ledger notices that,
+// because each ladder has the number after the one that it was made from.
+func (p *plannedRota) refused(r *request, c *confirmation, err error) (*web.Response, error) {
+	if officer.Explain(err).Code == string(hotline.CodeOldNumber) {
+		return r.planRota(c.in, p.Way, p.Form, true), nil
+	}
+	return p.usualAct.refused(r, c, err)
 }

@@ -20,14 +20,19 @@
 // signs only the plan that it has shown. The door signs nothing: it stores the first answers of the
 // right form, and goes there. Each form asks the door's questions too, because its rows can change.
 //
-// There is one way to sign, and only a text, such a warning, or the acknowledgement of a bare
-// "It has ended" is signed without a page of its own:
+// There is one way to sign, and sign.go has all of it. Only a text, such a warning, or the
+// acknowledgement of a bare "It has ended" is signed without a page of its own. Each act is a type
+// that shows itself and signs itself:
 //
-//	confirm.go        redirectToConfirmation prepares a statement, and leads to its review
-//	confirmations.go  keeps the content of a review until its button is pressed
-//	sheet.go          the review; acknowledge.go and warn_review.go are its special cases, and
-//	                  cautions.go has what the signer is warned of
-//	sign.go           the button: it signs, sends, and leads to pathAfterSigning
+//	statements.go    new statements; form.go adds the final report that the desk proposes
+//	release.go       a colleague's draft; it shares its review, sheet.go, with new statements
+//	acknowledge*.go  one acknowledgement, and many together
+//	warn_*.go        a warning
+//	flood_review.go  a flood
+//	rota_submit.go   a rota
+//
+// signing.go says what an act is, and keeps it until its button is pressed. confirm.go leads to its
+// review, and cautions.go has what the signer is warned of.
 package write
 
 import "example.org/hotline/ops/console/internal/web"

@@ -1,188 +1,170 @@
 package write
 
 import (
-	"cmp"
 	"maps"
-	"strings"
+	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
-var signedTemplate = web.NewTemplate[signedPage]("signed")
+// What is signed is what was shown. An act is prepared once and kept in a confirmation. Its review
+// shows the kept act, and [request.sign] signs the kept act. A post only names it: words or ticks
+// that differ lead to a new act with its own review. Nothing else makes a part sign itself.
+//
+// The acts differ in these points:
+//
+//	act                   a post can change  too old after 15 minutes  a retry
+//	newStatements         nothing            until it is tried         sends the same bytes
+//	acknowledgement       nothing            until it is tried         sends the same bytes
+//	proposedReport        the words          until it is tried         sends the same bytes
+//	plannedRota           nothing            until it is tried         sends the same bytes
+//	release               nothing            until it is tried         releases the same draft
+//	bulkAcknowledgement   nothing            never                     goes on with the rest
+//	plannedWarning        its form           always                    goes on from its form
+//	plannedFlood          the ticks          always                    goes on from its result
+//
+// A statement that was tried may be in the log already, and only the same statement settles that.
+// A warning and a flood plan what is missing anew instead. Acknowledgements in bulk get their time
+// of issue when they are signed.
+//
+// A part is checked for news at its button if its page has stored a review in [progress]. A rota,
+// a flood and acknowledgements in bulk store none.
 
-// signedPage replaces a confirmation page once all is signed.
-type signedPage struct {
-	Outcome string // path of the page that shows the result
-}
-
-// confirmationView shows exactly what the officer signs.
-func confirmationView(r *request) (*web.Response, error) {
-	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
-	if err != nil {
-		return nil, err
+// sign signs and sends an act, and redirects to the result. Posting twice does so once.
+func (r *request) sign(c *confirmation, from entrance) (*web.Response, error) {
+	if review, err := from.revise(r, c); review != nil || err != nil {
+		return review, err
 	}
-	if outcome := s.outcome.Load(); outcome != nil {
-		// Show a page instead of redirecting to the result: the browser's Back button would land
-		// here and be sent forward again.
-		return signedTemplate.Show(r.Translate("signed-already"), signedPage{*outcome}), nil
-	}
-	return renderConfirmation(r, s, nil), nil
-}
-
-// renderConfirmation shows what the officer is about to sign. failure is why the last attempt
-// failed, or nil.
-func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *web.Response {
-	v := r.showConfirmation(s, r.newSigningPage(s, failure))
-	v.Refused = failure != nil && v.Status == 0 // An error page keeps its own status.
-	return v
-}
-
-func (r *request) showConfirmation(s *confirmation, frame signingPage) *web.Response {
-	switch {
-	case s.flood != nil:
-		return r.showFloodReview(s, frame)
-	case s.rota != nil:
-		return rotaReviewTemplate.Show(r.Text("rota.changes"), r.newRotaReview(s, frame))
-	case s.review != nil:
-		return reviewTemplate.Show(r.Translate("review"), r.newReviewPage(s, frame))
-	}
-	review, err := r.reviewToSign(s)
-	switch {
-	case err != nil:
-		return web.ErrorView(r.Request, err, view.TextOf(s.message.Body))
-	case s.warning != nil:
-		return warningReviewTemplate.Show(r.TranslateFormText("warn-review"), r.newWarningReview(s, review, frame))
-	case s.subject != nil:
-		return acknowledgementTemplate.Show(r.Translate("sign"), r.newAcknowledgementPage(s, review, frame))
-	}
-	page := r.newConfirmationPage(s, review, frame)
-	for next := s.then; next != nil; next = next.then {
-		if err := page.addFurtherStatement(r, next); err != nil {
-			return web.ErrorView(r.Request, err, "")
-		}
-	}
-	if s.isForMany && s.then != nil {
-		page.Says, page.InCase, page.Answers = r.TranslateFormText("flood-signs-all", "officer", s.in.Self.Name), nil, nil
-	}
-	return confirmationTemplate.Show(r.Translate("sign"), page)
-}
-
-// handleSignAndSend signs and sends what the officer has confirmed, and redirects to the statement.
-// Posting twice sends the same statement.
-func handleSignAndSend(r *request) (*web.Response, error) {
-	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
-	if err != nil {
-		return nil, err
-	}
-	if words := officer.Typed(r.PostFormValue(schema.Text)); s.proposal != nil && strings.TrimSpace(words) != "" {
-		return r.reviewWithWords(s.in, s.proposal, words) // the officer signs only what was shown
-	}
-	if s.flood != nil {
-		if review, err := r.replanFlood(s); review != nil || err != nil {
-			return review, err
-		}
-	}
-	if r.Site.Lock.IsLockedForConvention(s.in.Name) {
-		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
-			return renderConfirmation(r, s, officer.Explain(err)), nil
-		}
-	}
-	r.Site.Lock.UnlockForConvention(s.in.Name)
-	if s.flood != nil {
-		if err := r.signFlood(s); err != nil {
-			return renderConfirmation(r, s, officer.Explain(err)), nil
-		}
-		return web.Redirect(*s.outcome.Load()), nil
-	}
-	if s.rota != nil {
-		return r.signRota(s), nil
-	}
-	if s.warning != nil {
-		return signWarning(r, s)
-	}
-	if s.review != nil {
-		if err := s.acknowledgeAll(r.Context()); err != nil {
-			return renderConfirmation(r, s, officer.Explain(err)), nil
-		}
-		s.in.NoteSigning()
-		return s.markSignedAndRedirect(cmp.Or(s.back, "/")), nil
-	}
-	return r.sendConfirmed(s), nil
-}
-
-// sendConfirmed signs and sends a statement or draft, and redirects to the result.
-func (r *request) sendConfirmed(s *confirmation) *web.Response {
-	for part := s; part != nil; part = part.then {
-		sent, err := part.send(r.Context(), r.Site.Now())
-		if err != nil {
-			return renderConfirmation(r, s, officer.Explain(err))
-		}
-		s.in.NoteSigning(sent)
-	}
-	return s.markSignedAndRedirect(cmp.Or(s.back, pathAfterSigning(r.Context(), s.in, s.sent.Statement)))
-}
-
-// signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at
-// the form, whose next review holds only what is missing.
-func signWarning(r *request, s *confirmation) (*web.Response, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	w, i := s.warning, s.in
-	if outcome := s.outcome.Load(); outcome != nil {
+	if outcome := c.outcome.Load(); outcome != nil {
 		return web.Redirect(*outcome), nil
 	}
-	if s.isExpired(r.Site.Now()) {
-		return r.renderWarning(i, w.form, true,
-			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime)))
-	}
-	if seen := s.shown.Load(); seen != nil && !s.tried {
-		if first := i.Composer().ReviewAgain(r.Context(), seen); first != nil {
-			return r.renderWarning(i, w.form, true, first)
+	if r.Site.Lock.IsLockedForConvention(c.in.Name) {
+		if question, err := from.askPassphrase(r, c); question != nil || err != nil {
+			return question, err
 		}
 	}
-	s.tried = true
-	if err := i.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
-		return r.renderWarning(i, w.form, true, err)
+	r.Site.Lock.UnlockForConvention(c.in.Name)
+	if err := r.signParts(c); err != nil {
+		return c.act.refused(r, c, err)
 	}
-	sent, err := s.signer().Warn(r.Context(), w.Warning)
-	i.NoteSigning(sent...)
-	if err == nil {
-		r.deleteForm(w.form)
-		return s.markSignedAndRedirect(i.CaseURL(*w.Case)), nil
-	}
-	if len(sent) > 0 && w.form.HitOrStatementID() == "" {
-		// Store the form under its new case. Otherwise a retry with changed words would open a
-		// second case.
-		moved := *w.form
-		moved.About, moved.Answers, moved.HitGone = w.Case.ID.String(), maps.Clone(moved.Answers), false
-		delete(moved.Answers, schema.Observation) // The signed detection already holds the observations.
-		if err := r.Site.Unsent.Put(&moved); err != nil {
-			return nil, err
-		}
-		r.deleteForm(w.form)
-		w.form = &moved
-	}
-	return r.renderWarning(i, w.form, true, err)
+	return web.Redirect(*c.outcome.Load()), nil
 }
 
-// signRota signs the reviewed ladders. Each has the number after the one that it was made from, so
-// the ledger refuses it if a colleague's came first.
-func (r *request) signRota(s *confirmation) *web.Response {
-	p := s.rota
-	for _, l := range p.ladders {
-		sent, err := l.send(r.Context(), r.Site.Now())
-		if err != nil {
-			failure := officer.Explain(err)
-			if failure.Code == string(hotline.CodeOldNumber) {
-				return r.planRota(s.in, p.Way, p.Form, true)
-			}
-			return renderConfirmation(r, s, failure)
+// signParts signs the parts that are not signed yet, and stores the outcome. It stops at a part
+// that is too old, or if a colleague's report or a victim's news has come since the review.
+func (r *request) signParts(c *confirmation) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, x := range c.act.parts() {
+		p := x.state()
+		if p.done {
+			continue
 		}
-		s.in.NoteSigning(sent)
+		if x.expires() && c.isOld(r.Site.Now()) {
+			return officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
+		}
+		signer, seen := c.in.Signer(), p.shown.Load()
+		if seen != nil {
+			signer = signer.Allowing(seen.Consent...)
+		}
+		if seen != nil && !p.tried { // a retry would find our own statement
+			if err := c.in.Composer().ReviewAgain(r.Context(), seen); err != nil {
+				return err
+			}
+		}
+		p.tried = true
+		if err := x.sign(r, c, signer); err != nil {
+			return err
+		}
+		p.done = true
 	}
-	return s.markSignedAndRedirect(p.Path())
+	c.outcome.Store(new(c.act.outcome(r, c)))
+	return nil
+}
+
+// entrance is a page with a button that signs. Each method returns nil if signing can go on, and
+// otherwise the page that the officer gets instead.
+type entrance interface {
+	// revise leads to a review unless the page has shown all that would be signed.
+	revise(r *request, c *confirmation) (*web.Response, error)
+	// askPassphrase is called at a locked desk.
+	askPassphrase(r *request, c *confirmation) (*web.Response, error)
+}
+
+// fromReview is the page of a confirmation. Only it has a field for the passphrase.
+type fromReview struct{}
+
+func handleSignAndSend(r *request) (*web.Response, error) {
+	c, err := r.signing.confirmations.find(r.PathValue("sheet"))
+	if err != nil {
+		return nil, err
+	}
+	return r.sign(c, fromReview{})
+}
+
+func (fromReview) revise(r *request, c *confirmation) (*web.Response, error) {
+	return c.act.revise(r, c)
+}
+
+func (fromReview) askPassphrase(r *request, c *confirmation) (*web.Response, error) {
+	if err := c.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
+		return r.showConfirmation(c, officer.Explain(err)), nil
+	}
+	return nil, nil
+}
+
+// fromButton is a compose box, or a button beside all that it signs for. The statement is made from
+// the post itself, so the officer has seen everything but its cautions.
+type fromButton struct{}
+
+// signAtOnce signs a statement without a review, unless it needs one. post identifies the request,
+// so that a repeated one finds the first statement.
+func (r *request) signAtOnce(i *session.Session, a act, post string) (*web.Response, error) {
+	return r.sign(r.signing.confirmations.add(&confirmation{in: i, act: a, post: post}), fromButton{})
+}
+
+func (fromButton) revise(r *request, c *confirmation) (*web.Response, error) {
+	if c.outcome.Load() != nil {
+		return nil, nil // The cautions would be about sending it a second time.
+	}
+	for _, x := range c.act.parts() {
+		s, isNew := x.(*newStatement)
+		if !isNew {
+			return web.Redirect(c.path()), nil
+		}
+		if review, err := s.review(r, c.in); err != nil || review.Asks() {
+			return web.Redirect(c.path()), nil
+		}
+	}
+	return nil, nil
+}
+
+func (fromButton) askPassphrase(_ *request, c *confirmation) (*web.Response, error) {
+	return web.Redirect(c.path()), nil
+}
+
+// fromWarningForm is the form of a warning that has shown its whole plan.
+type fromWarningForm struct {
+	shown         *unsent.Form // the form from which the plan was made
+	postedURL     string
+	postedAnswers officer.Answers
+	// planAgain takes the post as one that signs nothing, which leads to a new review.
+	planAgain func() (*web.Response, error)
+}
+
+func (e fromWarningForm) revise(r *request, c *confirmation) (*web.Response, error) {
+	isAsShown := e.shown.URL() == e.postedURL && maps.EqualFunc(e.shown.Answers, e.postedAnswers, slices.Equal)
+	if isAsShown && !c.isOld(r.Site.Now()) {
+		return nil, nil
+	}
+	return e.planAgain()
+}
+
+func (e fromWarningForm) askPassphrase(*request, *confirmation) (*web.Response, error) {
+	return e.planAgain()
 }

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
@@ -24,19 +23,20 @@ func prepareAcknowledgement(r *request, i *session.Session) (*web.Response, erro
 	if err != nil {
 		return nil, i.Reader().NameWhoHasIt(r.Context(), st.ID, v.Item.Case, err)
 	}
-	s := &confirmation{in: i, message: m, Says: r.Translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
-		r.KindName(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From))}
-	if s.fresh, err = i.Composer().Prepare(r.Context(), m); err != nil {
+	s, err := r.prepareStatement(i, m)
+	if err != nil {
 		return nil, err
 	}
-	if body != nil {
-		s.subject = &session.DecryptedStatement{Statement: st, Body: body}
+	s.says = r.Translate("sign-acknowledgement", "officer", i.Self.Name, "kind", r.KindName(st.Header.Kind),
+		"id", st.ID.Short(), "party", string(st.Header.From))
+	if body == nil {
+		return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 	}
+	a := &acknowledgement{statementsOf(s), &session.DecryptedStatement{Statement: st, Body: body}}
 	if r.Method == http.MethodPost && web.SaysOnlyEnded(&st.Header, body) {
-		s.form = r.URL.Path
-		return r.sendText(s), nil
+		return r.signAtOnce(i, a, r.URL.Path)
 	}
-	return r.storeConfirmationAndRedirect(s), nil
+	return r.storeConfirmationAndRedirect(i, a), nil
 }
 
 // prepareCaseAcknowledgement is like prepareBulkAcknowledgement for all that waits in one case.
@@ -49,15 +49,15 @@ func prepareCaseAcknowledgement(r *request, i *session.Session) (*web.Response, 
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(s), nil
+	return r.storeConfirmationAndRedirect(i, &bulkAcknowledgement{list: []*waitingStatements{s}, back: i.CaseURL(in)}), nil
 }
 
-func (r *request) newCaseAcknowledgement(i *session.Session, in hotline.CaseID) (*confirmation, error) {
+func (r *request) newCaseAcknowledgement(i *session.Session, in hotline.CaseID) (*waitingStatements, error) {
 	review, err := i.Composer().PrepareCaseAck(r.Context(), in, new(hotline.Note))
 	if err != nil {
 		return nil, err
 	}
-	s := &confirmation{in: i, review: review, inCase: &in, back: i.CaseURL(in)}
+	s := &waitingStatements{review: review, inCase: &in}
 	for _, a := range r.Site.Sessions.Alarms() {
 		if a.Correction != nil && *a.Case == in {
 			s.corrections = append(s.corrections, a.Correction)
@@ -73,7 +73,7 @@ func prepareBulkAcknowledgement(r *request, i *session.Session) (*web.Response, 
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, review: review}), nil
+	return r.storeConfirmationAndRedirect(i, &bulkAcknowledgement{list: []*waitingStatements{{review: review}}, back: "/"}), nil
 }
 
 func handleTake(r *request, i *session.Session) (*web.Response, error) {
@@ -101,38 +101,20 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 		}
 		if release != nil {
 			p := &plannedFlood{Table: &release.Table, release: release, draft: id, again: r.URL.Path}
-			return r.storeConfirmationAndRedirect(&confirmation{in: i, flood: p}), nil
+			return r.storeConfirmationAndRedirect(i, p), nil
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	s := r.newRelease(i, d)
+	a := &release{drafts: []*draftToRelease{{draft: d}}}
 	if view.TrafficOf(d.Body).Omitted > 0 { // A corrected request of a flood has a new list.
 		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, the list gets its own release.
 		if lists := bystate.ListsOf(d, drafts); lists != nil {
-			s.then = r.newRelease(i, lists[0])
+			a.drafts = append(a.drafts, &draftToRelease{draft: lists[0]})
 		}
 	}
-	return r.storeConfirmationAndRedirect(s), nil
-}
-
-func (r *request) newRelease(i *session.Session, d *view.Draft) *confirmation {
-	kind := r.KindName(d.Statement.Header.Kind)
-	says := r.Translate("sign-release", "officer", i.Self.Name, "kind", kind, "parties", view.JoinParties(d.Whole().Header.To))
-	if len(d.Statement.Header.To) == 0 {
-		says = r.TranslateFormText("sign-log", "officer", i.Self.Name, "kind", kind)
-	}
-	return &confirmation{in: i, Says: says, draft: d}
-}
-
-// MobileReview returns what the desk's page for a release shows, for a telephone.
-func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.DraftReview {
-	r := &request{Request: in}
-	review := i.Composer().ReviewDraft(r.Context(), r.Formatter(), d)
-	page := r.newConfirmationPage(r.newRelease(i, d), review, signingPage{})
-	return &mobile.DraftReview{Reading: page.Letter.ForTelephone(), SigningReview: review, Says: page.Says,
-		Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
+	return r.storeConfirmationAndRedirect(i, a), nil
 }
 
 // withdrawDraft takes a draft out of the group. It goes to the draft's case, which says what is

@@ -28,7 +28,7 @@ func handleSendText(r *request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return r.renderRefusedText(i, officer.Explain(err)), nil
 	}
-	return r.sendText(s), nil
+	return r.signAtOnce(i, statementsOf(s), r.digestOfPost(i))
 }
 
 // handleLineTest sends a TEST text, and returns to the table of lines, which follows its delivery.
@@ -38,22 +38,17 @@ func handleLineTest(r *request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.back = "/system"
-	return r.sendText(s), nil
+	a := statementsOf(s)
+	a.back = "/system"
+	return r.signAtOnce(i, a, r.digestOfPost(i))
 }
 
-// sendText signs and sends a posted text. Posting twice sends it once. The confirmation page comes
-// first if signing is locked, or if the review asks.
-func (r *request) sendText(s *confirmation) *web.Response {
-	s = r.signing.confirmations.add(s)
-	if review, err := r.reviewToSign(s); err != nil || review.Asks() || r.Site.Lock.IsLockedForConvention(s.in.Name) {
-		return web.Redirect("/sheet/" + s.Key)
-	}
-	r.Site.Lock.UnlockForConvention(s.in.Name)
-	return r.sendConfirmed(s)
+func (r *request) digestOfPost(i *session.Session) string {
+	sum := sha256.Sum256([]byte(i.Name + "?" + r.PostForm.Encode()))
+	return string(sum[:])
 }
 
-func (r *request) prepareText(i *session.Session, a officer.Answers) (*confirmation, error) {
+func (r *request) prepareText(i *session.Session, a officer.Answers) (*newStatement, error) {
 	f := officer.FormOf(hotline.KindText)
 	i.Reader().Expect(r.Context(), f.Needs("", a))
 	m, err := i.Composer().Fill(r.Context(), f, "", a)
@@ -69,12 +64,7 @@ func (r *request) prepareText(i *session.Session, a officer.Answers) (*confirmat
 	}
 	// The box showed the strictest label of the whole case, which the officer relies on.
 	m.TLP = hotline.StrictestTLP(m.TLP, r.TLPFromForm(schema.TLP))
-	u, err := i.Composer().Prepare(r.Context(), m)
-	if err != nil {
-		return nil, err
-	}
-	sum := sha256.Sum256([]byte(i.Name + "?" + r.PostForm.Encode()))
-	return &confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, message: m, form: string(sum[:])}, nil
+	return r.prepareStatement(i, m)
 }
 
 // sayAsButtonDoes turns a victim's message with a phrase about the traffic into what the button for

@@ -19,7 +19,7 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 			a[name] = []string{value}
 		}
 	}
-	var s *confirmation
+	var s []*newStatement
 	var err error
 	switch word := r.PostFormValue(schema.Traffic); word {
 	case "stop":
@@ -41,7 +41,7 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(s), nil
+	return r.storeConfirmationAndRedirect(i, statementsOf(s...)), nil
 }
 
 // sayItGoesOn leads to the review of "It goes on", or first asks which addresses are still seen.
@@ -61,24 +61,25 @@ func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Respo
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(s), nil
+	return r.storeConfirmationAndRedirect(i, statementsOf(s...)), nil
 }
 
 // prepareGoesOn prepares the victim's report that the traffic continues. If our request to stop has
 // had its final reply, it prepares a new request too, because only a request starts a deadline.
-func (r *request) prepareGoesOn(i *session.Session, kind hotline.Kind, a, where officer.Answers) (*confirmation, error) {
+func (r *request) prepareGoesOn(i *session.Session, kind hotline.Kind, a, where officer.Answers) ([]*newStatement, error) {
 	s, err := r.prepareWord(i, kind, a, 0)
 	if err != nil {
 		return nil, err
 	}
-	f, err := i.Reader().FileOfCase(r.Context(), *s.message.Case)
+	m := s[0].message
+	f, err := i.Reader().FileOfCase(r.Context(), *m.Case)
 	if err != nil {
 		return nil, err
 	}
-	if attack := f.Between(i.Party(), s.message.To[0]); attack.Stop != nil && !attack.OwesReply() && a[schema.Onward] == nil {
-		s.then, err = r.prepareRequestUnlessDrafted(i, s.message, where)
+	if attack := f.Between(i.Party(), m.To[0]); attack.Stop != nil && !attack.OwesReply() && a[schema.Onward] == nil {
+		return r.addRequestUnlessDrafted(i, s, where)
 	}
-	return s, err
+	return s, nil
 }
 
 var stillSeenTemplate = web.NewTemplate[*stillSeenPage]("still-seen")

@@ -15,7 +15,7 @@ import (
 // preparePassing prepares what the button "Pass it on" sends to a party. where names that party,
 // and the statement that the step is about. The case is read again, so that an old page passes on
 // nothing that is outdated.
-func (r *request) preparePassing(i *session.Session, where officer.Answers) (*confirmation, error) {
+func (r *request) preparePassing(i *session.Session, where officer.Answers) ([]*newStatement, error) {
 	about, in, err := i.Reader().FindCase(r.Context(), where.Text(schema.Case))
 	if err != nil {
 		return nil, err
@@ -41,14 +41,14 @@ func (r *request) preparePassing(i *session.Session, where officer.Answers) (*co
 	}
 	s, err := r.prepareForFurtherState(i, step, a)
 	if err == nil && step.Untold.Request {
-		s.then, err = r.prepareRequestUnlessDrafted(i, s.message, where)
+		return r.addRequestUnlessDrafted(i, s, where)
 	}
 	return s, err
 }
 
 // prepareForFurtherState prepares the message that tells a further state what the victim has said:
 // whether the traffic continues, any new sources, and any risk to life.
-func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {
+func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step, a officer.Answers) ([]*newStatement, error) {
 	untold, kind := &step.Untold, hotline.KindText
 	if untold.LifeAtRisk {
 		withEnglishText(a, casefile.PhraseLives)
@@ -73,7 +73,7 @@ func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step
 // for news that is no outcome of a request, and for outcomes that come after our last reply. New
 // traffic is sent as observations, so that the victim's desk drops our earlier answer. Their target
 // addresses are in our networks, so we leave them out.
-func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a officer.Answers) (*confirmation, error) {
+func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a officer.Answers) ([]*newStatement, error) {
 	kind, word := hotline.KindText, step.Untold.Word
 	isTraffic := word.Means == casefile.NamesSource || word.Means == casefile.NamesTraffic
 	if isTraffic && i.MaySignKind(hotline.KindInformation) {

@@ -326,15 +326,16 @@ func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Wa
 		return nil
 	}
 	review := i.Composer().ReviewWarning(r.Context(), r.Formatter(), w)
-	d.Cautions.Grave, d.Sources = r.showReview(nil, review).Grave, review.Sources
+	d.Cautions.Grave, d.Sources = r.newCautions(review).Grave, review.Sources
 	// The form can serve as the review only for a detection, an assessment and an alert to one
 	// state. Anything larger, or probably wrong, gets a review page.
 	last := &w.Steps[len(w.Steps)-1]
 	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
 		d.Failure == nil && d.Cautions.Grave == nil && d.Preview.Language == r.Language() &&
 		!r.Site.Lock.IsLockedForConvention(i.Name) {
-		s := r.signing.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
-		d.Whole = r.newWarningReview(s, review, r.newSigningPage(s, nil))
+		plan := newPlannedWarning(w, d.Unsent)
+		c := r.signing.previewedWarnings.add(&confirmation{in: i, act: plan})
+		d.Whole = r.newWarningReview(i, plan, review, r.newSigningPage(c, nil))
 		d.Cautions = d.Whole.Cautions.without("sources-missing")
 	}
 	d.Follows = r.describeSigningEffects(w)

@@ -2,15 +2,41 @@ package write
 
 import (
 	"slices"
+	"sync"
+	"sync/atomic"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
 var warningReviewTemplate = web.NewTemplate[*warningReviewPage]("warn-review")
+
+// plannedWarning is the act of signing the steps of a warning. It is its own only part.
+type plannedWarning struct {
+	usualAct
+	progress
+	*officer.Warning
+	form      atomic.Pointer[unsent.Form] // replaced if signing stops after the case was opened
+	reviewing sync.Mutex                  // a review adds to what its messages know
+}
+
+func newPlannedWarning(w *officer.Warning, form *unsent.Form) *plannedWarning {
+	p := &plannedWarning{Warning: w}
+	p.form.Store(form)
+	return p
+}
+
+func (w *plannedWarning) show(r *request, c *confirmation, frame signingPage) *web.Response {
+	w.reviewing.Lock()
+	review := c.in.Composer().ReviewWarning(r.Context(), r.Formatter(), w.Warning)
+	w.reviewing.Unlock()
+	return warningReviewTemplate.Show(r.TranslateFormText("warn-review"), r.newWarningReview(c.in, w, review, frame))
+}
 
 // warningReviewPage shows all statements of a warning before they are signed.
 type warningReviewPage struct {
@@ -76,12 +102,13 @@ type addressedAlert struct {
 }
 
 // newWarningReview lays out every statement of a warning, and all that follows from signing them.
-func (r *request) newWarningReview(s *confirmation, review *officer.SigningReview, frame signingPage) *warningReviewPage {
-	w, p := s.warning, r.Formatter()
+func (r *request) newWarningReview(i *session.Session, w *plannedWarning, review *officer.SigningReview,
+	frame signingPage) *warningReviewPage {
+	p := r.Formatter()
 	d := &warningReviewPage{signingPage: frame, Follows: r.describeSigningEffects(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
-		Cautions: r.showReview(s, review)}
-	d.Button.Act, d.Button.Back = r.TranslateFormText("warn-sign-below"), w.form.URL()
+		Cautions: r.showReview(w, review)}
+	d.Button.Act, d.Button.Back = r.TranslateFormText("warn-sign-below"), w.form.Load().URL()
 	var to []hotline.Party
 	act := codebook.Key("write.warn-sign")
 	for n, text := range w.TextsToReview(p) {
@@ -102,7 +129,7 @@ func (r *request) newWarningReview(s *confirmation, review *officer.SigningRevie
 			}
 			continue
 		}
-		if c := &s.in.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {
+		if c := &i.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {
 			for k, yes := range h.Answers {
 				d.Decisions = append(d.Decisions, view.Row{Name: view.TranslateDecisionText(r.Book, c, c.Questions[k]),
 					Value: r.Text(map[bool]codebook.Key{true: "say.yes", false: "say.no"}[yes])})

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
@@ -30,11 +31,20 @@ func submitWarning(r *request) (*web.Response, error) {
 	if r.isAutosave() {
 		i.ContinueFormAct(r.Act)
 	}
-	if s := r.findPreviewedWarning(i, u); s != nil {
-		i.Reader().Expect(r.Context(), s.needs(true))
-		r.Site.Lock.UnlockForConvention(i.Name)
-		return signWarning(r, s)
+	if c, err := r.signing.previewedWarnings.find(r.PostForm.Get("sign")); err == nil {
+		c.in.Reader().Expect(r.Context(), c.act.needs(true))
+		return r.sign(c, fromWarningForm{
+			shown:         c.act.(*plannedWarning).form.Load(),
+			postedURL:     u.URL(),
+			postedAnswers: r.postedAnswers(i, warningFields()),
+			planAgain:     func() (*web.Response, error) { return r.saveWarning(i, u) },
+		})
 	}
+	return r.saveWarning(i, u)
+}
+
+// saveWarning is submitWarning for a post that signs nothing.
+func (r *request) saveWarning(i *session.Session, u *unsent.Form) (*web.Response, error) {
 	if h := r.rememberedHit(i, u); h != nil {
 		u.Hit = hotline.MustMarshal(h)
 	}
@@ -58,18 +68,46 @@ func submitWarning(r *request) (*web.Response, error) {
 	case len(w.Steps) == 0: // An earlier attempt has already signed every statement of the warning.
 		return web.Redirect(i.CaseURL(*w.Case)), r.Site.Unsent.Remove(u)
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: u}}), nil
+	return r.storeConfirmationAndRedirect(i, newPlannedWarning(w, u)), nil
 }
 
-// findPreviewedWarning returns the warning that the form showed when the officer pressed its button
-// to sign. It returns nil if an answer has changed since, or the plan is old or needs the
-// passphrase. The officer then gets a review of the new plan, so that nothing is signed unseen.
-func (r *request) findPreviewedWarning(i *session.Session, u *unsent.Form) *confirmation {
-	s, err := r.signing.previewedWarnings.find(r.PostForm.Get("sign"))
-	if err != nil || s.warning.form.URL() != u.URL() || r.Site.Lock.IsLockedForConvention(u.Instrument) ||
-		s.isExpired(r.Site.Now()) ||
-		!maps.EqualFunc(s.warning.form.Answers, r.postedAnswers(i, warningFields()), slices.Equal) {
-		return nil
+func (w *plannedWarning) parts() []part            { return []part{w} }
+func (w *plannedWarning) expires() bool            { return true }
+func (w *plannedWarning) needs(bool) officer.Needs { return officer.NeedsOfWarning("") }
+
+func (w *plannedWarning) outcome(_ *request, c *confirmation) string { return c.in.CaseURL(*w.Case) }
+
+func (w *plannedWarning) sign(r *request, c *confirmation, by *officer.Signer) error {
+	if err := by.ResubmitPendingWarnings(r.Context()); err != nil {
+		return err
 	}
-	return s
+	sent, err := by.Warn(r.Context(), w.Warning)
+	c.in.NoteSigning(sent...)
+	switch form := w.form.Load(); {
+	case err == nil:
+		r.deleteForm(form)
+	case len(sent) > 0 && form.HitOrStatementID() == "":
+		return cmp.Or(w.moveFormToCase(r), err)
+	}
+	return err
+}
+
+// moveFormToCase stores the form under its new case. Otherwise a retry with changed words would
+// open a second case.
+func (w *plannedWarning) moveFormToCase(r *request) error {
+	form := w.form.Load()
+	moved := *form
+	moved.About, moved.Answers, moved.HitGone = w.Case.ID.String(), maps.Clone(moved.Answers), false
+	delete(moved.Answers, schema.Observation) // The signed detection already holds the observations.
+	if err := r.Site.Unsent.Put(&moved); err != nil {
+		return err
+	}
+	r.deleteForm(form)
+	w.form.Store(&moved)
+	return nil
+}
+
+// refused leads back to the form, whose next review holds only what is missing.
+func (w *plannedWarning) refused(r *request, c *confirmation, err error) (*web.Response, error) {
+	return r.renderWarning(c.in, w.form.Load(), true, err)
 }

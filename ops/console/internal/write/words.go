@@ -34,7 +34,7 @@ func withEnglishText(a officer.Answers, line string) officer.Answers {
 
 // prepareRequest prepares a request to stop, for the releaser whom the officer has chosen, or else
 // for the one whom a form would propose. The posted field "preserve" also asks for logs to be kept.
-func (r *request) prepareRequest(i *session.Session, where officer.Answers) (*confirmation, error) {
+func (r *request) prepareRequest(i *session.Session, where officer.Answers) ([]*newStatement, error) {
 	a := officer.Answers{schema.To: where[schema.To], schema.Case: where[schema.Case], schema.Language: {string(r.Language())},
 		schema.Question: {codebook.WithoutIsolates(r.TranslateFormText("stop-question"))}}
 	if i.Convention().Suite >= hotline.Suite3 {
@@ -58,25 +58,27 @@ func (r *request) prepareRequest(i *session.Session, where officer.Answers) (*co
 	return r.prepareWord(i, hotline.KindInquiry, a, 0)
 }
 
-// prepareRequestUnlessDrafted prepares the request to stop that goes with a message. It returns nil
-// if one waits for its release already, or this officer cannot have one sent.
-func (r *request) prepareRequestUnlessDrafted(i *session.Session, with *officer.Message, where officer.Answers) (*confirmation, error) {
+// addRequestUnlessDrafted adds the request to stop that goes with a message. It adds none if one
+// waits for its release already, or this officer cannot have one sent.
+func (r *request) addRequestUnlessDrafted(i *session.Session, list []*newStatement, where officer.Answers) ([]*newStatement, error) {
+	with := list[0].message
 	if !i.MaySignKind(hotline.KindInquiry) || with.Status == hotline.Actual && len(i.Releasers()) == 0 {
-		return nil, nil
+		return list, nil
 	}
 	drafts, _, _ := i.Reader().StoredDrafts(r.Context()) // if they cannot be read, a second request does no harm
 	for _, d := range drafts {
 		h := &d.Whole().Header
 		if h.Kind == hotline.KindInquiry && h.Case != nil && *h.Case == *with.Case && slices.Equal(h.To, with.To) && !d.Expired(i.Time()) {
-			return nil, nil
+			return list, nil
 		}
 	}
-	return r.prepareRequest(i, where)
+	stop, err := r.prepareRequest(i, where)
+	return append(list, stop...), err
 }
 
-// prepareWord prepares a statement about an attack. It is as urgent as that attack, unless it says
-// that the traffic has ended. Its label is no wider than label, which may be zero.
-func (r *request) prepareWord(i *session.Session, kind hotline.Kind, a officer.Answers, label hotline.TLP) (*confirmation, error) {
+// prepareWord prepares a list of one statement about an attack. It is as urgent as that attack,
+// unless it says that the traffic has ended. Its label is no wider than label, which may be zero.
+func (r *request) prepareWord(i *session.Session, kind hotline.Kind, a officer.Answers, label hotline.TLP) ([]*newStatement, error) {
 	f := officer.FormOf(kind)
 	i.Reader().Expect(r.Context(), f.Needs("", a))
 	m, err := i.Composer().Fill(r.Context(), f, "", a)
@@ -87,8 +89,8 @@ func (r *request) prepareWord(i *session.Session, kind hotline.Kind, a officer.A
 		return nil, err
 	}
 	m.TLP = hotline.StrictestTLP(m.TLP, label)
-	u, err := i.Composer().Prepare(r.Context(), m)
-	return &confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, message: m}, err
+	s, err := r.prepareStatement(i, m)
+	return []*newStatement{s}, err
 }
 
 // makeAsUrgentAsAttack raises the precedence of a message for one state to that of the attack. A

@@ -1,0 +1,133 @@
+package write
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// bulkAcknowledgement is the act of acknowledging many statements together.
+type bulkAcknowledgement struct {
+	usualAct
+	list []*waitingStatements // not empty; several for the cases of a flood
+	back string               // where signing leads
+}
+
+func (a *bulkAcknowledgement) show(r *request, c *confirmation, frame signingPage) *web.Response {
+	page := r.newReviewPage(c.in, a.list[0], frame)
+	for _, s := range a.list[1:] {
+		rest := r.newReviewPage(c.in, s, frame)
+		page.Cards = append(page.Cards, rest.Cards...)
+		page.Corrections = append(page.Corrections, rest.Corrections...)
+		page.LeftOut = append(page.LeftOut, rest.LeftOut...)
+		page.Cautions.add(rest.Cautions)
+		page.Title, page.Signs = r.Translate("nothing-signed"), r.TranslateFormText("flood-has-all", "officer", c.in.Self.Name)
+	}
+	return reviewTemplate.Show(r.Translate("review"), page)
+}
+
+func (a *bulkAcknowledgement) parts() []part { return partsOf(a.list) }
+
+func (a *bulkAcknowledgement) outcome(*request, *confirmation) string { return a.back }
+
+// waitingStatements holds the statements of one party or one case that wait for an acknowledgement.
+type waitingStatements struct {
+	progress
+	review      *officer.Review
+	inCase      *hotline.CaseID        // nil if review is of one party
+	corrections []*casefile.Correction // those in review
+}
+
+func (s *waitingStatements) expires() bool { return false }
+
+// sign acknowledges the statements. After an error, another call continues with the rest.
+func (s *waitingStatements) sign(r *request, c *confirmation, by *officer.Signer) error {
+	if _, err := by.AcknowledgeAll(r.Context(), s.review); err != nil {
+		c.in.ScheduleRefresh() // some may have been signed
+		return err
+	}
+	c.in.NoteSigning()
+	return nil
+}
+
+var reviewTemplate = web.NewTemplate[*reviewPage]("review")
+
+// reviewPage shows the statements that the officer acknowledges together.
+type reviewPage struct {
+	*view.ReviewText
+	signingPage
+	Cautions    cautions
+	Corrections []correctionCard
+	Cards       []*web.ContentCard // the contents that are part of no correction
+}
+
+func (r *request) newReviewPage(i *session.Session, s *waitingStatements, frame signingPage) *reviewPage {
+	page := &reviewPage{ReviewText: i.Profile().DescribeBulkAck(*r.Formatter(), s.review), signingPage: frame}
+	for _, content := range page.Contents {
+		page.Cards = append(page.Cards, r.NewContentCard(content, i.Party()))
+	}
+	if s.inCase != nil {
+		for _, card := range page.Cards {
+			card.AddStanding(r.Request, i, *s.inCase)
+		}
+		page.addCautions(r, i)
+	}
+	for _, c := range s.corrections {
+		page.addCorrection(r, i, c)
+	}
+	return page
+}
+
+// addCautions adds those of the single acknowledgements. They depend only on the sender and the
+// precedence, so one statement stands for all that are alike in these.
+func (p *reviewPage) addCautions(r *request, i *session.Session) {
+	for n, card := range p.Cards {
+		isAlike := func(x *web.ContentCard) bool { return x.Header.From == card.Header.From && x.Urgency == card.Urgency }
+		if slices.ContainsFunc(p.Cards[:n], isAlike) {
+			continue
+		}
+		// Cautions are advice, and must never keep an officer from acknowledging.
+		v, st, _, _ := i.Reader().Read(r.Context(), card.First.String())
+		if st == nil {
+			continue
+		}
+		m, err := i.Composer().Acknowledge(v, st, new(hotline.Note))
+		if err != nil {
+			continue
+		}
+		if review, err := i.Composer().ReviewMessage(r.Context(), r.Formatter(), m); err == nil {
+			p.Cautions.add(r.newCautions(review))
+		}
+	}
+}
+
+// correctionCard shows a correction as one act, with its statements folded away.
+type correctionCard struct {
+	Heading  string
+	TLP      hotline.TLP
+	Words    web.Words
+	Corrects []string
+	Parts    []*web.ContentCard
+}
+
+// addCorrection moves the statements of a correction from the contents into a card.
+func (p *reviewPage) addCorrection(r *request, i *session.Session, c *casefile.Correction) {
+	card := correctionCard{Words: web.Words{Text: view.TextOf(c.Main.Body), Language: view.LanguageOf(c.Main.Body)}}
+	card.TLP = c.Label()
+	card.Heading, card.Corrects = r.DescribeCorrection(i, c)
+	var others []*web.ContentCard
+	for _, content := range p.Cards {
+		if slices.ContainsFunc(c.Parts(), func(x *casefile.Statement) bool { return x.ID == content.First }) {
+			card.Parts = append(card.Parts, content)
+		} else {
+			others = append(others, content)
+		}
+	}
+	p.Cards = others
+	p.Corrections = append(p.Corrections, card)
+}
