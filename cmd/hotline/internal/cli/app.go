@@ -41,7 +41,7 @@ type App struct {
 	Brought [][]byte // documents being imported, for officer.Options.Brought
 	// Opened is a session that commands use instead of opening their own, or nil.
 	Opened *officer.Session
-	// AuditDuties is the Record of each session that commands open. See [officer.Session].
+	// AuditDuties makes the record of a party's duties; see [App.SetRecord].
 	AuditDuties func(ctx context.Context, s *Session, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 
 	// staleAnswer returns the oldest stale answer to the running command. It is nil without a

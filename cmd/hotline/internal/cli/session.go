@@ -64,11 +64,24 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 			defer s.Close()
 		}
 		a.hasSession = true
+		a.SetRecord(s)
 		own := &Session{a, s}
-		s.Record = func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
-			return a.AuditDuties(ctx, own, of, from, until)
-		}
 		return own.runAndReportStale(ctx, func(ctx context.Context) error { return run(ctx, own, args) })
+	}
+}
+
+// SetRecord makes the questions of a session carry the record of a party's duties.
+func (a *App) SetRecord(s *officer.Session) {
+	s.Record = func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
+		// A console outlives the documents of its first session, and stores the newer ones. The log
+		// can only be verified with those.
+		_, documents, err := officer.Load(s.Settings.Home)
+		if err != nil {
+			return nil, err
+		}
+		current := *s
+		current.Documents = documents
+		return a.AuditDuties(ctx, &Session{a, &current}, of, from, until)
 	}
 }
 

@@ -61,6 +61,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		}
 		for _, s := range open {
 			defer s.Close()
+			a.SetRecord(s)
 			if err := firstday.UpdateLogin(s.Settings.Officer, a.Home); err != nil {
 				warn(err)
 			}

@@ -216,8 +216,12 @@ func (d *formPage) addReferencedItem(r *request, i *session.Session) {
 
 // addPreview adds the statement that the answers make, if they make one yet.
 func (d *formPage) addPreview(r *request, i *session.Session, answers officer.Answers) error {
+	// A record of lapses takes an audit of the whole log, which is too slow for each autosave. The
+	// review has it.
+	withoutRecord := *i.Session
+	withoutRecord.Record = nil
 	var u *officer.Unsigned
-	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.withLanguage(d.Kind, answers)); err == nil {
+	if m, err := withoutRecord.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.withLanguage(d.Kind, answers)); err == nil {
 		// An error only leaves the preview empty; the confirmation page reports it.
 		u, _ = i.Composer().Prepare(r.Context(), m)
 	}
