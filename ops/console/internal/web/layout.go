@@ -93,13 +93,6 @@ func (f *layout) addNavigation(r *Request, cases, hits uint64) {
 	add(section{Name: "more", Path: "/write", Label: r.Translate("nav-more")}, "write")
 }
 
-// unreachableGroup describes one of our groups of which no node gives a current answer.
-type unreachableGroup struct {
-	Instrument string
-	Since      hotline.Time // time of the group's last answer; 0 if none
-	Why        *officer.Failure
-}
-
 // unreachableGroups returns those of our groups that give no current answer.
 func (r *Request) unreachableGroups() []unreachableGroup {
 	last := ""

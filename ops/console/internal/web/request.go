@@ -65,6 +65,13 @@ type Request struct {
 	isLostRead bool
 }
 
+// unreachableGroup describes one of our groups of which no node gives a current answer.
+type unreachableGroup struct {
+	Instrument string
+	Since      hotline.Time // time of the group's last answer; 0 if none
+	Why        *officer.Failure
+}
+
 // Formatter returns a formatter for the reader's language.
 func (r *Request) Formatter() *view.Formatter { return &view.Formatter{Book: r.Book, Compact: true} }
 
