@@ -112,6 +112,7 @@ type lists interface {
 	InboxRows(ctx context.Context, inboxItems []desk.InboxItem, maxWaitingAdded uint64) ([]view.InboxRow, error)
 	OpenQuestions(ctx context.Context) ([]view.Task, error)
 	Overview(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Overview
+	PendingQuestions(ctx context.Context) ([]view.Task, error)
 	Questions(ctx context.Context, limit uint64) ([]view.Counted, error)
 	StatusWithAllDuties(ctx context.Context) (*desk.StatusView, error)
 	UrgentFirst(ctx context.Context, list []desk.InboxItem, limit uint64) ([]desk.InboxItem, error)

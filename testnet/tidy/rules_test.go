@@ -262,9 +262,11 @@ var layers = []layer{
 	{"ops/officer/elsewhere", []string{"hotline", "ops/indicators", "ops/internal/ipvalue", "ops/officer/view",
 		"ops/officer/internal/seq"}},
 	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline",
-		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/internal/prose"}},
+		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/officer/worklist",
+		"ops/officer/internal/answers", "ops/internal/prose"}},
+	{"ops/officer/worklist", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "ops/officer/view"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
-		"ops/officer/view", "ops/officer/internal/policy", "ops/internal/prose"}},
+		"ops/officer/view", "ops/officer/worklist", "ops/officer/internal/policy", "ops/internal/prose"}},
 	{"ops/officer", []string{"hotline", "hotline/casefile", "hotline/lineage",
 		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
@@ -353,7 +355,8 @@ var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
 		"hotline/articles", "hotline/internal/listing", "hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
-		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs"}
+		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs",
+		"ops/officer/internal/answers", "ops/officer/worklist"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
 )

@@ -17,7 +17,6 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -151,22 +150,7 @@ func (st *store) removeOld(now time.Time) (err error) {
 }
 
 // Waiting is an act of this officer with requests or lists that are not drafted yet.
-type Waiting struct {
-	Name    string // for Resume and Discard
-	Issued  hotline.Time
-	Status  hotline.Status
-	Parties []hotline.Party // the states that lack something
-	Err     error           // why the act cannot be opened; it can then only be discarded
-}
-
-// Text says in one sentence what waits.
-func (w *Waiting) Text(f *view.Formatter) string {
-	if w.Err != nil {
-		why, _, _ := failure.Explain(w.Err).In(f.Book)
-		return codebook.Sentence(why)
-	}
-	return f.Text("write.flood-unsent", "time", f.Clock(w.Issued), "parties", f.List(hotline.Strings(w.Parties)))
-}
+type Waiting = view.UnsentList
 
 // Unsent returns the acts that this machine has not completed, the oldest first. If there are none,
 // it sends no request.
@@ -184,7 +168,7 @@ func Unsent(ctx context.Context, s *officer.Session) (list []Waiting, err error)
 			}
 		}
 		if a, err := st.load(name); err != nil {
-			list = append(list, Waiting{Name: name, Status: hotline.Actual, Err: err})
+			list = append(list, Waiting{Name: name, Status: hotline.Actual, Err: failure.Explain(err)})
 		} else if a != nil {
 			list = append(list, a.waiting())
 		}

@@ -21,6 +21,9 @@ type Agenda struct {
 	ForColleague bool
 	// Named is set if this officer is paged for something urgent that is no task, such as a hit.
 	Named bool
+	// Officer is the name of this officer, and MayTriage says that they can act on sensor hits.
+	Officer   string
+	MayTriage bool
 	// Stale is set if a node that has not caught up has answered, so empty lists prove nothing. It
 	// needs a context from desk.TrackStale.
 	Stale bool

@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -11,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/answers"
 )
 
 // Attack is the row of one attack, which every list shows. [Formatter.AttackText] words it.
@@ -25,6 +25,9 @@ type Attack struct {
 	Reporters []hotline.Party
 	// TakenBack holds the values that our request lists, and that one of Reporters has corrected.
 	TakenBack []string `json:",omitempty"`
+	// Answers holds the newest standing answer of each state in the row, and any later message. It
+	// is only shown; the turn follows from First.
+	Answers []answers.Last `json:"-"`
 	// Header and Body are those of the statement that names the case, or nil.
 	Header *hotline.Header
 	Body   hotline.Body
@@ -84,7 +87,7 @@ type dueText struct {
 // AttackText words the row of an attack for a party.
 func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	t := AttackText{Standing: p.standing(&a.First, a.Victims, self, a.Movers, a.Move), Title: p.Text("console.case-untitled"),
-		From: cmp.Or(p.PartyNames(a.First.Origins), "?"), On: p.PartyNames(a.Victims), Lines: p.wordLines(&a.First)}
+		From: cmp.Or(p.PartyNames(a.First.Origins), "?"), On: p.PartyNames(a.Victims), Lines: p.rowLines(a)}
 	t.Route = p.Text("console.attack-route", "from", t.From, "on", t.On)
 	if a.Header != nil {
 		t.Title = p.CaseTitle(a.Header, a.Body, self)
@@ -100,7 +103,7 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	if a.Reporters != nil {
 		t.Reported = p.Text("console.attack-reported-by", "parties", p.PartyNames(a.Reporters))
 	}
-	if t.StepTexts = p.remarksOn(&a.First); t.Advice != "" {
+	if t.StepTexts = p.remarksOn(&a.First, t.Lines); t.Advice != "" {
 		t.StepTexts = append(t.StepTexts, t.Advice)
 	}
 	if a.TakenBack != nil {
@@ -270,17 +273,14 @@ func (p *Formatter) OwedName(d *desk.DutyView) string {
 }
 
 func (p *Formatter) owedName(d hotline.Duty) string {
-	awaited, _ := strings.CutPrefix(d.String(), "await-")
-	kind, _ := hotline.KindByName(awaited)
+	kind := d.Awaits().FulfilledBy()
 	switch d {
 	case hotline.DutyConsult, hotline.DutyAwaitConsult: // answered by a reply too, but it must not pass for an inquiry
 		return p.Duty(d)
 	case hotline.DutyDeliver:
 		return p.Label("receipt")
-	case hotline.DutyAcknowledge:
+	case hotline.DutyAcknowledge, hotline.DutyAwait:
 		kind = hotline.KindAcknowledgement
-	case hotline.DutyAwaitAssist:
-		kind = hotline.KindAssistanceResponse
 	}
 	if kind = cmp.Or(d.FulfilledBy(), kind); kind == 0 {
 		return p.Duty(d)

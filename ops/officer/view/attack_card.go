@@ -97,7 +97,7 @@ func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 		}
 		t.Risk, t.Reported = cmp.Or(t.Risk, row.Risk), cmp.Or(t.Reported, row.Reported)
 		t.Duties = append(t.Duties, row.Duties...)
-		remarks = append(remarks, p.remarksOn(&a.First)...)
+		remarks = append(remarks, p.remarksOn(&a.First, row.Lines)...)
 		trails = append(trails, row.Trail)
 	}
 	asked = sortedParties(asked)
@@ -163,26 +163,30 @@ type cardPart struct {
 
 func (x cardPart) party() hotline.Party { return x.state }
 
-// cardLines returns a line for each different newest word, with the newest such statement. Where
-// that word is ours, the last words of the states follow.
+// cardLines returns a line for each different newest word, with the newest such statement. All else
+// that the rows have of the states follows. A refusal must stay in sight after we have answered it
+// or the flood has ended, or the state would look like one that has said nothing.
 func (p *Formatter) cardLines(c *AttackCard, self hotline.Party) (lines []wordLine) {
-	var parts, earlier []cardPart
+	var parts, further []cardPart
 	for n := range c.Rows {
 		a := &c.Rows[n].First
 		newest := wordLine{Word: a.Last}
 		if words := p.wordLines(a); words != nil && (a.GoesOn() || a.Traffic == casefile.Ended) {
 			newest = words[0]
-			// A refusal or a claim must stay in sight after we have answered it, or the state would
-			// look like one that has said nothing.
-			if a.GoesOn() && newest.Word.From == self && len(words) > 1 {
-				earlier = append(earlier, cardPart{words[1].Text, a.Other, words[1]})
-			}
 		} else {
 			newest.Text, _ = p.sentenceOn(a, p.PartyName(self))
 		}
 		parts = append(parts, cardPart{newest.Text, a.Other, newest})
+		for _, l := range p.rowLines(&c.Rows[n]) {
+			if len(c.Rows) > maxNamedOnCard {
+				l.Words = "" // or each state would have a line of its own
+			}
+			if l.Word.From != self && l.Word != newest.Word {
+				further = append(further, cardPart{l.Text + l.Words, l.Word.From, l})
+			}
+		}
 	}
-	parts = append(parts, earlier...)
+	parts = append(parts, further...)
 	type saying struct {
 		text string
 		ours bool

@@ -7,7 +7,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/answers"
 	"example.org/hotline/ops/officer/internal/seq"
 )
 
@@ -16,15 +18,16 @@ type wordLine struct {
 	Party string
 	Word  *casefile.Statement
 	Text  string
-	Grave bool // the victim still sees the traffic, or the other state declines to stop it
+	Words string // the first words of the statement, if they say more than Text; another party's text
+	Grave bool   // the victim still sees the traffic, or the other state declines to stop it
 }
 
 // wordLines returns what each side has said last, the newer first. If we have forwarded the request
 // and the further state has spoken, the two sides are that state and the victim.
 func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 	add := func(of *casefile.Attack, w casefile.LastWord) {
-		lines = append(lines, wordLine{p.PartyName(w.From), w.Statement, prose.LastWord(p.Book, w, of.LeadsTo),
-			of.GoesOn() && (w.Means == casefile.SeesTraffic || w.Means == casefile.SeesTrafficAndAsks || w.Answer == casefile.Declined)})
+		lines = append(lines, wordLine{Party: p.PartyName(w.From), Word: w.Statement, Text: prose.LastWord(p.Book, w, of.LeadsTo),
+			Grave: of.GoesOn() && (w.Means == casefile.SeesTraffic || w.Means == casefile.SeesTrafficAndAsks || w.Answer == casefile.Declined)})
 	}
 	for _, further := range a.Further {
 		w := further.WordOf(further.Other)
@@ -44,39 +47,76 @@ func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 	for n := 1; n < len(lines); n++ {
 		lines[n].Grave = false // it has been answered, or overtaken
 	}
-	return p.withInterimReplies(a, lines)
+	return lines
 }
 
-// withInterimReplies gives each asked state whose newest answer is an interim reply a line that
-// says so, in place of its older one. That reply passes no turn, so the other lines stay as grave
-// as they are.
-func (p *Formatter) withInterimReplies(a *casefile.Attack, lines []wordLine) []wordLine {
-	asked := a.Further
-	if asked == nil {
-		asked = []casefile.Attack{*a}
+// rowLines adds to the last words of an attack the answers and later messages that are none, the
+// newer first. Those pass no turn, so the other lines stay as grave as they are.
+func (p *Formatter) rowLines(a *Attack) []wordLine {
+	lines := p.wordLines(&a.First)
+	words := len(lines)
+	lacks := func(x *casefile.Statement) bool {
+		return x != nil && !slices.ContainsFunc(lines[:words], func(l wordLine) bool { return l.Word.ID == x.ID })
 	}
-	for n := range asked {
-		reply := interimReply(&asked[n])
-		if reply == nil {
-			continue
+	for _, last := range a.Answers {
+		if lacks(last.Answer) {
+			lines = append(lines, p.answerLine(&last, a.TLP))
 		}
-		lines = slices.DeleteFunc(lines, func(l wordLine) bool { return l.Word.From == reply.From })
-		lines = append(lines, wordLine{Party: p.PartyName(reply.From), Word: reply, Text: p.Text("console.word-interim")})
+		if lacks(last.Message) {
+			lines = append(lines, p.messageLine(last.Message, a.TLP))
+		}
+	}
+	if len(lines) > words {
 		slices.SortStableFunc(lines, func(x, y wordLine) int { return cmp.Compare(y.Word.Index, x.Word.Index) })
 	}
 	return lines
 }
 
-// interimReply returns the interim reply to the open request to stop, if it gives no outcome and is
-// newer than its author's last word. Otherwise it returns nil.
-func interimReply(a *casefile.Attack) *casefile.Statement {
-	if !a.GoesOn() || a.Answer != casefile.Awaited || a.Stop == nil || a.Stop.Answer == nil || a.Stop.Concluded() {
-		return nil
+// answerLine tells an answer in a row with a label.
+func (p *Formatter) answerLine(last *answers.Last, label hotline.TLP) wordLine {
+	x := last.Answer
+	var parts []string
+	switch {
+	case x.Kind != hotline.KindReply:
+		parts = []string{codebook.Sentence(p.KindName(x.Kind)) + cmp.Or(colons[p.Language()], ": ") + p.Disposition(x.Disposition)}
+	case !x.Disposition.Concludes():
+		parts = []string{p.Text("console.word-interim")}
+	case last.Request != nil && last.Request.Kind == hotline.KindConsult:
+		parts = []string{p.Text("console.word-consult")}
+	default:
+		parts = []string{p.Text("console.word-reply")}
 	}
-	if w := a.WordOf(a.Other); w.Statement != nil && w.Index >= a.Stop.Answer.Index {
-		return nil
+	if x.Kind == hotline.KindReply && x.Disposition == hotline.Denied {
+		parts = append(parts, p.Disposition(x.Disposition))
 	}
-	return a.Stop.Answer
+	if len(x.Outcomes) > 0 {
+		parts = append(parts, strings.Split(prose.OutcomesAsText(p.Book, x.Outcomes, 0), "\n")...)
+	}
+	if ground := hotline.AsReply(x.Body).Ground; ground != 0 {
+		parts = append(parts, p.Text("console.word-ground", "words", p.Fact("ground", int(ground))))
+	}
+	return wordLine{Party: p.PartyName(x.From), Word: x, Text: strings.Join(parts, " "), Words: p.quote(x, label)}
+}
+
+func (p *Formatter) messageLine(x *casefile.Statement, label hotline.TLP) wordLine {
+	text := p.Text("console.word-message")
+	if x.Kind != hotline.KindText {
+		text = codebook.Sentence(p.KindName(x.Kind))
+	}
+	return wordLine{Party: p.PartyName(x.From), Word: x, Text: text, Words: p.quote(x, label)}
+}
+
+// quote returns the first words of a statement for a row with a label. It returns "" for words
+// that a desk has proposed, and for those of a stricter statement: any message could otherwise keep
+// the whole row from telephones and handovers.
+func (p *Formatter) quote(x *casefile.Statement, label hotline.TLP) string {
+	text, language := TextOf(x.Body), LanguageOf(x.Body)
+	codes := &hotline.Header{Requests: x.Requests, Outcomes: x.Outcomes, Confirms: x.Confirms}
+	isProposed := prose.IsStock(text, language) || prose.RepeatsCodes(codes, text, language)
+	if text == "" || isProposed || x.TLP < label {
+		return ""
+	}
+	return p.FirstWords(x.Body)
 }
 
 // trailText names the states to which the trail of an attack was said to lead. It returns "" if
@@ -102,8 +142,9 @@ func isLifeAtRisk(a *casefile.Attack) bool {
 		slices.ContainsFunc(a.Further, func(x casefile.Attack) bool { return isLifeAtRisk(&x) })
 }
 
-// remarksOn returns the remarks for an attack's row, such as that an answer was retracted.
-func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
+// remarksOn returns the remarks for an attack's row, such as that an answer was retracted. lines
+// are those of the row.
+func (p *Formatter) remarksOn(a *casefile.Attack, lines []wordLine) (remarks []string) {
 	if a.GoesOn() && a.Retraction != nil {
 		remarks = append(remarks, p.Text("console.stands-retracted", "party", p.PartyName(a.Other)))
 	}
@@ -135,7 +176,7 @@ func (p *Formatter) remarksOn(a *casefile.Attack) (remarks []string) {
 			newest = x
 		}
 	}
-	hasLine := slices.ContainsFunc(p.wordLines(a), func(l wordLine) bool { return l.Word == newest })
+	hasLine := slices.ContainsFunc(lines, func(l wordLine) bool { return l.Word == newest })
 	if newest != nil && !hasLine {
 		remarks = append(remarks, p.Text("console.attack-newer", "party", p.PartyName(newest.From)))
 	}

@@ -10,15 +10,47 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Overview is what the status tells an officer.
+// Overview holds all that is open at a desk, in the parts in which it is read. Screens do not lay
+// out the parts: package worklist makes one list of them.
 type Overview struct {
 	Agenda
 	Marked    []MarkedCase // live cases that are disputed or late
 	MarkedCut bool         // the search for them ended early
-	// Attacks and UnreadCases are the results of officer.Reader.Attacks, if the caller has added
-	// them.
+
+	// The other parts are slow to read, and no alarm may wait for them. So the caller adds them,
+	// and appends their errors to Unread.
+
+	// Attacks and UnreadCases are the results of officer.Reader.Attacks.
 	Attacks     []Attack
 	UnreadCases int
+	Questions   []Task       // the result of officer.Reader.PendingQuestions
+	Unsent      []UnsentList // what this machine has still to send of a flood
+	Pending     bool         // some of these parts are not read yet
+}
+
+// UnsentList is an act of this officer about a flood, with requests or lists of sources that are
+// not drafted yet. Only this machine has it.
+type UnsentList struct {
+	Name    string // for bystate.Resume and Discard
+	Issued  hotline.Time
+	Status  hotline.Status
+	Parties []hotline.Party // the states that lack something
+	Err     explained       // why the act cannot be opened; it can then only be discarded
+}
+
+// explained is an officer.Failure, whose package imports this one.
+type explained interface {
+	error
+	In(*codebook.Book) (text, next, detail string)
+}
+
+// Text says in one sentence what waits.
+func (u *UnsentList) Text(f *Formatter) string {
+	if u.Err != nil {
+		why, _, _ := u.Err.In(f.Book)
+		return codebook.Sentence(why)
+	}
+	return f.Text("write.flood-unsent", "time", f.Clock(u.Issued), "parties", f.List(hotline.Strings(u.Parties)))
 }
 
 // TaskName says what has to be done about a task, or has gone wrong, and whether its subject is
@@ -67,6 +99,8 @@ func (p *Formatter) taskName(t *Task) string {
 		return p.Text("console.release")
 	case t.Signer != "":
 		return p.Text("console.wait-signature", "officer", t.Signer)
+	case t.Class == 0 && t.Item.Step == desk.StepWait:
+		return p.Text("console.wait-positions")
 	case t.Class == 0:
 		return p.Text("console.take-position")
 	case t.Class == hotline.DutySupplement:

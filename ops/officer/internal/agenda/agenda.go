@@ -17,13 +17,13 @@ import (
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Reader builds the lists of what waits.
@@ -37,7 +37,7 @@ const maxAgendaReads = 16
 // them. It reuses the statements in the previous agenda last, which may be nil. A task whose
 // statement cannot be read stays on the agenda.
 func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
-	a := &view.Agenda{More: view.DutiesFromStatus(status).More}
+	a := &view.Agenda{More: view.DutiesFromStatus(status).More, Officer: s.Self.Name, MayTriage: s.MayTriage()}
 	rows, _ := view.WaitingRows(status)
 	for _, row := range rows {
 		a.Alarms = append(a.Alarms, s.newTask(&row))
@@ -57,7 +57,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			t.Action, t.Form = view.FillForm, hotline.KindAlert
 			t.Command = "hotline send alert " + t.Subject.Short() + " --to " + view.OneLine(string(t.Peer))
 			a.Tasks = append(a.Tasks, t)
-		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone:
+		case worklist.IsNotice(&it):
 			// Hits and findings have requests of their own.
 			a.Named = a.Named || s.isNamedBy(&it) && it.Duty.Urgency().IsUrgent()
 		case kind != 0 && s.MaySign(form.Of(kind)):
@@ -403,30 +403,6 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.A
 	}
 }
 
-// maxOpenQuestions is how many of the newest questions put to a vote OpenQuestions examines.
-const maxOpenQuestions = 20
-
-// OpenQuestions returns a task for each question on which this officer can still give our party's
-// first position.
-func (s *Reader) OpenQuestions(ctx context.Context) ([]view.Task, error) {
-	if !s.MaySign(form.Of(hotline.KindPosition)) {
-		return nil, nil
-	}
-	questions, err := s.Questions(ctx, maxOpenQuestions)
-	var list []view.Task
-	for _, q := range questions {
-		answered := slices.ContainsFunc(q.Count.Positions, func(p hotline.Stand) bool { return p.Party == s.Party() })
-		if answered || q.Retracted != nil || s.Time() >= q.Count.Closes {
-			continue
-		}
-		list = append(list, view.Task{Count: 1, Action: view.FillForm, Form: hotline.KindPosition, Body: q.Asks,
-			Header: &hotline.Header{Kind: q.Kind, From: q.From, To: q.To, TLP: q.TLP},
-			DutyView: desk.DutyView{Subject: q.ID, Case: q.Case, Peer: q.From, Precedence: q.Precedence,
-				Status: q.Status, Opened: q.Time, Deadline: q.Count.Closes}})
-	}
-	return list, err
-}
-
 // Needs returns the statements that [Reader.Agenda] is likely to read for a status.
 func Needs(status *desk.StatusView) (n needs.Needs) {
 	for _, it := range view.AttentionFromStatus(status).Items {
@@ -447,49 +423,4 @@ func DutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
 		}
 	}
 	return owed
-}
-
-// Questions returns the newest questions in the log, at most limit, each with the count of its
-// positions. It skips, with a warning, those that this officer cannot read.
-func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, error) {
-	v, err := s.Conn.List(ctx, &group.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
-	if err != nil {
-		return nil, err
-	}
-	list := make([]view.Counted, 0, len(v.Items))
-	for _, it := range v.Items {
-		if it.Code != "" || s.mergeSplitQuestion(ctx, list, &it) {
-			continue
-		}
-		_, st, asks, count, err := s.CountQuestion(ctx, it.ID.String())
-		switch {
-		case err == nil:
-			it.TLP = st.Label()
-			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
-		case failure.IsSingleStatementError(err):
-			s.Warn(failure.Skipped(it.Kind, it.ID, it.From, err))
-		default:
-			return nil, err
-		}
-	}
-	return list, nil
-}
-
-// mergeSplitQuestion reports whether a statement is another part of a question to all that is
-// already in questions. If so, it replaces that element: questions runs from new to old, and the
-// asker quotes the oldest part.
-func (s *Reader) mergeSplitQuestion(ctx context.Context, questions []view.Counted, it *desk.InboxItem) (merged bool) {
-	for i := range questions {
-		q := &questions[i]
-		if q.Count.Digest == "" || it.Case == nil || *q.Case != *it.Case {
-			continue
-		}
-		_, st, err := s.Conn.Find(ctx, it.ID.String())
-		if err == nil && st.Header.Digest != nil && st.Header.Digest.String() == q.Count.Digest {
-			it.TLP = q.TLP
-			q.InboxItem, q.Count.Question = *it, it.ID.String()
-			return true
-		}
-	}
-	return false
 }

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/answers"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
@@ -22,8 +23,11 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 	links := casefile.Link(files, v.Self)
 	for _, c := range read {
 		v.Linked = links[c.File]
-		for _, alike := range groupAlike(c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil)) {
-			rows = append(rows, newAttackRow(c, v, owed[c.ID], alike))
+		attacks, said := c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil), answers.In(c.File, v.Self)
+		for _, alike := range groupAlike(attacks) {
+			row := newAttackRow(c, v, owed[c.ID], alike)
+			addAnswers(&row, said, attacks, v.Self)
+			rows = append(rows, row)
 		}
 	}
 	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsOfOrigin(rows, x, v.Self) })
@@ -113,6 +117,29 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 	return row
 }
 
+// addAnswers gives a row what its states have last said, and the answers of states that have no
+// row in the case, such as those that we have asked for help. attacks are those of its case.
+func addAnswers(row *view.Attack, said []answers.Last, attacks []casefile.Attack, self hotline.Party) {
+	isInRow := func(p hotline.Party) bool { return p == row.First.Other || slices.Contains(row.Victims, p) }
+	hasRow := func(p hotline.Party) bool {
+		return slices.ContainsFunc(attacks, func(a casefile.Attack) bool { return a.Peer(self) == p })
+	}
+	for _, last := range said {
+		switch {
+		case last.From == self && isInRow(last.To) && row.First.Further == nil:
+			last.Message = nil // it is no news to us
+		case last.From == self:
+			continue
+		case !isInRow(last.From) && (last.Answer == nil || hasRow(last.From)):
+			continue
+		}
+		if last.Answer != nil {
+			row.TLP = hotline.StrictestTLP(row.TLP, cmp.Or(last.Answer.TLP, hotline.TLPRed))
+		}
+		row.Answers = append(row.Answers, last)
+	}
+}
+
 // commandsOfTurn returns the command lines with which we take our turn. It leaves out a reply,
 // whose command is shown with the duty to reply.
 func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) {
@@ -156,6 +183,11 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 			into.TLP, into.Precedence = hotline.StrictestTLP(into.TLP, x.TLP), min(into.Precedence, x.Precedence)
 			if !x.First.PassedOn && view.TitleOf(into.Body) == "" && view.TitleOf(x.Body) != "" {
 				into.Header, into.Body = x.Header, x.Body // our request must not send that title on
+			}
+			for _, last := range x.Answers {
+				if x.First.PassedOn && last.From == x.First.Other {
+					into.Answers = append(into.Answers, last)
+				}
 			}
 			if x.First.Report != nil {
 				into.Reporters = history.SortedParties(append(into.Reporters, x.First.Other))

@@ -1,0 +1,71 @@
+// Package answers finds what each state has last answered in a case. It decides nothing: whose turn
+// it is follows from [casefile.Attack.LastWords], which skips an answer that passes no turn. Such
+// an answer must still be shown, or its author would look silent.
+package answers
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/internal/sources"
+)
+
+// Last is what one state has last said to another. Retracted statements do not count, and neither
+// do those that stay in their author's log, such as an assessment.
+type Last struct {
+	From, To hotline.Party
+	// Answer is the newest reply, or response to a request for assistance. It counts also if its
+	// request has been corrected since. Request is what it answers. Each may be nil.
+	Answer, Request *casefile.Statement
+	// Message is the newest other statement of its officers, if that is later than Answer, or nil.
+	// Acknowledgements and lists of sources do not count.
+	Message *casefile.Statement
+}
+
+// In returns what each other state has last said to self in a case, and what self has last said to
+// each of them, sorted by author and addressee.
+func In(f *casefile.File, self hotline.Party) []Last {
+	var list []Last
+	at := map[[2]hotline.Party]int{}
+	for _, x := range f.Statements {
+		if !isSaid(f, x) {
+			continue
+		}
+		for _, to := range x.To {
+			if x.From != self && to != self {
+				continue
+			}
+			pair := [2]hotline.Party{x.From, to}
+			if _, known := at[pair]; !known {
+				at[pair] = len(list)
+				list = append(list, Last{From: x.From, To: to})
+			}
+			list[at[pair]].add(f, x)
+		}
+	}
+	slices.SortFunc(list, func(a, b Last) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) })
+	return list
+}
+
+func isSaid(f *casefile.File, x *casefile.Statement) bool {
+	isList := sources.IsList(&hotline.Header{Re: &x.Re}, x.Body) // it only completes its request
+	return casefile.Retractable(x.Kind) && x.Kind.Rules().Class == hotline.ByOfficers && !isList && !f.Retracted(x)
+}
+
+// add goes by the time of signing, because statements can overtake each other on the way.
+func (l *Last) add(f *casefile.File, x *casefile.Statement) {
+	isBefore := func(y *casefile.Statement) bool { return y != nil && x.Signed() < y.Signed() }
+	isAnswer := x.Kind == hotline.KindReply || x.Kind == hotline.KindAssistanceResponse
+	switch {
+	case isBefore(l.Answer):
+	case isAnswer:
+		l.Answer, l.Request = x, f.Find(x.Re)
+		if !isBefore(l.Message) {
+			l.Message = nil
+		}
+	case !isBefore(l.Message):
+		l.Message = x
+	}
+}

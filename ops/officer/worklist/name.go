@@ -1,0 +1,43 @@
+package worklist
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Name says in one line what an item is, so that a screen can show a kind for which it has no
+// layout. It quotes no statement. An attack has [view.Formatter.AttackText].
+func (it *Item) Name(f *view.Formatter) string {
+	switch x := it.Notice; {
+	case it.Task != nil:
+		return f.TaskName(it.Task)
+	case it.Kind == Attack:
+		return f.Text("console.attacks")
+	case it.Kind == MarkedCase:
+		return strings.Join(f.Marks(it.Marked.Marks), "; ")
+	case it.Kind == UnsentList:
+		return it.Unsent.Text(f)
+	case it.Kind == Hits:
+		return f.Text("console.shift-hits", "count", strconv.FormatUint(x.Count, 10))
+	case it.Kind == Amendment:
+		text := f.Text("attention.amendment", "version", strconv.FormatUint(x.Version, 10), "time", f.Clock(x.ValidFrom))
+		if it.Section == Ours {
+			text += " " + f.Text("attention.amendment-urgent")
+		}
+		return text
+	case x.Cause == desk.CauseDraft:
+		return f.Text("attention.draft", "officers", view.OneLine(strings.Join(x.Who, " ")))
+	case x.Cause == desk.CauseFinding || x.Cause == desk.CauseSuspension:
+		return f.First(codebook.Key("finding."+cmp.Or(string(x.Reason), string(x.Cause))), "finding.alarm")
+	}
+	return view.OneLine(string(it.Notice.Cause))
+}
+
+// IsFinding reports whether an item is a readiness finding. Screens that have the readiness report
+// show that instead.
+func (it *Item) IsFinding() bool { return it.Kind == Notice && it.Notice.Cause == desk.CauseFinding }

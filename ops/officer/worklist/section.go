@@ -1,0 +1,141 @@
+package worklist
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// soon is how near its deadline must be for a task to need the officer now.
+const soon = hotline.Time(24 * 3600_000)
+
+// sectionOf gives an item its section.
+func (l *List) sectionOf(it *Item) Section {
+	switch it.Kind {
+	case Task, Question:
+		return l.sectionOfTask(it)
+	case Attack:
+		if slices.ContainsFunc(rowsOf(it.Attack), l.needsUs) {
+			return Ours
+		}
+		return Waiting
+	case MarkedCase:
+		return Waiting // what is owed in it has items of its own
+	case UnsentList:
+		return Ours
+	case Hits:
+		if l.MayTriage || l.pagesUrgently(it.Notice) {
+			return Ours
+		}
+	case Amendment:
+		if it.Notice.Duty.Urgency().IsUrgent() {
+			return Ours // whoever reads it must reach an authority
+		}
+		return Later
+	case Notice:
+		if l.pagesUrgently(it.Notice) {
+			return Ours
+		}
+	}
+	return Colleague
+}
+
+func (l *List) sectionOfTask(it *Item) Section {
+	t := it.Task
+	ringsForColleague := t.Action == 0 && (t.Class == hotline.DutyAcknowledge || t.Item.Step == desk.StepTelephone)
+	// The convention may allow days for the answer to an urgent request, but its author waits now.
+	canWait := t.Deadline > l.now+soon && !t.Stop && !t.Urgency().IsUrgent()
+	isOwedByUs := t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
+	switch {
+	case it.Rings && !ringsForColleague:
+		return Alarm
+	case it.isOwn && canWait:
+		return Later
+	case it.isOwn:
+		return Ours
+	case isOwedByUs, t.Signer != "", t.Item.Cause == desk.CauseDirector:
+		return Colleague
+	}
+	return Waiting
+}
+
+// rowsOf returns the rows that a folded row stands for.
+func rowsOf(a *view.Attack) []view.Attack {
+	if a.Card != nil {
+		return a.Card.Rows
+	}
+	return []view.Attack{*a}
+}
+
+func (l *List) needsUs(a view.Attack) bool {
+	return slices.Contains(a.Movers, l.self) || OwesFirstReply(&a, l.self)
+}
+
+// OwesFirstReply reports whether a party has not replied at all to a request to stop. After a
+// correction that can be so while the turn is the victim's.
+func OwesFirstReply(a *view.Attack, self hotline.Party) bool {
+	x := &a.First
+	return x.Other == self && x.GoesOn() && x.OwesReply() && x.Further == nil && x.Stop.Answer == nil
+}
+
+// pagesUrgently reports whether the group pages this officer for an urgent item.
+func (l *List) pagesUrgently(x *desk.Item) bool {
+	return x.TakenBy == "" && slices.Contains(x.Who, l.Officer) && x.Duty.Urgency().IsUrgent()
+}
+
+// PrecedenceOf returns the precedence of a task if it says how soon somebody has to act, and
+// otherwise 0. A report or a ratification has the precedence of its warning, but days or weeks.
+func PrecedenceOf(t *view.Task) hotline.Precedence {
+	if casefile.Action(t.Item.Cause).Rests() {
+		return 0 // it is listed as ROUTINE, whatever its case is
+	}
+	timed := []hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert, hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}
+	isSetbackOrStep := t.Item.Cause != "" && t.Item.Cause != desk.CauseDuty || t.Item.Step == desk.StepTelephone
+	isUrgentForUs := t.Urgency().IsUrgent() && t.Item.Step != desk.StepWait
+	if t.Signer != "" || isSetbackOrStep || isUrgentForUs || slices.Contains(timed, t.Class) {
+		return t.Precedence
+	}
+	return 0
+}
+
+// IsCalm reports whether a screen may say that nothing needs the officer. That needs proof, so a
+// part that is missing or outdated forbids it.
+func (l *List) IsCalm() bool {
+	return l.IsComplete() && !l.Named && !l.PressesColleague() && !slices.ContainsFunc(l.Items, forbidsCalm)
+}
+
+func forbidsCalm(it Item) bool {
+	isLoud := it.Rings && it.Task.AlarmSound() != view.RingChime
+	return it.Section == Alarm || it.Section == Ours || it.Kind == Attack || isLoud
+}
+
+// IsComplete reports whether every part was read in full, from a node that has caught up.
+func (l *List) IsComplete() bool {
+	return !l.Pending && !l.Stale && l.More == 0 && l.UnreadCases == 0 && len(l.Unread) == 0
+}
+
+// PressesColleague reports whether something urgent of ours waits that this officer cannot do. A
+// ladder may page anybody for it.
+func (l *List) PressesColleague() bool {
+	return l.ForColleague || slices.ContainsFunc(l.Items, func(it Item) bool {
+		return it.Kind == Question && it.Section == Colleague && it.Task.Urgency().IsUrgent()
+	})
+}
+
+// CountOurTurn returns how many attacks, tasks and questions need this officer soon, without the
+// alarms. A flood counts once. An attack in which we only go on reporting counts by its tasks, so
+// not while the report is due in a month.
+func (l *List) CountOurTurn() (count uint64) {
+	ours := slices.DeleteFunc(slices.Clone(l.Attacks), func(a view.Attack) bool {
+		return !slices.Contains(a.Movers, l.self) || a.First.Move == casefile.MoveReport
+	})
+	for _, it := range slices.Concat(l.Items, l.InRows) {
+		if it.Section == Ours && it.Task != nil && !it.Follows && !it.Task.IsToldBy(ours) {
+			count++
+		}
+	}
+	return count + uint64(len(view.FoldCards(ours)))
+}
