@@ -110,6 +110,7 @@ type lists interface {
 	AddTitles(ctx context.Context, items ...*desk.InboxItem)
 	Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda
 	InboxRows(ctx context.Context, inboxItems []desk.InboxItem, maxWaitingAdded uint64) ([]view.InboxRow, error)
+	MarkedCases(ctx context.Context, status *desk.StatusView) *view.Overview
 	OpenQuestions(ctx context.Context) ([]view.Task, error)
 	Overview(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Overview
 	PendingQuestions(ctx context.Context) ([]view.Task, error)

@@ -10,10 +10,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
-
-// soon is how near a deadline must be for its task to need the officer now.
-const soon = hotline.Time(24 * 3600_000)
 
 // CommandFunc returns the command that does a task, or "".
 type CommandFunc func(*view.Task) string
@@ -25,56 +23,15 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	if len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 		p.Line(p.Text("attention.act-now"))
 	}
-	var mine, waits, later []view.Task
-	for _, t := range o.Alarms {
-		if t.Action == 0 && (t.Class == hotline.DutyAcknowledge || t.Item.Step == desk.StepTelephone) {
-			waits = append(waits, t) // it rings for a colleague
-		} else {
-			mine = append(mine, t)
-		}
-	}
-	for _, t := range o.Tasks {
-		switch {
-		case t.Count <= 1 && t.IsToldBy(o.Attacks):
-		case t.Deadline > v.Clock+soon && !t.Stop:
-			later = append(later, t)
-		default:
-			mine = append(mine, t)
-		}
-	}
+	l := worklist.New(o, v, v.Clock)
 	switch {
-	case len(mine) > 0:
-	case slices.ContainsFunc(view.AttentionFromStatus(v).Items, isUrgentAmendment) && !o.ForColleague:
-	case o.ForColleague:
-		p.Line(p.Text("attention.for-colleague"))
-	case !o.Stale && !o.Named && o.More == 0 && len(o.Attacks)+len(o.Unread)+o.UnreadCases == 0:
+	case l.IsCalm():
 		p.Line(p.Text("console.calm"))
+	case l.PressesColleague() && !slices.ContainsFunc(l.In(worklist.Alarm, worklist.Ours), hasTask):
+		p.Line(p.Text("attention.for-colleague"))
 	}
-	p.WriteTasks(p.Text("console.needs-you"), mine, v, command)
-	if v.Triage > 0 {
-		p.Line(p.Text("console.shift-hits", "count", decimal(v.Triage)), "("+p.Isolate("hotline triage")+")")
-	}
-	p.WriteAttacks(o, v, command)
-	p.WriteMarked(o, v.Party)
-	var colleagues, others []view.Task
-	cards := view.FoldCards(o.Attacks)
-	for _, t := range append(waits, o.Waits...) {
-		if t.IsToldBy(o.Attacks) || !p.Verbose && slices.ContainsFunc(cards, func(a view.Attack) bool { return a.Card.Holds(&t) }) {
-			continue
-		}
-		if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite {
-			colleagues = append(colleagues, t)
-		} else {
-			others = append(others, t)
-		}
-	}
-	p.WriteTasks(p.Text("console.owed-by-us"), colleagues, v, command)
-	p.WriteTasks(p.Text("console.we-wait"), others, v, command)
-	p.WriteTasks(p.Text("console.due-later"), later, v, command)
-	p.writeItemsWithoutTask(v, slices.Concat(o.Alarms, o.Tasks, o.Waits))
-	if o.More > 0 {
-		p.Line(p.Say("more-duties", "count", decimal(o.More)))
-	}
+	// The status ends with the findings in full.
+	p.WriteList(l.Without(func(it worklist.Item) bool { return it.IsFinding() && it.Section != worklist.Ours }), v, command)
 	p.Line()
 	if p.Verbose {
 		p.WriteStatus(v)
@@ -85,6 +42,77 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.writeNode(v)
 	p.writeAlarms(v)
 	p.Line(p.Say("verbose", "flag", "hotline status --verbose"))
+}
+
+func hasTask(it worklist.Item) bool { return it.Task != nil }
+
+// WriteList prints every item of a list. The attacks have a heading of their own whoever has the
+// turn, and so have the cases that are disputed or late.
+func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandFunc) {
+	section := func(heading codebook.Key, sections ...worklist.Section) {
+		items := l.In(sections...)
+		for _, it := range l.InRows {
+			if slices.Contains(sections, it.Section) && p.needsLine(it, l.Attacks) {
+				items = append(items, it)
+			}
+		}
+		p.writeItems(p.Text(heading), items, v, command)
+	}
+	section("console.needs-you", worklist.Alarm, worklist.Ours)
+	p.WriteAttacks(l.Overview, v, command)
+	p.WriteMarked(l.Overview, v.Party)
+	section("console.owed-by-us", worklist.Colleague)
+	section("console.we-wait", worklist.Waiting)
+	section("console.due-later", worklist.Later)
+	if l.More > 0 {
+		p.Line(p.Say("more-duties", "count", decimal(l.More)))
+	}
+}
+
+// needsLine reports whether the printed rows lack something of a task that they stand for. A row
+// has no command for a task about several cases, and a verbose sheet has no cards.
+func (p *Sheet) needsLine(it worklist.Item, rows []view.Attack) bool {
+	isOwn := it.Section == worklist.Ours || it.Section == worklist.Later
+	return isOwn && it.Task.Count > 1 || p.Verbose && !it.Task.IsToldBy(rows)
+}
+
+// writeItems prints the tasks among some items below a heading, and then a line for each other
+// one. It leaves the attacks to WriteAttacks, and the marked cases to WriteMarked.
+func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.StatusView, command CommandFunc) {
+	var tasks []view.Task
+	var others []worklist.Item
+	for _, it := range items {
+		switch {
+		case it.Task != nil:
+			tasks = append(tasks, *it.Task)
+		case it.Kind != worklist.Attack && it.Kind != worklist.MarkedCase:
+			others = append(others, it)
+		}
+	}
+	if tasks == nil && others != nil {
+		p.Line(heading)
+	}
+	p.WriteTasks(heading, tasks, v, command)
+	for _, it := range others {
+		p.writeItem(&it)
+	}
+}
+
+// itemCommands gives the command that deals with each kind of item that is no task.
+var itemCommands = map[worklist.Kind]string{worklist.UnsentList: "hotline inquire --by-state",
+	worklist.Hits: "hotline triage", worklist.Amendment: "hotline documents", worklist.Notice: "hotline ready"}
+
+func (p *Sheet) writeItem(it *worklist.Item) {
+	name := it.Name(p.Formatter())
+	if it.Precedence != 0 {
+		name = p.Precedence(it.Precedence) + "  " + name
+	}
+	p.Line("  " + p.Signed(it.Status) + " " + name)
+	if it.Notice != nil && !it.Notice.Duty.Subject.IsZero() {
+		p.Line(indent + p.Isolate(it.Notice.Duty.Subject.Short()))
+	} else {
+		p.Line(indent + p.Isolate(itemCommands[it.Kind]))
+	}
 }
 
 // WriteAttacks prints the row of each attack that goes on, and counts the cases that were not read.
@@ -133,10 +161,12 @@ func (p *Sheet) writeAttack(a *view.Attack, row view.AttackText, now hotline.Tim
 		head = append(head, row.Risk)
 	}
 	p.Line(head...)
-	// The sender's words are quoted and never wrap, so that they cannot pass for our output.
-	p.Line(indent + `"` + p.Isolate(p.Short(codebook.WithoutIsolates(view.OneLine(row.Title)), len(indent)+3)) + `"`)
+	p.writeQuoted(indent, row.Title)
 	for _, l := range row.Lines {
 		p.Line(indent+l.Party, p.Isolate(p.Clock(l.Word.Time)), l.Text)
+		if l.Words != "" {
+			p.writeQuoted(indent+"  ", l.Words)
+		}
 	}
 	for _, remark := range append([]string{row.Reported, row.Trail}, row.StepTexts...) {
 		if remark != "" {
@@ -222,6 +252,12 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 
 const indent = "      "
 
+// writeQuoted prints a sender's words. They are quoted and never wrap, so that they cannot pass for
+// our output.
+func (p *Sheet) writeQuoted(indent, words string) {
+	p.Line(indent + `"` + p.Isolate(p.Short(view.OneLine(codebook.WithoutIsolates(words)), len(indent)+3)) + `"`)
+}
+
 // maxTranslation limits the columns of a translation in a list.
 const maxTranslation = 400
 
@@ -233,10 +269,8 @@ func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body
 		line += "  " + p.Formatter().Headline(h, body, reader)
 	}
 	p.Line(line)
-	// The sender's words are quoted and never wrap, so that they cannot pass for our output.
 	if view.TitleOf(body)+view.TextOf(body) != "" {
-		words := codebook.WithoutIsolates(p.Formatter().FirstWords(body))
-		p.Line(indent + `"` + p.Isolate(p.Short(words, len(indent)+3)) + `"`)
+		p.writeQuoted(indent, p.Formatter().FirstWords(body))
 	}
 	if h == nil || body == nil {
 		return
@@ -263,19 +297,6 @@ func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
 	}
 	if o.MarkedCut {
 		p.Line(p.Say("marked-cut"))
-	}
-}
-
-// writeItemsWithoutTask prints the amendments, and the drafts that this officer cannot read.
-func (p *Sheet) writeItemsWithoutTask(v *desk.StatusView, tasks []view.Task) {
-	for _, t := range tasks {
-		tasks = slices.Concat(tasks, t.Parts, t.Together)
-	}
-	for _, it := range view.AttentionFromStatus(v).Items {
-		if it.Version != 0 || it.Cause == desk.CauseDraft &&
-			!slices.ContainsFunc(tasks, func(t view.Task) bool { return t.Subject == it.Duty.Subject }) {
-			p.Line(p.itemLine(&it, v.Clock))
-		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
@@ -41,3 +42,10 @@ func (it *Item) Name(f *view.Formatter) string {
 // IsFinding reports whether an item is a readiness finding. Screens that have the readiness report
 // show that instead.
 func (it *Item) IsFinding() bool { return it.Kind == Notice && it.Notice.Cause == desk.CauseFinding }
+
+// IsBesideHandover reports whether a handover leaves an item out: its own draft, and the readiness
+// findings, which are the technician's and which the successor's desk shows by itself.
+func IsBesideHandover(it Item) bool {
+	isOwnDraft := it.Task != nil && it.Task.Header != nil && it.Task.Header.Kind == hotline.KindHandover
+	return isOwnDraft || it.IsFinding()
+}

@@ -3,21 +3,18 @@ package viewing
 import (
 	"cmp"
 	"context"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/watch"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/strict"
 )
 
@@ -89,31 +86,13 @@ func printStatus(ctx context.Context, s *cli.Session) error {
 		s.Warn(err)
 	}
 	return s.PrintJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) {
-		o := s.Reader().Overview(ctx, v, nil)
-		addAttacks(ctx, s, o, v)
-		for _, err := range o.Unread {
-			s.Warn(err)
-		}
+		o := readOverview(ctx, s, v)
 		writeWarningIfStale(ctx, p)
 		if text := cli.DescribeDrift(p.Book, s.Profile().DriftSince(asked, v), report); text != "" {
 			p.Line(text)
 		}
 		p.WriteOverview(v, o, CommandFor)
-		writeUnsentLists(ctx, s, p)
 	})
-}
-
-// writeUnsentLists names the lists of sources that only this machine has, so that they are not
-// forgotten.
-func writeUnsentLists(ctx context.Context, s *cli.Session, p *terminal.Sheet) {
-	unsent, err := bystate.Unsent(ctx, s.Session)
-	if err != nil {
-		s.Warn(err)
-	}
-	for _, w := range unsent {
-		cli.WriteWrappedText(p, strings.TrimSpace(p.Sign(w.Status)+" "+w.Text(p.Formatter())))
-		p.Line("    hotline inquire --by-state")
-	}
 }
 
 // writeWarningIfStale goes above a list of what waits. The cause follows when the command ends, but
@@ -124,41 +103,30 @@ func writeWarningIfStale(ctx context.Context, p *terminal.Sheet) {
 	}
 }
 
-// attacksTimeout keeps the reading of many cases over a slow line from holding up the status.
-const attacksTimeout = 15 * time.Second
-
-func addAttacks(ctx context.Context, s *cli.Session, o *view.Overview, v *desk.StatusView) {
-	ctx, cancel := context.WithTimeout(ctx, attacksTimeout)
-	defer cancel()
-	var err error
-	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(officer.Cases), v)
-	if err != nil {
-		o.Unread = append(o.Unread, err)
+// readOverview reads all that is open. A part that fails only warns.
+func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *view.Overview {
+	o := s.Reader().Overview(ctx, v, nil)
+	watch.AddSlowParts(ctx, s.Session, o, v)
+	for _, err := range o.Unread {
+		s.Warn(err)
 	}
+	return o
 }
 
-// WriteMarksAtHandover shows both officers of a handover the attacks that go on, what is disputed
-// or late, and the next steps of cases, whatever its text says.
+// WriteMarksAtHandover shows both officers of a handover all that is open, whatever its text says.
+// It leaves out the handover's own draft.
 func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet, k hotline.Kind) {
 	if k != hotline.KindHandover {
 		return
 	}
-	if v, err := s.Reader().StatusWithAllDuties(ctx); err != nil {
+	v, err := s.Reader().StatusWithAllDuties(ctx)
+	if err != nil {
 		s.Warn(err)
-	} else {
-		o := s.Reader().Overview(ctx, v, nil)
-		addAttacks(ctx, s, o, v)
-		for _, err := range o.Unread {
-			s.Warn(err)
-		}
-		writeWarningIfStale(ctx, p)
-		p.WriteAttacks(o, v, CommandFor)
-		p.WriteMarked(o, s.Party())
-		p.WriteTasks(p.Text("console.step-next"), slices.DeleteFunc(slices.Concat(o.Tasks, o.Waits), func(t view.Task) bool {
-			_, step := casefile.Action(t.Item.Cause).Form()
-			return !step && !t.Stop && t.Item.Cause != "log-lost" || t.IsToldBy(o.Attacks)
-		}), v, CommandFor)
+		return
 	}
+	l := worklist.New(readOverview(ctx, s, v), v, v.Clock)
+	writeWarningIfStale(ctx, p)
+	p.WriteList(l.Without(worklist.IsBesideHandover), v, CommandFor)
 }
 
 // CommandFor returns the command with which this officer does a task, or "".

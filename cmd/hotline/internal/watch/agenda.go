@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -13,8 +13,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // The watch has keys for acknowledgements, releases and telephone calls. This file shows whatever
@@ -30,7 +32,9 @@ func hasKey(t view.Task) bool {
 // without a key has changed.
 func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	old, failed := w.alarms, w.agenda != nil && len(w.agenda.Unread) > 0
-	w.status, w.agenda = status, &w.Reader().Overview(ctx, status, w.agenda).Agenda
+	o := w.Reader().Overview(ctx, status, w.agenda)
+	w.status, w.agenda = status, &o.Agenda
+	w.marked, w.markedCut = o.Marked, o.MarkedCut
 	select {
 	case <-w.toRead: // an older status
 	default:
@@ -46,26 +50,38 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	}
 }
 
-// attackList is a result of Reader.Attacks.
-type attackList struct {
-	rows   []view.Attack
-	unread int
-	err    error
+// slowPartsTimeout keeps the reading of many cases over a slow line from holding up a screen.
+const slowPartsTimeout = 15 * time.Second
+
+// AddSlowParts adds to an overview the parts for which no alarm may wait, and why any is missing.
+func AddSlowParts(ctx context.Context, s *officer.Session, o *view.Overview, status *desk.StatusView) {
+	ctx, cancel := context.WithTimeout(ctx, slowPartsTimeout)
+	defer cancel()
+	var failed [3]error
+	var wg sync.WaitGroup
+	wg.Go(func() { o.Attacks, o.UnreadCases, failed[0] = s.Reader().Attacks(ctx, new(officer.Cases), status) })
+	wg.Go(func() { o.Questions, failed[1] = s.Reader().PendingQuestions(ctx) })
+	o.Unsent, failed[2] = bystate.Unsent(ctx, s)
+	wg.Wait()
+	for _, err := range failed {
+		if err != nil {
+			o.Unread = append(o.Unread, err)
+		}
+	}
 }
 
-// attacksPause is the least time between two readings of the attacks.
-const attacksPause = 2 * time.Second
+// slowPartsPause is the least time between two readings of the slow parts.
+const slowPartsPause = 2 * time.Second
 
-// attacksLoop reads the attacks of each new status until ctx ends. That takes several round trips,
-// for which no alarm may wait.
-func (w *Watch) attacksLoop(ctx context.Context, results chan<- attackList) {
+// slowPartsLoop reads the slow parts for each new status until ctx ends.
+func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- view.Overview) {
 	for {
 		select {
 		case status := <-w.toRead:
-			var list attackList
-			list.rows, list.unread, list.err = w.Reader().Attacks(ctx, new(officer.Cases), status)
-			sendUnlessCanceled(ctx, results, list)
-			sleep.For(ctx, attacksPause)
+			var slow view.Overview
+			AddSlowParts(ctx, w.Session, &slow, status)
+			sendUnlessCanceled(ctx, results, slow)
+			sleep.For(ctx, slowPartsPause)
 		case <-ctx.Done():
 			return
 		}
@@ -110,21 +126,13 @@ func (s *Screen) listLines(width, room int) []string {
 	var out strings.Builder
 	p, now := s.newPrinter(&out), *s.status
 	p.Columns, now.Clock = width, s.groupTime()
-	o := &view.Overview{Agenda: *s.agenda, Attacks: s.attacks.rows, UnreadCases: s.attacks.unread}
-	untold := func(tasks []view.Task) []view.Task {
-		return slices.DeleteFunc(slices.Clone(tasks), func(t view.Task) bool { return t.Count <= 1 && t.IsToldBy(o.Attacks) })
+	o := s.slow
+	o.Agenda, o.Marked, o.MarkedCut = *s.agenda, s.marked, s.markedCut
+	l := worklist.New(&o, &now, now.Clock)
+	p.WriteList(l.Without(func(it worklist.Item) bool { return it.Rings && hasKey(*it.Task) }), &now, s.CommandFor)
+	for _, err := range s.slow.Unread {
+		p.Line(view.OneLine(officer.Explain(err).Error()))
 	}
-	p.WriteTasks(p.Text("console.needs-you"), slices.Concat(s.alarms, untold(o.Tasks)), &now, s.CommandFor)
-	for _, it := range view.AttentionFromStatus(&now).Items {
-		if it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone {
-			p.Line(lineOfItemWithoutSubject(p, &it))
-		}
-	}
-	p.WriteAttacks(o, &now, s.CommandFor)
-	if s.attacks.err != nil {
-		p.Line(view.OneLine(officer.Explain(s.attacks.err).Error()))
-	}
-	p.WriteTasks(p.Text("console.we-wait"), untold(o.Waits), &now, s.CommandFor)
 	if out.Len() == 0 {
 		return nil
 	}
@@ -133,19 +141,4 @@ func (s *Screen) listLines(width, room int) []string {
 		lines = append(lines[:min(len(lines), room-2)], "…  "+p.Isolate("hotline status"))
 	}
 	return append(lines, "")
-}
-
-// lineOfItemWithoutSubject names an item that is about no statement, and the command that shows it.
-func lineOfItemWithoutSubject(p *terminal.Sheet, it *desk.Item) string {
-	text, command := view.OneLine(string(it.Cause)), "ready"
-	switch {
-	case it.Cause == desk.CauseHit:
-		text, command = p.Text("console.shift-hits", "count", strconv.FormatUint(it.Count, 10)), "triage"
-	case it.Version != 0:
-		text, command = p.Text("attention.amendment", "version", strconv.FormatUint(it.Version, 10),
-			"time", p.Clock(it.ValidFrom)), "documents"
-	case it.Cause == desk.CauseFinding || it.Cause == desk.CauseSuspension:
-		text = p.First(codebook.Key("finding."+cmp.Or(string(it.Reason), string(it.Cause))), "finding.alarm")
-	}
-	return text + "  " + p.Isolate("hotline "+command)
 }

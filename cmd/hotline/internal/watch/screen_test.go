@@ -195,14 +195,14 @@ func TestWatchListsAttacks(t *testing.T) {
 	a := f.Attacks()[0]
 	row := view.Attack{CaseSummary: view.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
 		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: view.CaseAction{Do: string(a.Move)}}
-	for want, list := range map[string]attackList{
-		"from XB against XA":     {rows: []view.Attack{row}},
-		"Waiting for XB":         {rows: []view.Attack{row}},
-		"…  hotline status":      {rows: slices.Repeat([]view.Attack{row}, 24)},
-		"More attacks may go on": {unread: 1},
-		desk.ErrNoAnswer.Error(): {err: desk.ErrNoAnswer},
+	for want, list := range map[string]view.Overview{
+		"from XB against XA":     {Attacks: []view.Attack{row}},
+		"Waiting for XB":         {Attacks: []view.Attack{row}},
+		"…  hotline status":      {Attacks: slices.Repeat([]view.Attack{row}, 24)},
+		"More attacks may go on": {UnreadCases: 1},
+		desk.ErrNoAnswer.Error(): {Agenda: view.Agenda{Unread: []error{desk.ErrNoAnswer}}},
 	} {
-		w.attacks = list
+		w.slow = list
 		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {
 			t.Errorf("no %q in:\n%s", want, frame)
 		}

@@ -50,8 +50,8 @@ type Desk struct {
 	CaseStages func(context.Context, *desk.CaseView) *desk.CaseView
 }
 
-// Watch is the state of hotline watch. One goroutine receives events, and one reads the attacks for
-// the screen; Run does everything else.
+// Watch is the state of hotline watch. One goroutine receives events, and one reads the slow parts
+// of the screen's list; Run does everything else.
 type Watch struct {
 	Desk
 	screen *Screen // nil in line mode, which prints one line per event
@@ -65,10 +65,13 @@ type Watch struct {
 	alarms []view.Task      // what else rings for this officer, such as a call for the director
 	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
 	phones card.PhoneBook
-	// attacks holds the rows of the screen, which attacksLoop reads for the newest status in
+	// marked and markedCut are read with agenda.
+	marked    []view.MarkedCase
+	markedCut bool
+	// slow holds the parts of the screen's list that slowPartsLoop reads for the newest status in
 	// toRead.
-	attacks attackList
-	toRead  chan *desk.StatusView
+	slow   view.Overview
+	toRead chan *desk.StatusView
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
 	drift hotline.Time // the group's time minus this machine's
@@ -108,9 +111,9 @@ func (w *Watch) Run(ctx context.Context) error {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	var keys <-chan string
-	attacks := make(chan attackList)
+	slow := make(chan view.Overview)
 	if w.screen != nil {
-		wg.Go(func() { w.attacksLoop(ctx, attacks) })
+		wg.Go(func() { w.slowPartsLoop(ctx, slow) })
 		keys = w.screen.keys
 		w.Refresh(ctx)
 		w.screen.draw()
@@ -128,7 +131,7 @@ func (w *Watch) Run(ctx context.Context) error {
 				w.ringBell()
 			}
 			w.lost = err
-		case w.attacks = <-attacks:
+		case w.slow = <-slow:
 		case <-tick.C:
 			// No event reports a finding, or that a draft or a reject has expired.
 			if w.stale || w.lost == nil && elapsed.Between(w.asked, w.Now()) >= ringEvery {

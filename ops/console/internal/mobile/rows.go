@@ -157,7 +157,7 @@ func (w *rowWriter) withoutContent(t *view.Task, trouble string) Card {
 }
 
 // wordRow is what one state has said last in an attack.
-type wordRow struct{ Party, Time, Text string }
+type wordRow struct{ Party, Time, Text, Words string }
 
 func (w *rowWriter) attack(a *view.Attack) attackRow {
 	self := w.state.Party()
@@ -171,7 +171,7 @@ func (w *rowWriter) attack(a *view.Attack) attackRow {
 	r.Label = a.TLP
 	for _, l := range text.Lines {
 		at := time.UnixMilli(int64(l.Word.Time)).UTC().Format("2006-01-02 15:04 UTC")
-		r.Words = append(r.Words, wordRow{l.Party, w.format.Isolate(at), l.Text})
+		r.Words = append(r.Words, wordRow{l.Party, w.format.Isolate(at), l.Text, l.Words})
 	}
 	for _, d := range text.Duties {
 		r.Duties = append(r.Duties, dutyRow{d.Text, w.timeUntil(d.Due)})

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // attackList holds the attacks that go on.
@@ -38,12 +39,10 @@ type attackRow struct {
 	TheirDuty *rowDuty // the other side's next deadline, if the row shows it
 	OurDuty   *rowDuty // in a short row, in place of Duties
 
-	isDrafted bool // our next step is a draft that waits for its release
-	opensCase bool // the last button opens the case
-	// owesFirstReply is set if a request to stop has no reply at all. After a correction that can
-	// be so while the turn is the victim's.
-	owesFirstReply bool
-	isOnCasePage   bool // the row has no title of its own
+	isDrafted    bool // our next step is a draft that waits for its release
+	opensCase    bool // the last button opens the case
+	section      worklist.Section
+	isOnCasePage bool // the row has no title of its own
 }
 
 // rowDuty is a deadline in the row of an attack.
@@ -88,12 +87,15 @@ func (a attackRow) RowButtons() (list []button) {
 }
 
 // newAttackRows returns the rows of a list, with their buttons. A flood gets one row.
-func newAttackRows(r *web.Request, i *session.Session, p *session.CachedStatus) (rows []attackRow) {
-	agenda := cmp.Or(p.Agenda, new(view.Agenda))
-	tasks := slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits)
-	for _, a := range view.FoldCards(p.Attacks) {
-		row := newAttackRow(r, i, &a)
-		if a.Card != nil {
+func newAttackRows(r *web.Request, i *session.Session, l *worklist.List) (rows []attackRow) {
+	tasks := slices.Concat(l.Alarms, l.Tasks, l.Waits)
+	for _, it := range l.Items {
+		if it.Kind != worklist.Attack {
+			continue
+		}
+		row := newAttackRow(r, i, it.Attack)
+		row.section = it.Section
+		if row.Card != nil {
 			row.foldFlood(r, i, tasks)
 		} else {
 			row.addButtons(r, i, tasks)
@@ -190,15 +192,6 @@ func (a *attackRow) foldFlood(r *web.Request, i *session.Session, tasks []view.T
 		path := "/report/" + i.Name + "?flood=" + a.ID.Key() + "#log-file"
 		a.Buttons = []button{{Link: web.Link{Path: path, Label: r.Translate("attack-card-fresh-log")}}}
 	}
-}
-
-// goingOn returns the attacks for which the row stands: its own, or those of a flood that have not
-// ended.
-func (a *attackRow) goingOn() []view.Attack {
-	if a.Card == nil {
-		return []view.Attack{a.Attack}
-	}
-	return slices.DeleteFunc(slices.Clone(a.Card.Rows), func(x view.Attack) bool { return !x.First.GoesOn() && x.Untold == nil })
 }
 
 // covers reports whether the row tells of a case.

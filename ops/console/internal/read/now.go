@@ -12,31 +12,39 @@ import (
 	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 var nowTemplate = web.NewTemplate[*nowPage]("now")
 
-// nowPage is what needs this officer, and the attacks that go on, under all conventions.
+// nowPage lays out the lists of what is open under all conventions.
 type nowPage struct {
-	Cards        []alarmCard
-	Next         []desk.RungView // who is paged if no one answers the first card
-	Alarms       taskList        // those that have no card
-	Tasks, Waits taskList
-	UnsentLists  []unsentList
-	Attacks      attackList
-	Reading      bool               // no attack is listed, but one may have begun
-	Colleagues   taskList           // what we owe, and this officer cannot do
-	Later        taskList           // tasks that are not due soon
-	More         uint64             // duties that the groups did not list
-	Unread       []*officer.Failure // why something is missing
-	Hits         []triageHit
-	MoreHits     uint64
+	Cards      []alarmCard
+	Next       []desk.RungView // who is paged if no one answers the first card
+	Alarms     taskList        // those that have no card
+	Tasks      taskList
+	Colleagues taskList
+	Waits      taskList
+	Later      taskList
+	Marked     taskList // the cases that are disputed or late
+
+	OurAttacks, AwaitedAttacks []attackRow
+	UnsentLists                []unsentList
+	Hits                       []triageHit
+	MoreHits                   uint64
+
+	// These say what the lists may lack.
+	More        uint64             // duties that the groups did not list
+	UnreadCases int                // in which more attacks may go on
+	MarkedCut   bool               // the search for marked cases ended early
+	Unread      []*officer.Failure // why something is missing
+	Unknown     bool               // some group has not answered since the console started or woke
+
+	IsCalm       bool
+	forColleague bool
 	Findings     []web.Finding
 	Answers      []acknowledgementRow
 	Groups       []groupStatus
-	Unknown      bool // some group has not answered since the console started or woke
-	ForColleague bool // see view.Agenda
-	lost         bool // some group gives no current answer
 }
 
 // unsentList is a flood's list of sources that has not followed its request yet.
@@ -68,31 +76,98 @@ const justDoneFor = time.Minute
 // nowView shows all that needs the officer, from cached statuses. It sends no request, so that an
 // unresponsive node cannot delay an alarm.
 func nowView(r *web.Request) (*web.Response, error) {
-	n := newNowPage(r, r.Site.Sessions)
-	n.lost = n.lost || r.MayBeOutdated() // a status may have changed since the page read it
+	n := &nowPage{Alarms: taskList{ID: "alarm"}, Tasks: taskList{ID: "task"}, Waits: taskList{ID: "wait"},
+		Colleagues: taskList{ID: "colleague"}, Later: taskList{ID: "later"}, Marked: taskList{ID: "marked"}, IsCalm: true}
+	for _, i := range r.Sessions() {
+		p := i.CurrentStatus()
+		n.Unknown = n.Unknown || p.IsUnknown(r.Site.Now())
+		if p.Status == nil {
+			n.IsCalm = false
+			continue
+		}
+		n.addList(r, i, &p)
+		n.addGroup(r, i, &p)
+	}
+	n.addAlarms(r, session.SortByDeadline(r.Site.Sessions.Alarms()))
+	for _, list := range []taskList{n.Tasks, n.Colleagues, n.Waits, n.Later} {
+		slices.SortStableFunc(list.Rows, compareTaskRows)
+	}
+	slices.SortStableFunc(n.OurAttacks, compareAttackRows)
+	slices.SortStableFunc(n.AwaitedAttacks, compareAttackRows)
+	n.IsCalm = n.IsCalm && !r.MayBeOutdated() // a status may have changed since it was read above
 	return nowTemplate.Show(r.Translate("nav-now"), n), nil
 }
 
-func newNowPage(r *web.Request, sessions session.Set) *nowPage {
-	n := &nowPage{Alarms: taskList{ID: "alarm"}, Tasks: taskList{ID: "task"}, Waits: taskList{ID: "wait"}, Colleagues: taskList{ID: "colleague"},
-		Later: taskList{ID: "later"}}
-	for _, i := range sessions.Current() {
-		p := i.CurrentStatus()
-		n.lost = n.lost || p.Lost != nil
-		n.Unknown = n.Unknown || p.IsUnknown(r.Site.Now())
-		if p.Status != nil {
-			n.addConvention(r, i, &p)
+// addList lays out the list of one convention. It leaves the alarms to addAlarms.
+func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedStatus) {
+	l := p.OpenItems(r.Site.Now())
+	n.IsCalm = n.IsCalm && l.IsCalm()
+	n.forColleague = n.forColleague || l.PressesColleague()
+	n.More += l.More
+	n.UnreadCases += l.UnreadCases
+	n.MarkedCut = n.MarkedCut || l.MarkedCut
+	for _, err := range l.Unread {
+		n.Unread = append(n.Unread, officer.Explain(err))
+	}
+	rows := n.addAttacks(r, i, l)
+	for _, it := range l.Items {
+		switch {
+		case it.Rings, it.Kind == worklist.Attack:
+		case it.Follows: // the page of its case lists all reports
+		case it.Kind == worklist.Amendment, it.IsFinding() && it.Section != worklist.Ours: // addGroup shows them in full
+		case it.Task != nil:
+			if !slices.ContainsFunc(rows, func(a attackRow) bool { return a.showsWait(it.Task) }) {
+				n.addTask(r, it.Section, newTask(r, i, *it.Task))
+			}
+		case it.Kind == worklist.MarkedCase:
+			n.Marked.Rows = append(n.Marked.Rows, newMarkedRow(r, i, &it))
+		case it.Kind == worklist.UnsentList:
+			n.UnsentLists = append(n.UnsentLists, unsentList{Status: it.Status, Text: it.Name(r.Formatter()),
+				Path: "/flood/" + i.Name + "/unsent/" + it.Unsent.Name, IsStuck: it.Unsent.Err != nil})
+		case it.Kind == worklist.Hits && l.MayTriage:
+			n.addHits(r, i, p, it.Notice.Count)
+		default:
+			list := n.listOf(it.Section)
+			list.Rows = append(list.Rows, newNoticeRow(r, i, &it))
 		}
 	}
-	byDeadline := func(x, y taskRow) int { return view.CompareDeadlines(&x.Task, &y.Task) }
-	byUrgency := func(x, y taskRow) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
-	slices.SortStableFunc(n.Tasks.Rows, func(x, y taskRow) int { return cmp.Or(x.Rank-y.Rank, byUrgency(x, y)) })
-	slices.SortStableFunc(n.Later.Rows, byDeadline)
-	slices.SortStableFunc(n.Attacks.Rows, compareAttackRows)
-	n.addAlarms(r, session.SortByDeadline(sessions.Alarms()))
-	slices.SortStableFunc(n.Waits.Rows, byUrgency)
-	slices.SortStableFunc(n.Colleagues.Rows, byUrgency)
-	return n
+}
+
+// addAttacks adds the attacks of a list, and returns their rows.
+func (n *nowPage) addAttacks(r *web.Request, i *session.Session, l *worklist.List) []attackRow {
+	rows := queueRows(r, i, l)
+	for _, a := range rows {
+		if a.needsUs() {
+			n.OurAttacks = append(n.OurAttacks, a)
+		} else {
+			n.AwaitedAttacks = append(n.AwaitedAttacks, a)
+		}
+	}
+	return rows
+}
+
+func (n *nowPage) listOf(s worklist.Section) *taskList {
+	switch s {
+	case worklist.Alarm:
+		return &n.Alarms
+	case worklist.Ours:
+		return &n.Tasks
+	case worklist.Colleague:
+		return &n.Colleagues
+	case worklist.Later:
+		return &n.Later
+	}
+	return &n.Waits
+}
+
+func (n *nowPage) addTask(r *web.Request, s worklist.Section, t task) {
+	row := newTaskRow(t)
+	if s == worklist.Colleague || s == worklist.Waiting {
+		row = newWaitRow(r, t)
+	}
+	row.section = s
+	list := n.listOf(s)
+	list.Rows = append(list.Rows, row)
 }
 
 // addAlarms gives the first alarms a card each, and the others a row.
@@ -108,10 +183,8 @@ func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
 				n.Next = markSelfInRungs(r, nextRungs(&a), a.In.Self.Name)
 			}
 			n.Cards = append(n.Cards, newAlarmCard(r, a.In, t, isFirst))
-		case t.Act != "" || t.Take != "":
-			n.Alarms.Rows = append(n.Alarms.Rows, newTaskRow(t))
 		default:
-			n.addWait(r, t)
+			n.addTask(r, a.Section, t)
 		}
 	}
 	for k := range n.Cards {
@@ -119,51 +192,19 @@ func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
 	}
 }
 
-// addWait lists something that a colleague or another party has to do.
-func (n *nowPage) addWait(r *web.Request, t task) {
-	list := &n.Waits
-	if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours {
-		list = &n.Colleagues
-	}
-	list.Rows = append(list.Rows, newWaitRow(r, t))
-}
-
-// IsCalm reports whether the groups have answered in full, and nothing needs the officer.
-func (n *nowPage) IsCalm() bool {
-	return !n.lost && !n.hasUnlisted() && !n.ForColleague && n.Attacks.IsEmpty() && n.Cards == nil && !n.hasTasks()
-}
-
 func (n *nowPage) hasTasks() bool {
 	return len(n.Alarms.Rows)+len(n.Tasks.Rows)+len(n.UnsentLists)+len(n.Unread) > 0 || n.More > 0
 }
 
 // IsOurTurn reports whether this officer has something to do that has no card.
-func (n *nowPage) IsOurTurn() bool { return n.hasTasks() || len(n.OurAttacks()) > 0 }
+func (n *nowPage) IsOurTurn() bool { return n.hasTasks() || len(n.OurAttacks) > 0 }
 
 // PointsToColleague reports whether the page must say that something urgent waits for a colleague,
 // because it shows this officer no task that would explain a page.
-func (n *nowPage) PointsToColleague() bool { return n.ForColleague && n.Cards == nil && !n.hasTasks() }
-
-// OurAttacks returns the attacks in which we must act next.
-func (n *nowPage) OurAttacks() []attackRow {
-	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return !a.needsUs() })
-}
-
-// AwaitedAttacks returns the other attacks.
-func (n *nowPage) AwaitedAttacks() []attackRow {
-	return slices.DeleteFunc(slices.Clone(n.Attacks.Rows), func(a attackRow) bool { return a.needsUs() })
-}
+func (n *nowPage) PointsToColleague() bool { return n.forColleague && n.Cards == nil && !n.hasTasks() }
 
 // WorstFindings returns the findings for which Now has room. The page System has them all.
 func (n *nowPage) WorstFindings() []web.Finding { return n.Findings[:min(len(n.Findings), 3)] }
-
-// hasUnlisted reports whether something may need the officer that is no task and no attack.
-func (n *nowPage) hasUnlisted() bool {
-	return n.Unknown || n.Reading || n.UnsentLists != nil || n.Unread != nil || n.Hits != nil || n.MoreHits > 0 ||
-		slices.ContainsFunc(n.Groups, func(g groupStatus) bool {
-			return slices.ContainsFunc(g.Amendments, func(a amendment) bool { return a.Urgent })
-		})
-}
 
 // cardOfCase returns the card that already asks us to acknowledge something in the case of a
 // statement, or nil. A FLASH never goes below a card that rings less.
@@ -178,45 +219,18 @@ func (n *nowPage) cardOfCase(t *task) *alarmCard {
 	return nil
 }
 
-// addConvention adds the tasks, hits, findings and lines of one convention, but not its alarms.
-func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.CachedStatus) {
-	now := i.Time() + p.Drift
-	soon, later := p.SplitTasksByUrgency(now)
-	for _, t := range soon {
-		if !t.IsToldBy(p.Attacks) {
-			n.Tasks.Rows = append(n.Tasks.Rows, newTaskRow(newTask(r, i, t)))
-		}
-	}
-	for _, t := range later {
-		if !t.IsToldBy(p.Attacks) {
-			n.Later.Rows = append(n.Later.Rows, newTaskRow(newTask(r, i, t)))
-		}
-	}
-	rows := queueRows(r, i, p, slices.Concat(soon, later))
-	n.Attacks.Rows = append(n.Attacks.Rows, rows...)
-	for _, t := range session.KeepFirstReportPerCase(p.Agenda.Waits) {
-		isInRow := slices.ContainsFunc(rows, func(a attackRow) bool { return a.showsWait(&t) })
-		if !isInRow && !t.IsToldBy(p.Attacks) {
-			n.addWait(r, newTask(r, i, t))
-		}
-	}
-	for _, w := range p.UnsentLists {
-		n.UnsentLists = append(n.UnsentLists, unsentList{Status: w.Status, Text: w.Text(r.Formatter()),
-			Path: "/flood/" + i.Name + "/unsent/" + w.Name, IsStuck: w.Err != nil})
-	}
-	n.Attacks.UnreadCases += p.UnreadCases
-	n.Reading = n.Reading || len(p.Attacks) == 0 && p.AttacksMayLag()
-	n.More += p.Agenda.More
-	n.ForColleague = n.ForColleague || p.Agenda.ForColleague
-	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {
-		n.Unread = append(n.Unread, officer.Explain(err))
-	}
+// addHits shows the strongest of the hits that wait, and counts the others.
+func (n *nowPage) addHits(r *web.Request, i *session.Session, p *session.CachedStatus, count uint64) {
 	for k := range p.Hits {
 		n.Hits = append(n.Hits, newTriageHit(r, i, &p.Hits[k], p.Asked[p.Hits[k].Key]))
 	}
-	if i.Profile().MayTriage() {
-		n.MoreHits += p.Status.Triage - min(p.Status.Triage, uint64(len(p.Hits)))
-	}
+	n.MoreHits += count - min(count, uint64(len(p.Hits)))
+}
+
+// addGroup adds the recent acknowledgements, the findings, the amendments and the lines of one
+// convention.
+func (n *nowPage) addGroup(r *web.Request, i *session.Session, p *session.CachedStatus) {
+	now := i.Time() + p.Drift
 	for _, a := range p.Answers {
 		if now-a.At < hotline.Time(justDoneFor.Milliseconds()) {
 			n.Answers = append(n.Answers, acknowledgementRow{a, i.Name})

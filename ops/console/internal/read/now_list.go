@@ -3,11 +3,13 @@ package read
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // taskList is the data of the part "tasks".
@@ -31,6 +33,32 @@ type taskRow struct {
 	ID       string
 	Title    string
 	Subtitle string // names the statement that the task is about, unless Title does
+
+	section worklist.Section
+}
+
+// compareTaskRows merges the rows of several conventions in one section.
+func compareTaskRows(x, y taskRow) int {
+	return worklist.CompareTasks(&worklist.Item{Section: x.section, Task: &x.Task}, &worklist.Item{Section: y.section, Task: &y.Task})
+}
+
+// newNoticeRow returns the row of an item that is no task. System has the details of most.
+func newNoticeRow(r *web.Request, i *session.Session, it *worklist.Item) taskRow {
+	x := it.Notice
+	t := task{Task: view.Task{DutyView: x.Duty}, Instrument: i.Name, Link: "/system"}
+	return taskRow{task: t, Title: it.Name(r.Formatter()), section: it.Section,
+		ID: fmt.Sprintf("notice-%s-%s-%s-%s-%d", i.Name, x.Cause, x.Reason, x.Duty.Subject, x.Duty.Precedence)}
+}
+
+func newMarkedRow(r *web.Request, i *session.Session, it *worklist.Item) taskRow {
+	c, p := it.Marked, r.Formatter()
+	t := task{Instrument: i.Name, TLP: it.TLP, Words: p.FirstWords(c.Body), Link: i.CaseURL(c.ID)}
+	t.Status, t.Opened = it.Status, c.Marks[0].Time
+	row := taskRow{task: t, Title: it.Name(p), ID: fmt.Sprintf("marked-%s-%s", i.Name, c.ID.ID)}
+	if c.Header != nil {
+		row.Subtitle = p.Headline(c.Header, c.Body, i.Party())
+	}
+	return row
 }
 
 // newTaskRow returns the row of something that this officer has to do.
@@ -69,21 +97,13 @@ func describeWait(r *web.Request, t *task) string {
 	case t.Class == hotline.DutyAwait:
 		return r.Translate("wait-acknowledgement", "party", party)
 	case t.Class.AwaitsReport():
-		return r.Translate("wait-party", "party", party, "kind", r.KindName(kindOwedToUs(t.Class)))
+		return r.Translate("wait-party", "party", party, "kind", r.KindName(t.Class.Awaits().FulfilledBy()))
+	case t.Class == 0 && t.Item.Step == desk.StepWait:
+		return r.Formatter().TaskName(&t.Task)
+	case t.Class == 0:
+		return r.Translate("wait-colleague", "duty", r.Formatter().TaskName(&t.Task))
 	}
 	return r.Translate("wait-colleague", "duty", session.DutyName(r.Formatter(), t.Class))
-}
-
-// kindOwedToUs returns the kind of statement that ends a wait for another party.
-func kindOwedToUs(wait hotline.Duty) hotline.Kind {
-	switch wait {
-	case hotline.DutyAwaitAssist:
-		return hotline.KindAssistanceResponse
-	case hotline.DutyAwaitConsult:
-		return hotline.KindReply
-	}
-	kind, _ := hotline.KindByName(strings.TrimPrefix(wait.String(), "await-"))
-	return kind
 }
 
 // IsNotActual reports whether the task belongs to an exercise or a test.

@@ -12,43 +12,76 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
-// MobileBoard returns what Now lists under one convention, for its telephones. Of the other
-// conventions it tells only whether they ring, or are calm.
+// MobileBoard returns the list of one convention for its telephones. Of the other conventions it
+// tells only whether they ring, or are calm.
 func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Board {
 	b := mobile.Board{Calm: true}
 	for _, current := range r.Site.Sessions {
-		one := session.Set{current}
-		n, sound, p := newNowPage(r, one), one.CurrentAlarmSoundState(r.Book), current.Load().CurrentStatus()
-		unlisted := n.hasUnlisted() || p.Agenda != nil && p.Agenda.Named || sound.Call != nil
-		calm := n.IsCalm() && !unlisted && sound.Ring == ""
+		one, p := session.Set{current}, current.Load().CurrentStatus()
+		sound := one.CurrentAlarmSoundState(r.Book)
+		var l *worklist.List
+		if p.Status != nil {
+			l = p.OpenItems(r.Site.Now())
+		}
+		// A telephone words calm as "Nothing rings", so even a colleague's chime forbids it.
+		calm := l != nil && l.IsCalm() && sound.Ring == ""
 		b.Calm = b.Calm && calm
 		if current != own {
 			b.Elsewhere = b.Elsewhere || sound.Ring != ""
 			b.Incomplete = b.Incomplete || !calm && sound.Ring == ""
 			continue
 		}
-		b.Incomplete = b.Incomplete || unlisted
-		b.ForColleague = n.ForColleague
-		b.More = n.More
-		b.UnreadCases = n.Attacks.UnreadCases
-		for _, f := range n.Findings {
-			if f.Severity == ready.Broken && !slices.Contains(b.Broken, f.Title) {
-				b.Broken = append(b.Broken, f.Title)
-			}
-		}
+		b.Incomplete = b.Incomplete || p.IsUnknown(r.Site.Now()) || sound.Call != nil
 		for _, a := range session.SortByDeadline(one.Alarms()) {
 			b.Rings = append(b.Rings, a.Task)
 		}
-		for _, t := range slices.Concat(n.Tasks.Rows, n.Later.Rows) {
-			b.Owed = append(b.Owed, t.Task)
-		}
-		for _, a := range n.Attacks.Rows {
-			b.Attacks = append(b.Attacks, a.goingOn()...)
+		if l != nil {
+			addToBoard(&b, l)
+			b.Broken = brokenFindings(newGroupStatus(r, current.Load(), &p).Findings)
 		}
 	}
 	return b
+}
+
+// addToBoard adds the attacks and this officer's own tasks. A telephone is for what cannot wait
+// until the officer is at a desk, so it omits the sections Colleague and Waiting. Of an item that
+// only a desk can show, it says that more may wait.
+func addToBoard(b *mobile.Board, l *worklist.List) {
+	b.ForColleague = l.PressesColleague()
+	b.More, b.UnreadCases = l.More, l.UnreadCases
+	b.Incomplete = b.Incomplete || l.Pending || l.Named || len(l.Unread) > 0
+	for _, it := range l.Items {
+		switch {
+		case it.Kind == worklist.Attack:
+			b.Attacks = append(b.Attacks, goingOn(it.Attack)...)
+		case it.Rings, it.Follows, it.Section == worklist.Colleague, it.Section == worklist.Waiting:
+		case it.Task != nil:
+			b.Owed = append(b.Owed, *it.Task)
+		case it.Section == worklist.Ours:
+			b.Incomplete = true
+		}
+	}
+}
+
+// goingOn returns the attacks for which a row stands: its own, or those of a flood that have not
+// ended.
+func goingOn(a *view.Attack) []view.Attack {
+	if a.Card == nil {
+		return []view.Attack{*a}
+	}
+	return slices.DeleteFunc(slices.Clone(a.Card.Rows), func(x view.Attack) bool { return !x.First.GoesOn() && x.Untold == nil })
+}
+
+func brokenFindings(findings []web.Finding) (titles []string) {
+	for _, f := range findings {
+		if f.Severity == ready.Broken && !slices.Contains(titles, f.Title) {
+			titles = append(titles, f.Title)
+		}
+	}
+	return titles
 }
 
 // MobileCard returns the words that Now has for a task.

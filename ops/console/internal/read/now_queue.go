@@ -9,11 +9,12 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
-// queueRows returns the rows of the attacks as Now shows them. tasks are the officer's own.
-func queueRows(r *web.Request, i *session.Session, p *session.CachedStatus, tasks []view.Task) []attackRow {
-	rows := newAttackRows(r, i, p)
+// queueRows returns the rows of the attacks as Now shows them.
+func queueRows(r *web.Request, i *session.Session, l *worklist.List) []attackRow {
+	rows := newAttackRows(r, i, l)
 	now := r.Site.GroupTime()
 	for n := range rows {
 		a := &rows[n]
@@ -22,11 +23,8 @@ func queueRows(r *web.Request, i *session.Session, p *session.CachedStatus, task
 			continue // it names who has not answered, and opens to the row of each state
 		}
 		a.addTheirDuty(r, now)
-		if x := &a.First; x.Other == i.Party() && x.GoesOn() && x.OwesReply() && x.Further == nil {
-			a.owesFirstReply = x.Stop.Answer == nil
-		}
-		form := formOfDuty(r, i, &a.Attack, tasks)
-		if a.owesFirstReply && !a.Ours && i.MaySignKind(hotline.KindReply) {
+		form := formOfDuty(r, i, &a.Attack, l.InRows)
+		if worklist.OwesFirstReply(&a.Attack, i.Party()) && !a.Ours && i.MaySignKind(hotline.KindReply) {
 			a.Calm = false
 			form.Path = i.FormURL(hotline.KindReply, a.First.Stop.ID)
 			form.Label = codebook.Sentence(r.KindName(hotline.KindReply))
@@ -71,13 +69,11 @@ func (a *attackRow) fitsShortRow(now hotline.Time) bool {
 }
 
 // needsUs reports whether the row belongs under "Our turn".
-func (a *attackRow) needsUs() bool { return a.Ours || a.owesFirstReply }
+func (a *attackRow) needsUs() bool { return a.section == worklist.Ours }
 
-// shorten keeps only the newest word. A short row has no buttons, so our deadline links to its
-// form.
+// shorten leaves out the buttons, so our deadline links to its form.
 func (a *attackRow) shorten(formPath string) {
 	a.Short = true
-	a.Lines = a.Lines[:min(len(a.Lines), 1)]
 	for _, d := range a.Duties {
 		a.OurDuty = &rowDuty{Text: d.Text, Due: d.Due, Path: formPath}
 	}
@@ -87,9 +83,6 @@ func (a *attackRow) shorten(formPath string) {
 // showsWait reports whether the row shows the very duty for which a task waits, so that no other
 // list needs it. A wait about which somebody must telephone keeps its own row.
 func (a attackRow) showsWait(t *view.Task) bool {
-	if a.Card.Holds(t) {
-		return true
-	}
 	if a.TheirDuty == nil || t.Count > 1 || t.Item.Cause != desk.CauseDuty || t.Item.Step != desk.StepWait {
 		return false
 	}
@@ -99,12 +92,12 @@ func (a attackRow) showsWait(t *view.Task) bool {
 
 // formOfDuty returns the button of the first duty that is shown as part of an attack's row, or
 // zero.
-func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, tasks []view.Task) web.Link {
-	for _, t := range tasks {
-		if t.Class == 0 || !t.IsToldBy([]view.Attack{*a}) {
+func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, inRows []worklist.Item) web.Link {
+	for _, it := range inRows {
+		if it.Task.Class == 0 || it.Task.Action == 0 || !it.Task.IsToldBy([]view.Attack{*a}) {
 			continue
 		}
-		if held := newTask(r, i, t); held.Act != "" {
+		if held := newTask(r, i, *it.Task); held.Act != "" {
 			return web.Link{Path: held.Act, Label: held.Label}
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // task is a view.Task with the texts and links that Now shows for it.
@@ -209,10 +210,4 @@ func (t task) Badges() hotline.Urgency {
 
 // ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
 // does not for a report that is due in a month.
-func (t task) ShowsPrecedence() bool {
-	if casefile.Action(t.Item.Cause).Rests() {
-		return false // it is listed as ROUTINE, whatever its case is
-	}
-	return t.Signer != "" || t.Trouble != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
-		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
-}
+func (t task) ShowsPrecedence() bool { return worklist.PrecedenceOf(&t.Task) != 0 }

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 var shiftTemplate = web.NewTemplate[*shiftPage]("shift")
@@ -37,7 +38,7 @@ type shift struct {
 	Questions     []openQuestion
 	Drafts        []shiftDraft
 	Hits          uint64
-	Pressing      []string         // see isPressing
+	Pressing      []string         // the items that no other part tells
 	Omitted       int              // open cases and conversations beyond the limits
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
 	// the open cases, conversations and questions as text, proposed for the handover
@@ -45,7 +46,7 @@ type shift struct {
 	TLP     hotline.TLP // the strictest label of what Summary draws on, and at least AMBER
 
 	calls   []desk.Item // the open calls for the duty director
-	unknown bool        // the status is too old to show that nothing is open
+	isEmpty bool        // the list is complete, and has nothing to hand over
 }
 
 // openQuestion is a question on which parties can still take a position.
@@ -78,8 +79,8 @@ func shiftView(r *web.Request) (*web.Response, error) {
 		if p.Status == nil {
 			continue
 		}
-		if (!p.AttacksRead || p.AttacksMayLag()) && p.Lost == nil { // a handover must lack none
-			p.Attacks, p.UnreadCases, p.Lost = i.Reader().Attacks(r.Context(), &i.Cases, p.Status)
+		if p.Lost == nil {
+			p.Lost = readLaggingParts(r, i, &p)
 		}
 		s := newShift(r, i, p)
 		// The summary is signed, so it has the codes of states alone.
@@ -94,10 +95,25 @@ func shiftView(r *web.Request) (*web.Response, error) {
 	return shiftTemplate.Show(r.Translate("shift"), &shiftPage{list, r.MobileStatuses()}), nil
 }
 
+// readLaggingParts reads now what the background may not have yet, since a handover must lack
+// nothing.
+func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatus) (err error) {
+	if !p.AttacksRead || p.AttacksMayLag() {
+		if p.Attacks, p.UnreadCases, err = i.Reader().Attacks(r.Context(), &i.Cases, p.Status); err != nil {
+			return err
+		}
+		p.NoteAttacksRead()
+	}
+	if p.Questions, err = i.Reader().PendingQuestions(r.Context()); err != nil {
+		return err
+	}
+	return officer.CheckCurrent(r.Context())
+}
+
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
+	l := p.OpenItems(r.Site.Now())
 	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
-		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: attackList{newAttackRows(r, i, &p), p.UnreadCases},
-		unknown: p.IsUnknown(r.Site.Now())}
+		TLP: hotline.TLPAmber, Attacks: attackList{newAttackRows(r, i, l), l.UnreadCases}}
 	s.addCasesAndConversations(r, i, p.Status)
 	for n := range s.Attacks.Rows {
 		a := &s.Attacks.Rows[n]
@@ -108,23 +124,84 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 			s.addStepsBesideRow(r, i, a, p.Attacks)
 		}
 	}
-	for _, it := range view.AttentionFromStatus(p.Status).Items {
-		switch {
-		case !isPressing(&it):
-		case len(s.Pressing) >= maxShiftRows:
-			s.Omitted++
-		default:
-			s.Pressing = append(s.Pressing, summarizeItem(r, &it)+s.quoteSubject(r, i, &it))
-		}
+	for _, it := range l.Items {
+		s.addItem(r, i, &it)
 	}
-	err := p.Lost
-	if err == nil {
-		err = cmp.Or(s.addQuestionsAndDrafts(r, i, p.Status), officer.CheckCurrent(r.Context()))
-	}
-	if err != nil {
+	s.Omitted += int(l.More)
+	s.isEmpty = l.IsComplete() && len(l.Without(isNotHandedOver).Items) == 0
+	if err := cmp.Or(append([]error{p.Lost}, l.Unread...)...); err != nil {
 		s.Failure = officer.Explain(err)
 	}
 	return s
+}
+
+// isNotHandedOver reports whether the next shift need not hear of an item. Beside what no handover
+// has, that is a wait outside any case which is neither urgent nor late.
+func isNotHandedOver(it worklist.Item) bool {
+	t := it.Task
+	isRoutineWait := it.Section == worklist.Waiting && it.Kind == worklist.Task && t.Case == nil && t.Item.Cause == desk.CauseDuty &&
+		t.Item.Step == desk.StepWait && t.Item.TakenBy == "" && !t.Overdue && !t.Urgency().IsUrgent()
+	return isRoutineWait || worklist.IsBesideHandover(it)
+}
+
+// addItem puts an item of the list into its part of the handover.
+func (s *shift) addItem(r *web.Request, i *session.Session, it *worklist.Item) {
+	switch t := it.Task; {
+	case t != nil && t.Signer != "":
+		s.addDraft(r, i, t)
+	case isNotHandedOver(*it), s.isToldElsewhere(it):
+	case it.Kind == worklist.Question:
+		s.quote(it.TLP)
+		s.Questions = append(s.Questions, openQuestion{i.CaseURL(*t.Case), r.Formatter().FirstWords(t.Body), t.Peer, t.Deadline, it.TLP})
+	case it.Kind == worklist.Hits:
+		s.Hits = it.Notice.Count
+	case len(s.Pressing) >= maxShiftRows:
+		s.Omitted++
+	case t != nil:
+		s.Pressing = append(s.Pressing, summarizeTask(r, t)+s.quoteSubject(r, i, t))
+	default:
+		s.Pressing = append(s.Pressing, it.Name(r.Formatter()))
+	}
+}
+
+// isToldElsewhere reports whether the row of an attack, a case or a conversation tells an item. No
+// row tells a reason to telephone, or a statement that has failed.
+func (s *shift) isToldElsewhere(it *worklist.Item) bool {
+	t := it.Task
+	switch it.Kind {
+	case worklist.Attack:
+		return true
+	case worklist.MarkedCase:
+		return slices.ContainsFunc(s.Cases, func(c caseLine) bool { return c.ID == *it.Case })
+	case worklist.Task:
+	default:
+		return false
+	}
+	_, isStep := casefile.Action(t.Item.Cause).Form()
+	switch {
+	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "":
+		return false
+	case t.Case != nil:
+		return isStep || t.Class != 0 || t.Item.Cause == desk.CauseDirector
+	}
+	isText := t.Header != nil && t.Header.Kind == hotline.KindText
+	return isText && t.Class == hotline.DutyAcknowledge && !t.Overdue && !t.Urgency().IsUrgent()
+}
+
+// addDraft adds the drafts for which a task stands.
+func (s *shift) addDraft(r *web.Request, i *session.Session, t *view.Task) {
+	drafts := t.Parts
+	if drafts == nil {
+		drafts = append([]view.Task{*t}, t.Together...)
+	}
+	for _, d := range drafts {
+		isHandover := d.Header.Kind == hotline.KindHandover
+		if !isHandover {
+			s.quote(d.TLP())
+		}
+		s.Drafts = append(s.Drafts, shiftDraft{d.Subject, r.Formatter().Headline(d.Header, d.Body, i.Party()), d.Signer,
+			isHandover, d.Action == view.Release})
+	}
 }
 
 // withJoinedDebts adds to a case what we owe in the other cases of its row, such as the one in
@@ -157,18 +234,6 @@ func (s *shift) addStepsBesideRow(r *web.Request, i *session.Session, a *attackR
 			}
 		}
 	}
-}
-
-// isPressing reports whether the next shift must know of an item that no row of a case tells: a
-// reason to telephone, a statement that has failed, or an urgent or late duty outside any case.
-func isPressing(it *desk.Item) bool {
-	switch {
-	case it.Step == desk.StepTelephone, it.TakenBy != "", it.Cause == desk.CauseRejected, it.Cause == desk.CauseUnreadable:
-		return true
-	case it.Cause == desk.CauseDuty && it.Duty.Case == nil:
-		return it.Duty.Urgency().IsUrgent() || it.Duty.Overdue
-	}
-	return false
 }
 
 func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, status *desk.StatusView) {
@@ -243,11 +308,11 @@ func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, l
 
 // quoteSubject returns the first words of the one statement that a duty outside any case is about,
 // after a space, or "". It has no title by which the next shift could know it.
-func (s *shift) quoteSubject(r *web.Request, i *session.Session, it *desk.Item) string {
-	if it.Cause != desk.CauseDuty || it.Duty.Case != nil || it.Count > 1 || it.Duty.Subject.IsZero() {
+func (s *shift) quoteSubject(r *web.Request, i *session.Session, t *view.Task) string {
+	if t.Class == 0 || t.Case != nil || t.Count > 1 || t.Subject.IsZero() {
 		return ""
 	}
-	o := i.CachedStatement(r.Context(), it.Duty.Subject)
+	o := i.CachedStatement(r.Context(), t.Subject)
 	if o == nil || view.TextOf(o.Body) == "" {
 		return ""
 	}
@@ -266,39 +331,8 @@ func (s *shift) callIn(id hotline.CaseID) *desk.Item {
 	return nil
 }
 
-func (s *shift) addQuestionsAndDrafts(r *web.Request, i *session.Session, status *desk.StatusView) error {
-	questions, err := i.Reader().QuestionsOpenForVoting(r.Context(), &i.Cases)
-	for _, e := range questions {
-		s.quote(e.Label())
-		s.Questions = append(s.Questions, openQuestion{i.CaseURL(*e.InCase()), r.Formatter().FirstWords(e.Body),
-			e.Header.From, e.Body.(*hotline.Question).Closes, e.Label()})
-	}
-	if status.Drafts == 0 {
-		return err
-	}
-	// The error is ignored: not every role may see drafts, and the view Now reports unreadable
-	// ones.
-	drafts, _, _ := i.Reader().StoredDrafts(r.Context())
-	for n := range drafts {
-		if d := &drafts[n]; !d.Expired(i.Time()) {
-			h := &d.Whole().Header
-			if h.Kind != hotline.KindHandover {
-				s.quote(h.TLP)
-			}
-			s.Drafts = append(s.Drafts, shiftDraft{d.Statement.ID, r.Formatter().Headline(h, d.Body, i.Party()),
-				i.Profile().OfficerName(i.Party(), d.Next()), h.Kind == hotline.KindHandover,
-				d.Next() == i.Self.Key.ID()})
-		}
-	}
-	return err
-}
-
-// NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft,
-// hit or telephone call.
-func (s *shift) NothingToHandOver() bool {
-	return s.Attacks.IsEmpty() && len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
-		s.Pressing == nil && s.Failure == nil && !s.unknown
-}
+// NothingToHandOver reports whether the next shift inherits no item, case or conversation.
+func (s *shift) NothingToHandOver() bool { return s.isEmpty && len(s.Cases)+len(s.Conversations) == 0 }
 
 // NonHandoverDrafts returns the drafts that are not handovers.
 func (s *shift) NonHandoverDrafts() []shiftDraft {
@@ -375,24 +409,24 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
 }
 
-// summarizeItem words an item with its urgency, its deadline, and who has telephoned about it.
-func summarizeItem(r *web.Request, it *desk.Item) string {
-	p, d := r.Formatter(), it.Duty
-	name := p.TaskName(&view.Task{DutyView: d, Item: *it})
-	if it.Count > 1 {
-		name += " ×" + strconv.FormatUint(it.Count, 10)
+// summarizeTask words a task with its urgency, its deadline, and who has telephoned about it.
+func summarizeTask(r *web.Request, t *view.Task) string {
+	p := r.Formatter()
+	name := p.TaskName(t)
+	if t.Count > 1 {
+		name += " ×" + strconv.FormatUint(t.Count, 10)
 	}
 	var about []string
-	if d.Status != 0 && d.Precedence != 0 {
-		about = append(about, r.Status(d.Status), r.Precedence(d.Precedence))
+	if t.Status != 0 && t.Precedence != 0 {
+		about = append(about, r.Status(t.Status), r.Precedence(t.Precedence))
 	}
-	if it.Cause == desk.CauseDuty {
-		about = append(about, summarizeDeadline(r, d.Deadline))
+	if t.Deadline != 0 {
+		about = append(about, summarizeDeadline(r, t.Deadline))
 	}
 	if about != nil {
 		name += " (" + r.List(about) + ")"
 	}
-	return strings.TrimSpace(name + ". " + p.Advice(it))
+	return strings.TrimSpace(name + ". " + p.Advice(&t.Item))
 }
 
 // summarizeDeadline words a deadline, and says if it has passed.
@@ -414,7 +448,11 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), a.Route}
 	lines := []string{a.Title + " (" + r.List(about) + ")", a.Risk}
 	for _, l := range a.Lines {
-		lines = append(lines, l.Party+" "+web.UTCTime(l.Word.Time, r.Now())+" UTC: "+l.Text)
+		line := l.Party + " " + web.UTCTime(l.Word.Time, r.Now()) + " UTC: " + l.Text
+		if l.Words != "" {
+			line += " “" + l.Words + "”"
+		}
+		lines = append(lines, line)
 	}
 	turn := a.Who
 	if a.What != "" {

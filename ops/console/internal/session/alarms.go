@@ -8,18 +8,19 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Alarm is a statement to acknowledge, a draft to release, a peer to telephone, or an urgent duty
 // that is overdue.
 type Alarm struct {
 	view.Task
-	In   *Session
-	turn int // set by SortByDeadline
+	Section worklist.Section
+	In      *Session
+	turn    int // set by SortByDeadline
 }
 
 // summarySentence returns a sentence that says which alarm waits, without any of the statement's
@@ -46,8 +47,8 @@ func (a *Alarm) summarySentence(b *codebook.Book) string {
 func (s Set) Alarms() (list []Alarm) {
 	for _, i := range s.Current() {
 		if p := i.CurrentStatus(); p.Agenda != nil {
-			for _, t := range p.Agenda.Alarms {
-				list = append(list, Alarm{Task: t, In: i})
+			for _, it := range worklist.Alarms(p.Agenda) {
+				list = append(list, Alarm{Task: *it.Task, Section: it.Section, In: i})
 			}
 		}
 	}
@@ -124,8 +125,7 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 			a.Causes = append(a.Causes, "lost-"+i.Name)
 		}
 		if p.Agenda != nil {
-			soon, _ := p.SplitTasksByUrgency(i.Time() + p.Drift)
-			a.Waiting += p.countOurTurn(i.Party(), soon)
+			a.Waiting += p.OpenItems(i.Now()).CountOurTurn()
 		}
 	}
 	alarms := s.Alarms()
@@ -145,61 +145,6 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 		a.Urgent, a.Waits = &alarms[0], alarms[0].summarySentence(translations)
 	}
 	return a
-}
-
-// countOurTurn returns how many attacks and tasks Now lists under "Our turn". A flood counts once.
-// An attack in which we only go on reporting counts by its tasks, so not while the report is due
-// in a month.
-func (p *CachedStatus) countOurTurn(self hotline.Party, tasks []view.Task) uint64 {
-	ours := slices.DeleteFunc(slices.Clone(p.Attacks), func(a view.Attack) bool {
-		return !slices.Contains(a.Movers, self) || a.First.Move == casefile.MoveReport
-	})
-	count := len(view.FoldCards(ours))
-	for n := range tasks {
-		if !tasks[n].IsToldBy(ours) {
-			count++
-		}
-	}
-	return uint64(count)
-}
-
-// SplitTasksByUrgency returns the officer's tasks that are due soon, and the others.
-func (p *CachedStatus) SplitTasksByUrgency(now hotline.Time) (soon, later []view.Task) {
-	for _, t := range slices.Concat(KeepFirstReportPerCase(p.Agenda.Tasks), p.Questions) {
-		switch {
-		case t.Form == hotline.KindPosition && t.Deadline <= now:
-			// The question has closed.
-		case t.Deadline-now > hotline.Time(dueSoon.Milliseconds()) && !t.Stop:
-			later = append(later, t)
-		default:
-			soon = append(soon, t)
-		}
-	}
-	return soon, later
-}
-
-// KeepFirstReportPerCase sorts tasks by deadline, and keeps only the first report that a party owes
-// in a case. The page of the case lists them all.
-func KeepFirstReportPerCase(tasks []view.Task) []view.Task {
-	type debt struct {
-		in hotline.CaseID
-		by hotline.Party // "" for our party
-	}
-	seen := map[debt]bool{}
-	tasks = slices.Clone(tasks)
-	slices.SortStableFunc(tasks, func(x, y view.Task) int { return view.CompareDeadlines(&x, &y) })
-	return slices.DeleteFunc(tasks, func(t view.Task) bool {
-		if t.Case == nil || t.Count > 1 || t.Deadline == 0 || !slices.Contains(casefile.ReportDuties, t.Class) {
-			return false
-		}
-		d := debt{in: *t.Case}
-		if t.Class.AwaitsReport() {
-			d.by = t.Peer
-		}
-		repeated := seen[d]
-		seen[d] = true
-		return repeated
-	})
 }
 
 // DutyName names a duty in the officer's words.

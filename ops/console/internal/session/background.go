@@ -104,7 +104,7 @@ func (i *Session) RefreshBackgroundData(ctx context.Context) {
 	i.cached.backgroundData = next
 	i.mu.Unlock()
 	mayTurnCalm := len(p.Attacks) == 0 && p.AttacksMayLag()
-	p.attacksSize = next.attacksSize // which changes no other view
+	p.attacksSize, p.markedSize = next.attacksSize, next.markedSize // which change no other view
 	if mayTurnCalm || !reflect.DeepEqual(next, p.backgroundData) {
 		i.changed()
 	}
@@ -147,6 +147,13 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 	if b.UnsentLists, err = bystate.Unsent(ctx, i.Session); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
+	// A new mark is an entry of the log, but an old one also ends with time.
+	b.markedSize = p.markedSize
+	if p.markedSize != p.Status.Size || p.Marked != nil || p.MarkedCut {
+		o := i.Reader().MarkedCases(ctx, p.Status)
+		b.Marked, b.MarkedCut, b.markedSize = o.Marked, o.MarkedCut, p.Status.Size
+		b.Failed = append(b.Failed, o.Unread...)
+	}
 	if b.LineTests, err = i.fetchLineTests(ctx, p.LineTests); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
@@ -176,7 +183,7 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 		}
 	}
 	if !i.counted.Swap(true) {
-		if b.Questions, err = i.Reader().OpenQuestions(ctx); err != nil {
+		if b.Questions, err = i.Reader().PendingQuestions(ctx); err != nil {
 			i.counted.Store(false)
 			b.Failed = append(b.Failed, err)
 		}

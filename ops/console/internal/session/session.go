@@ -30,8 +30,8 @@ import (
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 const (
@@ -50,8 +50,6 @@ const (
 	MaxAlarmCards = 3 // Further alarms are shown as rows of the task list.
 	maxHits       = 3 // Now shows this many sensor hits, and links to the others.
 
-	// dueSoon is how near its deadline must be for a task to need the officer now.
-	dueSoon = 24 * time.Hour
 )
 
 // Session is the console's session for one convention, with its cached state. A newer
@@ -126,7 +124,10 @@ type CachedStatus struct {
 // that it cannot delay an alarm.
 type backgroundData struct {
 	Questions   []view.Task
-	UnsentLists []bystate.Waiting
+	UnsentLists []view.UnsentList
+	Marked      []view.MarkedCase
+	MarkedCut   bool
+	markedSize  uint64 // of the log, in the status that gave Marked
 	Attacks     []view.Attack
 	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
 	UnreadCases int
@@ -151,6 +152,23 @@ func (p *CachedStatus) AttacksMayLag() bool {
 	}
 	a := view.AttentionFromStatus(p.Status)
 	return len(a.Live) > 0 || slices.ContainsFunc(a.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
+}
+
+// NoteAttacksRead records in a copy of the cached status that Attacks were read for its Status.
+func (p *CachedStatus) NoteAttacksRead() {
+	p.AttacksRead = true
+	p.attacksSize = p.Status.Size
+}
+
+// OpenItems returns the list of all that is open at a time of this machine's clock. It sends no
+// request. The caller checks that there is a Status.
+func (p *CachedStatus) OpenItems(now time.Time) *worklist.List {
+	o := &view.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
+		UnreadCases: p.UnreadCases, Questions: p.Questions, Unsent: p.UnsentLists}
+	o.Unread = slices.Concat(o.Unread, p.Failed)
+	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
+	o.Pending = !p.AttacksRead || len(p.Attacks) == 0 && p.AttacksMayLag()
+	return worklist.New(o, p.Status, hotline.Time(now.UnixMilli())+p.Drift)
 }
 
 // RecentAcknowledgement says which officer has acknowledged a statement of another party.

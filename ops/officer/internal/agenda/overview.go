@@ -29,15 +29,35 @@ const (
 func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Overview {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
-	owed, since := DutiesByCase(status.Duties), s.Time()
-	for _, duties := range owed {
+	r := s.requestForMarks(status)
+	s.Conn.Client.Expect(ctx, &desk.Request{Inbox: new(r)})
+	o := &view.Overview{Agenda: *s.Agenda(ctx, status, last)}
+	s.addMarked(ctx, o, status, r)
+	return o
+}
+
+// MarkedCases returns an overview without the agenda, for a caller that has read that already.
+func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *view.Overview {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	o := new(view.Overview)
+	s.addMarked(ctx, o, status, s.requestForMarks(status))
+	return o
+}
+
+func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
+	since := s.Time()
+	for _, duties := range DutiesByCase(status.Duties) {
 		for _, d := range duties {
 			since = min(since, d.Opened)
 		}
 	}
-	r := desk.InboxRequest{Kinds: history.MarkKinds(), Since: max(1, since-markSpan), Limit: hotline.MaxDeskInbox}
-	s.Conn.Client.Expect(ctx, &desk.Request{Inbox: new(r)})
-	o := &view.Overview{Agenda: *s.Agenda(ctx, status, last)}
+	return desk.InboxRequest{Kinds: history.MarkKinds(), Since: max(1, since-markSpan), Limit: hotline.MaxDeskInbox}
+}
+
+// addMarked adds the marked cases that a request finds, and annotates the tasks.
+func (s *Reader) addMarked(ctx context.Context, o *view.Overview, status *desk.StatusView, r desk.InboxRequest) {
+	owed := DutiesByCase(status.Duties)
 	var seen []desk.InboxItem
 	err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Time >= r.Since && it.Code == "" && it.Case != nil && slices.Contains(r.Kinds, it.Kind) {
@@ -67,7 +87,6 @@ func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *vi
 	o.MarkedCut = err != nil || len(seen) == maxMarkStatements || len(o.Marked) > maxMarkedCases
 	o.Marked = o.Marked[:min(len(o.Marked), maxMarkedCases)]
 	s.readMarkedStatements(ctx, o.Marked)
-	return o
 }
 
 // annotateTasks marks the tasks whose subject is retracted in one of the files, or only corrected,
