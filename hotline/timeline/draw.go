@@ -48,7 +48,6 @@ type drawing struct {
 	Columns         []column
 	Legend          legend
 	Scale, Laneless string
-	longNames       bool
 }
 
 type lane struct {
@@ -94,42 +93,6 @@ func (t *Timeline) Draw(book *codebook.Book) (template.HTML, error) {
 		return "", fmt.Errorf("timeline: %w", err)
 	}
 	return template.HTML(b.String()), nil //nolint:gosec // the template has escaped it
-}
-
-// Height estimates the pixels that the picture takes in a page of some width, by the measures of
-// the style sheet. lines says how many lines a text takes in a width that is given in em.
-func (t *Timeline) Height(book *codebook.Book, width float64, lines func(text string, em float64) int) (height float64) {
-	if len(t.Acts) == 0 {
-		return 0
-	}
-	const font, line, rowGap, padding, margins = 13, 16.25, 8, 10, 22
-	d := t.layOut(book)
-	names, least, when := 36.0, 108.0, 30.0
-	if d.longNames {
-		names = 80
-	}
-	if book.Language() == codebook.Russian {
-		least = 128
-	}
-	if slices.ContainsFunc(d.Columns, func(c column) bool { return c.Pause != "" }) {
-		when = 45
-	}
-	perRow := min(len(d.Columns), max(1, int((width-names)/least)))
-	for row := range slices.Chunk(d.Columns, perRow) {
-		most := 0
-		for _, c := range row {
-			n := 0
-			for _, text := range slices.Concat([]string{c.Who, c.What}, c.Words, c.Remarks) {
-				if text != "" {
-					n += lines(text, ((width-names)/float64(perRow)-padding)/font)
-				}
-			}
-			most = max(most, n)
-		}
-		height += when + float64(d.Height) + float64(most)*line + rowGap
-	}
-	legend := strings.Join([]string{d.Legend.Acknowledged, d.Legend.Continues, d.Legend.Ended, d.Scale, d.Laneless}, " ")
-	return height + float64(1+lines(legend, width/font))*line + margins
 }
 
 func (t *Timeline) layOut(book *codebook.Book) *drawing {
@@ -218,7 +181,7 @@ func (p *painter) layLanes(acts []Act) {
 		height, p.Class = densePitch, p.Class+" dense"
 	}
 	if slices.ContainsFunc(parties, func(party hotline.Party) bool { return len(party) > 3 }) {
-		p.Class, p.longNames = p.Class+" long-names", true
+		p.Class += " long-names"
 	}
 	for i, party := range parties {
 		p.y[party] = i*height + height/2

@@ -13,19 +13,20 @@ import (
 )
 
 // Promise: the report of a period has each attack that goes on, once, even an older one. It counts
-// the exercises for which it has no room.
+// the exercises that are beyond its limit.
 func TestPeriodReportKeepsRealAttacks(t *testing.T) {
 	d := newMemoryDesk(t)
 	d.tell(d.ask("XA", "XB", thirdSource), hotline.TrafficEnded)
-	d.receiveReport(trafficFrom(firstSource), withLabel(hotline.TLPRed))
+	reported := d.receiveReport(trafficFrom(firstSource), withLabel(hotline.TLPRed))
 	request := d.ask("XA", "XC", firstSource)
 	since := d.now + 1
-	for range 9 {
+	for range 25 {
 		d.say("XB", "XA", hotline.KindInquiry, inquiryAbout(secondSource), toStop, hotlinetest.Status(hotline.Exercise))
 	}
+	d.onlyLive(reported, request)
 	r, err := d.session.Reader().PeriodReport(t.Context(), since, false)
 	d.must(err)
-	if len(r.Cases) != 8 || r.MoreCases != 2 || r.MoreAttacks != 2 || r.TLP != hotline.TLPRed {
+	if len(r.Cases) != 24 || r.MoreCases != 2 || r.MoreAttacks != 2 || r.TLP != hotline.TLPRed {
 		t.Fatalf("%d cases under %s, without %d cases and %d attacks", len(r.Cases), r.TLP, r.MoreCases, r.MoreAttacks)
 	}
 	if rows := r.Cases[0].Rows; len(rows) != 1 || rows[0].ID != *request.InCase() {
@@ -67,7 +68,7 @@ func TestReportTellsEachPairOfStates(t *testing.T) {
 	d.tell(request, hotline.TrafficEnded)
 	page, _ := d.bothReports(request)
 	_, account, _ := strings.Cut(page, "What happened")
-	account, _, _ = strings.Cut(account, "to decide or do")
+	account, _, _ = strings.Cut(account, "How it stands")
 	d.wantMatch(account, `From XC against XA.*traffic from XB has ended.*said last.*XA to XB`)
 	if strings.Contains(account, "the traffic has ended") {
 		t.Errorf("all traffic is said to have ended:\n%s", account)
@@ -101,5 +102,5 @@ func TestExercisesFollowRealAttacks(t *testing.T) {
 	d.tell(request, hotline.TrafficEnded)
 	d.say("XC", "XA", hotline.KindInquiry, inquiryAbout(secondSource), toStop, hotlinetest.Status(hotline.Exercise))
 	_, page := d.bothReports(request)
-	d.wantMatch(page, `How it stands.*has ended.*EXERCISE.*to decide or do`)
+	d.wantMatch(page, `How it stands.*has ended.*EXERCISE.*Who said what`)
 }

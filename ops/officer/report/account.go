@@ -410,11 +410,10 @@ func (p *page) nextMove(c *view.ReportCase) string {
 
 // owed names a duty from the side of the party that owes it.
 func (p *page) owed(d hotline.Duty) string {
-	if d.AwaitsReport() {
-		d -= hotline.DutyAwaitSupplement - hotline.DutySupplement
-	} else if d == hotline.DutyAwait || d == hotline.DutyDeliver {
-		d = hotline.DutyAcknowledge
+	if d == hotline.DutyDeliver {
+		d = hotline.DutyAwait
 	}
+	d = cmp.Or(d.Awaits(), d)
 	if k := d.FulfilledBy(); k != 0 {
 		return p.KindName(k)
 	}

@@ -5,13 +5,10 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/view"
 )
 
-// attackTable is the table of attacks at the top of a report. It is never shortened by itself. If
-// the report of a period is too long, whole cases are left out, with their rows. If the report of
-// one case is too long, the whole table may be left out.
+// attackTable is the table of attacks in the brief.
 type attackTable struct {
 	Heads [4]string
 	// Practice holds the exercises and tests of a page that also has real attacks.
@@ -34,15 +31,6 @@ type standsLine struct {
 	Lead, Text string
 	Grave      bool
 }
-
-// attackColumns holds the widths of the columns in report.css, as parts of the page.
-var attackColumns = [4]float64{0.28, 0.09, 0.44, 0.19}
-
-// mostLinesOfTitle limits the first cell, whose words are another party's.
-const mostLinesOfTitle = 3
-
-// columnWidth returns the room for text in a column, in em.
-func columnWidth(n int) float64 { return attackColumns[n]*pageWidth/recordSize - 0.5 }
 
 // attackTable returns nil if the report has no attack.
 func (p *page) attackTable() *attackTable {
@@ -67,15 +55,6 @@ func (p *page) attackTable() *attackTable {
 		return nil
 	}
 	return t
-}
-
-// needsTable reports whether the table of attacks says something that the rest of the report does
-// not: that life is at risk, what became of a forwarded request, or which state has refused.
-func (p *page) needsTable(c *view.ReportCase) bool {
-	return slices.ContainsFunc(c.Rows, func(a view.Attack) bool {
-		x := &a.First
-		return x.GoesOn() && (x.LifeAtRisk != nil || x.Further != nil || x.WordOf(x.Other).Answer == casefile.Declined)
-	})
 }
 
 func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
@@ -105,7 +84,7 @@ func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 	if rest := join(append(remarks, text.Trail, text.Reported)...); rest != "" {
 		l.Stands = append(l.Stands, standsLine{Text: rest})
 	}
-	l.Title = p.shorten(l.Lead, text.Title, columnWidth(0), max(mostLinesOfTitle, linesOf(l.Lead, "", columnWidth(0))+1))
+	l.Title = shorten(view.IsolateAddresses(text.Title))
 	return l
 }
 
@@ -113,23 +92,6 @@ func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 func (p *page) shortTime(t hotline.Time) string {
 	day, _, _ := strings.Cut(minute(p.report.Made), " ")
 	return strings.TrimPrefix(minute(t), day+" ")
-}
-
-// height returns the room that the table takes with its heading, in points.
-func (t *attackTable) height() float64 {
-	lines := rowPadding
-	for n, head := range t.Heads {
-		lines = max(lines, rowPadding+float64(linesOf(head, "", columnWidth(n))))
-	}
-	for _, l := range t.lines() {
-		stands := 0
-		for _, x := range l.Stands {
-			stands += linesOf(x.Lead, x.Text, columnWidth(2))
-		}
-		lines += rowPadding + float64(max(linesOf(l.Lead, l.Title, columnWidth(0)), linesOf(l.From, "", columnWidth(1)),
-			stands, linesOf(l.Who, l.What, columnWidth(3))))
-	}
-	return heading + lines*recordSize*lineHeight
 }
 
 // cardRows returns the rows of the card that a case stands for, or nil.

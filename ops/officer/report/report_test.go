@@ -21,8 +21,7 @@ func entry(index int, k hotline.Kind, text string) *view.Entry {
 		Record:    &desk.ShowView{Item: desk.InboxItem{Index: uint64(index), Time: hotline.Time(1 + index*60_000)}}}
 }
 
-// Promise: a flood of messages pushes neither an objection nor a corrected warning off the page,
-// and each statement is either shown or counted.
+// Promise: each statement that the desk has read is printed, and the brief counts the others.
 func TestAFloodIsCounted(t *testing.T) {
 	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
 	c.Entries = append(c.Entries, entry(0, hotline.KindDispute, "We object."), entry(1, hotline.KindAlert, "Do not restart."))
@@ -35,22 +34,26 @@ func TestAFloodIsCounted(t *testing.T) {
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
-	shown := strings.Count(page.String(), "<q ")
-	for _, want := range []string{"We object.", "Do not restart.", "Message 199.", fmt.Sprintf("statements: %d<", 250-shown)} {
+	brief, record, _ := strings.Cut(page.String(), `id="record"`)
+	if shown := strings.Count(record, "<q "); shown != len(c.Entries) {
+		t.Errorf("the record has %d of %d statements", shown, len(c.Entries))
+	}
+	wantMatch(t, brief, `id="left-out".*statements: 50<`)
+	for _, want := range []string{"We object.", "Do not restart.", "Message 199."} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &page)
 		}
 	}
 }
 
-// Promise: a shortened text never ends in a part of an address, which would be another address.
+// Promise: a shortened text never ends in a part of an address, which would be another address. In
+// Arabic text, each address is isolated.
 func TestNoAddressIsCut(t *testing.T) {
 	const address = "198.51.100.177"
-	for width := 5.0; width < 30; width += 0.5 {
-		p := new(page)
-		got := p.shorten("", strings.Repeat(address+" ", 20), width, 1)
-		if rest := strings.ReplaceAll(got, address, ""); strings.Trim(rest, " ") != "…" || p.left.texts != 1 {
-			t.Errorf("%v em: %q, %d counted", width, got, p.left.texts)
+	for shift := range len(address) + 1 {
+		got := shorten(quote(strings.Repeat("ن", 1+shift) + strings.Repeat(" "+address, 20)))
+		if rest := strings.ReplaceAll(got, "\u2068"+address+"\u2069", ""); strings.Trim(rest, " ن") != "…" {
+			t.Errorf("after %d letters: %q", 1+shift, got)
 		}
 	}
 }
@@ -98,25 +101,6 @@ func TestACorrectionLeavesRoom(t *testing.T) {
 	}
 	if got := page.String(); !strings.Contains(got, "Stop it.") || !strings.Contains(got, "A typing error.") {
 		t.Errorf("the page is:\n%s", got)
-	}
-}
-
-// Promise: neither tests nor distant deadlines push an overdue FLASH off a crowded page.
-func TestOverdueWarningStaysOnThePage(t *testing.T) {
-	r := &view.Report{TLP: hotline.TLPAmber, Since: 1, Made: 1000}
-	for n := range 21 {
-		d := desk.DutyView{Class: hotline.DutyAcknowledge, Peer: "XB", Case: &hotline.CaseID{ID: hotline.ID{byte(n)}},
-			Status: hotline.Actual, Precedence: hotline.Flash, Deadline: 2000}
-		if n < 10 {
-			d.Status, d.Deadline = hotline.Test, 1
-		} else if n == 20 {
-			d.Peer, d.Deadline = "XC", 500
-		}
-		r.Ours = append(r.Ours, view.Task{DutyView: d, Count: 1})
-	}
-	var page strings.Builder
-	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil || !strings.Contains(page.String(), "XC") {
-		t.Errorf("%v:\n%s", err, &page)
 	}
 }
 
@@ -242,28 +226,15 @@ func TestWarningKeepsItsWords(t *testing.T) {
 	}
 }
 
-// Promise: a page with room leaves out no line of a list, and cuts no text.
-func TestRoomIsUsed(t *testing.T) {
-	r := warnedCase(1, 12, hotline.Flash)
-	r.Cases[0].Entries[1].Body = &hotline.Note{Text: strings.Repeat("We object to this. ", 20)}
-	if got := pageOf(t, r); strings.Contains(got, `id="left-out"`) {
-		t.Errorf("the page is:\n%s", got)
+// Promise: however long the report is, it has each deadline, and it claims to lack nothing.
+func TestNothingIsLeftOutToFit(t *testing.T) {
+	r := warnedCase(90, 26, hotline.Routine)
+	page := pageOf(t, r)
+	for _, task := range r.Theirs {
+		wantMatch(t, textOf(page, "wait"), string(task.Peer))
 	}
-}
-
-// Promise: a page that shows a routine deadline of another party has left out no statement.
-func TestRoutineDeadlinesGoFirst(t *testing.T) {
-	var shown, dropped bool
-	for messages := 0; messages < 60; messages += 3 {
-		got := pageOf(t, warnedCase(messages, 4, hotline.Routine))
-		waits := strings.Contains(got, `id="wait"`)
-		shown, dropped = shown || waits, dropped || !waits
-		if waits && strings.Contains(got, "statements: ") {
-			t.Fatalf("with %d messages, the page is:\n%s", messages, got)
-		}
-	}
-	if !shown || !dropped {
-		t.Errorf("shown on some page: %t, dropped from some page: %t", shown, dropped)
+	if strings.Count(page, "Objection ") != 90 || strings.Contains(page, `id="left-out"`) {
+		t.Errorf("the page is:\n%s", page)
 	}
 }
 
@@ -335,70 +306,31 @@ func wantMatch(t *testing.T, text, pattern string) {
 	}
 }
 
-// Promise: the page of a busy day lists or counts each case, keeps the most important, and uses
-// no number that its list does not explain. Awaited acknowledgements go before any of that.
-func TestBusyDayAccountsForEachCase(t *testing.T) {
-	for _, cases := range []int{8, 18} {
-		r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, MoreCases: 1}
-		for n := range cases {
-			a := newAttack(n, fmt.Sprintf("Target %d. %s", n, strings.Repeat("It is down. ", 12)))
-			a.answer(hotline.ResultDone)
-			if a.State = view.CaseOpen; n == cases-1 {
-				a.confirm(hotline.TrafficContinues)
-			}
-			r.Cases = append(r.Cases, a.inReport())
-			r.Cases[n].Rank = (n + 1) % cases
-			d := desk.DutyView{Class: hotline.DutyAwait, Peer: "XA", Case: &a.ID, Status: hotline.Actual,
-				Precedence: hotline.Immediate, Deadline: 2000}
-			r.Theirs = append(r.Theirs, view.Task{DutyView: d, Count: 1})
-			d.Class = hotline.DutyReply
-			r.Ours = append(r.Ours, view.Task{DutyView: d, Count: 1})
-		}
-		page, number := pageOf(t, r), regexp.MustCompile(`\[\d+\]`)
-		list := textOf(page, "attacks")
-		listed := number.FindAllString(list, -1)
-		wantMatch(t, list, fmt.Sprintf(`Target %d\.[^\n]*continues`, cases-1))
-		wantMatch(t, page, fmt.Sprintf(`id="left-out".*cases: %d\b`, cases+1-len(listed)))
-		if len(listed) < cases {
-			wantMatch(t, page, fmt.Sprintf(`id="left-out".*go on: %d\b`, cases-len(listed)))
-		}
-		for _, n := range number.FindAllString(page, -1) {
-			if !slices.Contains(listed, n) {
-				t.Errorf("of %d cases, %s is used and not listed", cases, n)
-			}
-		}
-		if len(listed) < 8 || textOf(page, "wait") != "" {
-			t.Errorf("%d of %d cases are listed, beside: %s", len(listed), cases, textOf(page, "wait"))
-		}
-	}
-}
-
-// Promise: on a full sheet, refusals and the decisions that they call for outlast newer and more
-// urgent requests, our deadlines in those, and all waiting within its term.
-func TestRefusalsOutlastWaiting(t *testing.T) {
+// Promise: the brief of a busy day has each case, and each decision that a refusal calls for before
+// them. It uses no number that its table does not explain.
+func TestBusyDayHasEachCase(t *testing.T) {
 	const cases, declined = 24, 3
 	r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2}
 	for n := range cases {
 		a := newAttack(n, fmt.Sprintf("Target %d.", n))
 		if a.State = view.CaseOpen; n >= cases-declined {
 			a.answer(hotline.ResultRefused)
-		} else {
-			d := desk.DutyView{Class: hotline.DutyAwaitReply, Peer: "XA", Case: &a.ID, Status: hotline.Actual,
-				Precedence: hotline.Immediate, Deadline: 2000}
-			r.Theirs = append(r.Theirs, view.Task{DutyView: d, Count: 1})
-			d.Class = hotline.DutyAcknowledge
-			r.Ours = append(r.Ours, view.Task{DutyView: d, Count: 1})
 		}
 		r.Cases = append(r.Cases, a.inReport())
-		r.Cases[n].Rank = (n + declined) % cases
 	}
-	page := pageOf(t, r)
+	page, number := pageOf(t, r), regexp.MustCompile(`\[\d+\]`)
 	list := textOf(page, "attacks")
-	if strings.Count(list, "Declines") != declined || textOf(page, "wait") != "" ||
+	listed := number.FindAllString(list, -1)
+	if len(listed) != cases || strings.Count(list, "Declines") != declined ||
 		strings.Count(textOf(page, "decide"), "legal assistance") != declined {
-		t.Errorf("the page has:\n%s%s%s", list, textOf(page, "decide"), textOf(page, "wait"))
+		t.Errorf("the page has:\n%s%s", textOf(page, "decide"), list)
 	}
-	wantMatch(t, page, fmt.Sprintf(`id="left-out".*cases: %d\b`, cases-strings.Count(list, "Target")))
+	wantMatch(t, page, `id="decide".*id="attacks".*id="record"`)
+	for _, n := range number.FindAllString(page, -1) {
+		if !slices.Contains(listed, n) {
+			t.Errorf("%s is used and not listed", n)
+		}
+	}
 }
 
 // Promise: an attack that came back and was refused does not read as if it was stopped in the end.
@@ -439,39 +371,5 @@ func TestRefusalIsSeen(t *testing.T) {
 	r.Cases[0] = a.inReport()
 	if got := textOf(pageOf(t, r), "decide"); strings.Contains(got, "legal") {
 		t.Errorf("after the end: %s", got)
-	}
-}
-
-// Promise: a full page drops the sentence that a desk has proposed before any officer's own words.
-func TestStockSentencesGoFirst(t *testing.T) {
-	stock := codebook.Open(codebook.English).Text("write.onward-question")
-	for messages, want := range map[int]bool{1: true, 100: false} {
-		r := warnedCase(messages, 0, hotline.Flash)
-		e := entry(messages+1, hotline.KindInquiry, "")
-		e.Header.Requests = []hotline.Request{hotline.RequestStop}
-		e.Body = &hotline.Inquiry{Questions: []string{stock}, Language: "en"}
-		r.Cases[0].Entries = append(r.Cases[0].Entries, e)
-		if got := strings.Contains(pageOf(t, r), stock[:20]); got != want {
-			t.Errorf("beside %d messages the sentence is printed: %v", messages, got)
-		}
-	}
-}
-
-// Promise: a full page names the party that is late with a FLASH outside any case.
-func TestLateFlashOutsideCasesStays(t *testing.T) {
-	r := &view.Report{TLP: hotline.TLPAmber, Since: 1, Made: 3}
-	late := desk.DutyView{Class: hotline.DutyAwait, Peer: "XC", Status: hotline.Actual, Precedence: hotline.Flash, Deadline: 2}
-	for n := range byte(100) {
-		d := late
-		d.Peer, d.Case = "XB", &hotline.CaseID{ID: hotline.ID{n}}
-		r.Theirs = append(r.Theirs, view.Task{DutyView: d, Count: 1})
-	}
-	r.Theirs = append(r.Theirs, view.Task{DutyView: late, Count: 1})
-	var page strings.Builder
-	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
-		t.Fatal(err)
-	}
-	if !regexp.MustCompile(`XC.*FLASH.*OVERDUE`).MatchString(page.String()) {
-		t.Error("the page does not name the late party")
 	}
 }

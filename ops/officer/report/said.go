@@ -12,44 +12,35 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// saying is a statement in the table of who said what.
+// exchange is the statements of one case in the record, or those outside any case.
+type exchange struct {
+	Lead, Title string // name the case, in the report of a period
+	Sayings     []*saying
+}
+
+// saying is a statement in the reader's words.
 type saying struct {
-	Day       string // set on the first statement of each day
-	Time      string
-	Route     string
-	What      string
-	Words     string
-	Read      []string // who acknowledged it, and when
-	Retracted bool
+	Day         string // set on the first statement of each day
+	Time        string
+	What        string // its kind and its codes
+	Words       string // its author's own
+	Translation string
+	Read        []string // who acknowledged it, and when
+	Retracted   bool
 
-	from       hotline.Party
-	to         []hotline.Party
-	at         hotline.Time
-	weight     weight
-	told       bool // the first sentences and the timeline say what it is
-	last       bool // it is among the last words of each side
-	translated bool // What ends with the translation of Words
-	passage
+	from   hotline.Party
+	to     []hotline.Party
+	at     hotline.Time
+	issued hotline.Time
 }
 
-// mostLinesOfWhat limits the part in bold, unless the page has room for all.
-func (x *saying) mostLinesOfWhat() int {
-	if x.translated { // the reader may understand nothing else
-		return mostLinesOfTranslation
+// Route names the author and the addressees.
+func (x *saying) Route() string {
+	if x.to == nil {
+		return string(x.from)
 	}
-	return mostLinesOfItem
+	return string(x.from) + " → " + strings.Join(hotline.Strings(x.to), ", ")
 }
-
-// weight says how much a reader would miss a statement, or the end of its text.
-type weight uint8
-
-const (
-	minor     weight = iota // retracted, an exercise among real cases, or only in our own log
-	ordinary                // the conversation
-	urgent                  // a FLASH in the conversation
-	grave                   // warnings, requests and their outcomes, objections and the like
-	essential               // the warning of the case that the page tells; it is never left out
-)
 
 // decisions are the labels of the coded fields that say what a statement decides.
 var decisions = []string{"verdict", "disposition", "reason", "choice", "confirms", "requests", "outcomes", "state"}
@@ -60,6 +51,7 @@ type act struct {
 	corrects  *casefile.Correction // set for the supplement of a correction
 	corrected bool                 // it stands but for what a correction took back
 	retracted bool
+	answers   hotline.Kind // the kind of the request that it answers, or 0
 }
 
 // actsOf returns the entries of a case that speak for an act. A part whose signatures do not verify
@@ -70,12 +62,12 @@ func (p *page) actsOf(c *view.ReportCase) (list []act) {
 	for _, a := range f.Acts() {
 		acts[a.ID] = a
 	}
-	for _, e := range c.Entries {
+	for _, e := range entriesOf(c) {
 		if x := f.Find(e.ID); f.Current(x) != x {
 			continue // its correction says all of it anew
 		}
 		if a, ok := acts[e.ID]; ok {
-			list = append(list, act{e, a.Correction, f.CorrectedBy(e.ID) != nil, !a.Stands})
+			list = append(list, act{e, a.Correction, f.CorrectedBy(e.ID) != nil, !a.Stands, kindAnswered(f, a.Statement)})
 		} else if f.Find(e.ID) == nil || slices.Contains(p.report.Unproven, e.ID) {
 			list = append(list, act{Entry: e, retracted: e.Retracted})
 		}
@@ -83,12 +75,29 @@ func (p *page) actsOf(c *view.ReportCase) (list []act) {
 	return list
 }
 
-// withOpening adds the statement that names a long case, of which only the end was read.
-func withOpening(c *view.ReportCase, acts []act) []act {
-	if c.Older == 0 || c.Opening == nil || slices.ContainsFunc(acts, func(a act) bool { return a.ID == c.Opening.ID }) {
-		return acts
+func kindAnswered(f *casefile.File, x *casefile.Statement) hotline.Kind {
+	if request := f.Find(x.Re); request != nil && x.Disposition != 0 {
+		return request.Kind
 	}
-	return slices.Insert(acts, 0, act{Entry: c.Opening, retracted: c.Opening.Retracted || c.State == view.CaseRetracted})
+	return 0
+}
+
+// entriesOf returns the statements of a case, the oldest first. Of a long case only the end was
+// read, so it adds the statement that names the case, and what each party said last.
+func entriesOf(c *view.ReportCase) []*view.Entry {
+	list := slices.Clone(c.Entries)
+	for _, e := range append(slices.Clip(c.Last), c.Opening) {
+		if e != nil && !slices.ContainsFunc(list, func(x *view.Entry) bool { return x.ID == e.ID }) {
+			list = append(list, e)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
+	return list
+}
+
+// isLast reports whether a statement is among what the parties of a case said last.
+func isLast(c *view.ReportCase, id hotline.ID) bool {
+	return slices.ContainsFunc(c.Last, func(e *view.Entry) bool { return e.ID == id })
 }
 
 // warningOf returns the statement that a case is about: the first warning that stands, or else the
@@ -106,54 +115,80 @@ func warningOf(acts []act) *view.Entry {
 	return nil
 }
 
-// sayings returns the acts of the report, the oldest first. Bare acknowledgements stand with their
-// statements, and escalations among the missed deadlines.
-func (p *page) sayings() (list []*saying) {
-	var acts []act
-	for _, e := range p.report.Talk {
-		if e.Header.Status != hotline.Test || len(e.ReadBy) == 0 { // or else a test of the line went well
-			acts = append(acts, act{Entry: e, retracted: e.Retracted})
-		}
-	}
-	var warning *view.Entry // of the case that the account tells
+// exchanges returns what was said in each case, and then outside any case.
+func (p *page) exchanges() (list []exchange) {
 	for i := range p.report.Cases {
 		c := &p.report.Cases[i]
-		own := p.actsOf(c)
-		if i == 0 {
-			own = withOpening(c, own)
-			warning = warningOf(own)
+		acts := p.recordedActs(c)
+		for n := range c.Together {
+			acts = append(acts, p.recordedActs(&c.Together[n])...)
 		}
-		acts = append(acts, own...)
+		x := exchange{Sayings: p.sayings(acts)}
+		if p.report.Since != 0 {
+			x.Lead, x.Title = p.number(&c.ID)+p.statusPrefix(c.Status), view.IsolateAddresses(p.title(c))
+		}
+		list = append(list, x)
 	}
+	var talk []act
+	for _, e := range p.report.Talk {
+		if e.Header.Status != hotline.Test || len(e.ReadBy) == 0 { // or else a test of the line went well
+			talk = append(talk, act{Entry: e, retracted: e.Retracted})
+		}
+	}
+	list = append(list, exchange{Lead: p.Text("console.talk"), Sayings: p.sayings(talk)})
+	return slices.DeleteFunc(list, func(x exchange) bool { return x.Sayings == nil })
+}
+
+// recordedActs returns the acts of a case in the report's period. It adds the warning and what each
+// party said last, however old they are.
+func (p *page) recordedActs(c *view.ReportCase) []act {
+	acts := p.actsOf(c)
+	warning := warningOf(acts)
+	return slices.DeleteFunc(acts, func(a act) bool {
+		return a.Time() < p.report.Since && a.Entry != warning && !isLast(c, a.ID)
+	})
+}
+
+// sayings words some acts, the oldest first. Bare acknowledgements stand with their statements, and
+// escalations among the missed deadlines. The same words to several states at once are one saying.
+func (p *page) sayings(acts []act) (list []*saying) {
 	slices.SortStableFunc(acts, func(a, b act) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
+	day := ""
 	for _, a := range acts {
 		k := a.Header.Kind
-		if a.Entry == warning {
-			x := p.saying(a)
-			x.weight = essential
-			list = append(list, x)
-		} else if a.Time() >= p.report.Since && k != hotline.KindEscalation &&
-			(k != hotline.KindAcknowledgement || view.TextOf(a.Body) != "") {
-			list = append(list, p.saying(a))
+		if k == hotline.KindEscalation || k == hotline.KindAcknowledgement && view.TextOf(a.Body) == "" {
+			continue
 		}
+		x := p.saying(a)
+		if n := slices.IndexFunc(list, x.isCopyOf); n >= 0 {
+			list[n].to = slices.Concat(list[n].to, x.to)
+			list[n].Read = append(list[n].Read, x.Read...)
+			continue
+		}
+		if own := minute(x.at)[:10]; own != day {
+			x.Day, day = own, own
+		}
+		list = append(list, x)
 	}
 	return list
+}
+
+// isCopyOf reports whether x says to further states what another saying has said at the same time.
+func (x *saying) isCopyOf(other *saying) bool {
+	isAddressed := func(to hotline.Party) bool { return slices.Contains(other.to, to) }
+	return x.from == other.from && x.issued == other.issued && x.What == other.What && x.Words == other.Words &&
+		!slices.ContainsFunc(x.to, isAddressed)
 }
 
 func (p *page) saying(a act) *saying {
 	e, corrects, corrected, retracted := a.Entry, a.corrects, a.corrected, a.retracted
 	h := &e.Header
-	x := &saying{from: h.From, to: h.To, at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From),
-		Retracted: retracted, weight: p.weigh(e)}
-	x.told = casefile.IsAlert(h.Kind) || len(h.Requests)+len(h.Outcomes) > 0
-	if n := len(h.To); n > 2 {
-		x.Route += "→" + string(h.To[0]) + "…"
-	} else if n > 0 {
-		x.Route += "→" + view.JoinParties(h.To)
-	}
+	x := &saying{from: h.From, to: h.To, at: e.Time(), issued: h.Issued, Time: minute(e.Time())[11:], Retracted: retracted}
 	what := []string{p.kindName(h.Kind)}
 	if corrects != nil {
 		what[0] = p.Text("timeline.correction")
+	} else if a.answers == hotline.KindConsult { // or it would pass for the reply to an inquiry
+		what = append(what, p.KindName(a.answers))
 	}
 	if what[0] = codebook.Sentence(what[0]); h.Precedence == hotline.Flash && h.Kind.Rules().OpensAck {
 		what = append(what, p.Precedence(h.Precedence))
@@ -170,40 +205,34 @@ func (p *page) saying(a act) *saying {
 	if q, ok := e.Body.(*hotline.Inquiry); ok {
 		text = strings.Join(q.Questions, "\n")
 	}
-	stock := prose.RepeatsCodes(h, text, language) || p.terse && prose.IsStock(text, language)
+	stock := prose.RepeatsCodes(h, text, language)
 	for _, row := range p.Fields().AddSaid(h, e.Body).Rows {
 		if slices.Contains(decisions, row.Label) && (corrects == nil || row.Label == "requests") {
 			what = append(what, strings.NewReplacer(".\n", ". ", "\n", "; ").Replace(row.Value))
 		} else if row.Label == "proposed" {
 			what = append(what, row.Name+" "+row.Value)
 		} else if row.Label == "translation" && !stock {
-			what = append(what, "("+row.Name+": "+strings.ReplaceAll(row.Value, "\n", " ")+")")
-			x.translated = true
+			x.Translation = view.IsolateAddresses(row.Name + ": " + strings.ReplaceAll(row.Value, "\n", " "))
 		}
 	}
 	if what = append(what, p.replyDetails(e.Body)...); corrects != nil {
-		if what = append(what, prose.Correction(p.Book, corrects)...); x.weight > minor {
-			x.weight = grave
-		}
+		what = append(what, prose.Correction(p.Book, corrects)...)
 	}
 	if x.Words = view.TextOf(e.Body); e.Body == nil {
 		what = append(what, p.Text("console.talk-unreadable"))
 	} else if stock {
 		x.Words = ""
 	} else if x.Words == "" {
-		x.Words = codebook.WithoutIsolates(p.FirstWords(e.Body))
+		x.Words = cmp.Or(view.TitleOf(e.Body), codebook.WithoutIsolates(p.FirstWords(e.Body)))
 	}
-	x.What = p.number(e.InCase()) + p.statusPrefix(h.Status) + join(what...)
-	x.Words = strings.Join(strings.Fields(view.OneLine(x.Words)), " ")
-	for _, ack := range e.ReadBy[:min(len(e.ReadBy), 2)] {
+	x.What = view.IsolateAddresses(p.statusPrefix(h.Status) + join(what...))
+	x.Words = quote(x.Words)
+	for _, ack := range e.ReadBy {
 		at := minute(ack.Time())
 		if at[:10] == minute(x.at)[:10] {
 			at = at[11:]
 		}
 		x.Read = append(x.Read, string(ack.Header.From)+" "+at)
-	}
-	if len(e.ReadBy) > 2 {
-		x.Read[1] += "…"
 	}
 	return x
 }
@@ -225,18 +254,4 @@ func (p *page) replyDetails(b hotline.Body) (list []string) {
 		list = append(list, p.Fact("ground", int(r.Ground)))
 	}
 	return list
-}
-
-func (p *page) weigh(e *view.Entry) weight {
-	warns := casefile.IsAlert(e.Header.Kind) // even a retracted warning has been acted on
-	switch h := &e.Header; {
-	case e.Retracted && !warns || p.statusPrefix(h.Status) != "" || !h.Kind.Rules().Delivered:
-		return minor
-	case warns || len(h.Requests)+len(h.Outcomes) > 0 || slices.Contains([]hotline.Kind{hotline.KindDispute, hotline.KindConsult,
-		hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}, h.Kind):
-		return grave
-	case h.Precedence == hotline.Flash && h.Kind.Rules().OpensAck:
-		return urgent
-	}
-	return ordinary
 }

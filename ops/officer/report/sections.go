@@ -15,28 +15,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// section is a heading with a list.
+// section is a heading with a list, or with the table of attacks.
 type section struct {
 	ID, Heading string
 	Account     []paragraph // above the lines
-	Lines       []*line
-	most        int // lines that the section gets before the statements have theirs
+	Lines       []line
+	Attacks     *attackTable
 }
 
-// shown counts the lines that have got room on the page.
-func (s *section) shown() (n int) {
-	for _, l := range s.Lines {
-		n += min(l.rows, 1)
-	}
-	return n
-}
-
-// spare returns the shown lines that a full page may take away.
-func (s *section) spare() []*line {
-	return slices.DeleteFunc(slices.Clone(s.Lines), func(l *line) bool { return l.rows == 0 || l.stays })
-}
-
-func (s *section) isEmpty() bool { return s.Account == nil && s.shown() == 0 }
+func (s *section) isEmpty() bool { return s.Account == nil && s.Lines == nil && s.Attacks == nil }
 
 // paragraph is some sentences, of which the first are in bold.
 type paragraph struct{ Lead, Text string }
@@ -47,90 +34,143 @@ type line struct {
 	Lead  string // in bold
 	Text  string
 	Words string // another party's or a colleague's own
-	Grave bool
-
-	routine bool // a deadline that can wait, which is the first thing that a full page leaves out
-	stays   bool // the reader must see it, so it leaves the page only with its case
-	passage
+	// Translation is that of Words, if the desk can make one.
+	Translation string
+	Grave       bool
 }
 
-func (l *line) lead() string { return l.Lead + " · " + l.Text }
-
-// addSections lays out all but the timeline and the statements. A section without content is left
-// out, except that the page says when nothing is to be decided.
-func (p *page) addSections() {
+// brief lays out the sections of the brief. One without content is left out, except that the page
+// says when nothing is to be decided.
+func (p *page) brief() []*section {
 	r := p.report
-	happened := &section{ID: "happened", Heading: p.Text("report.happened"), most: len(r.Cases) + 5}
-	last := &section{ID: "last", Heading: p.Text("report.last"), most: mostLastWords}
-	marked := &section{ID: "marked", Heading: p.Say("marked"), most: 6}
-	cases := &section{ID: "cases", Heading: p.Text("report.cases"), most: len(r.Cases)}
+	happened := &section{ID: "happened", Heading: p.Text("report.happened")}
+	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)),
+		Lines: append(p.legalLines(), p.taskLines(r.Ours)...)}
+	attacks := &section{ID: "attacks", Heading: p.Text("report.attacks"), Attacks: p.attackTable()}
+	last := &section{ID: "last", Heading: p.Text("report.last")}
+	cases := &section{ID: "cases", Heading: p.Text("report.cases")}
+	marked := &section{ID: "marked", Heading: p.Say("marked")}
+	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs)}
 	for i := range r.Cases {
 		c := &r.Cases[i]
-		if r.Since == 0 {
-			happened.Account, happened.Lines, last.Lines = p.account(c), p.voteLines(c), p.lastLines(c)
-			if lines := p.addressLines(c); lines != nil {
-				p.Addresses = &section{ID: "addresses", Heading: p.Text("report.addresses"), Lines: lines, most: 5}
-			}
-		} else if c.Rows == nil {
-			cases.Lines = append(cases.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
-				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
-				Text: join(p.standing(c), p.incident(c))})
-		}
+		last.Lines = append(last.Lines, p.lastLines(c)...)
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
-	}
-	p.Attacks = p.attackTable()
-	// There is room for one account only. Beside several attacks it would pass for all of them.
-	hasCard := slices.ContainsFunc(r.Cases, func(c view.ReportCase) bool { return cardRows(&c) != nil })
-	several := r.Since != 0 && p.Attacks != nil && (len(p.Attacks.lines()) > 1 || hasCard)
-	if r.Since != 0 && len(r.Cases) > 0 && !several {
-		c := &r.Cases[0]
-		if happened.Account = p.account(c); happened.Account != nil {
-			happened.Account[0].Lead = p.number(&c.ID) + p.statusPrefix(c.Status) + happened.Account[0].Lead
+		if r.Since != 0 && c.Rows == nil {
+			cases.Lines = append(cases.Lines, p.caseLine(c))
 		}
 	}
-	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)),
-		Lines: p.taskLines(r.Ours), most: 8}
-	timed := 0 // a full page cuts the list at its end, and urgent deadlines stay before all else
-	for n, l := range decide.Lines {
-		if l.Time != "" && !l.routine {
-			timed = n + 1
-		}
-	}
-	decide.Lines = slices.Insert(decide.Lines, timed, p.legalLines()...)
+	var order []*section
 	if r.Since == 0 {
-		decide.Lines = append(decide.Lines, p.standingOrders(&r.Cases[0])...)
+		c := &r.Cases[0]
+		happened.Account, happened.Lines = p.account(c), p.voteLines(c)
+		decide.Lines = append(decide.Lines, p.standingOrders(c)...)
+		order = []*section{happened, decide, last, attacks, marked, wait}
+	} else {
+		happened.Account = p.accountOfPeriod(attacks.Attacks)
+		order = []*section{decide, attacks, happened, last, cases, marked, wait}
 	}
-	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs), most: 4}
-	p.Lead = slices.DeleteFunc([]*section{happened, cases, last, decide, wait, marked},
-		func(s *section) bool { return (s != happened || several) && s != decide && s.Lines == nil })
+	if decide.Lines == nil {
+		decide.Lines = p.nothing()
+	}
+	return slices.DeleteFunc(order, (*section).isEmpty)
+}
+
+func (p *page) nothing() []line { return []line{{Text: p.Text("report.nothing")}} }
+
+// accountOfPeriod tells the gravest case of a period. Beside several attacks that account would
+// pass for all of them, so then there is none. table may be nil.
+func (p *page) accountOfPeriod(table *attackTable) []paragraph {
+	cases := p.report.Cases
+	hasCard := slices.ContainsFunc(cases, func(c view.ReportCase) bool { return cardRows(&c) != nil })
+	if len(cases) == 0 || hasCard || table != nil && len(table.lines()) > 1 {
+		return nil
+	}
+	c := &cases[0]
+	account := p.account(c)
+	if account != nil {
+		account[0].Lead = p.number(&c.ID) + p.statusPrefix(c.Status) + account[0].Lead
+	}
+	return account
+}
+
+// appendix returns the sections of the record that follow the statements.
+func (p *page) appendix() (list []*section) {
+	r := p.report
+	if r.Since == 0 {
+		list = append(list, &section{ID: "addresses", Heading: p.Text("report.addresses"), Lines: p.addressLines(&r.Cases[0])})
+	}
 	if r.Notes {
-		p.Record = []*section{{ID: "notes", Heading: p.Text("report.notes"), Lines: p.noteLines(), most: 6}}
-	}
-	for _, s := range slices.Concat(p.Lead, p.Record) {
-		if s.Account == nil && s.Lines == nil {
-			s.Lines, s.most = []*line{{Text: p.Text("report.nothing")}}, 1
+		notes := &section{ID: "notes", Heading: p.Text("report.notes"), Lines: p.noteLines()}
+		if notes.Lines == nil {
+			notes.Lines = p.nothing()
 		}
+		list = append(list, notes)
 	}
+	return slices.DeleteFunc(list, (*section).isEmpty)
 }
 
-const mostLastWords = 4
+// caseLine is the line of a case without an attack, in the report of a period.
+func (p *page) caseLine(c *view.ReportCase) line {
+	return line{Time: minute(c.Opened), Words: shorten(view.IsolateAddresses(p.title(c))),
+		Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
+		Text: join(p.standing(c), p.incident(c))}
+}
 
-// lastLines returns the newest statement that stands of each party, the newest first. It names the
-// addressees of one that only some states of the case have got.
-func (p *page) lastLines(c *view.ReportCase) (lines []*line) {
-	seen := map[hotline.Party]bool{}
-	for _, x := range slices.Backward(p.Said) {
-		if x.weight > minor && !x.Retracted && !seen[x.from] {
-			seen[x.from], x.last = true, len(lines) < mostLastWords
-			lead := p.PartyName(x.from)
-			if x.from == p.report.Party && x.to != nil && len(x.to) < len(c.Parties) {
-				lead = p.Text("console.attack-to", "party", lead, "parties", p.PartyNames(x.to))
-			}
-			lines = append(lines, &line{Time: minute(x.at), Lead: lead, Text: x.What, Words: x.Words, stays: x.last})
+// lastLines returns what each party of a case said last. The parties that refuse something come
+// first, and then those that spoke last. The brief of a period has only the answers that the table
+// of attacks does not tell.
+func (p *page) lastLines(c *view.ReportCase) (lines []line) {
+	var parties []hotline.Party
+	said := map[hotline.Party][]act{}
+	for _, a := range slices.Backward(p.actsOf(c)) {
+		h := &a.Header
+		if !isLast(c, a.ID) || p.report.Since != 0 && !isAnswerBesideAttack(h) {
+			continue
+		}
+		if said[h.From] == nil {
+			parties = append(parties, h.From)
+		}
+		said[h.From] = slices.Insert(said[h.From], 0, a)
+	}
+	var refusing, others []line
+	for _, party := range parties {
+		list := &others
+		if slices.ContainsFunc(said[party], mayRefuse) {
+			list = &refusing
+		}
+		for _, a := range said[party] {
+			*list = append(*list, p.lastLine(c, a))
 		}
 	}
-	return lines
+	return append(refusing, others...)
 }
+
+// lastLine names the addressees of a statement of ours that only some states of the case have got.
+func (p *page) lastLine(c *view.ReportCase, a act) line {
+	x := p.saying(a)
+	lead := p.PartyName(x.from)
+	if x.from == p.report.Party && len(x.to) < len(c.Parties) {
+		lead = p.Text("console.attack-to", "party", lead, "parties", p.PartyNames(x.to))
+	}
+	return line{Time: minute(x.at), Lead: p.number(&c.ID) + lead, Text: x.What, Words: shorten(x.Words),
+		Translation: shorten(x.Translation), Grave: refuses(&a.Header)}
+}
+
+// isAnswerBesideAttack reports whether a statement answers something else than a request to stop.
+func isAnswerBesideAttack(h *hotline.Header) bool {
+	isOnStop := func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop }
+	return h.Disposition.Concludes() && h.Disposition != 0 && h.Re != nil && !slices.ContainsFunc(h.Outcomes, isOnStop)
+}
+
+// refuses reports whether the codes of a statement refuse a request.
+func refuses(h *hotline.Header) bool {
+	isRefused := func(o hotline.Outcome) bool { return o.Result == hotline.ResultRefused }
+	return h.Disposition == hotline.Denied || slices.ContainsFunc(h.Outcomes, isRefused)
+}
+
+// mayRefuse is also true of the answer to a call for consultations, which says yes or no only in
+// its author's words.
+func mayRefuse(a act) bool { return refuses(&a.Header) || a.answers == hotline.KindConsult }
 
 func (p *page) title(c *view.ReportCase) string {
 	if c.Opening == nil {
@@ -139,26 +179,21 @@ func (p *page) title(c *view.ReportCase) string {
 	return p.CaseTitle(&c.Opening.Header, c.Opening.Body, p.report.Party)
 }
 
-// incident names the event of a case by its newest coded facts, or returns "". A page that is down
-// to its smallest type names only the sectors.
+// incident names the event of a case by its newest coded facts, or returns "".
 func (p *page) incident(c *view.ReportCase) string {
 	if c.File == nil {
 		return ""
 	}
 	facts := p.newestFacts(c.File)
 	sectors := p.List(p.TranslateCodes("sector", facts.Sectors))
-	if p.Points == recordSize {
-		return sectors
-	}
 	return join(p.event(facts), sectors)
 }
 
 // legalLines returns a line for each state that will stop an attack on us only on a legal request.
-func (p *page) legalLines() (lines []*line) {
+func (p *page) legalLines() (lines []line) {
 	legal := codeOf("ground", "needs-legal-request")
 	for i := range p.report.Cases {
 		c := &p.report.Cases[i]
-		earlier := len(lines)
 		var attacks []casefile.Attack
 		for _, x := range casesOf(c) {
 			attacks = append(attacks, x.Attacks...)
@@ -175,9 +210,7 @@ func (p *page) legalLines() (lines []*line) {
 			case isPassedBack || w.OnTrail:
 				text = p.Text("report.decide-legal-on-trail", "party", p.PartyName(a.Other))
 			}
-			prefix := p.statusPrefix(c.Status)
-			lines = append(lines, &line{routine: prefix != "", stays: prefix == "" && len(lines)-earlier < mostRequests,
-				Lead: p.number(&c.ID) + prefix + text})
+			lines = append(lines, line{Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + text})
 		}
 	}
 	return lines
@@ -227,30 +260,29 @@ func (p *page) owner(c *view.ReportCase) string {
 
 // standingOrders returns what we must do in a case although no task says so: defend against an
 // attack of which we were warned, and see a request through that we have passed on.
-func (p *page) standingOrders(c *view.ReportCase) (lines []*line) {
+func (p *page) standingOrders(c *view.ReportCase) (lines []line) {
 	if slices.ContainsFunc(c.Attacks, func(a casefile.Attack) bool {
 		return a.Victim == p.report.Party && a.GoesOn() && c.File.Alert(a.Other, a.Victim) != nil
 	}) {
-		lines = append(lines, &line{Text: p.Text("console.step-act", "label", p.Label), routine: true})
+		lines = append(lines, line{Text: p.Text("console.step-act", "label", p.Label)})
 	}
 	if c.Move.Do == "stop" && p.passedOn(c) != "" && !slices.Contains(c.Movers, p.report.Party) {
-		lines = append(lines, &line{Text: p.Text("report.pass-back", "parties", p.PartyNames(c.Movers))})
+		lines = append(lines, line{Text: p.Text("report.pass-back", "parties", p.PartyNames(c.Movers))})
 	}
 	return lines
 }
 
 // noteLines returns the notes of the period, the newest first.
-func (p *page) noteLines() (lines []*line) {
+func (p *page) noteLines() (lines []line) {
 	for _, c := range p.report.Cases {
-		p.left.lines += c.Notebook.Count - len(c.Notebook.Notes)
 		for _, n := range slices.Backward(c.Notebook.Notes) {
 			if n.At >= p.report.Since {
-				lines = append(lines, &line{Time: minute(n.At), Lead: p.number(&c.ID) + p.Isolate(view.OneLine(n.By)),
-					Text: strings.Join(p.NoteRemarks(&n), " "), Words: strings.Join(strings.Fields(view.OneLine(n.Text)), " ")})
+				lines = append(lines, line{Time: minute(n.At), Lead: p.number(&c.ID) + p.Isolate(view.OneLine(n.By)),
+					Text: strings.Join(p.NoteRemarks(&n), " "), Words: quote(n.Text)})
 			}
 		}
 	}
-	slices.SortStableFunc(lines, func(a, b *line) int { return cmp.Compare(b.Time, a.Time) })
+	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(b.Time, a.Time) })
 	return lines
 }
 
@@ -268,45 +300,60 @@ func join(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 }
 
-// addressLines gives the sources and the targets of one case.
-func (p *page) addressLines(c *view.ReportCase) (lines []*line) {
+// addressLines gives the sources and the targets of one case. It counts the sources of a flood.
+func (p *page) addressLines(c *view.ReportCase) (lines []line) {
+	lines = p.floodLines(c)
+	isFlood := lines != nil
 	shown := map[string]bool{"": true} // a source that stands in one row is not retracted by another
 	var targets []string
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
-		byMark := map[string]*line{}
+		byMark := map[string]int{}
 		for _, l := range c.Addresses {
 			if l.State == indicators.Added && l.Row.Target != "" && !slices.Contains(targets, l.Row.Target) {
 				targets = append(targets, l.Row.Target)
 			}
 			value, mark := cmp.Or(view.OneLine(l.Indicator+l.Network), l.Row.Source), p.ListingMark(&l)
+			n, hasLine := byMark[mark]
 			switch {
-			case l.State != state || shown[value]:
+			case l.State != state || shown[value] || isFlood && l.Row.Source != "":
 				continue
-			case byMark[mark] == nil:
-				byMark[mark] = &line{Lead: codebook.Sentence(p.Book.Label("indicators")), Text: mark, Words: value}
-				lines = append(lines, byMark[mark])
+			case hasLine:
+				lines[n].Words += ", " + value
 			default:
-				byMark[mark].Words += ", " + value
+				byMark[mark] = len(lines)
+				lines = append(lines, line{Lead: codebook.Sentence(p.Book.Label("indicators")), Text: mark, Words: value})
 			}
 			shown[value] = true
 		}
 	}
 	if targets != nil {
-		lines = append(lines, &line{Lead: codebook.Sentence(p.Say("row-target")), Words: strings.Join(targets, ", ")})
+		lines = append(lines, line{Lead: codebook.Sentence(p.Say("row-target")), Words: strings.Join(targets, ", ")})
 	}
 	return lines
 }
 
-func (p *page) voteLines(c *view.ReportCase) (lines []*line) {
+// floodLines counts the sources of each statement that has only a sample of them. The counts are
+// not added up, because a later round may repeat a source.
+func (p *page) floodLines(c *view.ReportCase) (lines []line) {
+	for _, a := range p.actsOf(c) {
+		if t := view.TrafficOf(a.Body); t.Omitted > 0 && !a.retracted {
+			count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
+			lines = append(lines, line{Time: minute(a.Time()), Lead: codebook.Sentence(p.Say("row-source")), Text: p.Isolate("×" + count)})
+		}
+	}
+	return lines
+}
+
+func (p *page) voteLines(c *view.ReportCase) (lines []line) {
 	for _, q := range c.Questions {
-		lines = append(lines, &line{Time: minute(q.Count.Closes), Lead: p.Text("console.case-count"), Text: p.VoteSummary(q.Count)})
+		lines = append(lines, line{Time: minute(q.Count.Closes), Lead: p.Text("console.case-count"), Text: p.VoteSummary(q.Count)})
 	}
 	return lines
 }
 
 // markLines says what is disputed or late in a case. The ledger adds what it knows of our own
 // missed deadlines: when the duty was done, and why it was late.
-func (p *page) markLines(c *view.ReportCase) (lines []*line) {
+func (p *page) markLines(c *view.ReportCase) (lines []line) {
 	var late []desk.LateView
 	if c.Latest != nil {
 		late = c.Latest.Late
@@ -318,7 +365,7 @@ func (p *page) markLines(c *view.ReportCase) (lines []*line) {
 		marks = append(marks, x.Marks...)
 	}
 	for _, m := range marks {
-		l := &line{Time: minute(m.Time), Lead: prefix + p.Mark(m), Grave: true}
+		l := line{Time: minute(m.Time), Lead: prefix + p.Mark(m), Grave: true}
 		if i := slices.IndexFunc(c.Entries, func(e *view.Entry) bool { return e.ID == m.About }); i >= 0 {
 			e := c.Entries[i]
 			l.Text = p.Text("report.objects", "time", minute(e.Time()), "subject",
@@ -332,7 +379,7 @@ func (p *page) markLines(c *view.ReportCase) (lines []*line) {
 	}
 	for i := range late {
 		if !explained[i] {
-			lines = append(lines, &line{Time: minute(late[i].Due), Lead: prefix + p.Say("overdue"), Grave: true,
+			lines = append(lines, line{Time: minute(late[i].Due), Lead: prefix + p.Say("overdue"), Grave: true,
 				Text: join(string(late[i].Peer), p.lateness(&late[i]))})
 		}
 	}
@@ -352,15 +399,14 @@ func (p *page) lateness(l *desk.LateView) string {
 
 // taskLines returns a line for each task. Equal tasks of one case share a line, with the earliest
 // deadline.
-func (p *page) taskLines(tasks []view.Task) (lines []*line) {
+func (p *page) taskLines(tasks []view.Task) (lines []line) {
 	type key struct {
 		name string
 		in   hotline.CaseID
 	}
 	first, count := map[key]*view.Task{}, map[key]uint64{}
 	var order []key
-	// A full page cuts the list at its end.
-	for _, t := range slices.SortedStableFunc(slices.Values(tasks), func(a, b view.Task) int { return p.rank(&a) - p.rank(&b) }) {
+	for _, t := range tasks {
 		if t.Action == view.Release {
 			t.Action = 0 // the reader need not be the officer who signs
 		}
@@ -379,56 +425,22 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 	}
 	for _, k := range order {
 		t := first[k]
-		l := &line{Lead: p.number(t.Case) + k.name, Text: p.Advice(&t.Item)}
+		l := line{Lead: p.number(t.Case) + k.name, Text: p.Advice(&t.Item)}
 		if count[k] > 1 {
 			l.Lead += " " + p.Isolate("×"+strconv.FormatUint(count[k], 10))
 		}
 		if t.Deadline != 0 {
 			l.Time, l.Grave = minute(t.Deadline), t.Deadline < p.report.Made
 		}
-		l.routine = p.isRoutine(t)
-		l.stays = p.isLateFlashWithoutCase(t) && len(lines) < mostParties
 		if l.Grave {
 			l.Text = join(p.Say("overdue"), l.Text)
 		}
 		if t.Header != nil && p.number(t.Case) == "" {
-			l.Words = p.CaseTitle(t.Header, t.Body, p.report.Party)
+			l.Words = shorten(view.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
 		}
 		lines = append(lines, l)
 	}
 	return lines
-}
-
-// isRoutine reports whether a task is practice among real cases, or has a deadline that has not
-// passed and is of the lowest urgency, like those of the reports. So is waiting, within its term,
-// for the receipt, the acknowledgement or the reply to anything but a FLASH.
-func (p *page) isRoutine(t *view.Task) bool {
-	waits := slices.Contains([]hotline.Duty{hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyAwaitReply}, t.Class) &&
-		t.Precedence != hotline.Flash
-	return p.statusPrefix(t.Status) != "" ||
-		t.Class != 0 && !t.Stop && t.Deadline >= p.report.Made && (waits || t.Urgency().Precedence == hotline.Routine)
-}
-
-// isLateFlashWithoutCase reports whether a task is overdue and of the highest urgency, and no row
-// of a case would tell of it if a full page left it out.
-func (p *page) isLateFlashWithoutCase(t *view.Task) bool {
-	return t.Case == nil && t.Status == hotline.Actual && t.Precedence == hotline.Flash &&
-		t.Deadline != 0 && t.Deadline < p.report.Made
-}
-
-// rank puts first what is urgent and overdue, and last what is only practice.
-func (p *page) rank(t *view.Task) int {
-	switch {
-	case p.statusPrefix(t.Status) != "":
-		return 3
-	case p.isRoutine(t):
-		return 2
-	case p.isLateFlashWithoutCase(t):
-		return -1
-	case t.Urgency().IsUrgent() && t.Deadline != 0 && t.Deadline < p.report.Made:
-		return 0
-	}
-	return 1
 }
 
 // graveKind names the statement that waits for an acknowledgement if it is grave, so that a call
@@ -436,10 +448,16 @@ func (p *page) rank(t *view.Task) int {
 func (p *page) graveKind(t *view.Task) string {
 	for _, c := range p.report.Cases {
 		for _, e := range c.Entries {
-			if e.ID == t.Subject && t.Class == hotline.DutyAcknowledge && t.Count == 1 && p.weigh(e) == grave {
+			if e.ID == t.Subject && t.Class == hotline.DutyAcknowledge && t.Count == 1 && isGrave(&e.Header) {
 				return p.KindName(e.Header.Kind)
 			}
 		}
 	}
 	return ""
+}
+
+// isGrave reports whether a statement is more than a part of the conversation.
+func isGrave(h *hotline.Header) bool {
+	graveKinds := []hotline.Kind{hotline.KindDispute, hotline.KindConsult, hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}
+	return casefile.IsAlert(h.Kind) || len(h.Requests)+len(h.Outcomes) > 0 || slices.Contains(graveKinds, h.Kind)
 }

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 )
 
-// Report is what a printed page says about one case, or about a period of the watch.
+// Report is what a printed report says about one case, or about a period of the watch.
 type Report struct {
 	Party   hotline.Party
 	Officer string
@@ -53,12 +53,17 @@ type ReportCase struct {
 	Opening *Entry // the statement that gives the case its title; nil if it cannot be read
 	// Further is the case in which we have passed on a request of this one, or nil.
 	Further *casefile.File
-	// Rank is the place of the case in the order of importance. A full sheet drops the highest
-	// first.
+	// Rank is the place of the case in the order of importance, from 0.
 	Rank int
 	// Rows holds its attacks, ended ones too. The report of one case has only those that go on.
 	// In that of a period, the case of a card's first row stands for all cases of the card.
 	Rows []Attack
+	// Last holds each party's last answers, and what it has said since. In a long case, some of
+	// them may be older than Entries.
+	Last []*Entry
+	// Together holds the other cases of the card that the case stands for. They have only their
+	// summary, their Entries and Last.
+	Together []ReportCase
 }
 
 // CaseTitle returns the title of the case whose subject is a statement. reader is the officer's

@@ -17,12 +17,10 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Limits on what the report of a period fetches. One page holds less than this.
+// Limits on what the report of a period fetches.
 const (
 	maxReportWeighed = 64 // cases whose importance is found out
 	maxReportCases   = 24
-	usualReportCases = 8 // only real cases of more than ordinary importance go beyond this
-	maxReportRows    = 3 // of the attacks in the report of one case
 	maxReportTalk    = 40
 	maxReportListed  = 20 * hotline.MaxDeskInbox
 )
@@ -45,12 +43,8 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 	}
 	c := r.Cases[0].Case
 	for _, a := range c.AttackRows {
-		switch own := &r.Cases[0]; {
-		case !a.First.GoesOn():
-		case len(own.Rows) == maxReportRows:
-			r.MoreAttacks++
-		default:
-			own.Rows = append(own.Rows, a)
+		if a.First.GoesOn() {
+			r.Cases[0].Rows = append(r.Cases[0].Rows, a)
 		}
 	}
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
@@ -185,7 +179,7 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 			continue
 		}
 		n := len(r.Cases)
-		if n >= maxReportCases || n >= usualReportCases && (c.gravity == 0 || c.Status != hotline.Actual) {
+		if n == maxReportCases {
 			r.LeaveOut(c.rows)
 			continue
 		}
@@ -198,13 +192,30 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 		}
 		for _, past := range read {
 			if past.ID != c.ID && slices.Contains(c.standsFor, past.ID) {
-				r.MoreStatements += len(slices.DeleteFunc(slices.Clone(past.Entries), func(e *history.Entry) bool {
-					return e.Time < r.Since || !e.Kind.Rules().OpensAck
-				}))
+				if err := s.addCaseOfCard(ctx, r, &r.Cases[n], past); err != nil {
+					return err
+				}
 			}
 		}
 	}
 	return nil
+}
+
+// addCaseOfCard adds to a case of a report another case of its card. That one has been read for its
+// row, and is not fetched again.
+func (s *Reporter) addCaseOfCard(ctx context.Context, r *view.Report, to *view.ReportCase, past *history.Case) error {
+	c := &view.Case{CaseSummary: summarize(past.File, profile.Viewpoint(&s.Profile), nil)}
+	for _, e := range past.Entries {
+		if e.Statement != nil {
+			c.Entries = append(c.Entries, viewEntry(past, e))
+		} else if e.Time >= r.Since && e.Kind.Rules().OpensAck {
+			r.MoreStatements++
+		}
+	}
+	linkRepliesAndAcks(c.Entries)
+	last, err := s.readLastSaid(ctx, r, c)
+	to.Together = append(to.Together, view.ReportCase{Case: c, Last: last})
+	return err
 }
 
 // weighedCase is a case with the rows of its attacks.
@@ -215,9 +226,8 @@ type weighedCase struct {
 	standsFor []hotline.CaseID // itself, and the other cases of its card
 }
 
-// weighCases returns some cases in the one order by which a report chooses them, and by which a
-// full sheet keeps them. It drops one that a card tells, and one that the row of another tells
-// unless it is disputed or late.
+// weighCases returns some cases in the order by which a report chooses them. It drops one that a
+// card tells, and one that the row of another tells unless it is disputed or late.
 func (s *Reporter) weighCases(read []*history.Case, rows []view.Attack, status *desk.StatusView) (list []weighedCase) {
 	v, owed, folded := profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), view.FoldCards(rows)
 	for _, past := range read {
@@ -290,6 +300,9 @@ func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Ind
 	} else if !failure.IsSingleStatementError(err) {
 		return err
 	}
+	if x.Last, err = s.readLastSaid(ctx, r, c); err != nil {
+		return err
+	}
 	if len(c.Entries) > 0 && c.Entries[0].Time() >= r.Since {
 		r.MoreStatements += c.Older
 	}
@@ -336,7 +349,10 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, a *view.Age
 	}
 	entries := slices.Clone(r.Talk)
 	for _, c := range r.Cases {
-		entries = append(append(entries, c.Entries...), c.Opening, c.Seen)
+		entries = slices.Concat(entries, c.Entries, c.Last, []*view.Entry{c.Opening, c.Seen})
+		for _, other := range c.Together {
+			entries = slices.Concat(entries, other.Entries, other.Last)
+		}
 		r.TLP = hotline.StrictestTLP(r.TLP, c.TLP)
 		for _, l := range c.Addresses {
 			r.TLP = hotline.StrictestTLP(r.TLP, l.TLP)

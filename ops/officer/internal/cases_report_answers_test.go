@@ -1,0 +1,256 @@
+package internal_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/report"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/quick"
+)
+
+var elevenStates = []hotline.Party{"XB", "XC", "XD", "XE", "XF", "XG", "XH", "XI", "XJ", "XK", "XL"}
+
+// newTwelveParties returns a function that makes desks of XA in a convention with elevenStates.
+func newTwelveParties(t *testing.T) func(*testing.T) *memoryDesk {
+	parties, documents := map[hotline.Party]*hotlinetest.Party{}, new(ceremony.Documents)
+	var all []*hotlinetest.Party
+	for _, code := range append([]hotline.Party{"XA"}, elevenStates...) {
+		parties[code] = hotlinetest.NewParty(code, "memory")
+		all = append(all, parties[code])
+	}
+	add := func(raw []byte) {
+		if err := documents.Add(raw); err != nil {
+			t.Fatal(err)
+		}
+	}
+	add(desktest.Convene(hotline.Suite3, all...).Raw)
+	for _, p := range all {
+		add(p.Directory(1).Raw)
+	}
+	return func(t *testing.T) *memoryDesk {
+		d := newMemoryDesk(t)
+		d.parties, d.session.Documents = parties, documents
+		return d
+	}
+}
+
+// parts returns the English brief and record of a report, without their markup.
+func (d *memoryDesk) parts(r *view.Report, err error) (brief, record string) {
+	d.Helper()
+	d.must(err)
+	var page strings.Builder
+	d.must(report.Write(&page, r, inEnglish().Book))
+	_, main, _ := strings.Cut(page.String(), "<main>")
+	brief, record, _ = strings.Cut(main, `id="record"`)
+	plain := func(s string) string {
+		return codebook.WithoutIsolates(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(s, ""))
+	}
+	return plain(brief), plain(record)
+}
+
+func (d *memoryDesk) greet(from hotline.Party, in *hotline.Statement, text string) {
+	d.say(from, "XA", hotline.KindText, &hotline.Note{Text: text}, inCaseOf(in))
+}
+
+// answerBody gives a refusal the ground that it needs.
+func answerBody(text string, result hotline.Result) hotline.Body {
+	if result == hotline.ResultRefused {
+		return &hotline.Reply{Text: text, Ground: 1}
+	}
+	return &hotline.Words{Text: text}
+}
+
+func (d *memoryDesk) retract(st *hotline.Statement) {
+	d.say(st.Header.From, st.Header.To[0], hotline.KindRetract, &hotline.Words{Text: "Wrong."}, inCaseOf(st),
+		hotlinetest.Re(st.ID), hotlinetest.Reason("mistaken"))
+}
+
+// randomCase is a case in which XA asks some states, with the test's own notes of what they said.
+// Each text begins with a mark of the case, and is longer than the brief quotes.
+type randomCase struct {
+	*memoryDesk
+	random  *rand.Rand
+	name    string
+	opening *hotline.Statement
+	states  []hotline.Party
+	written []string
+	// answers holds the texts of the answers that stand, by state and request, the newest last.
+	answers map[string][]string
+}
+
+func (c *randomCase) newText() string {
+	text := fmt.Sprintf("%s-%d begins. %sAnd %[1]s-%[2]d ends.", c.name, len(c.written), strings.Repeat("So it is. ", 25))
+	c.written = append(c.written, text)
+	return text
+}
+
+func openRandomCase(d *memoryDesk, random *rand.Rand, name string) *randomCase {
+	c := &randomCase{memoryDesk: d, random: random, name: name, states: elevenStates[:1+random.IntN(len(elevenStates))],
+		answers: map[string][]string{}}
+	c.opening = d.say("XA", "XB", hotline.KindInquiry, &hotline.Inquiry{Questions: []string{c.newText()}}, toStop,
+		hotlinetest.To(c.states...))
+	return c
+}
+
+// step lets one state greet, or asks it something and lets it answer. It may retract that answer.
+func (c *randomCase) step() {
+	state := c.states[c.random.IntN(len(c.states))]
+	var request *hotline.Statement
+	var result hotline.Result
+	kind, answer := hotline.KindReply, hotlinetest.Disposes(hotline.Conclusive)
+	switch c.random.IntN(5) {
+	case 0:
+		request = c.say("XA", state, hotline.KindInquiry, &hotline.Inquiry{Questions: []string{c.newText()}}, toStop, inCaseOf(c.opening))
+		results := []hotline.Result{hotline.ResultDone, hotline.ResultRefused, hotline.ResultNotFound}
+		result = results[c.random.IntN(len(results))]
+		answer = answering(request, result)
+	case 1:
+		request = c.say("XA", state, hotline.KindConsult, &hotline.Consult{Subject: c.newText()}, inCaseOf(c.opening))
+	case 2:
+		request = c.say("XA", state, hotline.KindAssistanceRequest, &hotline.AssistanceRequest{Forms: []uint16{1}, Text: c.newText()},
+			inCaseOf(c.opening))
+		kind, answer = hotline.KindAssistanceResponse, hotlinetest.Disposes(hotline.Denied)
+	default:
+		c.greet(state, c.opening, c.newText())
+		return
+	}
+	text := c.newText()
+	st := c.say(state, "XA", kind, answerBody(text, result), inCaseOf(request), hotlinetest.Re(request.ID), answer)
+	if c.random.IntN(6) == 0 {
+		c.retract(st)
+		return
+	}
+	topic := string(state) + request.Header.Kind.String()
+	c.answers[topic] = append(c.answers[topic], text)
+}
+
+func (c *randomCase) lastAnswers() (texts []string) {
+	for _, list := range c.answers {
+		texts = append(texts, list[len(list)-1])
+	}
+	slices.Sort(texts)
+	return texts
+}
+
+func (d *memoryDesk) wantAll(part, text string, wanted ...string) {
+	d.Helper()
+	for _, want := range wanted {
+		if !strings.Contains(text, want) {
+			d.Fatalf("%s lacks %q:\n%s", part, want, text)
+		}
+	}
+}
+
+// Promise: however many parties speak, the brief of a case has each party's last answers, also
+// behind a later greeting. Its record has every text uncut, and neither has anything of another
+// case. The record of a period has the last answers of each case, even those from before it began.
+func TestReportHasEveryLastAnswer(t *testing.T) {
+	quick.Omit(t, "it signs about a thousand statements")
+	newDesk := newTwelveParties(t)
+	for seed := range uint64(12) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			d, random := newDesk(t), rand.New(rand.NewPCG(seed, 0))
+			cases := []*randomCase{openRandomCase(d, random, "Alder"), openRandomCase(d, random, "Birch")}
+			for range 10 + random.IntN(60) {
+				cases[random.IntN(len(cases))].step()
+			}
+			since := d.now + 1
+			for _, c := range cases {
+				c.greet(c.states[0], c.opening, c.newText())
+			}
+			_, ofPeriod := d.parts(d.session.Reader().PeriodReport(t.Context(), since, false))
+			for n, c := range cases {
+				brief, record := d.parts(d.session.Reader().CaseReport(t.Context(), *c.opening.InCase(), false))
+				for _, text := range c.lastAnswers() {
+					d.wantAll("the brief", brief, text[:strings.Index(text, ".")])
+				}
+				d.wantAll("the record", record, c.written...)
+				d.wantAll("the record of the period", ofPeriod, c.lastAnswers()...)
+				if other := cases[1-n].name; strings.Contains(brief+record, other) {
+					t.Errorf("the report of %s tells of %s:\n%s%s", c.name, other, brief, record)
+				}
+				if strings.Contains(brief, " ends.") {
+					t.Errorf("the brief has a whole long text:\n%s", brief)
+				}
+			}
+		})
+	}
+}
+
+// Promise: a refusal stays in the brief, under its own label, when more messages have followed it
+// than a desk reads. The brief says that it lacks some.
+func TestRefusalOutlastsTheLimitOnReading(t *testing.T) {
+	quick.Omit(t, "it signs 200 statements")
+	d := newMemoryDesk(t)
+	request := d.ask("XA", "XB", firstSource)
+	call := d.say("XA", "XB", hotline.KindConsult, &hotline.Consult{Subject: "Let us meet."}, inCaseOf(request))
+	d.say("XB", "XA", hotline.KindReply, &hotline.Words{Text: "We will not meet."}, inCaseOf(call), hotlinetest.Re(call.ID),
+		hotlinetest.Disposes(hotline.Conclusive), withLabel(hotline.TLPRed))
+	for range 200 {
+		d.greet("XB", request, "Good morning.")
+	}
+	r, err := d.session.Reader().CaseReport(t.Context(), *request.InCase(), false)
+	brief, record := d.parts(r, err)
+	d.wantAll("the brief", brief, "TLP:RED", "We will not meet.", inEnglish().Text("report.left-out"))
+	d.wantAll("the record", record, "TLP:RED", "We will not meet.")
+}
+
+// Promise: after a flood has ended, the report of the night still has each state's answer, under
+// the strictest label of them. It prints our request to all of them once.
+func TestEndedFloodKeepsItsAnswers(t *testing.T) {
+	d := newMemoryDesk(t)
+	flood := d.askTogether("XB", "XC")
+	results := []hotline.Result{hotline.ResultRefused, hotline.ResultDone}
+	for n, request := range flood {
+		state := request.Header.To[0]
+		d.say(state, "XA", hotline.KindReply, answerBody("The answer of "+string(state), results[n]), answering(request, results[n]))
+		d.tell(request, hotline.TrafficEnded)
+		d.greet(state, request, "Good morning.")
+	}
+	d.say("XB", "XA", hotline.KindText, &hotline.Note{Text: "A secret."}, inCaseOf(flood[0]), withLabel(hotline.TLPRed))
+	d.greet("XC", flood[1], "Good night.")
+	brief, record := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	d.wantAll("the brief", brief, "TLP:RED", inEnglish().Text("console.word-declined"), inEnglish().Text("console.word-stopped"))
+	d.wantAll("the record", record, "The answer of XB", "The answer of XC", "A secret.")
+	if n := strings.Count(record, "Can you stop it?"); n != 1 {
+		t.Errorf("the record has our request %d times:\n%s", n, record)
+	}
+}
+
+// Promise: a state that has answered does not look silent once we have corrected our request.
+func TestAnswerOutlastsACorrectedRequest(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XA", "XB", firstSource, secondSource)
+	d.say("XB", "XA", hotline.KindReply, &hotline.Words{Text: "One is innocent."}, inCaseOf(request), hotlinetest.Re(request.ID),
+		hotlinetest.Disposes(hotline.Interim))
+	again := d.say("XA", "XB", hotline.KindInquiry, inquiryAbout(firstSource), toStop, inCaseOf(request))
+	d.say("XA", "XB", hotline.KindRetract, &hotline.Words{Text: "Wrong."}, inCaseOf(request), hotlinetest.Re(request.ID),
+		hotlinetest.Reason("mistaken"), func(h *hotline.Header) { h.Issued = again.Header.Issued })
+	brief, _ := d.parts(d.session.Reader().CaseReport(t.Context(), *request.InCase(), false))
+	d.wantAll("the brief of the case", brief, "One is innocent.")
+	brief, _ = d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	d.wantAll("the brief of the period", brief, inEnglish().Text("console.word-interim"))
+}
+
+// Promise: the report counts the sources of a flood, and lists none of them.
+func TestFloodsSourcesAreCounted(t *testing.T) {
+	d := newMemoryDesk(t)
+	body := inquiryAbout(firstSource, secondSource)
+	body.Traffic.Omitted = 1999
+	request := d.say("XB", "XA", hotline.KindInquiry, body, toStop)
+	_, record := d.parts(d.session.Reader().CaseReport(t.Context(), *request.InCase(), false))
+	d.wantAll("the record", record, "2001", attacked)
+	if strings.Contains(record, secondSource) {
+		t.Errorf("the record lists a source:\n%s", record)
+	}
+}
