@@ -194,14 +194,14 @@ func (p *page) measures(f *casefile.File, facts *hotline.Facts) string {
 	return p.tell("report.taken", f.Subject(), "what", strings.Join(p.TranslateCodes("taken", facts.Taken), " "))
 }
 
-// requests says what was asked and answered. It chooses the newest requests, those for action
-// before other questions, and tells them in the order in which they were made.
+// requests says what was asked and answered. It chooses the newest requests, refusals first and
+// other questions last, and tells them in the order in which they were made.
 func (p *page) requests(f *casefile.File) string {
 	type sentence struct {
 		request int
 		text    string
 	}
-	var actions, questions []sentence
+	var refusals, actions, questions []sentence
 	for n, q := range slices.Backward(f.Requests()) {
 		if self := p.report.Party; q.Withdrawn() || q.From != self && q.Asked != self {
 			continue // we do not see the answers of other addressees
@@ -224,11 +224,16 @@ func (p *page) requests(f *casefile.File) string {
 			key = "report.asked-again"
 		}
 		for _, result := range results {
-			actions = append(actions, sentence{n, p.request(key, q, result, p.List(asked[result]))})
+			s := sentence{n, p.request(key, q, result, p.List(asked[result]))}
+			if result == hotline.ResultRefused && q.Attack().Answer == casefile.Declined {
+				refusals = append(refusals, s)
+			} else {
+				actions = append(actions, s)
+			}
 			key = "report.asked"
 		}
 	}
-	all := append(actions, questions...)
+	all := slices.Concat(refusals, actions, questions)
 	chosen := all[:min(len(all), mostRequests)]
 	slices.SortStableFunc(chosen, func(a, b sentence) int { return a.request - b.request })
 	var list []string
@@ -279,20 +284,18 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	if p.report.Since != 0 && c.Rows != nil {
 		rows = c.Rows // those also know the other cases of the period
 	}
+	if len(rows) > mostParties {
+		return p.reportedState(c.File, nil), "" // the table of attacks says the rest more briefly
+	}
 	var stands, silences, trails []string
 	var word *casefile.Statement
 	for n := range rows {
 		a := &rows[n]
 		text := p.AttackText(a, p.report.Party)
-		if n < mostParties {
-			stands = append(stands, p.stands(a, &text))
-			silences = append(silences, p.silence(a))
-			word = cmp.Or(word, a.First.Word, a.First.FormerEnd)
-		}
+		stands = append(stands, p.stands(a, &text))
+		silences = append(silences, p.silence(a))
+		word = cmp.Or(word, a.First.Word, a.First.FormerEnd)
 		trails = append(trails, text.Trail)
-	}
-	if over := len(rows) - mostParties; over > 0 {
-		stands = append(stands, p.Text("report.more-attacks", "count", strconv.Itoa(over)))
 	}
 	reported := p.reportedState(c.File, word)
 	rest = sentences(append(slices.Compact(silences), trails...)...)

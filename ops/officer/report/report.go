@@ -30,6 +30,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 var (
@@ -76,6 +77,7 @@ type page struct {
 	Appendix []*section
 
 	report *view.Report
+	list   *worklist.List
 }
 
 // maxSummary limits an officer's summary in characters, so that it leaves room on the first sheet.
@@ -119,6 +121,7 @@ func withOpenCasesFirst(r *view.Report) *view.Report {
 func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
 		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
+	p.list = worklist.New(&r.Open, &r.Status, r.Made)
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
 	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
 	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)
@@ -157,7 +160,7 @@ func (p *page) warnings() (list []string) {
 	if p.report.Stale {
 		list = append(list, p.Text("report.stale"))
 	}
-	if p.report.Incomplete {
+	if p.report.Incomplete || len(p.list.Unread) > 0 {
 		list = append(list, p.Text("console.talk-incomplete"))
 	}
 	return list

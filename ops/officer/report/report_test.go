@@ -191,7 +191,7 @@ func warnedCase(messages, deadlines int, p hotline.Precedence) *view.Report {
 	}
 	r := &view.Report{TLP: hotline.TLPAmber, Made: 1, Cases: []view.ReportCase{{Case: c}}}
 	for n := range deadlines {
-		r.Theirs = append(r.Theirs, view.Task{Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAwaitReply,
+		r.Open.Waits = append(r.Open.Waits, view.Task{Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAwaitReply,
 			Peer: hotline.Party(fmt.Sprintf("Y%c", 'A'+n)), Status: hotline.Actual, Precedence: p, Deadline: 2000}})
 	}
 	return r
@@ -230,7 +230,7 @@ func TestWarningKeepsItsWords(t *testing.T) {
 func TestNothingIsLeftOutToFit(t *testing.T) {
 	r := warnedCase(90, 26, hotline.Routine)
 	page := pageOf(t, r)
-	for _, task := range r.Theirs {
+	for _, task := range r.Open.Waits {
 		wantMatch(t, textOf(page, "wait"), string(task.Peer))
 	}
 	if strings.Count(page, "Objection ") != 90 || strings.Contains(page, `id="left-out"`) {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // section is a heading with a list, or with the table of attacks.
@@ -40,17 +40,18 @@ type line struct {
 }
 
 // brief lays out the sections of the brief. One without content is left out, except that the page
-// says when nothing is to be decided.
+// says when all is calm.
 func (p *page) brief() []*section {
 	r := p.report
 	happened := &section{ID: "happened", Heading: p.Text("report.happened")}
-	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)),
-		Lines: append(p.legalLines(), p.taskLines(r.Ours)...)}
+	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)), Lines: p.decideLines()}
 	attacks := &section{ID: "attacks", Heading: p.Text("report.attacks"), Attacks: p.attackTable()}
 	last := &section{ID: "last", Heading: p.Text("report.last")}
 	cases := &section{ID: "cases", Heading: p.Text("report.cases")}
 	marked := &section{ID: "marked", Heading: p.Say("marked")}
-	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs)}
+	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"),
+		Lines: p.itemLines(slices.DeleteFunc(p.itemsIn(worklist.Waiting), isCall))}
+	later := &section{ID: "later", Heading: p.Text("console.due-later"), Lines: p.itemLines(p.itemsIn(worklist.Later))}
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		last.Lines = append(last.Lines, p.lastLines(c)...)
@@ -59,17 +60,15 @@ func (p *page) brief() []*section {
 			cases.Lines = append(cases.Lines, p.caseLine(c))
 		}
 	}
-	var order []*section
+	marked.Lines = append(marked.Lines, p.marksOfOtherCases()...)
+	order := []*section{decide, last, attacks, happened, cases, marked, wait, later}
 	if r.Since == 0 {
-		c := &r.Cases[0]
-		happened.Account, happened.Lines = p.account(c), p.voteLines(c)
-		decide.Lines = append(decide.Lines, p.standingOrders(c)...)
-		order = []*section{happened, decide, last, attacks, marked, wait}
+		happened.Account, happened.Lines = p.account(&r.Cases[0]), p.voteLines(&r.Cases[0])
+		order = []*section{happened, decide, attacks, last, marked, wait, later}
 	} else {
-		happened.Account = p.accountOfPeriod(attacks.Attacks)
-		order = []*section{decide, attacks, happened, last, cases, marked, wait}
+		happened.Account = p.accountOfPeriod()
 	}
-	if decide.Lines == nil {
+	if decide.Lines == nil && p.list.IsCalm() {
 		decide.Lines = p.nothing()
 	}
 	return slices.DeleteFunc(order, (*section).isEmpty)
@@ -78,11 +77,14 @@ func (p *page) brief() []*section {
 func (p *page) nothing() []line { return []line{{Text: p.Text("report.nothing")}} }
 
 // accountOfPeriod tells the gravest case of a period. Beside several attacks that account would
-// pass for all of them, so then there is none. table may be nil.
-func (p *page) accountOfPeriod(table *attackTable) []paragraph {
+// pass for all of them, so then there is none.
+func (p *page) accountOfPeriod() []paragraph {
 	cases := p.report.Cases
-	hasCard := slices.ContainsFunc(cases, func(c view.ReportCase) bool { return cardRows(&c) != nil })
-	if len(cases) == 0 || hasCard || table != nil && len(table.lines()) > 1 {
+	attacks := 0
+	for i := range cases {
+		attacks += len(cases[i].Rows) + len(cardRows(&cases[i]))
+	}
+	if len(cases) == 0 || attacks > 1 {
 		return nil
 	}
 	c := &cases[0]
@@ -117,32 +119,34 @@ func (p *page) caseLine(c *view.ReportCase) line {
 }
 
 // lastLines returns what each party of a case said last. The parties that refuse something come
-// first, and then those that spoke last. The brief of a period has only the answers that the table
-// of attacks does not tell.
-func (p *page) lastLines(c *view.ReportCase) (lines []line) {
+// first, then those that spoke last, and then we. The brief of a period has only the refusals that
+// its table of attacks does not tell.
+func (p *page) lastLines(c *view.ReportCase) []line {
 	var parties []hotline.Party
 	said := map[hotline.Party][]act{}
 	for _, a := range slices.Backward(p.actsOf(c)) {
-		h := &a.Header
-		if !isLast(c, a.ID) || p.report.Since != 0 && !isAnswerBesideAttack(h) {
+		if !isLast(c, a.ID) || p.report.Since != 0 && (!mayRefuse(a) || p.isInTable(c, a)) {
 			continue
 		}
-		if said[h.From] == nil {
-			parties = append(parties, h.From)
+		from := a.Header.From
+		if said[from] == nil {
+			parties = append(parties, from)
 		}
-		said[h.From] = slices.Insert(said[h.From], 0, a)
+		said[from] = slices.Insert(said[from], 0, a)
 	}
-	var refusing, others []line
+	var refusing, others, ours []line
 	for _, party := range parties {
 		list := &others
 		if slices.ContainsFunc(said[party], mayRefuse) {
 			list = &refusing
+		} else if party == p.report.Party {
+			list = &ours
 		}
 		for _, a := range said[party] {
 			*list = append(*list, p.lastLine(c, a))
 		}
 	}
-	return append(refusing, others...)
+	return slices.Concat(refusing, others, ours)
 }
 
 // lastLine names the addressees of a statement of ours that only some states of the case have got.
@@ -154,12 +158,6 @@ func (p *page) lastLine(c *view.ReportCase, a act) line {
 	}
 	return line{Time: minute(x.at), Lead: p.number(&c.ID) + lead, Text: x.What, Words: shorten(x.Words),
 		Translation: shorten(x.Translation), Grave: refuses(&a.Header)}
-}
-
-// isAnswerBesideAttack reports whether a statement answers something else than a request to stop.
-func isAnswerBesideAttack(h *hotline.Header) bool {
-	isOnStop := func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop }
-	return h.Disposition.Concludes() && h.Disposition != 0 && h.Re != nil && !slices.ContainsFunc(h.Outcomes, isOnStop)
 }
 
 // refuses reports whether the codes of a statement refuse a request.
@@ -187,33 +185,6 @@ func (p *page) incident(c *view.ReportCase) string {
 	facts := p.newestFacts(c.File)
 	sectors := p.List(p.TranslateCodes("sector", facts.Sectors))
 	return join(p.event(facts), sectors)
-}
-
-// legalLines returns a line for each state that will stop an attack on us only on a legal request.
-func (p *page) legalLines() (lines []line) {
-	legal := codeOf("ground", "needs-legal-request")
-	for i := range p.report.Cases {
-		c := &p.report.Cases[i]
-		var attacks []casefile.Attack
-		for _, x := range casesOf(c) {
-			attacks = append(attacks, x.Attacks...)
-		}
-		for _, a := range attacks {
-			w := a.WordOf(a.Other)
-			if a.Victim != p.report.Party || !a.GoesOn() || w.Answer != casefile.Declined || hotline.AsReply(w.Body).Ground != legal {
-				continue
-			}
-			text := p.Text("report.decide-legal", "to", p.PartyName(a.Other))
-			switch isPassedBack := prose.PassesRefusalBack(hotline.AsReply(w.Body)); {
-			case isPassedBack && a.LeadsTo != "":
-				text = p.Text("report.decide-legal", "to", p.PartyName(a.LeadsTo))
-			case isPassedBack || w.OnTrail:
-				text = p.Text("report.decide-legal-on-trail", "party", p.PartyName(a.Other))
-			}
-			lines = append(lines, line{Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + text})
-		}
-	}
-	return lines
 }
 
 // number returns the number by which the report of a period refers to one of its cases, or "".
@@ -256,20 +227,6 @@ func (p *page) owner(c *view.ReportCase) string {
 		return ""
 	}
 	return p.OwnerLine(c.Notebook.Owner)
-}
-
-// standingOrders returns what we must do in a case although no task says so: defend against an
-// attack of which we were warned, and see a request through that we have passed on.
-func (p *page) standingOrders(c *view.ReportCase) (lines []line) {
-	if slices.ContainsFunc(c.Attacks, func(a casefile.Attack) bool {
-		return a.Victim == p.report.Party && a.GoesOn() && c.File.Alert(a.Other, a.Victim) != nil
-	}) {
-		lines = append(lines, line{Text: p.Text("console.step-act", "label", p.Label)})
-	}
-	if c.Move.Do == "stop" && p.passedOn(c) != "" && !slices.Contains(c.Movers, p.report.Party) {
-		lines = append(lines, line{Text: p.Text("report.pass-back", "parties", p.PartyNames(c.Movers))})
-	}
-	return lines
 }
 
 // noteLines returns the notes of the period, the newest first.
@@ -395,69 +352,4 @@ func (p *page) lateness(l *desk.LateView) string {
 		text = join(text, p.Word(codebook.Reasons, string(l.Reason)))
 	}
 	return text
-}
-
-// taskLines returns a line for each task. Equal tasks of one case share a line, with the earliest
-// deadline.
-func (p *page) taskLines(tasks []view.Task) (lines []line) {
-	type key struct {
-		name string
-		in   hotline.CaseID
-	}
-	first, count := map[key]*view.Task{}, map[key]uint64{}
-	var order []key
-	for _, t := range tasks {
-		if t.Action == view.Release {
-			t.Action = 0 // the reader need not be the officer who signs
-		}
-		k := key{name: join(p.statusPrefix(t.Status)+p.TaskName(&t), p.graveKind(&t))}
-		if t.Case != nil {
-			k.in = *t.Case
-		} else if t.Precedence == hotline.Flash {
-			k.name = join(k.name, p.Precedence(t.Precedence))
-		}
-		if x := first[k]; x == nil {
-			first[k], order = &t, append(order, k)
-		} else if t.Deadline != 0 && t.Deadline < x.Deadline {
-			x.Deadline = t.Deadline
-		}
-		count[k] += t.Count
-	}
-	for _, k := range order {
-		t := first[k]
-		l := line{Lead: p.number(t.Case) + k.name, Text: p.Advice(&t.Item)}
-		if count[k] > 1 {
-			l.Lead += " " + p.Isolate("×"+strconv.FormatUint(count[k], 10))
-		}
-		if t.Deadline != 0 {
-			l.Time, l.Grave = minute(t.Deadline), t.Deadline < p.report.Made
-		}
-		if l.Grave {
-			l.Text = join(p.Say("overdue"), l.Text)
-		}
-		if t.Header != nil && p.number(t.Case) == "" {
-			l.Words = shorten(view.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
-		}
-		lines = append(lines, l)
-	}
-	return lines
-}
-
-// graveKind names the statement that waits for an acknowledgement if it is grave, so that a call
-// for consultations is not counted among the messages.
-func (p *page) graveKind(t *view.Task) string {
-	for _, c := range p.report.Cases {
-		for _, e := range c.Entries {
-			if e.ID == t.Subject && t.Class == hotline.DutyAcknowledge && t.Count == 1 && isGrave(&e.Header) {
-				return p.KindName(e.Header.Kind)
-			}
-		}
-	}
-	return ""
-}
-
-// isGrave reports whether a statement is more than a part of the conversation.
-func isGrave(h *hotline.Header) bool {
-	graveKinds := []hotline.Kind{hotline.KindDispute, hotline.KindConsult, hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}
-	return casefile.IsAlert(h.Kind) || len(h.Requests)+len(h.Outcomes) > 0 || slices.Contains(graveKinds, h.Kind)
 }

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
 )
 
 // Report is what a printed report says about one case, or about a period of the watch.
@@ -18,7 +19,12 @@ type Report struct {
 	TLP   hotline.TLP
 	Cases []ReportCase // the gravest first
 	Talk  []*Entry     // statements of the period outside any case, the oldest first
-	// Ours is what our party must do, and Theirs what it waits for, the most urgent first.
+	// Open and Status are the parts of the list of what is open. In the report of one case, they
+	// hold only the items of that case. To that of a period, the caller adds Open.Unsent.
+	Open   Overview
+	Status desk.StatusView
+	// Ours holds that list's tasks for our party, and Theirs those for which it waits, the most
+	// urgent first.
 	Ours, Theirs []Task
 	Notes        bool // the page shows our internal notes
 	KeepsNotes   bool // the officer may read notes

@@ -8,18 +8,20 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
 )
 
-// reportFlags are the options with which show and status write a page to print.
+// reportFlags are the options with which show and status write a report to print.
 type reportFlags struct {
 	file, summary string
 	notes         bool
 }
 
 func (f *reportFlags) register(cmd *cobra.Command, about string) {
-	cmd.Flags().StringVar(&f.file, "report", "", "write one page to print about "+about+" to this HTML file, in the language of --lang")
+	cmd.Flags().StringVar(&f.file, "report", "", "write a report to print about "+about+" to this HTML file, in the language of --lang")
 	cmd.Flags().StringVar(&f.summary, "summary", "", "with --report: your own words, printed first")
 	cmd.Flags().BoolVar(&f.notes, "with-notes", false, "with --report: include our internal notes")
 }
@@ -49,6 +51,18 @@ func writeCaseReport(ctx context.Context, s *cli.Session, statement string, f *r
 	r, err := s.Reader().CaseReport(ctx, *in, f.notes)
 	if err != nil {
 		return err
+	}
+	return saveReport(s, r, f)
+}
+
+// writePeriodReport writes the report of the watch since a time.
+func writePeriodReport(ctx context.Context, s *cli.Session, since hotline.Time, f *reportFlags) error {
+	r, err := s.Reader().PeriodReport(ctx, since, f.notes)
+	if err != nil {
+		return err
+	}
+	if r.Open.Unsent, err = bystate.Unsent(ctx, s.Session); err != nil {
+		r.Open.Unread = append(r.Open.Unread, err)
 	}
 	return saveReport(s, r, f)
 }

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
 )
@@ -35,6 +36,9 @@ func printShift(r *web.Request, i *session.Session) (*web.Response, error) {
 	made, err := i.Reader().PeriodReport(r.Context(), since, r.FormValue("notes") == "yes")
 	if err != nil {
 		return nil, err
+	}
+	if made.Open.Unsent, err = bystate.Unsent(r.Context(), i.Session); err != nil {
+		made.Open.Unread = append(made.Open.Unread, err)
 	}
 	return pageToPrint(r, made)
 }

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Limits on what the report of a period fetches.
@@ -50,13 +51,47 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
 		return nil, err
 	}
-	a := s.Now.Agenda(ctx, status, nil)
-	for i := range a.Alarms {
-		if t := &a.Alarms[i]; t.ShowsRetraction() && t.Count == 1 {
+	r.Open = view.Overview{Agenda: *s.Now.Agenda(ctx, status, nil), Attacks: listedRows(c.AttackRows)}
+	if err := s.addQuestions(ctx, r); err != nil {
+		return nil, err
+	}
+	for _, tasks := range []*[]view.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits, &r.Open.Questions} {
+		*tasks = tasksOfCase(c, *tasks)
+	}
+	for i := range r.Open.Alarms {
+		if t := &r.Open.Alarms[i]; t.ShowsRetraction() && t.Count == 1 {
 			history.MarkTask(t, c.File)
 		}
 	}
-	return r, s.finishReport(ctx, r, a, func(t *view.Task) bool { return belongsTo(c, &t.DutyView) })
+	return r, s.finishReport(ctx, r, status)
+}
+
+// listedRows returns the rows that are on the list of what is open.
+func listedRows(rows []view.Attack) []view.Attack {
+	return slices.DeleteFunc(slices.Clone(rows), func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil })
+}
+
+func (s *Reporter) addQuestions(ctx context.Context, r *view.Report) (err error) {
+	r.Open.Questions, err = s.Now.PendingQuestions(ctx)
+	if err != nil && failure.IsSingleStatementError(err) {
+		r.Open.Unread = append(r.Open.Unread, err)
+		return nil
+	}
+	return err
+}
+
+// tasksOfCase returns the tasks of one case, without their statements: the report has the case's
+// own. The drafts of a flood are one task for many cases, so it takes that apart.
+func tasksOfCase(c *view.Case, tasks []view.Task) (own []view.Task) {
+	for _, whole := range tasks {
+		for _, t := range append([]view.Task{whole}, whole.Together...) {
+			if belongsTo(c, &t.DutyView) {
+				t.Header, t.Body, t.Together = nil, nil, nil
+				own = append(own, t)
+			}
+		}
+	}
+	return own
 }
 
 // belongsTo reports whether an item is one of a case, or of a request that we have passed on from
@@ -106,6 +141,7 @@ func (s *Reporter) narrowToCase(ctx context.Context, r *view.Report, status *des
 		}
 	}
 	status.Attention.Items, status.Rows.Rows = items, nil
+	status.Triage = 0 // a sensor hit is of no case
 	for _, it := range items {
 		if it.Cause == desk.CauseDuty {
 			status.Rows.Rows = append(status.Rows.Rows, it.DutyRow)
@@ -126,7 +162,7 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 		return nil, err
 	}
 	o := s.Now.Overview(ctx, status, nil)
-	r := &view.Report{Since: max(1, since), Notes: notes, Incomplete: listed.More || o.MarkedCut}
+	r := &view.Report{Since: max(1, since), Notes: notes, Open: *o, Incomplete: listed.More || o.MarkedCut}
 	if err := s.addPeriodCases(ctx, r, status, s.rankCases(listed.Items, status, o.Marked)); err != nil {
 		return nil, err
 	}
@@ -151,7 +187,10 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 		return nil, err
 	}
 	r.Incomplete = r.Incomplete || len(r.Talk) < len(talk)
-	return r, s.finishReport(ctx, r, &o.Agenda, func(*view.Task) bool { return true })
+	if err := s.addQuestions(ctx, r); err != nil {
+		return nil, err
+	}
+	return r, s.finishReport(ctx, r, status)
 }
 
 // addPeriodCases adds the most important cases to a report, and counts the others. They are those
@@ -174,6 +213,7 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 	}
 	r.MoreCases = len(seq.Without(ids, seq.Map(read, func(c *history.Case) hotline.CaseID { return c.ID })...))
 	r.MoreAttacks = s.stillUnread(unread, live, read)
+	var shown []hotline.CaseID
 	for _, c := range s.weighCases(read, rows, status) {
 		if c.gravity == 0 && !seq.Overlap(c.standsFor, ofPeriod) {
 			continue
@@ -187,6 +227,7 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 			return err
 		}
 		r.Cases[n].Rank, r.Cases[n].Rows = n, c.rows
+		shown = append(shown, c.standsFor...)
 		for _, a := range c.rows {
 			r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
 		}
@@ -198,6 +239,8 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 			}
 		}
 	}
+	r.Open.Attacks = slices.DeleteFunc(listedRows(rows), func(a view.Attack) bool { return !slices.Contains(shown, a.ID) })
+	r.Open.UnreadCases = r.MoreAttacks
 	return nil
 }
 
@@ -320,32 +363,17 @@ func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Ind
 	return nil
 }
 
-// finishReport adds the tasks that concern a report, and then its label.
-func (s *Reporter) finishReport(ctx context.Context, r *view.Report, a *view.Agenda, concerns func(*view.Task) bool) error {
-	questions, err := s.Now.OpenQuestions(ctx)
-	if err != nil && !failure.IsSingleStatementError(err) {
-		return err
-	}
+// finishReport adds to a report what follows from its list, and then its label.
+func (s *Reporter) finishReport(ctx context.Context, r *view.Report, status *desk.StatusView) error {
 	r.Party, r.Officer, r.Made = s.Party(), s.Self.Name, s.Time()
 	r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmber)
 	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
 		return failure.Refuse(hotline.CodeDenied, "make the report without notes", "%s cannot read notes", s.Self.Name)
 	}
-	r.MoreDuties, r.Incomplete = int(a.More), r.Incomplete || err != nil || len(a.Unread) > 0
-	for _, t := range slices.Concat(a.Alarms, a.Tasks, questions, a.Waits) {
-		if !concerns(&t) || isWaitOfCard(r, &t) {
-			continue
-		}
-		if r.Since == 0 {
-			t.Header, t.Body = nil, nil // the page has the case's own statements
-		} else if err := s.tightenByTask(ctx, r, &t); err != nil {
-			return err
-		}
-		if view.WhoOwes(t.Class) == view.Theirs && t.Item.Step != desk.StepTelephone || t.Item.Step == desk.StepWait {
-			r.Theirs = append(r.Theirs, t)
-		} else {
-			r.Ours = append(r.Ours, t)
-		}
+	r.Status, r.MoreDuties = *status, int(r.Open.More)
+	r.Incomplete = r.Incomplete || len(r.Open.Unread) > 0
+	if err := s.addTasksAndLabels(ctx, r); err != nil {
+		return err
 	}
 	entries := slices.Clone(r.Talk)
 	for _, c := range r.Cases {
@@ -371,19 +399,29 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, a *view.Age
 		r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmberStrict) // notes never leave our own party
 	}
 	r.Stale = query.CheckCurrent(ctx) != nil
+	r.Open.Stale = r.Open.Stale || r.Stale
 	return nil
 }
 
-// isWaitOfCard reports whether a task is a wait within its term that a card of the report tells.
-func isWaitOfCard(r *view.Report, t *view.Task) bool {
-	for _, c := range r.Cases {
-		for _, a := range c.Rows {
-			if a.Card != nil && t.Item.Step == desk.StepWait && t.Late == 0 && (a.Card.Holds(t) || t.IsToldBy(a.Card.Rows)) {
-				return true
-			}
+// addTasksAndLabels sets Ours and Theirs from the list of a report, and makes the report's label as
+// strict as that of each item.
+func (s *Reporter) addTasksAndLabels(ctx context.Context, r *view.Report) error {
+	list := worklist.New(&r.Open, &r.Status, r.Made)
+	for _, it := range slices.Concat(list.Items, list.InRows) {
+		r.TLP = hotline.StrictestTLP(r.TLP, it.TLP)
+		if it.Task == nil {
+			continue
+		}
+		if err := s.tightenByTask(ctx, r, it.Task); err != nil {
+			return err
+		}
+		if it.Section == worklist.Waiting && it.Task.Item.Step != desk.StepTelephone {
+			r.Theirs = append(r.Theirs, *it.Task)
+		} else {
+			r.Ours = append(r.Ours, *it.Task)
 		}
 	}
-	return false
+	return nil
 }
 
 // tightenByTask makes a report's label as strict as that of the statement or draft of a task.

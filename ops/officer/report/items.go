@@ -1,0 +1,247 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
+)
+
+// decideLines returns what our party must decide or do, whichever officer does it. Alarms come first,
+// then the decisions that only a director can take and the attacks, and practice last.
+func (p *page) decideLines() []line {
+	var alarms, attacks, others, practice []worklist.Item
+	for _, it := range p.itemsIn(worklist.Alarm, worklist.Ours, worklist.Colleague, worklist.Waiting) {
+		switch {
+		case it.Section == worklist.Waiting && !isCall(it):
+		case p.statusPrefix(it.Status) != "":
+			practice = append(practice, it)
+		case it.Rings:
+			alarms = append(alarms, it)
+		case it.Kind == worklist.Attack:
+			attacks = append(attacks, it)
+		default:
+			others = append(others, it)
+		}
+	}
+	lines := slices.Concat(p.itemLines(alarms), p.legalLines(), p.turnLines(attacks), p.itemLines(others),
+		p.turnLines(practice), p.itemLines(practice))
+	if p.report.Since == 0 {
+		lines = append(lines, p.standingOrders(&p.report.Cases[0])...)
+	}
+	return lines
+}
+
+// isCall reports whether one of our officers must telephone about an item for which we wait.
+func isCall(it worklist.Item) bool { return it.Task != nil && it.Task.Item.Step == desk.StepTelephone }
+
+// itemsIn returns the items of some sections of the list. The table of attacks has no deadlines, so
+// it adds the duties that rows stand for, but not the wait for each state of a flood.
+func (p *page) itemsIn(sections ...worklist.Section) []worklist.Item {
+	items := p.list.In(sections...)
+	for _, it := range p.list.InRows {
+		isOfFlood := slices.ContainsFunc(p.list.Attacks, func(a view.Attack) bool {
+			return a.Card != nil && it.Case != nil && a.ID == *it.Case
+		})
+		isDuty := it.Task.Item.Cause == desk.CauseDuty
+		if slices.Contains(sections, it.Section) && isDuty && !(isOfFlood && it.Section == worklist.Waiting) {
+			items = append(items, it)
+		}
+	}
+	return items
+}
+
+// turnLines says what we must do in the attacks among some items. The same move towards several
+// states of a case is one line. A move that is a duty has the line of that duty instead.
+func (p *page) turnLines(items []worklist.Item) (lines []line) {
+	type turn struct{ lead, move string }
+	var order []turn
+	states := map[turn][]hotline.Party{}
+	for _, it := range items {
+		if it.Kind != worklist.Attack {
+			continue
+		}
+		rows := []view.Attack{*it.Attack}
+		if it.Attack.Card != nil {
+			rows = it.Attack.Card.Rows
+		}
+		for _, a := range rows {
+			text := p.AttackText(&a, p.report.Party)
+			if !text.Ours || p.hasDutyForTurn(&a) {
+				continue
+			}
+			t := turn{p.number(it.Case) + p.statusPrefix(it.Status), text.What}
+			if states[t] == nil {
+				order = append(order, t)
+			}
+			states[t] = append(states[t], a.First.Peer(p.report.Party))
+		}
+	}
+	for _, t := range order {
+		lines = append(lines, line{Lead: t.lead + t.move, Text: p.allNames(states[t])})
+	}
+	return lines
+}
+
+func (p *page) hasDutyForTurn(a *view.Attack) bool {
+	return slices.ContainsFunc(p.list.InRows, func(it worklist.Item) bool {
+		t := it.Task
+		isMove := a.Move.Duty != nil && t.Class == a.Move.Duty.Class || t.Stop && a.Move.Do == string(casefile.MoveStop)
+		return isMove && t.Item.Cause == desk.CauseDuty && t.Peer == a.First.Peer(p.report.Party) && slices.Contains(a.Cases, *t.Case)
+	})
+}
+
+// itemLines returns a line for each item, except for attacks and marked cases, which have sections
+// of their own. Equal tasks of one case share a line, with the earliest deadline.
+func (p *page) itemLines(items []worklist.Item) (lines []line) {
+	type key struct {
+		name string
+		in   hotline.CaseID
+	}
+	type group struct {
+		first    worklist.Item
+		count    uint64
+		deadline hotline.Time
+	}
+	var order []key
+	groups := map[key]*group{}
+	for _, it := range items {
+		if it.Kind == worklist.Attack || it.Kind == worklist.MarkedCase {
+			continue
+		}
+		k := key{p.itemName(it), *cmp.Or(it.Case, new(hotline.CaseID))}
+		g := groups[k]
+		if g == nil {
+			g = &group{first: it}
+			groups[k] = g
+			order = append(order, k)
+		}
+		if t := it.Task; t != nil {
+			g.count += t.Count
+			if t.Deadline != 0 && (g.deadline == 0 || t.Deadline < g.deadline) {
+				g.deadline = t.Deadline
+			}
+		}
+	}
+	for _, k := range order {
+		g := groups[k]
+		l := line{Lead: p.number(g.first.Case) + k.name}
+		if t := g.first.Task; t != nil {
+			l.Text, l.Words = p.Advice(&t.Item), p.subjectOf(t)
+		}
+		if g.count > 1 {
+			l.Lead += " " + p.Isolate("×"+strconv.FormatUint(g.count, 10))
+		}
+		if g.deadline != 0 {
+			l.Time, l.Grave = minute(g.deadline), g.deadline < p.report.Made
+		}
+		if l.Grave {
+			l.Text = join(p.Say("overdue"), l.Text)
+		}
+		lines = append(lines, l)
+	}
+	return lines
+}
+
+func (p *page) itemName(it worklist.Item) string {
+	kind, urgency := "", ""
+	if it.Task != nil {
+		t := *it.Task
+		if t.Action == view.Release {
+			t.Action = 0 // the reader need not be the officer who signs
+		}
+		it.Task, kind = &t, p.graveKind(&t)
+	}
+	if it.Precedence == hotline.Flash || it.Precedence == hotline.Immediate {
+		urgency = p.Precedence(it.Precedence)
+	}
+	return join(p.statusPrefix(it.Status)+it.Name(p.Formatter), kind, urgency)
+}
+
+// subjectOf returns the title of what a task is about, unless the table of attacks has it.
+func (p *page) subjectOf(t *view.Task) string {
+	isInTable := slices.ContainsFunc(p.report.Cases, func(c view.ReportCase) bool {
+		return c.Rows != nil && p.number(&c.ID) == p.number(t.Case)
+	})
+	if t.Header == nil || isInTable {
+		return ""
+	}
+	return shorten(view.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
+}
+
+// marksOfOtherCases returns a line for each disputed or late case that the report has not read.
+func (p *page) marksOfOtherCases() (lines []line) {
+	for _, it := range p.list.Items {
+		if it.Kind == worklist.MarkedCase && p.number(it.Case) == "" {
+			lines = append(lines, line{Time: minute(it.Marked.Marks[0].Time), Grave: true,
+				Lead: p.statusPrefix(it.Status) + it.Name(p.Formatter), Text: p.Isolate(string(it.Case.Party) + "/" + it.Case.ID.Short())})
+		}
+	}
+	return lines
+}
+
+// legalLines returns a line for each state that will stop an attack on us only on a legal request.
+func (p *page) legalLines() (lines []line) {
+	legal := codeOf("ground", "needs-legal-request")
+	for i := range p.report.Cases {
+		c := &p.report.Cases[i]
+		var attacks []casefile.Attack
+		for _, x := range casesOf(c) {
+			attacks = append(attacks, x.Attacks...)
+		}
+		for _, a := range attacks {
+			w := a.WordOf(a.Other)
+			if a.Victim != p.report.Party || !a.GoesOn() || w.Answer != casefile.Declined || hotline.AsReply(w.Body).Ground != legal {
+				continue
+			}
+			text := p.Text("report.decide-legal", "to", p.PartyName(a.Other))
+			switch isPassedBack := prose.PassesRefusalBack(hotline.AsReply(w.Body)); {
+			case isPassedBack && a.LeadsTo != "":
+				text = p.Text("report.decide-legal", "to", p.PartyName(a.LeadsTo))
+			case isPassedBack || w.OnTrail:
+				text = p.Text("report.decide-legal-on-trail", "party", p.PartyName(a.Other))
+			}
+			lines = append(lines, line{Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + text})
+		}
+	}
+	return lines
+}
+
+// standingOrders returns what we must do in a case although no task says so: defend against an
+// attack of which we were warned, and see a request through that we have passed on.
+func (p *page) standingOrders(c *view.ReportCase) (lines []line) {
+	if slices.ContainsFunc(c.Attacks, func(a casefile.Attack) bool {
+		return a.Victim == p.report.Party && a.GoesOn() && c.File.Alert(a.Other, a.Victim) != nil
+	}) {
+		lines = append(lines, line{Text: p.Text("console.step-act", "label", p.Label)})
+	}
+	if c.Move.Do == "stop" && p.passedOn(c) != "" && !slices.Contains(c.Movers, p.report.Party) {
+		lines = append(lines, line{Text: p.Text("report.pass-back", "parties", p.PartyNames(c.Movers))})
+	}
+	return lines
+}
+
+// graveKind names the statement that waits for an acknowledgement if it is grave, so that a call
+// for consultations is not counted among the messages.
+func (p *page) graveKind(t *view.Task) string {
+	for _, c := range p.report.Cases {
+		for _, e := range c.Entries {
+			if e.ID == t.Subject && t.Class == hotline.DutyAcknowledge && t.Count == 1 && isGrave(&e.Header) {
+				return p.KindName(e.Header.Kind)
+			}
+		}
+	}
+	return ""
+}
+
+// isGrave reports whether a statement is more than a part of the conversation.
+func isGrave(h *hotline.Header) bool {
+	graveKinds := []hotline.Kind{hotline.KindDispute, hotline.KindConsult, hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}
+	return casefile.IsAlert(h.Kind) || len(h.Requests)+len(h.Outcomes) > 0 || slices.Contains(graveKinds, h.Kind)
+}
