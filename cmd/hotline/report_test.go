@@ -116,11 +116,12 @@ func TestALateAndDisputedCase(t *testing.T) {
 		for _, args := range [][]string{{"show", alert}, {"status"}} {
 			d.shows(d.report("XB-O1", args...), "Owner: XB-L1", "!Our source")
 			d.shows(d.report("XB-O1", append(args, "--with-notes")...), "Internal notes", "Our source")
-			d.shows(d.report("XB-O1", args...), "TLP:RED", "A worm in the port.", "Send the final report", "DISPUTED by XA",
-				"FLASH deadline missed by XA", "&lt;i&gt;Call us.", "!left-out")
+			d.shows(d.report("XB-O1", args...), "TLP:RED", "A worm in the port.", "DISPUTED by XA", "FLASH deadline missed by XA",
+				"Send the final report", "&lt;i&gt;Call us.", "!left-out")
 		}
 		d.shows(d.report("XA-O1", "show", alert), "FLASH deadline missed by XA", "acknowledge: due ", ", done ")
-		d.shows(d.report("XA-O1", "status", "--since", "1s", "--lang", "ar"), `dir="rtl"`, "A worm in the port.", "!Call us.")
+		d.run("XA-L1", "send", "text", "--to", "XB", "--case", alert, "--text", "Good night.")
+		d.shows(d.report("XA-O1", "status", "--since", "1s", "--lang", "ar"), `dir="rtl"`, "A worm in the port.", "Good night.", "!Call us.")
 		for refusal, args := range map[string][]string{"only to --report": {"status", "--since", "8h"},
 			"still to come": {"status", "--report", "x", "--since", "2999-01-01"}, "name the file": {"status", "--report="},
 			"separately": {"show", alert, "--report", "x", "--format", "csv"}, "takes the ID": {"ack", "--case"}} {

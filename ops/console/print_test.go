@@ -33,7 +33,7 @@ func (s *twoOfficers) release(k hotline.Kind, about *hotline.Statement, pairs ..
 }
 
 // Promise: the page of a day keeps a refusal and its decision, and an older attack that goes on,
-// among newer and more urgent cases. It counts a case that it leaves out.
+// among newer and more urgent cases. It leaves out no case.
 func TestPageOfADayKeepsWhatMatters(t *testing.T) {
 	quick.Omit(t, "eleven cases between real groups")
 	t.Parallel()
@@ -51,6 +51,6 @@ func TestPageOfADayKeepsWhatMatters(t *testing.T) {
 		xa.release(hotline.KindReply, ended, "outcome=stop=done")
 		xb.send(hotline.KindInformation, nil, "status=ACTUAL", "re="+ended.ID.String(), "traffic=ended")
 		xb.shows("/print/hotline", "Declines to stop the traffic", "Decide whether to send XA a formal request",
-			"Water works", "![11]", "cases: 1,")
+			"Water works", "[11]", "Railway", `!id="left-out"`)
 	})
 }

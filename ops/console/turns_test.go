@@ -249,11 +249,11 @@ func TestTrailKeepsTheLaws(t *testing.T) {
 			p.act("XB say-lives")
 			p.act("XC reply=refused")
 			p.desks["XB"].shows("/print/hotline", prose.English("report.decide-legal", "to", "XC"))
-			for range 3 { // which fills the sheet
+			for range 3 { // which fills more than a sheet
 				p.act("XB continues")
 				p.act("XC reply=refused")
 			}
-			p.desks["XA"].shows("/print/hotline/"+p.id.Key(), `id="left-out"`, prose.English("console.attack-risk"))
+			p.desks["XA"].shows("/print/hotline/"+p.id.Key(), `!id="left-out"`, prose.English("console.attack-risk"))
 		})
 	})
 	for _, disposition := range []string{"interim", "final"} {

@@ -68,8 +68,9 @@ func TestReportTellsEachPairOfStates(t *testing.T) {
 	d.tell(request, hotline.TrafficEnded)
 	page, _ := d.bothReports(request)
 	_, account, _ := strings.Cut(page, "What happened")
-	account, _, _ = strings.Cut(account, "How it stands")
-	d.wantMatch(account, `From XC against XA.*traffic from XB has ended.*said last.*XA to XB`)
+	account, _, _ = strings.Cut(account, "Attacks")
+	d.wantMatch(account, `From XC against XA.*traffic from XB has ended`)
+	d.wantMatch(page, `said last.*XA to XB`)
 	if strings.Contains(account, "the traffic has ended") {
 		t.Errorf("all traffic is said to have ended:\n%s", account)
 	}

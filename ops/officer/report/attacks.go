@@ -177,6 +177,10 @@ func (p *page) wordLines(rows []view.Attack, texts []view.AttackText) (lines []s
 			words = append(words, x)
 		}
 	}
+	rank := func(w word) int { return slices.Index([]bool{w.Grave, !w.isVictims, true}, true) }
+	if len(rows) > 1 { // refusals first; a single row keeps the order of every list
+		slices.SortStableFunc(words, func(x, y word) int { return rank(x) - rank(y) })
+	}
 	type saying struct {
 		text, words, author string
 		isVictims           bool

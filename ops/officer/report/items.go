@@ -14,14 +14,17 @@ import (
 )
 
 // decideLines returns what our party must decide or do, whichever officer does it. Alarms come first,
-// then the decisions that only a director can take and the attacks, and practice last.
+// then the decisions that only a director can take and the attacks. The technicians' work and
+// practice come last.
 func (p *page) decideLines() []line {
-	var alarms, attacks, others, practice []worklist.Item
+	var alarms, attacks, others, findings, practice []worklist.Item
 	for _, it := range p.itemsIn(worklist.Alarm, worklist.Ours, worklist.Colleague, worklist.Waiting) {
 		switch {
 		case it.Section == worklist.Waiting && !isCall(it):
 		case p.statusPrefix(it.Status) != "":
 			practice = append(practice, it)
+		case it.IsFinding():
+			findings = append(findings, it)
 		case it.Rings:
 			alarms = append(alarms, it)
 		case it.Kind == worklist.Attack:
@@ -31,7 +34,7 @@ func (p *page) decideLines() []line {
 		}
 	}
 	lines := slices.Concat(p.itemLines(alarms), p.legalLines(), p.turnLines(attacks), p.itemLines(others),
-		p.turnLines(practice), p.itemLines(practice))
+		p.itemLines(findings), p.turnLines(practice), p.itemLines(practice))
 	if p.report.Since == 0 {
 		lines = append(lines, p.standingOrders(&p.report.Cases[0])...)
 	}
@@ -60,7 +63,7 @@ func (p *page) itemsIn(sections ...worklist.Section) []worklist.Item {
 // turnLines says what we must do in the attacks among some items. The same move towards several
 // states of a case is one line. A move that is a duty has the line of that duty instead.
 func (p *page) turnLines(items []worklist.Item) (lines []line) {
-	type turn struct{ lead, move string }
+	type turn struct{ lead, move, title string }
 	var order []turn
 	states := map[turn][]hotline.Party{}
 	for _, it := range items {
@@ -76,7 +79,10 @@ func (p *page) turnLines(items []worklist.Item) (lines []line) {
 			if !text.Ours || p.hasDutyForTurn(&a) {
 				continue
 			}
-			t := turn{p.number(it.Case) + p.statusPrefix(it.Status), text.What}
+			t := turn{lead: p.number(it.Case) + p.statusPrefix(it.Status), move: text.What}
+			if p.report.Since != 0 { // its row may be on a later sheet
+				t.title = shorten(view.IsolateAddresses(p.textOf(it.Attack).Title))
+			}
 			if states[t] == nil {
 				order = append(order, t)
 			}
@@ -84,7 +90,7 @@ func (p *page) turnLines(items []worklist.Item) (lines []line) {
 		}
 	}
 	for _, t := range order {
-		lines = append(lines, line{Lead: t.lead + t.move, Text: p.allNames(states[t])})
+		lines = append(lines, line{Lead: t.lead + t.move, Text: p.allNames(states[t]), Words: t.title})
 	}
 	return lines
 }
@@ -158,7 +164,7 @@ func (p *page) itemName(it worklist.Item) string {
 		}
 		it.Task, kind = &t, p.graveKind(&t)
 	}
-	if it.Precedence == hotline.Flash || it.Precedence == hotline.Immediate {
+	if it.Task != nil && (it.Precedence == hotline.Flash || it.Precedence == hotline.Immediate) {
 		urgency = p.Precedence(it.Precedence)
 	}
 	return join(p.statusPrefix(it.Status)+it.Name(p.Formatter), kind, urgency)
