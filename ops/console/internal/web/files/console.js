@@ -83,13 +83,29 @@ function removeNode(node) {
 // alarms: fetched again after a signature, it would say that the officer has signed already.
 const leaving = () => view.hasAttribute('aria-busy');
 
+// rememberInput returns a function that gives each field and fold with an id what it has now. patch
+// keeps that by itself, but not for a row that has moved, as from "Waiting" to "Our turn".
+function rememberInput() {
+  const elements = [...view.querySelectorAll(':is(input:not([type=hidden], [type=file]), textarea, details)[id]')];
+  return () => {
+    for (const old of elements) {
+      const moved = old.isConnected ? null : byId(old.id);
+      if (moved?.nodeName !== old.nodeName) continue;
+      if (old.matches('details')) moved.open = old.open;
+      else if (old.checked !== old.defaultChecked) moved.checked = old.checked;
+      else if (old.value !== old.defaultValue) moved.value = old.value;
+    }
+  };
+}
+
 // renewView patches the page, but leaves alone a form that the officer is filling in.
 function renewView(fresh) {
-  const held = document.activeElement;
+  const held = document.activeElement, restoreInput = rememberInput();
   for (const part of [...fresh.children]) {
     const parts = part.id === 'main' && (typed || leaving()) ? part.querySelectorAll('[data-renew][id]') : [part];
     for (const p of parts) if (byId(p.id)) patch(byId(p.id), p);
   }
+  restoreInput();
   // An alarm that comes after the focused one must not inherit a key that was meant for that one.
   if (!held.isConnected) (held.id === 'act' ? byId('main') : byId(held.id))?.focus({ preventScroll: true });
 }
@@ -120,7 +136,8 @@ function show(text, moved) {
 }
 
 function announce(moved) {
-  document.dispatchEvent(new CustomEvent('view', { detail: { moved, typed } }));
+  const search = byId('search'), searches = search.value !== search.defaultValue;
+  document.dispatchEvent(new CustomEvent('view', { detail: { moved, typed: typed || searches } }));
 }
 
 let changes = 0; // counts the changes that this window has heard of

@@ -91,11 +91,24 @@ document.addEventListener('click', async (e) => {
   if (test) play(tunes.flash);
 });
 
+// A view that has the alarm itself shows no bar for it, and the officer may have scrolled away. A
+// conversation can get the message some renewals later, and its element has the short id.
+let unseen = '';
+function reveal() {
+  const message = [...view.querySelectorAll('[id^="m-"]')].find((e) => unseen.startsWith(e.id.slice(2)));
+  if (unseen && byId('now')) scrollTo(0, 0);
+  else if (message) message.scrollIntoView({ block: 'nearest' });
+  else return;
+  unseen = '';
+}
+
 // data-causes names all that rings, so a cause is news whichever request brings it, and at any rank.
 const causes = () => view.dataset.causes.split(' ').filter(Boolean);
 let { alarm, reason } = view.dataset, known = causes();
 document.addEventListener('view', ({ detail }) => {
   showSound();
+  if (detail.moved) unseen = '';
+  queueMicrotask(reveal); // after talk.js, which scrolls to the composer
   const news = causes().filter((cause) => !known.includes(cause));
   if (news.length || view.dataset.alarm !== alarm || view.dataset.reason !== reason) notify();
   ({ alarm, reason } = view.dataset);
@@ -103,7 +116,9 @@ document.addEventListener('view', ({ detail }) => {
   if (!news.length) return;
   ringForNews();
   const { path, pull } = view.dataset, busy = detail.moved || detail.typed || path.startsWith('/sheet/') || view.ariaBusy;
-  if (pull && news.includes(alarm) && !busy) visit('/');
+  if (!pull || !news.includes(alarm)) return;
+  if (!busy) visit('/');
+  else if (detail.typed) unseen = alarm;
 });
 unheard = known.length > 0; // The document itself may bring an alarm.
 if (sessionStorage.getItem('sound')) startAudio();

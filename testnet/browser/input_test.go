@@ -1,0 +1,109 @@
+package browser_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/browser"
+)
+
+// useFirstControl ticks or types into the first field of a view that an officer can use, or else
+// into the search box. It leaves a function inputStays, which reports whether that input is there.
+const useFirstControl = `(() => {
+	document.querySelectorAll('main details:not(.thread *)').forEach((e) => { e.open = true; });
+	const controls = [...document.querySelectorAll('main :is(textarea, input:is(:not([type]), [type=text], [type=checkbox]))')];
+	const e = controls.find((x) => x.checkVisibility() && !x.disabled && !x.checked) ?? document.getElementById('search');
+	e.focus();
+	if (e.type === 'checkbox') e.click();
+	else document.execCommand('insertText', false, 'Half a word');
+	const { value, checked } = e;
+	window.inputStays = () => e.isConnected && e.value === value && e.checked === checked;
+	return e.name || e.id;
+})()`
+
+// isInWindow reports whether the beginning of an element is in the window.
+const isInWindow = `[...document.querySelectorAll(%q)].some((e) => {
+	const r = e.getBoundingClientRect();
+	return r.height > 0 && r.top > -1 && r.top + 20 < innerHeight;
+})`
+
+// floodOn has XA ask XB and XC to stop a flood. It returns the requests by their addressees.
+func (b *bed) floodOn() map[string]string {
+	b.Helper()
+	var log strings.Builder
+	log.WriteString("timestamp,protocol,src_ip,src_port,dst_ip,dst_port\n")
+	write := func(name, text string) string {
+		path := filepath.Join(b.TempDir(), name)
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			b.Fatal(err)
+		}
+		return path
+	}
+	for party, network := range map[string]string{"XB": "203.0.113", "XC": "192.0.2"} {
+		b.holds(b.Party("XA"), b.hotline(party+"-O1", "networks", "send", write("networks.txt", network+".0/24\n"), "--to", "XA"))
+		for n := range 20 {
+			fmt.Fprintf(&log, "%s,tcp,%s.7,%d,198.51.100.80,443\n", time.Now().UTC().Format(time.RFC3339), network, 2000+n)
+		}
+	}
+	draft := b.hotline("XA-O1", "inquire", "--by-state", "--victim", "198.51.100.80", "--min-count", "2", "--precedence", "IMMEDIATE",
+		"--request", "stop", "--question", "Please stop it.", "--observations", write("flood.csv", log.String()), "--releaser", "XA-R1")
+	b.output("XA-R1", "release", draft, "--yes")
+	requests := map[string]string{}
+	for _, party := range []string{"XB", "XC"} {
+		for requests[party] == "" {
+			v, err := b.officer(party + "-L1").Status(b.Context())
+			if err != nil {
+				b.Fatal(err)
+			}
+			for _, d := range v.Waiting() {
+				requests[party] = b.acknowledged(party, d.Subject.String())
+			}
+			time.Sleep(50 * time.Millisecond)
+		}
+	}
+	return requests
+}
+
+// Promise: a FLASH appears on every view of the desk while a field or a box is in use, and the
+// input stays. On Now a tick stays with its state, also when the flood moves to another section.
+func TestFlashAppearsWhileTyping(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Territory: testnet.SampleTerritory, Sensor: true, Suite: hotline.Suite3})
+	requests := b.floodOn()
+	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "192.0.2.1", 2)
+	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{Width: 1280, Height: 500})
+
+	p.click(`#their-turn .flood-states > summary`)
+	p.click(`input[name=state][value^="XB/"]`)
+	b.send("XC", "XA", "reply", requests["XC"], "--outcome", "stop=refused", "--ground", "law-forbids")
+	p.see(`#our-turn .flood-states[open] input[value^="XB/"]:checked`)
+	p.see(`#our-turn .flood-states input[value^="XC/"]:not(:checked)`)
+
+	isForm := func(path string) bool { return strings.HasPrefix(path, "/write/") }
+	paths := p.walk("/", func(path string) bool { return !isForm(path) })
+	for _, path := range append(paths, "/report", "/write/hotline/inquiry", "/search?q=stop") {
+		p.open(path)
+		p.see(silent)
+		control := eval[string](p, useFirstControl)
+		t.Logf("%s: %s", path, control)
+		flash := b.hotline("XB-L1", "send", "text", "--to", "XA", "--precedence", "FLASH", "--text", "Power stations are under attack.")
+		// It appears as a card, as a bar, or as a message of the conversation.
+		signs := `#view[data-alarm="` + flash + `"] :is(.alarm.danger, .toast.waits.bad, #m-` + flash[:12] + `)`
+		p.see(signs)
+		p.see(`#view:not([aria-busy])`)
+		if !eval[bool](p, fmt.Sprintf(isInWindow, signs)) {
+			t.Errorf("%s: the FLASH is outside the window", path)
+		}
+		if !eval[bool](p, "inputStays()") {
+			t.Errorf("%s: the input in %q is lost", path, control)
+		}
+		b.hotline("XA-L1", "ack", flash)
+		p.see(silent)
+	}
+	p.sound()
+}
