@@ -179,10 +179,28 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 	b.catchUp()
 	now := b.Browser.Get("/").Has(`Now</span> <span class="counter">1<`).Lacks("Follow-up:")
 	rows := wordsOf(now.Text, `id="our-turn".*id="their-turn".*?</section>`)
-	if !strings.Contains(rows, "Our turn · Progress report") || !strings.Contains(rows, "Waiting for XB") ||
+	if !strings.Contains(rows, "Progress report") || strings.Count(rows, "Our turn") != 1 || !strings.Contains(rows, "Waiting for XB") ||
 		strings.Count(wordsOf(now.Text, `<main.*</main>`), "Final report") != 1 {
 		t.Errorf("wrong rows in %s", now.Text)
 	}
+}
+
+// Promise: Now offers the final report only once the warning has been acknowledged.
+func TestNoFinalReportBeforeAcknowledgement(t *testing.T) {
+	t.Parallel()
+	b, at := newBed(t, "O1"), hotlinetest.Epoch
+	seen := b.XA.Detection(at, hotlinetest.Precedence(hotline.Immediate))
+	assessment := b.XA.Assessment(at, seen, []hotline.Party{"XB"})
+	alert := b.XA.Alert(at, assessment, []hotline.Party{"XB"})
+	supplement := b.XA.By(b.XA.Header(hotline.KindSupplement, at, hotlinetest.To("XB"), hotlinetest.In(*seen.InCase()),
+		hotlinetest.Precedence(hotline.Routine)), &hotline.Supplement{Facts: hotlinetest.Facts()}, "O1", "R1")
+	b.Group.Take(seen, assessment, alert, supplement)
+	b.Group.Receipt(alert.ID)
+	b.catchUp()
+	const button = `href="/write/hotline/final?`
+	b.Until("/", `id="attack-`).Lacks(button)
+	b.Group.Take(b.XB.Acknowledgement(at, alert))
+	b.Until("/", button)
 }
 
 // Promise: the list of our nodes marks the one that does not answer.

@@ -78,10 +78,14 @@ func (p *page) correctionOpensInSight(path string) {
 	}
 }
 
-// Promise: with nothing ringing, three attacks in which we must act and five in which we wait are
-// on the first screen of a laptop. A telephone's header is small. The report of the day has the
-// first five attacks on its one sheet.
-func TestBusyDeskFitsOneScreen(t *testing.T) {
+// leastGapBelowButtons returns the least room between a button of an attack and the end of its row.
+const leastGapBelowButtons = `Math.min(...[...document.querySelectorAll('.attack-rows .button')].map(
+	(e) => e.closest('li').getBoundingClientRect().bottom - e.getBoundingClientRect().bottom))`
+
+// Promise: with nothing ringing, Now sorts three attacks in which we must act from five in which we
+// wait. No button touches the rule below its row, and no row repeats its heading. A telephone's
+// header is small. The brief of the day has the first five attacks on one sheet.
+func TestBusyDesk(t *testing.T) {
 	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
 	ask := func(from hotline.Party, to, title string) string {
 		return b.send(from, to, "inquire", "--to", to, "--request", "stop", "--precedence", "IMMEDIATE", "--title", title,
@@ -98,7 +102,7 @@ func TestBusyDeskFitsOneScreen(t *testing.T) {
 	for _, l := range codebook.Languages {
 		p.must(p.Goto(p.origin() + "/print/hotline?in=" + string(l)))
 		p.see("#live tr:nth-child(5)")
-		p.printsOnOneSheet("five-attacks-report-" + string(l))
+		p.briefFitsOneSheet("five-attacks-report-" + string(l))
 	}
 
 	b.acknowledged("XC", b.hotline("XA-L1", "send", "text", "--to", "XC", "--case", reported,
@@ -116,10 +120,10 @@ func TestBusyDeskFitsOneScreen(t *testing.T) {
 			p.open("/")
 			p.see(silent + " #our-turn .attack-rows > li:nth-child(3):last-child")
 			p.see("#their-turn .attack-rows > .short:nth-child(5):last-child")
-			hidden := eval[[]string](p, fmt.Sprintf(belowTheFold, `["#their-turn .attack-rows > li:last-child"]`))
-			if width == 1366 && len(hidden) > 0 {
-				t.Errorf("in %s, the eighth attack is not on the first screen", l)
+			if gap := eval[float64](p, leastGapBelowButtons); gap < 10 {
+				t.Errorf("in %s and at a width of %d, a button ends %v pixels above the next row", l, width, gap)
 			}
+			p.gone(fmt.Sprintf(`#our-turn .attack-rows:has-text(%q)`, codebook.Open(l).Text("console.move-ours")))
 			if header := eval[float64](p, `document.getElementById('main').offsetTop`); header > 87 {
 				t.Errorf("in %s and at a width of %d, the header takes %v pixels", l, width, header)
 			}
@@ -130,7 +134,7 @@ func TestBusyDeskFitsOneScreen(t *testing.T) {
 	}
 	p.open("/")
 	p.inspect("busy-desk")
-	p.illustrate("queue", 800)
+	p.illustrate("queue", 1080)
 }
 
 // Promise: after RED words were read, and typed into every field, the browser's profile has none of

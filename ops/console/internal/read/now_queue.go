@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
@@ -19,6 +20,9 @@ func queueRows(r *web.Request, i *session.Session, l *worklist.List) []attackRow
 	for n := range rows {
 		a := &rows[n]
 		a.Notes = summarizeNotes(r, i, a.ID, a.Status)
+		if a.needsUs() {
+			a.omitOurTurn()
+		}
 		if a.Card != nil {
 			continue // it names who has not answered, and opens to the row of each state
 		}
@@ -36,6 +40,19 @@ func queueRows(r *web.Request, i *session.Session, l *worklist.List) []attackRow
 		}
 	}
 	return rows
+}
+
+// omitOurTurn leaves out the words "Our turn", which the heading above the row has. The move takes
+// their place.
+func (a *attackRow) omitOurTurn() {
+	if a.Ours {
+		a.Who, a.What = a.What, ""
+	}
+	if a.States != nil {
+		for n := range a.States.Rows {
+			a.States.Rows[n].omitOurTurn()
+		}
+	}
 }
 
 // addTheirDuty adds the other side's next deadline. While it is our turn, that matters only once it
@@ -94,12 +111,24 @@ func (a attackRow) showsWait(t *view.Task) bool {
 // zero.
 func formOfDuty(r *web.Request, i *session.Session, a *view.Attack, inRows []worklist.Item) web.Link {
 	for _, it := range inRows {
-		if it.Task.Class == 0 || it.Task.Action == 0 || !it.Task.IsToldBy([]view.Attack{*a}) {
+		t := it.Task
+		if t.Class == 0 || t.Action == 0 || it.Follows || !t.IsToldBy([]view.Attack{*a}) {
 			continue
 		}
-		if held := newTask(r, i, *it.Task); held.Act != "" {
+		if t.Class == hotline.DutyFinal && awaitsAcknowledgement(a) {
+			continue // nobody should close a case that the other state has not even seen
+		}
+		if held := newTask(r, i, *t); held.Act != "" {
 			return web.Link{Path: held.Act, Label: held.Label}
 		}
 	}
 	return web.Link{}
+}
+
+// awaitsAcknowledgement reports whether a state of the row has not acknowledged our warning.
+func awaitsAcknowledgement(a *view.Attack) bool {
+	return slices.ContainsFunc(a.Owed, func(d desk.DutyView) bool {
+		x := a.File.Find(d.Subject)
+		return (d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait) && x != nil && casefile.IsAlert(x.Kind)
+	})
 }
