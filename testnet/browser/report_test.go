@@ -66,9 +66,9 @@ func (b *bed) quarrel(t *testing.T) string {
 	return id
 }
 
-// Promise: one action gives the page of a case or of the night. It prints on one A4 sheet in every
-// language, bears the strictest label, shows others' words as text, and says what it leaves out.
-// The command writes the same page.
+// Promise: one action gives the page of a case or of the night. In every language, its brief
+// fills less than an A4 sheet and its record begins on a new one. It bears the strictest label,
+// shows others' words as text, and leaves out nothing. The command writes the same page.
 func TestReport(t *testing.T) {
 	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
 	id := b.quarrel(t)
@@ -86,7 +86,7 @@ func TestReport(t *testing.T) {
 				for _, l := range codebook.Languages {
 					u.click(fmt.Sprintf(`nav a[href="?in=%s"][lang=%[1]s]`, l))
 					u.see(fmt.Sprintf(`html[lang=%s] #label`, l))
-					u.printsOnOneSheet(fmt.Sprintf("report-%s-%s", strings.ToLower(name), l))
+					u.briefFitsOneSheet(fmt.Sprintf("report-%s-%s", strings.ToLower(name), l))
 				}
 			})
 		})
@@ -121,12 +121,12 @@ func TestReport(t *testing.T) {
 func (p *page) checkReport() {
 	p.t.Helper()
 	for selector, wanted := range map[string][]string{
-		"#label":    {"TLP:RED"},
-		"main":      {"Flood on <b>hospitals</b>", ultimatum},
-		"#marked":   {"DISPUTED by XB"},
-		"#decide":   {"Acknowledge (XB) · call for consultations"},
-		"#said":     {"Block these sources.", "a clinic of ours", "corrected later", "✓ XB"},
-		"#left-out": {"statements: "},
+		"#label":          {"TLP:RED"},
+		"#record > thead": {"TLP:RED"},
+		"main":            {"Flood on <b>hospitals</b>", ultimatum},
+		"#marked":         {"DISPUTED by XB"},
+		"#decide":         {"Acknowledge (XB) · call for consultations"},
+		"#said":           {"Block these sources.", "a clinic of ours", "corrected later", "✓ XB", hostileText, strings.Repeat("W", 900)},
 	} {
 		got, err := p.Text(selector)
 		p.must(err)
@@ -139,6 +139,9 @@ func (p *page) checkReport() {
 	if got, err := p.Text("main"); err != nil || strings.Contains(got, "RETRACTED") {
 		p.t.Errorf("a warning that was only corrected is called retracted (%v):\n%s", err, got)
 	}
+	if eval[bool](p, `document.getElementById('left-out') !== null`) {
+		p.t.Error("the report leaves something out")
+	}
 	if n := eval[int](p, `document.querySelectorAll('main script, main img, h1 b').length`); n > 0 {
 		p.t.Errorf("%d elements came from another party's text", n)
 	}
@@ -146,8 +149,9 @@ func (p *page) checkReport() {
 
 var pdfPage = regexp.MustCompile(`/Type\s*/Page\b`)
 
-// printsOnOneSheet prints the page. With -screens DIR it keeps the print and a picture.
-func (p *page) printsOnOneSheet(name string) {
+// briefFitsOneSheet prints the page with its record and without. With -screens DIR it keeps the
+// whole print and a picture.
+func (p *page) briefFitsOneSheet(name string) {
 	p.t.Helper()
 	dir := *screens
 	if dir == "" {
@@ -155,11 +159,19 @@ func (p *page) printsOnOneSheet(name string) {
 	} else {
 		p.must(p.Shot(filepath.Join(dir, name+".png")))
 	}
-	path := filepath.Join(dir, name+".pdf")
+	whole := p.printedSheets(filepath.Join(dir, name+".pdf"))
+	p.must(p.Eval(`document.getElementById('record').hidden = true`, nil))
+	brief := p.printedSheets(filepath.Join(p.t.TempDir(), "brief.pdf"))
+	p.must(p.Eval(`document.getElementById('record').hidden = false`, nil))
+	if brief != 1 || whole < 2 {
+		p.t.Errorf("%s prints on %d sheets, and its brief on %d", name, whole, brief)
+	}
+}
+
+func (p *page) printedSheets(path string) int {
+	p.t.Helper()
 	p.must(p.Print(path))
 	printed, err := os.ReadFile(path)
 	p.must(err)
-	if n := len(pdfPage.FindAll(printed, -1)); n != 1 {
-		p.t.Errorf("%s prints on %d sheets", name, n)
-	}
+	return len(pdfPage.FindAll(printed, -1))
 }

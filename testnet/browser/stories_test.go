@@ -116,7 +116,7 @@ func (b *bed) stories(t *testing.T) {
 			t.Errorf("%s: want %s in:\n%s", story.name, story.want, account)
 		}
 		p.see("#timeline")
-		p.printsOnOneSheet("story-" + story.name)
+		p.briefFitsOneSheet("story-" + story.name)
 	}
 }
 

@@ -263,7 +263,7 @@ var layers = []layer{
 		"ops/officer/internal/seq"}},
 	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline",
 		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/officer/worklist",
-		"ops/officer/internal/answers", "ops/internal/prose"}},
+		"ops/officer/internal/seq", "ops/internal/prose"}},
 	{"ops/officer/worklist", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "ops/officer/view"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/worklist", "ops/officer/internal/policy", "ops/internal/prose"}},

@@ -18,8 +18,8 @@ import (
 )
 
 const showHelp = "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n\n" +
-	"--report writes one page about the statement's case for a director: what happened, who said what, what is disputed or\n" +
-	"late, and what must be decided. The page bears the strictest label of the case.\n\n" +
+	"--report writes a report about the statement's case for a director: what happened, who said what, what is disputed or\n" +
+	"late, and what must be decided. Each sheet bears the strictest label of the case.\n\n" +
 	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
 	"key. It names the author and the label first, and asks at a terminal.\n" +
 	"--disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +

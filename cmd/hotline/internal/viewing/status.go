@@ -30,7 +30,7 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 			"witnesses and each duty with its ladder.\n\n" +
 			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
 			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.\n\n" +
-			"--report writes one page about the last 24 hours for a director, with the strictest label of what it shows.",
+			"--report writes a report about the last 24 hours for a director, with the strictest label of what it shows.",
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about what is late, or else about all that we wait for")
@@ -58,11 +58,7 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 		if printed.file == "" {
 			return printStatus(ctx, s)
 		}
-		r, err := s.Reader().PeriodReport(ctx, begin, printed.notes)
-		if err != nil {
-			return err
-		}
-		return saveReport(s, r, &printed)
+		return writePeriodReport(ctx, s, begin, &printed)
 	})
 	return cmd
 }
