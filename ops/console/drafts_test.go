@@ -104,7 +104,7 @@ func TestDraftOfASuspendedReleaser(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")
 	b.signWarningWithoutTargets("/warn/hotline", "precedence", "FLASH")
-	b.Until("/", "XA-R1", `id="waits"`)
+	b.Until("/", "XA-R1", `id="colleagues"`)
 	b.suspend("XA-R1")
 	b.Until("/", "A draft was not sent").Lacks("Nothing needs you")
 }

@@ -26,7 +26,7 @@ func newReleaserBed(t *testing.T) *telephone {
 }
 
 func (p *telephone) allowRelease(passphrase string) *shown {
-	return p.Browser.Post("/mobile/hotline", "do", "allow-release", "telephone", base64url(p.id), "passphrase", passphrase)
+	return p.Browser.Post("/mobile/hotline", "do", "allow-release", "telephone", base64url(p.ID), "passphrase", passphrase)
 }
 
 // submitDraft has XA-O1 sign a statement that then waits for XA-R1.
@@ -113,7 +113,7 @@ func TestReleaseNeedsBothPermissions(t *testing.T) {
 	off := p.withMobile("R1", "", func(s *officer.Session) { s.Settings.Home = p.home })
 	off.Browser.Get("/mobile").Lacks("allow-release", "forbid-release")
 	same := *p
-	same.mobileBed, same.origin = off, off.Address
+	same.mobileBed, same.Origin = off, off.Address
 	refused(&same)
 	onlyPaired.mobileBed = off
 	onlyPaired.allowRelease(passphrase).Has(`class="trouble"`)
@@ -124,10 +124,10 @@ func TestReleaseNeedsBothPermissions(t *testing.T) {
 	author.catchUp()
 	author.open().Is(http.StatusOK).Lacks("data-challenge")
 	author.view(p.view("list").attribute(`data-screen="(` + id.String() + `[^"]+)"`)).Lacks("data-challenge")
-	author.post("/act", author.assert(key)).Is(http.StatusConflict)
+	author.post("/act", author.Assert(key)).Is(http.StatusConflict)
 
 	read := p.openTask(id)
-	p.Browser.Post("/mobile/hotline", "do", "forbid-release", "telephone", base64url(p.id))
+	p.Browser.Post("/mobile/hotline", "do", "forbid-release", "telephone", base64url(p.ID))
 	p.press(read, "release").Has(`id="needs-desk"`)
 	p.signedNothing()
 }
@@ -141,13 +141,13 @@ func TestTelephoneReleasesOnlyWhatItShowed(t *testing.T) {
 	p.Browser.Post("/withdraw/hotline/" + withdrawn.String())
 	p.press(read, "release").Has("no longer waits").Lacks("You have released")
 
-	forFirst := p.assert(p.openTask(first).challengeOf("release"))
+	forFirst := p.Assert(p.openTask(first).challengeOf("release"))
 	read = p.view(p.view("list").attribute(`data-screen="(` + second.String() + `[^"]+)"`))
 	p.post("/act", forFirst).Is(http.StatusConflict)
 	p.post("/act", object{"challenge": read.challengeOf("release"), "answer": forFirst["answer"]}).Is(http.StatusForbidden)
 	p.signedNothing()
 
-	right := p.assert(read.challengeOf("release"))
+	right := p.Assert(read.challengeOf("release"))
 	p.post("/act", right).Is(http.StatusOK)
 	p.post("/act", right).Is(http.StatusConflict)
 	if signed := p.Group.Signed(); len(signed) != 1 || signed[0].ID != second {

@@ -181,14 +181,14 @@ func (act signingAct) refusesOtherAnswers(t *testing.T) {
 	p.post("/act", nil).Is(http.StatusUnauthorized)
 	p.post("/open", object{"challenge": p.post("/challenge", nil).Challenge}).Is(http.StatusForbidden)
 
-	opening := p.assert(p.post("/challenge", nil).Challenge)
+	opening := p.Assert(p.post("/challenge", nil).Challenge)
 	read := p.post("/open", opening).Is(http.StatusOK)
 	for name, change := range map[string]func(*telephone){
-		"another officer's passkey": func(x *telephone) { x.id, x.key = colleague.id, colleague.key },
-		"another key for our id":    func(x *telephone) { x.key = colleague.key },
-		"another origin":            func(x *telephone) { x.origin = "https://on-call.example" },
-		"another port":              func(x *telephone) { x.origin = colleague.Address },
-		"no user verification":      func(x *telephone) { x.flags = userPresent },
+		"another officer's passkey": func(x *telephone) { x.ID, x.Key = colleague.ID, colleague.Key },
+		"another key for our id":    func(x *telephone) { x.Key = colleague.Key },
+		"another origin":            func(x *telephone) { x.Origin = "https://on-call.example" },
+		"another port":              func(x *telephone) { x.Origin = colleague.Address },
+		"no user verification":      func(x *telephone) { x.Flags = desktest.UserPresent },
 	} {
 		t.Log(name)
 		x := *p
@@ -201,10 +201,10 @@ func (act signingAct) refusesOtherAnswers(t *testing.T) {
 
 	// Replayed, made up, or made for something else
 	p.post("/open", opening).Is(http.StatusForbidden)
-	p.post("/open", p.assert(base64url(bytes.Repeat([]byte{1}, 66)))).Is(http.StatusForbidden)
-	p.post("/open", p.assert(read.challengeOf(act.button))).Is(http.StatusForbidden)
+	p.post("/open", p.Assert(base64url(bytes.Repeat([]byte{1}, 66)))).Is(http.StatusForbidden)
+	p.post("/open", p.Assert(read.challengeOf(act.button))).Is(http.StatusForbidden)
 	p.post("/act", opening).Is(http.StatusConflict)
-	forFirst := p.assert(read.challengeOf(act.button))
+	forFirst := p.Assert(read.challengeOf(act.button))
 	other := p.view(p.view("list").attribute(`(?s).*data-screen="([0-9a-f]{16}[^"]+)"`)).Is(http.StatusOK)
 	if strings.Contains(other.Text, secret) == strings.Contains(read.Text, secret) {
 		t.Fatal("both screens show the same statement")
@@ -213,12 +213,12 @@ func (act signingAct) refusesOtherAnswers(t *testing.T) {
 	p.post("/act", object{"challenge": other.challengeOf(act.button), "answer": forFirst["answer"]}).Is(http.StatusForbidden)
 	m.signedNothing()
 
-	right := p.assert(other.challengeOf(act.button))
+	right := p.Assert(other.challengeOf(act.button))
 	p.post("/act", right).Is(http.StatusOK)
 	p.post("/act", right).Is(http.StatusConflict)
 
 	// Late
-	late := p.assert(p.post("/challenge", nil).Challenge)
+	late := p.Assert(p.post("/challenge", nil).Challenge)
 	m.Pass(5 * time.Minute)
 	p.view("list").Is(http.StatusUnauthorized)
 	p.post("/open", late).Is(http.StatusForbidden)
@@ -235,7 +235,7 @@ func TestPairingCodeWorksOnce(t *testing.T) {
 	for name, spoil := range map[string]func(p *telephone, code, challenge string){
 		"used": func(p *telephone, code, challenge string) {
 			first := m.newTelephone()
-			first.post("/pair", object{"code": code, "answer": first.create(challenge)}).Is(http.StatusOK)
+			first.post("/pair", object{"code": code, "answer": first.Create(challenge)}).Is(http.StatusOK)
 		},
 		"late":     func(*telephone, string, string) { m.Pass(5 * time.Minute) },
 		"replaced": func(*telephone, string, string) { m.newCode() },
@@ -248,16 +248,16 @@ func TestPairingCodeWorksOnce(t *testing.T) {
 			p.post("/pairing", object{"code": code}).Is(http.StatusForbidden)
 			m.Browser.Get("/mobile").Lacks(`class="qr"`)
 		},
-		"unverified": func(p *telephone, _, _ string) { p.flags = userPresent },
-		"false site": func(p *telephone, _, _ string) { p.origin = "https://on-call.example" },
+		"unverified": func(p *telephone, _, _ string) { p.Flags = desktest.UserPresent },
+		"false site": func(p *telephone, _, _ string) { p.Origin = "https://on-call.example" },
 	} {
 		t.Log(name)
 		p, code := m.newTelephone(), m.newCode()
 		challenge := p.post("/pairing", object{"code": code}).Is(http.StatusOK).Challenge
 		spoil(p, code, challenge)
-		p.post("/pair", object{"code": code, "answer": p.create(challenge)}).Is(http.StatusForbidden)
+		p.post("/pair", object{"code": code, "answer": p.Create(challenge)}).Is(http.StatusForbidden)
 		p.post("/pairing", object{"code": code}).Is(http.StatusForbidden).Lacks("XA")
-		p.flags, p.origin = userPresent|userVerified, m.Address
+		p.Flags, p.Origin = desktest.UserPresent|desktest.UserVerified, m.Address
 		p.open().Is(http.StatusForbidden)
 	}
 	m.Browser.Post("/lock")
@@ -272,7 +272,7 @@ func TestPairingCodeWorksOnce(t *testing.T) {
 func TestTelephoneLosesAccessAtOnce(t *testing.T) {
 	for name, end := range map[string]func(*telephone){
 		"removed": func(p *telephone) {
-			p.Browser.Post("/mobile/hotline", "do", "remove", "telephone", base64url(p.id)).Has("Removed:")
+			p.Browser.Post("/mobile/hotline", "do", "remove", "telephone", base64url(p.ID)).Has("Removed:")
 		},
 		"stopped": func(p *telephone) {
 			p.Browser.Post("/lock")
@@ -318,13 +318,13 @@ func TestTelephoneAddedByHand(t *testing.T) {
 	m.must(err)
 	theirs, err := os.ReadFile(filepath.Join(other.home, "telephones.json"))
 	m.must(err)
-	entry := fmt.Sprintf(`"telephones": [{"id": %q, "public_key": %q, "name": "x", "paired": 1},`, base64url(added.id),
-		base64.StdEncoding.EncodeToString(added.coseKey()))
+	entry := fmt.Sprintf(`"telephones": [{"id": %q, "public_key": %q, "name": "x", "paired": 1},`, base64url(added.ID),
+		base64.StdEncoding.EncodeToString(added.COSEKey()))
 	edited := bytes.Replace(original, []byte(`"telephones": [`), []byte(entry), 1)
 	if bytes.Equal(edited, original) || !json.Valid(edited) {
 		t.Fatalf("the edit does not fit:\n%s", edited)
 	}
-	colleague.mobileBed, colleague.origin = m, m.Address
+	colleague.mobileBed, colleague.Origin = m, m.Address
 	for _, text := range [][]byte{edited, theirs, original[:len(original)/2], nil} {
 		m.must(os.WriteFile(path, text, 0o600))
 		added.open().Is(http.StatusForbidden)
@@ -420,7 +420,7 @@ func TestTrialFindsWhatWouldFailAtNight(t *testing.T) {
 	m.signedNothing()
 
 	token.out.Store(true)
-	m.Browser.Post("/mobile/hotline", "do", "remove", "telephone", base64url(p.id)).Has(`class="trouble"`)
+	m.Browser.Post("/mobile/hotline", "do", "remove", "telephone", base64url(p.ID)).Has(`class="trouble"`)
 	p.open().Is(http.StatusForbidden)
 }
 
@@ -488,7 +488,7 @@ func TestStrangerAtTheMobilePort(t *testing.T) {
 	for _, route := range []string{"GET /", "GET /?language=ar", "GET /manifest.json", "GET /mobile.js", "POST /challenge",
 		"POST /pairing", "POST /pair", "POST /open", "POST /view", "POST /act"} {
 		method, path, _ := strings.Cut(route, " ")
-		s := m.fetch(method, path, "", []byte("{}")).Lacks("XA-", "Mine", base64url(p.id), m.XA.Convention.ID.Short())
+		s := m.fetch(method, path, "", []byte("{}")).Lacks("XA-", "Mine", base64url(p.ID), m.XA.Convention.ID.Short())
 		if regexp.MustCompile(`[ >]X[AB][ <]`).MatchString(s.Text) {
 			t.Errorf("%s names a party:\n%s", route, s.Text)
 		}

@@ -4,9 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/sha256"
 	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
@@ -16,10 +13,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"time"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/desktest"
 )
@@ -94,24 +89,16 @@ func (m *mobileBed) fetch(method, path, token string, body []byte) *shown {
 // telephone is the script of the page, with a passkey in software.
 type telephone struct {
 	*mobileBed
-	id    []byte
-	key   ed25519.PrivateKey
+	desktest.Passkey
 	token string
-	// What the passkey signs. Tests change these.
-	origin string
-	flags  byte
 }
-
-const userPresent, userVerified, withCredential = 0x01, 0x04, 0x40
 
 var base64url = base64.RawURLEncoding.EncodeToString
 
 type object = map[string]any
 
 func (m *mobileBed) newTelephone() *telephone {
-	_, key, err := ed25519.GenerateKey(nil)
-	m.must(err)
-	return &telephone{mobileBed: m, id: []byte(rand.Text()), key: key, origin: m.Address, flags: userPresent | userVerified}
+	return &telephone{mobileBed: m, Passkey: desktest.NewPasskey(m.MobileSite)}
 }
 
 // answered is a reply to the script. Its Text is the screen, or else the whole reply.
@@ -157,37 +144,6 @@ func (a *answered) challengeOf(button string) string {
 	return a.attribute(`id="` + button + `"[^>]* data-challenge="([^"]+)"`)
 }
 
-func (p *telephone) coseKey() []byte {
-	return hotline.MustMarshal(map[int]any{1: 1, 3: -8, -1: 6, -2: []byte(p.key.Public().(ed25519.PublicKey))})
-}
-
-// ceremony returns the client data and the authenticator data of WebAuthn.
-func (p *telephone) ceremony(kind, challenge string, flags byte) (client, authenticator []byte) {
-	client, err := json.Marshal(object{"type": kind, "challenge": challenge, "origin": p.origin})
-	p.must(err)
-	host := sha256.Sum256([]byte(desktest.MobileHost))
-	return client, append(host[:], flags, 0, 0, 0, 0)
-}
-
-func (p *telephone) credential(response object) object {
-	return object{"id": base64url(p.id), "rawId": base64url(p.id), "type": "public-key", "response": response}
-}
-
-func (p *telephone) create(challenge string) object {
-	client, data := p.ceremony("webauthn.create", challenge, p.flags|withCredential)
-	data = slices.Concat(data, make([]byte, 16), []byte{0, byte(len(p.id))}, p.id, p.coseKey())
-	return p.credential(object{"clientDataJSON": base64url(client),
-		"attestationObject": base64url(hotline.MustMarshal(object{"fmt": "none", "attStmt": object{}, "authData": data}))})
-}
-
-// assert returns the body of a call that answers a challenge.
-func (p *telephone) assert(challenge string) object {
-	client, data := p.ceremony("webauthn.get", challenge, p.flags)
-	sum := sha256.Sum256(client)
-	return object{"challenge": challenge, "answer": p.credential(object{"clientDataJSON": base64url(client),
-		"authenticatorData": base64url(data), "signature": base64url(ed25519.Sign(p.key, slices.Concat(data, sum[:])))})}
-}
-
 func (m *mobileBed) newCode() string {
 	m.Helper()
 	return m.Browser.Post("/mobile/"+m.instrument, "do", "pair", "name", "<i>Mine", "passphrase", passphrase).
@@ -199,14 +155,14 @@ func (m *mobileBed) pair() *telephone {
 	m.Helper()
 	p, code := m.newTelephone(), m.newCode()
 	challenge := p.post("/pairing", object{"code": code}).Is(http.StatusOK).Challenge
-	p.post("/pair", object{"code": code, "answer": p.create(challenge)}).Is(http.StatusOK)
+	p.post("/pair", object{"code": code, "answer": p.Create(challenge)}).Is(http.StatusOK)
 	p.token = ""
 	return p
 }
 
 func (p *telephone) open() *answered {
 	p.Helper()
-	return p.post("/open", p.assert(p.post("/challenge", nil).Challenge))
+	return p.post("/open", p.Assert(p.post("/challenge", nil).Challenge))
 }
 
 func (p *telephone) view(screen string) *answered {
@@ -216,7 +172,7 @@ func (p *telephone) view(screen string) *answered {
 
 func (p *telephone) press(on *answered, button string) *answered {
 	p.Helper()
-	return p.post("/act", p.assert(on.challengeOf(button)))
+	return p.post("/act", p.Assert(on.challengeOf(button)))
 }
 
 // signedNothing fails the test if a console has signed a statement.

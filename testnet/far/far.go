@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/virtual"
 )
 
@@ -83,6 +84,11 @@ func (w *Network) Skip(t *testing.T, d time.Duration) {
 	}
 	w.ahead.Add(int64(d))
 	time.Sleep(10 * time.Second)
+}
+
+// SignAmendment has every party of a network sign the next version of its convention.
+func SignAmendment(w *testnet.Network, edit func(*hotline.Convention)) (*hotline.SignedConvention, error) {
+	return (*network.Network)(w).SignAmendment(edit, w.Parties...)
 }
 
 // Test runs f in a bubble of package synctest, once two groups of three nodes have leaders.

@@ -40,7 +40,7 @@ var releasedNames = map[string]int{
 	"ops/manual":             2,
 	"ops/officer":            441,
 	"ops/officer/terminal":   60,
-	"ops/officer/view":       198,
+	"ops/officer/view":       200,
 	"ops/page":               45,
 	"ops/page/kinds":         3,
 	"ops/recovery":           29,

@@ -60,6 +60,30 @@ func TestRequestsOfOneActAreOneCard(t *testing.T) {
 	}
 }
 
+// Promise: a state's answer stays on the card after the flood has ended, and a later greeting stands
+// beside it. A stricter message neither is quoted nor raises the card's label.
+func TestCardKeepsAnswersAfterTheEnd(t *testing.T) {
+	d := newMemoryDesk(t)
+	flood := d.askTogether("XB", "XC")
+	greet := func(request *hotline.Statement, words string, label hotline.TLP) {
+		d.say(request.Header.To[0], "XA", hotline.KindText, &hotline.Note{Text: words}, withLabel(label),
+			func(h *hotline.Header) { h.Case = request.InCase() })
+	}
+	d.answer(flood[0], hotline.ResultRefused)
+	greet(flood[0], "Good morning.", hotline.TLPAmber)
+	d.answer(flood[1], hotline.ResultDone)
+	greet(flood[1], "For your eyes.", hotline.TLPRed)
+	d.tell(flood[0], hotline.TrafficEnded)
+	d.onlyLive(flood[1])
+	text := d.statusText()
+	for _, want := range []string{`XB [^\n]*Declines`, `XB [^\n]*message.\s+"Good morning`, `XC [^\n]*has stopped`, `XC [^\n]*message`} {
+		d.wantMatch(text, want)
+	}
+	if strings.Contains(text, "your eyes") || strings.Contains(text, "TLP:RED") {
+		t.Errorf("the card has something of the stricter message:\n%s", text)
+	}
+}
+
 // Promise: a card says when it lacks cases, and however many it has, another attack stays listed.
 func TestLargeCardLeavesRoomAndSaysWhatItLacks(t *testing.T) {
 	d := newMemoryDesk(t)

@@ -49,21 +49,21 @@ func hasTask(it worklist.Item) bool { return it.Task != nil }
 // WriteList prints every item of a list. The attacks have a heading of their own whoever has the
 // turn, and so have the cases that are disputed or late.
 func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandFunc) {
-	section := func(heading codebook.Key, sections ...worklist.Section) {
+	section := func(heading string, sections ...worklist.Section) {
 		items := l.In(sections...)
 		for _, it := range l.InRows {
 			if slices.Contains(sections, it.Section) && p.needsLine(it, l.Attacks) {
 				items = append(items, it)
 			}
 		}
-		p.writeItems(p.Text(heading), items, v, command)
+		p.writeItems(heading, items, v, command)
 	}
-	section("console.needs-you", worklist.Alarm, worklist.Ours)
+	section(p.Text("console.needs-you"), worklist.Alarm, worklist.Ours)
 	p.WriteAttacks(l.Overview, v, command)
 	p.WriteMarked(l.Overview, v.Party)
-	section("console.owed-by-us", worklist.Colleague)
-	section("console.we-wait", worklist.Waiting)
-	section("console.due-later", worklist.Later)
+	section(p.Text("console.owed-by-us"), worklist.Colleague)
+	section(p.Text("console.we-wait"), worklist.Waiting)
+	section(p.Text("console.due-later"), worklist.Later)
 	if l.More > 0 {
 		p.Line(p.Say("more-duties", "count", decimal(l.More)))
 	}
