@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/report"
@@ -252,5 +253,31 @@ func TestFloodsSourcesAreCounted(t *testing.T) {
 	d.wantAll("the record", record, "2001", attacked)
 	if strings.Contains(record, secondSource) {
 		t.Errorf("the record lists a source:\n%s", record)
+	}
+}
+
+// Promise: the report of a case has only that case's items, and that of a period has all. Neither
+// says that nothing is to be decided while something is.
+func TestReportOfACaseHasOnlyItsItems(t *testing.T) {
+	d := newMemoryDesk(t)
+	settled := d.ask("XA", "XB", firstSource)
+	d.tell(settled, hotline.TrafficEnded)
+	call := d.say("XC", "XA", hotline.KindConsult, &hotline.Consult{Subject: "Let us meet."}, withLabel(hotline.TLPRed))
+	d.status.Triage = 7
+	d.status.Duties = []desk.DutyView{{Class: hotline.DutyConsult, Subject: call.ID, Case: call.InCase(), Peer: "XC",
+		Status: hotline.Actual, Precedence: hotline.Flash, Opened: d.now, Deadline: d.now + 60_000}}
+	calm, hits := inEnglish().Text("report.nothing"), codebook.WithoutIsolates(inEnglish().Text("console.shift-hits", "count", "7"))
+
+	brief, record := d.parts(d.session.Reader().CaseReport(t.Context(), *settled.InCase(), false))
+	d.wantAll("the brief of the settled case", brief, calm)
+	for _, foreign := range []string{"XC", "TLP:RED", hits} {
+		if strings.Contains(brief+record, foreign) {
+			t.Errorf("the report of the settled case has %q:\n%s%s", foreign, brief, record)
+		}
+	}
+	brief, _ = d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	d.wantAll("the brief of the period", brief, "XC", "TLP:RED", hits)
+	if strings.Contains(brief, calm) {
+		t.Errorf("the brief of the period is calm:\n%s", brief)
 	}
 }
