@@ -128,7 +128,8 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		s.addItem(r, i, &it)
 	}
 	s.Omitted += int(l.More)
-	s.isEmpty = l.IsComplete() && len(l.Without(isNotHandedOver).Items) == 0
+	isProven := l.IsComplete() && !r.MayBeOutdated()
+	s.isEmpty = isProven && len(l.Without(isNotHandedOver).Items) == 0
 	if err := cmp.Or(append([]error{p.Lost}, l.Unread...)...); err != nil {
 		s.Failure = officer.Explain(err)
 	}
