@@ -281,3 +281,28 @@ func TestReportOfACaseHasOnlyItsItems(t *testing.T) {
 		t.Errorf("the brief of the period is calm:\n%s", brief)
 	}
 }
+
+// Promise: if the traffic continues after a state's final reply, no deadline runs. The brief then
+// lists asking again among what we must do, or each side would wait for the other.
+func TestBriefAsksAgainIfNoReplyIsOwed(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XA", "XB", firstSource)
+	d.say("XB", "XA", hotline.KindReply, answerBody("Cut off.", hotline.ResultDone), answering(request, hotline.ResultDone))
+	d.tell(request, hotline.TrafficContinues)
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	decisions, _, _ := strings.Cut(brief, inEnglish().Text("report.attack-what"))
+	d.wantAll("the decisions", decisions, inEnglish().Text("console.attack-no-deadline", "party", "XB"))
+}
+
+// Promise: in Arabic, the state that speaks is isolated from the state named before it. Otherwise
+// the two codes change places, and the victim seems to refuse.
+func TestArabicBriefKeepsItsSpeakersApart(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XA", "XB", firstSource)
+	d.say("XB", "XA", hotline.KindReply, answerBody("No.", hotline.ResultRefused), answering(request, hotline.ResultRefused))
+	r, err := d.session.Reader().CaseReport(t.Context(), *request.InCase(), false)
+	d.must(err)
+	var page strings.Builder
+	d.must(report.Write(&page, r, codebook.Open(codebook.Arabic)))
+	d.wantAll("the page", page.String(), "\u2069 · \u2068XB\u2069: ")
+}

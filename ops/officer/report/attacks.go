@@ -199,8 +199,9 @@ func (p *page) wordLines(rows []view.Attack, texts []view.AttackText) (lines []s
 			to := seq.Map(same, func(w word) hotline.Party { return w.other })
 			l.Lead = p.Text("console.attack-to", "party", l.Lead, "parties", p.allNames(to))
 		}
-		newest := slices.Max(seq.Map(same, func(w word) hotline.Time { return w.said.Time }))
-		l.Lead += " " + p.Isolate(p.shortTime(newest))
+		times := seq.Map(same, func(w word) hotline.Time { return w.said.Time })
+		span := slices.Compact([]string{p.shortTime(slices.Min(times)), p.shortTime(slices.Max(times))})
+		l.Lead += " " + p.Isolate(strings.Join(span, "–"))
 		lines = append(lines, l)
 	}
 	return lines

@@ -20,7 +20,7 @@ func (p *page) decideLines() []line {
 	var alarms, attacks, others, findings, practice []worklist.Item
 	for _, it := range p.itemsIn(worklist.Alarm, worklist.Ours, worklist.Colleague, worklist.Waiting) {
 		switch {
-		case it.Section == worklist.Waiting && !isCall(it):
+		case it.Section == worklist.Waiting && it.Kind != worklist.Attack && !isCall(it):
 		case p.statusPrefix(it.Status) != "":
 			practice = append(practice, it)
 		case it.IsFinding():
@@ -76,10 +76,12 @@ func (p *page) turnLines(items []worklist.Item) (lines []line) {
 		}
 		for _, a := range rows {
 			text := p.AttackText(&a, p.report.Party)
-			if !text.Ours || p.hasDutyForTurn(&a) {
+			// If no reply is owed, the turn is the other state's, but nothing reminds it.
+			move := cmp.Or(text.What, text.AskAgain)
+			if move == "" || text.Ours && p.hasDutyForTurn(&a) {
 				continue
 			}
-			t := turn{lead: p.number(it.Case) + p.statusPrefix(it.Status), move: text.What}
+			t := turn{lead: p.number(it.Case) + p.statusPrefix(it.Status), move: move}
 			if p.report.Since != 0 { // its row may be on a later sheet
 				t.title = shorten(view.IsolateAddresses(p.textOf(it.Attack).Title))
 			}

@@ -74,6 +74,7 @@ type AttackText struct {
 	Trail    string     // names the states to which the trail has led, unless a line does
 	// StepTexts holds the remarks, such as that a newer message exists.
 	StepTexts []string
+	AskAgain  string       // the remark that the asked state owes no reply any more, or ""
 	Due       hotline.Time // the deadline of What, or 0
 	Duties    []dueText    // our first duty, unless What names it
 }
@@ -111,7 +112,8 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 			[]string{p.Text("console.attack-correct-too")})
 	}
 	if x := &a.First; x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !x.OwesReply() {
-		t.StepTexts = append(t.StepTexts, p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other)))
+		t.AskAgain = p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other))
+		t.StepTexts = append(t.StepTexts, t.AskAgain)
 	}
 	if !t.Ours {
 		t.What = ""

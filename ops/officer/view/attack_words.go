@@ -203,7 +203,7 @@ func (p *Formatter) sentenceOn(a *casefile.Attack, victims string) (string, *cas
 	var parts []string
 	var newest *casefile.Statement
 	for _, l := range p.wordLines(a) {
-		parts = append(parts, l.Party+cmp.Or(colons[p.Language()], ": ")+l.Text)
+		parts = append(parts, p.Isolate(l.Party)+cmp.Or(colons[p.Language()], ": ")+l.Text)
 		newest = cmp.Or(newest, l.Word)
 	}
 	return strings.Join(parts, " "), cmp.Or(newest, a.Last)
