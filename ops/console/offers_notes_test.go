@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/net/html"
+
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 )
@@ -238,7 +240,11 @@ func rowIn(page element, state, victim string) (r row) {
 		}
 		turn := r.first("class=move").first("b").text()
 		r.turn = strings.TrimPrefix(turn, "Waiting for ")
-		if turn == prose.English("console.move-ours") {
+		// Under the heading "Our turn", a row names only the move.
+		isUnderHeading := turn == r.turn && slices.ContainsFunc(slices.Collect(r.Ancestors()), func(n *html.Node) bool {
+			return element{n}.attr("id") == "our-turn"
+		})
+		if turn == prose.English("console.move-ours") || isUnderHeading {
 			r.turn = state
 		}
 		for _, line := range r.first("class=last-words").all("li") {
@@ -254,18 +260,29 @@ func (p *play) rowAt(state, victim string) row {
 	desk := p.desks[state].refreshed()
 	r, shift := rowIn(desk.open("/", nil), state, victim), desk.open("/shift", nil)
 	same := rowIn(shift, state, victim)
-	want := same.lines
-	if r.Node != nil && strings.Contains(r.attr("class"), "short") {
-		want = want[:min(1, len(want))]
-		if r.turn == state {
-			p.Errorf("%s has the turn, and its row is short: %q", state, r.text())
-		}
+	if r.Node != nil && strings.Contains(r.attr("class"), "short") && r.turn == state {
+		p.Errorf("%s has the turn, and its row is short: %q", state, r.text())
 	}
-	if same.turn != r.turn || !slices.Equal(want, r.lines) {
+	if same.turn != r.turn || !slices.Equal(same.lines, r.lines) {
 		p.Errorf("%s: Now says %q, and Shift %q", state, r.text(), same.text())
 	}
-	r.lines = same.lines
+	r.lines = slices.DeleteFunc(same.lines, func(line string) bool { return !tellsWord(line) })
 	return r
+}
+
+// tellsWord reports whether a line tells a word, of which the laws speak. The other lines tell an
+// answer or a message that passes no turn.
+func tellsWord(line string) bool {
+	b := codebook.Open(codebook.English)
+	others := []string{"interim", "reply", "consult", "message", "ground"}
+	return slices.ContainsFunc(b.Keys(), func(k codebook.Key) bool {
+		name, isOfRow := strings.CutPrefix(string(k), "console.word-")
+		if !isOfRow || slices.Contains(others, name) {
+			return false
+		}
+		text, _, _ := strings.Cut(codebook.WithoutIsolates(b.Text(k, "party", "\n")), "\n")
+		return strings.Contains(line, strings.TrimSpace(strings.TrimSuffix(text, ".")))
+	})
 }
 
 func (r row) tells(w word) bool {
@@ -312,11 +329,6 @@ func (a *attackNotes) isToPassOn() bool { return slices.Contains(a.words, word{a
 // checkRow checks the row of an attack that goes on, and the other places that tell it.
 func (p *play) checkRow(state string, r row, a *attackNotes) {
 	words := a.words
-	isInterim := func(line string) bool { return strings.HasSuffix(line, prose.English("console.word-interim")) }
-	if a.owed && slices.ContainsFunc(r.lines, isInterim) { // it replaces its author's older word
-		r.lines = slices.DeleteFunc(slices.Clone(r.lines), isInterim)
-		words = slices.DeleteFunc(slices.Clone(words), func(w word) bool { return w.by == a.other })
-	}
 	first := row{lines: r.lines[:min(1, len(r.lines))]}
 	if len(r.lines) != len(words) || !first.tells(words[0]) || !r.tells(words[len(words)-1]) {
 		p.Errorf("law 1: %s reads %q, want %v", state, r.lines, a.words)
