@@ -63,6 +63,13 @@ var openItems = []openItem{
 	{name: "our FLASH, not yet acknowledged", kind: worklist.Task, section: worklist.Waiting, officer: "L1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.text("XA", "XB", "FLASH", "Zebra crossing") },
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
+	{name: "our call for a meeting about an attack", kind: worklist.Task, section: worklist.Waiting, officer: "L1",
+		shown: "consultations",
+		arrange: func(d *openDesk) {
+			request := d.askToStop("XA", "XB")
+			d.acknowledge("XB", d.sign("XA-A1", "send", "consult", "--case", request, "--to", "XB", "--text", "Let us meet."))
+		},
+		omitted: map[string]string{onTelephone: notForTelephone}},
 
 	{name: "our vote", kind: worklist.Question, section: worklist.Ours, officer: "A1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.question() }},
@@ -176,6 +183,9 @@ func (x *openItem) check(d *openDesk) {
 		})
 		if !x.isCalm && calm[name] != "" && strings.Contains(text, calm[name]) {
 			d.Errorf("%s is calm:\n%s", name, text)
+		}
+		if strings.Contains(text, "1970-01-01") {
+			d.Errorf("%s shows a time that nobody gave:\n%s", name, text)
 		}
 	}
 	for name, why := range x.omitted {

@@ -107,3 +107,33 @@ func TestFlashAppearsWhileTyping(t *testing.T) {
 	}
 	p.sound()
 }
+
+// Promise: an edited handover says when it lacks news, also after a reload, and the officer can get
+// the new proposal.
+func TestEditedHandoverSaysThatItLacksNews(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{Width: 1280, Height: 800})
+	const notice, box = `[data-proposal]:not([hidden])`, `#text-hotline`
+	textHas := func(words string) bool {
+		return eval[bool](p, fmt.Sprintf(`document.querySelector(%q).value.includes(%q)`, box, words))
+	}
+	p.open("/shift")
+	p.see(`[data-proposal][hidden] ~ .field ` + box)
+	p.click(box)
+	eval[bool](p, `document.execCommand('insertText', false, 'My own line.')`)
+	p.gone(notice)
+
+	b.hotline("XB-L1", "send", "text", "--to", "XA", "--precedence", "ROUTINE", "--text", "Our number changes.")
+	p.see(notice)
+	p.open("/shift")
+	p.see(notice)
+	if !textHas("My own line.") {
+		t.Error("the edited text is lost")
+	}
+	p.click(`[data-afresh]`)
+	p.gone(notice)
+	if textHas("My own line.") || !textHas("Our number changes.") {
+		t.Error("the box does not hold the new proposal")
+	}
+	p.sound()
+}

@@ -2,6 +2,8 @@ package read
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"maps"
 	"slices"
 	"strconv"
@@ -182,6 +184,8 @@ func (s *shift) isToldElsewhere(it *worklist.Item) bool {
 	switch {
 	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "":
 		return false
+	case t.Case != nil && t.Class.AwaitsReport() && s.hasAttack(*t.Case):
+		return false // the row of an attack names nothing that other parties owe
 	case t.Case != nil:
 		return isStep || t.Class != 0 || t.Item.Cause == desk.CauseDirector
 	}
@@ -319,6 +323,13 @@ func (s *shift) quoteSubject(r *web.Request, i *session.Session, t *view.Task) s
 	}
 	s.quote(o.Label())
 	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”"
+}
+
+// SummaryID changes with the proposed text. An edited text keeps the id of its proposal, so the page
+// can tell when it lacks news.
+func (s *shift) SummaryID() string {
+	sum := sha256.Sum256([]byte(s.Summary))
+	return hex.EncodeToString(sum[:8])
 }
 
 // Labels returns the labels that a handover can have.

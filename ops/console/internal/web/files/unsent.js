@@ -31,7 +31,21 @@ function restore() {
     area.value = texts.get(boxOf(area));
     area.dispatchEvent(new Event('input', { bubbles: true })); // console.js now protects the form.
   }
+  markOutdated();
 }
+
+// An edited text does not follow the news. Its form has a notice with the id of the newest proposal.
+function markOutdated() {
+  for (const notice of view.querySelectorAll('[data-proposal]')) {
+    notice.hidden = notice.dataset.proposal === notice.closest('form').elements.proposal.value;
+  }
+}
+
+// A link with data-afresh drops what is kept of its form, before console.js follows it.
+document.addEventListener('click', ({ target }) => {
+  const areas = target.closest('[data-afresh]')?.closest('form').querySelectorAll('[data-unsent]') ?? [];
+  for (const box of [...areas].map(boxOf)) if (texts.delete(box)) store(box);
+}, true);
 
 fetch('/typed').then((answer) => answer.json()).then((list) => {
   for (const { box, text } of list) if (!texts.has(box)) texts.set(box, text);
@@ -64,6 +78,7 @@ document.addEventListener('submit', ({ target }) => {
 });
 
 document.addEventListener('view', ({ detail }) => {
+  markOutdated();
   if (!detail.moved) return;
   if (!view.dataset.path.startsWith('/sheet/')) dropSubmitted(); // From a review, the officer may still go back.
   posting = false;
