@@ -149,7 +149,7 @@ func TestPassOnOnlyValueOfACase(t *testing.T) {
 }
 
 // Promise: the codes of an adopted inquiry go to a further state only if its label allows that. If
-// the inquiry is not at hand, the label of our case stands in.
+// the inquiry is not at hand, the label of our case counts instead.
 func TestPassOnCodesOfAnAdoptedInquiry(t *testing.T) {
 	adopt := func(id hotline.ID, label hotline.TLP) *history.Case {
 		s := &story{history.OfHit("XA", nil)}

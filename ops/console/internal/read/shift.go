@@ -325,8 +325,8 @@ func (s *shift) quoteSubject(r *web.Request, i *session.Session, t *view.Task) s
 	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”"
 }
 
-// SummaryID changes with the proposed text. An edited text keeps the id of its proposal, so the page
-// can tell when it lacks news.
+// SummaryID changes with the proposed text. An edited text keeps the id of its proposal, so the
+// page can tell when it lacks news.
 func (s *shift) SummaryID() string {
 	sum := sha256.Sum256([]byte(s.Summary))
 	return hex.EncodeToString(sum[:8])
