@@ -1,0 +1,148 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/group"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+)
+
+// MostPerParty is how many statements of one party and kind a [Register] opens. The limit is for
+// each party, so that one that sends very many hides nothing of the others.
+const MostPerParty = 20
+
+// Register remembers each party's newest statements of some kinds, so that a desk pages through the
+// log only once. Its zero value is empty, and it is safe for concurrent use.
+type Register struct {
+	mu sync.Mutex
+	registered
+}
+
+type registered struct {
+	kinds  []hotline.Kind
+	newest map[authorAndKind][]*history.Entry // the newest first
+	older  map[hotline.Party]int
+	// A pass reads backwards from the end of the log to last, where the pass before it began. If it
+	// was interrupted, first is where it began and before is where it goes on.
+	last, first *desk.InboxItem
+	before      uint64
+}
+
+type authorAndKind struct {
+	author hotline.Party
+	kind   hotline.Kind
+}
+
+// NewestOfEachParty returns each party's newest accepted statements of some kinds, ours too, the
+// newest first. It also counts, by author, the older ones that it has not opened. An entry has no
+// body if this officer cannot read it, and may be retracted. After an error, the next call with the
+// same register goes on where this one stopped.
+func (s *Log) NewestOfEachParty(ctx context.Context, r *Register,
+	kinds ...hotline.Kind) (list []history.Entry, older map[hotline.Party]int, err error) {
+	// An older node refuses a kind that it does not know.
+	kinds = slices.DeleteFunc(slices.Clone(kinds), func(k hotline.Kind) bool { return k.Rules().Suite > s.Convention().Suite })
+	if len(kinds) == 0 {
+		return nil, nil, nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !slices.Equal(kinds, r.kinds) {
+		r.reset(kinds)
+	}
+	for isCurrent := false; !isCurrent; {
+		if isCurrent, err = r.pass(ctx, s.Conn); err != nil {
+			return nil, nil, err
+		}
+	}
+	entries := slices.Concat(slices.Collect(maps.Values(r.newest))...)
+	slices.SortFunc(entries, compareNewestFirst)
+	if err := s.openRegistered(ctx, entries); err != nil {
+		return nil, nil, err
+	}
+	for _, e := range entries {
+		if e.Statement != nil {
+			list = append(list, *e)
+		}
+	}
+	return list, maps.Clone(r.older), nil
+}
+
+func compareNewestFirst(a, b *history.Entry) int { return cmp.Compare(b.Index, a.Index) }
+
+func (r *Register) reset(kinds []hotline.Kind) {
+	r.registered = registered{kinds: kinds, newest: map[authorAndKind][]*history.Entry{}, older: map[hotline.Party]int{}}
+}
+
+// pass reads a part of what is not registered yet, and reports whether that was all.
+func (r *Register) pass(ctx context.Context, conn *group.Connection) (isCurrent bool, err error) {
+	request := desk.InboxRequest{Kinds: r.kinds, Before: r.before}
+	if r.last != nil && r.before == 0 {
+		request.Limit = needs.NewStatementsPage
+	}
+	seen, metLast := 0, false
+	err = conn.ScanLog(ctx, request, func(it *desk.InboxItem) (bool, error) {
+		if r.last != nil && it.Index <= r.last.Index {
+			metLast = it.ID == r.last.ID
+			return false, nil
+		}
+		r.first, r.before = cmp.Or(r.first, new(*it)), it.Index
+		r.add(it)
+		seen++
+		return seen < group.SearchDepth, nil
+	})
+	switch {
+	case err != nil || seen == group.SearchDepth:
+		return false, err
+	case r.last != nil && !metLast: // our party has recovered into a new log
+		r.reset(r.kinds)
+		return false, nil
+	}
+	r.last, r.first, r.before = cmp.Or(r.first, r.last), nil, 0
+	return request.Before == 0, nil
+}
+
+func (r *Register) add(it *desk.InboxItem) {
+	if it.Code != "" || !slices.Contains(r.kinds, it.Kind) {
+		return
+	}
+	key, e := authorAndKind{it.From, it.Kind}, &history.Entry{InboxItem: *it}
+	n, _ := slices.BinarySearchFunc(r.newest[key], e, compareNewestFirst)
+	list := slices.Insert(r.newest[key], n, e)
+	if len(list) > MostPerParty {
+		list = list[:MostPerParty]
+		r.older[it.From]++
+	}
+	r.newest[key] = list
+}
+
+// openRegistered fetches the entries that have no body yet.
+func (s *Log) openRegistered(ctx context.Context, entries []*history.Entry) error {
+	closed := slices.DeleteFunc(slices.Clone(entries), func(e *history.Entry) bool { return e.Body != nil })
+	for part := range slices.Chunk(closed, MostPerParty) {
+		var n needs.Needs
+		for _, e := range part {
+			n.Statements = append(n.Statements, e.ID.String())
+		}
+		s.Expect(ctx, n)
+		for _, e := range part {
+			opened, err := s.Entry(ctx, e.ID.String())
+			switch {
+			case err == nil:
+				*e = *opened
+			case failure.IsSingleStatementError(err):
+				s.Warn(failure.Skipped(e.Kind, e.ID, e.From, err))
+			default:
+				return err
+			}
+		}
+	}
+	return nil
+}
