@@ -41,6 +41,24 @@ type Count struct {
 
 	// TLP is the strictest label of the question and its positions. Only a desk sets it.
 	TLP TLP `json:"-"`
+	// Basis is not in JSON, because a dossier's count must come out as it was first written.
+	Basis CountBasis `json:"-"`
+}
+
+// CountBasis is what a verdict on a question needs beside the count of its positions.
+type CountBasis struct {
+	// Voteless lists the members without a vote among the asking party and the addressees.
+	Voteless []Party
+	// Retracted is the time of issue of the asker's first retraction of the question, or 0.
+	Retracted Time
+	// RetractedInTime is set if another party logged a retraction before the question closed.
+	RetractedInTime bool
+
+	// CountPositions sees only statements, so the reader of the logs sets the remaining fields.
+
+	Logs     []Party // the parties in whose logs the statements were found, sorted
+	Complete []Party // those of Logs that show the whole case until the question closed
+	Until    Time    // how far the longest of those logs reaches
 }
 
 // OptionCount lists the parties that voted for one option.
@@ -127,8 +145,12 @@ func CountPositions(question *Statement, asks *Question, c *Convention, statemen
 	for _, s := range statements {
 		parts[s.Statement.ID] = question.SameQuestion(s.Statement)
 	}
+	n.noteRetractions(question, parts, statements)
 	unread := 0
 	for _, p := range append([]Party{h.From}, n.Asked...) {
+		if !c.May(p, ActVote) {
+			n.Basis.Voteless = append(n.Basis.Voteless, p)
+		}
 		switch last := n.addPositions(p, c.May(p, ActVote), question, parts, statements); {
 		case last != nil && last.State == StandCounted:
 			o := &n.Options[last.Position.Choice-1]
@@ -151,6 +173,23 @@ func CountPositions(question *Statement, asks *Question, c *Convention, statemen
 	slices.SortStableFunc(n.Positions, func(a, b Stand) int { return cmp.Compare(a.Party, b.Party) })
 	n.addTallyChecks(question, c, statements)
 	return n
+}
+
+// noteRetractions notes whether the asker has retracted the question, or any part of it.
+func (n *Count) noteRetractions(question *Statement, questionParts map[ID]bool, statements []Said) {
+	for i := range statements {
+		s, h := &statements[i], &statements[i].Statement.Header
+		isOfQuestion := h.Re != nil && (*h.Re == question.ID || questionParts[*h.Re])
+		if h.Kind != KindRetract || h.From != n.From || h.Status != question.Header.Status || !isOfQuestion {
+			continue
+		}
+		if n.Basis.Retracted == 0 || h.Issued < n.Basis.Retracted {
+			n.Basis.Retracted = h.Issued
+		}
+		if first := s.earliestSightingByPeer(); first != nil && first.Time < n.Closes {
+			n.Basis.RetractedInTime = true
+		}
+	}
 }
 
 // hadQuestionInTime reports whether p provably had the question before it closed: p logged it, or

@@ -63,6 +63,7 @@ func TestFivePartiesAnswerAQuestion(t *testing.T) {
 		!slices.Equal(n.Options[1].Parties, []hotline.Party{"XA"}) || !slices.Equal(n.Silent, []hotline.Party{"XE"}) {
 		t.Errorf("%+v", n)
 	}
+	n.Basis = hotline.CountBasis{} // which JSON lacks
 	if theirs := otherCount(t, dossier, id); theirs != nil && !reflect.DeepEqual(theirs, n) {
 		t.Errorf("the other verifier counts %+v, this one %+v", theirs, n)
 	}

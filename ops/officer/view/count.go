@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/internal/seq"
 )
 
@@ -26,16 +27,7 @@ func (p *Fields) AddResultAndVotes(votes *hotline.Count, now hotline.Time) *Fiel
 // AddVoteResult adds the options of a question with their parties, the members that answered
 // without a vote, and the parties without a position.
 func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
-	total := p.VoteSummary(votes)
-	if now < votes.Closes {
-		total += "\n" + p.Say("still-open", "time", p.Clock(votes.Closes))
-	} else if !votes.Partial && dependsOnUnproven(votes) {
-		total += "\n" + p.Say("share-unproven")
-	} else if votes.Reached && !votes.Partial {
-		total += "\n" + p.Say("share-reached")
-	} else if !votes.Undecided && !votes.Partial {
-		total += "\n" + p.Say("share-missed")
-	}
+	total := strings.Join(p.countAndVerdict(votes, now), "\n")
 	p.addLabelledRow("count", p.Labelled(votes.TLP, total))
 	p.addTallies(votes, now)
 	if votes.Partial { // A partial count cannot tell which parties have no position.
@@ -73,21 +65,58 @@ func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
 	return p
 }
 
-// dependsOnUnproven reports whether the result could be the opposite if the unproven positions were
-// logged in time.
-func dependsOnUnproven(votes *hotline.Count) bool {
-	gained, lost := map[hotline.Party]bool{}, map[hotline.Party]bool{}
-	for i := range votes.Positions {
-		x := &votes.Positions[i]
-		switch counted := slices.Contains(votes.Options[0].Parties, x.Party); {
-		case !x.Unproven():
-		case counted && (x.Position == nil || x.Position.Choice != 1):
-			lost[x.Party] = true
-		case !counted && (x.Position == nil || x.Position.Choice == 1):
-			gained[x.Party] = true
-		}
+// VoteSummary returns one line that says how many parties chose a question's first option and how
+// many are needed. If a desk made the count, the verdict at that time follows.
+func (p *Formatter) VoteSummary(votes *hotline.Count) string {
+	if votes.Basis.Until == 0 {
+		return p.formatCount(votes)
 	}
-	return votes.For-len(lost) < votes.Needed && votes.For+len(gained) >= votes.Needed
+	return strings.Join(p.countAndVerdict(votes, votes.Basis.Until), "; ")
+}
+
+// countAndVerdict words the count of a question and its verdict, one phrase at a time.
+func (p *Formatter) countAndVerdict(votes *hotline.Count, now hotline.Time) []string {
+	v := casefile.VoteOn(votes, now)
+	retraction := func(key string) string {
+		return p.Say(key, "party", p.PartyName(votes.From), "time", p.Clock(v.Retracted))
+	}
+	phrases := []string{p.formatCount(votes)}
+	switch v.Result {
+	case casefile.VoteRetracted: // a count would pass for a result
+		return []string{retraction("vote-retracted")}
+	case casefile.VoteOpen:
+		return append(phrases, p.Say("still-open", "time", p.Clock(votes.Closes)))
+	case casefile.VoteReached:
+		phrases = append(phrases, p.Say("share-reached"))
+	case casefile.VoteMissed:
+		phrases = append(phrases, p.Say("share-missed"))
+	case casefile.VoteUncertain:
+		phrases = append(phrases, p.Say("share-unproven", "parties", p.Parties(v.Deciding)))
+	}
+	if v.Result != casefile.VoteAwaited && v.Logs != nil {
+		phrases = append(phrases, p.Say("vote-basis", "party", p.Parties(v.Logs)))
+	}
+	if v.Retracted >= votes.Closes {
+		phrases = append(phrases, retraction("vote-retracted-late"))
+	} else if v.Retracted != 0 {
+		phrases = append(phrases, retraction("vote-retracted-unproven"))
+	}
+	return phrases
+}
+
+// formatCount says how many parties chose the first option and how many are needed, or that the
+// count is incomplete.
+func (p *Formatter) formatCount(votes *hotline.Count) string {
+	parties, need := strconv.Itoa(votes.Parties), strconv.Itoa(votes.Needed)
+	switch {
+	case votes.Partial && len(votes.Tallies) > 0:
+		return p.formatAskersTally(votes, &votes.Tallies[0])
+	case votes.Partial:
+		return p.Say("tally-awaited", "party", string(votes.From), "need", need, "parties", parties)
+	case votes.Undecided:
+		return p.Say("share-undecided", "parties", parties, "need", need)
+	}
+	return p.Say("count", "count", strconv.Itoa(votes.For), "parties", parties, "need", need)
 }
 
 // isTallied reports whether a tally of the asker lists a position.
@@ -150,21 +179,16 @@ var uncountedTexts = map[hotline.StandState]string{
 // reader who lacks that party's log also gets the announced result.
 func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 	asker := string(n.From)
-	if n.Digest != "" && !n.Partial && len(n.Tallies) == 0 && now >= n.Closes {
+	result := casefile.VoteOn(n, now).Result
+	hasResult := result != casefile.VoteOpen && result != casefile.VoteRetracted
+	if n.Digest != "" && !n.Partial && len(n.Tallies) == 0 && hasResult {
 		p.addLabelledRow("count", p.Say("tally-due", "command", "hotline send tally "+n.Question[:12]))
 	}
 	for _, t := range n.Tallies {
 		if n.Partial {
-			result := p.Say("share-missed")
-			if t.Reached {
-				result = p.Say("share-reached")
+			if len(n.Tallies) > 1 { // the count above shows only the first
+				p.addLabelledRow("count", p.formatAskersTally(n, &t))
 			}
-			if len(n.Tallies) > 1 {
-				// If the asker has published several counts of the votes, name each one's claim
-				// here: Formatter.VoteSummary shows only the first.
-				result = p.formatAskersTally(n, &t) + "\n" + result
-			}
-			p.addLabelledRow("count", result)
 			p.addOptions(t.Options)
 		}
 		if len(t.LeftOut) > 0 {
@@ -174,16 +198,6 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 			p.addLabelledRow("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
 		}
 	}
-}
-
-// formatCountFromAsker is like VoteSummary, for a party that sees only its own position and the
-// asking party's tally.
-func (p *Formatter) formatCountFromAsker(n *hotline.Count) string {
-	if len(n.Tallies) == 0 {
-		return p.Say("tally-awaited", "party", string(n.From), "need", strconv.Itoa(n.Needed),
-			"parties", strconv.Itoa(n.Parties))
-	}
-	return p.formatAskersTally(n, &n.Tallies[0])
 }
 
 func (p *Formatter) formatAskersTally(n *hotline.Count, t *hotline.TallyCheck) string {

@@ -32,11 +32,11 @@ func TestUnprovenPositionIsNoFact(t *testing.T) {
 		want, never string
 	}{
 		"open":                {at, at, nil, false, "no proof here", "NOT COUNTED"},
-		"closed":              {at, closes, nil, false, "result cannot be proven here", "NOT COUNTED|share not reached|silent"},
+		"closed":              {at, closes, nil, false, "could change it: XB\n", "NOT COUNTED|share not reached|silent"},
 		"late at one of two":  {at, closes, late("XC"), false, "no proof here", "NOT COUNTED|share not reached"},
 		"in the tally":        {at, closes, nil, true, "counted, according to the tally of XA", "NOT COUNTED"},
-		"late at both":        {at, closes, late("XA", "XC"), false, "NOT COUNTED", "cannot be proven"},
-		"signed after closes": {closes, closes, nil, false, "share not reached", "cannot be proven"},
+		"late at both":        {at, closes, late("XA", "XC"), false, "NOT COUNTED", "could change it"},
+		"signed after closes": {closes, closes, nil, false, "share not reached", "could change it"},
 	} {
 		body := &hotline.Position{Choice: 1, Confidence: 1}
 		position := xb.By(xb.Header(hotline.KindPosition, x.issued, hotlinetest.To("XA", "XC"),
@@ -44,6 +44,8 @@ func TestUnprovenPositionIsNoFact(t *testing.T) {
 		n := hotline.CountPositions(question, asks, &c.Convention, []hotline.Said{
 			{Statement: question, Seen: []hotline.Sighting{{Party: "XB", Time: at}}},
 			{Statement: position, Body: body, Seen: x.seen}})
+		n.Basis.Logs = []hotline.Party{"XA", "XB", "XC"}
+		n.Basis.Complete = n.Basis.Logs
 		if x.tallied {
 			n.Partial, n.Tallies = true, []hotline.TallyCheck{{For: 1, Reached: true,
 				Options: []hotline.OptionCount{{Parties: []hotline.Party{"XB"}}, {}}}}

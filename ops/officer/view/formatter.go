@@ -198,19 +198,6 @@ func (p *Formatter) FormatFoldedDutyCount(row *desk.DutyRow) string {
 	return p.Say("folded", "count", decimal(row.Count), "late", decimal(row.Overdue))
 }
 
-// VoteSummary returns a sentence that says how many parties chose a question's first option and how
-// many are needed, or that the count is incomplete.
-func (p *Formatter) VoteSummary(votes *hotline.Count) string {
-	if votes.Partial {
-		return p.formatCountFromAsker(votes)
-	}
-	if votes.Undecided {
-		return p.Say("share-undecided", "parties", strconv.Itoa(votes.Parties), "need", strconv.Itoa(votes.Needed))
-	}
-	return p.Say("count", "count", strconv.Itoa(votes.For), "parties", strconv.Itoa(votes.Parties), "need",
-		strconv.Itoa(votes.Needed))
-}
-
 // untypedIndicatorsWarning warns of the indicators and networks in a body that tools will not
 // recognise, or returns "".
 func (p *Formatter) untypedIndicatorsWarning(body hotline.Body) string {

@@ -301,6 +301,8 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 		return err != nil
 	})
 	count := hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said)
+	ours := []hotline.Party{s.Party()}
+	count.Basis.Logs, count.Basis.Complete, count.Basis.Until = ours, ours, s.Time()
 	labels := map[string]hotline.TLP{}
 	for _, x := range said {
 		labels[x.Statement.ID.String()] = x.Statement.Label()
