@@ -34,7 +34,7 @@ import (
 	"example.org/hotline/testnet/desktest"
 )
 
-// openDesk is a network of two parties, with every screen of one officer.
+// openDesk is a network of parties, with every screen of one officer.
 type openDesk struct {
 	*testing.T
 	*scene
@@ -48,12 +48,17 @@ type openDesk struct {
 	token string
 }
 
-func newOpenDesk(t *testing.T) *openDesk {
+// newOpenDesk starts a network, of two parties unless changes say otherwise.
+func newOpenDesk(t *testing.T, changes ...func(*testnet.Options)) *openDesk {
 	d := &openDesk{T: t, scene: new(scene)}
 	terms, _ := hotline.Profile("crisis")
 	dir := t.TempDir()
 	t.Cleanup(func() { d.must(d.close()) })
-	d.must(d.start(t, testnet.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite3}))
+	o := testnet.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite3}
+	for _, change := range changes {
+		change(&o)
+	}
+	d.must(d.start(t, o))
 	return d
 }
 
@@ -122,15 +127,22 @@ func (d *openDesk) release(from, to string, args ...string) string {
 // acknowledge has a party acknowledge a statement, and waits until the other party knows that.
 func (d *openDesk) acknowledge(party, id string) string {
 	d.Helper()
-	arrives := func(at, id string) {
-		d.await(id+" at "+at, func() (string, bool) {
-			_, err := d.net.Party(hotline.Party(at)).Officer("L1").Ask(d.Context(), &desk.Request{Show: &desk.ShowRequest{ID: id}})
-			return "", err == nil
-		})
-	}
-	arrives(party, id)
-	arrives(map[string]string{"XA": "XB", "XB": "XA"}[party], d.sign(party+"-L1", "ack", id))
+	from := d.arrives(party, id).From
+	d.arrives(string(from), d.sign(party+"-L1", "ack", id))
 	return id
+}
+
+// arrives waits until a party's log has a statement.
+func (d *openDesk) arrives(at, id string) (it desk.InboxItem) {
+	d.Helper()
+	d.await(id+" at "+at, func() (string, bool) {
+		r, err := d.net.Party(hotline.Party(at)).Officer("L1").Ask(d.Context(), &desk.Request{Show: &desk.ShowRequest{ID: id}})
+		if err == nil {
+			it = r.Show.Item
+		}
+		return "", err == nil
+	})
+	return it
 }
 
 // sitDown starts an officer's console and watch, and pairs a telephone.
@@ -242,7 +254,7 @@ func (d *openDesk) list() *worklist.List {
 	v, err := d.session.Reader().StatusWithAllDuties(d.Context())
 	d.must(err)
 	o := d.session.Reader().Overview(d.Context(), v, nil)
-	watch.AddSlowParts(d.Context(), d.session, o, v)
+	watch.AddSlowParts(d.Context(), d.session, new(officer.Cases), o, v)
 	return worklist.New(o, v, v.Clock)
 }
 

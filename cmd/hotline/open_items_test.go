@@ -51,9 +51,9 @@ var openItems = []openItem{
 	{name: "a FLASH that a colleague must acknowledge", kind: worklist.Task, section: worklist.Colleague, officer: "A1",
 		shown:   "Zebra crossing",
 		arrange: func(d *openDesk) { d.text("XB", "XA", "FLASH", "Zebra crossing") }},
-	{name: "a FLASH that calls for a meeting", kind: worklist.Task, section: worklist.Ours, officer: "O1", shown: "FLASH",
+	{name: "a FLASH that calls for a meeting", kind: worklist.Business, section: worklist.Ours, officer: "O1", shown: "FLASH",
 		arrange: func(d *openDesk) { d.consult("FLASH") }},
-	{name: "a ROUTINE call for a meeting", kind: worklist.Task, section: worklist.Later, officer: "O1", shown: "Zebra crossing",
+	{name: "a ROUTINE call for a meeting", kind: worklist.Business, section: worklist.Later, officer: "O1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.consult("ROUTINE") }, isCalm: true},
 	{name: "a draft for a colleague", kind: worklist.Task, section: worklist.Colleague, officer: "O1", shown: "XA-R1",
 		arrange: func(d *openDesk) {
@@ -71,15 +71,27 @@ var openItems = []openItem{
 		},
 		omitted: map[string]string{onTelephone: notForTelephone}},
 
-	{name: "our vote", kind: worklist.Question, section: worklist.Ours, officer: "A1", shown: "Zebra crossing",
+	{name: "our vote", kind: worklist.Business, section: worklist.Ours, officer: "A1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.question() }},
-	{name: "a colleague's vote", kind: worklist.Question, section: worklist.Colleague, officer: "L1", shown: "Zebra crossing",
+	{name: "a colleague's vote", kind: worklist.Business, section: worklist.Colleague, officer: "L1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.question() },
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
-	{name: "the votes of others", kind: worklist.Question, section: worklist.Waiting, officer: "A1", shown: "Zebra crossing",
+	{name: "the votes of others", kind: worklist.Business, section: worklist.Waiting, officer: "A1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) {
 			d.sign("XA-A1", "position", d.question(), "--choice", "1", "--confidence", "high", "--text", "Yes.")
 		},
+		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
+	{name: "an announced scan", kind: worklist.Business, section: worklist.Waiting, officer: "L1", shown: "198.51.100.64/28",
+		arrange: func(d *openDesk) { d.acknowledge("XA", d.notice("XB", "198.51.100.64/28")) },
+		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
+	{name: "a refusal to meet", kind: worklist.Business, section: worklist.Waiting, officer: "L1", shown: "We will not meet",
+		arrange: func(d *openDesk) {
+			call := d.acknowledge("XB", d.sign("XA-A1", "send", "consult", "--to", "XB", "--text", "Let us meet."))
+			d.release("XB", "XA", "reply", call, "--disposition", "final", "--text", "We will not meet.")
+		},
+		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
+	{name: "a suspended line", kind: worklist.Business, section: worklist.Waiting, officer: "L1", shown: "XB has suspended",
+		arrange: func(d *openDesk) { d.acknowledge("XA", d.suspension("suspended")) },
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
 
 	{name: "an attack that we must stop", kind: worklist.Attack, section: worklist.Ours, officer: "O1", shown: "Zebra crossing",
@@ -208,7 +220,19 @@ func (d *openDesk) consult(precedence string) {
 func (d *openDesk) question() string {
 	return d.acknowledge("XA", d.sign("XB-A1", "question", "ask", "--to", "XA", "--matter", "joint-assessment",
 		"--text", "Zebra crossing", "--option", "Yes", "--option", "No", "--share", "2/3", "--precedence", "ROUTINE",
-		"--closes", time.Now().Add(time.Hour).UTC().Format(time.RFC3339)))
+		"--closes", inUTC(time.Hour)))
+}
+
+// notice has a party announce a scan to XA, which goes on for a day.
+func (d *openDesk) notice(from, network string, more ...string) string {
+	return d.sign(from+"-O1", append([]string{"send", "advance-notice", "--to", "XA", "--activity", "scan", "--network", network,
+		"--begins", inUTC(0), "--until", inUTC(24 * time.Hour), "--text", "Zebra crossing"}, more...)...)
+}
+
+func inUTC(fromNow time.Duration) string { return time.Now().Add(fromNow).UTC().Format(time.RFC3339) }
+
+func (d *openDesk) suspension(disposition string, more ...string) string {
+	return d.sign("XB-A1", append([]string{"send", "suspension", "--to", "XA", "--disposition", disposition, "--text", "For now."}, more...)...)
 }
 
 func (d *openDesk) askToStop(from, to string) string {

@@ -113,7 +113,6 @@ type lists interface {
 	MarkedCases(ctx context.Context, status *desk.StatusView) *view.Overview
 	OpenQuestions(ctx context.Context) ([]view.Task, error)
 	Overview(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Overview
-	PendingQuestions(ctx context.Context) ([]view.Task, error)
 	Questions(ctx context.Context, limit uint64) ([]view.Counted, error)
 	StatusWithAllDuties(ctx context.Context) (*desk.StatusView, error)
 	UrgentFirst(ctx context.Context, list []desk.InboxItem, limit uint64) ([]desk.InboxItem, error)
@@ -167,7 +166,10 @@ func (s *Session) courier() *courier.Courier { return &courier.Courier{Log: s.lo
 
 // Cases lists the cases in our log with their statements, without bodies. Read fills the list; it
 // is safe for concurrent use. Package cases documents what is done with it.
-type Cases struct{ index cases.Index }
+type Cases struct {
+	index    cases.Index
+	business query.Register
+}
 
 // Read indexes new statements, then one page of older ones. Call it until done is true.
 func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
@@ -205,6 +207,13 @@ func (s *Reader) Case(ctx context.Context, c *Cases, id hotline.CaseID, skip int
 // that it did not read.
 func (s *Reader) Attacks(ctx context.Context, c *Cases, status *desk.StatusView) (list []view.Attack, unread int, err error) {
 	return s.cases.Attacks(ctx, &c.index, status)
+}
+
+// Business returns what is open between states without being an attack, and how many older
+// statements of each party it did not read. c remembers what it has read.
+func (s *Reader) Business(ctx context.Context, c *Cases,
+	status *desk.StatusView) (list []view.Task, older map[hotline.Party]int, err error) {
+	return (&agenda.Reader{Log: s.log}).Business(ctx, &c.business, status)
 }
 
 // Conversation reads a page of the texts exchanged with a party outside any case.

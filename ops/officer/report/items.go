@@ -44,6 +44,29 @@ func (p *page) decideLines() []line {
 // isCall reports whether one of our officers must telephone about an item for which we wait.
 func isCall(it worklist.Item) bool { return it.Task != nil && it.Task.Item.Step == desk.StepTelephone }
 
+// isNoWait reports whether an item of the section Waiting stands under another heading.
+func isNoWait(it worklist.Item) bool { return isCall(it) || worklist.Rests(it) }
+
+// businessLines returns the rows of open business, whoever has the turn. The report of a case tells
+// its vote in full instead.
+func (p *page) businessLines() (lines []line) {
+	for _, it := range p.list.Items {
+		if it.Kind != worklist.Business || p.report.Since == 0 && it.Task.Business.Count != nil {
+			continue
+		}
+		t := it.Task
+		lines = append(lines, line{Time: minute(t.Opened), Words: shorten(view.IsolateAddresses(view.TextOf(t.Body))),
+			Lead: p.number(it.Case) + p.statusPrefix(it.Status) + t.Business.Name(p.Formatter)})
+		for _, x := range t.Business.Lines(p.Formatter) {
+			lines = append(lines, line{Text: x.Text, Words: view.IsolateAddresses(x.Words)})
+		}
+	}
+	for _, text := range p.list.SayOlderBusiness(p.Formatter) {
+		lines = append(lines, line{Text: text})
+	}
+	return lines
+}
+
 // itemsIn returns the items of some sections of the list. The table of attacks has no deadlines, so
 // it adds the duties that rows stand for, but not the wait for each state of a flood.
 func (p *page) itemsIn(sections ...worklist.Section) []worklist.Item {

@@ -50,7 +50,8 @@ func (p *page) brief() []*section {
 	cases := &section{ID: "cases", Heading: p.Text("report.cases")}
 	marked := &section{ID: "marked", Heading: p.Say("marked")}
 	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"),
-		Lines: p.itemLines(slices.DeleteFunc(p.itemsIn(worklist.Waiting), isCall))}
+		Lines: p.itemLines(slices.DeleteFunc(p.itemsIn(worklist.Waiting), isNoWait))}
+	business := &section{ID: "business", Heading: p.Text("console.business"), Lines: p.businessLines()}
 	later := &section{ID: "later", Heading: p.Text("console.due-later"), Lines: p.itemLines(p.itemsIn(worklist.Later))}
 	for i := range r.Cases {
 		c := &r.Cases[i]
@@ -61,10 +62,10 @@ func (p *page) brief() []*section {
 		}
 	}
 	marked.Lines = append(marked.Lines, p.marksOfOtherCases()...)
-	order := []*section{decide, last, attacks, happened, cases, marked, wait, later}
+	order := []*section{decide, last, attacks, happened, business, cases, marked, wait, later}
 	if r.Since == 0 {
 		happened.Account, happened.Lines = p.account(&r.Cases[0]), p.voteLines(&r.Cases[0])
-		order = []*section{happened, decide, attacks, last, marked, wait, later}
+		order = []*section{happened, decide, attacks, last, business, marked, wait, later}
 	} else {
 		happened.Account = p.accountOfPeriod()
 	}

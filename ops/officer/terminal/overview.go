@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,10 +48,10 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 func hasTask(it worklist.Item) bool { return it.Task != nil }
 
 // WriteList prints every item of a list. The attacks have a heading of their own whoever has the
-// turn, and so have the cases that are disputed or late.
+// turn, and so have the cases that are disputed or late, and the business that rests.
 func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandFunc) {
 	section := func(heading string, sections ...worklist.Section) {
-		items := l.In(sections...)
+		items := l.Without(worklist.Rests).In(sections...)
 		for _, it := range l.InRows {
 			if slices.Contains(sections, it.Section) && p.needsLine(it, l.Attacks) {
 				items = append(items, it)
@@ -63,6 +64,11 @@ func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandF
 	p.WriteMarked(l.Overview, v.Party)
 	section(p.Text("console.owed-by-us"), worklist.Colleague)
 	section(p.Text("console.we-wait"), worklist.Waiting)
+	resting := slices.DeleteFunc(l.In(worklist.Waiting), func(it worklist.Item) bool { return !worklist.Rests(it) })
+	p.writeItems(p.Text("console.business"), resting, v, command)
+	for _, line := range l.SayOlderBusiness(p.Formatter()) {
+		p.Line(line)
+	}
 	section(p.Text("console.due-later"), worklist.Later)
 	if l.More > 0 {
 		p.Line(p.Say("more-duties", "count", decimal(l.More)))
@@ -79,23 +85,45 @@ func (p *Sheet) needsLine(it worklist.Item, rows []view.Attack) bool {
 // writeItems prints the tasks among some items below a heading, and then a line for each other
 // one. It leaves the attacks to WriteAttacks, and the marked cases to WriteMarked.
 func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.StatusView, command CommandFunc) {
-	var tasks []view.Task
-	var others []worklist.Item
-	for _, it := range items {
-		switch {
-		case it.Task != nil:
-			tasks = append(tasks, *it.Task)
-		case it.Kind != worklist.Attack && it.Kind != worklist.MarkedCase:
-			others = append(others, it)
-		}
-	}
-	if tasks == nil && others != nil {
+	items = slices.DeleteFunc(slices.Clone(items), func(it worklist.Item) bool {
+		return it.Kind == worklist.Attack || it.Kind == worklist.MarkedCase
+	})
+	if len(items) > 0 {
 		p.Line(heading)
 	}
-	p.WriteTasks(heading, tasks, v, command)
-	for _, it := range others {
-		p.writeItem(&it)
+	var told []hotline.Party
+	for n, it := range items {
+		isOfFlood := func(x worklist.Item) bool { return x.Flood == it.Flood }
+		switch {
+		case it.Flood == nil && it.Task != nil:
+			p.writeTask(it.Task, v, command, &told)
+		case it.Flood != nil && slices.IndexFunc(items, isOfFlood) == n:
+			p.writeAnswers(slices.DeleteFunc(slices.Clone(items), func(x worklist.Item) bool { return !isOfFlood(x) }), v, command)
+		}
 	}
+	for _, it := range items {
+		if it.Task == nil {
+			p.writeItem(&it)
+		}
+	}
+}
+
+// writeAnswers prints the answers to one flood as one alarm.
+func (p *Sheet) writeAnswers(answers []worklist.Item, v *desk.StatusView, command CommandFunc) {
+	f, first := p.Formatter(), answers[0].Task
+	label, deadline := first.TLP(), first.Deadline
+	for _, it := range answers {
+		label = hotline.StrictestTLP(label, it.TLP)
+		deadline = min(deadline, it.Task.Deadline)
+	}
+	name := p.Text("console.flood-answers", "count", strconv.Itoa(len(answers)))
+	p.Line(p.withLabel("  "+p.Signed(first.Status)+" "+p.Precedence(first.Precedence)+"  "+name, label))
+	for _, it := range answers {
+		t := it.Task
+		p.Line(indent+f.PartyName(t.Peer), p.Isolate(cmp.Or(command(t), t.Subject.Short())))
+		p.writeQuoted(indent+"  ", f.FirstWords(t.Body))
+	}
+	p.Line(indent + p.Say("by", "time", p.Clock(deadline)) + " (" + f.TimeLeft(deadline, v.Clock) + ")")
 }
 
 // itemCommands gives the command that deals with each kind of item that is no task.
@@ -202,51 +230,62 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 	if len(tasks) > 0 {
 		p.Line(heading)
 	}
-	f := p.Formatter()
 	var told []hotline.Party
 	for i := range tasks {
-		t := &tasks[i]
-		head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + f.TaskName(t)
-		if t.Rank == 1 { // a step that rests is listed as ROUTINE, whatever its attack is
-			head = "  " + p.Signed(t.Status) + "  " + f.TaskName(t)
+		p.writeTask(&tasks[i], v, command, &told)
+	}
+}
+
+// writeTask prints one task. told holds the parties about which advice stands above it.
+func (p *Sheet) writeTask(t *view.Task, v *desk.StatusView, command CommandFunc, told *[]hotline.Party) {
+	f := p.Formatter()
+	head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + f.TaskName(t)
+	// A step that rests is listed as ROUTINE, whatever its attack is.
+	if t.Rank == 1 || t.Business != nil && t.Item.Step == desk.StepWait {
+		head = "  " + p.Signed(t.Status) + "  " + f.TaskName(t)
+	}
+	if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
+		head += ". " + p.Text("console.not-yours")
+	}
+	p.Line(p.withLabel(head, t.TLP()))
+	if !t.Subject.IsZero() {
+		p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
+	}
+	for _, line := range t.Business.Lines(f) {
+		p.Line(indent + line.Text)
+		if line.Words != "" {
+			p.writeQuoted(indent+"  ", line.Words)
 		}
-		if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
-			head += ". " + p.Text("console.not-yours")
-		}
-		p.Line(p.withLabel(head, t.TLP()))
-		if !t.Subject.IsZero() {
-			p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
-		}
-		for _, line := range slices.Concat(prose.KeyNamed(f.Book, t.Header, t.KeyNamers),
-			prose.Correction(f.Book, t.Correction), prose.Added(f.Book, t.Added)) {
-			p.Line(indent + view.OneLine(line))
-		}
-		if t.Corrected {
-			p.Line(indent + view.OneLine(strings.Join(prose.Corrected(f.Book, t.Wrong), ". ")))
-		}
-		if t.Retracted && t.Count > 1 {
-			p.Line(indent+p.Isolate(t.Subject.Short()), p.Word(codebook.Stages, "retracted"))
-		}
-		var parts []string
-		if t.Deadline != 0 {
-			parts = append(parts, p.Say("by", "time", p.Clock(t.Deadline))+" ("+f.TimeLeft(t.Deadline, v.Clock)+")")
-		}
-		if line := command(t); line != "" {
-			parts = append(parts, p.Isolate(line))
-		}
-		if t.Count > 1 {
-			parts = append(parts, f.FormatFoldedDutyCount(&desk.DutyRow{Count: t.Count, Overdue: t.Late}))
-		}
-		if parts != nil {
-			p.Line(indent + strings.Join(parts, "  "))
-		}
-		if t.Call == nil {
-			p.writeAdvice(indent, &t.Item, &told)
-			continue
-		}
-		for _, line := range f.CallLines(t.Call) {
-			p.Line(indent + line)
-		}
+	}
+	for _, line := range slices.Concat(prose.KeyNamed(f.Book, t.Header, t.KeyNamers),
+		prose.Correction(f.Book, t.Correction), prose.Added(f.Book, t.Added)) {
+		p.Line(indent + view.OneLine(line))
+	}
+	if t.Corrected {
+		p.Line(indent + view.OneLine(strings.Join(prose.Corrected(f.Book, t.Wrong), ". ")))
+	}
+	if t.Retracted && t.Count > 1 {
+		p.Line(indent+p.Isolate(t.Subject.Short()), p.Word(codebook.Stages, "retracted"))
+	}
+	var parts []string
+	if t.Deadline != 0 {
+		parts = append(parts, p.Say("by", "time", p.Clock(t.Deadline))+" ("+f.TimeLeft(t.Deadline, v.Clock)+")")
+	}
+	if line := command(t); line != "" {
+		parts = append(parts, p.Isolate(line))
+	}
+	if t.Count > 1 {
+		parts = append(parts, f.FormatFoldedDutyCount(&desk.DutyRow{Count: t.Count, Overdue: t.Late}))
+	}
+	if parts != nil {
+		p.Line(indent + strings.Join(parts, "  "))
+	}
+	if t.Call == nil {
+		p.writeAdvice(indent, &t.Item, told)
+		return
+	}
+	for _, line := range f.CallLines(t.Call) {
+		p.Line(indent + line)
 	}
 }
 

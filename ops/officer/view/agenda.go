@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/business"
 	"example.org/hotline/ops/officer/internal/policy"
 )
 
@@ -84,6 +85,8 @@ type Task struct {
 	// Rank orders Agenda.Tasks before urgency does: 0 for what needs somebody now, 1 for a step
 	// that rests, and 2 for a report that has more than an hour left.
 	Rank int
+	// Business is set if the task is a row of open business.
+	Business *business.Row `json:"-"`
 }
 
 // ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that

@@ -23,9 +23,11 @@ type Overview struct {
 	// Attacks and UnreadCases are the results of officer.Reader.Attacks.
 	Attacks     []Attack
 	UnreadCases int
-	Questions   []Task       // the result of officer.Reader.PendingQuestions
-	Unsent      []UnsentList // what this machine has still to send of a flood
-	Pending     bool         // some of these parts are not read yet
+	// Business and OlderBusiness are the results of officer.Reader.Business.
+	Business      []Task
+	OlderBusiness map[hotline.Party]int
+	Unsent        []UnsentList // what this machine has still to send of a flood
+	Pending       bool         // some of these parts are not read yet
 }
 
 // UnsentList is an act of this officer about a flood, with requests or lists of sources that are
@@ -99,8 +101,8 @@ func (p *Formatter) taskName(t *Task) string {
 		return p.Text("console.release")
 	case t.Signer != "":
 		return p.Text("console.wait-signature", "officer", t.Signer)
-	case t.Class == 0 && t.Item.Step == desk.StepWait:
-		return p.Text("console.wait-positions")
+	case t.Class == 0 && t.Business != nil && (t.Item.Step == desk.StepWait || t.Business.Count == nil):
+		return t.Business.Name(p)
 	case t.Class == 0:
 		return p.Text("console.take-position")
 	case t.Class == hotline.DutySupplement:

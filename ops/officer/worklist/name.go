@@ -2,12 +2,15 @@ package worklist
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/business"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -37,6 +40,18 @@ func (it *Item) Name(f *view.Formatter) string {
 		return f.First(codebook.Key("finding."+cmp.Or(string(x.Reason), string(x.Cause))), "finding.alarm")
 	}
 	return view.OneLine(string(it.Notice.Cause))
+}
+
+// BusinessLine is a line of a row of open business.
+type BusinessLine = business.Line
+
+// SayOlderBusiness returns a sentence for each party of which older business was not read. That
+// forbids no calm, or one party could deny it for ever.
+func (l *List) SayOlderBusiness(f *view.Formatter) (lines []string) {
+	for _, p := range slices.Sorted(maps.Keys(l.OlderBusiness)) {
+		lines = append(lines, f.Text("console.business-older", "party", f.PartyName(p), "count", strconv.Itoa(l.OlderBusiness[p])))
+	}
+	return lines
 }
 
 // IsFinding reports whether an item is a readiness finding. Screens that have the readiness report

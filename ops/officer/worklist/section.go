@@ -15,7 +15,7 @@ const soon = hotline.Time(24 * 3600_000)
 // sectionOf gives an item its section.
 func (l *List) sectionOf(it *Item) Section {
 	switch it.Kind {
-	case Task, Question:
+	case Task, Business:
 		return l.sectionOfTask(it)
 	case Attack:
 		if slices.ContainsFunc(rowsOf(it.Attack), l.needsUs) {
@@ -121,11 +121,11 @@ func (l *List) IsComplete() bool {
 // ladder may page anybody for it.
 func (l *List) PressesColleague() bool {
 	return l.ForColleague || slices.ContainsFunc(l.Items, func(it Item) bool {
-		return it.Kind == Question && it.Section == Colleague && it.Task.Urgency().IsUrgent()
+		return it.Kind == Business && it.Section == Colleague && it.Task.Urgency().IsUrgent()
 	})
 }
 
-// CountOurTurn returns how many attacks, tasks and questions need this officer soon, without the
+// CountOurTurn returns how many attacks, tasks and rows of business need this officer soon, without the
 // alarms. A flood counts once. An attack in which we only go on reporting counts by its tasks, so
 // not while the report is due in a month.
 func (l *List) CountOurTurn() (count uint64) {

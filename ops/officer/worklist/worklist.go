@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/business"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -25,7 +26,7 @@ type Kind uint8
 // The kinds of item.
 const (
 	Task       Kind = iota // a duty, a draft, a setback or the next step of a case; it has Task
-	Question               // a question that has not closed; it has Task
+	Business               // a notice, a vote or the like; it has Task, which may be the duty to reply
 	Attack                 // one attack, or all requests about one flood; it has Attack
 	MarkedCase             // a case that is disputed or late; it has Marked
 	UnsentList             // it has Unsent
@@ -63,6 +64,8 @@ type Item struct {
 	Rings bool
 	// Follows is set for a report that is due after another one of the same party and case.
 	Follows bool
+	// Flood is set for each of several answers to one flood that ring. They are one alarm.
+	Flood *view.AttackCard
 
 	Task   *view.Task
 	Attack *view.Attack // see [view.FoldCards]
@@ -87,7 +90,7 @@ type List struct {
 // New makes the list from the parts that were read for a status. now is the group's time.
 func New(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
 	l := &List{Overview: o, self: status.Party, now: now}
-	l.Items = Alarms(&o.Agenda)
+	l.Items = Alarms(&o.Agenda, o.Attacks)
 	rows := view.FoldCards(o.Attacks)
 	for n := range rows {
 		a := &rows[n]
@@ -110,15 +113,41 @@ func New(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
 	return l
 }
 
-// Alarms returns only the items that ring, the most urgent first.
-func Alarms(a *view.Agenda) (items []Item) {
+// Alarms returns only the items that ring, the most urgent first. The answers to a flood follow the
+// other alarms of their urgency, so that they push none out of sight. attacks may be out of date.
+func Alarms(a *view.Agenda, attacks []view.Attack) (items []Item) {
 	l := &List{Overview: &view.Overview{Agenda: *a}}
+	answers := map[*view.AttackCard]int{}
+	for n := range a.Alarms {
+		answers[floodOf(&a.Alarms[n], attacks)]++
+	}
 	for n := range a.Alarms {
 		it := itemOf(Task, &a.Alarms[n])
 		it.Rings = true
+		if flood := floodOf(it.Task, attacks); answers[flood] > 1 {
+			it.Flood = flood
+		}
 		l.add(it)
 	}
+	place := func(it Item) int { return slices.Index([]bool{it.Flood == nil, true}, true) }
+	slices.SortStableFunc(l.Items, func(x, y Item) int {
+		return cmp.Or(view.CompareUrgency(x.Task, y.Task), place(x)-place(y))
+	})
 	return l.Items
+}
+
+// floodOf returns the flood of ours to which a task is one state's answer, or nil. A warning, a
+// request or a correction in such a case is news of its own.
+func floodOf(t *view.Task, attacks []view.Attack) *view.AttackCard {
+	isAnswer := t.Class == hotline.DutyAcknowledge && t.Header != nil && t.Body != nil && t.Correction == nil &&
+		(t.Header.Kind == hotline.KindReply || t.Header.Kind == hotline.KindText)
+	if !isAnswer || t.Case == nil || t.Item.AllCases {
+		return nil
+	}
+	if n := slices.IndexFunc(attacks, func(a view.Attack) bool { return a.ID == *t.Case }); n >= 0 {
+		return attacks[n].Card
+	}
+	return nil
 }
 
 func (l *List) add(it Item) {
@@ -130,37 +159,73 @@ func itemOf(k Kind, t *view.Task) Item {
 	return Item{Kind: k, Task: t, Status: t.Status, Precedence: PrecedenceOf(t), TLP: t.TLP(), Case: t.Case}
 }
 
-// addTasks adds the tasks that do not ring, and the questions. rows are the attacks, folded.
+// addTasks adds the tasks that do not ring, and the open business. rows are the attacks, folded.
 func (l *List) addTasks(rows []view.Attack) {
-	var items []Item
-	add := func(k Kind, t *view.Task, isOwn bool) {
-		it := itemOf(k, t)
-		it.isOwn = isOwn
-		it.Section = l.sectionOf(&it)
-		items = append(items, it)
-	}
+	var items, resting []Item
 	for n := range l.Tasks {
-		add(Task, &l.Tasks[n], true)
+		items = append(items, l.taskItem(Task, &l.Tasks[n], true))
 	}
 	for n := range l.Waits {
-		add(Task, &l.Waits[n], false)
+		items = append(items, l.taskItem(Task, &l.Waits[n], false))
 	}
-	for n := range l.Questions {
-		if q := &l.Questions[n]; q.Deadline > l.now {
-			add(Question, q, q.Action != 0)
+	for _, t := range l.Business {
+		if t.Business.HasEnded(l.now) {
+			continue
+		}
+		n := slices.IndexFunc(items, func(it Item) bool { return isAbout(it.Task, &t) })
+		switch it := l.taskItem(Business, &t, t.Action != 0); {
+		case n >= 0:
+			items[n] = l.taskItem(Business, withBusiness(*items[n].Task, &t), items[n].isOwn)
+		case it.Section == Waiting:
+			resting = append(resting, it) // in the order in which the parties take turns
+		default:
+			items = append(items, it)
 		}
 	}
 	markFollowingReports(items)
 	slices.SortStableFunc(items, func(x, y Item) int { return CompareTasks(&x, &y) })
-	for _, it := range items {
+	for _, it := range slices.Concat(items, resting) {
 		isOnCard := slices.ContainsFunc(rows, func(a view.Attack) bool { return a.Card.Holds(it.Task) })
-		if isOnCard || it.Task.IsToldBy(l.Attacks) {
+		if it.Kind == Task && (isOnCard || it.Task.IsToldBy(l.Attacks)) {
 			l.InRows = append(l.InRows, it)
 		} else {
 			l.Items = append(l.Items, it)
 		}
 	}
 }
+
+func (l *List) taskItem(k Kind, t *view.Task, isOwn bool) Item {
+	it := itemOf(k, t)
+	it.isOwn = isOwn
+	it.Section = l.sectionOf(&it)
+	return it
+}
+
+// isAbout reports whether a task is our one duty to answer the call for consultations of a row.
+// After an interim reply, that is the duty's subject.
+func isAbout(duty, row *view.Task) bool {
+	isReply := func(a business.Answer) bool { return a.ID == duty.Subject }
+	return duty.Class == hotline.DutyConsult && duty.Count <= 1 && duty.Item.Cause == desk.CauseDuty &&
+		(duty.Subject == row.Subject || slices.ContainsFunc(row.Business.Answers, isReply))
+}
+
+// withBusiness returns a duty that says all that a row of business does.
+func withBusiness(duty view.Task, row *view.Task) *view.Task {
+	duty.Subject, duty.Header, duty.Body = row.Subject, row.Header, row.Body
+	duty.Business, duty.Quoted = row.Business, row.Quoted
+	return &duty
+}
+
+// ChangesBusiness reports whether a statement of a kind can change the open business.
+func ChangesBusiness(k hotline.Kind) bool {
+	return slices.Contains(casefile.KindsFor(hotline.KindAdvanceNotice, hotline.KindConsult, hotline.KindReply,
+		hotline.KindQuestion, hotline.KindPosition, hotline.KindQuietPosition, hotline.KindTally,
+		hotline.KindAdmission, hotline.KindFinding, hotline.KindSuspension), k)
+}
+
+// Rests reports whether an item is business about which our party needs to do nothing. Screens give
+// it a heading of its own, since we wait for nothing either.
+func Rests(it Item) bool { return it.Kind == Business && it.Section == Waiting }
 
 // CompareTasks orders two items that have a task and do not ring, also of different conventions.
 func CompareTasks(x, y *Item) int {
@@ -223,7 +288,9 @@ func (l *List) addNotices(status *desk.StatusView) {
 		l.add(Item{Kind: Hits, Notice: hits, Status: hotline.Actual})
 	}
 	for _, it := range notices {
-		l.add(it)
+		if !l.hasAdmission(it.Notice) {
+			l.add(it)
+		}
 	}
 }
 
@@ -231,6 +298,14 @@ func (l *List) addNotices(status *desk.StatusView) {
 // call. An agenda has no task for it.
 func IsNotice(x *desk.Item) bool {
 	return x.Cause != desk.CauseDuty && x.Duty.Subject.IsZero() && x.Step != desk.StepTelephone && x.Cause != "lists-lost"
+}
+
+// hasAdmission reports whether a row of business stands for the admission about which the group has
+// paged.
+func (l *List) hasAdmission(x *desk.Item) bool {
+	return x.Cause == "admission" && x.Count <= 1 && x.Duty.Case != nil && slices.ContainsFunc(l.Business, func(t view.Task) bool {
+		return t.Header.Kind == hotline.KindAdmission && t.Peer == x.Duty.Peer && *t.Case == *x.Duty.Case
+	})
 }
 
 // hasTask reports whether a task stands for a draft.

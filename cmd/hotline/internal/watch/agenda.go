@@ -54,13 +54,14 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 const slowPartsTimeout = 15 * time.Second
 
 // AddSlowParts adds to an overview the parts for which no alarm may wait, and why any is missing.
-func AddSlowParts(ctx context.Context, s *officer.Session, o *view.Overview, status *desk.StatusView) {
+// known remembers the business that earlier calls have read.
+func AddSlowParts(ctx context.Context, s *officer.Session, known *officer.Cases, o *view.Overview, status *desk.StatusView) {
 	ctx, cancel := context.WithTimeout(ctx, slowPartsTimeout)
 	defer cancel()
 	var failed [3]error
 	var wg sync.WaitGroup
 	wg.Go(func() { o.Attacks, o.UnreadCases, failed[0] = s.Reader().Attacks(ctx, new(officer.Cases), status) })
-	wg.Go(func() { o.Questions, failed[1] = s.Reader().PendingQuestions(ctx) })
+	wg.Go(func() { o.Business, o.OlderBusiness, failed[1] = s.Reader().Business(ctx, known, status) })
 	o.Unsent, failed[2] = bystate.Unsent(ctx, s)
 	wg.Wait()
 	for _, err := range failed {
@@ -75,11 +76,12 @@ const slowPartsPause = 2 * time.Second
 
 // slowPartsLoop reads the slow parts for each new status until ctx ends.
 func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- view.Overview) {
+	known := new(officer.Cases)
 	for {
 		select {
 		case status := <-w.toRead:
 			var slow view.Overview
-			AddSlowParts(ctx, w.Session, &slow, status)
+			AddSlowParts(ctx, w.Session, known, &slow, status)
 			sendUnlessCanceled(ctx, results, slow)
 			sleep.For(ctx, slowPartsPause)
 		case <-ctx.Done():

@@ -26,7 +26,8 @@ type nowPage struct {
 	Colleagues taskList
 	Waits      taskList
 	Later      taskList
-	Marked     taskList // the cases that are disputed or late
+	Business   businessList // what needs nothing of us
+	Marked     taskList     // the cases that are disputed or late
 
 	OurAttacks, AwaitedAttacks []attackRow
 	UnsentLists                []unsentList
@@ -78,6 +79,7 @@ const justDoneFor = time.Minute
 func nowView(r *web.Request) (*web.Response, error) {
 	n := &nowPage{Alarms: taskList{ID: "alarm"}, Tasks: taskList{ID: "task"}, Waits: taskList{ID: "wait"},
 		Colleagues: taskList{ID: "colleague"}, Later: taskList{ID: "later"}, Marked: taskList{ID: "marked"}, IsCalm: true}
+	n.Business.List.ID = "business"
 	for _, i := range r.Sessions() {
 		p := i.CurrentStatus()
 		n.Unknown = n.Unknown || p.IsUnknown(r.Site.Now())
@@ -106,6 +108,7 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 	n.More += l.More
 	n.UnreadCases += l.UnreadCases
 	n.MarkedCut = n.MarkedCut || l.MarkedCut
+	n.Business.Older = append(n.Business.Older, l.SayOlderBusiness(r.Formatter())...)
 	for _, err := range l.Unread {
 		n.Unread = append(n.Unread, officer.Explain(err))
 	}
@@ -115,6 +118,8 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 		case it.Rings, it.Kind == worklist.Attack:
 		case it.Follows: // the page of its case lists all reports
 		case it.Kind == worklist.Amendment, it.IsFinding() && it.Section != worklist.Ours: // addGroup shows them in full
+		case worklist.Rests(it):
+			n.Business.add(r, i, *it.Task)
 		case it.Task != nil:
 			if !slices.ContainsFunc(rows, func(a attackRow) bool { return a.showsWait(it.Task) }) {
 				n.addTask(r, it.Section, newTask(r, i, *it.Task))
@@ -175,20 +180,28 @@ func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
 	for _, a := range alarms {
 		t := newTask(r, a.In, a.Task)
 		isFirst := len(n.Cards) == 0
-		switch card := n.cardOfCase(&t); {
+		switch card := n.cardFor(&t, a.Flood); {
 		case card != nil:
 			card.Also.Rows = append(card.Also.Rows, newTaskRow(t))
 		case len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != view.RingChime:
 			if isFirst {
 				n.Next = markSelfInRungs(r, nextRungs(&a), a.In.Self.Name)
 			}
-			n.Cards = append(n.Cards, newAlarmCard(r, a.In, t, isFirst))
+			if a.Flood != nil {
+				n.Cards = append(n.Cards, newFloodAlarmCard(a.In, t, a.Flood, isFirst))
+			} else {
+				n.Cards = append(n.Cards, newAlarmCard(r, a.In, t, isFirst))
+			}
 		default:
 			n.addTask(r, a.Section, t)
 		}
 	}
 	for k := range n.Cards {
-		n.Cards[k].joinAcknowledgements(r)
+		if c := &n.Cards[k]; c.IsFlood() {
+			c.joinAnswers(r)
+		} else {
+			c.joinAcknowledgements(r)
+		}
 	}
 }
 
@@ -206,11 +219,17 @@ func (n *nowPage) PointsToColleague() bool { return n.forColleague && n.Cards ==
 // WorstFindings returns the findings for which Now has room. The page System has them all.
 func (n *nowPage) WorstFindings() []web.Finding { return n.Findings[:min(len(n.Findings), 3)] }
 
-// cardOfCase returns the card that already asks us to acknowledge something in the case of a
-// statement, or nil. A FLASH never goes below a card that rings less.
-func (n *nowPage) cardOfCase(t *task) *alarmCard {
+// cardFor returns the card that already asks us to acknowledge something in the case or the flood of
+// a statement, or nil. A FLASH never goes below a card that rings less.
+func (n *nowPage) cardFor(t *task, flood *view.AttackCard) *alarmCard {
 	for k := range n.Cards {
 		c := &n.Cards[k]
+		if flood != nil && c.flood == flood {
+			return c
+		}
+		if flood != nil || c.flood != nil {
+			continue
+		}
 		if t.Class == hotline.DutyAcknowledge && c.Class == t.Class && c.Instrument == t.Instrument && t.Case != nil &&
 			c.Case != nil && *c.Case == *t.Case && !t.Item.AllCases && !c.Item.AllCases && c.Precedence <= t.Precedence {
 			return c

@@ -35,6 +35,8 @@ type alarmCard struct {
 	Also          taskList     // what else waits for an acknowledgement in its case
 	Notes         notesSummary // of the case to which the duty director is called
 	alarmContent
+
+	flood *view.AttackCard // set if Also holds the answers to a flood, for which the card stands
 }
 
 // alarmContent is what the statement of an alarm says.
@@ -80,6 +82,36 @@ func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alar
 		}
 	}
 	return c
+}
+
+// newFloodAlarmCard returns the one card of the answers to a flood, with the first of them.
+func newFloodAlarmCard(i *session.Session, t task, flood *view.AttackCard, isFirst bool) alarmCard {
+	first := &flood.Rows[0]
+	c := alarmCard{task: t, IsFirst: isFirst, flood: flood, ID: fmt.Sprintf("answers-%s-%s", i.Name, t.Subject)}
+	c.Title = view.TitleOf(first.Body)
+	c.TLP = hotline.StrictestTLP(t.TLP, first.TLP)
+	c.Also = taskList{ID: c.ID + "-also", Rows: []taskRow{newTaskRow(t)}}
+	return c
+}
+
+// IsFlood reports whether the card stands for the answers to a flood.
+func (c alarmCard) IsFlood() bool { return c.flood != nil }
+
+// joinAnswers gives the card of a flood one button, for the joint review of its states.
+func (c *alarmCard) joinAnswers(r *web.Request) {
+	var count uint64
+	for n := range c.Also.Rows {
+		row := &c.Also.Rows[n]
+		c.TLP = hotline.StrictestTLP(c.TLP, row.TLP)
+		c.Deadline = min(c.Deadline, row.Deadline)
+		count += row.acknowledgements()
+		row.Act, row.Deadline, row.Opened = "", 0, 0
+	}
+	c.Headline = r.Translate("flood-answers", "count", strconv.FormatUint(count, 10))
+	c.Owed = r.Translate("owed")
+	if c.Act != "" {
+		c.Act, c.Label = "/together/"+c.Instrument, r.Translate("acknowledge-all", "count", strconv.FormatUint(count, 10))
+	}
 }
 
 // joinAcknowledgements gives a card one button for all statements of its case that this officer can

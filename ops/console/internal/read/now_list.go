@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/view"
@@ -74,6 +73,16 @@ func newTaskRow(t task) taskRow {
 	return row
 }
 
+// businessList is the data of the part "business".
+type businessList struct {
+	List  taskList
+	Older []string // says whose older business was not read
+}
+
+func (b *businessList) add(r *web.Request, i *session.Session, t view.Task) {
+	b.List.Rows = append(b.List.Rows, newTaskRow(newTask(r, i, t)))
+}
+
 // newWaitRow returns the row of something that a colleague or another party has to do.
 func newWaitRow(r *web.Request, t task) taskRow {
 	row := newTaskRow(t)
@@ -98,8 +107,6 @@ func describeWait(r *web.Request, t *task) string {
 		return r.Translate("wait-acknowledgement", "party", party)
 	case t.Class.AwaitsReport():
 		return r.Translate("wait-party", "party", party, "kind", r.KindName(t.Class.Awaits().FulfilledBy()))
-	case t.Class == 0 && t.Item.Step == desk.StepWait:
-		return r.Formatter().TaskName(&t.Task)
 	case t.Class == 0:
 		return r.Translate("wait-colleague", "duty", r.Formatter().TaskName(&t.Task))
 	}

@@ -96,6 +96,9 @@ func MobileCard(r *web.Request, i *session.Session, of *view.Task) mobile.Card {
 	for _, o := range t.Outcomes {
 		c.Lines = append(c.Lines, strings.TrimSpace(o.Text+" "+codebook.Sentence(o.Result)))
 	}
+	for _, line := range t.Lines {
+		c.Lines = append(c.Lines, line.Text)
+	}
 	c.Lines = append(c.Lines, t.Corrects...)
 	return c
 }

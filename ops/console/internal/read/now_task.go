@@ -21,14 +21,15 @@ type task struct {
 	Instrument string
 	TLP        hotline.TLP // of all that the task quotes; 0 if its statement was not read
 	Headline   string
-	Folded     string        // says for how many similar duties the task stands; "" for a single one
-	Corrects   []string      // see DescribeCorrection; of a follow-up, what is new
-	Outcomes   []bulletPoint // what a reply or a confirmation that waits for a signature says in codes
-	Words      string        // the first words of the subject
-	Link       string        // path of the subject's case, or of the subject
-	Act, Label string        // path and text of the button; "" if it is someone else's turn
-	Report     string        // what the officer has to report; "" for other tasks
-	Who        string        // says who must write the report instead, or is ""
+	Folded     string                  // says for how many similar duties the task stands; "" for a single one
+	Corrects   []string                // see DescribeCorrection; of a follow-up, what is new
+	Outcomes   []bulletPoint           // what a reply or a confirmation that waits for a signature says in codes
+	Lines      []worklist.BusinessLine // what a row of open business says beyond Words
+	Words      string                  // the first words of the subject
+	Link       string                  // path of the subject's case, or of the subject
+	Act, Label string                  // path and text of the button; "" if it is someone else's turn
+	Report     string                  // what the officer has to report; "" for other tasks
+	Who        string                  // says who must write the report instead, or is ""
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned
@@ -41,6 +42,8 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	p, subject := r.Formatter(), i.Name+"/"+of.Subject.String()
 	t := task{Task: of, Instrument: i.Name, TLP: of.TLP(), Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
 	switch {
+	case of.Business != nil:
+		t.Headline, t.Lines = of.Business.Name(p), of.Business.Lines(p)
 	case of.Header != nil:
 		t.Headline = p.Headline(of.Header, of.Body, i.Party())
 		if of.ShowsRetraction() && of.Correction == nil {
@@ -135,6 +138,8 @@ func addButton(r *web.Request, i *session.Session, t *task) {
 			t.Label = r.Translate("write-warning")
 		} else if of.Class != 0 {
 			t.Label = codebook.Sentence(session.DutyName(p, of.Class))
+		} else if of.Form == hotline.KindFinding {
+			t.Label = r.Text("write.does-finding")
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package read
 
 import (
+	"slices"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
@@ -11,10 +13,11 @@ import (
 // partyRow is the row of another party in a list on a web page.
 type partyRow struct {
 	view.Peer
-	Instrument string
-	Path       string
-	Words      string      // first words of the newest text
-	TLP        hotline.TLP // of Words
+	Instrument  string
+	Path        string
+	Words       string      // first words of the newest text
+	TLP         hotline.TLP // of Words
+	Suspensions []string    // who has suspended its dealings with whom
 }
 
 // LinkCSSClass returns the CSS class of the dot that shows whether the line to the party works.
@@ -36,6 +39,26 @@ func listPartyRows(i *session.Session, status *desk.StatusView) (list []partyRow
 		list = append(list, partyRow{Peer: p, Instrument: i.Name, Path: i.PartyURL(p.Party)})
 	}
 	return list
+}
+
+// businessWith returns the business between us and a party that is open now.
+func businessWith(i *session.Session, party hotline.Party) []view.Task {
+	return slices.DeleteFunc(slices.Clone(i.CurrentStatus().Business), func(t view.Task) bool {
+		isOursToIt := t.Header.From == i.Party() && slices.Contains(t.Header.To, party)
+		return t.Header.From != party && !isOursToIt || t.Business.HasEnded(i.Time())
+	})
+}
+
+// addSuspensions says whether we or the party have suspended anything towards the other.
+func (s *partyRow) addSuspensions(r *web.Request, i *session.Session) {
+	for _, t := range businessWith(i, s.Party) {
+		if t.Header.Kind != hotline.KindSuspension {
+			continue
+		}
+		if name := t.Business.Name(r.Formatter()); !slices.Contains(s.Suspensions, name) {
+			s.Suspensions = append(s.Suspensions, name)
+		}
+	}
 }
 
 // hasActiveConversation reports whether the conversation with a state outside any case has recent

@@ -37,26 +37,18 @@ type shift struct {
 	Attacks       attackList
 	Cases         []caseLine // those of Attacks too
 	Conversations []partyRow
-	Questions     []openQuestion
+	Business      businessList
 	Drafts        []shiftDraft
 	Hits          uint64
 	Pressing      []string         // the items that no other part tells
 	Omitted       int              // open cases and conversations beyond the limits
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
-	// the open cases, conversations and questions as text, proposed for the handover
+	// the open cases, conversations and business as text, proposed for the handover
 	Summary string
 	TLP     hotline.TLP // the strictest label of what Summary draws on, and at least AMBER
 
 	calls   []desk.Item // the open calls for the duty director
 	isEmpty bool        // the list is complete, and has nothing to hand over
-}
-
-// openQuestion is a question on which parties can still take a position.
-type openQuestion struct {
-	Path, Words string
-	From        hotline.Party
-	Closes      hotline.Time
-	TLP         hotline.TLP
 }
 
 // shiftDraft is a draft that waits for a second signature.
@@ -106,7 +98,7 @@ func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatu
 		}
 		p.NoteAttacksRead()
 	}
-	if p.Questions, err = i.Reader().PendingQuestions(r.Context()); err != nil {
+	if p.Business, p.OlderBusiness, err = i.Reader().Business(r.Context(), &i.Cases, p.Status); err != nil {
 		return err
 	}
 	return officer.CheckCurrent(r.Context())
@@ -116,6 +108,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	l := p.OpenItems(r.Site.Now())
 	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
 		TLP: hotline.TLPAmber, Attacks: attackList{newAttackRows(r, i, l), l.UnreadCases}}
+	s.Business = businessList{List: taskList{ID: "business-" + i.Name}, Older: l.SayOlderBusiness(r.Formatter())}
 	s.addCasesAndConversations(r, i, p.Status)
 	for n := range s.Attacks.Rows {
 		a := &s.Attacks.Rows[n]
@@ -153,9 +146,9 @@ func (s *shift) addItem(r *web.Request, i *session.Session, it *worklist.Item) {
 	case t != nil && t.Signer != "":
 		s.addDraft(r, i, t)
 	case isNotHandedOver(*it), s.isToldElsewhere(it):
-	case it.Kind == worklist.Question:
+	case it.Kind == worklist.Business:
 		s.quote(it.TLP)
-		s.Questions = append(s.Questions, openQuestion{i.CaseURL(*t.Case), r.Formatter().FirstWords(t.Body), t.Peer, t.Deadline, it.TLP})
+		s.Business.add(r, i, *t)
 	case it.Kind == worklist.Hits:
 		s.Hits = it.Notice.Count
 	case len(s.Pressing) >= maxShiftRows:
@@ -352,12 +345,12 @@ func (s *shift) NonHandoverDrafts() []shiftDraft {
 }
 
 // draftHandoverText returns the proposed text of a handover: the attacks, and the other open cases,
-// conversations and questions.
+// conversations and business.
 func (s *shift) draftHandoverText(r *web.Request) string {
 	if s.NothingToHandOver() {
 		return r.Translate("shift-quiet")
 	}
-	var attacks, cases, talks, questions, drafts []string
+	var attacks, cases, talks, business, drafts []string
 	p := r.Formatter()
 	withCall := func(text string, in hotline.CaseID) string {
 		if call := s.callIn(in); call != nil {
@@ -378,8 +371,8 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		}
 		talks = append(talks, line)
 	}
-	for _, q := range s.Questions {
-		questions = append(questions, p.PartyName(q.From)+": "+q.Words+" ("+r.FormatDeadline(q.Closes)+")")
+	for _, row := range s.Business.List.Rows {
+		business = append(business, summarizeBusiness(r, &row.task))
 	}
 	for _, d := range s.NonHandoverDrafts() {
 		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
@@ -407,8 +400,8 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	addSection(r.Translate("step-next"), s.Pressing)
 	addSection(r.Translate("shift-cases"), cases)
 	addSection(r.Translate("shift-talks"), talks)
-	addSection(r.Translate("shift-questions"), questions)
 	addSection(r.Translate("shift-drafts"), drafts)
+	addSection(r.Translate("business"), append(business, s.Business.Older...))
 	if s.Hits > 0 {
 		b.WriteString("\n" + r.Translate("shift-hits", "count", strconv.FormatUint(s.Hits, 10)) + "\n")
 	}
@@ -419,6 +412,31 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		b.WriteString("\n" + r.Translate("talk-incomplete"))
 	}
 	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
+}
+
+// summarizeBusiness words a row of open business, with what we must do about it.
+func summarizeBusiness(r *web.Request, t *task) string {
+	quoted := func(words string) string {
+		if words == "" {
+			return ""
+		}
+		return " “" + words + "”"
+	}
+	text := t.Headline
+	if t.Status != hotline.Actual {
+		text = r.Status(t.Status) + " " + text
+	}
+	text += quoted(t.Words)
+	for _, line := range t.Lines {
+		text += "\n  " + line.Text + quoted(line.Words)
+	}
+	if t.Item.Step != desk.StepWait {
+		text += "\n  " + r.Translate("owed-by-us") + ": " + summarizeTask(r, &t.Task)
+	}
+	if t.Case != nil {
+		text += summarizeIDs(r, *t.Case)
+	}
+	return text
 }
 
 // summarizeTask words a task with its urgency, its deadline, and who has telephoned about it.

@@ -17,6 +17,7 @@ type statePage struct {
 	partyRow
 	Post     string // the address for envelopes, if the state has no line
 	Contacts []hotline.ContactPoint
+	Business businessList
 	Cases    []caseLine
 	Total    int // number of all cases with the state
 	Thread   *thread
@@ -55,6 +56,10 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	}
 	lines, list := listCases(i, officer.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
+	p.Business.List.ID = "business"
+	for _, t := range businessWith(i, party) {
+		p.Business.add(r, i, t)
+	}
 	p.Thread = newThread(r, i, talk, p.Path, "")
 	p.Thread.ReviewPath = "/review/" + i.Name + "/" + string(party)
 	p.Composer = newComposeBox(r, i, p.Thread, []hotline.Party{party})

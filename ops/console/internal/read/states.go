@@ -26,7 +26,7 @@ const maxStateRows = 12
 // attention.
 func (s *partyRow) attentionRank(now hotline.Time) int {
 	return slices.Index([]bool{s.Unread, s.LinkCSSClass() == "bad" ||
-		s.LinkCSSClass() == "warn", s.hasActiveConversation(now),
+		s.LinkCSSClass() == "warn" || s.Suspensions != nil, s.hasActiveConversation(now),
 		s.OpenCases > 0, true}, true)
 }
 
@@ -43,6 +43,9 @@ func statesView(r *web.Request) (*web.Response, error) {
 		} else {
 			l.Unknown = true
 		}
+	}
+	for n := range all {
+		all[n].addSuspensions(r, sessions[all[n].Instrument])
 	}
 	byName, now := r.CompareByName(), r.Now()
 	slices.SortStableFunc(all, func(x, y partyRow) int { return byName(x.Party, y.Party) })

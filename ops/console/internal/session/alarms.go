@@ -19,6 +19,7 @@ import (
 type Alarm struct {
 	view.Task
 	Section worklist.Section
+	Flood   *view.AttackCard // see worklist.Item
 	In      *Session
 	turn    int // set by SortByDeadline
 }
@@ -47,8 +48,8 @@ func (a *Alarm) summarySentence(b *codebook.Book) string {
 func (s Set) Alarms() (list []Alarm) {
 	for _, i := range s.Current() {
 		if p := i.CurrentStatus(); p.Agenda != nil {
-			for _, it := range worklist.Alarms(p.Agenda) {
-				list = append(list, Alarm{Task: *it.Task, Section: it.Section, In: i})
+			for _, it := range worklist.Alarms(p.Agenda, p.Attacks) {
+				list = append(list, Alarm{Task: *it.Task, Section: it.Section, Flood: it.Flood, In: i})
 			}
 		}
 	}
@@ -62,8 +63,8 @@ func (s Set) Alarms() (list []Alarm) {
 }
 
 // SortByDeadline puts alarms into the order of Now: equally urgent ones by deadline. The parties
-// still take turns, so that none can fill the cards. What rings is announced in the group's order,
-// which has the newest first.
+// still take turns, so that none can fill the cards, and the answers to a flood come last. What rings
+// is announced in the group's order, which has the newest first.
 func SortByDeadline(list []Alarm) []Alarm {
 	type queue struct {
 		in      *Session
@@ -80,6 +81,9 @@ func SortByDeadline(list []Alarm) []Alarm {
 		q := queue{a.In, a.Peer, a.Class, hotline.Urgency{Status: a.Status, Precedence: a.Precedence}}
 		list[n].turn = turns[q]
 		turns[q]++
+		if a.Flood != nil {
+			list[n].turn = len(list)
+		}
 	}
 	slices.SortStableFunc(list, func(a, b Alarm) int {
 		return cmp.Or(view.CompareUrgency(&a.Task, &b.Task), cmp.Compare(a.turn, b.turn))

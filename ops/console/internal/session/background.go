@@ -128,11 +128,11 @@ func (i *Session) RefreshAttacks(ctx context.Context) {
 	}
 }
 
-// fetchBackgroundData fetches the background data. It counts questions again only after an event
-// about one.
+// fetchBackgroundData fetches the background data. It reads the open business again only after an
+// event that can change it, or when a question has closed.
 func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) backgroundData {
-	b := backgroundData{Questions: p.Questions, Notebooks: p.Notebooks, UnseenDesks: p.UnseenDesks,
-		attacksSize: p.Status.Size}
+	b := backgroundData{Business: p.Business, OlderBusiness: p.OlderBusiness, Notebooks: p.Notebooks,
+		UnseenDesks: p.UnseenDesks, attacksSize: p.Status.Size}
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
 	var err error
@@ -182,8 +182,9 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 			b.Failed = append(b.Failed, err)
 		}
 	}
-	if !i.counted.Swap(true) {
-		if b.Questions, err = i.Reader().PendingQuestions(ctx); err != nil {
+	hasClosed := func(t view.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
+	if !i.counted.Swap(true) || slices.ContainsFunc(p.Business, hasClosed) {
+		if err := i.readBusiness(ctx, &b, p.Status); err != nil {
 			i.counted.Store(false)
 			b.Failed = append(b.Failed, err)
 		}
@@ -195,6 +196,20 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 		}
 	}
 	return b
+}
+
+// businessTimeout keeps the first reading of a long log from holding up the attacks. The next
+// reading goes on where it has stopped.
+const businessTimeout = 15 * time.Second
+
+func (i *Session) readBusiness(ctx context.Context, b *backgroundData, status *desk.StatusView) error {
+	ctx, cancel := context.WithTimeout(ctx, businessTimeout)
+	defer cancel()
+	list, older, err := i.Reader().Business(ctx, &i.Cases, status)
+	if err == nil {
+		b.Business, b.OlderBusiness = list, older
+	}
+	return err
 }
 
 // keepNumbers stores the numbers that other parties have sent. An outage card is needed when our

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // refreshLoop keeps the cached status and the case index up to date, until ctx ends or the state
@@ -84,8 +85,7 @@ func (i *Session) OnEvent(e *desk.Event) {
 	if e.Type == desk.EventPublished || e.Type == desk.EventLost || e.Type == desk.EventBegin {
 		i.renewed.Store(false)
 	}
-	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindQuestion ||
-		officer.TakesSides(e.Kind) {
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || worklist.ChangesBusiness(e.Kind) {
 		i.counted.Store(false)
 	}
 	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindContacts {

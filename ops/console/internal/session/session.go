@@ -75,7 +75,7 @@ type state struct {
 	stale     chan struct{} // signals that the cached status needs a refresh
 	grown     chan struct{} // signals that the log may have new statements
 	refreshed chan struct{} // signals that there is a new cached status
-	counted   atomic.Bool   // the open questions in the cached status are up to date
+	counted   atomic.Bool   // the open business in the cached status is up to date
 	onCards   atomic.Bool   // the numbers that are stored for the outage cards are up to date
 	notesRead atomic.Bool   // the notebooks in the cached status are up to date
 	renewed   atomic.Bool   // no document was published since the session was renewed
@@ -123,12 +123,13 @@ type CachedStatus struct {
 // backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
 // that it cannot delay an alarm.
 type backgroundData struct {
-	Questions   []view.Task
-	UnsentLists []view.UnsentList
-	Marked      []view.MarkedCase
-	MarkedCut   bool
-	markedSize  uint64 // of the log, in the status that gave Marked
-	Attacks     []view.Attack
+	Business      []view.Task
+	OlderBusiness map[hotline.Party]int
+	UnsentLists   []view.UnsentList
+	Marked        []view.MarkedCase
+	MarkedCut     bool
+	markedSize    uint64 // of the log, in the status that gave Marked
+	Attacks       []view.Attack
 	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
 	UnreadCases int
 	AttacksRead bool
@@ -164,7 +165,7 @@ func (p *CachedStatus) NoteAttacksRead() {
 // request. The caller checks that there is a Status.
 func (p *CachedStatus) OpenItems(now time.Time) *worklist.List {
 	o := &view.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
-		UnreadCases: p.UnreadCases, Questions: p.Questions, Unsent: p.UnsentLists}
+		UnreadCases: p.UnreadCases, Business: p.Business, OlderBusiness: p.OlderBusiness, Unsent: p.UnsentLists}
 	o.Unread = slices.Concat(o.Unread, p.Failed)
 	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
 	o.Pending = !p.AttacksRead || len(p.Attacks) == 0 && p.AttacksMayLag()

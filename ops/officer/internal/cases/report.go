@@ -52,12 +52,14 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 		return nil, err
 	}
 	r.Open = view.Overview{Agenda: *s.Now.Agenda(ctx, status, nil), Attacks: listedRows(c.AttackRows)}
-	if err := s.addQuestions(ctx, r); err != nil {
+	if err := s.addBusiness(ctx, r, status); err != nil {
 		return nil, err
 	}
-	for _, tasks := range []*[]view.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits, &r.Open.Questions} {
+	for _, tasks := range []*[]view.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits} {
 		*tasks = tasksOfCase(c, *tasks)
 	}
+	isOfOtherCase := func(t view.Task) bool { return !belongsTo(c, &t.DutyView) }
+	r.Open.Business, r.Open.OlderBusiness = slices.DeleteFunc(r.Open.Business, isOfOtherCase), nil
 	for i := range r.Open.Alarms {
 		if t := &r.Open.Alarms[i]; t.ShowsRetraction() && t.Count == 1 {
 			history.MarkTask(t, c.File)
@@ -71,8 +73,8 @@ func listedRows(rows []view.Attack) []view.Attack {
 	return slices.DeleteFunc(slices.Clone(rows), func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil })
 }
 
-func (s *Reporter) addQuestions(ctx context.Context, r *view.Report) (err error) {
-	r.Open.Questions, err = s.Now.PendingQuestions(ctx)
+func (s *Reporter) addBusiness(ctx context.Context, r *view.Report, status *desk.StatusView) (err error) {
+	r.Open.Business, r.Open.OlderBusiness, err = s.Now.Business(ctx, new(query.Register), status)
 	if err != nil && failure.IsSingleStatementError(err) {
 		r.Open.Unread = append(r.Open.Unread, err)
 		return nil
@@ -187,7 +189,7 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 		return nil, err
 	}
 	r.Incomplete = r.Incomplete || len(r.Talk) < len(talk)
-	if err := s.addQuestions(ctx, r); err != nil {
+	if err := s.addBusiness(ctx, r, status); err != nil {
 		return nil, err
 	}
 	return r, s.finishReport(ctx, r, status)
@@ -409,7 +411,7 @@ func (s *Reporter) addTasksAndLabels(ctx context.Context, r *view.Report) error 
 	list := worklist.New(&r.Open, &r.Status, r.Made)
 	for _, it := range slices.Concat(list.Items, list.InRows) {
 		r.TLP = hotline.StrictestTLP(r.TLP, it.TLP)
-		if it.Task == nil {
+		if it.Task == nil || worklist.Rests(it) {
 			continue
 		}
 		if err := s.tightenByTask(ctx, r, it.Task); err != nil {

@@ -1,0 +1,123 @@
+// Package business words what stands between states without being an attack: advance notices, calls
+// for consultations, questions, admissions at an adviser, and suspensions. Package agenda finds
+// them, and every screen shows them in these words. The package does no I/O.
+package business
+
+import (
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/seq"
+)
+
+// Row is one piece of open business.
+type Row struct {
+	Header  *hotline.Header
+	Body    hotline.Body
+	Until   hotline.Time   // when the row leaves the list; 0 if only a statement ends it
+	Answers []Answer       // to a call for consultations, as far as our log can have them
+	Count   *hotline.Count // of a question
+	Closed  bool           // the question had closed when it was counted
+}
+
+// HasEnded reports whether the row has left the list by a time.
+func (r *Row) HasEnded(now hotline.Time) bool { return r.Until != 0 && r.Until <= now }
+
+// Answer is the reply of one party that counts. It has only Party if there is none.
+type Answer struct {
+	Party       hotline.Party
+	ID          hotline.ID
+	Time        hotline.Time
+	Disposition hotline.Disposition
+	Body        hotline.Body
+}
+
+// Line is one line of a row.
+type Line struct {
+	Text  string
+	Words string // a party's own, which follow the text as a quotation
+}
+
+// Formatter is a view.Formatter, whose package imports this one.
+type Formatter interface {
+	Text(k codebook.Key, args ...string) string
+	Fact(field string, code int) string
+	List(texts []string) string
+	Isolate(text string) string
+	PartyName(hotline.Party) string
+	PartyNames([]hotline.Party) string
+	FirstWords(hotline.Body) string
+	VoteSummary(*hotline.Count) string
+}
+
+// Name says who announces, asks or has suspended what. It quotes no words.
+func (r *Row) Name(p Formatter) string {
+	h := r.Header
+	key := "console.business-" + h.Kind.String()
+	activity := ""
+	if notice, ok := r.Body.(*hotline.AdvanceNotice); ok {
+		activity = p.Fact("activity", int(notice.Activity))
+	}
+	switch {
+	case r.Closed:
+		key += "-closed"
+	case h.Kind == hotline.KindSuspension && h.Case != nil:
+		key += "-case"
+	}
+	return p.Text(codebook.Key(key), "party", p.PartyName(h.From), "parties", p.PartyNames(h.To), "activity", activity)
+}
+
+// maxNetworks is how many networks the row of an advance notice names.
+const maxNetworks = 4
+
+// Lines returns what a row says below its name and its author's words. The row may be nil.
+func (r *Row) Lines(p Formatter) (lines []Line) {
+	if r == nil {
+		return nil
+	}
+	add := func(text string) { lines = append(lines, Line{Text: text}) }
+	switch b := r.Body.(type) {
+	case *hotline.AdvanceNotice:
+		add(p.Text("console.business-window", "from", minute(b.From), "to", minute(b.Until)))
+		if len(b.Networks) > 0 {
+			networks := seq.Abridge(seq.Map(b.Networks, p.Isolate), maxNetworks)
+			add(p.Text("console.business-networks", "networks", p.List(networks)))
+		}
+	case *hotline.Consult:
+		if b.Proposed != 0 {
+			add(p.Text("console.business-proposed", "time", minute(b.Proposed)))
+		}
+		lines = append(lines, r.answerLines(p)...)
+	case *hotline.Question:
+		add(codebook.Sentence(p.VoteSummary(r.Count)))
+	}
+	if r.Header.Kind == hotline.KindSuspension {
+		add(p.Text("console.business-since", "time", minute(r.Header.Issued)))
+	}
+	return lines
+}
+
+func (r *Row) answerLines(p Formatter) (lines []Line) {
+	var silent []string
+	for _, a := range r.Answers {
+		if a.ID.IsZero() {
+			silent = append(silent, p.PartyName(a.Party))
+			continue
+		}
+		key := codebook.Key("console.business-answer")
+		if a.Disposition == hotline.Interim {
+			key = "console.business-interim"
+		}
+		text := p.Text(key, "party", p.PartyName(a.Party), "time", minute(a.Time))
+		lines = append(lines, Line{Text: text, Words: p.FirstWords(a.Body)})
+	}
+	if silent != nil {
+		lines = append(lines, Line{Text: p.Text("console.business-silent", "parties", p.List(silent))})
+	}
+	return lines
+}
+
+func minute(t hotline.Time) string {
+	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
+}
