@@ -141,6 +141,14 @@ func (c *Convention) Excludes(p Party, h *Header) Code {
 	return ""
 }
 
+// Carries reports whether both parties are members whose types let one send the other a kind of
+// statement, at least in a case that is open. A status of 0 stands for any. A screen asks this
+// before it offers an act, so that it offers none that a ledger refuses.
+func (c *Convention) Carries(k Kind, status Status, from, to Party) bool {
+	h := &Header{Kind: k, Status: status, From: from, To: []Party{to}, Case: new(CaseID)}
+	return c.Member(from) != nil && c.Member(to) != nil && c.Excludes(from, h) == "" && c.Excludes(to, h) == ""
+}
+
 // Observes reports whether p is an observer, a member that exchanges no statements.
 func (c *Convention) Observes(p Party) bool {
 	return c.Member(p) != nil && !c.May(p, ActSpeak)

@@ -18,9 +18,29 @@ const codeConsent hotline.Code = "consent"
 // exerciseActivity is the code of an exercise in an advance notice.
 var exerciseActivity = uint8(slices.Index(hotline.Activities, "exercise") + 1)
 
+// statusOfAnnouncement is ACTUAL, because it is true that the exercise is coming. But a secretariat
+// exchanges nothing ACTUAL, so an exercise with one is announced by an EXERCISE.
+func statusOfAnnouncement(c *hotline.SignedConvention, x *drill.Script) hotline.Status {
+	for _, p := range x.With {
+		if !c.Carries(hotline.KindAdvanceNotice, hotline.Actual, x.Lead, p) &&
+			c.Carries(hotline.KindAdvanceNotice, hotline.Exercise, x.Lead, p) {
+			return hotline.Exercise
+		}
+	}
+	return hotline.Actual
+}
+
+// Unfit returns the members of an exercise whose type has no part in alerts.
+func Unfit(c *hotline.SignedConvention, x *drill.Script) []hotline.Party {
+	return slices.DeleteFunc(x.Parties(), func(p hotline.Party) bool {
+		return c.Excludes(p, &hotline.Header{Kind: hotline.KindAdvanceNotice}) == ""
+	})
+}
+
 // Announcement returns the advance notice of an exercise whose window opens at begins.
-func Announcement(x *drill.Script, begins hotline.Time, urgency hotline.Precedence) *officer.Message {
-	return &officer.Message{Kind: hotline.KindAdvanceNotice, Status: hotline.Actual,
+func Announcement(c *hotline.SignedConvention, x *drill.Script, begins hotline.Time,
+	urgency hotline.Precedence) *officer.Message {
+	return &officer.Message{Kind: hotline.KindAdvanceNotice, Status: statusOfAnnouncement(c, x),
 		Precedence: urgency, To: x.With,
 		Body: &hotline.AdvanceNotice{Activity: exerciseActivity, From: begins,
 			Until: begins + hotline.Time(x.Lasts), Networks: x.Facts.Networks,
@@ -45,12 +65,13 @@ func findAnnouncement(ctx context.Context, s *officer.Session, x *drill.Script) 
 	var file *casefile.File
 	var found desk.InboxItem
 	var n *announcement
+	status := statusOfAnnouncement(s.Convention(), x)
 	err := s.Connection().ForEachStatement(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		switch {
 		case it.Case == nil || it.Code != "":
 		case it.Re != nil && slices.Contains(casefile.KindsFor(hotline.KindDispute), it.Kind):
 			later[*it.Case] = append(later[*it.Case], casefile.Statement{ID: it.ID, Re: *it.Re, Kind: it.Kind, From: it.From})
-		case it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Status == hotline.Actual:
+		case it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Status == status:
 			if file = casefile.New(*it.Case, later[*it.Case]); file.Retraction(it.From, it.ID) == nil {
 				found = *it
 				n, err = readIfAnnouncesScript(ctx, s, it, x)

@@ -32,7 +32,8 @@ and the marks for success. ops/deploy/drill.example.toml is one.
 
 It begins with consent. An operator of the leading party announces it (hotline drill announce): an ACTUAL advance notice, since that it
 is coming is no exercise, with its window and the SHA-256 of the script. Each other party acknowledges that in its own name (hotline ack).
-Without it nothing runs; a dispute of the notice, or its retraction, takes it away again.
+Without it nothing runs; a dispute of the notice, or its retraction, takes it away again. If a secretariat takes part, the notice is
+marked EXERCISE, because a secretariat exchanges nothing ACTUAL.
 
 Everything after that bears the status EXERCISE, in the header and in the signed context beside it: it never verifies as ACTUAL, and it has
 cases and duties of its own. People are woken as by the real thing, and told so in the first word.`
@@ -65,6 +66,13 @@ func newDrillCheckCmd(a *cli.App) *cobra.Command {
 			s, err := loadScript(args[0])
 			if err != nil {
 				return err
+			}
+			if local, err := officer.Local(a.Home, a.Clock); err == nil { // anybody may check a script
+				for _, p := range player.Unfit(local.Convention(), s) {
+					a.PrintWarning(officer.Refuse(hotline.CodeNoPart, "leave it out of the script",
+						"%s (%s) has no part in alerts, so this exercise cannot be announced", p,
+						local.Convention().Member(p).Type()))
+				}
 			}
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
@@ -118,7 +126,7 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 		Use: "announce FILE", Short: "Announce an exercise to the other parties; each must acknowledge it",
 		Args: cobra.ExactArgs(1),
 		Long: "Signs an ACTUAL advance notice of an exercise, with its window and the SHA-256 of the script. Send them the file by another way:\n" +
-			"they acknowledge that very file.",
+			"they acknowledge that very file. If a secretariat takes part, the notice is marked EXERCISE.",
 	}
 	cmd.Flags().StringVar(&from, "from", "now",
 		"when the window begins, as 2026-12-01T09:00:00Z, or now; it lasts as long as the script says")
@@ -141,7 +149,7 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 				return officer.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
-			return SignAndSend(ctx, s, player.Announcement(x, begins, urgency))
+			return SignAndSend(ctx, s, player.Announcement(s.Convention(), x, begins, urgency))
 		})(cmd, args)
 	}
 	return cmd
