@@ -62,6 +62,15 @@ func TestExampleDrill(t *testing.T) {
 	runScenes(t, "drill", terms)
 }
 
+// Promise: at the terminal, each kind of member can do its part, and is told why it cannot do more.
+func TestMembers(t *testing.T) {
+	quick.Omit(t, "five real groups")
+	runScenes(t, "members", patientTerms(), func(o *testnet.Options) {
+		o.Parties, o.Suite, o.Sensor = 5, hotline.Suite3, false
+		o.Members = func(m []hotline.Member) { m[2].Secretariat, m[3].Technical, m[4].Adviser = true, true, true }
+	})
+}
+
 // patientTerms returns the demonstration's terms with deadlines that no script misses, however busy
 // the machine is. A test shortens the one that it waits for.
 func patientTerms() hotline.Terms {

@@ -86,7 +86,12 @@ func newPictureShowCmd(a *cli.App, week *string) *cobra.Command {
 			}
 			parties = append(parties, result)
 		}
-		return s.PrintJSONOrSheet(map[string]any{"week": int64(of), "parties": parties}, func(p *terminal.Sheet) {
+		receives := s.Profile().Exchanges(hotline.KindPicture, hotline.Actual)
+		result := map[string]any{"week": int64(of), "parties": parties, "receives": receives}
+		return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
+			if !receives {
+				p.Line(p.Say("seen-barred"))
+			}
 			for i := range list {
 				p.Line(p.PictureLine(&list[i]))
 			}

@@ -28,6 +28,7 @@ type conventionIncidentCounts struct {
 	Instrument string
 	Rows       []incidentCountRow // a row for each party, and a last row with the sum
 	Share      bool               // this officer can send our counts
+	IsBarred   bool               // our party is a member that gets no counts
 	Failure    *officer.Failure   // why the counts are unavailable; nil if Rows holds them
 }
 
@@ -56,7 +57,8 @@ func weeklyCountsView(r *web.Request) (*web.Response, error) {
 		if !i.Profile().HasPicture() {
 			continue
 		}
-		shared := conventionIncidentCounts{Instrument: i.Name, Share: i.Profile().MayShare()}
+		shared := conventionIncidentCounts{Instrument: i.Name, Share: i.Profile().MayShare(),
+			IsBarred: !i.Profile().Exchanges(hotline.KindPicture, hotline.Actual)}
 		if list, err := fetchWeeklyIncidentCounts(i, r.Context(), week); err != nil {
 			shared.Failure = officer.Explain(err)
 		} else {

@@ -118,7 +118,8 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 }
 
 // Pictures returns the newest picture of each party about a week, with our party. Picture is nil
-// for a party without a readable one. It verifies the signature of each statement.
+// for a party without a readable one. A member that cannot send us its counts is not silent, and
+// is left out. Pictures verifies the signature of each statement.
 func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
 	if err := s.checkSuiteAllowsPicture(); err != nil {
 		return nil, err
@@ -146,7 +147,9 @@ func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyP
 			of.Sent, of.Picture, of.Unreadable = it.Time, p, ""
 			return true
 		})
-	return list, err
+	return slices.DeleteFunc(list, func(x view.PartyPicture) bool {
+		return x.Picture == nil && !s.Convention().Carries(hotline.KindPicture, hotline.Actual, x.Party, s.Party())
+	}), err
 }
 
 // checkSuiteAllowsPicture refuses a convention without the shared situation picture, whose parties

@@ -168,7 +168,15 @@ func (s *Profile) FilterAddressable(to []hotline.Party) []hotline.Party {
 func (s *Profile) HasPicture() bool { return s.Convention().Suite >= hotline.KindPicture.Rules().Suite }
 
 // MayShare reports whether this officer can sign a situation picture under the convention in force.
-func (s *Profile) MayShare() bool { return s.MaySign(&form.Form{Kind: hotline.KindPicture}) }
+func (s *Profile) MayShare() bool {
+	return s.MaySign(&form.Form{Kind: hotline.KindPicture}) && s.Exchanges(hotline.KindPicture, hotline.Actual)
+}
+
+// Exchanges reports whether the convention lets our party send a kind of statement with a status
+// to anybody. A member that may send no lists or counts gets none either.
+func (s *Profile) Exchanges(k hotline.Kind, status hotline.Status) bool {
+	return s.Convention().Carries(k, status, s.Party(), s.Party())
+}
 
 // Party returns our party.
 func (s *Profile) Party() hotline.Party { return hotline.Party(s.Settings.Party) }
