@@ -6,6 +6,8 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline/tunnel"
@@ -66,6 +68,18 @@ func newHTTPClient(trust *certificates, dial func(context.Context, string, strin
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
+}
+
+// sendRequest is like client.Do, but its error hides the URL, which may hold a secret. If the request
+// went out and no answer came, the error says that the page may have arrived.
+func sendRequest(client *http.Client, r *http.Request) (*http.Response, error) {
+	var wentOut atomic.Bool
+	trace := &httptrace.ClientTrace{WroteRequest: func(w httptrace.WroteRequestInfo) { wentOut.Store(w.Err == nil) }}
+	answer, err := client.Do(r.WithContext(httptrace.WithClientTrace(r.Context(), trace)))
+	if err != nil {
+		return nil, unsureIf(wentOut.Load(), redactTransportError(err))
+	}
+	return answer, nil
 }
 
 // readAnswer returns at most maxAnswer bytes of an answer's body. The connection's limit is not

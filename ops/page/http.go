@@ -197,9 +197,9 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 		r.URL.RawQuery += t.ShortLived
 	}
 	r.Header.Set("User-Agent", cmp.Or(r.Header.Get("User-Agent"), "hotlined"))
-	answer, err := h.client.Do(r)
+	answer, err := sendRequest(h.client, r)
 	if err != nil {
-		return redactTransportError(err)
+		return err
 	}
 	defer answer.Body.Close()
 	// Errors quote nothing of the answer, because a server may repeat the request with its secrets.
@@ -208,7 +208,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 		if code == http.StatusUnauthorized && t.Expired != "" {
 			return fmt.Errorf("%w: %s", err, t.Expired)
 		}
-		return err
+		return err.unsureIfLate()
 	}
 	if t.Expect == "" && t.Confirmation == "" {
 		return nil
@@ -222,7 +222,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	case t.Queued != "" && strings.HasPrefix(string(body), t.Queued):
 		return errQueued
 	case err != nil:
-		return redactTransportError(err)
+		return unsureError{redactTransportError(err)}
 	}
 	verb := "does not begin with"
 	if t.ExpectWhole {
@@ -248,6 +248,10 @@ func (e statusError) Error() string {
 	}
 	return text
 }
+
+// unsureIfLate marks the answer of a gateway that has stopped waiting for the service behind it. A
+// 502 is not marked: it mostly means that the service is down.
+func (e statusError) unsureIfLate() error { return unsureIf(e.code == http.StatusGatewayTimeout, e) }
 
 // The status codes with which servers refuse one address, or the content of one request.
 var (

@@ -46,9 +46,9 @@ type unsureError struct{ error }
 func (e unsureError) Unwrap() error { return e.error }
 func (unsureError) MayHaveArrived() {}
 
-// unsureIf marks the failure of an attempt that has got through to some of its addresses.
-func unsureIf(someHaveIt bool, err error) error {
-	if err == nil || !someHaveIt {
+// unsureIf marks the failure of an attempt that may have got through to some of its addresses.
+func unsureIf(mayHaveArrived bool, err error) error {
+	if err == nil || !mayHaveArrived {
 		return err
 	}
 	return unsureError{err}

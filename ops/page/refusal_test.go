@@ -1,8 +1,10 @@
 package page
 
 import (
+	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -102,13 +104,28 @@ func TestFailureSaysThatItMayHaveArrived(t *testing.T) {
 		return map[string]string{"RCPT TO:<gone@xb.test>": "550 no such mailbox"}[line]
 	})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/down" {
+		switch r.URL.Path {
+		case "/down":
 			w.WriteHeader(http.StatusServiceUnavailable)
+		case "/late":
+			w.WriteHeader(http.StatusGatewayTimeout)
+		case "/closed":
+			panic(http.ErrAbortHandler)
+		case "/cut":
+			w.Header().Set("Content-Length", "1000")
 		}
 		_, _ = io.WriteString(w, "3: Queued for later delivery")
 	}))
 	defer web.Close()
+	hook := func(url string) *Pager {
+		secret := write(t, "secret", []byte("whsec_"+strings.Repeat("A", 32)))
+		return openOne(t, config.Page{Kind: "webhook", URL: url, Secret: "file:" + secret})
+	}
+	unreachable := hook(web.URL)
+	unreachable.DialWith(func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed })
 	service := config.Page{Kind: "http", Method: "POST", URL: web.URL + "/{address}?text={text}"}
+	confirming := service
+	confirming.Expect = "OK"
 	gateway := config.Page{Kind: "http", Preset: "kannel", URL: web.URL, User: "hotline",
 		Password: "file:" + write(t, "password", []byte("word"))}
 	exchange := startExchange(t, "udp").channel
@@ -121,6 +138,13 @@ func TestFailureSaysThatItMayHaveArrived(t *testing.T) {
 		"one officer has the mail":  {openForOfficers(t, mail.page(), "duty@xb.test", "gone@xb.test"), true},
 		"one request was taken":     {openForOfficers(t, service, "ok", "down"), true},
 		"no request was taken":      {openForOfficers(t, service, "down", "down"), false},
+		"a gateway stopped waiting": {openForOfficers(t, service, "down", "late"), true},
+		"no answer came":            {openForOfficers(t, service, "down", "closed"), true},
+		"the answer was cut off":    {openForOfficers(t, confirming, "down", "cut"), true},
+		"webhook: refused":          {hook(web.URL + "/down"), false},
+		"webhook: not connected":    {unreachable, false},
+		"webhook: gateway":          {hook(web.URL + "/late"), true},
+		"webhook: no answer":        {hook(web.URL + "/closed"), true},
 		"queued":                    {openForOfficers(t, gateway, "+999 555 0101", "+999 555 0102"), true},
 		"one call was put through":  {openForOfficers(t, exchange, "486", "404"), true},
 		"no call was put through":   {openForOfficers(t, exchange, "404", "404"), false},

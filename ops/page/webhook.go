@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	neturl "net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -112,20 +111,14 @@ func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("User-Agent", "hotlined")
 	head(r)
-	answer, err := client.Do(r)
+	answer, err := sendRequest(client, r)
 	if err != nil {
-		// Unwrap a url.Error, because its text holds the URL, which may contain a secret and must
-		// not be logged.
-		var at *neturl.Error
-		if errors.As(err, &at) {
-			return nil, at.Err
-		}
 		return nil, err
 	}
 	defer answer.Body.Close()
 	text, _ := readAnswer(answer)
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
-		return nil, statusError{code: answer.StatusCode, status: answer.Status}
+		return nil, statusError{code: answer.StatusCode, status: answer.Status}.unsureIfLate()
 	}
 	return text, nil
 }

@@ -334,9 +334,11 @@ func TestLateServiceGetsFewCopies(t *testing.T) {
 				inOutage(t, 1, answersLate, spare, func(t *testing.T, o *outage) {
 					open(o, precedence)
 					time.Sleep(time.Hour)
-					if got := len(o.got("phone")); got > limit-3 {
-						t.Errorf("%s: %d copies before any test has passed", name, got)
+					early := limit - maxUnsureAfterSuccess
+					if precedence == hotline.Routine && spare == takes {
+						early++ // a whole series follows the attempt that led to the spare
 					}
+					o.expectPages(name+", before any test has passed", "phone", early)
 					for range 24 {
 						o.passTest()
 						time.Sleep(5 * time.Minute)
