@@ -28,7 +28,7 @@ type metrics struct {
 	witnessed, cosignatures, record      *prometheus.CounterVec
 	sensorLines, sensorHits, sensorGaps  *prometheus.CounterVec
 	pages, pageAttempts, pageEnds        *prometheus.CounterVec
-	pageFailing, nodeUp                  *prometheus.GaugeVec
+	nodeUp                               *prometheus.GaugeVec
 }
 
 func newMetrics(n *Node) *metrics {
@@ -51,8 +51,7 @@ func newMetrics(n *Node) *metrics {
 	m.pageAttempts = counter("page_attempts_total", "Attempts over page channels of this node, by channel and result.",
 		"channel", "result")
 	m.pageEnds = counter("page_ends_total", "Pages whose end this node recorded, by end.", "end")
-	m.pageFailing = gauge("page_channel_failing",
-		"1 from a failed daily test of a page channel of this node until the channel takes a message.", "channel")
+	m.registry.MustRegister(channelCollector(func() map[string]bool { return n.local.pager.Alarms() }))
 	m.nodeUp = gauge("group_node_up",
 		"1 while another node of this group answers this node, 0 while that node does not answer.", "node")
 	m.record = counter("record_requests_total",
@@ -201,6 +200,21 @@ func (c findingCollector) Collect(out chan<- prometheus.Metric) {
 	}
 	for labels, count := range counts {
 		out <- prometheus.MustNewConstMetric(findingsMetric, prometheus.GaugeValue, count, labels[:]...)
+	}
+}
+
+// channelCollector exports at each request whether each page channel fails.
+type channelCollector func() map[string]bool
+
+var channelMetric = prometheus.NewDesc("hotline_page_channel_failing",
+	"1 while a page channel of this node fails for everybody, or has taken no message since it failed its daily test.",
+	[]string{"channel"}, nil)
+
+func (channelCollector) Describe(out chan<- *prometheus.Desc) { out <- channelMetric }
+
+func (c channelCollector) Collect(out chan<- prometheus.Metric) {
+	for channel, fails := range c() {
+		out <- prometheus.MustNewConstMetric(channelMetric, prometheus.GaugeValue, boolGauge(fails), channel)
 	}
 }
 

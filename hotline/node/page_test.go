@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
 
@@ -319,18 +320,7 @@ func TestFailingChannelIsAnAlarm(t *testing.T) {
 		if list := strings.Join(re.Status.Alarms, "\n"); !strings.Contains(list, "the page channel broken of XB-1 fails") {
 			t.Errorf("alarms: %s", list)
 		}
-		families, err := b.nodes[0].Registry().Gather()
-		if err != nil {
-			t.Fatal(err)
-		}
-		failing := map[string]float64{}
-		for _, f := range families {
-			if f.GetName() == "hotline_page_channel_failing" {
-				for _, m := range f.GetMetric() {
-					failing[m.GetLabel()[0].GetValue()] = m.GetGauge().GetValue()
-				}
-			}
-		}
+		failing := failingChannels(t, b.nodes[0])
 		if failing["broken"] != 1 || failing["good"] != 0 || len(failing) != 2 {
 			t.Errorf("figures: %v", failing)
 		}
@@ -339,6 +329,64 @@ func TestFailingChannelIsAnAlarm(t *testing.T) {
 		if x := good.next(t, "channel-fault"); x.Channel != "broken" {
 			t.Errorf("after a restart the fault is %+v", x)
 		}
+	})
+}
+
+// failingChannels returns the values of hotline_page_channel_failing, by channel.
+func failingChannels(t *testing.T, n *node.Node) map[string]float64 {
+	t.Helper()
+	families, err := n.Registry().Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	failing := map[string]float64{}
+	for _, f := range families {
+		if f.GetName() == "hotline_page_channel_failing" {
+			for _, m := range f.GetMetric() {
+				failing[m.GetLabel()[0].GetValue()] = m.GetGauge().GetValue()
+			}
+		}
+	}
+	return failing
+}
+
+// Promise: a channel that refuses pages shows in the metrics before its daily test. A technician's
+// test that passes makes the node test it at once, also if the node has no page to send. Only the
+// node's own success ends the finding.
+func TestChannelThatRefusesPagesFailsUntilItIsTested(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		var down atomic.Bool
+		ring := newWebhook(t, func(receivedPage) int {
+			if down.Load() {
+				return http.StatusServiceUnavailable
+			}
+			return http.StatusOK
+		})
+		w := startWithChannels(t, 1, ring.channel(t, "ring"))
+		b := w.parties["XB"]
+		expect := func(when string, want bool) {
+			t.Helper()
+			time.Sleep(20 * time.Second)
+			metric := failingChannels(t, b.nodes[0])["ring"] == 1
+			finding := slices.ContainsFunc(b.nodes[0].Ready().Findings,
+				func(f ready.Finding) bool { return f.Code == ready.ChannelFails })
+			if metric != want || finding != want {
+				t.Errorf("%s: the metric says %t and the finding %t, want %t", when, metric, finding, want)
+			}
+		}
+		expect("at the start", false)
+		down.Store(true)
+		alert := w.warn("XA", "XB")
+		expect("pages are refused", true)
+		b.submit(t, 0, b.Acknowledgement(now(), alert))
+		time.Sleep(17 * time.Minute) // the node's own tests are now a quarter of an hour apart
+		b.nodes[0].RecordPageTest("ring", "", true)
+		expect("the channel works only for the technician", true)
+		down.Store(false)
+		expect("the channel is repaired", true)
+		b.nodes[0].RecordPageTest("ring", "", true)
+		expect("the technician's test has passed", false)
 	})
 }
 

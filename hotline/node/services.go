@@ -72,7 +72,7 @@ func (n *Node) openServices() (err error) {
 			return n.roster.Get().Able(duty, n.now(), isAvailable)
 		},
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
-		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
+		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: n.anyVoterWakes, Stuck: n.pulse.Stuck}
 	n.local.handOver = deputy.HandOver{Group: n.group, Log: n.log, MaySign: n.heads.MaySign,

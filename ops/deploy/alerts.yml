@@ -4,7 +4,7 @@
 #   scrape_configs:
 #     - job_name: hotlined
 #       static_configs:
-#         - targets: ["127.0.0.1:9470"]   # [metrics] listen of each node
+#         - targets: ["127.0.0.1:9470"]   # [metrics] listen; MONITORING.md shows the way to other machines
 #     - job_name: alertmanager            # if pages go through it
 #       static_configs:
 #         - targets: ["127.0.0.1:9093"]
@@ -188,9 +188,10 @@ groups:
         expr: hotline:record_requests:growth15m{what="limited"} > 0
         labels: {severity: warning}
         annotations: {summary: "Strangers ask more of the record service than it gives", action: "Put a cache in front of it"}
-      # The channel has failed its test, and has taken no message since.
+      # A page or test has failed, and the channel has reached nobody since. A retry may end that soon.
       - alert: HotlinePageChannelFails
         expr: hotline_page_channel_failing == 1
+        for: 2m
         labels: {severity: critical}
         annotations: {summary: "Channel {{ $labels.channel }} of {{ $labels.instance }} wakes no one", action: "The log names the reason at each attempt"}
       - alert: HotlinePageFailed

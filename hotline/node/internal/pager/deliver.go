@@ -163,7 +163,7 @@ func (pg *Pager) logAttempt(a *page.Attempt) {
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {
 		pg.successes.noteMessage(a.Channel)
-		pg.Failing.WithLabelValues(a.Channel).Set(0) // as its next test would, but that may be an hour away
+		pg.setFailedOwnTest(a.Channel, false) // as its next test would, but that may be an hour away
 		pg.Log.Info("a page channel took it", "channel", a.Channel, "took", a.Took)
 		return
 	}

@@ -83,6 +83,25 @@ func (pg *Pager) DeadChannels() []string {
 	return slices.DeleteFunc(pg.Channels.Names(), func(name string) bool { return !pg.Fails(name, everybody) })
 }
 
+// Alarms reports for each channel whether it is dead, or has failed the node's own test and taken
+// no message since. A test also fails if it has no address to go to.
+func (pg *Pager) Alarms() map[string]bool {
+	dead := pg.DeadChannels()
+	pg.mu.Lock()
+	defer pg.mu.Unlock()
+	alarms := map[string]bool{}
+	for _, name := range pg.Channels.Names() {
+		alarms[name] = pg.failedOwnTest[name] || slices.Contains(dead, name)
+	}
+	return alarms
+}
+
+func (pg *Pager) setFailedOwnTest(channel string, failed bool) {
+	pg.mu.Lock()
+	defer pg.mu.Unlock()
+	pg.failedOwnTest[channel] = failed
+}
+
 // Fails reports whether a channel is dead, or does not reach this officer.
 func (pg *Pager) Fails(channel, officer string) bool {
 	down, unreached := pg.failures()
@@ -172,7 +191,8 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 
 // RecordTest notes the result of a test that a technician's command has made: of an officer's
 // address, or of the whole channel if officer is "". The channel's success only undoes an earlier
-// test, because the command may have rights that the node lacks.
+// test, because the command may have rights that the node lacks. So if the channel is down, the node
+// tests it at once: it may have no page to send that would show the repair.
 func (pg *Pager) RecordTest(channel, officer string, passed bool) {
 	defer wake.Up(pg.attempted)
 	if passed {
@@ -183,9 +203,12 @@ func (pg *Pager) RecordTest(channel, officer string, passed bool) {
 		return
 	}
 	pg.mu.Lock()
-	defer pg.mu.Unlock()
 	if delete(pg.failedTests, channel); !passed && slices.Contains(pg.Channels.Names(), channel) {
 		pg.failedTests[channel] = time.Now()
+	}
+	pg.mu.Unlock()
+	if down, _ := pg.failures(); passed && slices.Contains(down, channel) {
+		wake.Up(pg.retest)
 	}
 }
 

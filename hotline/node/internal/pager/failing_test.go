@@ -43,7 +43,6 @@ func TestRefusedAddressOutlastsOtherSuccesses(t *testing.T) {
 		}
 		t.Cleanup(channels.Close)
 		pg = New(Config{DataDir: dir, Channels: channels, Log: slog.New(slog.DiscardHandler),
-			Failing:  prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "failing"}, []string{"channel"}),
 			Attempts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "attempts"}, []string{"channel", "result"})})
 		channels.Try(t.Context(), page.Notice{Event: page.Test, Status: hotline.Test}, "sms")
 	}

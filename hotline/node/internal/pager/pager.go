@@ -92,7 +92,6 @@ type Config struct {
 	Officers func() []*hotline.Officer
 
 	Pages, Attempts, Ends *prometheus.CounterVec
-	Failing               *prometheus.GaugeVec
 }
 
 // Pager delivers pages, and knows which channels fail.
@@ -102,8 +101,8 @@ type Pager struct {
 	attempted      chan struct{} // signals that an attempt has ended
 	failingAtStart []string      // the lines of failingFile when the node started
 
-	reloads  atomic.Uint64 // counts the calls of Reloaded
-	reloaded chan struct{} // signals one to TestChannels
+	reloads atomic.Uint64 // counts the calls of Reloaded
+	retest  chan struct{} // makes TestChannels begin anew
 
 	evidence         evidence
 	successes        successes
@@ -116,6 +115,7 @@ type Pager struct {
 	pauses      map[address]pause
 
 	// by channel; guarded by mu
+	failedOwnTest   map[string]bool // and has taken no message since
 	certificates    map[string]certificate
 	settingsDigests map[string]uint64
 }
@@ -123,8 +123,8 @@ type Pager struct {
 // New returns a Pager. It delivers pages while RunLadders or RunCalls runs.
 func New(c Config) *Pager {
 	pg := &Pager{Config: c, nudge: make(chan struct{}, 1), attempted: make(chan struct{}, 1),
-		reloaded: make(chan struct{}, 1), failedTests: map[string]time.Time{}, unreached: map[address]bool{},
-		pauses: map[address]pause{}}
+		retest: make(chan struct{}, 1), failedTests: map[string]time.Time{}, unreached: map[address]bool{},
+		pauses: map[address]pause{}, failedOwnTest: map[string]bool{}}
 	pg.evidence.pages, pg.evidence.failing = map[source][]namedProgress{}, map[string]bool{}
 	pg.settingsDigests = digestSettings(c.Settings)
 	pg.loadFailing()
@@ -143,7 +143,7 @@ func (pg *Pager) Reloaded(settings []config.Page) {
 	pg.settingsDigests = digests
 	pg.mu.Unlock()
 	pg.reloads.Add(1)
-	wake.Up(pg.reloaded)
+	wake.Up(pg.retest)
 	wake.Up(pg.attempted)
 	wake.Up(pg.nudge)
 }

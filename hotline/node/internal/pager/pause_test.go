@@ -50,7 +50,6 @@ func TestPassedTestEndsThePauseOfANumber(t *testing.T) {
 	}
 	defer channels.Close()
 	pg := New(Config{DataDir: t.TempDir(), Channels: channels, Log: slog.New(slog.DiscardHandler),
-		Failing:  prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "failing"}, []string{"channel"}),
 		Attempts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "attempts"}, []string{"channel", "result"})})
 	call := func(answer int32, want string) {
 		t.Helper()

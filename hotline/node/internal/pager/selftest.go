@@ -29,11 +29,11 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 		pg.mu.Lock()
 		digests := pg.settingsDigests
 		pg.mu.Unlock()
-		untilReload, stop := context.WithCancel(ctx)
+		untilRetest, stop := context.WithCancel(ctx)
 		var tests sync.WaitGroup
-		tests.Go(func() { pg.keepTesting(untilReload, digests, fatal) })
+		tests.Go(func() { pg.keepTesting(untilRetest, digests, fatal) })
 		select {
-		case <-pg.reloaded:
+		case <-pg.retest:
 		case <-ctx.Done():
 		}
 		stop()
@@ -41,7 +41,7 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 		for channel := range digests {
 			if !slices.Contains(pg.Channels.Names(), channel) { // no later test would end its alarms
 				pg.incidents.setFault(pg.faultKey(channel), false)
-				pg.Failing.DeleteLabelValues(channel)
+				pg.setFailedOwnTest(channel, false)
 			}
 		}
 	}
@@ -72,7 +72,7 @@ func (pg *Pager) keepTesting(ctx context.Context, digests map[string]uint64, fat
 			pg.logAttempt(&a)
 			pg.incidents.setFault(pg.faultKey(a.Channel), a.Result != hotline.PageTaken)
 			if a.Result != hotline.PageTaken {
-				pg.Failing.WithLabelValues(a.Channel).Set(1)
+				pg.setFailedOwnTest(a.Channel, true)
 				pg.Log.Error("a page channel fails its test", "channel", a.Channel, "result", a.Result, "why", a.Err)
 				return
 			}

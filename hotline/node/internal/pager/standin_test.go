@@ -91,8 +91,7 @@ func pagerAt(t *testing.T, n *nodetest.Node) (*Pager, *services) {
 		Group: n.Group, Able: func(hotline.Duty, func(string) bool) []string { return nil },
 		Now: wholeSeconds, Pulse: new(pulse.Monitor), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
 		Substitutes: func(hotline.Duty, []string) []string { return nil },
-		Pages:       counter("office", "status"), Attempts: counter("channel", "result"), Ends: counter("end"),
-		Failing: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "failing"}, []string{"channel"})})
+		Pages:       counter("office", "status"), Attempts: counter("channel", "result"), Ends: counter("end")})
 	nodetest.Go(t, pg.Pulse.Run)
 	return pg, s
 }

@@ -31,7 +31,6 @@ func TestPageAcceptedInTheFutureIsRefreshed(t *testing.T) {
 	pg := New(Config{Log: slog.New(slog.DiscardHandler), Channels: channels,
 		Substitutes: func(hotline.Duty, []string) []string { return nil },
 		Officers:    func() []*hotline.Officer { return nil },
-		Failing:     prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "failing"}, []string{"channel"}),
 		Attempts:    prometheus.NewCounterVec(prometheus.CounterOpts{Name: "attempts"}, []string{"channel", "result"})})
 	w := &pageJobs{Pager: pg, source: &loggedPages{Pager: pg}, unresolved: map[uint64]*unresolvedPage{}}
 	taken := hotline.PageAttempt{Channel: "am", Tries: 1, Result: hotline.PageTaken,
