@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/signal"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -61,7 +62,12 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 			if s, err = officer.Open(ctx, o); err != nil {
 				return officer.Explain(err)
 			}
-			defer s.Close()
+			closeSession := sync.OnceFunc(s.Close)
+			defer closeSession()
+			// A node counts a connection that nobody has closed for hotline.DeskIdle, and allows an
+			// officer only a few.
+			defer tty.BeforeBrokenPipe(&a.Out, closeSession)()
+			defer tty.BeforeBrokenPipe(&a.Err, closeSession)()
 		}
 		a.hasSession = true
 		a.SetRecord(s)
