@@ -31,7 +31,7 @@ func cutManual(env *testscript.Env) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	for _, name := range []string{"OFFICERS.md", "COMMANDS.md"} {
+	for _, name := range []string{"OFFICERS.md", "CRISIS.md", "ATTACKS.md", "COMMANDS.md"} {
 		text, err := os.ReadFile(filepath.Join(packageDir, "../../ops/docs", name))
 		if err != nil {
 			return err
