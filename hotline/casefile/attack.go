@@ -76,6 +76,9 @@ type Attack struct {
 
 	// LastWords holds the last word of each side that has spoken, the newer first.
 	LastWords []LastWord
+	// Natures holds what Other calls the event, and then what Victim does. It is empty unless one
+	// of them calls it an accident, or has done so.
+	Natures []Nature
 
 	Traffic Traffic
 	Last    *Statement // the newest that has changed the traffic or the answer

@@ -75,6 +75,7 @@ func (r *pairReader) read() []event {
 	}
 	slices.SortStableFunc(later, inIssuedOrder)
 	r.findRole(all)
+	r.readNatures(all)
 	for _, x := range all {
 		if r.Stands(x) && x.lives && !r.correcting[x] {
 			r.add(risksLife, x)

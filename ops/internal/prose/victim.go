@@ -1,6 +1,7 @@
 package prose
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,17 +33,22 @@ var answerTexts = map[casefile.Answer]codebook.Key{casefile.SaidStopped: "consol
 	casefile.LeadsOn: "console.word-leads-on", casefile.Declined: "console.word-declined",
 	casefile.NoResult: "console.word-answered"}
 
-// LastWord describes what one side has last said in an attack, without naming that side. leadsTo is
-// the state to which that author has said that the trail leads, or "".
-func LastWord(b *codebook.Book, w casefile.LastWord, leadsTo hotline.Party) string {
-	reply := hotline.AsReply(w.Body)
+// LastWord describes what one side has last said in an attack, without naming that side.
+func LastWord(b *codebook.Book, w casefile.LastWord, in *casefile.Attack) string {
+	reply, leadsTo := hotline.AsReply(w.Body), in.LeadsTo
+	say := func(key codebook.Key) string {
+		if in.IsCalledAccident() {
+			key = cmp.Or(incidentTexts[key], key)
+		}
+		return b.Text(key)
+	}
 	switch {
 	case w.Means == casefile.Warns && w.Kind == hotline.KindThirdPartyReport:
-		return b.Text("console.word-reports")
+		return say("console.word-reports")
 	case w.Means == casefile.MarksEnded && w.Body == nil:
 		return b.Text("console.word-final")
 	case w.Means != casefile.Answers:
-		return b.Text(wordTexts[w.Means])
+		return say(wordTexts[w.Means])
 	case w.Answer == casefile.LeadsOn && reply.LeadsTo != "":
 		return b.Text("console.word-leads-to", "party", b.Named(string(reply.LeadsTo)))
 	case w.Answer == casefile.NotFound && PassesNotFoundBack(reply):

@@ -90,6 +90,9 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	t := AttackText{Standing: p.standing(&a.First, a.Victims, self, a.Movers, a.Move), Title: p.Text("console.case-untitled"),
 		From: cmp.Or(p.PartyNames(a.First.Origins), "?"), On: p.PartyNames(a.Victims), Lines: p.rowLines(a)}
 	t.Route = p.Text("console.attack-route", "from", t.From, "on", t.On)
+	if a.First.IsCalledAccident() {
+		t.Route = p.Text("console.attack-route-accident", "from", t.From, "on", t.On)
+	}
 	if a.Header != nil {
 		t.Title = p.CaseTitle(a.Header, a.Body, self)
 	}
@@ -221,6 +224,9 @@ func (p *Formatter) standing(a *casefile.Attack, victims []hotline.Party, self h
 	s := Standing{Ours: slices.Contains(movers, self)}
 	if a != nil {
 		s.Sentence, s.Source = p.sentenceOn(a, p.PartyNames(victims))
+		for _, n := range a.Natures {
+			s.Sentence = followedBy(s.Sentence, prose.Nature(p.Book, n))
+		}
 		if a.Traffic == casefile.Ended || a.GoesOn() && a.Says == hotline.TrafficContinues {
 			s.Word = a
 		}

@@ -26,7 +26,7 @@ type wordLine struct {
 // and the further state has spoken, the two sides are that state and the victim.
 func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 	add := func(of *casefile.Attack, w casefile.LastWord) {
-		lines = append(lines, wordLine{Party: p.PartyName(w.From), Word: w.Statement, Text: prose.LastWord(p.Book, w, of.LeadsTo),
+		lines = append(lines, wordLine{Party: p.PartyName(w.From), Word: w.Statement, Text: prose.LastWord(p.Book, w, of),
 			Grave: of.GoesOn() && (w.Means == casefile.SeesTraffic || w.Means == casefile.SeesTrafficAndAsks || w.Answer == casefile.Declined)})
 	}
 	for _, further := range a.Further {
@@ -66,10 +66,35 @@ func (p *Formatter) rowLines(a *Attack) []wordLine {
 			lines = append(lines, p.messageLine(last.Message, a.TLP))
 		}
 	}
+	if a.First.GoesOn() { // the sentence about an end has them
+		lines = p.withNatures(lines, &a.First)
+	}
 	if len(lines) > words {
 		slices.SortStableFunc(lines, func(x, y wordLine) int { return cmp.Compare(y.Word.Index, x.Word.Index) })
 	}
 	return lines
+}
+
+// withNatures adds what each side calls the event, to the line of the statement that says so.
+func (p *Formatter) withNatures(lines []wordLine, a *casefile.Attack) []wordLine {
+	for _, x := range a.Natures {
+		text := prose.Nature(p.Book, x)
+		n := slices.IndexFunc(lines, func(l wordLine) bool { return l.Word.ID == x.ID })
+		if n < 0 {
+			lines = append(lines, wordLine{Party: p.PartyName(x.From), Word: x.Statement, Text: text})
+		} else {
+			lines[n].Text = followedBy(lines[n].Text, text)
+		}
+	}
+	return lines
+}
+
+// followedBy joins two sentences. The first may be a heading without a full stop.
+func followedBy(first, second string) string {
+	if strings.HasSuffix(first, ".") || strings.HasSuffix(first, "。") {
+		return first + " " + second
+	}
+	return first + " · " + second
 }
 
 // answerLine tells an answer in a row with a label.
@@ -193,6 +218,9 @@ func (p *Formatter) sentenceOn(a *casefile.Attack, victims string) (string, *cas
 	case casefile.ReportedEnded:
 		if a.Last.Kind == hotline.KindFinal {
 			return p.Text("console.stands-final", "party", other, "parties", victims), a.Last
+		}
+		if a.IsCalledAccident() {
+			return p.Text("console.stands-reported-ended-incident", "party", other), a.Last
 		}
 		return p.Text("console.stands-reported-ended", "party", other), a.Last
 	case casefile.TakenBack:

@@ -104,6 +104,9 @@ func (p *Formatter) DescribeIncident(f *hotline.Facts, readerIsVictim bool) stri
 	}
 	if !prose.SaysNothing("incident", f.Incident) {
 		what = p.Fact("incident", int(f.Incident))
+		if f.Nature == casefile.NatureAccident { // the kinds of incident sound like attacks
+			what = p.List([]string{p.Fact("nature", int(f.Nature)), what})
+		}
 	}
 	sectors := p.TranslateCodes("sector", f.Sectors)
 	switch {

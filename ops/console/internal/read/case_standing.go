@@ -130,6 +130,11 @@ func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *stan
 	switch ending := describeCaseEnding(r, p.Case); {
 	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool { return a.First.GoesOn() }):
 		s.Sentence, s.Class = ending, string(p.State)
+		for _, a := range p.AttackRows {
+			for _, n := range a.First.Natures {
+				s.Victims = append(s.Victims, prose.Nature(r.Book, n))
+			}
+		}
 	case s.Source != nil:
 		s.Since = s.Source.Time
 		if p.Continues != nil {

@@ -555,7 +555,7 @@ func summarizeCase(r *web.Request, c *caseLine) string {
 	if c.With != "" {
 		about = append(about, c.With)
 	}
-	text := c.Title + " (" + r.List(about) + ")"
+	text := strings.TrimSpace(c.Title + " (" + r.List(about) + ") " + c.Nature)
 	for _, mark := range append(r.Formatter().Marks(c.Marks), c.Steps...) {
 		text += "\n  " + mark
 	}

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -67,7 +68,8 @@ type caseLine struct {
 	Instrument     string
 	Path           string
 	Title, With    string
-	TLP            hotline.TLP // of Title
+	Nature         string      // says that the author of its warning calls it an accident, or did
+	TLP            hotline.TLP // of Title and Nature
 	WeOwe, TheyOwe []debt
 	Notes          notesSummary
 	Steps          []string // the next steps without a deadline
@@ -122,8 +124,8 @@ func listCases(i *session.Session, f officer.CaseFilter, limit int) ([]caseLine,
 	return lines, list
 }
 
-// addTitlesAndDuties adds titles and open duties to a page of cases. It reads one statement for
-// each case.
+// addTitlesAndDuties adds titles and open duties to a page of cases. It reads up to two
+// statements for each case.
 func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 	const atOnce = 8
 	var wg sync.WaitGroup
@@ -137,6 +139,7 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 				}
 				c.Path, c.Title, c.With = c.in.CaseURL(c.ID), r.CaseTitle(c.in, subject),
 					r.Formatter().PartyNames(c.Parties)
+				c.addNature(r)
 				c.WeOwe, c.TheyOwe = owedStatements(r, &c.CaseSummary)
 				for _, t := range stepsIn(c.in, c.ID) {
 					c.Steps = append(c.Steps, r.Formatter().TaskName(&t))
@@ -147,4 +150,33 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 	}
 	wg.Wait()
 	return lines
+}
+
+// addNature sets Nature from the warning that names the case, and its author's newest report with
+// facts. It says nothing if one of them cannot be read, since the other may be outdated.
+func (c *caseLine) addNature(r *web.Request) {
+	subject := c.File.Subject()
+	var reports []*casefile.Statement
+	for _, x := range c.File.Standing(hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindSupplement,
+		hotline.KindFinal, hotline.KindThirdPartyReport) {
+		if x.From == subject.From {
+			reports = append(reports, x)
+		}
+	}
+	if reports == nil {
+		return
+	}
+	newest := slices.MaxFunc(reports, func(x, y *casefile.Statement) int { return cmp.Compare(x.Signed(), y.Signed()) })
+	var read []*casefile.Statement
+	for _, x := range []*casefile.Statement{subject, newest} {
+		o := c.in.CachedStatement(r.Context(), x.ID)
+		if o == nil {
+			return
+		}
+		read = append(read, new(casefile.Of(o.Statement, x.Time, o.Body)))
+	}
+	n := casefile.NatureOf(read, func(*casefile.Statement) bool { return true })
+	if n.NamesAccident() {
+		c.Nature, c.TLP = prose.Nature(r.Book, n), hotline.StrictestTLP(c.TLP, n.TLP)
+	}
 }

@@ -71,10 +71,12 @@ func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 		word    casefile.Meaning
 		move    casefile.Move
 		traffic casefile.Traffic
+		natures [2]casefile.Nature
 	}
 	at := map[standing]int{}
 	for _, a := range attacks {
-		key := standing{a.Other, a.WordOf(a.Other).Means, a.Move, a.Traffic}
+		key := standing{by: a.Other, word: a.WordOf(a.Other).Means, move: a.Move, traffic: a.Traffic}
+		copy(key.natures[:], a.Natures)
 		n, known := at[key]
 		switch {
 		case a.Stop != nil || a.Says != 0 || a.Unread > 0 || a.Traffic == casefile.Seen || a.LifeAtRisk != nil || a.Step != nil:
@@ -159,6 +161,9 @@ func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 	told = append(told, a.Leads()...)
 	for _, w := range a.LastWords {
 		told = append(told, w.Statement)
+	}
+	for _, n := range a.Natures {
+		told = append(told, n.Statement, n.Former)
 	}
 	if a.Report != nil { // its sources decide which other row stands for it
 		told = append(told, a.Lists...)
