@@ -16,7 +16,7 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 	var key codebook.Key
 	switch it.Cause {
 	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
-		desk.CauseDraftDropped, desk.CauseDirector, "log-lost", "case-lost", "not-owed":
+		desk.CauseDraftDropped, desk.CauseDirector, "log-lost", "case-lost", "not-owed", "admission":
 		if key = codebook.Key("attention." + it.Cause); cannotRead(it) {
 			key = "attention.cannot-read"
 		}

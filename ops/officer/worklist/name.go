@@ -39,7 +39,7 @@ func (it *Item) Name(f *view.Formatter) string {
 	case x.Cause == desk.CauseFinding || x.Cause == desk.CauseSuspension:
 		return f.First(codebook.Key("finding."+cmp.Or(string(x.Reason), string(x.Cause))), "finding.alarm")
 	}
-	return view.OneLine(string(it.Notice.Cause))
+	return cmp.Or(f.Trouble(it.Notice), view.OneLine(string(it.Notice.Cause)))
 }
 
 // BusinessLine is a line of a row of open business.

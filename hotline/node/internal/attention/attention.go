@@ -107,7 +107,7 @@ func (it *Item) office() string {
 		return "releaser"
 	case it.Cause == desk.CauseHit || it.Cause == desk.CauseAutomaticAlert || it.Cause == desk.CauseDraftDropped:
 		return "operator"
-	case it.Cause == desk.CauseSuspension || it.Version != 0:
+	case it.Cause == desk.CauseSuspension || it.Cause == CauseAdmission || it.Version != 0:
 		return "authority"
 	case it.Cause == desk.CauseDirector:
 		return directorOffice
@@ -234,6 +234,10 @@ func (l *lister) setbacks() (items []Item) {
 		if l.Now-x.Time >= SetbacksKeptFor || x.Cause == CauseCaseLost || l.isSettledInCase(x) {
 			continue
 		}
+		if x.Cause == CauseAdmission {
+			items = append(items, l.admission(x))
+			continue
+		}
 		it := newItem(x.Cause, desk.StepLook, desk.DutyView{Subject: x.Subject, Case: x.Case, Peer: x.Peer,
 			Status: x.Status, Precedence: x.Precedence, Opened: x.Time})
 		it.Reason = x.Reason
@@ -265,8 +269,8 @@ func (l *lister) setbacks() (items []Item) {
 }
 
 // isSettledInCase reports whether its author has retracted the statement of a setback, or has
-// followed up its alert. A statement of any other kind settles nothing: it may be about something
-// else.
+// followed up its alert, or whether we have given the finding for an admission. A statement of any
+// other kind settles nothing: it may be about something else.
 func (l *lister) isSettledInCase(x *Setback) bool {
 	from, to := l.State.Self(), x.Peer
 	if x.Case == nil || x.Cause == desk.CauseRefused && x.Reason != hotline.CodeUnreadable {
@@ -280,9 +284,11 @@ func (l *lister) isSettledInCase(x *Setback) bool {
 }
 
 // isFollowedUpBy reports whether a later statement in the same case does the job of the setback's
-// alert.
+// alert, or answers its admission.
 func (x *Setback) isFollowedUpBy(y *ledger.Known, to hotline.Party) bool {
 	switch {
+	case x.Cause == CauseAdmission:
+		return y.Index > x.Index && y.Kind == hotline.KindFinding && slices.Contains(y.To, to)
 	case y.Index < x.Index || x.Kind != hotline.KindAlert && x.Kind != hotline.KindAutomaticAlert:
 		return false
 	case x.Cause == desk.CauseAutomaticAlert:

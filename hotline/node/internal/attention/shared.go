@@ -15,6 +15,8 @@ type Shared struct {
 	Since hotline.Time `json:"since"`
 	Takes []Take       `json:"takes,omitempty"` // the newest for each peer, by peer
 	Loss  Loss         `json:"loss,omitzero"`
+	// AdmissionsSince is when the first node began to page for admissions. An older node leaves it out.
+	AdmissionsSince hotline.Time `json:"admissions_since,omitempty"`
 }
 
 // Take says that an officer has telephoned a peer about the items that had arisen by Seen.
@@ -54,9 +56,9 @@ func (s *Shared) takeOf(p hotline.Party, now hotline.Time) (Take, bool) {
 // Merge returns what s and other say together. The order of merges does not matter, so all nodes
 // come to agree.
 func (s Shared) Merge(other Shared, now hotline.Time) Shared {
-	if other.Since > 0 && (s.Since == 0 || other.Since < s.Since) {
-		s.Since = other.Since
-	}
+	s.Since = earlier(s.Since, other.Since)
+	// A time from a clock that was ahead must not silence what comes next.
+	s.AdmissionsSince = min(earlier(s.AdmissionsSince, other.AdmissionsSince), now)
 	s.Loss = s.Loss.merge(other.Loss)
 	takes := slices.DeleteFunc(slices.Concat(s.Takes, other.Takes), func(t Take) bool { return !t.isCurrent(now) })
 	slices.SortFunc(takes, func(a, b Take) int {
@@ -72,9 +74,12 @@ func (s Shared) Merge(other Shared, now hotline.Time) Shared {
 	return s
 }
 
+// earlier returns the earlier of two times, each of which is 0 if it is not known.
+func earlier(a, b hotline.Time) hotline.Time { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+
 // Equal reports whether both say the same.
 func (s Shared) Equal(other Shared) bool {
-	return s.Since == other.Since && slices.Equal(s.Takes, other.Takes) &&
+	return s.Since == other.Since && s.AdmissionsSince == other.AdmissionsSince && slices.Equal(s.Takes, other.Takes) &&
 		s.Loss.Generation == other.Loss.Generation && slices.Equal(s.Loss.Uncalled, other.Loss.Uncalled)
 }
 

@@ -102,7 +102,7 @@ func Open(c Config) *Board {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		c.Log.Warn("the list of taken items cannot be read, so they may page again", "why", err)
 	}
-	b.merge(attention.Shared{Since: b.Now(), Loss: c.Loss})
+	b.merge(attention.Shared{Since: b.Now(), AdmissionsSince: b.Now(), Loss: c.Loss})
 	return b
 }
 

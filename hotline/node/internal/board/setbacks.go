@@ -16,7 +16,8 @@ import (
 const maxSimilarSetbacks = 64
 
 // setbackKinds are the kinds of the statements that record a setback.
-var setbackKinds = []hotline.Kind{hotline.KindReject, hotline.KindUnreadable, hotline.KindAutomaticAlert}
+var setbackKinds = []hotline.Kind{hotline.KindReject, hotline.KindUnreadable, hotline.KindAutomaticAlert,
+	hotline.KindAdmission}
 
 // setbacks follows the log for entries that need a person but leave no duty. It finds them in the
 // index, so other traffic costs nothing.
@@ -143,6 +144,11 @@ func (s *setbacks) setbackAt(index uint64) (*attention.Setback, error) {
 	x := &attention.Setback{Index: index, Time: e.Time, Reason: h.Reason}
 	subject := st
 	switch received, theirs := content.(*hotline.Received); {
+	case h.Kind == hotline.KindAdmission:
+		if !theirs || received.Code != "" || h.Status != hotline.Actual || !s.admitsUs(h) {
+			return nil, nil
+		}
+		x.Cause, x.Peer = attention.CauseAdmission, h.From
 	case !theirs && h.Kind == hotline.KindAutomaticAlert:
 		x.Cause, x.Peer = desk.CauseAutomaticAlert, h.To[0]
 	case !theirs: // we have rejected it, or cannot read it
@@ -160,8 +166,11 @@ func (s *setbacks) setbackAt(index uint64) (*attention.Setback, error) {
 	default:
 		return nil, nil
 	}
-	if err != nil || subject == nil || !subject.Header.Kind.Rules().OpensAck {
+	if err != nil || subject == nil {
 		return nil, err
+	}
+	if !subject.Header.Kind.Rules().OpensAck && x.Cause != attention.CauseAdmission {
+		return nil, nil
 	}
 	x.Subject, x.Case = subject.ID, subject.InCase()
 	x.Kind, x.Status, x.Precedence = subject.Header.Kind, subject.Header.Status, subject.Header.Precedence
@@ -179,6 +188,14 @@ func (s *setbacks) statement(id hotline.ID) (*hotline.Statement, error) {
 		return nil, hotline.Refuse(hotline.CodeBusy, "the index of the log is still being built")
 	}
 	return nil, nil
+}
+
+// admitsUs reports whether we are the adviser of an admission. Its other addressees are only told.
+func (s *setbacks) admitsUs(h *hotline.Header) (is bool) {
+	s.store.View(func(state *ledger.State) {
+		is = state.Conventions()[h.ConventionVersion-1].IsAdviser(state.Self())
+	})
+	return is
 }
 
 func (s *setbacks) hasRecovered(p hotline.Party) (has bool) {
