@@ -51,6 +51,8 @@ type Facts struct {
 	ListsLost  []ListsLost
 	// Recoveries holds when our log learnt that a peer has lost its own, if that was lately.
 	Recoveries map[hotline.Party]hotline.Time
+	// FloodLists says of each draft whether it is the list of a flood's sources.
+	FloodLists map[hotline.ID]bool
 	Shared     Shared
 	// HitPause is the shortest time between two pages about sensor hits; 0 means no such pages.
 	HitPause hotline.Time
@@ -209,7 +211,7 @@ func (l *lister) drafts() (items []Item) {
 		}
 		h := &st.Header
 		it := newItem(desk.CauseDraft, desk.StepRelease, desk.DutyView{Subject: d.ID, Case: h.Case,
-			Status: h.Status, Precedence: h.Precedence, Opened: d.Since})
+			Status: h.Status, Precedence: l.precedenceOfDraft(st), Opened: d.Since})
 		if len(h.To) > 0 {
 			it.Duty.Peer = h.To[0]
 		}
@@ -220,12 +222,28 @@ func (l *lister) drafts() (items []Item) {
 		}
 		if it.Duty.Urgency().IsUrgent() {
 			l.ring(&it, l.arose(&it), l.staff.orAnybody(authors))
-		} else if isPressing(h.Precedence) {
+		} else if isPressing(it.Duty.Precedence) {
 			it.Pages.From = l.arose(&it) // an exercise shows the page, but keeps nobody awake
 		}
 		items = append(items, it)
 	}
 	return items
+}
+
+// precedenceOfDraft returns how urgently a draft needs its release. The list of a flood is ROUTINE,
+// so that it does not wake its readers a second time. But they cannot act on the sample without it,
+// so it waits with the precedence of our statement that has the sample.
+func (l *lister) precedenceOfDraft(st *hotline.Statement) hotline.Precedence {
+	h := &st.Header
+	if !l.FloodLists[st.ID] || l.State.Case(*h.Case) == nil {
+		return h.Precedence
+	}
+	for _, x := range l.State.Case(*h.Case).Known {
+		if x.ID == *h.Re && x.From == h.From {
+			return min(h.Precedence, x.Precedence)
+		}
+	}
+	return h.Precedence
 }
 
 func (l *lister) setbacks() (items []Item) {

@@ -73,6 +73,7 @@ type Board struct {
 	cases      cases
 	live       liveCases
 	leads      attention.Leads
+	floodLists map[hotline.ID]bool
 
 	saving sync.Mutex // held while shared is changed and saved
 
@@ -121,7 +122,8 @@ func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *atten
 	defer b.reading.Unlock()
 	b.readLog()
 	f = &attention.Facts{Officers: b.Officers(), Findings: findings, HitPause: group.Millis(b.HitPause),
-		Recoveries: b.amendments.recoveries, Leads: &b.leads, TimeUnproven: b.LacksClockQuorum()}
+		Recoveries: b.amendments.recoveries, Leads: &b.leads, FloodLists: b.floodLists,
+		TimeUnproven: b.LacksClockQuorum()}
 	b.mu.Lock()
 	f.Leaderless = b.leaderless
 	f.Setbacks, f.Shared, f.Amendments, f.Steps, f.Files = b.recent, b.shared, b.news, b.steps, b.files
@@ -138,6 +140,7 @@ func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *atten
 func (b *Board) readLog() {
 	err := b.setbacks.read(b.Now())
 	b.setbacks.noticeDroppedDrafts(b.Now())
+	b.floodLists = b.cases.findFloodLists(b.setbacks.drafts, b.floodLists)
 	b.setbacks.noticeUnanswerable(b.Now())
 	news, newsErr := b.amendments.read(b.Now())
 	newsErr = cmp.Or(newsErr, b.rootKeys.read(b.Now()))

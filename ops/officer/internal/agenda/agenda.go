@@ -236,6 +236,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 			t.Signer = o.Name
 		}
 		it := items[t.Subject]
+		t.Precedence = cmp.Or(it.Duty.Precedence, t.Precedence) // a flood's list pages as its sample would
 		if it.Step == desk.StepWrite {
 			t.BlockedBy = s.lostAuthor(h, &it)
 		}
