@@ -100,18 +100,21 @@ func followedBy(first, second string) string {
 // answerLine tells an answer in a row with a label.
 func (p *Formatter) answerLine(last *answers.Last, label hotline.TLP) wordLine {
 	x := last.Answer
+	isToConsult := last.Request != nil && last.Request.Kind == hotline.KindConsult
 	var parts []string
 	switch {
 	case x.Kind != hotline.KindReply:
 		parts = []string{codebook.Sentence(p.KindName(x.Kind)) + cmp.Or(colons[p.Language()], ": ") + p.Disposition(x.Disposition)}
 	case !x.Disposition.Concludes():
 		parts = []string{p.Text("console.word-interim")}
-	case last.Request != nil && last.Request.Kind == hotline.KindConsult:
+	case isToConsult && x.Disposition == hotline.Denied:
+		parts = []string{p.Text("console.word-consult-declined")}
+	case isToConsult:
 		parts = []string{p.Text("console.word-consult")}
 	default:
 		parts = []string{p.Text("console.word-reply")}
 	}
-	if x.Kind == hotline.KindReply && x.Disposition == hotline.Denied {
+	if x.Kind == hotline.KindReply && x.Disposition == hotline.Denied && !isToConsult {
 		parts = append(parts, p.Disposition(x.Disposition))
 	}
 	if len(x.Outcomes) > 0 {

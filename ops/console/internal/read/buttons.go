@@ -2,6 +2,7 @@ package read
 
 import (
 	"cmp"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -69,7 +70,11 @@ func refusalButtons(r *web.Request, i *session.Session, row *view.Attack) (list 
 		path := newNoteForm(i, row.ID, row.Status).Action + "?status=" + row.Status.String()
 		list = append(list, button{Link: web.Link{Path: path, Label: r.Text("notes.call")}})
 	}
-	if i.MaySignKind(hotline.KindConsult) && a.Reply != nil {
+	isOurCall := func(x *casefile.Statement) bool {
+		return x.From == i.Party() && slices.Contains(x.To, a.Other) && x.Index > a.Reply.Index
+	}
+	if i.MaySignKind(hotline.KindConsult) && a.Reply != nil &&
+		!slices.ContainsFunc(row.File.Standing(hotline.KindConsult), isOurCall) {
 		path := i.FormURL(hotline.KindConsult, a.Reply.ID)
 		list = append(list, button{Link: web.Link{Path: path, Label: r.Translate("ask-consultations")}})
 	}
