@@ -136,6 +136,15 @@ func (a *Attack) stepOf(p hotline.Party) *Step {
 // OwesReply reports whether the newest request to stop still awaits its last reply.
 func (a *Attack) OwesReply() bool { return a.Stop != nil && !a.Stop.Concluded() }
 
+// FirstReplyStep returns the step of a party that has not replied at all to a request to stop, or
+// nil. After a correction that can be so while the turn is the victim's.
+func (a *Attack) FirstReplyStep(self hotline.Party) *Step {
+	if a.Other != self || !a.GoesOn() || !a.OwesReply() || a.Further != nil || a.Stop.Answer != nil {
+		return nil
+	}
+	return a.Stop.stepToReply()
+}
+
 // IsInsisted reports whether the victim has spoken again after the other state said that it would
 // not or could not stop the traffic, and has not asked anew. That state then owes no reply, but can
 // send a message.

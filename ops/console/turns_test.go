@@ -454,6 +454,11 @@ func TestCorrectedRequestAwaitsANewReply(t *testing.T) {
 		if row := p.desks["XA"].queueRow("our-turn"); row.first("href=/reply").Node == nil {
 			p.Errorf("XA has no button to reply: %s", row.text())
 		}
+		for at, other := range map[string]string{"XA": "XB", "XB": "XA"} {
+			if row := p.rowAt(at, "XB").text(); strings.Contains(row, prose.English("console.move-theirs", "parties", other)) {
+				p.Errorf("%s has a step, and is told to wait: %s", at, row)
+			}
+		}
 	})
 }
 

@@ -70,16 +70,7 @@ func rowsOf(a *view.Attack) []view.Attack {
 	return []view.Attack{*a}
 }
 
-func (l *List) needsUs(a view.Attack) bool {
-	return slices.Contains(a.Movers, l.self) || OwesFirstReply(&a, l.self)
-}
-
-// OwesFirstReply reports whether a party has not replied at all to a request to stop. After a
-// correction that can be so while the turn is the victim's.
-func OwesFirstReply(a *view.Attack, self hotline.Party) bool {
-	x := &a.First
-	return x.Other == self && x.GoesOn() && x.OwesReply() && x.Further == nil && x.Stop.Answer == nil
-}
+func (l *List) needsUs(a view.Attack) bool { return slices.Contains(a.Movers, l.self) }
 
 // pagesUrgently reports whether the group pages this officer for an urgent item.
 func (l *List) pagesUrgently(x *desk.Item) bool {

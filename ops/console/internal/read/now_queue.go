@@ -5,7 +5,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -28,11 +27,6 @@ func queueRows(r *web.Request, i *session.Session, l *worklist.List) []attackRow
 		}
 		a.addTheirDuty(r, now)
 		form := formOfDuty(r, i, &a.Attack, l.InRows)
-		if worklist.OwesFirstReply(&a.Attack, i.Party()) && !a.Ours && i.MaySignKind(hotline.KindReply) {
-			a.Calm = false
-			form.Path = i.FormURL(hotline.KindReply, a.First.Stop.ID)
-			form.Label = codebook.Sentence(r.KindName(hotline.KindReply))
-		}
 		if a.fitsShortRow(now) {
 			a.shorten(form.Path)
 		} else if form.Path != "" {

@@ -113,6 +113,7 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 	})
 	row.Movers, row.Move = moveOf(alike, row.Owed, v.Self)
 	row.Calm = row.First.IsCalmFor(v.Self)
+	showOwedReply(&row, v.Self)
 	if len(alike) == 1 && slices.Contains(row.Movers, v.Self) {
 		row.Commands = commandsOfTurn(&row.First, v.Self)
 	}

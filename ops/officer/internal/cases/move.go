@@ -36,6 +36,23 @@ func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party)
 	return history.SortedParties(movers), move
 }
 
+// showOwedReply makes it our move if we owe the reply to a corrected request, although our answer
+// to the old one has given the victim the turn. The row must not tell us to wait while our deadline
+// runs. The victim's desk still shows the victim's turn.
+func showOwedReply(row *view.Attack, self hotline.Party) {
+	step := row.First.FirstReplyStep(self)
+	if step == nil || row.Movers == nil || slices.Contains(row.Movers, self) {
+		return
+	}
+	row.First.Step, row.Movers, row.Calm = step, []hotline.Party{self}, false
+	row.Move = view.CaseAction{Do: "form", Form: step.Form, Step: step}
+	for n, d := range row.Owed {
+		if d.Class == hotline.DutyReply && d.Subject == step.About.ID {
+			row.Move.Duty = &row.Owed[n]
+		}
+	}
+}
+
 // nextMove returns who must act next in a case, and how. The gravest attack in which somebody must
 // act decides that. If there is none, the duties and steps of the case decide.
 func nextMove(c *view.Case, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
