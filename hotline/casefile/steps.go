@@ -13,6 +13,8 @@ type Viewpoint struct {
 	Self       hotline.Party
 	Now        hotline.Time
 	Convention *hotline.SignedConvention
+	// Directories returns a party's directories, the oldest first. Without it no lost log is known.
+	Directories func(hotline.Party) []*hotline.SignedDirectory
 	// An inquiry that is passed on opens a case of its own. Linked holds the file of the inquiry
 	// that this case passes on, and those that pass on one of its own, the newest first.
 	Linked []*File

@@ -1,0 +1,82 @@
+package casefile
+
+import (
+	"iter"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// Absence says why a party can no longer answer in a case. It is zero if the party can.
+type Absence struct {
+	Party hotline.Party
+	// Recovery is the directory with which the party began a new log, after it had lost the one that
+	// knew the case. It is nil if the party has left the convention, or only observes.
+	Recovery *hotline.SignedDirectory `json:"-"`
+}
+
+// IsAbsent reports whether the party cannot answer.
+func (a Absence) IsAbsent() bool { return a.Party != "" }
+
+// HasLeft reports whether that is because the party no longer takes part.
+func (a Absence) HasLeft() bool { return a.IsAbsent() && a.Recovery == nil }
+
+// HasLostLog reports whether that is because the party has lost its log. That is its own word, so
+// it must end no page and hide no missed deadline.
+func (a Absence) HasLostLog() bool { return a.Recovery != nil }
+
+// AbsenceOf says whether a party can still answer in a case. about is the statement to answer, or
+// zero for any. newestFirst yields the case's statements, of which only ID, Re, Kind, From and Time
+// are read.
+//
+// A loss counts only if the party wrote in the case before it, since otherwise the statement may
+// have reached the new log. The ledger's deadlines and refusals take no notice of either absence.
+func (v *Viewpoint) AbsenceOf(p hotline.Party, in hotline.CaseID, about hotline.ID, newestFirst iter.Seq[*Statement]) Absence {
+	if v.Convention != nil && !v.speaks(p) {
+		return Absence{Party: p}
+	}
+	if v.Directories == nil {
+		return Absence{}
+	}
+	recovery := Recovery(v.Directories(p))
+	if recovery == nil || recovery.Issued > v.Now {
+		return Absence{}
+	}
+	// A new log learns of another party's case from that party's next statement, but never of its
+	// own.
+	isOwnCase := in.Party == p
+	for x := range newestFirst {
+		wrote := x.From == p && x.Kind != hotline.KindReject
+		switch {
+		case wrote && x.Time < recovery.Issued:
+			return Absence{p, recovery}
+		case wrote && (isOwnCase || about.IsZero() || x.Re == about):
+			return Absence{}
+		case x.ID == about && !isOwnCase:
+			return Absence{}
+		}
+	}
+	return Absence{}
+}
+
+// AbsenceOf is [Viewpoint.AbsenceOf] for the statements of the file.
+func (f *File) AbsenceOf(v Viewpoint, p hotline.Party, about hotline.ID) Absence {
+	return v.AbsenceOf(p, f.ID, about, func(yield func(*Statement) bool) {
+		for _, x := range slices.Backward(f.Statements) {
+			if !yield(x) {
+				return
+			}
+		}
+	})
+}
+
+// Recovery returns the directory with which a party began its present log after a loss, or nil if
+// it has lost none. directories are the party's, the oldest first.
+func Recovery(directories []*hotline.SignedDirectory) *hotline.SignedDirectory {
+	for _, d := range directories {
+		if d.Generation > 1 && d.Generation == directories[len(directories)-1].Generation {
+			return d
+		}
+	}
+	return nil
+}
