@@ -62,7 +62,7 @@ func TestSignaturesShowEachPosition(t *testing.T) {
 			a.sendPosition(1, "XB", "XC")
 			a.sendPosition(2, "XB", "XC")
 			return []string{a.at("XB").export()}
-		}, []string{"option 1, confidence high: not counted: the party changed it",
+		}, []string{"option 1, confidence high: replaced by a later position of the party",
 			"option 2, confidence high: counted", "logged by XB in entry"}},
 		"signs two": {func(a *assembly) []string {
 			p := a.at("XA")

@@ -68,6 +68,40 @@ func TestReviewCountsWhoWarned(t *testing.T) {
 	wantText(t, page, `<td class="zero">0</td><td class="zero">0</td><td>2</td>`)
 }
 
+// Promise: the first screen tells a state that answers nothing and gives no export from an honest
+// one whose export is missing, and says on whose log that rests.
+func TestFirstScreenNamesWhoAcknowledgesNothing(t *testing.T) {
+	t.Parallel()
+	for _, admits := range []bool{false, true} {
+		w, victim, silent, honest := newTrio(t, terms())
+		began := w.now
+		victim.say(victim.requestToStop(silent.Code))
+		victim.askToStop(honest.Code)
+		w.pass(20 * minute)
+		if victim.tickAndTell(); admits {
+			silent.tickAndTell()
+		}
+		r := audited(t, victim.export())
+		var report bytes.Buffer
+		if err := r.WriteConclusion(&report, codebook.English); err != nil {
+			t.Fatal(err)
+		}
+		review := reviewSince(t, r, w, began)
+		_, page := firstScreens(t, review)
+		var text bytes.Buffer
+		if err := review.WriteText(&text, Text{}); err != nil {
+			t.Fatal(err)
+		}
+		want := codebook.Open(codebook.English).Text("audit.silent-party", "party", "XB", "others", "XA",
+			"count", "1", "never", "1")
+		for _, screen := range []string{report.String(), text.String(), page} {
+			if wantText(t, screen, want); strings.Contains(screen, strings.Replace(want, "XB", "XC", 1)) {
+				t.Errorf("the honest party is named:\n%s", screen)
+			}
+		}
+	}
+}
+
 // Promise: a refusal stays on the first screen and in the CSV after its attack has burnt out.
 func TestRefusalOutlastsItsAttack(t *testing.T) {
 	t.Parallel()

@@ -122,7 +122,7 @@ func TestDossierCountsPositions(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, part := range []string{"3 of 5 parties are for option 1, 3 are needed: share reached",
-		"no position: XE", "not counted: the party changed it", "not counted: no other party logged it"} {
+		"no position: XE", "replaced by a later position", "not counted: no other party logged it"} {
 		if !bytes.Contains(text.Bytes(), []byte(part)) {
 			t.Errorf("the count does not say %q:\n%s", part, &text)
 		}

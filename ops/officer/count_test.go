@@ -33,7 +33,7 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 		want []string
 	}{
 		"changed": {[]hotline.Said{position(1, 4), position(2, 5)},
-			[]string{"option 1, confidence: high\nlogged by XB", "the party changed it", "option 2, confidence: high\nlogged by XB"}},
+			[]string{"option 1, confidence: high\nlogged by XB", "REPLACED by a later position", "option 2, confidence: high\nlogged by XB"}},
 		"two": {[]hotline.Said{position(1, 4), position(2, 4)},
 			[]string{"option 1, confidence: high\nlogged by XB", "the party logged two positions at one place"}},
 		// XB holds the tender, and XA denies the position

@@ -22,12 +22,14 @@ type countInput struct {
 	generation uint64
 	// seen says where another party logged the statement. It is nil for the sender's own entry.
 	seen *hotline.Sighting
+	// holder is the log that has this record.
+	holder logID
 }
 
 // collectStatementForQuestionCount records the statement in a verified entry if it affects the
 // count of a question.
 func (j *logAudit) collectStatementForQuestionCount(it *decodedLeaf) {
-	v := countInput{st: it.preverified.st, generation: j.Generation, index: it.Index}
+	v := countInput{st: it.preverified.st, generation: j.Generation, index: it.Index, holder: j.logID}
 	here := &hotline.Sighting{Party: j.Party, Generation: j.Generation, Index: it.Index,
 		Time: it.entry.Time}
 	switch c := it.content.(type) {
@@ -109,7 +111,11 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 	count CountFunc) (counts []*hotline.Count, undisclosed []*hotline.Statement) {
 	said := map[hotline.ID]*hotline.Said{}
 	var order []hotline.ID
+	holders := map[hotline.ID][]logID{}
 	for _, v := range r.countInputs {
+		if !slices.Contains(holders[v.st.ID], v.holder) {
+			holders[v.st.ID] = append(holders[v.st.ID], v.holder)
+		}
 		s := said[v.st.ID]
 		if s == nil {
 			s = &hotline.Said{Statement: v.st, Body: shown[v.st.ID], Generation: v.generation, Index: v.index}
@@ -148,10 +154,39 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 		if st.Header.Digest != nil {
 			counted, undisclosed = append(counted, st), slices.DeleteFunc(undisclosed, st.SameQuestion)
 		}
-		counts = append(counts, count(st, asks, &r.conventions[n].Convention, cases[*st.InCase()]))
+		votes := count(st, asks, &r.conventions[n].Convention, cases[*st.InCase()])
+		r.addBasis(votes, st, cases[*st.InCase()], holders)
+		counts = append(counts, votes)
 	}
 	slices.SortStableFunc(counts, func(a, b *hotline.Count) int { return cmp.Compare(a.Closes, b.Closes) })
 	return counts, undisclosed
+}
+
+// addBasis says on which logs the count of a question rests. holders has the logs that show each
+// statement.
+func (r *Report) addBasis(n *hotline.Count, question *hotline.Statement, ofCase []hotline.Said,
+	holders map[hotline.ID][]logID) {
+	hasQuestion := map[logID]bool{} // has an element for each log that shows any of ofCase
+	for _, s := range ofCase {
+		isPart := s.Statement.ID == question.ID || question.SameQuestion(s.Statement)
+		for _, log := range holders[s.Statement.ID] {
+			hasQuestion[log] = hasQuestion[log] || isPart
+		}
+	}
+	b := &n.Basis
+	for _, l := range r.Logs { // ordered by party
+		isAsked, isBasis := hasQuestion[logID{l.Party, l.Generation}]
+		if !isBasis {
+			continue
+		}
+		b.Logs, b.Until = append(b.Logs, l.Party), max(b.Until, l.Last)
+		showsCase := l.With == "" && (l.Case == "" || l.Case == n.Case)
+		isJudged := !slices.Contains(r.AllCaveats(), Caveat{Question: Undecided, Party: l.Party})
+		if isAsked && showsCase && isJudged && l.Last >= n.Closes {
+			b.Complete = append(b.Complete, l.Party)
+		}
+	}
+	b.Logs, b.Complete = slices.Compact(b.Logs), slices.Compact(b.Complete)
 }
 
 // CountDisclosedQuestions returns the counts of the questions in the exports, by closing time.

@@ -5,17 +5,20 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
 // opening holds the questions with which a report and a review begin: did a party warn, and did the
-// attack end? Many readers see nothing else, so a third follows if a party was outvoted.
+// attack end? Many readers see nothing else, so more follows if a party left statements
+// unacknowledged, or was outvoted.
 type opening struct {
 	Warnings     *warningsTable // or nil
 	Bars         []bar
 	BarNotes     []string
+	Silent       []string       // a sentence for each party that missed a deadline to acknowledge
 	Outvoted     []outvotedText // the newest
 	MoreOutvoted int
 }
@@ -28,8 +31,41 @@ func (w translator) describeOpening(s *tally.Stops, c *tally.Conduct) *opening {
 		o.BarNotes = []string{w.sayOfStops("unasked", "parties", w.book.List(unasked))}
 	}
 	o.BarNotes = slices.Concat(o.BarNotes, []string{w.sayOfStops("note")}, w.explainMarks(c))
+	o.Silent = w.describeSilent(c)
 	o.Outvoted, o.MoreOutvoted = w.describeOutvoted(c)
 	return o
+}
+
+// describeSilent names each party that missed deadlines to acknowledge, as other parties' logs
+// show. Without that, one that answers nothing and gives no export would look like an honest one
+// whose export is missing. A party's own log is no source here: it has a section below.
+func (w translator) describeSilent(c *tally.Conduct) (list []string) {
+	withoutReceipts := tally.PartiesWith(c, tally.NoLog)
+	for _, p := range c.Parties {
+		var all tally.Finding
+		var never uint64
+		for _, f := range p.Findings {
+			isInOtherLog := f.Source == tally.OthersWord || f.Source == tally.OwnSignature
+			if !isInOtherLog || f.Duty != hotline.DutyAcknowledge.String() || f.Status != hotline.Actual.String() {
+				continue
+			}
+			all.Count, all.AfterLeaving = all.Count+f.Count, all.AfterLeaving+f.AfterLeaving
+			all.Others, all.Left = unionOf(all.Others, f.Others), unionOf(all.Left, f.Left)
+			if f.Code == tally.NotDone {
+				never += f.Count
+			}
+		}
+		if all.Count > 0 && !slices.Contains(withoutReceipts, p.Party) {
+			text := w.book.Text("audit.silent-party", "party", printableParty(p.Party), "others", w.partyNames(all.Others),
+				"count", formatCount(all.Count), "never", formatCount(never))
+			list = append(list, w.joinSentences(text, w.joinSentences(w.describeEffectsOfAmendments(p.Party, &all)...)))
+		}
+	}
+	return list
+}
+
+func unionOf(a, b []hotline.Party) []hotline.Party {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 func (w translator) writeOpening(out io.Writer, o *opening) {
@@ -40,6 +76,9 @@ func (w translator) writeOpening(out io.Writer, o *opening) {
 	fmt.Fprintf(out, "\n%s\n", w.book.Text("audit.stops"))
 	writeBars(out, o.Bars)
 	writeLines(out, o.BarNotes)
+	if len(o.Silent) > 0 {
+		fmt.Fprintf(out, "\n%s\n  %s\n", w.book.Text("audit.silent"), strings.Join(o.Silent, "\n  "))
+	}
 	if len(o.Outvoted) > 0 {
 		fmt.Fprintf(out, "\n%s\n", w.book.Text("audit.outvoted"))
 	}

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/casefile"
 )
 
 // standTexts says, for each state of a party's position on a question, whether it is counted and
@@ -16,7 +17,7 @@ import (
 var standTexts = map[hotline.StandState]string{
 	hotline.StandCounted:   "counted",
 	hotline.StandLate:      "not counted: no other party logged it before the question closed",
-	hotline.StandChanged:   "not counted: the party changed it",
+	hotline.StandChanged:   "replaced by a later position of the party",
 	hotline.StandRetracted: "not counted: the party took it back",
 	hotline.StandUnread:    "not counted: its body is not disclosed",
 	hotline.StandVoid:      "not counted: the question has no such option, or the party logged two positions at one place",
@@ -41,21 +42,53 @@ func WriteQuestions(w io.Writer, counts []*hotline.Count, undisclosed []*hotline
 	return b.Flush()
 }
 
-func writeQuestionResult(w io.Writer, n *hotline.Count) {
-	reached := map[bool]string{true: "share reached", false: "share not reached"}
-	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, joinParties(n.Asked),
-		human.Time(n.Closes), printableOneLine(n.Text))
-	if n.Partial {
+// writeVote prints how many parties are for a proposal, and the verdict.
+func writeVote(w io.Writer, n *hotline.Count) {
+	// An audit has no present time: the question may have closed long after these logs end.
+	v := casefile.VoteOn(n, n.Closes)
+	result := map[casefile.VoteResult]string{casefile.VoteReached: "share reached",
+		casefile.VoteMissed: "share not reached", casefile.VoteUncertain: "the result is not certain"}[v.Result]
+	switch {
+	case v.Result == casefile.VoteRetracted:
+		fmt.Fprintf(w, "  RETRACTED by %s at %s, before it closed: the question has no result\n", n.From,
+			human.Time(v.Retracted))
+		return
+	case n.Partial:
 		fmt.Fprintf(w, "  cannot be counted: only the log of %s holds every position; ask it for an export of the case\n",
 			n.From)
-	} else if n.Undecided {
+		if v.Result != casefile.VoteAwaited {
+			fmt.Fprintf(w, "  according to the tally of %s: %s\n", n.From, result)
+		}
+	case n.Undecided:
 		fmt.Fprintf(w, "  cannot be counted: positions that are not disclosed decide whether the share is reached\n"+
 			"  %d of %d parties are needed for option 1; disclosed positions for it: %d\n"+
 			"  to disclose a position, run: hotline show ID --disclose FILE\n", n.Needed, n.Parties, n.For)
-	} else {
-		fmt.Fprintf(w, "  %d of %d parties are for option 1, %d are needed: %s\n", n.For, n.Parties,
-			n.Needed, reached[n.Reached])
+	default:
+		fmt.Fprintf(w, "  %d of %d parties are for option 1, %d are needed: %s\n", n.For, n.Parties, n.Needed, result)
 	}
+	if v.Deciding != nil {
+		fmt.Fprintf(w, "  positions of these parties could change the result: %s\n", joinParties(v.Deciding))
+	}
+	if !n.Partial && v.Logs != nil {
+		fmt.Fprintf(w, "  this rests on the logs of: %s\n", joinParties(v.Logs))
+	}
+	if until := n.Basis.Until; until != 0 && until < n.Closes {
+		fmt.Fprintf(w, "  the entries shown end at %s, before the question closes: positions could still be given or changed\n",
+			human.Time(until))
+	}
+	if v.Retracted >= n.Closes {
+		fmt.Fprintf(w, "  %s retracted the question at %s, after it closed: that does not change the result\n", n.From,
+			human.Time(v.Retracted))
+	} else if v.Retracted != 0 {
+		fmt.Fprintf(w, "  %s signed a retraction at %s. If another party logged it before the question closed, "+
+			"there is no result; nothing here proves that\n", n.From, human.Time(v.Retracted))
+	}
+}
+
+func writeQuestionResult(w io.Writer, n *hotline.Count) {
+	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, joinParties(n.Asked),
+		human.Time(n.Closes), printableOneLine(n.Text))
+	writeVote(w, n)
 	for i, o := range n.Options {
 		fmt.Fprintf(w, "  option %d, %s: %s\n", i+1, printableOneLine(o.Text), joinParties(o.Parties))
 	}
