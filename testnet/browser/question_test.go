@@ -22,6 +22,30 @@ const (
 	manyPieces  = 40 // of evidence
 )
 
+// Promise: the case of a question begins with the whole question and a bar of the votes, and meets
+// WCAG 2.2 AA. With -guide the test renews the picture of a vote.
+func TestVote(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 6, Nodes: 1, Suite: hotline.Suite3})
+	const text = "Do we ask XC to let an adviser examine the attack on the power stations of XB?"
+	question := b.sayToAll(b.Party("XB"), "A1", testnet.Letter{Kind: hotline.KindQuestion,
+		Body: &hotline.Question{Matter: 1, Language: "en", Text: text, Options: []string{"Yes", "No"},
+			Closes: hotline.Time(time.Now().Add(24 * time.Hour).UnixMilli()), Share: hotline.Share{Num: 2, Den: 3},
+			Concerned: []hotline.Party{"XC"}}})
+	for party, choice := range map[hotline.Party]uint8{"XB": 1, "XC": 2, "XD": 1, "XE": 1} {
+		voter := b.Party(party)
+		b.holds(voter, question.ID.String())
+		position := b.sayToAll(voter, "A1", testnet.Letter{Kind: hotline.KindPosition, Case: question.InCase(),
+			Re: &question.ID, Body: &hotline.Position{Choice: choice, Confidence: 2}})
+		b.holds(b.Party("XA"), position.ID.String())
+	}
+	p := b.enter(t, "XA-A1", b.console("XA-A1"), browser.Look{})
+	p.open("/case/hotline/" + question.InCase().Key())
+	p.see(`.vote:has-text("` + text + `"):has(rect.for[width="3"]):has(line.needed[x1="4"])`)
+	p.inspect("vote")
+	p.illustrate("vote", 760)
+	p.sound()
+}
+
 // BenchmarkQuestion opens the case of a question in a browser, in a network of 20 parties, each
 // with a position. With -screens DIR it also writes pictures of the case and of the forms:
 //
@@ -88,36 +112,38 @@ func processorTime(b *testing.B, pids []int) (sum time.Duration) {
 	return sum
 }
 
-// assembly has XB ask all other parties a question. All parties show evidence and give a position.
-// It returns when XA holds every statement.
-func (b *bed) assembly() *hotline.Statement {
-	b.Helper()
-	say := func(from *testnet.Party, post string, l testnet.Letter) *hotline.Statement {
-		l.Precedence = hotline.Priority
-		for _, p := range b.Parties {
-			if p != from {
-				l.To = append(l.To, p.Code)
-			}
+// sayToAll sends a statement of a party to all others.
+func (b *bed) sayToAll(from *testnet.Party, post string, l testnet.Letter) *hotline.Statement {
+	l.Precedence = hotline.Priority
+	for _, p := range b.Parties {
+		if p != from {
+			l.To = append(l.To, p.Code)
 		}
-		if l.With = from.Officer("R1"); post != "O1" {
-			l.With = nil
-			st, _, err := from.Officer(post).Say(b.Context(), l)
-			if err != nil {
-				b.Fatal(err)
-			}
-			return st
-		}
-		id, err := from.Officer(post).Draft(b.Context(), l)
-		if err != nil {
-			b.Fatal(err)
-		}
-		st, _, err := from.Officer("R1").Release(b.Context(), id)
+	}
+	if l.With = from.Officer("R1"); post != "O1" {
+		l.With = nil
+		st, _, err := from.Officer(post).Say(b.Context(), l)
 		if err != nil {
 			b.Fatal(err)
 		}
 		return st
 	}
-	question := say(b.Parties[1], "A1", testnet.Letter{Kind: hotline.KindQuestion, Body: &hotline.Question{Matter: 1, Language: "en",
+	id, err := from.Officer(post).Draft(b.Context(), l)
+	if err != nil {
+		b.Fatal(err)
+	}
+	st, _, err := from.Officer("R1").Release(b.Context(), id)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return st
+}
+
+// assembly has XB ask all other parties a question. All parties show evidence and give a position.
+// It returns when XA holds every statement.
+func (b *bed) assembly() *hotline.Statement {
+	b.Helper()
+	question := b.sayToAll(b.Parties[1], "A1", testnet.Letter{Kind: hotline.KindQuestion, Body: &hotline.Question{Matter: 1, Language: "en",
 		Text:    "Do the networks of XC take part in the attack on the power stations of XB?",
 		Options: []string{"Yes, by our own sensors", "No", "Not known"},
 		Closes:  hotline.Time(time.Now().Add(time.Hour).UnixMilli()), Share: hotline.Share{Num: 2, Den: 3},
@@ -127,12 +153,12 @@ func (b *bed) assembly() *hotline.Statement {
 	}
 	list := []*hotline.Statement{}
 	for i := range manyPieces {
-		list = append(list, say(b.Parties[i%manyParties], "O1", testnet.Letter{Kind: hotline.KindEvidence, Case: question.InCase(),
+		list = append(list, b.sayToAll(b.Parties[i%manyParties], "O1", testnet.Letter{Kind: hotline.KindEvidence, Case: question.InCase(),
 			Body: &hotline.Evidence{Obtained: 1, Language: "en",
 				Text: "Our sensors saw flows from these networks to the control network."}}))
 	}
 	for i, p := range b.Parties {
-		list = append(list, say(p, "A1", testnet.Letter{Kind: hotline.KindPosition, Case: question.InCase(), Re: &question.ID,
+		list = append(list, b.sayToAll(p, "A1", testnet.Letter{Kind: hotline.KindPosition, Case: question.InCase(), Re: &question.ID,
 			Body: &hotline.Position{Choice: uint8(1 + i%5/3), Confidence: 2, Language: "en", Text: "By our own log."}}))
 	}
 	for _, st := range list {

@@ -182,6 +182,8 @@ func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 		return p.Text("report.target", "sector", what)
 	case c.Opening == nil:
 		return ""
+	case c.Opening.Header.Kind == hotline.KindQuestion && p.report.Since == 0: // the whole question follows
+		return ""
 	}
 	subject := p.Text("report.subject", "title", codebook.WithoutIsolates(p.title(c)))
 	if victims == nil || !casefile.IsAlert(c.File.Subject().Kind) && len(c.File.Subject().Requests) == 0 {
@@ -402,7 +404,7 @@ func (p *page) passedOn(c *view.ReportCase) string {
 // nextMove says who must act next, and how.
 func (p *page) nextMove(c *view.ReportCase) string {
 	switch {
-	case c.State != view.CaseOpen:
+	case c.State != view.CaseOpen || c.Movers == nil && p.isEndedVote(c):
 		return ""
 	case c.Movers == nil:
 		return p.Text("report.now-open")

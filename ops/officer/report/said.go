@@ -198,6 +198,7 @@ func (p *page) saying(a act) *saying {
 	} else if corrected {
 		what = append(what, p.Text("report.corrected"))
 	}
+	what = append(what, p.uncounted(e))
 	if slices.Contains(p.report.Unproven, e.ID) {
 		what = append(what, p.Text("console.talk-unproven"))
 	}

@@ -64,7 +64,7 @@ func (p *page) brief() []*section {
 	marked.Lines = append(marked.Lines, p.marksOfOtherCases()...)
 	order := []*section{decide, last, attacks, happened, business, cases, marked, wait, later}
 	if r.Since == 0 {
-		happened.Account, happened.Lines = p.account(&r.Cases[0]), p.voteLines(&r.Cases[0])
+		happened.Account, happened.Lines = p.account(&r.Cases[0]), p.questionLines(&r.Cases[0])
 		order = []*section{happened, decide, attacks, last, business, marked, wait, later}
 	} else {
 		happened.Account = p.accountOfPeriod()
@@ -219,7 +219,11 @@ func (p *page) standing(c *view.ReportCase) string {
 	for _, party := range c.Parties[:min(len(c.Parties), mostParties)] {
 		names = append(names, p.PartyName(party))
 	}
-	return join(p.List(names)+others(len(c.Parties)), p.Text(stateNames[c.State]), p.owner(c))
+	state := stateNames[c.State]
+	if p.isEndedVote(c) {
+		state = "console.case-voted"
+	}
+	return join(p.List(names)+others(len(c.Parties)), p.Text(state), p.owner(c))
 }
 
 // owner names the owner of a case, if it has one.
@@ -298,13 +302,6 @@ func (p *page) floodLines(c *view.ReportCase) (lines []line) {
 			count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
 			lines = append(lines, line{Time: minute(a.Time()), Lead: codebook.Sentence(p.Say("row-source")), Text: p.Isolate("×" + count)})
 		}
-	}
-	return lines
-}
-
-func (p *page) voteLines(c *view.ReportCase) (lines []line) {
-	for _, q := range c.Questions {
-		lines = append(lines, line{Time: minute(q.Count.Closes), Lead: p.Text("console.case-count"), Text: p.VoteSummary(q.Count)})
 	}
 	return lines
 }

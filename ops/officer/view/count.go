@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/seq"
 )
 
@@ -119,14 +120,6 @@ func (p *Formatter) formatCount(votes *hotline.Count) string {
 	return p.Say("count", "count", strconv.Itoa(votes.For), "parties", parties, "need", need)
 }
 
-// isTallied reports whether a tally of the asker lists a position.
-func isTallied(votes *hotline.Count, x *hotline.Stand) bool {
-	return x.Position != nil && slices.ContainsFunc(votes.Tallies, func(t hotline.TallyCheck) bool {
-		option := int(x.Position.Choice) - 1
-		return option < len(t.Options) && slices.Contains(t.Options[option].Parties, x.Party)
-	})
-}
-
 // addOptions adds each option that a party chose.
 func (p *Fields) addOptions(options []hotline.OptionCount) {
 	for i, o := range options {
@@ -154,25 +147,7 @@ func (p *Fields) formatPartyVote(votes *hotline.Count, vote *hotline.Stand) stri
 	if vote.First != nil {
 		text += p.Say("position-proof", "party", string(vote.First.Party), "time", p.Clock(vote.First.Time)) + "\n"
 	}
-	switch why := uncountedTexts[vote.State]; {
-	case vote.Unproven() && isTallied(votes, vote):
-		text += p.Say("position-tallied", "party", string(votes.From))
-	case vote.Unproven():
-		text += p.Say("position-unproven")
-	case why != "":
-		text += p.Say(why)
-	}
-	return strings.TrimSuffix(text, "\n")
-}
-
-// uncountedTexts names the sentence that says why a position in each state does not count.
-var uncountedTexts = map[hotline.StandState]string{
-	hotline.StandLate:      "position-late",
-	hotline.StandChanged:   "position-changed",
-	hotline.StandRetracted: "position-retracted",
-	hotline.StandUnread:    "position-sealed",
-	hotline.StandVoid:      "position-void",
-	hotline.StandNoVote:    "position-no-vote",
+	return strings.TrimSuffix(text+prose.Uncounted(p.Book, votes, vote), "\n")
 }
 
 // addTallies adds the faults found in each tally, the result that the asking party announced. A

@@ -80,6 +80,7 @@ func newShowCmd(a *cli.App) *cobra.Command {
 		stands.stages = CaseStages(ctx, s, v.Case)
 		if !s.JSON {
 			stands.elsewhere = fetchElsewhere(ctx, s, st, addresses)
+			stands.votes = fetchVotes(ctx, s, st)
 		}
 		return ShowStatement(s, v, st, notes, stands, addresses...)
 	})
@@ -189,6 +190,7 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		p.Heading = st.Label()
 		stands.writeCorrection(p)
 		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
+		writeVotes(p, stands.votes)
 		if samples := stands.samplesOf(st.ID); len(samples) > 0 {
 			p.Line()
 			writeSamples(p, samples)

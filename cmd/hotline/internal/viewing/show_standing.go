@@ -24,6 +24,7 @@ type Standing struct {
 	correction *casefile.Correction // that has replaced the statement, or nil
 	stages     *desk.CaseView       // see CaseStages
 	elsewhere  elsewhere.Result
+	votes      *hotline.Count // nil unless the statement is a question
 	// These two are of the whole case.
 	samples     []view.Sample
 	corrections []*casefile.Correction

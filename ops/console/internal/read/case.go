@@ -47,13 +47,6 @@ type casePage struct {
 	Unwarned   *unwarnedParties
 }
 
-// questionCount is the present count of a question in the case.
-type questionCount struct {
-	Path     string
-	Question string
-	Rows     []view.Row
-}
-
 // caseView shows a case as a conversation, with what to do next.
 func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	in, err := r.CaseFromURL()
@@ -87,9 +80,8 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	p.Lists = newSourceLists(r, i, c.File)
 	p.addPendingAlertDetails(r, i)
 	p.Notes = newNotesPanel(r, i, c)
-	for _, q := range c.Questions {
-		rows := web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows
-		p.Counts = append(p.Counts, questionCount{"/statement/" + i.Name + "/" + q.ID.String(), q.Asks.Text, rows})
+	for n := range c.Questions {
+		p.Counts = append(p.Counts, newQuestionCount(r, i, &c.Questions[n]))
 	}
 	if p.Standing, err = (threadOfCase{c, p.Thread}).newStanding(r, i); err != nil {
 		return nil, err

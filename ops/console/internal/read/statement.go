@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
@@ -140,7 +141,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 		if _, _, _, count, err = i.Reader().CountQuestion(r.Context(), st.ID.String()); err != nil {
 			return nil, err
 		}
-		f.Open = r.Now() < count.Closes && i.MaySignKind(hotline.KindPosition)
+		f.Open = casefile.VoteOn(count, r.Now()).Result == casefile.VoteOpen && i.MaySignKind(hotline.KindPosition)
 	}
 	fields := web.NewLocalTimeFields(r.Book).AddLoggedStatement(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
 	fields.Heading = st.Header.TLP

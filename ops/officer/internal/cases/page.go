@@ -271,9 +271,11 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 		}
 	}
 	for _, q := range c.Questions {
-		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {
-			return e.Ours && !e.Retracted && e.Header.Kind.IsPosition()
-		}) {
+		isOurPosition := func(e *view.Entry) bool {
+			return e.Ours && !e.Retracted &&
+				slices.ContainsFunc(q.Count.Positions, func(x hotline.Stand) bool { return x.Statement == e.ID.String() })
+		}
+		if casefile.VoteOn(q.Count, s.Time()).Result == casefile.VoteOpen && !slices.ContainsFunc(all, isOurPosition) {
 			s.suggestNextStatement(c, view.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
 			if c.Movers == nil {
 				c.Movers, c.Move = []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindPosition}
@@ -367,8 +369,13 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	}))
 	add(hotline.KindAssistanceRequest, shared)
 	add(hotline.KindConsult, shared)
-	addAboutSubject(hotline.KindEvidence, hotline.KindAssistanceDelivered, hotline.KindAdmission, hotline.KindFinding,
-		hotline.KindPosition, hotline.KindTally)
+	addAboutSubject(hotline.KindEvidence, hotline.KindAssistanceDelivered, hotline.KindAdmission, hotline.KindFinding)
+	add(hotline.KindPosition, newest(func(e *view.Entry) bool {
+		return slices.ContainsFunc(c.Questions, func(q view.Counted) bool {
+			return q.ID == e.ID && casefile.VoteOn(q.Count, s.Time()).Result == casefile.VoteOpen
+		})
+	}))
+	addAboutSubject(hotline.KindTally)
 	// Most objections are to the warning, however much was said since.
 	disputable := func(e *view.Entry) bool { return form.CanReferTo(form.Of(hotline.KindDispute), &e.Record.Item, e.Ours) }
 	add(hotline.KindDispute, cmp.Or(

@@ -1,0 +1,88 @@
+package console
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// longQuestion names its subject only after the length at which titles are cut.
+var longQuestion = strings.Repeat("Having heard all sides, and without prejudice, ", 6) + "do we ask Examplia to explain?"
+
+// ballot is a question of XB to our party XA, which needs both votes and closes in an hour.
+type ballot struct {
+	*bed
+	question *hotline.Statement
+}
+
+func newBallot(t *testing.T) *ballot {
+	b := newBed(t, "A1")
+	asks := &hotline.Question{Matter: 4, Text: longQuestion, Options: []string{"Ask it", "Wait"},
+		Closes: b.Time() + hotline.Time(time.Hour.Milliseconds()), Share: hotline.Share{Num: 1, Den: 1}}
+	question := b.XB.By(b.XB.Header(hotline.KindQuestion, b.Time(), hotlinetest.To("XA")), asks, "A1")
+	b.Group.Take(question)
+	return &ballot{b, question}
+}
+
+func (b *ballot) headerOfAsker(kind hotline.Kind) hotline.Header {
+	b.Pass(time.Second)
+	return b.XB.Header(kind, b.Time(), hotlinetest.To("XA"), hotlinetest.In(*b.question.InCase()), hotlinetest.Re(b.question.ID))
+}
+
+func (b *ballot) askerChooses(option uint8) {
+	b.Group.Take(b.XB.By(b.headerOfAsker(hotline.KindPosition), &hotline.Position{Choice: option, Confidence: 3}, "A1"))
+}
+
+func (b *ballot) askerRetracts() {
+	h := b.headerOfAsker(hotline.KindRetract)
+	h.Reason = hotline.RetractReasons[0]
+	b.Group.Take(b.XB.By(h, &hotline.Note{Text: "Never mind."}, "O1", "R1"))
+}
+
+// brief returns the first part of the case's printed report.
+func (b *ballot) brief() *shown {
+	s := b.Browser.Get("/print/hotline/" + b.question.InCase().Key())
+	s.Text, _, _ = strings.Cut(s.Text, `id="record"`)
+	return s
+}
+
+// Promise: the case of a question and its report begin with the whole question. Once it has closed,
+// they give its result, and keep that after a retraction. A replaced position is marked.
+func TestClosedVoteShowsItsResult(t *testing.T) {
+	t.Parallel()
+	b := newBallot(t)
+	b.askerChooses(2)
+	b.askerChooses(1)
+	b.Until(casePathOf(b.question), "parties for option 1: 1 of 2", "Positions so far", "Take a position")
+	page := b.Browser.Get(casePathOf(b.question))
+	page.Text, _, _ = strings.Cut(page.Text, `id="standing"`)
+	page.Has(longQuestion, `<rect class="for" width="1"`, `<line class="needed" x1="2"`)
+
+	b.Pass(2 * time.Hour)
+	b.Until(casePathOf(b.question), "share not reached").Lacks("Positions so far", "Take a position")
+	b.brief().Has(longQuestion, "Ask it", "share not reached", "rests on the log of").
+		Lacks("Positions so far", "· Open", "The case is open")
+	night := b.Browser.Get("/print/hotline")
+	if n := strings.Count(night.Text, "REPLACED by a later position"); n != 1 {
+		t.Errorf("the record marks %d of two positions as replaced:\n%s", n, night.Text)
+	}
+	b.askerRetracts()
+	b.Until(casePathOf(b.question), "after it closed").Has("share not reached")
+	b.brief().Has("after it closed", "share not reached")
+}
+
+// Promise: a question that is retracted while it is open has no result, and asks for no position.
+func TestRetractedQuestionHasNoResult(t *testing.T) {
+	t.Parallel()
+	b := newBallot(t)
+	b.askerChooses(1)
+	b.askerRetracts()
+	for range 2 { // before and after the time at which it would have closed
+		b.Until(casePathOf(b.question), "has no result").Lacks("Take a position", "Positions so far", "share not", `class="needed"`)
+		b.brief().Has("has no result").Lacks("share not reached")
+		b.Pass(2 * time.Hour)
+	}
+}
