@@ -61,6 +61,7 @@ type (
 	Finding        = tally.Finding
 	Amendment      = tally.Amendment
 	ShortenedCount = tally.ShortenedCount
+	RejectedCount  = tally.RejectedCount
 )
 
 // Conduct concludes, party by party, what the report selects.

@@ -67,8 +67,11 @@ func (p *peer) takeBack(st *hotline.Statement) *hotline.Statement {
 // beginAnew closes the party's log at its end, tells the others, and returns an export of the next
 // generation.
 func (p *peer) beginAnew(others ...*peer) string {
-	t := p.w.t
-	closing := closingCommand(p, len(p.entries), rootOf(p.entries))
+	return p.nextGeneration(closingCommand(p, len(p.entries), rootOf(p.entries)), others...).exportSecond()
+}
+
+// nextGeneration returns the party with the new log that a directory opens.
+func (p *peer) nextGeneration(closing *ledger.Command, others ...*peer) *peer {
 	next := &peer{Party: p.Party, w: p.w, state: ledger.New()}
 	next.do(&ledger.Command{Type: ledger.Genesis,
 		Genesis: &hotline.Genesis{Party: p.Code, Generation: 2, Convention: p.Convention.ID, Rules: 1}})
@@ -77,12 +80,18 @@ func (p *peer) beginAnew(others ...*peer) string {
 	for _, q := range append(others, next) {
 		q.do(&ledger.Command{Type: ledger.Document, Document: closing.Document})
 	}
+	return next
+}
+
+// exportSecond is export for the second generation of a log.
+func (p *peer) exportSecond() string {
+	t := p.w.t
 	signed, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin(string(p.Code), 2),
-		Size: uint64(len(next.entries)), Root: tlog.Hash(rootOf(next.entries))},
+		Size: uint64(len(p.entries)), Root: tlog.Hash(rootOf(p.entries))},
 		p.Key(keys.Ed25519, "log of the second generation"))
 	store, dir := openStore(t, t.TempDir()), filepath.Join(t.TempDir(), "second")
 	defer store.Close()
-	if err != nil || store.Append(next.entries...) != nil || WriteFull(dir, store, signed, nil) != nil {
+	if err != nil || store.Append(p.entries...) != nil || WriteFull(dir, store, signed, nil) != nil {
 		t.Fatalf("the second generation cannot be exported: %v", err)
 	}
 	return dir

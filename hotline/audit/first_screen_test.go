@@ -82,10 +82,6 @@ func TestFirstScreenNamesWhoAcknowledgesNothing(t *testing.T) {
 			silent.tickAndTell()
 		}
 		r := audited(t, victim.export())
-		var report bytes.Buffer
-		if err := r.WriteConclusion(&report, codebook.English); err != nil {
-			t.Fatal(err)
-		}
 		review := reviewSince(t, r, w, began)
 		_, page := firstScreens(t, review)
 		var text bytes.Buffer
@@ -94,7 +90,7 @@ func TestFirstScreenNamesWhoAcknowledgesNothing(t *testing.T) {
 		}
 		want := codebook.Open(codebook.English).Text("audit.silent-party", "party", "XB", "others", "XA",
 			"count", "1", "never", "1")
-		for _, screen := range []string{report.String(), text.String(), page} {
+		for _, screen := range []string{conclusionOf(t, r), text.String(), page} {
 			if wantText(t, screen, want); strings.Contains(screen, strings.Replace(want, "XB", "XC", 1)) {
 				t.Errorf("the honest party is named:\n%s", screen)
 			}

@@ -39,6 +39,9 @@ type Attack struct {
 	PassedBack     uint64
 	LastPassedBack bool
 
+	// Rejected is an answer to the request to stop that the victim's system did not accept.
+	Rejected RejectedReply
+
 	// Dispute is set if the logs cannot tell whether the attack comes from the networks of To.
 	Dispute Dispute
 
@@ -184,7 +187,8 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 			Reported: x.Report != nil, PassedOn: x.PassedOn, Before: standOf(before), Request: standOf(&x),
 			Warned: inPeriod(p.file.Alert(x.Other, x.Victim)), Speaker: o.speaker(p.file, x.Victim, x.Word),
 			LastPassedBack: o.passedBack(p.file, &x, x.Claim), Urgency: x.Urgency,
-			OpenRequests: openRequestsOf(&x), SeenAfterNotOurs: isSeenAfterNotOurs(p.file, &x)}
+			OpenRequests: openRequestsOf(&x), SeenAfterNotOurs: isSeenAfterNotOurs(p.file, &x),
+			Rejected: p.rows.rejectedReply(x.Stop, hotline.RequestStop)}
 		if x.Trail != nil {
 			a.LedOn = x.Trail.Time
 		}

@@ -35,6 +35,7 @@ type caseRow struct {
 	Aside    bool // the export may hide other statements between these two parties
 	// Undelivered marks a row that holds no statement, and only says that this copy was rejected.
 	Undelivered bool
+	RejectedAs  hotline.Code // the reason, in such a row
 
 	// What a disclosed body adds; see readBodies.
 	Read   bool
@@ -108,7 +109,8 @@ func (r *Report) collectRejections() error {
 		if err == nil && s.Rejected != "" && s.Rejected != hotline.CodeDuplicate && s.Case != "" {
 			in, _ := export.ParseCase(s.Case) // the audit wrote both
 			id, _ := export.ParseID(s.ID)
-			err = r.cases.Add(&caseRow{Key: in.ID, Case: s.Case, ID: id, To: s.To, Aside: true, Undelivered: true})
+			err = r.cases.Add(&caseRow{Key: in.ID, Case: s.Case, ID: id, To: s.To, Aside: true, Undelivered: true,
+				RejectedAs: s.Rejected})
 		}
 		if err != nil {
 			return err

@@ -58,6 +58,8 @@ type Report struct {
 	directories map[hotline.Party]*hotline.SignedDirectory // the newest of each party in any log
 	unshown     map[hotline.Party]UnshownEntries
 	selection   Selection
+	// begun holds, by party and generation, when the first directory of that log was issued.
+	begun map[hotline.Party]map[uint64]hotline.Time
 
 	ownProgram   []hotline.Party // Options.OwnProgram
 	inDossier    bool
@@ -82,7 +84,8 @@ type Streams struct {
 // NewReport returns a report without findings that reads its rows from s.
 func NewReport(s Streams) *Report {
 	return &Report{streams: s, Observations: []Observation{}, NotJudged: []string{}, clockPeriods: clockPeriods{},
-		directories: map[hotline.Party]*hotline.SignedDirectory{}, unshown: map[hotline.Party]UnshownEntries{}}
+		directories: map[hotline.Party]*hotline.SignedDirectory{}, unshown: map[hotline.Party]UnshownEntries{},
+		begun: map[hotline.Party]map[uint64]hotline.Time{}}
 }
 
 // MarkAsDossier notes that the maker of a dossier chose the options, and not its reader.

@@ -28,6 +28,8 @@ type RequestState struct {
 	// current request to stop, for which an answer to an earlier request in the same attack may
 	// count: see Word.Reply.
 	Counts hotline.Result
+	// Rejected is a reply that the asker's system did not accept.
+	Rejected RejectedReply
 	// Ground is why it declined, or 0 if that is sealed.
 	Ground uint8
 	// Confirms is the asker's newest confirmation, or 0. No act of the asked party ends it. A
@@ -105,7 +107,7 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 		s.Received = s.Received || received[addressed{v.ID, v.Asked}] || len(v.Answers) > 0
 	}
 	s.Withdrawn = q.Withdrawn() && s.Result == 0
-	s.Counts = s.Result
+	s.Counts, s.Rejected = s.Result, rows.rejectedReply(q, request)
 	if attack.Stop == q && request == hotline.RequestStop {
 		s.Counts = resultOf[word.Reply]
 	}

@@ -141,8 +141,8 @@ func isLeftUndone(f *tally.Finding) bool {
 	return f.Code == tally.NotDone && tally.IsProvedLapse(f) && f.Count > explained
 }
 
-// describeEffectsOfAmendments returns what a finding about p must say of amendments.
-func (w translator) describeEffectsOfAmendments(p hotline.Party, f *tally.Finding) (list []string) {
+// describeCircumstances returns what a finding about p must say of amendments and lost logs.
+func (w translator) describeCircumstances(p hotline.Party, f *tally.Finding) (list []string) {
 	for _, s := range f.Shortened {
 		list = append(list, w.describeShortening(p, &s.Shortening))
 		if s.Count < f.Count {
@@ -152,6 +152,10 @@ func (w translator) describeEffectsOfAmendments(p hotline.Party, f *tally.Findin
 	if f.AfterLeaving > 0 {
 		list = append(list, w.book.Text("audit.after-leaving", "parties", w.partyNames(f.Left),
 			"count", formatCount(f.AfterLeaving)))
+	}
+	if f.AfterLoss > 0 {
+		list = append(list, w.book.Text("audit.after-loss", "parties", w.partyNames(f.Lost),
+			"count", formatCount(f.AfterLoss)))
 	}
 	return list
 }

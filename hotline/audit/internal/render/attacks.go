@@ -265,7 +265,7 @@ func (w translator) addAnswers(a *attackText, t *tally.Trail) {
 		a.say(w, w.answer(t, t.Result))
 	case t.Final && !t.LedOn:
 		a.say(w, w.about(t, "answered-sealed", ""))
-	case t.Final || t.Withdrawn:
+	case t.Final || t.Withdrawn || t.Rejected.Reason != "":
 	case t.Answered != 0:
 		a.say(w, w.about(t, "answered-interim", ""))
 	case t.Received:
@@ -273,9 +273,21 @@ func (w translator) addAnswers(a *attackText, t *tally.Trail) {
 	default:
 		a.say(w, w.about(t, "conduct-unreceived-request", ""))
 	}
+	if t.Rejected.Result != 0 && t.Rejected.Result != t.Result {
+		a.say(w, w.about(t, "answered", w.book.Word("result", t.Rejected.Result.String())))
+	}
+	if t.Rejected.Reason != "" {
+		a.say(w, w.describeRejection(t.Asked, t.Asker, t.Rejected.Reason))
+	}
 	if t.Counts != t.Result && t.Counts != 0 {
 		a.say(w, w.about(t, "answered-earlier", w.book.Word("result", t.Counts.String())))
 	}
+}
+
+// describeRejection says why the system of an asker did not accept a reply of p.
+func (w translator) describeRejection(p, asker hotline.Party, reason hotline.Code) string {
+	return w.book.Text("audit.reply-rejected", "party", printableParty(p), "others", printableParty(asker),
+		"reason", string(w.renderCode("refusal", reason)))
 }
 
 // isOutcome reports whether a result says more than that the trail leads on.

@@ -98,7 +98,7 @@ func (w translator) describeUnanswered(p *tally.PartyConduct, amendments []tally
 		if f.Source == tally.OthersWord {
 			sentences = append(sentences, w.book.Text("audit.conduct-others-word", "others", w.partyNames(f.Others)))
 		}
-		sentences = append(sentences, w.describeEffectsOfAmendments(p.Party, f)...)
+		sentences = append(sentences, w.describeCircumstances(p.Party, f)...)
 		list = append(list, findingText{Text: w.joinSentences(sentences...), Grave: isLeftUndone(f)})
 	}
 	return list
@@ -130,6 +130,10 @@ func (w translator) explain(party string, p tally.BarPart) string {
 		return w.joinSentences(w.sayOfStops("cannot-tell", "party", string(d.From), "others", string(d.To)),
 			w.sayOfStops("said-"+d.Answer, "party", string(d.To)))
 	}
+	rejected := w.sayOfStops("said-rejected", "party", party, "reason", string(w.renderCode("refusal", p.Rejected)))
+	if p.HadAnswered != "" && p.Rejected != "" {
+		return rejected
+	}
 	if p.HadAnswered != "" {
 		return w.sayOfStops("had-"+p.HadAnswered, "party", party)
 	}
@@ -142,6 +146,8 @@ func (w translator) explain(party string, p tally.BarPart) string {
 	}
 	if p.OwnRefusal {
 		list = append(list, w.sayOfStops("said-own-refusal", "party", party))
+	} else if p.Rejected != "" {
+		list = append(list, rejected)
 	} else if p.Answer != "" {
 		list = append(list, w.sayOfStops("said-"+p.Answer, "party", party))
 	}

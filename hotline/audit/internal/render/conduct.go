@@ -155,14 +155,18 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 			broken := f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack
 			out.Broken = out.Broken || broken
 			broken = broken && !tally.RestsOnReplacedKey(f)
-			unended := slices.Contains(unendedCodes, f.Code) && !isEndUnseen(f)
+			unended := slices.Contains(unendedCodes, f.Code) && !isEndUnseen(f) && !tally.IsUnconfirmable(f)
 			if unended {
 				out.Legend = w.book.Text("audit.marks")
+			}
+			s.Findings = append(s.Findings, w.describeRejections(p.Party, f)...)
+			if f = tally.WithoutRejected(f); f.Count == 0 {
+				continue
 			}
 			// The table has the duties in time. In a large convention, most parties have given no log.
 			if f.Code != tally.InTime && (f.Code != tally.NoExport || len(findings) > 1) {
 				s.Findings = append(s.Findings, findingText{Text: w.describeFinding(p.Party, f),
-					Withholds: f.Withholds, Proved: broken || tally.IsProvedLapse(f),
+					Withholds: f.Withholds && !tally.IsUnconfirmable(f), Proved: broken || tally.IsProvedLapse(f),
 					Grave: broken || isLeftUndone(f), Unended: unended})
 			}
 		}
@@ -184,6 +188,15 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 		}
 	}
 	return out
+}
+
+// describeRejections tells of the outcomes that p sent in vain.
+func (w translator) describeRejections(p hotline.Party, f *tally.Finding) (list []findingText) {
+	for _, x := range f.Rejected {
+		text := w.joinSentences(w.describeRejection(p, x.By, x.Reason), w.howOften(f.Code, x.Count))
+		list = append(list, findingText{Text: w.underStatus(hotline.StatusByName(f.Status), text)})
+	}
+	return list
 }
 
 func (w translator) describeReach(x tally.Reach) string {
@@ -260,6 +273,9 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	if tally.EndMayBeSealed(f) {
 		say("end-sealed", 0)
 	}
+	if tally.IsUnconfirmable(f) {
+		say("end-unconfirmable", 0)
+	}
 	if f.NotYetDue > 0 {
 		list = append(list, w.book.Text("audit.not-yet-due", "count", formatCount(f.NotYetDue)))
 	}
@@ -275,7 +291,7 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	if f.Source != "" {
 		say(string(f.Source), 0)
 	}
-	list = append(list, w.describeEffectsOfAmendments(p, f)...)
+	list = append(list, w.describeCircumstances(p, f)...)
 	for _, g := range tally.GroundsOf(f) {
 		list = append(list, w.describeGround(g))
 	}

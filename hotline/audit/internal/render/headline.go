@@ -74,7 +74,8 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 		for _, l := range leads {
 			parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
 				return slices.ContainsFunc(tally.AllFindings(p), func(f tally.Finding) bool {
-					return slices.Contains(l.codes, f.Code) && l.alleged == (f.Source == tally.OthersWord) &&
+					return slices.Contains(l.codes, f.Code) && tally.WithoutRejected(&f).Count > 0 &&
+						l.alleged == (f.Source == tally.OthersWord) &&
 						l.relayed == tally.IsOnlyRelayed(&f) && l.replacedKey == tally.RestsOnReplacedKey(&f) &&
 						cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) == status
 				})

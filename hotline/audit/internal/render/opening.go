@@ -51,6 +51,7 @@ func (w translator) describeSilent(c *tally.Conduct) (list []string) {
 			}
 			all.Count, all.AfterLeaving = all.Count+f.Count, all.AfterLeaving+f.AfterLeaving
 			all.Others, all.Left = unionOf(all.Others, f.Others), unionOf(all.Left, f.Left)
+			all.AfterLoss, all.Lost = all.AfterLoss+f.AfterLoss, unionOf(all.Lost, f.Lost)
 			if f.Code == tally.NotDone {
 				never += f.Count
 			}
@@ -58,7 +59,7 @@ func (w translator) describeSilent(c *tally.Conduct) (list []string) {
 		if all.Count > 0 && !slices.Contains(withoutReceipts, p.Party) {
 			text := w.book.Text("audit.silent-party", "party", printableParty(p.Party), "others", w.partyNames(all.Others),
 				"count", formatCount(all.Count), "never", formatCount(never))
-			list = append(list, w.joinSentences(text, w.joinSentences(w.describeEffectsOfAmendments(p.Party, &all)...)))
+			list = append(list, w.joinSentences(text, w.joinSentences(w.describeCircumstances(p.Party, &all)...)))
 		}
 	}
 	return list

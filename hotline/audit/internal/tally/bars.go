@@ -32,6 +32,9 @@ type BarPart struct {
 	OwnRefusal bool `json:"own_refusal,omitempty"`
 	// Sealed is set in a part "no_word" if the victim has sent messages that the audit cannot read.
 	Sealed bool `json:"sealed,omitempty"`
+	// Rejected is set if the answer is "none" although the party sent one. It is the reason for
+	// which the asker's system rejected that.
+	Rejected hotline.Code `json:"rejected,omitempty"`
 }
 
 var barOrder = []string{"traffic_continues", "no_word", "confirmed_ended", "withdrawn"}
@@ -39,6 +42,9 @@ var barOrder = []string{"traffic_continues", "no_word", "confirmed_ended", "with
 func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 	p := BarPart{Stands: "no_word", PassedOnTo: a.PassedOnTo, Answer: string(a.Reply)}
 	p.OwnRefusal = a.Reply == casefile.Declined && !a.GotReply && !hidesTrail(r, a)
+	if a.Reply == "" || a.Reply == casefile.NoResult {
+		p.Rejected = a.Rejected.Reason
+	}
 	if cannotTell(a) {
 		p.CannotTell = a.Dispute
 	}
@@ -51,7 +57,7 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 		return BarPart{Stands: "withdrawn"}
 	case !a.Request.Open():
 		return BarPart{Stands: "confirmed_ended", HadAnswered: answerBeforeEnd(a), CannotTell: p.CannotTell,
-			OwnRefusal: p.OwnRefusal}
+			OwnRefusal: p.OwnRefusal, Rejected: p.Rejected}
 	}
 	if a.PassedOn {
 		p.PassedOnBy = a.Victim
@@ -107,7 +113,7 @@ func addToBar(bar []BarPart, p BarPart) []BarPart {
 			slices.Compare(a.PassedOnTo, b.PassedOnTo), cmp.Compare(a.PassedOnBy, b.PassedOnBy), cmp.Compare(a.Answer, b.Answer),
 			cmp.Compare(a.HadAnswered, b.HadAnswered), cmp.Compare(a.CannotTell.From, b.CannotTell.From),
 			cmp.Compare(a.CannotTell.To, b.CannotTell.To), cmp.Compare(a.CannotTell.Answer, b.CannotTell.Answer),
-			CompareBool(a.OwnRefusal, b.OwnRefusal), CompareBool(a.Sealed, b.Sealed))
+			CompareBool(a.OwnRefusal, b.OwnRefusal), CompareBool(a.Sealed, b.Sealed), cmp.Compare(a.Rejected, b.Rejected))
 	})
 	if !found {
 		bar = slices.Insert(bar, i, p)

@@ -93,6 +93,12 @@ type Finding struct {
 	// one of the two parties had left the convention. Left holds the parties that had.
 	AfterLeaving uint64          `json:"after_leaving,omitempty"`
 	Left         []hotline.Party `json:"left,omitempty"`
+	// AfterLoss is how many of the missed deadlines passed after one of the two parties had lost the
+	// log that knew the duty. Lost holds the parties that had.
+	AfterLoss uint64          `json:"after_loss,omitempty"`
+	Lost      []hotline.Party `json:"lost,omitempty"`
+	// Rejected counts the requests without an outcome for which the party did send one.
+	Rejected []RejectedCount `json:"rejected,omitempty"`
 	// Shortened counts the missed deadlines whose term an amendment had shortened.
 	Shortened []ShortenedCount `json:"shortened,omitempty"`
 	// Others are the parties whose logs are the source, or else the other parties in the fact.
@@ -115,6 +121,8 @@ type Finding struct {
 	grounds        []Ground
 	relayed        uint64 // see IsOnlyRelayed
 	endMayBeSealed bool
+	unconfirmable  uint64          // see IsUnconfirmable
+	leftWaiting    []hotline.Party // those of Others with a request that Rejected does not count
 }
 
 // EndMayBeSealed reports whether a finding lacks an end, of which a victim may have told in a

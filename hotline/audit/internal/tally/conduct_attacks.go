@@ -36,6 +36,9 @@ func (c *conductCounter) countAttacks() error {
 			if code == EndUnconfirmed && a.VictimUnseen {
 				f.relayed++
 			}
+			if code == EndUnconfirmed && isUnconfirmable(c.report, &a) {
+				f.unconfirmable++
+			}
 			if code == EndUnconfirmed && a.UnreadSinceRequest > 0 && !a.PassedOn {
 				f.endMayBeSealed = true
 			}

@@ -205,6 +205,7 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 		f.addShortened(*v.Shortened)
 	}
 	f.addAfterLeaving(leaversOf(c.report, v))
+	f.addAfterLoss(c.report.LostLogsBefore(v))
 	if judge.OwedDutyClass(v) == hotline.DutyAcknowledge {
 		if f.Senders = withParty(f.Senders, v.Peer); v.Case == "" {
 			noteCase(&f.Statements, &f.MoreStatements, v.Statement)
@@ -380,6 +381,9 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 		f := c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
 		if code == Refused || code == RefusalOnTrail {
 			noteGround(f, s)
+		}
+		if code == NoOutcome {
+			f.addRejected(s)
 		}
 		if key := (owedReply{s.Inquiry, s.Asked}); code == NoOutcome && s.Answered == 0 && len(c.unanswered) < maxRunningReplies {
 			c.unanswered[key] = append(c.unanswered[key], f)
