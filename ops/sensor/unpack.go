@@ -120,7 +120,7 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 		if reading.ShadowserverFileNamed(name).Report == "" || reading.ShadowserverFileNamed(z.Name).Report != "" {
 			name = cmp.Or(z.Name, name)
 		}
-		return u.openByMagic(name, u.limitUnpackedSize(gzipMembers(z, in)), depth+1)
+		return u.openByMagic(name, u.limitUnpackedSize(reading.GzipMembers(z, in)), depth+1)
 	case isZIP(head):
 		data, err := io.ReadAll(io.LimitReader(in, maxBufferedZIP+1))
 		if err != nil {
@@ -138,33 +138,6 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 		return err
 	}
 	return u.take(name, u.files > 0, in)
-}
-
-// gzipMembers reads all members of a gzip file. Like gunzip, it ignores zeros after them, with
-// which tapes and some downloads fill a block, and the line break that some servers add.
-func gzipMembers(z *gzip.Reader, in *bufio.Reader) io.Reader {
-	z.Multistream(false)
-	return readerFunc(func(p []byte) (int, error) {
-		n, err := z.Read(p)
-		for n == 0 && errors.Is(err, io.EOF) {
-			var next byte
-			for err = nil; err == nil && (next == 0 || next == '\r' || next == '\n'); {
-				next, err = in.ReadByte()
-			}
-			if err != nil {
-				return 0, err
-			}
-			if err = errors.Join(in.UnreadByte(), z.Reset(in)); err != nil {
-				return 0, err
-			}
-			z.Multistream(false)
-			n, err = z.Read(p)
-		}
-		if n > 0 && errors.Is(err, io.EOF) {
-			err = nil
-		}
-		return n, err
-	})
 }
 
 // limitUnpackedSize counts the bytes that r unpacks, and fails once there are too many.

@@ -51,6 +51,7 @@ func TestFlood(t *testing.T) {
 	operator.activate(`.flood-question button:text-is("UTC")`)
 	operator.activate(`[name=victim][value="198.51.100.80"]`)
 	operator.see("#busiest")
+	operator.see("#picture rect")
 	operator.gone("[name=min-count]:checked")
 	operator.inspect("flood-choices")
 	operator.activate(`#least tr:nth-child(2) [name=min-count]`)

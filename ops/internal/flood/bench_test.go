@@ -44,6 +44,14 @@ func nginxLine(r *rand.Rand, source string, at time.Time) string {
 		source, at.Format("02/Jan/2006:15:04:05 -0700"), r.Uint32(), r.IntN(2000), 100+r.IntN(30))
 }
 
+// jsonLine is a line of Caddy, whose JSON GoAccess knows too.
+func jsonLine(r *rand.Rand, source string, at time.Time) string {
+	return fmt.Sprintf(`{"level":"info","ts":%d.%06d,"logger":"http.log.access","msg":"handled request","request":{"remote_ip":%q,`+
+		`"remote_port":"%d","client_ip":%[3]q,"proto":"HTTP/1.1","method":"GET","host":"www.example.org","uri":"/%[5]x/page?q=%x",`+
+		`"headers":{"User-Agent":["Mozilla/5.0 (X11; Linux x86_64) Chrome/%d.0.0.0"]}},"duration":0.00%d,"size":%d,"status":503}`+"\n",
+		at.Unix(), r.IntN(1e6), source, 1024+r.IntN(64000), r.Uint32(), r.Uint32(), 100+r.IntN(30), r.IntN(9999), r.IntN(2000))
+}
+
 func processorTime() time.Duration {
 	var usage syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // It fails only for a wrong argument.
@@ -60,6 +68,7 @@ func BenchmarkLogToLists(b *testing.B) {
 	for _, lines := range []int{100_000, reading.MaxLogLines} {
 		b.Run(fmt.Sprint("nginx/", lines), func(b *testing.B) { measure(b, writeFlood(b, "", lines, nginxLine), lines) })
 	}
+	b.Run("JSON/100000", func(b *testing.B) { measure(b, writeFlood(b, "", 100_000, jsonLine), 100_000) })
 	b.Run("nfdump/100000", func(b *testing.B) { measure(b, writeFlood(b, flowHeader, 100_000, nfdumpLine), 100_000) })
 }
 
@@ -103,10 +112,14 @@ func BenchmarkGoAccess(b *testing.B) {
 	if _, err := exec.LookPath("goaccess"); err != nil {
 		b.Skip("goaccess is not on PATH")
 	}
-	name := writeFlood(b, "", 100_000, nginxLine)
+	b.Run("nginx", func(b *testing.B) { measureGoAccess(b, writeFlood(b, "", 100_000, nginxLine), "COMBINED") })
+	b.Run("JSON", func(b *testing.B) { measureGoAccess(b, writeFlood(b, "", 100_000, jsonLine), "CADDY") })
+}
+
+func measureGoAccess(b *testing.B, name, format string) {
 	var used time.Duration
 	for b.Loop() {
-		cmd := exec.CommandContext(b.Context(), "goaccess", name, "--log-format=COMBINED", "--no-progress", "-o", name+".json")
+		cmd := exec.CommandContext(b.Context(), "goaccess", name, "--log-format="+format, "--no-progress", "-o", name+".json")
 		if out, err := cmd.CombinedOutput(); err != nil {
 			b.Fatalf("%v: %s", err, out)
 		}

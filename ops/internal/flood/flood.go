@@ -1,6 +1,7 @@
 // Package flood turns the log of an attack from many hosts into one list of sources for each state.
 //
 //	Read         counts each source and target within a period, and says what it could not read
+//	Log.Course   shows the events over time
 //	Log.Tally    sums the counts for the chosen targets, and shows how they are spread
 //	Tally.Split  gives the sources that reach the least count to the states that list them
 //	FormatList   writes a state's list, and ParseList reads it back for the releaser
@@ -62,7 +63,8 @@ type Log struct {
 	// web server. They count only if the officer names one.
 	Untargeted uint64
 
-	pairs []pair
+	pairs  []pair
+	course course
 }
 
 // Target is an address at which traffic was aimed.
@@ -136,6 +138,7 @@ func newCounter(o Options) *counter {
 func (c *counter) count(row hotline.TrafficRow) error {
 	l := c.log
 	l.First, l.Last = min(cmp.Or(l.First, row.First), row.First), max(l.Last, row.First)
+	l.course.add(row.First, max(row.Count, 1))
 	if row.First < c.From || c.To != 0 && row.First > c.To {
 		l.Outside++
 		return nil

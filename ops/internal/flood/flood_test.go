@@ -17,7 +17,7 @@ import (
 var (
 	start  = time.Date(2026, 3, 20, 10, 0, 0, 0, time.UTC)
 	victim = netip.MustParseAddr("203.0.113.60")
-	attack = Targets{Chosen: []netip.Prefix{netip.PrefixFrom(victim, 32)}, Unnamed: victim}
+	attack = Targets{Chosen: []netip.Prefix{netip.PrefixFrom(victim, 32)}, Server: victim}
 )
 
 // owners has XB as the victim. XD lists a part of XC's network.
@@ -151,9 +151,9 @@ func TestLateForwardedForIsAskedAbout(t *testing.T) {
 	expect(t, "unasked", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*5010")
 	expect(t, "held", l.Held, 50)
 	for answer, want := range map[string]string{
-		way(t, l, reading.DoubtRoles, reading.UseRoles, "198.51.100.201"): "XA: 198.51.100.1*5010 198.51.100.201*30 2001:db8:a::7*20",
-		way(t, l, reading.DoubtRoles, reading.UseRoles, "192.0.2.80"):     "XC: 192.0.2.80*30 192.0.2.81*20; XA: 198.51.100.1*5010",
-		way(t, l, reading.DoubtRoles, reading.LeaveOut, ""):               "XA: 198.51.100.1*5010",
+		way(t, l, reading.DoubtRoles, reading.UseLast, "198.51.100.201"): "XA: 198.51.100.1*5010 198.51.100.201*30 2001:db8:a::7*20",
+		way(t, l, reading.DoubtRoles, reading.CountThem, "192.0.2.80"):   "XC: 192.0.2.80*30 192.0.2.81*20; XA: 198.51.100.1*5010",
+		way(t, l, reading.DoubtRoles, reading.LeaveOut, ""):              "XA: 198.51.100.1*5010",
 	} {
 		again := read(t, log, options(answer))
 		expect(t, answer, sent(splitOf(t, again, 1, owners())), want)
@@ -227,7 +227,7 @@ func TestOnlyChosenTargetsCount(t *testing.T) {
 		"2026-03-20T10:00:02Z,192.0.2.1,203.0.113.61,443,9\n2026-03-20T10:00:02Z,192.0.2.2,203.0.113.200,25,50\n"+
 		requests("192.0.2.1", 7, 1, ""), options())
 	expect(t, "targets", fmt.Sprint(l.Targets, l.Untargeted), "[{203.0.113.200 50 1} {203.0.113.61 9 1} {203.0.113.60 7 1}] 1")
-	tally, err := l.Tally(Targets{Chosen: []netip.Prefix{netip.MustParsePrefix("203.0.113.0/25")}, Unnamed: victim})
+	tally, err := l.Tally(Targets{Chosen: []netip.Prefix{netip.MustParsePrefix("203.0.113.0/25")}, Server: victim})
 	expect(t, "error", err, nil)
 	expect(t, "list", string(FormatList(tally.Sources.Rows())), ListHeader+"\n"+
 		"2026-03-20T10:00:02Z,,192.0.2.1,,203.0.113.61,443,9\n2026-03-20T10:00:01Z,,192.0.2.1,,203.0.113.60,443,8\n")
@@ -257,7 +257,7 @@ func TestUntidyFilesGiveTheSameLists(t *testing.T) {
 // Promise: there are at most ten ranges, they hold each source once, and a gap between visitors and
 // attackers shows.
 func TestRanges(t *testing.T) {
-	tally := &Tally{Sources{{Count: 260}, {Count: 250}, {Count: 240}, {Count: 3}, {Count: 1}, {Count: 1}}}
+	tally := &Tally{Sources: Sources{{Count: 260}, {Count: 250}, {Count: 240}, {Count: 3}, {Count: 1}, {Count: 1}}}
 	expect(t, "ranges", fmt.Sprint(tally.Ranges()), "[{1 1 2 6} {3 3 1 4} {240 260 3 3}]")
 	tally.Sources = nil
 	for count := uint64(maxCount); count > 0; count = count * 2 / 3 {

@@ -69,7 +69,7 @@ func ParseList(list []byte) (*Tally, error) {
 		seen[p.ends] = true
 		pairs = append(pairs, p)
 	}
-	return &Tally{sourcesOf(pairs)}, nil
+	return &Tally{Sources: sourcesOf(pairs)}, nil
 }
 
 // parseRow ignores the errors of single cells, because it writes the row again and compares.

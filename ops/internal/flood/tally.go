@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/networks"
 )
 
@@ -17,8 +18,9 @@ var ErrNoTarget = errors.New("no target is chosen: name the address that is atta
 type Targets struct {
 	// Chosen has those of the log's targets that count, as single addresses or as networks.
 	Chosen []netip.Prefix
-	// Unnamed is the target of the lines that name none. If it is zero, they do not count.
-	Unnamed netip.Addr
+	// Server is the target of the lines that name none. If it is zero, they do not count. If it is
+	// public, it also replaces each chosen target that is private.
+	Server netip.Addr
 }
 
 // Source is one address from which the chosen targets got traffic.
@@ -53,29 +55,46 @@ func (list Sources) Rows() []hotline.TrafficRow {
 }
 
 // Tally has every source of the chosen targets, ordinary visitors included.
-type Tally struct{ Sources Sources }
+type Tally struct {
+	Sources Sources
+	// Chosen and Others divide the log's Targets.
+	Chosen, Others []Target
+	Public         netip.Addr // what has replaced the private ones among Chosen, or zero
+}
 
 // Tally sums the counts of each source for some targets.
 func (l *Log) Tally(t Targets) (*Tally, error) {
-	if len(t.Chosen) == 0 && !t.Unnamed.IsValid() {
+	if len(t.Chosen) == 0 && !t.Server.IsValid() {
 		return nil, ErrNoTarget
 	}
 	var chosen networks.Table
 	for _, network := range t.Chosen {
 		chosen.Add(network)
 	}
+	tally, server := new(Tally), t.Server.Unmap().WithZone("")
+	isRenamed := map[netip.Addr]bool{}
+	for _, target := range l.Targets {
+		if !chosen.Contains(target.Addr) {
+			tally.Others = append(tally.Others, target)
+			continue
+		}
+		tally.Chosen = append(tally.Chosen, target)
+		if ipscope.IsPublicNameOf(server, target.Addr) {
+			isRenamed[target.Addr], tally.Public = true, server
+		}
+	}
 	pairs := make([]pair, 0, len(l.pairs))
 	for _, p := range l.pairs {
 		isChosen := chosen.Contains(p.target)
-		if !p.target.IsValid() {
-			p.target = t.Unnamed.Unmap().WithZone("")
-			isChosen = p.target.IsValid()
+		if !p.target.IsValid() || isRenamed[p.target] {
+			p.target, isChosen = server, server.IsValid()
 		}
 		if isChosen {
 			pairs = append(pairs, p)
 		}
 	}
-	return &Tally{sourcesOf(pairs)}, nil
+	tally.Sources = sourcesOf(pairs)
+	return tally, nil
 }
 
 // sourcesOf groups pairs by their source, and joins those with the same ends. It keeps the slice.

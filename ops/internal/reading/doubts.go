@@ -20,12 +20,15 @@ type Doubt struct {
 	Text string
 	// Row is how that line would be read. It is empty for DoubtRoles.
 	Row Row
-	// Question has the line's fields for DoubtRoles, so that a person can give any roles.
+	// Question has the line's fields for DoubtRoles, so that a person can give any roles. It is nil
+	// if the doubt is only about a forwarded address.
 	Question *Question
 
 	// Ways are the answers to offer. None is a default, and the last leaves the lines out. A person
 	// may also answer DoubtZone with [SetZone], and DoubtDay with [SetDate].
 	Ways []Way
+	// Assumed, unless it is empty, is the answer that may stand in where nobody can be asked.
+	Assumed string
 
 	key string
 }
@@ -34,7 +37,7 @@ type Doubt struct {
 type Way struct {
 	Action Action
 	Answer string // one line, for [StreamOptions]
-	// Source and Target are the addresses that the doubt's first line would give with UseRoles.
+	// Source and Target are the addresses that the doubt's first line would give, for DoubtRoles.
 	Source, Target string
 }
 
@@ -47,6 +50,8 @@ const (
 	Swap          Action = "swap"  // count them, with source and target swapped
 	LeaveOut      Action = "leave-out"
 	UseRoles      Action = "roles"
+	UseFirst      Action = "first" // the first forwarded address is the source
+	UseLast       Action = "last"
 	UseUTC        Action = "utc"
 	UseDayFirst   Action = "day-first"
 	UseMonthFirst Action = "month-first"
@@ -61,7 +66,7 @@ func parseAnswers(answers []string) (decided map[string]Action, corrections []st
 	decided = map[string]Action{}
 	for line := range strings.Lines(strings.Join(answers, "\n")) {
 		words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(line), correction.Prefix))
-		if len(words) == 2 && slices.Contains([]Action{CountThem, Swap, LeaveOut}, Action(words[0])) {
+		if len(words) == 2 && slices.Contains([]Action{CountThem, Swap, LeaveOut, UseFirst, UseLast}, Action(words[0])) {
 			decided[words[1]] = Action(words[0])
 		} else if len(words) > 0 {
 			corrections = append(corrections, correction.Prefix+" "+strings.Join(words, " "))
@@ -94,9 +99,9 @@ func (d *Doubt) offer() {
 	d.Ways = append(d.Ways, d.decision(LeaveOut))
 }
 
-// doubtOf returns the doubt with a key, or nil.
+// doubtOf returns the doubt that covers a key, or nil.
 func (s *stream) doubtOf(key string) *Doubt {
-	if i := slices.IndexFunc(s.Doubts, func(d *Doubt) bool { return d.key == key }); i >= 0 {
+	if i := slices.IndexFunc(s.Doubts, func(d *Doubt) bool { return assign.Covers(d.key, key) }); i >= 0 {
 		return s.Doubts[i]
 	}
 	return nil
@@ -111,16 +116,27 @@ func (s *stream) addDoubt(d *Doubt) *Doubt {
 // holdForRoles counts a record without certain roles. It fails if there is no room to ask.
 func (s *stream) holdForRoles(r *assign.Record) bool {
 	q := s.records.Ask(r, s.context.Territory())
-	if s.decided[q.Layout] == LeaveOut {
-		s.LeftOut++
-		return true
+	for key, action := range s.decided {
+		if action == LeaveOut && assign.Covers(key, q.Layout) {
+			s.LeftOut++
+			return true
+		}
 	}
 	d := s.doubtOf(q.Layout)
 	if d == nil && len(s.Doubts) >= maxRoleDoubts {
 		return false
 	}
 	if d == nil {
-		d = s.addDoubt(&Doubt{Kind: DoubtRoles, Line: r.Line, Text: q.Text, Question: q, key: q.Layout})
+		// The answer about a line with more addresses also serves those with fewer.
+		d = &Doubt{Kind: DoubtRoles, Line: r.Line, Text: q.Text, Question: q, key: q.Layout}
+		s.Doubts = slices.DeleteFunc(s.Doubts, func(fewer *Doubt) bool {
+			isCovered := assign.Covers(d.key, fewer.key)
+			if isCovered {
+				d.Lines += fewer.Lines
+			}
+			return isCovered
+		})
+		s.addDoubt(d)
 	}
 	d.Lines++
 	s.Held++
@@ -139,7 +155,7 @@ func (s *stream) decide(row *Row, text string, again bool) Action {
 	for _, kind := range kinds {
 		// Only a correction says what the zone or the order is.
 		decided := s.decided[string(kind)]
-		if decided != "" && kind != DoubtZone && kind != DoubtDayOrder {
+		if (decided == CountThem || decided == Swap) && kind != DoubtZone && kind != DoubtDayOrder {
 			if decided == Swap {
 				action = Swap
 			}

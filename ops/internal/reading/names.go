@@ -1,6 +1,9 @@
 package reading
 
 import (
+	"bufio"
+	"compress/gzip"
+	"io"
 	"net/netip"
 	"time"
 
@@ -36,6 +39,9 @@ type (
 
 // Roles are those that a person is asked about.
 var Roles = assign.Roles
+
+// GzipMembers reads all members of a gzip file, and ignores the padding after them.
+func GzipMembers(z *gzip.Reader, packed *bufio.Reader) io.Reader { return split.GzipMembers(z, packed) }
 
 // The guesses, and the causes of problems.
 const (

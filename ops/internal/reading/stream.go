@@ -36,6 +36,9 @@ type Summary struct {
 	Doubts  []*Doubt     // one for each kind of line that is held, in the order of the log
 	Samples []UnreadLine // the first few of the unread lines, and a last line that may be cut off
 	Marks   Marks        // the label and the status that the log states
+	// Places has the zones that were given as places, with their offsets. HourTwice has the hours
+	// among the times that came twice there.
+	Places, HourTwice []string
 }
 
 // UnreadLine is a line that gave no observation.
@@ -52,9 +55,13 @@ const (
 	maxUnreadShown = 5
 )
 
+// isLayout tells a layout, as release 0.11 named it, from the other keys of doubts.
+var isLayout = scan.Anchored(`[0-9a-f]{10}`)
+
 // stream takes the batches of a log through the reader's steps.
 type stream struct {
 	Summary
+	forwarding
 	records *assign.Stream
 	judge   *judge.Stream
 	context Context
@@ -75,6 +82,11 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 	records, wrong := assign.NewStream(corrections)
 	if wrong != nil {
 		return nil, wrong
+	}
+	for key := range decided {
+		if isLayout().MatchString(key) {
+			records.ExpectLayout(key)
+		}
 	}
 	lines, err := split.NewLines(contextReader{ctx, log})
 	if err != nil {
@@ -116,6 +128,7 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 		s.Samples = append(s.Samples, *cut)
 	}
 	s.Marks = records.Marks
+	s.assumeForwarded()
 	return &s.Summary, nil
 }
 
@@ -168,6 +181,8 @@ func (s *stream) judgeBatch() error {
 			unread = append(unread, r.Line)
 		}
 	}
+	zones := s.judge.Remarks.After(values.Remarks{Places: s.Places, HourTwice: s.HourTwice})
+	s.Places, s.HourTwice = zones.Places, zones.HourTwice
 	slices.Sort(unread)
 	for _, line := range slices.Compact(unread) {
 		s.Unread++
@@ -183,6 +198,9 @@ func (s *stream) judgeBatch() error {
 func (s *stream) judgeRecord(r *assign.Record) (read bool, _ error) {
 	if r.Unassigned {
 		return s.holdForRoles(r), nil
+	}
+	if !s.settleForwarded(r) {
+		return true, nil
 	}
 	rows, wrong := s.judge.RowsOf(r)
 	if wrong != nil {

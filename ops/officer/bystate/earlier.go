@@ -28,7 +28,7 @@ type matter struct {
 // matter returns what the act is about. One that wants new cases shares that with no other request.
 func (a *act) matter() matter {
 	m := matter{a.Status, map[string]bool{}}
-	for _, target := range a.Targets {
+	for _, target := range slices.Concat(a.Targets, a.Aliases) {
 		m.targets[target] = !a.NewCases
 	}
 	return m

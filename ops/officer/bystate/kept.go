@@ -43,6 +43,9 @@ type act struct {
 	NewCases bool            `json:"new_cases,omitempty"`
 	Targets  []string        `json:"targets"`
 	Jobs     []*job          `json:"jobs"`
+	// Aliases are other addresses of the targets. If Public is set, they are those that it renames.
+	Aliases []string `json:"aliases,omitempty"`
+	Public  string   `json:"public,omitempty"`
 
 	name string // the hash of the status and the chosen rows, in hexadecimal
 }

@@ -1,10 +1,12 @@
 package bystate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +14,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/compose"
@@ -35,10 +38,12 @@ const MaxBytes = reading.MaxLogBytes
 
 // Reading says where a log is, and how to read it.
 type Reading struct {
-	// Open returns the log from its beginning. For a later round, [Prepare] calls it again.
+	// Open returns the log from its beginning. It may be called again, also by [Prepare].
 	Open     func() (io.ReadCloser, error)
-	From, To hotline.Time // the period; 0 leaves that end open
-	Answers  []string     // to the Questions of an earlier reading
+	From, To End      // the period
+	Answers  []string // to the Questions of an earlier reading
+	// IsUnattended is set if nobody can answer. A few forwarded addresses then bring only a caution.
+	IsUnattended bool
 	// Progress, unless it is nil, is told the lines and bytes that have been read.
 	Progress func(lines int, bytes int64)
 }
@@ -46,7 +51,8 @@ type Reading struct {
 // Log holds the counts of a log, and none of its lines.
 type Log struct {
 	*flood.Log
-	reading Reading
+	reading Reading        // with the days of its period, and the assumed answer
+	assumed *reading.Doubt // the doubt that nobody could be asked about, or nil
 }
 
 // Read counts the sources of a log. It needs no network.
@@ -54,7 +60,27 @@ func Read(ctx context.Context, s *officer.Session, r Reading) (*Log, error) {
 	if err := CheckSuite(s); err != nil {
 		return nil, err
 	}
-	return read(ctx, s, r, nil)
+	l, err := read(ctx, s, r, nil)
+	if err != nil {
+		return nil, err
+	}
+	var assumed *reading.Doubt
+	if i := slices.IndexFunc(l.Doubts, func(d *reading.Doubt) bool { return d.Assumed != "" }); i >= 0 && r.IsUnattended {
+		assumed = l.Doubts[i]
+		r.Answers = append(slices.Clip(r.Answers), assumed.Assumed)
+		if l, err = read(ctx, s, r, nil); err != nil {
+			return nil, err
+		}
+	}
+	if (r.From.IsClock || r.To.IsClock) && l.First != 0 {
+		r.From = r.From.within(l.Log, 0)
+		r.To = r.To.within(l.Log, r.From.Time)
+		if l, err = read(ctx, s, r, nil); err != nil {
+			return nil, err
+		}
+	}
+	l.assumed = assumed
+	return l, nil
 }
 
 // CheckSuite refuses under a convention in which the states send no lists of networks.
@@ -65,19 +91,26 @@ func CheckSuite(s *officer.Session) error {
 	return nil
 }
 
+// read leaves an end of the period open if it lacks its day.
 func read(ctx context.Context, s *officer.Session, r Reading, after func(netip.Addr) hotline.Time) (*Log, error) {
 	file, err := r.Open()
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
+	if r.From.IsClock {
+		r.From = End{}
+	}
+	if r.To.IsClock {
+		r.To = End{}
+	}
 	c := compose.Composer{Profile: logOf(s).Profile}
 	how := reading.StreamOptions{Context: c.ReadingContext(hotline.KindInquiry, 0), Answers: r.Answers, Progress: r.Progress}
-	counts, err := flood.Read(ctx, file, flood.Options{StreamOptions: how, From: r.From, To: r.To, After: after})
+	counts, err := flood.Read(ctx, file, flood.Options{StreamOptions: how, From: r.From.Time, To: r.To.Time, After: after})
 	if err != nil {
 		return nil, explainReading(err)
 	}
-	return &Log{counts, r}, nil
+	return &Log{Log: counts, reading: r}, nil
 }
 
 var readingFailures = map[error]string{reading.ErrTooManyLines: "flood-too-long", reading.ErrTooLarge: "flood-too-long",
@@ -103,6 +136,15 @@ func (l *Log) Describe(f *view.Formatter) []string {
 	texts := []string{f.Text("write.flood-lines", "count", strconv.Itoa(l.Lines), "counted", strconv.Itoa(l.Counted))}
 	if l.First != 0 {
 		texts = append(texts, f.Text("write.flood-period", "first", f.Clock(l.First), "last", f.Clock(l.Last)))
+	}
+	if from, to := l.reading.From.Time, l.reading.To.Time; l.First != 0 && l.reading.HasPeriod() {
+		texts = append(texts, f.Text("write.flood-chosen", "first", f.Clock(cmp.Or(from, l.First)), "last", f.Clock(cmp.Or(to, l.Last))))
+	}
+	if l.Places != nil {
+		texts = append(texts, codebook.Sentence(f.Say("rows-places", "list", view.OneLine(strings.Join(l.Places, ", ")))))
+	}
+	if l.HourTwice != nil {
+		texts = append(texts, codebook.Sentence(f.Say("rows-hour-twice", "list", view.OneLine(strings.Join(l.HourTwice, ", ")))))
 	}
 	texts = appendCount(texts, f.Book, "write.flood-outside", l.Outside)
 	texts = appendCount(texts, f.Book, "write.flood-left-out", l.LeftOut)
@@ -148,11 +190,8 @@ var (
 // answers, which may bring further questions.
 func (l *Log) Questions(f *view.Formatter) (list []Question) {
 	for _, d := range l.Doubts {
-		q := Question{Example: quoteLine(f.Book, d.Line, d.Text),
+		q := Question{Example: quoteLine(f.Book, d.Line, d.Text), Ways: waysOf(f, d),
 			Text: f.Text(doubtTexts[d.Kind]) + " " + f.Text("write.flood-held", "count", strconv.Itoa(d.Lines))}
-		for _, way := range d.Ways {
-			q.Ways = append(q.Ways, officer.Choice{Answer: strings.TrimPrefix(way.Answer, "#! "), Words: describeWay(f, d, way)})
-		}
 		switch d.Kind {
 		case reading.DoubtZone:
 			q.Typed = typedAnswer(reading.IsZone, reading.SetZone)
@@ -162,6 +201,22 @@ func (l *Log) Questions(f *view.Formatter) (list []Question) {
 		list = append(list, q)
 	}
 	return list
+}
+
+func waysOf(f *view.Formatter, d *reading.Doubt) (ways []officer.Choice) {
+	for _, way := range d.Ways {
+		ways = append(ways, officer.Choice{Answer: strings.TrimPrefix(way.Answer, "#! "), Words: describeWay(f, d, way)})
+	}
+	return ways
+}
+
+// hintOfWays tells a script's author how to answer a doubt.
+func hintOfWays(d *reading.Doubt) string {
+	var options []string
+	for _, way := range waysOf(&view.Formatter{Book: codebook.Open(codebook.English)}, d) {
+		options = append(options, "--"+FieldLines+" "+strict.Shell(way.Answer)+" ("+way.Words+")")
+	}
+	return "give " + strings.Join(options, " or ")
 }
 
 func typedAnswer(isValid func(string) bool, correction func(string) string) func(string) string {
@@ -180,12 +235,17 @@ func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
 		return "UTC"
 	case reading.UseRoles:
 		source = way.Source
+	case reading.UseLast:
+		return f.Text("write.flood-count-last", "source", way.Source)
+	case reading.UseFirst:
+		return f.Text("write.flood-count-first", "source", way.Source)
 	case reading.Swap:
 		source = d.Row.Target
 	case reading.CountThem:
 		if d.Kind == reading.DoubtDay {
 			return f.Text("write.flood-count-day", "time", f.Clock(d.Row.First))
 		}
+		source = cmp.Or(way.Source, source)
 	default:
 		return f.Text(actionTexts[way.Action])
 	}
@@ -195,25 +255,19 @@ func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
 // checkAnswered refuses a log with open questions. Its sources could not be added later, because a
 // later round counts only later traffic.
 func (l *Log) checkAnswered() error {
-	questions := l.Questions(&view.Formatter{Book: codebook.Open(codebook.English)})
-	if len(questions) == 0 {
+	if len(l.Doubts) == 0 {
 		return nil
-	}
-	q := questions[0]
-	var ways []string
-	for _, way := range q.Ways {
-		ways = append(ways, "--"+FieldLines+" "+strict.Shell(way.Answer)+" ("+way.Words+")")
 	}
 	d := l.Doubts[0]
 	err := failure.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", view.OneLine(d.Text), "cause", doubtTexts[d.Kind])
-	return failure.WithHint(err, "give "+strings.Join(ways, " or "))
+	return failure.WithHint(err, hintOfWays(d))
 }
 
 // Targets is the officer's choice of what is attacked, as it was typed.
 type Targets struct {
 	Chosen []string // addresses or networks
 	// Server is the target of the lines that name none, as in the log of a web server. If no line
-	// names one, a single chosen address serves too.
+	// names one, a single chosen address serves too. It also renames chosen targets that are private.
 	Server string
 }
 
@@ -230,11 +284,11 @@ func (l *Log) chosen(t Targets) (chosen flood.Targets, _ error) {
 		if err != nil || len(server) != 1 || !server[0].IsSingleIP() {
 			return chosen, failure.SayWrong(FieldServer, "end-unread", "text", view.Cut(view.OneLine(t.Server), 50))
 		}
-		chosen.Unnamed, chosen.Chosen = server[0].Addr(), append(chosen.Chosen, server[0])
+		chosen.Server, chosen.Chosen = server[0].Addr(), append(chosen.Chosen, server[0])
 	} else if len(l.Targets) == 0 && len(chosen.Chosen) == 1 && chosen.Chosen[0].IsSingleIP() {
-		chosen.Unnamed = chosen.Chosen[0].Addr()
+		chosen.Server = chosen.Chosen[0].Addr()
 	}
-	lacksServer := len(l.Targets) == 0 && l.Untargeted > 0 && !chosen.Unnamed.IsValid()
+	lacksServer := len(l.Targets) == 0 && l.Untargeted > 0 && !chosen.Server.IsValid()
 	if len(chosen.Chosen) == 0 || lacksServer {
 		return chosen, failure.SayWrong(FieldTargets, "flood-no-target")
 	}
@@ -251,9 +305,20 @@ func (l *Log) tally(t Targets) (*flood.Tally, error) {
 	}
 	tally, err := l.Tally(chosen)
 	if err == nil && len(tally.Sources) == 0 {
-		return nil, failure.SayWrong(FieldTargets, "flood-no-traffic")
+		return nil, l.errNoTraffic()
 	}
 	return tally, err
+}
+
+// errNoTraffic says that the chosen targets are not in the log. Often the officer has given the
+// public address of a server that logs its private one.
+func (l *Log) errNoTraffic() error {
+	if len(l.Targets) == 0 || !ipscope.IsPrivate(l.Targets[0].Addr) {
+		return failure.SayWrong(FieldTargets, "flood-no-traffic")
+	}
+	logged := l.Targets[0].Addr.String()
+	return failure.WithHint(failure.SayWrong(FieldTargets, "flood-logs-private", "address", logged),
+		"give --"+FieldTargets+" "+logged+" --"+FieldServer+" PUBLIC-ADDRESS")
 }
 
 // Grid is a table of texts. Its first row has the headings.
@@ -280,7 +345,9 @@ type Spread struct {
 	Busiest Grid // the ten busiest sources
 	Ranges  Grid // how many sources have which counts
 	// Least holds the lowest count of each range, in the order of Ranges. None is a default.
-	Least  []uint64
+	Least []uint64
+	// Shares holds the sources of each range, as a percentage of those of the fullest.
+	Shares []int
 	Advice string
 }
 
@@ -295,13 +362,16 @@ func (l *Log) Spread(b *codebook.Book, t Targets) (*Spread, error) {
 	for _, s := range tally.Busiest() {
 		x.Busiest = append(x.Busiest, []string{s.Addr.String(), decimal(s.Count)})
 	}
-	for _, r := range tally.Ranges() {
+	ranges := tally.Ranges()
+	fullest := slices.MaxFunc(ranges, func(a, b flood.Range) int { return a.Sources - b.Sources })
+	for _, r := range ranges {
 		counts := decimal(r.Least)
 		if r.Most > r.Least {
 			counts += "–" + decimal(r.Most)
 		}
 		x.Ranges = append(x.Ranges, []string{counts, strconv.Itoa(r.Sources), strconv.Itoa(r.AtLeast)})
 		x.Least = append(x.Least, r.Least)
+		x.Shares = append(x.Shares, Scale(uint64(r.Sources), uint64(fullest.Sources), 100))
 	}
 	return x, nil
 }

@@ -67,8 +67,8 @@ func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log,
 	if err != nil {
 		return nil, err
 	}
-	d := &divider{Plan: p, Choice: c, counts: l}
-	if err := d.begin(status, tally); err != nil {
+	d := &divider{Plan: p, Choice: c, counts: l, tally: tally}
+	if err := d.begin(status); err != nil {
 		return nil, err
 	}
 	if err := d.divide(ctx); err != nil {
@@ -77,7 +77,28 @@ func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log,
 	if err := p.review(ctx, c.To); err != nil {
 		return nil, err
 	}
+	d.cautionOfChoices()
 	return p, p.cautionOfOtherTargets(ctx)
+}
+
+// cautionOfChoices says what was assumed for the officer, and which requests go to nobody.
+func (d *divider) cautionOfChoices() {
+	if x := d.counts.assumed; x != nil {
+		text := d.format.Text("write.flood-forwarded", "count", strconv.Itoa(x.Lines)) + " " + quoteLine(d.format.Book, x.Line, x.Text)
+		d.caution(review.Caution{Code: review.Input, Text: text, Next: hintOfWays(x)})
+	}
+	var unasked []hotline.Party
+	var requests []string
+	for _, l := range d.Ticked() {
+		for _, r := range d.unasked[l.Party] {
+			unasked = seq.Union(unasked, []hotline.Party{l.Party})
+			requests = seq.Union(requests, []string{d.format.Text(codebook.Key("request." + r.String()))})
+		}
+	}
+	if unasked != nil {
+		text := d.format.Text("write.flood-unasked", "parties", d.format.List(hotline.Strings(unasked)), "list", strings.Join(requests, " "))
+		d.caution(review.Caution{Code: review.LeftOut, Text: text, Next: "hotline inquire --case CASE --request REQUEST asks for it"})
+	}
 }
 
 // cautionOfOtherTargets cautions if a state gets a new case while its attack on another target goes
@@ -96,7 +117,7 @@ func (p *Plan) cautionOfOtherTargets(ctx context.Context) error {
 	if from != nil {
 		text := p.format.Text("write.flood-other-attack", "parties", p.format.List(hotline.Strings(from)),
 			"list", joinTargets(targets), "address", joinTargets(p.Targets))
-		p.Review.Cautions = slices.Insert(p.Review.Cautions, 0, review.Caution{Code: review.OtherTarget, Text: text})
+		p.caution(review.Caution{Code: review.OtherTarget, Text: text})
 	}
 	return err
 }
@@ -136,19 +157,23 @@ type divider struct {
 	*Plan
 	Choice
 	counts *Log
+	tally  *flood.Tally
 
 	owners flood.Owners
 	split  *flood.Split // of the whole period
+	// unasked holds the chosen requests that a state has not got, and that our word that the
+	// traffic goes on cannot hold.
+	unasked map[hotline.Party][]hotline.Request
 }
 
 // begin splits the sources, and finds the act that the officer repeats, if any.
-func (d *divider) begin(status hotline.Status, tally *flood.Tally) (err error) {
+func (d *divider) begin(status hotline.Status) (err error) {
 	listed, spared := d.claims.owners(d.Ignore), profile.SparedList(d.log.Settings)
 	d.owners = flood.Owners{Self: d.log.Party(), Of: listed.Of, IsSpared: func(addr netip.Addr) bool {
 		why, _ := spared.Network(netip.PrefixFrom(addr, addr.BitLen()), nil)
 		return why != ""
 	}}
-	if d.split, err = tally.Split(d.Least, d.owners); err != nil {
+	if d.split, err = d.tally.Split(d.Least, d.owners); err != nil {
 		return err
 	}
 	attacked := map[string]bool{}
@@ -174,6 +199,7 @@ func (d *divider) begin(status hotline.Status, tally *flood.Tally) (err error) {
 	d.act = cmp.Or(kept, fresh)
 	d.act.Releaser, d.act.Targets = d.Answers.Text(schema.Releaser), targets
 	d.act.Ignored, d.act.NewCases = d.Ignore, d.NewCases
+	d.findAliases(d.tally)
 	return nil
 }
 
@@ -184,6 +210,11 @@ func (d *divider) divide(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	requests, err := form.ParseRequests(d.Answers)
+	if err != nil {
+		return err
+	}
+	d.unasked = map[hotline.Party][]hotline.Request{}
 	var later map[hotline.Party]*Later
 	for _, state := range d.statesWith(earlier) {
 		if x, err := d.resume(ctx, d.act.jobOf(state.Party)); err != nil {
@@ -205,6 +236,9 @@ func (d *divider) divide(ctx context.Context) error {
 		if m.isDrafted(d.drafts, j.Party) {
 			j.Step = Drafted
 		}
+		if j.Step == GoesOn {
+			d.unasked[j.Party] = slices.DeleteFunc(slices.Clone(requests), c.hasRequested)
+		}
 		j.Answers, j.List = d.answersFor(j, c, rows), string(flood.FormatList(rows))
 		x := &item{Line: &Line{Party: j.Party, Step: j.Step, Later: later[j.Party]}, job: j}
 		x.setRows(rows)
@@ -223,6 +257,13 @@ func (d *divider) statesWith(earlier map[hotline.Party]*earlierCase) []flood.Sta
 		}
 	}
 	return states
+}
+
+// hasRequested reports whether a request of ours that stands in the case asks for r.
+func (c *earlierCase) hasRequested(r hotline.Request) bool {
+	return slices.ContainsFunc(c.Entries, func(e *history.Entry) bool {
+		return e.From == c.Self && e.Statement != nil && slices.Contains(e.Statement.Header.Requests, r) && !c.Retracted(e)
+	})
 }
 
 func (c *earlierCase) stepFor(rows []hotline.TrafficRow) Step {
@@ -307,6 +348,17 @@ func (d *divider) noteWhatIsNotSent(isLaterRound bool) {
 	notes = appendCount(notes, b, "write.flood-shared", len(x.Shared))
 	if len(d.counts.Targets) > 0 && d.Targets.Server == "" {
 		notes = appendCount(notes, b, "write.flood-untargeted", int(d.counts.Untargeted))
+	}
+	if others := d.tally.Others; others != nil {
+		var count uint64
+		for _, t := range others {
+			count += t.Count
+		}
+		named := seq.Map(others[:min(len(others), maxTargetsShown+1)], func(t flood.Target) string { return t.Addr.String() })
+		notes = append(notes, b.Text("write.flood-other-lines", "list", joinTargets(named), "count", decimal(count)))
+	}
+	if public := d.tally.Public; public.IsValid() {
+		notes = append(notes, b.Text("write.flood-renamed", "list", joinTargets(d.act.Aliases), "address", public.String()))
 	}
 	notes = appendParties(notes, d.format, "write.flood-ignored", d.Ignore)
 	if isLaterRound {

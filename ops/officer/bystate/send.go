@@ -62,6 +62,7 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 	}
 	p.sendLists(ctx, s, &outage)
 	p.log.Warn(p.store.save(p.act))
+	p.log.Warn(p.store.keepPublicAddress(p.act))
 	p.log.Warn(p.store.removeOld(s.Now()))
 	return nil
 }

@@ -1,6 +1,7 @@
 package bystate
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/netip"
@@ -321,11 +322,36 @@ func (t *Table) complete(ctx context.Context, f *view.Formatter, log *query.Log,
 			waiting = append(waiting, l.Party)
 		}
 	}
+	if least := t.smallestCount(); least > 0 {
+		t.Notes = slices.Insert(t.Notes, 0, f.Text("write.flood-smallest", "count", decimal(least)))
+	}
 	t.Notes = append(t.Notes, c.notes(f, log)...)
 	t.Notes = appendParties(t.Notes, f, "write.flood-no-room", waiting)
 	t.Notes = appendParties(t.Notes, f, "write.flood-only-sample", withoutLine(ctx, log, listed))
 	t.Notes = append(t.Notes, f.Text("write.flood-proxy"))
 	t.Review = review.Join(f, &log.Profile, reviews)
+	if i := slices.IndexFunc(t.Targets, isPrivate); i >= 0 {
+		t.caution(review.Caution{Code: review.Input, Text: f.Text("write.flood-private", "address", t.Targets[i]),
+			Next: "the drafter gives it with --" + FieldServer})
+	}
+}
+
+// caution puts a caution about the whole act before those about its statements.
+func (t *Table) caution(c review.Caution) { t.Review.Cautions = slices.Insert(t.Review.Cautions, 0, c) }
+
+// smallestCount returns the count of the least busy source in the ticked lines, or 0. The releaser
+// can tell from it whether visitors are among them.
+func (t *Table) smallestCount() (least uint64) {
+	counts := map[string]uint64{}
+	for _, l := range t.Ticked() {
+		for _, row := range l.Rows {
+			counts[row.Source] += max(row.Count, 1)
+		}
+	}
+	for _, count := range counts {
+		least = min(cmp.Or(least, count), count)
+	}
+	return least
 }
 
 // withoutLine returns those of the parties to which a statement could now go only through another

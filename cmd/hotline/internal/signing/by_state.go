@@ -57,9 +57,9 @@ type byStateOptions struct {
 func addByState(a *cli.App, cmd *cobra.Command) {
 	o := &byStateOptions{flags: pflag.NewFlagSet("", pflag.ContinueOnError)}
 	o.flags.Uint64Var(&o.least, bystate.FieldLeast, 0, "the count that a source must reach; no ordinary visitor should")
-	o.flags.StringVar(&o.from, "from", "", "count only the lines from this time on")
+	o.flags.StringVar(&o.from, "from", "", "count only the lines from this time on; 18:04 is on the day of the log, in UTC")
 	o.flags.StringVar(&o.until, "until", "", "count only the lines up to this time")
-	o.flags.StringVar(&o.server, bystate.FieldServer, "", "the target of the lines that name none, if others do")
+	o.flags.StringVar(&o.server, bystate.FieldServer, "", "the public address of private targets, and of the lines that name none")
 	o.flags.StringArrayVar(&o.lines, bystate.FieldLines, nil, "your answer about a kind of line in doubt, as the refusal gives it")
 	o.flags.StringSliceVar(&o.ignore, bystate.FieldIgnore, nil, "a party whose list of networks counts for nothing")
 	o.flags.BoolVar(&o.newCases, "new-cases", false, "this is another attack than the one on the same targets before")
@@ -121,20 +121,24 @@ func (o *byStateOptions) run(a *cli.App, cmd *cobra.Command, args []string) (err
 	choice := o.choiceFrom(answersFromFlags(cmd))
 	return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 		d := &floodDialogue{Session: s, p: s.NewPrinter(s.Err), reading: r, choice: choice, mayAsk: s.IsInteractive() && path != "-"}
+		d.reading.IsUnattended = !d.mayAsk
 		return d.run(ctx, o.notSent)
 	})(cmd, args)
 }
 
 // parseEnd parses one end of the period. The empty text leaves it open.
-func parseEnd(a *cli.App, flag, text string) (hotline.Time, error) {
+func parseEnd(a *cli.App, flag, text string) (bystate.End, error) {
 	if text == "" {
-		return 0, nil
+		return bystate.End{}, nil
+	}
+	if clock, ok := bystate.ParseClock(text); ok {
+		return clock, nil
 	}
 	t, err := a.ParseTime(text)
 	if err != nil {
-		return 0, officer.Wrong(flag, "%v", err)
+		return bystate.End{}, officer.Wrong(flag, "%v", err)
 	}
-	return t, nil
+	return bystate.End{Time: t}, nil
 }
 
 func (o *byStateOptions) choiceFrom(answers officer.Answers) bystate.Choice {
@@ -318,7 +322,7 @@ func (d *floodDialogue) choose(ctx context.Context) error {
 		d.showCounts()
 		return nil
 	}
-	if d.log.Counted > 0 && d.reading.From == 0 && d.reading.To == 0 {
+	if d.log.Counted > 0 && !d.reading.HasPeriod() {
 		if err := d.askPeriod(ctx); err != nil {
 			return err
 		}
@@ -362,7 +366,9 @@ func writeSpread(p *terminal.Sheet, spread *bystate.Spread) {
 }
 
 func (d *floodDialogue) askPeriod(ctx context.Context) error {
-	ask := func(question codebook.Key, usual hotline.Time, end *hotline.Time) error {
+	const mostBars = 24 // as fit a screen
+	writeGrid(d.p, d.log.Picture(d.p.Formatter(), mostBars).Grid(d.p.Book))
+	ask := func(question codebook.Key, usual hotline.Time, end *bystate.End) error {
 		return d.askUntilValid(question, view.Clock(usual), func(text string) (err error) {
 			text, _ = cli.FlagValueNormalizer("from")(text) // it leaves what is no time as it is
 			*end, err = parseEnd(d.App, "", text)
@@ -375,24 +381,25 @@ func (d *floodDialogue) askPeriod(ctx context.Context) error {
 	if err := ask("write.flood-ask-until", d.log.Last, &d.reading.To); err != nil {
 		return err
 	}
-	if d.reading.From == 0 && d.reading.To == 0 {
+	if !d.reading.HasPeriod() {
 		return nil
 	}
 	return d.read(ctx)
 }
 
-// askTargets asks for the targets, unless the command line has named them.
+// askTargets asks for the targets and their public address, unless the command line has them.
 func (d *floodDialogue) askTargets() error {
 	t := &d.choice.Targets
-	if t.Chosen != nil || t.Server != "" {
+	if t.Server != "" {
 		return nil
 	}
-	writeGrid(d.p, d.log.BusiestTargets(d.p.Book))
 	check := func() error {
 		_, err := d.log.Spread(d.p.Book, *t)
 		return err
 	}
-	if len(d.log.Targets) > 0 {
+	isNamed := t.Chosen != nil
+	if !isNamed && len(d.log.Targets) > 0 {
+		writeGrid(d.p, d.log.BusiestTargets(d.p.Book))
 		err := d.askUntilValid("write.flood-ask-targets", "", func(text string) error {
 			t.Chosen = strings.Fields(strings.ReplaceAll(text, ",", " "))
 			return check()
@@ -401,10 +408,15 @@ func (d *floodDialogue) askTargets() error {
 			return err
 		}
 	}
-	if d.log.Untargeted == 0 {
+	question := d.p.Text("write.flood-ask-server")
+	if private := d.log.AskPublic(d.p.Book, *t); private != "" {
+		question = private
+	} else if isNamed || d.log.Untargeted == 0 {
 		return nil
 	}
-	return d.askUntilValid("write.flood-ask-server", "", func(text string) error {
+	d.p.Line()
+	cli.WriteWrappedText(d.p, question)
+	return d.askUntilValid("", "", func(text string) error {
 		t.Server = text
 		return check()
 	})

@@ -1,6 +1,7 @@
 package write
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strconv"
@@ -23,6 +24,7 @@ type floodPage struct {
 	Instrument, Path string
 	Failure          *officer.Failure // nil if it is shown at a field
 	Description      []string
+	Picture          *floodPicture // nil while no line counts
 	Questions        []floodQuestion
 	HasAnswers       bool // to earlier Questions
 	Period, Targets  []*field
@@ -47,7 +49,7 @@ type floodQuestion struct {
 // field.
 type gridChoice struct {
 	Name, Label, Hint string
-	Many              bool
+	Many, HasBars     bool
 	Form              string // id of the field's form, if the table stands outside it
 	Headings          []string
 	Rows              []gridRow
@@ -56,6 +58,7 @@ type gridChoice struct {
 type gridRow struct {
 	web.Option // the first cell; it has no Value if the row cannot be chosen
 	Cells      []web.Link
+	Bar        int // its length in percent, if the table has bars
 }
 
 func newGrid(g bystate.Grid) *gridChoice {
@@ -89,7 +92,7 @@ func floodView(r *request, i *session.Session) (*web.Response, error) {
 // renderFlood shows the choices for a log, whose lock the caller holds. failure may be nil.
 func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.Failure) (*web.Response, error) {
 	d := &floodPage{Instrument: i.Name, Path: floodPath(i), Description: x.counts.Describe(r.Formatter()),
-		HasAnswers: x.reading.Answers != nil, Spread: x.spread,
+		HasAnswers: x.reading.Answers != nil, Spread: x.spread, Picture: newFloodPicture(x.counts.Picture(r.Formatter(), mostBars)),
 		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
 	for n, q := range x.counts.Questions(r.Formatter()) {
 		d.Questions = append(d.Questions, floodQuestion{q, questionName(n), q.Typed != nil})
@@ -101,7 +104,7 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 	d.Period = []*field{line(fromAnswer, "write.flood-ask-from"), line(untilAnswer, "write.flood-ask-until")}
 	for n, t := range []hotline.Time{x.counts.First, x.counts.Last} {
 		end := d.Period[n]
-		end.Time, end.Hint = true, r.TranslateFormText("utc")
+		end.Time, end.Hint = true, r.TranslateFormText("flood-clock")
 		end.Example = time.UnixMilli(int64(t)).UTC().Format(time.DateTime)
 	}
 	if targets := x.counts.BusiestTargets(r.Book); targets != nil {
@@ -112,8 +115,10 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 		}
 		d.Targets = append(d.Targets, line(otherTargetsAnswer, "write.flood-other-targets"))
 	}
-	if x.counts.Untargeted > 0 {
-		d.Targets = append(d.Targets, line(bystate.FieldServer, "write.flood-ask-server"))
+	server, askPublic := line(bystate.FieldServer, "write.flood-ask-server"), x.counts.AskPublic(r.Book, x.targetsLocked())
+	if askPublic != "" || x.counts.Untargeted > 0 || server.Value != "" {
+		server.Label = cmp.Or(askPublic, server.Label)
+		d.Targets = append(d.Targets, server)
 	}
 	d.Least = line(otherLeastAnswer, "write.flood-other-least")
 	if x.spread != nil {
@@ -121,7 +126,9 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 		d.Ranges.Name, d.Ranges.Label, d.Ranges.Hint = bystate.FieldLeast, r.TranslateFormText("flood-ask-least"), x.spread.Advice
 		for n, least := range x.spread.Least {
 			d.Ranges.Rows[n].offer(strconv.FormatUint(least, 10), x.answers[bystate.FieldLeast])
+			d.Ranges.Rows[n].Bar = x.spread.Shares[n]
 		}
+		d.Ranges.HasBars = true
 		if err := d.addRequestFields(r, i, x); err != nil {
 			return nil, err
 		}
@@ -151,8 +158,7 @@ func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog
 			answer = q.Usual
 		}
 		f := r.newField(i, &q, answer)
-		// Untouched, these follow the log's label, or the earlier request.
-		f.Proposed = !answered && (q.Name == schema.TLP || q.Name == schema.Precedence)
+		f.Proposed = !answered && q.Name == schema.TLP // Untouched, it follows the log's label.
 		return f
 	}
 	question := func(name string) int {

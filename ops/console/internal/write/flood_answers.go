@@ -86,25 +86,32 @@ func (x *floodLog) continueFlood(i *session.Session, caseKey string) {
 
 func (x *floodLog) proposeAnswersOf(request *view.Attack) {
 	x.answers[schema.Status] = []string{request.Status.String()}
+	x.answers[schema.Precedence] = []string{request.Header.Precedence.String()}
 	if title := view.TitleOf(request.Body); title != "" {
 		x.answers[schema.Title] = []string{title}
 	}
 	if !request.Header.TLP.MayPassOn() { // a signed request always has a label
 		x.answers[schema.TLP] = []string{strings.TrimPrefix(request.Header.TLP.String(), "TLP:")}
 	}
-	var targets []string
 	for _, a := range request.Card.Rows {
 		for _, row := range view.TrafficOf(a.Body).Rows {
-			if row.Target != "" && !slices.Contains(targets, row.Target) {
-				targets = append(targets, row.Target)
+			if row.Target != "" && !slices.Contains(x.earlier, row.Target) {
+				x.earlier = append(x.earlier, row.Target)
 			}
 		}
 	}
-	if len(x.counts.Targets) > 0 {
-		x.answers[otherTargetsAnswer] = []string{strings.Join(targets, ", ")}
-	} else if len(targets) == 1 {
-		x.answers[bystate.FieldServer] = targets
+}
+
+// proposeTargetsLocked proposes the targets of the earlier round. Only a log without open questions
+// shows how it names them.
+func (x *floodLog) proposeTargetsLocked() {
+	if x.earlier == nil || len(x.counts.Doubts) > 0 {
+		return
 	}
+	t := x.counts.TargetsLike(x.earlier)
+	x.earlier = nil
+	x.answers[otherTargetsAnswer] = []string{strings.Join(t.Chosen, ", ")}
+	x.answers[bystate.FieldServer] = []string{t.Server}
 }
 
 // floodProgress tells the script of a waiting page how far the log has been read.
@@ -164,6 +171,7 @@ func (x *floodLog) takeLocked(r *request, i *session.Session) {
 
 // spreadLocked counts the sources, once the targets are chosen and no line is in doubt.
 func (x *floodLog) spreadLocked(r *request) {
+	x.proposeTargetsLocked()
 	targets := x.targetsLocked()
 	hasTargets := len(targets.Chosen) > 0 || targets.Server != ""
 	if !hasTargets || len(x.counts.Doubts) > 0 {
@@ -209,17 +217,20 @@ func (x *floodLog) readAgainLocked(r *request, i *session.Session) (err error) {
 
 func questionName(n int) string { return "lines-" + strconv.Itoa(n) }
 
-// timeLocked returns one end of the period, or 0 if it is open.
-func (x *floodLog) timeLocked(name string) (hotline.Time, error) {
+// timeLocked returns one end of the period, which may be open.
+func (x *floodLog) timeLocked(name string) (bystate.End, error) {
 	text := x.answers.Text(name)
 	if text == "" {
-		return 0, nil
+		return bystate.End{}, nil
+	}
+	if clock, ok := bystate.ParseClock(text); ok {
+		return clock, nil
 	}
 	t, _, err := strict.Time(text)
 	if err != nil {
-		return 0, officer.SayWrong(name, "unfit")
+		return bystate.End{}, officer.SayWrong(name, "unfit")
 	}
-	return hotline.Time(t.UnixMilli()), nil
+	return bystate.End{Time: hotline.Time(t.UnixMilli())}, nil
 }
 
 func (x *floodLog) targetsLocked() bystate.Targets {

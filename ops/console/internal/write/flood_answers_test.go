@@ -1,6 +1,8 @@
 package write
 
 import (
+	"net/netip"
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -10,6 +12,23 @@ import (
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
+
+// Promise: a later round proposes the urgency and the target of the first, however the log names
+// that target.
+func TestLaterRoundContinuesTheFirst(t *testing.T) {
+	const public = "203.0.113.60"
+	first := &view.Attack{Header: &hotline.Header{Precedence: hotline.Flash}, Card: new(view.AttackCard)}
+	for logged, wantServer := range map[string]string{public: "", "10.0.0.4": public} {
+		counts := &flood.Log{Targets: []flood.Target{{Addr: netip.MustParseAddr(logged)}}}
+		x := &floodLog{answers: officer.Answers{}, counts: &bystate.Log{Log: counts}, earlier: []string{public}}
+		x.proposeAnswersOf(first)
+		x.proposeTargetsLocked()
+		got := x.targetsLocked()
+		if !slices.Equal(got.Chosen, []string{logged}) || got.Server != wantServer || x.answers.Text(schema.Precedence) != "FLASH" {
+			t.Errorf("%s: proposes %v", logged, x.answers)
+		}
+	}
+}
 
 // Promise: a later round of a flood keeps a label that is stricter than the default, and never
 // proposes a wider one. A missing label does not fall back to the default.

@@ -33,6 +33,7 @@ type floodLog struct {
 	reading bystate.Reading
 	counts  *bystate.Log
 	answers officer.Answers
+	earlier []string         // the targets of the round before, until they are proposed
 	spread  *bystate.Spread  // for the chosen targets, or nil
 	failure *officer.Failure // why there is no spread, or nil
 }

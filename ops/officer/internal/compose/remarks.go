@@ -69,6 +69,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 		m.addRemark("rows-unzoned")
 	}
 	m.addListRemark("rows-places", p.Places)
+	m.addListRemark("rows-hour-twice", p.HourTwice)
 	direction := func(row reading.Row) string { return row.Direction(false) }
 	for _, x := range []struct {
 		name  string

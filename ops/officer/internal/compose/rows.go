@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/networks"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
@@ -328,8 +329,12 @@ func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading
 	// We warn of traffic from our territory, and ask about traffic into it.
 	inbound := k == hotline.KindInquiry || k == hotline.KindInformation && s.isAttacked()
 	c := reading.Context{Now: time.UnixMilli(int64(s.Time())), Inbound: inbound}
-	if territory := profile.OurNetworks(&s.Profile); len(territory) > 0 {
-		c.IsSource = func(addr netip.Addr) bool { return AnyNetworkContains(territory, addr) != inbound }
+	var territory networks.Table // A large state has 40,000 networks, and a log a million lines.
+	for _, network := range profile.OurNetworks(&s.Profile) {
+		territory.Add(network)
+	}
+	if territory.Len() > 0 {
+		c.IsSource = func(addr netip.Addr) bool { return territory.Contains(addr) != inbound }
 	}
 	if detected != 0 {
 		c.Detected = time.UnixMilli(int64(detected))

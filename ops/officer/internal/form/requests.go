@@ -92,8 +92,8 @@ func codeForAbbreviatedWord(name, word string, codeNames []string) (uint8, error
 	return parseNamedCode(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), codeNames)
 }
 
-// parseRequests returns the requests in the field "request", sorted.
-func (a Answers) parseRequests() (list []hotline.Request, err error) {
+// ParseRequests returns the requests in the field "request", sorted.
+func ParseRequests(a Answers) (list []hotline.Request, err error) {
 	for _, word := range NonEmptyValues(a, schema.Request) {
 		n, err := codeForAbbreviatedWord(schema.Request, word, RequestWords)
 		if err != nil {
@@ -166,7 +166,7 @@ func (f *Form) setRequestedActionCodes(h *hotline.Header, a Answers) (err error)
 	}
 	switch f.Kind {
 	case hotline.KindInquiry:
-		h.Requests, err = a.parseRequests()
+		h.Requests, err = ParseRequests(a)
 	case hotline.KindReply:
 		h.Outcomes, err = ParseOutcomes(a)
 	case hotline.KindInformation:

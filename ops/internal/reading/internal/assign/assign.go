@@ -106,6 +106,8 @@ func newReader(text *split.Text, o Options) (*reader, *values.Problem) {
 	return d, nil
 }
 
+func (d *reader) isStream() bool { return d.filled != nil }
+
 // textOf returns the line with a number, or "" if a stream has left it behind.
 func (d *reader) textOf(line int) string {
 	if line <= d.offset {

@@ -28,6 +28,8 @@ type Document struct {
 	Lines  []string
 	Asides map[int]bool // the numbers of the lines that can hold no record, such as a mail's head
 	Names  field.Names  // the words that were taken for names of fields
+
+	hasLogLayouts bool // see log.go
 }
 
 // Prose is what the text around the records says about their zone, their day or their time.
@@ -84,6 +86,9 @@ type Record struct {
 	Logged     bool // it is wordy, and has a time or numbers too
 	Prose      bool // it is a sentence about the traffic, with a time or ports
 	TwoWay     bool // the line says that its order shows no direction
+	InUTC      bool // its format defines the times so, unless the text or a person says otherwise
+	// SourceIsChain is set if several sources are a chain of proxies, of which only one counts.
+	SourceIsChain bool
 
 	ownText   string       // text without what a client has written, if that is known
 	spare     []values.End // addresses that are in no row

@@ -21,10 +21,15 @@ type namedFormat struct {
 	roles string
 	// eitherWay is set if the format logs requests and answers alike.
 	eitherWay bool
+	// utcField is the exact Name of a field that is defined to be in UTC. An export with another
+	// name may have local times.
+	utcField string
 	// unless reports whether another field of a record puts its roles in doubt. A person is then
 	// asked, and likely has the ends and ports to propose, if any.
 	unless func(get lookup) bool
 	likely string
+	// byAddresses is set if unless only asks whether two addresses are equal, which a skeleton tells.
+	byAddresses bool
 }
 
 // lookup returns the value of a record's field, or "".
@@ -80,7 +85,7 @@ var namedFormats = []namedFormat{
 		roles: "source=Source_address,target=Destination_address,time=Generate_Time,flags="},
 	// Here s-ip is the proxy itself.
 	{name: "ProxySG", marks: "c-ip s-action", roles: "source=c-ip,source-port=c-port,target=r-ip,target-port=cs-uri-port"},
-	{name: "W3C", marks: "c-ip cs-method", roles: "source=c-ip,source-port=c-port,target=s-ip,target-port=s-port"},
+	{name: "W3C", marks: "c-ip cs-method", roles: "source=c-ip,source-port=c-port,target=s-ip,target-port=s-port", utcField: "date_time"},
 	{name: "Dovecot", marks: "rip lip", roles: "source=rip,source-port=rport,target=lip,target-port=lport"},
 	{name: "SiLK", marks: "sIP dIP", roles: "source=sIP,source-port=sPort,target=dIP,target-port=dPort"},
 	// src_ip and dest_ip are those of the packet, which may be the victim's answer.
@@ -114,9 +119,9 @@ var namedFormats = []namedFormat{
 	{name: "Zscaler", marks: "ClientIP serverip urlcategory", roles: "source=clientpublicIP|ClientIP,target=serverip,time=datetime"},
 	{name: "Caddy", marks: "request.remote_ip request.method",
 		roles:  "source=request.remote_ip,source-port=request.remote_port,time=ts",
-		unless: addressesDiffer("request.remote_ip", "request.client_ip"), likely: "source=request.client_ip"},
+		unless: addressesDiffer("request.remote_ip", "request.client_ip"), likely: "source=request.client_ip", byAddresses: true},
 	{name: "Traefik", marks: "ClientHost RequestMethod", roles: "source=ClientHost,source-port=ClientPort,time=StartUTC|time",
-		unless: addressesDiffer("ClientHost", "ClientAddr"), likely: "source=ClientHost"},
+		unless: addressesDiffer("ClientHost", "ClientAddr"), likely: "source=ClientHost", byAddresses: true},
 	{name: "Cloudflare", marks: "ClientIP RayID", roles: "source=ClientIP,source-port=ClientSrcPort,time=EdgeStartTimestamp|Datetime"},
 	{name: "AWS WAF", marks: "httpRequest.clientIp webaclId", roles: "source=httpRequest.clientIp,time=timestamp"},
 	{name: "Cowrie", marks: "src_ip eventid session sensor", roles: "source=src_ip,time=timestamp"},
@@ -168,11 +173,19 @@ type lineFormat struct {
 	// pattern has a group for each role. The group "packet" holds words about the packet's kind.
 	// The rest is not read, since a client may have written it, but addresses in "aside" are named.
 	// The group "connection" has the number that joins the start of one with its end.
-	pattern   lazy.Pattern
-	eitherWay bool
+	pattern    lazy.Pattern
+	eitherWay  bool
+	inUTC      bool // its times name no zone, and are defined to be in UTC
+	mayForward bool // a forwarded address may follow the source
 }
 
+const forwardedRequest = "forwarded request"
+
 const (
+	// These formats always write a port, and put no brackets around IPv6.
+	sourceAndPort = `(?:{source}:(?P<source_port>\d+)|{source})`
+	targetAndPort = `(?:{target}:(?P<target_port>\d+)|{target}|-)`
+
 	filterlog = `\b\d*,\d*,[^,\s]*,\w*,[\w.-]+,[\w-]+,\w+,(?:in|out),(?:4,(?:[^,]*,){6}{protocol},[^,]*|6,(?:[^,]*,){4}{protocol}),` +
 		`\d+,{source},{target}`
 	paloAlto = `,[^,]*,[^,]*,(?P<time>[^,]+),{source},{target},{nat_source}?,{nat_target}?,(?:{cell},){11}\d+,\d+,` +
@@ -186,8 +199,8 @@ const (
 // address in it, because that text may imitate anything.
 var lineFormats = []lineFormat{
 	// Only a person knows whether the first address is a proxy, or the client has made up the last.
-	{name: "forwarded request", sign: `" "`, pattern: groups(`(?:^|[ :]){source} - [^"]+ \[(?P<time>[^\]]+)\] ".*" "{source}(?:,(?P<aside>[^"]*))?"`)},
-	{name: "access log", sign: `] "`, pattern: groups(`(?:^|[ :]){source} [\pL-]+ [^"]+ \[(?P<time>\d\d/\w+/\d{4}:[^\]]+)\] "`)},
+	{name: forwardedRequest, mayForward: true, sign: `" "`, pattern: groups(`(?:^|[ :]){source} - [^"]+ \[(?P<time>[^\]]+)\] ".*" "{source}(?:,(?P<aside>[^"]*))?"`)},
+	{name: "access log", mayForward: true, sign: `] "`, pattern: groups(`(?:^|[ :]){source} [\pL-]+ [^"]+ \[(?P<time>\d\d/\w+/\d{4}:[^\]]+)\] "`)},
 	{name: "nginx's errors", sign: ", client: ", pattern: groups(`\[\w+\] \d+#\d+: (?P<aside>(?:[^"]|"[^"]*")*?), client: {source}(?:,|$)`)},
 	{name: "Apache's errors", sign: "[client ", pattern: groups(`\[client {source}\] `)},
 	{name: "sshd's farewell", sign: "Received disconnect", pattern: groups(`Received disconnect from ` + sshClient + `:`)},
@@ -199,13 +212,15 @@ var lineFormats = []lineFormat{
 	{name: "sshd's start", sign: "Server listening", pattern: groups(`Server listening on \S+ port \d+\.$`)},
 	{name: "postscreen", sign: "PREGREET ", pattern: groups(`PREGREET \d+ after \S+ from {source}: `)},
 	{name: "Exim", sign: " authenticator failed", pattern: groups(`authenticator failed for (?:\S+ )?(?:\(\S*\) )?{source}: 535 `)},
-	{name: "AWS load balancer", sign: " app/", pattern: groups(`^\w+ (?P<time>\S+Z) app/\S+ {source} (?:{target}|-) `)},
-	{name: "AWS load balancer's classic log", sign: "Z ", pattern: groups(`^(?P<time>\S+Z) [\w-]+ {source} (?:{target}|-) -?[\d.]+ -?[\d.]+ -?[\d.]+ `)},
-	{name: "AWS CloudFront", sign: "\t", pattern: groups(`^(?P<time>\d{4}-\d\d-\d\d\t[\d:]+)\t[A-Z]{3}[\w-]+\t\d+\t{source}\t[A-Z]+\t` +
+	{name: "AWS load balancer", sign: " app/", pattern: groups(`^\w+ (?P<time>\S+Z) app/\S+ ` + sourceAndPort + ` ` + targetAndPort + ` `)},
+	{name: "AWS load balancer's classic log", sign: "Z ", pattern: groups(`^(?P<time>\S+Z) [\w-]+ ` + sourceAndPort + ` ` + targetAndPort +
+		` -?[\d.]+ -?[\d.]+ -?[\d.]+ `)},
+	{name: "AWS CloudFront", inUTC: true, mayForward: true, sign: "\t", pattern: groups(`^(?P<time>\d{4}-\d\d-\d\d\t[\d:]+)\t[A-Z]{3}[\w-]+\t\d+\t{source}\t[A-Z]+\t` +
 		`(?:(?:[^\t]*\t){20}(?P<source_port>\d+)\t)?`)},
 	{name: "Squid", sign: "/", pattern: groups(`\b(?P<time>\d{10}\.\d{3}) +\d+ {source} [A-Z_]+/\d{3} \d+ \S+ \S+ \S+ ` +
 		`(?:(?:HIER_DIRECT|DIRECT|ORIGINAL_DST)/{target} |[A-Z_]+/(?P<aside>\S+))`)},
-	{name: "HAProxy", sign: "] ", pattern: groups(`(?:^| ){source} \[(?P<time>\d\d/\w+/\d{4}:[\d:.]+)\] [\w.~-]+(?:/\S+:| \S+/\S+) `)},
+	{name: "HAProxy", mayForward: true, sign: "] ", pattern: groups(`(?:^| )` + sourceAndPort +
+		` \[(?P<time>\d\d/\w+/\d{4}:[\d:.]+)\] [\w.~-]+(?:/\S+:| \S+/\S+) `)},
 	{name: "Cisco Umbrella", sign: `ed","`, pattern: groups(`^"(?P<time>\d{4}-[^"]+)",{cell},{cell},"(?P<aside>[^"]*)","{source}","(?:Allowed|Blocked)",`)},
 	{name: "OpenVPN", sign: " TLS", pattern: groups(`(?:^|[ /]){source} TLS(?: Error| Auth Error|): `)},
 	{name: "ASA's VPN login", sign: "user IP = ", pattern: groups(`AAA user \w+ Rejected : (?P<aside>.*) user IP = {source}`)},

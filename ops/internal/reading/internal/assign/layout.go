@@ -107,14 +107,19 @@ func (s *Stream) recordBy(l *layout, line string) *Record {
 }
 
 // learn keeps the layout of a line that has given one record, if that serves other lines too.
-func (s *Stream) learn(r *Record, line string) {
-	if len(line) > maxLayoutLine || !s.skeleton.Read(line, r.formatted && hidesQuotations(line)) {
+func (s *Stream) learn(r *Record, line string, shape split.Shape) {
+	isJSON := shape == split.Tree && strings.HasSuffix(line, "}")
+	withoutQuotations := r.formatted && hidesQuotations(line)
+	if isJSON {
+		withoutQuotations = s.splitter.WithoutClientText
+	}
+	if len(line) > maxLayoutLine || !s.skeleton.Read(line, withoutQuotations) {
 		return
 	}
 	var l *layout
 	switch {
 	case r.Unassigned && r.fields != nil:
-		if n, _ := formatOf(r.fields); n >= 0 {
+		if n, _ := formatOf(r.fields); n >= 0 && !(namedFormats[n].byAddresses && isDoubted(r.fields)) {
 			return // Only a value makes a known format uncertain.
 		}
 		l = &layout{record: *r}
@@ -137,7 +142,7 @@ func (s *Stream) learn(r *Record, line string) {
 // a step after fill or beside it.
 func (f *filling) dependsOnValues(inText field.Packet) bool {
 	r, v := f.record, &f.fields
-	if n, _ := formatOf(v); n >= 0 && namedFormats[n].unless != nil {
+	if n, _ := formatOf(v); n >= 0 && namedFormats[n].unless != nil && !namedFormats[n].byAddresses {
 		return true
 	}
 	if i := v.First(field.First); i >= 0 && scan.HasAnyWord(field.IngestionWords, field.WordsOfName(v.Fields[i].Name)) {

@@ -30,7 +30,7 @@ func (d *reader) readLine(line string) *values.Problem {
 	if pairs != nil && (v == nil || !strings.HasPrefix(pairs.Around, v.Around)) {
 		return d.readFields(pairs)
 	} else if d.isOverruled(line) {
-		if done, wrong := d.readMapped(split.Positions(line), d.line); done {
+		if done, wrong := d.readMapped(d.numbered(line), d.line); done {
 			return wrong
 		}
 	}
@@ -39,7 +39,7 @@ func (d *reader) readLine(line string) *values.Problem {
 	}
 	r, wrong := parseLine(line, d.Names)
 	if len(d.mappings) > 0 && (wrong != nil || r.Wordy || len(r.Plain) > 0 || r.Unassigned) {
-		if done, wrong := d.readMapped(split.Positions(line), d.line); done {
+		if done, wrong := d.readMapped(d.numbered(line), d.line); done {
 			return wrong
 		}
 	}

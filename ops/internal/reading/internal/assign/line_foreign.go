@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/scan"
+	"example.org/hotline/ops/internal/reading/internal/split"
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
@@ -15,7 +16,6 @@ import (
 // Patterns with \x00 are for text in which fillers stand for the addresses.
 
 var (
-	quotation = lazy.Regexp(`"(?:[^"\\]|\\.)*(?:"|\\?$)`)
 	// syslogTag matches the program's name that follows the host in a line of syslog.
 	syslogTag = lazy.Regexp(`^ +(?:: )?[%A-Za-z][\w.,/()-]*(?:\[\d+\])?: `)
 	// path matches the target of a request, the path of a URL, and a path that stands alone.
@@ -48,7 +48,7 @@ func (r *lineRecord) withoutQuotations(line string) string {
 	const longestName = 64
 	var left strings.Builder
 	done := 0
-	for _, m := range quotation().FindAllStringIndex(line, -1) {
+	for _, m := range split.Quotation().FindAllStringIndex(line, -1) {
 		before, text := line[max(done, m[0]-longestName):m[0]], strings.Trim(line[m[0]:m[1]], `"`)
 		name := strings.TrimRight(line[max(0, m[0]-longestName):m[0]], " \t:=\"")
 		name = name[strings.LastIndexAny(name, " \t,;|([{\"")+1:]

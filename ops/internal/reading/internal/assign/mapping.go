@@ -155,6 +155,9 @@ func (m *mapping) hasPositions() bool {
 // layoutOf names the records that one answer of a person serves: those with their addresses in the
 // same fields. A position has a meaning only with the word before it.
 func layoutOf(v *split.Record) string {
+	if v.IsLog {
+		return logLayoutOf(v, false)
+	}
 	var keys []string
 	for i, m := range v.Fields {
 		if !m.Whole {
@@ -201,7 +204,7 @@ func (d *reader) readMapping(text string) *values.Problem {
 func (d *reader) mappingFor(v *split.Record) *mapping {
 	layout := layoutOf(v)
 	for _, m := range slices.Backward(d.mappings) {
-		if m.layout == layout {
+		if v.IsLog && m.serves(v) || !v.IsLog && m.layout == layout {
 			return m
 		}
 	}
@@ -223,7 +226,7 @@ func (d *reader) mappingFor(v *split.Record) *mapping {
 
 // isOverruled reports whether a person's mapping goes before the format or the words of a line.
 func (d *reader) isOverruled(line string) bool {
-	if d.MappingsFirst || !slices.ContainsFunc(d.mappings, func(m *mapping) bool { return m.chosen }) {
+	if d.MappingsFirst || d.hasLogLayouts || !slices.ContainsFunc(d.mappings, func(m *mapping) bool { return m.chosen }) {
 		return d.MappingsFirst
 	}
 	layout := layoutOf(withParts(split.Positions(line), d.Names))
@@ -232,17 +235,29 @@ func (d *reader) isOverruled(line string) bool {
 
 // withParts returns the fields, and the parts of each text in them that holds an address.
 func withParts(v *split.Record, names field.Names) *split.Record {
+	all := withHeaderTime(v)
+	all.Add(v.Fields...)
+	for _, m := range append(slices.Clip(v.Fields), split.NewField("text", v.Around, field.Other)) {
+		if m.HasAddress() && (!m.Whole || len(m.Found) > 1 || m.Key == "text") {
+			all.Add(partsOf(cmp.Or(split.Pairs(m.Value, names), split.Positions(m.Value)), m.Name+".")...)
+		}
+	}
+	return all
+}
+
+// withHeaderTime returns a record like v, whose only field is the result of rivalTime, if any.
+func withHeaderTime(v *split.Record) *split.Record {
 	all := &split.Record{Text: v.Text, Around: v.Around, Table: v.Table, Words: v.Words, Extras: v.Extras}
 	if rival := rivalTime(v); rival != "" {
 		all.Add(split.NewField(headerTime, rival, field.First))
 	}
-	all.Add(v.Fields...)
-	for _, m := range append(slices.Clip(v.Fields), split.NewField("text", v.Around, field.Other)) {
-		if m.HasAddress() && (!m.Whole || len(m.Found) > 1 || m.Key == "text") {
-			for _, part := range cmp.Or(split.Pairs(m.Value, names), split.Positions(m.Value)).Fields {
-				all.Add(split.NewField(m.Name+"."+part.Name, part.Value, part.Kind))
-			}
-		}
-	}
 	return all
+}
+
+// partsOf returns the fields of a text, with a prefix before their names.
+func partsOf(text *split.Record, prefix string) (parts []split.Field) {
+	for _, m := range text.Fields {
+		parts = append(parts, split.NewField(prefix+m.Name, m.Value, m.Kind))
+	}
+	return parts
 }

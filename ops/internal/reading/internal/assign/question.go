@@ -63,9 +63,9 @@ const maxOffered = 40
 func (d *Document) Ask(r *Record, t Territory) *Question {
 	v := r.fields
 	if v == nil {
-		v = split.Positions(r.Text)
+		v = d.numbered(r.Text)
 	}
-	q := newQuestion(withParts(v, d.Names))
+	q := newQuestion(d.offered(v))
 	q.Line, q.record = r.Line, r
 	n, within := formatOf(v)
 	if f := doubtedFormat(v, n, within); f != nil {
@@ -100,6 +100,8 @@ func newQuestion(v *split.Record) *Question {
 		case m.Whole:
 			if x.holds = field.Address; len(m.Found) == 1 && !m.Found[0].Broken && !m.Found[0].IsNetwork() {
 				x.end = m.Found[0].End
+			} else if last := m.Found[len(m.Found)-1]; v.IsLog && !last.Broken && !last.IsNetwork() {
+				x.end = last.End // of a chain of proxies
 			}
 		case values.IsProtocol(m.Value), m.Kind == field.Protocol && field.IsIPProtocol(m.Value) && !isPort:
 			x.holds = field.Protocol
@@ -316,7 +318,11 @@ func (q *Question) Answer(a Assignment) string {
 			pairs = append(pairs, furtherPrefix+string(end)+"="+names)
 		}
 	}
-	return correction.MapPrefix + strings.Join(append(pairs, "layout="+q.Layout), ",")
+	layout := q.Layout
+	if q.all.IsLog && strings.Contains(a["source"]+a["target"], partMark) {
+		layout = logLayoutOf(q.all, true)
+	}
+	return correction.MapPrefix + strings.Join(append(pairs, "layout="+layout), ",")
 }
 
 // Answers returns the likely answer. If the roles are open, it returns both ways of reading the
@@ -391,17 +397,21 @@ func (q *Question) Readings() (list []Reading) {
 		}
 		return x
 	}
+	isRequest := q.all.IsLog && strings.Contains(q.all.Text, " HTTP/") // Its other address is mostly a proxy's.
 	var target Field
 	if !q.record.formatted { // The doubt about a known format is only who the client is.
 		target = named("target")
 		add(named("source"), target)
-		if len(addresses) > 1 && !q.IsLikely() {
+		if len(addresses) > 1 && !q.IsLikely() && !isRequest {
 			add(addresses[0], addresses[1])
 			add(addresses[1], addresses[0])
 		}
 	}
 	for _, x := range addresses {
 		add(x, target)
+	}
+	if q.all.IsLog {
+		add(named("source"), Field{})
 	}
 	return list
 }

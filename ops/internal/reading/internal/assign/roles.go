@@ -33,8 +33,14 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 		namedMappings()[n].apply(roles, within)
 		d.leaveOutNetworks(roles)
 		r.Packet.Alert = namedFormats[n].eitherWay
+		if i := roles.First(field.First); i >= 0 && namedFormats[n].utcField != "" {
+			r.InUTC = roles.Fields[i].Name == namedFormats[n].utcField
+		}
 	} else {
 		keepNear(roles, roles.First(field.Source), roles.First(field.Target))
+	}
+	if d.hasLogLayouts || d.isStream() && n >= 0 {
+		markForwarded(roles)
 	}
 	r.readAlert(v, within)
 	certain, wrong := d.fill(r, roles)
@@ -93,7 +99,7 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 		return false, nil
 	}
 	r := &Record{Named: true, fields: v, Line: line, ownText: v.OwnText, formatted: v.OwnText != ""}
-	v = withParts(v, d.Names)
+	v = d.offered(v)
 	m := d.mappingFor(v)
 	if m == nil {
 		return false, nil
@@ -101,6 +107,11 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 	d.readSensorFormat(new(Record), v) // for its status
 	m.apply(v, "")
 	d.Assigned = r
+	r.formatted = r.formatted && !m.hasParts() // Otherwise quoted text is a part of the layout.
+	r.SourceIsChain = isLogLayout(m.layout) || slices.ContainsFunc(m.keys[field.Source], field.NamesForwarded)
+	if i := m.find(v, "", field.Target); v.IsLog && i >= 0 && !v.Fields[i].Whole {
+		v.Fields[i].Kind = field.Other // Other lines have a name there.
+	}
 	for _, x := range v.Fields {
 		if x.Kind.IsAddress() && !x.Whole || x.Kind == field.First && m.keys[field.First] != nil && !values.IsTime(x.Value) {
 			return true, values.NewProblem(values.Unreadable, x.Name+"="+x.Value)
@@ -123,7 +134,7 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 			r.takeLoosePort(v)
 		}
 		if v.Words { // as for a line that needs no mapping
-			_, rest, _ := values.FindStamps(v.Text)
+			_, rest, _ := values.FindStamps(cmp.Or(v.OwnText, v.Text))
 			r.Zone = values.ZoneOfLine(rest, r.First.HasClock)
 		}
 		d.add(r, v.Text)
@@ -181,7 +192,10 @@ func (d *reader) isKnownFormat(line string) bool {
 // readFormatted adds the record of a line in one of lineFormats.
 func (d *reader) readFormatted(v *split.Record, f *lineFormat) *values.Problem {
 	r := &Record{ownText: cmp.Or(v.Get("packet"), "-"), formatted: true, Connection: v.Get("connection")}
-	r.Packet.Alert = f.eitherWay
+	r.Packet.Alert, r.InUTC = f.eitherWay, f.inUTC
+	if f.mayForward && (d.hasLogLayouts || d.isStream() && f.name != forwardedRequest) {
+		addForwarded(v)
+	}
 	if certain, wrong := d.fill(r, v); wrong != nil {
 		return wrong
 	} else if !certain {
@@ -226,7 +240,7 @@ func keepNear(v *split.Record, ends ...int) {
 // were of no use. certain is false if two of them contradict each other.
 func (d *reader) fill(r *Record, v *split.Record) (certain bool, wrong *values.Problem) {
 	d.readZoneInFields(v)
-	if d.filled != nil {
+	if d.isStream() {
 		*d.filled = filling{r, r.Facts, split.Record{Fields: slices.Clone(v.Fields), Around: v.Around, Table: v.Table}}
 	}
 	return d.setValues(r, v)

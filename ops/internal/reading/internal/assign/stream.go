@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/correction"
 	"example.org/hotline/ops/internal/reading/internal/split"
 	"example.org/hotline/ops/internal/reading/internal/values"
@@ -41,7 +42,20 @@ func NewStream(corrections []string) (*Stream, *values.Problem) {
 		return nil, wrong
 	}
 	d.Corrections, d.filled = set, new(filling)
-	return &Stream{reader: d, layouts: map[string]*layout{}}, nil
+	d.hasLogLayouts, d.splitter.WithoutClientText = true, true
+	s := &Stream{reader: d, layouts: map[string]*layout{}}
+	for _, m := range d.mappings {
+		s.ExpectLayout(m.layout)
+	}
+	return s, nil
+}
+
+// ExpectLayout makes the stream number the fields as it did when it named a layout. Call it before
+// Read, for each layout that an answer names. A mapping without one is as for a pasted text.
+func (s *Stream) ExpectLayout(layout string) {
+	if !isLogLayout(layout) {
+		s.hasLogLayouts, s.splitter.WithoutClientText = false, false
+	}
 }
 
 // Read reads the parts that begin in the first n lines, and returns how many lines they have. The
@@ -81,6 +95,9 @@ func (s *Stream) forgetBatch() {
 	}
 }
 
+// logDirective matches the lines above the header of a log of IIS, CloudFront or Windows' firewall.
+var logDirective = lazy.Regexp(`^#(?:Version|Software|Date|Start-Date|End-Date|Remark|Time Format): `)
+
 // readPart reads the part at index i, and returns the index after it.
 func (s *Stream) readPart(i int) (next int) {
 	const ahead = 64 // lines at which the splitter looks, except in JSON and XML
@@ -94,13 +111,16 @@ func (s *Stream) readPart(i int) (next int) {
 	if p.Shape == split.Correction || p.Shape == split.MailHeader {
 		p.Shape = split.Aside
 	}
+	if p.Shape == split.Prose && logDirective().MatchString(p.Text) {
+		defer func(skipped []int) { s.Skipped = skipped }(s.Skipped) // It is a header, and not unread.
+	}
 	before, inForm := len(s.Records), s.form.record != nil
 	wrong := s.read(p)
 	s.noteProblem(wrong)
 	if p.Shape == split.Header {
 		clear(s.layouts) // The same cells may now mean other things.
 	} else if wrong == nil && !inForm && p.Line == p.Last && len(s.Records) == before+1 && len(p.Records) < 2 {
-		s.learn(s.Records[before], s.Lines[i])
+		s.learn(s.Records[before], s.Lines[i], p.Shape)
 	}
 	return next
 }

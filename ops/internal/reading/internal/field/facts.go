@@ -24,6 +24,8 @@ type Facts struct {
 	PortAfterSource              bool       // port is written where the source's own would be
 	lastEnd                      Kind       // the role of the address that was set last
 	NATSource, NATTarget         values.End // what fields such as transip= say
+	// Forwarded has the public addresses that proxies have passed on, in their order.
+	Forwarded []values.End
 
 	Protocol string
 	Count    uint64
@@ -158,6 +160,13 @@ func (r *Facts) Set(f Kind, value string, marks *values.Marks) (used bool, wrong
 		}
 		if r.Count, used = values.ParseWholeNumber(value, 53); !used {
 			return false, values.NewProblem(values.Unreadable, value)
+		}
+	case f == Forwarded:
+		found, _ := values.FindAddresses(value)
+		for _, m := range found {
+			if !m.Broken && ipscope.IsPublic(m.Addr) {
+				r.Forwarded = append(r.Forwarded, m.End)
+			}
 		}
 	case f >= NATSource:
 		return r.setTranslated(f, value), nil

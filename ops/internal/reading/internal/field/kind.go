@@ -30,7 +30,8 @@ const (
 	Label
 	Status
 	Direction
-	Flags // TCP's flags, or others
+	Forwarded // what a proxy says about its client; only package assign gives this kind
+	Flags     // TCP's flags, or others
 	TCPFlags
 	ICMPType
 	History // Zeek's letters for the packets of a connection

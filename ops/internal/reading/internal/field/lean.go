@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
@@ -75,6 +76,12 @@ func LeanOf(name string) Lean {
 	}
 	return Neutral
 }
+
+var forwardedName = lazy.Regexp(`forwarded(?:for|ip)?$|xff|(?:connecting|real|trueclient|xclient|clusterclient|original)ip$`)
+
+// NamesForwarded reports whether the key of a field names a header in which a proxy passes on the
+// address of its client, such as X-Forwarded-For or CF-Connecting-IP.
+func NamesForwarded(key string) bool { return forwardedName().MatchString(key) }
 
 const (
 	// IngestionWords name the time at which a collector got a record.

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"net/netip"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -25,10 +24,7 @@ const (
 
 // Stream is [Rows] for a log that comes in batches. It never pairs an answer with its request,
 // which may be in another batch. Each packet that may be an answer is in doubt instead.
-type Stream struct {
-	judge
-	sides map[netip.Addr]bool // a territory may have many networks, and a row asks several times
-}
+type Stream struct{ judge }
 
 // maxOpened limits the connections that a stream remembers. If it forgets one, that one's later
 // packets may be taken for answers, and a person is asked.
@@ -36,18 +32,7 @@ const maxOpened = 1 << 14
 
 // NewStream returns a judge for the batches of one log.
 func NewStream(c Context) *Stream {
-	s := &Stream{judge: judge{Context: c, opened: map[hotline.TrafficRow]bool{}}, sides: map[netip.Addr]bool{}}
-	if c.IsSource != nil {
-		s.IsSource = func(addr netip.Addr) bool {
-			is, known := s.sides[addr]
-			if !known {
-				is = c.IsSource(addr)
-				s.sides[addr] = is
-			}
-			return is
-		}
-	}
-	return s
+	return &Stream{judge{Context: c, opened: map[hotline.TrafficRow]bool{}}}
 }
 
 // Begin takes the next batch, and returns the records that [Stream.RowsOf] is to judge in their
@@ -57,7 +42,6 @@ func (s *Stream) Begin(doc *assign.Document) (records []*assign.Record, skipped 
 	s.order |= doc.Corrections.Order
 	s.daysLater = map[*assign.Record]int{s.lastClock: s.daysLater[s.lastClock]}
 	s.years, s.zoned = nil, nil
-	clear(s.sides)
 	if len(s.opened) > maxOpened {
 		clear(s.opened)
 	}

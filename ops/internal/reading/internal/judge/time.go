@@ -111,6 +111,9 @@ func (j *judge) latest() time.Time {
 func (j *judge) setTimes(row *Row, r *assign.Record) (open, wrong *values.Problem) {
 	first, last, from := j.stampsOf(r)
 	around := j.zoneAround(r.Line)
+	if r.InUTC && around.Text == "" {
+		around = values.Zone{Text: "UTC", At: time.UTC}
+	}
 	unread := j.unreadTime(r, first, around)
 	start, guessed, open := first.Resolve(j.order, around, j.latest())
 	if unread == nil && from != nil && !j.doc.Corrections.Times[from.String()] && !from.Day.Unread &&

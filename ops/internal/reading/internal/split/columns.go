@@ -74,6 +74,12 @@ func (s *Splitter) readHeader(line string, next []string) *Head {
 		t.fields = append(t.fields, s.Names.Kind(header))
 	}
 	t.assignPorts()
+	column := func(key string) int {
+		return slices.IndexFunc(t.Headers, func(h string) bool { return KeyOf(h) == key })
+	}
+	if i := column("fl"); i >= 0 && column("ts") >= 0 { // nfdump's sums of flows
+		t.fields[i] = field.Count
+	}
 	if s.table = t; len(t.Headers) == 1 {
 		s.table = nil
 	}

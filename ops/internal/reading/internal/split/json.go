@@ -189,6 +189,9 @@ func (s *Splitter) inherit(shared []Field, records [][]Field) [][]Field {
 // jsonMember returns a field with the meaning of the last names in its path.
 func (s *Splitter) jsonMember(path, value string) Field {
 	const mostNames = 3 // as in source.nat.ip
+	if s.WithoutClientText && isClientMember(path, value) {
+		value = ""
+	}
 	m := NewField(path, value, field.Other)
 	for n, end := 0, len(path); n < mostNames && end > 0; n++ {
 		end = strings.LastIndexByte(path[:end], '.')

@@ -72,7 +72,7 @@ func NewLines(from io.Reader) (*Lines, error) {
 		if err != nil {
 			return nil, l.explain(err)
 		}
-		start = l.buffer(&limited{from: unpacked})
+		start = l.buffer(&limited{from: GzipMembers(unpacked, l.text)})
 	}
 	const tarMarkAt = 257
 	for _, mark := range binaryStarts {
@@ -88,6 +88,41 @@ func NewLines(from io.Reader) (*Lines, error) {
 		l.end = '\r'
 	}
 	return l, nil
+}
+
+// GzipMembers reads all members of a gzip file, of which z has begun the first in packed. Like
+// gunzip, it ignores zeros after them, with which tapes and some downloads fill a block, and the
+// line break that some servers add.
+func GzipMembers(z *gzip.Reader, packed *bufio.Reader) io.Reader {
+	z.Multistream(false)
+	return gzipMembers{z, packed}
+}
+
+type gzipMembers struct {
+	z      *gzip.Reader
+	packed *bufio.Reader
+}
+
+func (g gzipMembers) Read(p []byte) (int, error) {
+	n, err := g.z.Read(p)
+	for n == 0 && errors.Is(err, io.EOF) {
+		var next byte
+		for err = nil; err == nil && (next == 0 || next == '\r' || next == '\n'); {
+			next, err = g.packed.ReadByte()
+		}
+		if err != nil {
+			return 0, err
+		}
+		if err = errors.Join(g.packed.UnreadByte(), g.z.Reset(g.packed)); err != nil {
+			return 0, err
+		}
+		g.z.Multistream(false)
+		n, err = g.z.Read(p)
+	}
+	if n > 0 && errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return n, err
 }
 
 // buffer makes a reader the source of the lines, and returns its first bytes.

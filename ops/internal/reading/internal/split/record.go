@@ -34,7 +34,9 @@ type Record struct {
 	Around string // the text outside the fields, such as a header of syslog
 	Table  bool   // a person may have named the fields
 	Words  bool   // the fields are the words of a line
-	// OwnText is set for the fields of a known format of lines. It is what no client has written.
+	IsLog  bool   // a person's answer about it is for a whole log
+	// OwnText is set for the fields of a known format of lines, and for [Columns]. It is what no
+	// client has written.
 	OwnText string
 	// HasSiblings is set for one of several objects within another, which may be the ends of one
 	// connection.

@@ -31,11 +31,13 @@ const (
 )
 
 // Read takes the skeleton of a line, and reports whether it has one. With withoutQuotations, quoted
-// text is a value too, unless it may begin with an address.
+// text is a value too, unless it may begin or end with an address. In JSON, only a client's text is.
 func (s *Skeleton) Read(line string, withoutQuotations bool) bool {
 	const longNumber, mostAddresses = 10, 32
 	*s = Skeleton{Key: s.Key[:0], line: line, values: s.values[:0], addresses: s.addresses[:0]}
 	quoted, done := false, 0
+	isJSON := strings.HasSuffix(line, "}") && strings.Contains(line, `{"`)
+	member, endOfText := "", -1 // in JSON: the latest name, and where the latest string closes
 	take := func(from, to int, marks ...byte) {
 		s.Key = append(append(s.Key, line[done:from]...), marks...)
 		s.values, done = append(s.values, span{from, to}), to
@@ -62,9 +64,23 @@ func (s *Skeleton) Read(line string, withoutQuotations bool) bool {
 			} else {
 				take(i, end, longNumberMark, byte(end-i))
 			}
+		case c == '}' && i > endOfText:
+			member = ""
+		case c == '"' && withoutQuotations && isJSON:
+			if i <= endOfText {
+				continue
+			}
+			endOfText = max(endOfValue(line, i)-1, i+1)
+			text := line[i+1 : endOfText]
+			if strings.HasPrefix(strings.TrimLeft(line[endOfText+1:], " "), ":") {
+				member = text
+			} else if isClientMember(member, text) {
+				take(i+1, endOfText, quotationMark)
+				s.HasQuotations = true
+			}
 		case c == '"' && withoutQuotations:
 			quoted = !quoted
-			if n := strings.IndexByte(line[i+1:], '"'); quoted && n > 1 && !mayBeginAddress(line[i+1:]) {
+			if n := strings.IndexByte(line[i+1:], '"'); quoted && n > 1 && !mayHoldAddress(line[i+1:i+1+n]) {
 				take(i+1, i+1+n, quotationMark)
 				s.HasQuotations = true
 			}
@@ -113,6 +129,9 @@ func familyOf(addr netip.Addr) byte {
 	}
 	return byte(addr.BitLen())
 }
+
+// mayHoldAddress reports whether a quoted text may be an address, or a chain of them.
+func mayHoldAddress(text string) bool { return mayBeginAddress(text) || Chain(text) != "" }
 
 // mayBeginAddress is true for "198.51.100.7", "[::1]" and "fe80::1", and false for "DELETE /".
 func mayBeginAddress(text string) bool {

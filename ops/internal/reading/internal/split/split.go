@@ -69,6 +69,8 @@ type Splitter struct {
 	Names field.Names // not nil
 	// WithoutXML makes free lines of XML, which is how release 0.5 numbered its words.
 	WithoutXML bool
+	// WithoutClientText empties the members of JSON that a [Skeleton] leaves out.
+	WithoutClientText bool
 
 	table    *pastedTable
 	inWhois  bool // the line belongs to the answer of a registry

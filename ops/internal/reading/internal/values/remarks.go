@@ -19,6 +19,9 @@ type Remarks struct {
 	// Places has each zone that was given as a place, with the offset that this machine's rules
 	// gave it. A state can change its clocks at short notice, so the rules may be out of date.
 	Places []string
+	// HourTwice has those of the places in which a time may also mean the hour before or after,
+	// because the clocks were put back.
+	HourTwice []string
 
 	expected map[netip.Addr]bool
 }
@@ -34,14 +37,31 @@ func (r Remarks) After(before Remarks) Remarks {
 	}
 	before.Add(r.Marks)
 	return Remarks{before.Marks, join(before.Fields, r.Fields), join(before.Unused, r.Unused),
-		slices.Concat(before.Skipped, r.Skipped), join(before.Attached, r.Attached), join(before.Places, r.Places), r.expected}
+		slices.Concat(before.Skipped, r.Skipped), join(before.Attached, r.Attached), join(before.Places, r.Places),
+		join(before.HourTwice, r.HourTwice), r.expected}
 }
 
 // NotePlace notes the zone of a time, if that is a place and no fixed offset.
 func (r *Remarks) NotePlace(t time.Time) {
 	if place := t.Location().String(); strings.Contains(place, "/") && !strings.HasPrefix(place, "Etc/") {
 		AddName(&r.Places, place+" "+t.Format("-07:00"))
+		if isRepeated(t) {
+			AddName(&r.HourTwice, place+" "+t.Format("2006-01-02 15:00 -07:00"))
+		}
 	}
+}
+
+// isRepeated reports whether the clocks of a place show the same at another moment too.
+func isRepeated(t time.Time) bool {
+	_, offset := t.Zone()
+	for _, near := range []time.Duration{-2 * time.Hour, 2 * time.Hour} {
+		_, other := t.Add(near).Zone()
+		_, then := t.Add(time.Duration(offset-other) * time.Second).Zone()
+		if other != offset && then == other {
+			return true
+		}
+	}
+	return false
 }
 
 // Skip notes a line that gave no row.

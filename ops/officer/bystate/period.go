@@ -1,0 +1,113 @@
+package bystate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// This file helps the officer to choose the period of a log.
+
+// End is one end of a period. The zero End leaves it open.
+type End struct {
+	Time hotline.Time
+	// IsClock is set if Time is only a time of day. The log then gives the day.
+	IsClock bool
+}
+
+// HasPeriod reports whether an end of the period is chosen.
+func (r *Reading) HasPeriod() bool { return r.From != End{} || r.To != End{} }
+
+// ParseClock parses a time of day without a date, such as 18:04.
+func ParseClock(text string) (_ End, ok bool) {
+	t, _, err := strict.Time("2000-01-01 " + strings.TrimSpace(text))
+	return End{Time: hotline.Time(t.UnixMilli()) % flood.Day, IsClock: true}, err == nil
+}
+
+// within returns an end with its day: the latest that the log covers, or else the nearest. The
+// result is not before notBefore.
+func (e End) within(l *flood.Log, notBefore hotline.Time) End {
+	if !e.IsClock {
+		return e
+	}
+	t := l.Last - (l.Last-e.Time)%flood.Day
+	if nextIsNearer := t+flood.Day-l.Last < l.First-t; nextIsNearer || t < notBefore {
+		t += flood.Day
+	}
+	return End{Time: t}
+}
+
+// Picture shows the events of a log over time.
+type Picture struct {
+	Caption string
+	Bars    []Bar
+	Most    uint64 // the highest count of a bar
+}
+
+// Bar is a slot of time in a picture.
+type Bar struct {
+	Count    uint64
+	Clock    string // when it begins, in UTC
+	IsTick   bool   // that is a round time, with which the axis can be labelled
+	InPeriod bool   // the officer has chosen a period, which includes some of the slot
+}
+
+// maxTicks is how many labels fit the axis of a picture on a narrow screen.
+const maxTicks = 6
+
+// Picture returns a picture with at most most bars, or nil if no line counts yet. It shows the
+// period and as much again on each side, so a shorter period gives a finer picture.
+func (l *Log) Picture(f *view.Formatter, most int) *Picture {
+	if l.First == 0 {
+		return nil
+	}
+	from, to := max(l.reading.From.Time, l.First), min(cmp.Or(l.reading.To.Time, l.Last), l.Last)
+	first, last := l.First, l.Last
+	if margin := to - from; margin > 0 {
+		first, last = max(first, from-margin), min(last, to+margin)
+	}
+	c := l.Course(first, last, most)
+	tick := c.Step
+	for last/tick-c.From/tick >= maxTicks {
+		tick = flood.StepAfter(tick)
+	}
+	layout := "15:04"
+	switch {
+	case c.Step < hotline.Time(time.Minute.Milliseconds()):
+		layout = time.TimeOnly
+	case last-first > flood.Day:
+		layout = "01-02 15:04"
+	}
+	p := &Picture{Most: slices.Max(c.Counts)}
+	hasPeriod := l.reading.HasPeriod() && from <= to
+	for i, count := range c.Counts {
+		at := c.From + hotline.Time(i)*c.Step
+		p.Bars = append(p.Bars, Bar{Count: count, Clock: time.UnixMilli(int64(at)).UTC().Format(layout),
+			IsTick: at%tick == 0, InPeriod: hasPeriod && at+c.Step > from && at <= to})
+	}
+	p.Caption = f.Text("write.flood-picture", "first", f.Clock(first), "last", f.Clock(last), "count", decimal(p.Most))
+	return p
+}
+
+// Grid returns the picture as a table, whose bars are text.
+func (p *Picture) Grid(b *codebook.Book) Grid {
+	const longest = 40
+	g := Grid{{"UTC", b.Label("count"), ""}}
+	for _, bar := range p.Bars {
+		g = append(g, []string{bar.Clock, decimal(bar.Count), strings.Repeat("#", Scale(bar.Count, p.Most, longest))})
+	}
+	return g
+}
+
+// Scale returns the length of the bar for a count, if that for most is longest. It rounds up, so
+// that only 0 has no bar.
+func Scale(count, most uint64, longest int) int {
+	return int((count*uint64(longest) + max(most, 1) - 1) / max(most, 1))
+}
