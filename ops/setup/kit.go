@@ -46,11 +46,7 @@ If entries are lost, one step needs the root key. Take the kit to the key, not t
 // of a person gets there, wherever it lies.
 func (h *handout) writeKit() error {
 	kit := h.pathInFolder(kitDir)
-	err := copyChosen(h.Dir, kit, func(e fs.DirEntry) bool {
-		return strings.HasPrefix(e.Name(), "page-") && !e.IsDir() || slices.Contains([]string{PageFile, NetworksFile,
-			pagingFile, notesFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir}, e.Name())
-	})
-	if err := errors.Join(err, h.writeKitNodes(kit)); err != nil {
+	if err := h.fillKit(kit); err != nil {
 		return fmt.Errorf("recovery kit: %w", err)
 	}
 	d := h.ourDirectory()
@@ -84,10 +80,29 @@ func (h *handout) writeKit() error {
 	return nil
 }
 
-func (h *handout) writeKitNodes(kit string) error {
+func (h *handout) fillKit(kit string) error {
+	isOfJobs := func(e fs.DirEntry) bool {
+		return slices.Contains([]string{PageFile, notesFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir}, e.Name())
+	}
+	isSetting := func(e fs.DirEntry) bool {
+		return strings.HasPrefix(e.Name(), "page-") && !e.IsDir() || e.Name() == NetworksFile || e.Name() == pagingFile
+	}
+	if err := copyChosen(h.Dir, kit, isOfJobs, replaceIfChanged); err != nil {
+		return err
+	}
+	settings := loadKitSettings(kit)
+	err := errors.Join(copyChosen(h.Dir, kit, isSetting, settings.write), h.writeKitNodes(kit, settings))
+	for _, name := range settings.kept {
+		h.People.Tell("    WARNING: %s differs from %s, and the kit keeps its own. If the other is the right one, "+
+			"copy it into the kit.", filepath.Join(kit, name), h.pathInFolder(name))
+	}
+	return errors.Join(err, settings.save())
+}
+
+func (h *handout) writeKitNodes(kit string, settings *kitSettings) error {
 	d := h.ourDirectory()
 	for _, n := range d.Nodes {
-		if err := h.writeKitNode(filepath.Join(kit, n.Name), n.Name); err != nil {
+		if err := h.writeKitNode(filepath.Join(kit, n.Name), n.Name, settings); err != nil {
 			return err
 		}
 		if err := h.guardKitNode(filepath.Join(kit, n.Name, documentsDir), n.Name); err != nil {
@@ -128,16 +143,19 @@ func (h *handout) guardKitNode(documents, name string) error {
 	return nil
 }
 
-// writeKitNode copies a node's folder. Once that has left for its machine, the kit's copy is the
-// only one here, and gets the new keys and documents.
-func (h *handout) writeKitNode(dir, name string) error {
+// writeKitNode copies a node's folder, unless that has left for its machine. In either case the
+// kit's copy gets all keys and documents.
+func (h *handout) writeKitNode(dir, name string, settings *kitSettings) error {
 	if here, _ := exists(h.pathInFolder(name, ConfigFile)); here && !h.away[name] {
-		return copyChosen(h.pathInFolder(name), dir, func(e fs.DirEntry) bool {
+		err := copyChosen(h.pathInFolder(name), dir, func(e fs.DirEntry) bool {
 			if e.IsDir() {
 				return e.Name() == keysDir || e.Name() == documentsDir
 			}
 			return e.Name() != logFile && e.Name() != pidFile
-		})
+		}, settings.write)
+		if err != nil {
+			return err
+		}
 	}
 	if kept, err := exists(filepath.Join(dir, ConfigFile)); err != nil || !kept {
 		h.People.Tell("    WARNING: the recovery kit lacks node %s. Copy its folder (%s on its machine) to %s.",
@@ -161,7 +179,8 @@ func (h *handout) kitKeyDirs() []string {
 
 // copyChosen copies the chosen entries of a directory, with all that is below them. It leaves out
 // a draft of a convention and its early directories, which would outlive its signing in the copy.
-func copyChosen(from, to string, chosen func(fs.DirEntry) bool) error {
+func copyChosen(from, to string, chosen func(fs.DirEntry) bool, write func(path string, text []byte) error) error {
+	isFinal := func(e fs.DirEntry) bool { return e.Name() != DraftFile && e.Name() != parcel.PendingDir }
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		return err
@@ -182,11 +201,11 @@ func copyChosen(from, to string, chosen func(fs.DirEntry) bool) error {
 		switch {
 		case err != nil:
 		case info.IsDir():
-			err = copyChosen(source, target, func(e fs.DirEntry) bool { return e.Name() != DraftFile && e.Name() != parcel.PendingDir })
+			err = copyChosen(source, target, isFinal, write)
 		case info.Mode().IsRegular():
 			var text []byte
 			if text, err = ceremony.ReadFile(source, maxCopied); err == nil {
-				err = replaceIfChanged(target, text)
+				err = write(target, text)
 			}
 		}
 		if err != nil {

@@ -108,3 +108,54 @@ func TestMissingSpareIsNamed(t *testing.T) {
 		t.Errorf("they are told %q", people.told)
 	}
 }
+
+// Promise: no job replaces a setting or a secret that a person has put into the kit, and each says
+// that it has kept one. A file that only jobs have written follows the party's folder.
+func TestKitKeepsWhatPeoplePutThere(t *testing.T) {
+	a, _ := setUp(t, false)
+	kit := filepath.Join(a, kitDir)
+	read := func(names ...string) string {
+		text, err := os.ReadFile(filepath.Join(names...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	renew := func(wantWarnings int, want map[string]string) {
+		t.Helper()
+		people := &listeningPeople{fakePeople: fakePeople{t: t}}
+		c := newTools(&Ceremony{Dir: a, People: people, Now: time.Now})
+		if err := errors.Join(c.openPartyFolder(), c.handout.writeKit()); err != nil {
+			t.Fatal(err)
+		}
+		warnings := slices.DeleteFunc(people.told, func(text string) bool { return !strings.Contains(text, "WARNING") })
+		if len(warnings) != wantWarnings {
+			t.Errorf("the warnings are %q, want %d", warnings, wantWarnings)
+		}
+		for name, text := range want {
+			if got := read(kit, name); got != text {
+				t.Errorf("%s in the kit is %q, want %q", name, got, text)
+			}
+		}
+	}
+	first := read(a, "XA-1", ConfigFile)
+	version := func(word string) map[string]string {
+		return map[string]string{"XA-1/" + ConfigFile: first + "# " + word, "XA-1/hook": word, "page-token": word}
+	}
+	for _, word := range []string{"first", "second"} {
+		writeFiles(t, a, version(word))
+		renew(0, version(word))
+	}
+	writeFiles(t, kit, version("of the machine"))
+	renew(3, version("of the machine"))
+	writeFiles(t, a, version("third"))
+	renew(3, version("of the machine"))
+	if err := os.Remove(filepath.Join(kit, copiedFile)); err != nil { // as in the kit of an earlier release
+		t.Fatal(err)
+	}
+	renew(3, version("of the machine"))
+	writeFiles(t, kit, version("third"))
+	renew(0, version("third"))
+	writeFiles(t, a, version("fourth"))
+	renew(0, version("fourth"))
+}

@@ -1,0 +1,72 @@
+package setup
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/ops/ceremony"
+)
+
+// copiedFile lies in the kit, and has a line with the digest and the name of each file of settings
+// that a job has copied there.
+const copiedFile = "copied.sha256"
+
+// kitSettings copies settings and secrets into the recovery kit. People put a node's present files
+// there, while the party's folder may still have those of the first day. So a job replaces only what
+// a job has written. File times would not tell, because sticks and copies lose them.
+type kitSettings struct {
+	kit    string
+	copied map[string]string // digests, by path in the kit
+	kept   []string          // paths in the kit whose content differs from that in the party's folder
+}
+
+func loadKitSettings(kit string) *kitSettings {
+	k := &kitSettings{kit: kit, copied: map[string]string{}}
+	text, _ := ceremony.ReadFile(filepath.Join(kit, copiedFile), maxCopied) // without it, all files are kept
+	for line := range strings.Lines(string(text)) {
+		if digest, name, ok := strings.Cut(strings.TrimRight(line, "\r\n"), "  "); ok {
+			k.copied[name] = digest
+		}
+	}
+	return k
+}
+
+// write stores a file in the kit, unless somebody else has put another one there.
+func (k *kitSettings) write(path string, text []byte) error {
+	if ext := filepath.Ext(path); ext == ceremony.PublicExt || ext == ceremony.DocumentExt {
+		return replaceIfChanged(path, text) // these follow the directory
+	}
+	name, err := filepath.Rel(k.kit, path)
+	if err != nil {
+		return err
+	}
+	name = filepath.ToSlash(name)
+	digestOf := func(text []byte) string { return fmt.Sprintf("%x", sha256.Sum256(text)) }
+	switch old, err := ceremony.ReadFile(path, maxCopied); {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil, !bytes.Equal(old, text) && digestOf(old) != k.copied[name]:
+		k.kept = append(k.kept, name)
+		delete(k.copied, name)
+		return nil
+	}
+	if err := replaceIfChanged(path, text); err != nil {
+		return err
+	}
+	k.copied[name] = digestOf(text)
+	return nil
+}
+
+func (k *kitSettings) save() error {
+	var text []byte
+	for _, name := range slices.Sorted(maps.Keys(k.copied)) {
+		text = fmt.Appendf(text, "%s  %s\n", k.copied[name], name)
+	}
+	return replaceIfChanged(filepath.Join(k.kit, copiedFile), text)
+}
