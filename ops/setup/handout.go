@@ -140,7 +140,7 @@ func (h *handout) writeNodeFolder(publicKeyPath string) error {
 	if err := h.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
 		return err
 	}
-	if err := h.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
+	if err := h.storeNodeDocuments(node.Name); err != nil {
 		return err
 	}
 	h.People.Tell("    %s: all that the machine of node %s needs", dir, node.Name)
@@ -238,7 +238,7 @@ func (h *handout) writeOfficerHome(publicKeyPath string) error {
 	if err := writeTOML(filepath.Join(dir, officer.SettingsFile), profileHead, settings, createIfMissing); err != nil {
 		return err
 	}
-	if err := h.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
+	if err := h.storeDeskDocuments(dir); err != nil {
 		return err
 	}
 	if err := h.copyNumbers(dir); err != nil {

@@ -50,5 +50,8 @@ func stopNodeStep(node string) Step {
 		Command: "systemctl disable --now hotlined@" + node}
 }
 
+var connectDesksStep = Step{Text: "A desk learns of a new node only from a node that it knows. " +
+	"Have every officer connect once, also those who are off duty:", Command: "hotline status"}
+
 var wipeDiskStep = Step{Text: "Wipe the old disk. If it may be in other hands, go on with KEYS.md, " +
 	"A node's disk is in other hands."}

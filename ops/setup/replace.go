@@ -43,7 +43,7 @@ func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	changed.Next, err = j.replacementInstructions(r.Node, changed.File)
+	changed.Next, err = j.replacementInstructions(r.Node)
 	return changed, err
 }
 
@@ -179,13 +179,14 @@ func (j *nodeJobs) unusedNodeName() string {
 
 // replacementInstructions returns the instructions to follow on the machines. They are derived from
 // the party's folder, so a repeated run prints them again.
-func (j *nodeJobs) replacementInstructions(name, path string) ([]Step, error) {
+func (j *nodeJobs) replacementInstructions(name string) ([]Step, error) {
 	old, next := j.findReplacedNode(name)
 	if next == nil {
 		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s",
 			j.pathInFolder(PublicDir), name)
 	}
-	nodes := j.ourDirectory().Nodes
+	d := j.directoryToJoinWith(next.Name)
+	nodes := d.Nodes
 	survivor := nodes[slices.IndexFunc(nodes, func(n hotline.Node) bool {
 		return n.Name != next.Name || len(nodes) == 1
 	})].Name
@@ -193,7 +194,7 @@ func (j *nodeJobs) replacementInstructions(name, path string) ([]Step, error) {
 	if old.Addr != next.Addr {
 		steps = append(steps, firewallStep(*next))
 	}
-	steps = append(steps, importOnNodeStep(path, survivor))
+	steps = append(steps, importOnNodeStep(j.pathOfDirectory(d), survivor))
 	if old.Addr == next.Addr {
 		steps = append(steps, stopNodeStep(name))
 	}
@@ -203,7 +204,7 @@ func (j *nodeJobs) replacementInstructions(name, path string) ([]Step, error) {
 	}
 	steps = append(steps, start...)
 	steps = append(steps, Step{Text: "Check until no finding names " + name + " or " + next.Name + ":",
-		Command: "hotlined ready --config " + packagedConfigOf(next.Name)})
+		Command: "hotlined ready --config " + packagedConfigOf(next.Name)}, connectDesksStep)
 	if old.Addr != next.Addr {
 		// Stop the old node last: the group may need its vote until the new node can vote.
 		steps = append(steps, stopNodeStep(name))

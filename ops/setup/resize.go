@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -36,7 +37,7 @@ func (c *Ceremony) AddNodes(a Addition) (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	changed.Next, err = j.additionInstructions(addresses, changed.File)
+	changed.Next, err = j.additionInstructions(addresses)
 	return changed, err
 }
 
@@ -140,8 +141,13 @@ func describeSurvival(nodes int) string {
 
 // additionInstructions returns the steps on the machines. They are derived from the party's folder,
 // so a repeated run prints them again.
-func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort, path string) ([]Step, error) {
+func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort) ([]Step, error) {
 	d := j.ourDirectory()
+	for _, addr := range addresses {
+		if n := nodeAt(j.ourDirectory(), addr); n != nil && j.directoryToJoinWith(n.Name).Number < d.Number {
+			d = j.directoryToJoinWith(n.Name)
+		}
+	}
 	check := Step{Text: "At a desk, check until each node is a voter. Only then is the change complete:",
 		Command: "hotline node list"}
 	var added, earlier []hotline.Node
@@ -156,7 +162,7 @@ func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort, path string)
 	if len(added) == 0 || len(earlier) == 0 {
 		return []Step{check}, nil
 	}
-	steps := []Step{firewallStep(added...), importOnNodeStep(path, earlier[0].Name)}
+	steps := []Step{firewallStep(added...), importOnNodeStep(j.pathOfDirectory(d), earlier[0].Name)}
 	for _, n := range added {
 		start, err := j.stepsToStartNewNode(&n)
 		if err != nil {
@@ -165,7 +171,7 @@ func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort, path string)
 		steps = append(steps, start...)
 	}
 	steps = append(steps, check, Step{Text: "If a node stays without a vote, this says why. For a wrong address, " +
-		"run hotline node replace NODE --addr ADDRESS here:", Command: "hotline ready"})
+		"run hotline node replace NODE --addr ADDRESS here:", Command: "hotline ready"}, connectDesksStep)
 	// An error only drops this step, because the folder may have left for its machine.
 	cfg, _, err := readNodeConfig(j.pathInFolder(added[0].Name, ConfigFile))
 	if err == nil && len(earlier) == 1 && cfg.Group.DiskWait.Duration >= onlyNodeDiskWait {
@@ -212,6 +218,27 @@ func (j *nodeJobs) removeNodeFromDraft(name string) error {
 	return nil
 }
 
+// stepsToFinishAddition returns what must precede the import of a removal, if a node that stays may
+// still have to join with the help of the one that leaves.
+func (j *nodeJobs) stepsToFinishAddition(leaving, removalPath string) []Step {
+	for _, n := range slices.Backward(j.ourDirectory().Nodes) {
+		both := j.directoryToJoinWith(n.Name)
+		if both.Node(leaving) == nil {
+			continue
+		}
+		return []Step{
+			{Text: fmt.Sprintf("If %[1]s does not vote yet, do NOT import this directory yet. First take the steps for "+
+				"adding %[1]s: import %[2]s on %[3]s, and start %[1]s. Wait until this shows it as a voter:",
+				n.Name, j.pathOfDirectory(both), leaving), Command: "hotline node list"},
+			connectDesksStep,
+			{Text: "The other parties must have connected too. On " + n.Name + ", wait until this names no line-down:",
+				Command: "hotlined ready --config " + packagedConfigOf(n.Name)},
+			{Text: "Carry " + removalPath + " there. Go on only when this prints no WARNING:",
+				Command: importOnNodeStep(removalPath, n.Name).Command + " --dry-run"}}
+	}
+	return nil
+}
+
 func (j *nodeJobs) removalInstructions(name, path string) []Step {
 	var staying []string
 	for _, n := range j.ourDirectory().Nodes {
@@ -220,13 +247,7 @@ func (j *nodeJobs) removalInstructions(name, path string) []Step {
 	steps := []Step{{Text: "At a desk, check that the nodes that stay are up: " + strings.Join(staying, ", ") +
 		". If a node that you removed earlier is still a voter, finish that removal first:",
 		Command: "hotline node list"}}
-	isOriginal := func(node string) bool { return !j.isNodeAddedLater(node) }
-	if !slices.ContainsFunc(staying, isOriginal) {
-		steps = append(steps, Step{Text: "A desk or party that has not connected since those nodes were added would " +
-			"find no node. Check that no line is down, and have each officer run hotline status. " +
-			"This shows when each desk last connected:",
-			Command: "hotline officer list"})
-	}
+	steps = append(j.stepsToFinishAddition(name, path), steps...)
 	return append(steps,
 		Step{Text: "If " + name + " has [[sensor]] or [envelopes] in its " + ConfigFile + ", set them up on a node that stays."},
 		importOnNodeStep(path, staying[0]),

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
@@ -47,7 +48,7 @@ func TestAddedNodesInheritChannels(t *testing.T) {
 	}
 	const three = "2 XA-1=192.0.2.1:4870 XA-2=192.0.2.7:4870 XA-3=[2001:db8::8]:4000"
 	want := []string{"hotlined import directory-XA-2.cbor --config /etc/hotline/XA-1/hotlined.toml",
-		"hotline node start XA-2", "hotline node start XA-3", "hotline node list", "hotline ready"}
+		"hotline node start XA-2", "hotline node start XA-3", "hotline node list", "hotline ready", "hotline status"}
 	for range 2 {
 		r := add("192.0.2.1", "192.0.2.7,", "[2001:DB8::8]:4000")
 		if got := nodesOf(t, a); got != three || !slices.Equal(commandsOf(r), want) {
@@ -158,4 +159,40 @@ func TestSetupNamesTheImport(t *testing.T) {
 	if !strings.Contains(after, "hotline node start XB-4") {
 		t.Errorf("setup ends with:\n%s", next)
 	}
+}
+
+// Promise: if a node is added and another removed in one sitting, the new node and the desks here
+// still know the old one, and the steps put the addition first. The kit has every directory.
+func TestAdditionAndRemovalInOneSitting(t *testing.T) {
+	a, _ := setUp(t, false)
+	add := func(c *Ceremony) (*Changed, error) {
+		return c.AddNodes(Addition{Addresses: []string{"192.0.2.7"}, WithoutChannels: true})
+	}
+	holds := func(folder string, want uint64) {
+		t.Helper()
+		docs, err := ceremony.LoadDocuments(filepath.Join(a, folder, documentsDir), hotline.ID{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := docs.Newest("XA"); got != want {
+			t.Errorf("%s has directory %d, want %d", folder, got, want)
+		}
+	}
+	added := doJob(t, a, time.Now(), add)
+	removed := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.RemoveNode("XA-1") })
+	holds("XA-2", 2)
+	holds("XA-O1", 2)
+	holds(kitDir+"/XA-2", 3)
+	if !strings.Contains(removed.Next[0].Text, "directory-XA-2.cbor") || !slices.Contains(removed.Next, connectDesksStep) {
+		t.Errorf("the steps of the removal are %q", removed.Next)
+	}
+
+	// An earlier release has given the new node all directories.
+	if err := opened(t, a).docs.Store(filepath.Join(a, "XA-2", documentsDir)); err != nil {
+		t.Fatal(err)
+	}
+	if again := doJob(t, a, time.Now(), add); !slices.Equal(again.Next, added.Next) {
+		t.Errorf("the repeated addition has the steps %q, want %q", again.Next, added.Next)
+	}
+	holds("XA-2", 2)
 }
