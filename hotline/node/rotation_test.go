@@ -277,3 +277,60 @@ func TestRestoreAfterRotation(t *testing.T) {
 		a.restore(t, backup)
 	})
 }
+
+// Promise: a node that joins keeps a key that is ordered destroyed while a duty needs it, even if it
+// starts long before it gets the log. If it lacks that key, ready says so until the duty ends.
+func TestNewNodeAndKeyThatIsStillNeeded(t *testing.T) {
+	t.Parallel()
+	for _, hasKey := range []bool{true, false} {
+		simulate(t, func(t *testing.T) {
+			w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+			w.ready()
+			a, b := w.parties["XA"], w.parties["XB"]
+			seen := a.watch(t, 0)
+			text := b.Text(now(), "XA", "still open")
+			b.submit(t, 0, text)
+			wait(t, seen, hasEvent(desk.EventReceived, text))
+			d, give := a.nextKeys(t)
+			give(0)
+			d.Issued = now()
+			rotation := a.SignDirectory(d)
+			a.publish(t, rotation)
+
+			added := a.Page(3).Nodes[1]
+			added.Addr = freeAddr(t)
+			order := *d
+			order.Number, order.Nodes = 3, append(slices.Clone(d.Nodes), added)
+			order.Prefixes = []hotline.ID{hotline.DestructionMark(a.Sealing.Public().ID())}
+			w.write("directory-XA-2.cbor", rotation)
+			w.write("directory-XA-3.cbor", a.SignDirectory(&order))
+			c := w.configure(a, added)
+			c.Group.Join = true
+			a.cfgs = append(a.cfgs, c)
+			give(1)
+			file := filepath.Join(c.Keys.Dir, "sealing.key")
+			if !hasKey {
+				if err := os.Remove(file); err != nil {
+					t.Fatal(err)
+				}
+			}
+			a.nodes = append(a.nodes, w.start(c))
+			time.Sleep(20 * time.Second)
+			a.publish(t, a.SignDirectory(&order))
+			time.Sleep(30 * time.Second)
+
+			check := func(wantKey, wantFinding bool) {
+				t.Helper()
+				r := a.nodes[1].Ready()
+				found := slices.ContainsFunc(r.Findings, func(f ready.Finding) bool { return f.Code == ready.RetiredKeyMissing })
+				if _, err := os.Stat(file); (err == nil) != wantKey || found != wantFinding {
+					t.Errorf("want the key %v and the finding %v; the key's file: %v\n%s", wantKey, wantFinding, err, r)
+				}
+			}
+			check(hasKey, !hasKey)
+			a.submit(t, 0, a.Acknowledgement(now(), text))
+			time.Sleep(30 * time.Second)
+			check(false, false)
+		})
+	}
+}

@@ -180,7 +180,8 @@ var usual = map[Code]Finding{
 	More:  {Severity: Degraded, Fix: "fix those above first"},
 
 	RetiredKeyMissing: {Severity: Degraded,
-		Fix: addKeys + "; if the key is lost, record that with hotline key destroy"},
+		Fix: addKeys + "; if the key is lost, record that with hotline key destroy, and ask the senders of open " +
+			"statements to send them again"},
 	retiredKeyUsed: {Severity: Degraded,
 		Fix: "tell the authority, and telephone that party; see KEYS.md, If the thief came first"},
 	nodeKeyReplaced: {Severity: Broken,

@@ -113,15 +113,18 @@ func hasPrivateKeys(groupDir string) bool {
 // isKeyStillNeeded reports whether a signed directory of the party names a key that is not
 // destroyed.
 func (f *folder) isKeyStillNeeded(purpose string, id keys.ID) bool {
-	if purpose == keys.PurposeSealing && f.ourDirectory().Destroys(id) {
-		return false
-	}
+	return f.isKeyListed(id) && !(purpose == keys.PurposeSealing && f.ourDirectory().Destroys(id))
+}
+
+func (f *folder) isKeyListed(id keys.ID) bool {
 	return slices.ContainsFunc(f.docs.Of(f.party), func(d *hotline.SignedDirectory) bool {
 		return d.Sealing.ID() == id || len(d.Uses()[id]) > 0
 	})
 }
 
 // copyKeys gives the folder of a node or an officer the retired and current keys that it lacks.
+// That includes a key which is ordered destroyed: the group may have refused the order, and each node
+// destroys the key once nothing needs it. A node that runs in the folder may have done so already.
 func (f *folder) copyKeys(dir string, purposes ...string) error {
 	if len(f.retiredKeys()) == 0 {
 		return nil
@@ -130,9 +133,10 @@ func (f *folder) copyKeys(dir string, purposes ...string) error {
 	if err != nil {
 		return err
 	}
+	runs, _ := exists(filepath.Join(filepath.Dir(dir), folderData))
 	_, err = ceremony.OpenKeyring(dir, pass).Add(ceremony.OpenKeyring(f.pathInFolder(ceremony.GroupDir), pass),
 		func(purpose string, id keys.ID) bool {
-			return slices.Contains(purposes, purpose) && f.isKeyStillNeeded(purpose, id)
+			return slices.Contains(purposes, purpose) && (f.isKeyStillNeeded(purpose, id) || !runs && f.isKeyListed(id))
 		})
 	return err
 }

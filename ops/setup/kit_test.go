@@ -159,3 +159,29 @@ func TestKitKeepsWhatPeoplePutThere(t *testing.T) {
 	writeFiles(t, a, version("fourth"))
 	renew(0, version("fourth"))
 }
+
+// Promise: a new node gets a key that is ordered destroyed, since the group may have refused the
+// order. Once people have confirmed the destruction, no folder has the key.
+func TestNewNodeGetsKeyThatMayBeNeeded(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
+	a, _ := setUp(t, false)
+	old := opened(t, a).ourDirectory().Sealing.ID()
+	holds := func(want bool) {
+		t.Helper()
+		for _, dir := range []string{a, filepath.Join(a, kitDir)} {
+			ids := ceremony.OpenKeyring(filepath.Join(dir, "XA-2", keysDir), nil).IDs(keys.PurposeSealing, true)
+			if slices.Contains(ids, old) != want {
+				t.Errorf("XA-2 in %s holds the old key: %v, want %v", dir, !want, want)
+			}
+		}
+	}
+	doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.OrderSealingKeyDestroyed(1) })
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
+		return c.AddNodes(Addition{Addresses: []string{"192.0.2.7"}, WithoutChannels: true})
+	})
+	holds(true)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.DeleteSealingKeyCopies(1) })
+	doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
+	holds(false)
+}

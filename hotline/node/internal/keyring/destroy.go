@@ -27,7 +27,10 @@ func (r *Rotation) DestroyLoop(ctx context.Context) {
 }
 
 func (r *Rotation) destroyKeys() {
-	d := r.Docs.OwnDirectory()
+	d := r.Docs.OwnDirectoryInLedger()
+	if d == nil {
+		return // a new node does not know yet what needs a key
+	}
 	if d.Generation < r.Docs.OwnDirectoryInFolder().Generation {
 		return // a new log first enters the old directories, whose orders a recovery may have dropped
 	}
@@ -51,6 +54,42 @@ func (r *Rotation) destroyKeys() {
 	}
 	text := strings.Join(pending, "; ")
 	r.pending.Store(&text)
+	r.missing.Store(new(r.describeMissingKeys(d)))
+}
+
+// describeMissingKeys names the keys that d orders destroyed and this node lacks, although a draft or
+// the subject of a duty needs them. No node destroys such a key, so this one never had it. The other
+// reasons of whyKeyIsNeeded can also arise after a proper destruction.
+func (r *Rotation) describeMissingKeys(d *hotline.SignedDirectory) string {
+	if r.Store.Complete() != nil {
+		return ""
+	}
+	var missing []string
+	seen := r.Keys.Group.IDs(keys.PurposeSealing, false)
+	for _, old := range r.Docs.OwnDirectoriesInLedger() {
+		id := old.Sealing.ID()
+		if !d.Destroys(id) || slices.Contains(seen, id) || slices.Contains(r.unneeded, id) {
+			continue
+		}
+		seen = append(seen, id)
+		drafts, open := r.pendingDraftsAndStatements()
+		why := r.whatNeedsKey(id, drafts, slices.DeleteFunc(open, func(o openItem) bool { return !o.hasDuty }))
+		if why == "" {
+			r.unneeded = append(r.unneeded, id)
+			continue
+		}
+		missing = append(missing, fmt.Sprintf("the node lacks the sealing key of directory %d, which is ordered "+
+			"destroyed, but %s", old.Number, why))
+	}
+	return strings.Join(missing, "; ")
+}
+
+// MissingKeyAlarm says what needs a key that is ordered destroyed and is not here, or returns "".
+func (r *Rotation) MissingKeyAlarm() string {
+	if text := r.missing.Load(); text != nil {
+		return *text
+	}
+	return ""
 }
 
 // UndestroyedKeyAlarm says why a key that is ordered destroyed is still here, or returns "".
@@ -70,6 +109,14 @@ func (r *Rotation) whyKeyIsNeeded(key keys.ID) string {
 		return "this node has not read the whole log yet"
 	}
 	drafts, open := r.pendingDraftsAndStatements()
+	if why := r.whatNeedsKey(key, drafts, open); why != "" {
+		return why
+	}
+	return r.describeEnvelopeInTransit(key)
+}
+
+// whatNeedsKey names the first of these drafts and statements that is sealed to a key, or returns "".
+func (r *Rotation) whatNeedsKey(key keys.ID, drafts []ledger.DraftItem, open []openItem) string {
 	for _, d := range drafts {
 		if st, err := hotline.Parse(d.Raw); err == nil && isSealedTo(st, key) {
 			return fmt.Sprintf("draft %s needs it: release or withdraw the draft", d.ID.Short())
@@ -91,12 +138,13 @@ func (r *Rotation) whyKeyIsNeeded(key keys.ID) string {
 			return fmt.Sprintf("%s %s needs it, and %s", st.Header.Kind, o.id.Short(), o.why)
 		}
 	}
-	return r.describeEnvelopeInTransit(key)
+	return ""
 }
 
 type openItem struct {
-	id  hotline.ID
-	why string
+	id      hotline.ID
+	why     string
+	hasDuty bool // the statement itself is the subject of an open duty
 }
 
 // pendingDraftsAndStatements returns the drafts, and the statements that someone may still have to
@@ -105,7 +153,7 @@ func (r *Rotation) pendingDraftsAndStatements() (drafts []ledger.DraftItem, open
 	r.Store.View(func(s *ledger.State) {
 		drafts = s.Drafts()
 		for _, d := range s.OpenDuties() {
-			open = append(open, openItem{d.Subject, fmt.Sprintf("has the open duty %s", d.Class)})
+			open = append(open, openItem{d.Subject, fmt.Sprintf("has the open duty %s", d.Class), true})
 		}
 		for _, k := range s.Cases() {
 			if len(k.Duties) == 0 {
@@ -113,7 +161,7 @@ func (r *Rotation) pendingDraftsAndStatements() (drafts []ledger.DraftItem, open
 			}
 			why := fmt.Sprintf("its case has the open duty %s", k.Duties[0].Class)
 			for i := range k.Known {
-				open = append(open, openItem{k.Known[i].ID, why})
+				open = append(open, openItem{k.Known[i].ID, why, false})
 			}
 		}
 		for _, p := range s.Peers() {
@@ -121,7 +169,7 @@ func (r *Rotation) pendingDraftsAndStatements() (drafts []ledger.DraftItem, open
 				continue
 			}
 			for _, o := range s.ForEnvelopes(p) {
-				open = append(open, openItem{o.ID, "is still to be delivered to " + string(p)})
+				open = append(open, openItem{o.ID, "is still to be delivered to " + string(p), false})
 			}
 		}
 	})

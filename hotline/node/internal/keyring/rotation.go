@@ -36,6 +36,10 @@ type Rotation struct {
 	LinkState func(*ledger.State, link.PeerStatus) desk.LinkState
 
 	pending atomic.Pointer[string] // the text of UndestroyedKeyAlarm
+	missing atomic.Pointer[string] // the text of MissingKeyAlarm
+	// unneeded holds the keys that are ordered destroyed, and were once seen to be needed by nothing.
+	// Only DestroyLoop uses it.
+	unneeded []keys.ID
 }
 
 // CheckNewDirectory refuses a new directory of ours that names keys which a node lacks, or that
