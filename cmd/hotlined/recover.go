@@ -27,10 +27,10 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-const recoverHelp = `recover leads a party back after it has lost the disks of all its nodes. Run it on one node, which
-must be stopped. It restores the backup, asks every other party which head of the log it holds,
-and prints the next step. Run it again to go on. It refuses while another node of the party runs:
-if only one machine is lost, use hotline node replace.
+const recoverHelp = `recover leads a party back after half or more of its nodes have lost their disks. Run it on one node,
+which must be stopped. It restores the backup, asks every other party which head of the log it
+holds, and prints the next step. Run it again to go on. It refuses while another node of the party
+runs: while the nodes have a leader, use hotline node replace.
 
 If nothing is lost, the log goes on. Otherwise the root key closes the log, and a new generation
 begins. Then the other nodes of the group run recover --join.

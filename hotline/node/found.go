@@ -87,8 +87,9 @@ func mayBootstrap(cfg *config.Config, raftStateExists bool, groupSize int) (bool
 	}
 	return false, fmt.Errorf("data directory %s is empty and the group has %d nodes: "+
 		"first check that its volume is mounted; "+
-		"if this node has lost its disk, run hotline node replace %s where the root key is: it returns under a new name with join = true; "+
-		"if most nodes have, see hotlined recover --help; only if the group is new and has never run, start each node once with "+
+		"if this node has lost its disk and the others have a leader, run hotline node replace %s where the root key is: it returns under a new name with join = true; "+
+		"only if half or more of the nodes have lost their disks for good, see hotlined recover --help; "+
+		"only if the group is new and has never run, start each node once with "+
 		"hotline node start NODE --new-group, or run hotlined found", cfg.Data, groupSize, cfg.Node)
 }
 
@@ -114,8 +115,8 @@ func refuseDataFromBeforeGrowth(cfg *config.Config, docs *documents.View) error 
 		if _, err := os.Stat(proof); err == nil && d.Number > inData.Number && len(d.Nodes) > 1 {
 			return fmt.Errorf("data directory %s is old: it ends at directory %d, but the group has accepted directory %d "+
 				"with %d nodes; first check that the right volume is mounted; "+
-				"if the newer data is lost, run hotline node replace %s where the root key is; "+
-				"if most nodes have lost theirs, see hotlined recover --help; "+
+				"if the newer data is lost and the others have a leader, run hotline node replace %s where the root key is; "+
+				"only if half or more of the nodes have lost theirs for good, see hotlined recover --help; "+
 				"only if the other nodes have never joined, remove %s, start again, and repeat the import",
 				cfg.Data, inData.Number, d.Number, len(d.Nodes), cfg.Node, proof)
 		}

@@ -33,6 +33,8 @@ func (n *Node) readinessReport() ready.Node {
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
 	r.OtherTCPPort = readiness.PortsDiffer(n.cfg.Listen, n.cfg.ListenTCP)
 	r.Leads = n.group.IsLeader()
+	members, _ := n.group.Members() // Raft answers from memory and cannot fail
+	r.Unjoined = len(members) == 0
 	r.Carries = n.heads.MaySign() == nil
 	r.Unable = !r.Carries || n.store.Complete() != nil || n.docs.OwnDirectoryInLedger() == nil
 	r.NoBackup = !n.local.backups.HasSucceeded()
@@ -179,7 +181,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add("node-not-moved", n.moves.Alarms()...)
 	add("node-key-replaced", n.replacedNodeKeyAlarm())
 	add("retired-key-used", n.heads.RetiredKeyAlarms()...)
-	add(ready.RetiredKeyMissing, n.keys.DescribeMissingRetiredKeys())
+	add(ready.RetiredKeyMissing, n.keys.DescribeMissingRetiredKeys(), n.rotation.MissingKeyAlarm())
 	add(ready.KeyNotDestroyed, n.rotation.UndestroyedKeyAlarm())
 	if jump, _ := n.clock.HeldJump(); jump != 0 {
 		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",

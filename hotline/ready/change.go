@@ -15,7 +15,7 @@ type Preview struct {
 	Findings []Finding `json:"findings"` // problems that the new directory causes or does not fix
 	// LocksOut is set if the directory leaves no officer able to act.
 	LocksOut bool `json:"locks_out"`
-	// Warning says if the directory drops more voters than the group can remove at once.
+	// Warning says if the directory drops voters that the group or a desk still needs.
 	Warning string `json:"warning,omitempty"`
 }
 

@@ -10,10 +10,10 @@ import (
 
 // mergedVisits returns what all nodes together know about desks, and whether that is complete. It
 // is not while a desk may have connected to a node that keeps no record, or has yet to be heard.
-func (c *readinessChecker) mergedVisits() (all visits.Record, complete bool) {
-	unheard := slices.Clone(c.Voters)
+func (f *Facts) mergedVisits() (all visits.Record, complete bool) {
+	unheard := slices.Clone(f.Voters)
 	complete = true
-	for _, n := range c.Nodes {
+	for _, n := range f.Nodes {
 		unheard = slices.DeleteFunc(unheard, func(name string) bool { return name == n.Name })
 		if n.Visits != nil {
 			all.Merge(n.Visits)
@@ -57,12 +57,42 @@ func (c *readinessChecker) checkDesksFoundNodes() {
 		return
 	}
 	names, tasks := c.urgentTasksLostWithout(func(o hotline.Officer) bool {
-		return c.haveAllNodesMovedSince(all.DirectoryOf(o.Name))
+		return c.listsNoneOf(all.DirectoryOf(o.Name), c.Directory.Nodes)
 	})
 	if len(tasks) > 0 {
 		c.addFinding(deskNotSeen, names, "our nodes have new addresses or keys, and the desks of %s have not "+
 			"connected since: it may be that nobody can %s", joinNames(names), strings.Join(tasks, ", or "))
 	}
+}
+
+// adviseOnStrandedDesks names each officer whose desk knows no node that answers now. A page may wake
+// that officer, also if a colleague could act.
+func (c *readinessChecker) adviseOnStrandedDesks() {
+	answering := slices.DeleteFunc(slices.Clone(c.Directory.Nodes), func(n hotline.Node) bool { return !c.answers(n.Name) })
+	if names := c.desksKnowingNoneOf(answering); len(names) > 0 {
+		c.advice = append(c.advice, "the desks of "+joinNames(names)+" know no node that answers now, so these "+
+			"officers may be paged and reach none: "+usual[deskNotSeen].Fix)
+	}
+}
+
+// desksKnowingNoneOf returns the active officers whose desks are not known to have learnt of any of
+// these nodes.
+func (f *Facts) desksKnowingNoneOf(nodes []hotline.Node) (officers []string) {
+	all, complete := f.mergedVisits()
+	if !complete || len(nodes) == 0 {
+		return nil
+	}
+	for _, o := range f.Directory.Officers {
+		held := all.DirectoryOf(o.Name)
+		listsOfficer := func(d *hotline.Directory) bool { return d.OfficerByName(o.Name) != nil }
+		if i := slices.IndexFunc(f.OurDirectories, listsOfficer); i >= 0 {
+			held = max(held, f.OurDirectories[i].Number) // a new officer's folder comes with that one
+		}
+		if isOfficerActive(&o, f.Now) && f.listsNoneOf(held, nodes) {
+			officers = append(officers, o.Name)
+		}
+	}
+	return officers
 }
 
 // adviseOnUnseenDesks names the officers who may have no working desk, if a ladder wakes them or a
@@ -113,20 +143,20 @@ func (c *readinessChecker) urgentTasksLostWithout(isMissing func(hotline.Officer
 
 // directoryFrom returns our directory of that number. If the log has forgotten it, the next one
 // that it remembers counts. The result is nil if there is none.
-func (c *readinessChecker) directoryFrom(number uint64) *hotline.Directory {
-	i := slices.IndexFunc(c.OurDirectories, func(d *hotline.Directory) bool { return d.Number >= number })
+func (f *Facts) directoryFrom(number uint64) *hotline.Directory {
+	i := slices.IndexFunc(f.OurDirectories, func(d *hotline.Directory) bool { return d.Number >= number })
 	if i < 0 {
 		return nil
 	}
-	return c.OurDirectories[i]
+	return f.OurDirectories[i]
 }
 
-// haveAllNodesMovedSince reports whether our directory of that number lists none of today's nodes
-// with its address and key. One is enough for a desk, because that node gives it the others.
-func (c *readinessChecker) haveAllNodesMovedSince(number uint64) bool {
-	d := c.directoryFrom(number)
+// listsNoneOf reports whether our directory of that number lists none of these nodes with its
+// address and key. One is enough for a desk, because that node gives it the others.
+func (f *Facts) listsNoneOf(number uint64, nodes []hotline.Node) bool {
+	d := f.directoryFrom(number)
 	return d != nil && !slices.ContainsFunc(d.Nodes, func(then hotline.Node) bool {
-		return slices.ContainsFunc(c.Directory.Nodes, func(now hotline.Node) bool {
+		return slices.ContainsFunc(nodes, func(now hotline.Node) bool {
 			return now.Addr == then.Addr && now.Key == then.Key
 		})
 	})

@@ -100,10 +100,15 @@ func (c *readinessChecker) adviseOnStandingIn() {
 func (c *readinessChecker) reportSilent(n *Node) {
 	f := c.addFinding(NodeSilent, []string{n.Name}, "node %s of this group has not answered since %s",
 		n.Name, formatDate(n.Silent))
-	if n.Name == c.Leader {
+	switch {
+	case n.Name == c.Leader:
 		f.Severity = Broken
 		f.Text += ", but it leads: officers cannot send or acknowledge"
 		f.Fix = "on that node, run hotlined check, and check listen and the firewall; start any node that is stopped"
+	case len(c.votersMissingFromMajority()) > 0:
+		f.Fix = "see no-leader"
+	case c.Directory != nil && c.Directory.Node(n.Name) == nil:
+		f.Fix = "it has left the directory and does not start again: the group drops it once the listed nodes run and vote"
 	}
 }
 
@@ -143,14 +148,20 @@ func (f *Facts) withReportedLeader() *Facts {
 // reportNoLeader reports that this node knows no leader. It claims no more than that, since the
 // other nodes may well have one.
 func (c *readinessChecker) reportNoLeader() {
-	switch {
+	switch missing := c.votersMissingFromMajority(); {
 	case c.Removed:
 		f := c.addFinding(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
-		f.Fix = "run hotlined ready on a node of the directory; if that has a leader, stop this node for good"
+		f.Fix = "run hotlined ready on a node of the directory; keep this node running until that has a leader, " +
+			"and hotline node list no longer shows this one as a voter; then stop it for good"
 	case c.Unjoined:
 		f := c.addFinding(NoLeader, nil, "node %s has not joined its group: no leader has sent it the log", c.Self)
 		f.Fix = "on a running node, run hotlined import FILE with the directory that lists this node; " +
-			"check its address and the firewalls"
+			"check its address and the firewalls; if this node has run before, its data is missing: stop it, " +
+			"check that its volume is mounted, and run hotlined ready on another node"
+	case len(missing) > 0:
+		f := c.addFinding(NoLeader, nil, "node %s sees no leader, and the voters are no majority without %s",
+			c.Self, joinNames(missing))
+		f.Fix = c.adviceToRegainMajority(missing)
 	case c.ownDiskIsSlow():
 		f := c.addFinding(NoLeader, nil, "node %s sees no leader, perhaps only because its disk is slow", c.Self)
 		f.Fix = "run hotlined ready on another node; if that has a leader, see disk-slow; if not, start the nodes that are down"

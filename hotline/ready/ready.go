@@ -155,6 +155,8 @@ type Node struct {
 	// Unable is set if the node can sign nothing at present, if only because it is still reading
 	// its log. An older release does not say.
 	Unable bool `json:"unable,omitempty"`
+	// Unjoined is set if the node knows no members of its group: it is new, or has lost its disk.
+	Unjoined bool `json:"unjoined,omitempty"`
 	// Wakes says whether a channel of the node wakes an officer. It is nil from an older release,
 	// which neither pages in its leader's place, nor lets its followers do so.
 	Wakes *bool `json:"wakes,omitempty"`
@@ -271,6 +273,7 @@ func Check(f *Facts) Report {
 		c.checkList(hotline.KindNetworks, f.NoNetworks, "networks", "to see whose address is attacked")
 		c.checkDesks()
 		c.checkDesksFoundNodes()
+		c.adviseOnStrandedDesks()
 		c.adviseOnUnseenDesks()
 	}
 	c.checkRootKey()

@@ -3,6 +3,7 @@ package ready
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 )
@@ -13,8 +14,9 @@ func unlistedVoters(voters []string, d *hotline.Directory) []string {
 	return slices.DeleteFunc(slices.Clone(voters), isListed)
 }
 
-// warnOfDroppedVoters returns a warning if the group could not follow a proposed directory at once.
-// If most voters leave, the group needs them until its leader has removed them one by one.
+// warnOfDroppedVoters returns a warning if a proposed directory drops voters too early. If most
+// leave, the group needs them until its leader has removed them one by one. A new node and a desk
+// need one that they know.
 func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 	if f.Directory == nil || !proposed.KeepsLog() || proposed.Generation != f.Directory.Generation {
 		return "" // a new log begins with a new group
@@ -26,11 +28,72 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 		}
 	}
 	dropped := unlistedVoters(voters, proposed)
-	if 2*len(dropped) <= len(voters) {
+	if len(dropped) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group cannot do at once: %s",
-		proposed.Number, joinNames(dropped), adviceToDropVoters(dropped))
+	var warnings, waiting []string
+	for _, n := range proposed.Nodes {
+		// A node that takes another's place comes with the same directory, and cannot vote before.
+		isReplacement := f.Directory.Node(n.Name) == nil && len(dropped) < len(voters)
+		if !slices.Contains(voters, n.Name) && !isReplacement {
+			waiting = append(waiting, n.Name)
+		}
+	}
+	if len(waiting) > 0 {
+		warnings = append(warnings, fmt.Sprintf("directory %d should come only after %s can vote: the right order is to "+
+			"import the directory that lists the old and the new nodes, start the new ones, and wait for their votes",
+			proposed.Number, joinNames(waiting)))
+	} else if officers := f.desksKnowingNoneOf(proposed.Nodes); len(officers) > 0 {
+		warnings = append(warnings, fmt.Sprintf("the desks of %s know no node of directory %d: have them run hotline "+
+			"status before the import, or copy that directory into their folders of documents",
+			joinNames(officers), proposed.Number))
+	}
+	if 2*len(dropped) > len(voters) {
+		warnings = append(warnings, fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group "+
+			"cannot do at once: %s", proposed.Number, joinNames(dropped), adviceToDropVoters(dropped)))
+	}
+	return strings.Join(warnings, "; ")
+}
+
+// answers reports whether a node of our group runs and has joined it, as far as is known.
+func (f *Facts) answers(name string) bool {
+	return slices.ContainsFunc(f.Nodes, func(n Node) bool { return n.Name == name && n.Silent == 0 && !n.Unjoined })
+}
+
+// votersMissingFromMajority returns the voters that are known to be away or to have no log, if the
+// rest can elect no leader. Otherwise it returns nil.
+func (f *Facts) votersMissingFromMajority() (missing []string) {
+	for _, n := range f.Nodes {
+		if slices.Contains(f.Voters, n.Name) && !f.answers(n.Name) {
+			missing = append(missing, n.Name)
+		}
+	}
+	if f.Leader != "" || 2*len(missing) < len(f.Voters) {
+		return nil
+	}
+	return missing
+}
+
+// adviceToRegainMajority says what can help a group without a majority. A node cannot tell a lost
+// disk from a cut cable, and a needless recovery forks the log, so that comes with its condition.
+func (f *Facts) adviceToRegainMajority(missing []string) string {
+	var left []string
+	if f.Directory != nil {
+		left = unlistedVoters(missing, f.Directory)
+	}
+	listed := slices.DeleteFunc(slices.Clone(missing), func(name string) bool { return slices.Contains(left, name) })
+	steps := []string{"if another node has a leader, this one is cut off or was replaced"}
+	if len(left) > 0 {
+		steps = append(steps, joinNames(left)+" has left the directory and does not start again, but reconnect it if it "+
+			"still runs")
+	}
+	condition := "only if too few can return because a node that has left is stopped"
+	if 2*len(left) < len(f.Voters) {
+		steps = append(steps, "reconnect "+joinNames(listed)+", or start it with its own data")
+		condition = "only if that disk is lost for good"
+	}
+	return strings.Join(append(steps, "no import and no hotline node replace works without a majority",
+		condition+", see RECOVERY.md, If a node has survived"), "; ")
 }
 
 // adviceToDropVoters says how a group gets rid of the voters that its directory does not list.

@@ -31,7 +31,8 @@ var (
 	errBlank    = errors.New("this member has no log yet")
 	errLostDisk = errors.New("this node has lost its disk: its log is empty, but its group knows it as a voter. " +
 		"If its volume is only not mounted, mount it and start again. " +
-		"Otherwise it must not vote again under this name: run hotline node replace where the root key is")
+		"Otherwise it must not vote again under this name: if the other nodes have a leader, " +
+		"run hotline node replace where the root key is; if not, run hotlined ready on one of them")
 )
 
 // markIfRecipientVotes returns the value of the Leader field for a message to the given member: a

@@ -147,5 +147,6 @@ func adviceOnAddresses(nodes []hotline.Node) string {
 		list = append(list, n.Name+" at "+n.Addr)
 	}
 	return "; if the node works, check the firewall, and the addresses in the directory: " + strings.Join(list, ", ") +
-		"; to correct one, run hotline node replace --move NODE=ADDRESS in the party's folder"
+		"; if the party has other nodes by now, copy its newest directory into this desk's folder of documents" +
+		"; to correct an address, run hotline node replace --move NODE=ADDRESS in the party's folder"
 }

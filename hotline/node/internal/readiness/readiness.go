@@ -115,8 +115,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.reportsGivenOwnLines(own.Lines)}
 	f.Amendments, f.MustSend = ch.Amendments(), ch.MustSend
 	f.Leader, _ = ch.Member.Leader()
-	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
-	f.Unjoined, f.Removed = len(members) == 0, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
+	f.Unjoined, f.Removed = own.Unjoined, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
 	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
 		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
 	}
@@ -152,6 +151,15 @@ func (ch *Checker) collectFacts() *ready.Facts {
 			}
 		}
 	})
+	if f.Leader == "" { // without a leader, the ledger may lag behind Raft
+		members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
+		f.Voters = nil
+		for _, m := range members {
+			if m.Voter {
+				f.Voters = append(f.Voters, m.ID)
+			}
+		}
+	}
 	return f
 }
 
@@ -220,7 +228,13 @@ func untilUnplanned(ladders []*hotline.Ladder, now hotline.Time) (list []*hotlin
 // PreviewDirectory returns what a directory would change. It returns nil if raw is not a valid
 // directory that is newer than the one in force.
 func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
-	f := &ready.Facts{Now: ch.Now()}
+	group := ch.collectFacts()
+	return ch.preview(raw, &ready.Facts{Nodes: group.Nodes, OurDirectories: group.OurDirectories})
+}
+
+// preview is like PreviewDirectory, and knows of the nodes and desks only what f holds.
+func (ch *Checker) preview(raw []byte, f *ready.Facts) *ready.Preview {
+	f.Now = ch.Now()
 	versions := ch.Docs.ConventionsInLedger()
 	next, err := hotline.ProveDirectory(raw, versions)
 	if err != nil {
@@ -253,7 +267,7 @@ func (ch *Checker) CheckLockOut(raw []byte) error {
 	if st, err := hotline.Parse(raw); err != nil || st.Header.From != ch.Docs.Party {
 		return nil
 	}
-	if p := ch.PreviewDirectory(raw); p != nil {
+	if p := ch.preview(raw, new(ready.Facts)); p != nil {
 		return p.Err()
 	}
 	return nil
