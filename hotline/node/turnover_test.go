@@ -5,12 +5,15 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/quick"
 )
@@ -111,5 +114,26 @@ func TestLeaderIsReplacedWhileOthersAreDown(t *testing.T) {
 		w.startAll(peer)
 		p.untilStatus(t, 2, hasVoters("[XA-2 XA-3 XA-4]"))
 		peer.untilStatus(t, 0, func(s *desk.StatusView) bool { return len(s.Peers) == 1 && s.Peers[0].Directory == 2 })
+	})
+}
+
+// Promise: if one of two voters returns with an empty disk, the other does not count it towards a
+// majority, and does not take that node's lag for its own.
+func TestReadyBesideAVoterWithAnEmptyDisk(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 2, "XA", "XB")
+		w.ready()
+		p := w.parties["XA"]
+		p.stop(t, 1)
+		time.Sleep(10 * time.Second)
+		p.cfgs[1].Data, p.cfgs[1].Group.Join = t.TempDir(), true
+		p.nodes[1] = w.start(p.cfgs[1])
+		time.Sleep(time.Minute)
+		r := p.nodes[0].Ready()
+		lagsHere := func(f ready.Finding) bool { return f.Code == ready.NodeLags && slices.Contains(f.About, "XA-1") }
+		if r.Ready || !strings.Contains(r.Findings[0].Fix, "RECOVERY") || slices.ContainsFunc(r.Findings, lagsHere) {
+			t.Error(r)
+		}
 	})
 }

@@ -117,7 +117,8 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	f.Leader, _ = ch.Member.Leader()
 	f.Unjoined, f.Removed = own.Unjoined, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
 	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
-		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
+		own.Lagging = f.Nodes[i].Lagging
+		f.Nodes = slices.Delete(f.Nodes, i, i+1)
 	}
 	f.Nodes = append(f.Nodes, own)
 	slices.SortFunc(f.Nodes, compareNodesByName)
