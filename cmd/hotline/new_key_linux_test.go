@@ -2,6 +2,9 @@ package main
 
 import (
 	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/sha256"
 	"io"
 	"io/fs"
 	"maps"
@@ -18,6 +21,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/quick"
 )
@@ -36,7 +40,7 @@ func contentsOf(t *testing.T, dir string) map[string]string {
 }
 
 // atDesk opens the console of a home, and sends a form's fields to it until done accepts the page.
-func atDesk(t *testing.T, home, passphrase string, fields url.Values, done func(page string) bool) {
+func atDesk(t *testing.T, home, passphrase string, fields url.Values, done func(s *officer.Session, page string) bool) {
 	t.Helper()
 	s, err := officer.Open(t.Context(), officer.Options{Home: home,
 		Ask: func(string) ([]byte, error) { return []byte(passphrase), nil }})
@@ -72,11 +76,26 @@ func atDesk(t *testing.T, home, passphrase string, fields url.Values, done func(
 		if answer.StatusCode != http.StatusOK {
 			t.Fatalf("%s: %s", answer.Status, page)
 		}
-		if done(string(page)) {
+		if done(s, string(page)) {
 			return
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
+}
+
+// leaveUnsentList stores an act about a flood whose list is not drafted yet, as 0.11 did.
+func leaveUnsentList(t *testing.T, s *officer.Session) {
+	reply, err := s.Client.Do(t.Context(), &desk.Request{CacheKey: &desk.CacheKeyRequest{}})
+	must(t, err)
+	key := sha256.Sum256(append([]byte("hotline/floods/1"), reply.CacheKey.Key...))
+	block, err := aes.NewCipher(key[:])
+	must(t, err)
+	aead, err := cipher.NewGCMWithRandomNonce(block)
+	must(t, err)
+	dir, name := filepath.Join(s.Settings.Home, "floods"), strings.Repeat("0", 64)
+	must(t, os.MkdirAll(dir, 0o700))
+	sealed := aead.Seal(nil, nil, []byte(`{"jobs":[{"party":"XB"}]}`), []byte(name))
+	must(t, os.WriteFile(filepath.Join(dir, name+".unsent"), sealed, 0o600))
 }
 
 // Promise: the folder with an officer's new key installs over the old one, and the home loses
@@ -97,7 +116,9 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 	const second, no = "five other words than before", "n\nn\nn\n"
 	oldFolder, home := onStick(t, liaison), t.TempDir()
 	must(t, playFirstDay(t, oldFolder, home, no, testnet.Passphrase, chosenPassphrase, chosenPassphrase))
-	atDesk(t, home, chosenPassphrase, url.Values{"do": {"keep"}, "to": {"XB"}, "text": {"Half a sent"}}, func(string) bool {
+	form := url.Values{"do": {"keep"}, "to": {"XB"}, "text": {"Half a sent"}}
+	atDesk(t, home, chosenPassphrase, form, func(s *officer.Session, _ string) bool {
+		leaveUnsentList(t, s)
 		sealed, _ := filepath.Glob(filepath.Join(home, "unsent", "*.json"))
 		return len(sealed) > 0
 	})
@@ -143,7 +164,13 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 		t.Errorf("the settings have become:\n%s", after[profile])
 	}
 	must(t, os.WriteFile(profile, []byte(strings.Split(after[profile], "[mobile]")[0]), 0o600))
-	atDesk(t, home, second, nil, func(page string) bool { return strings.Contains(page, "Half a sent") })
+	atDesk(t, home, second, nil, func(s *officer.Session, page string) bool {
+		lists, err := bystate.Unsent(t.Context(), s)
+		if err != nil || len(lists) != 1 || lists[0].Err != nil {
+			t.Errorf("the unsent lists are %+v: %v", lists, err)
+		}
+		return strings.Contains(page, "Half a sent")
+	})
 
 	// Only the same officer gets the secret that went with the old key.
 	old, err := officer.Local(oldFolder, nil)

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -15,7 +14,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
@@ -26,6 +24,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/console/internal/write"
 	"example.org/hotline/ops/internal/handbook"
+	"example.org/hotline/ops/internal/homekey"
 	"example.org/hotline/ops/officer"
 )
 
@@ -206,15 +205,13 @@ func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[s
 	first := true
 	for ok := true; ok; ok = sleep.For(ctx, session.RenewEvery) {
 		i := current.Load()
-		key, known := fetchFormKey(ctx, i, nil)
+		key, known := fetchFormKey(ctx, i)
 		if !known {
 			continue // every page tells of a group that does not answer
 		}
-		var earlier []unsent.Key
-		if previous := i.PreviousKey(); first && previous != nil {
-			if key, known := fetchFormKey(ctx, i, new(previous.ID())); known {
-				earlier = append(earlier, key)
-			}
+		var earlier []homekey.Key
+		if first {
+			earlier, _ = homekey.FetchEarlier(ctx, i.Session, homekey.Forms) // SetKey names the forms that stay closed
 		}
 		first = false
 		if err := c.site.Unsent.SetKey(i.Name, key, earlier...); err != nil {
@@ -223,16 +220,13 @@ func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[s
 	}
 }
 
-// fetchFormKey derives the key of the forms from the group's key of the search cache. With earlier,
-// it returns the one that went with that key of the officer.
-func fetchFormKey(ctx context.Context, i *session.Session, earlier *keys.ID) (key unsent.Key, known bool) {
+func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.Key, known bool) {
 	if !(&desk.Officer{Roles: i.Self.Roles}).MayRead() {
 		return unsent.Key{None: true}, true
 	}
-	r, err := i.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{Earlier: earlier}})
-	if err != nil || r.CacheKey == nil {
+	secret, err := homekey.Fetch(ctx, i.Session, homekey.Forms)
+	if err != nil || secret == nil {
 		return key, false
 	}
-	key.Secret = sha256.Sum256(append([]byte("hotline/unsent-forms/1"), r.CacheKey.Key...))
-	return key, true
+	return unsent.Key{Secret: *secret}, true
 }

@@ -101,7 +101,7 @@ func (b *bed) formKey() unsent.Key {
 		files, _ := filepath.Glob(filepath.Join(b.Console.Home, "unsent", "[^.]*.json"))
 		return len(files) > 0
 	})
-	key, known := fetchFormKey(b.Context(), b.Console.site.Sessions.Current()[0], nil)
+	key, known := fetchFormKey(b.Context(), b.Console.site.Sessions.Current()[0])
 	if err := store.Remove(probe); err != nil || !known {
 		b.Fatalf("the group gave a key: %t; %v", known, err)
 	}

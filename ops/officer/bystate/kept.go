@@ -3,8 +3,6 @@ package bystate
 import (
 	"cmp"
 	"context"
-	"crypto/aes"
-	"crypto/cipher"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -18,10 +16,10 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/internal/homekey"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/needs"
-	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -74,24 +72,19 @@ func (a *act) jobOf(p hotline.Party) *job {
 	return nil
 }
 
-// store holds the acts of one officer. They are sealed as unsent forms are, under a key that only
-// our group can give.
+// store holds the acts of one officer, sealed.
 type store struct {
-	dir  string
-	aead cipher.AEAD // nil if the group gives no key; nothing is kept then
+	dir     string
+	key     *homekey.Key  // nil if the group gives no key; nothing is kept then
+	earlier []homekey.Key // these only open
 }
 
-func openStore(ctx context.Context, log *query.Log) (*store, error) {
-	st := &store{dir: filepath.Join(log.Settings.Home, keptDir)}
-	secret, err := log.Conn.FetchSearchCacheKey(ctx)
-	if secret == nil {
+func openStore(ctx context.Context, s *officer.Session) (st *store, err error) {
+	st = &store{dir: filepath.Join(s.Settings.Home, keptDir)}
+	if st.key, err = homekey.Fetch(ctx, s, homekey.Floods); st.key == nil {
 		return st, err
 	}
-	key := sha256.Sum256(append([]byte("hotline/floods/1"), secret...))
-	block, err := aes.NewCipher(key[:])
-	if err == nil {
-		st.aead, err = cipher.NewGCMWithRandomNonce(block)
-	}
+	st.earlier, err = homekey.FetchEarlier(ctx, s, homekey.Floods)
 	return st, err
 }
 
@@ -102,13 +95,13 @@ func (st *store) load(name string) (*act, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		sealed, err = ceremony.ReadFile(path, maxKeptBytes)
 	}
-	if errors.Is(err, fs.ErrNotExist) || st.aead == nil {
+	if errors.Is(err, fs.ErrNotExist) || st.key == nil {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	text, err := st.aead.Open(nil, nil, sealed, []byte(name))
-	if err != nil {
+	text := homekey.Open(name, sealed, append([]homekey.Key{*st.key}, st.earlier...)...)
+	if text == nil {
 		return nil, failure.Say(hotline.CodeUnreadable, "give the log again", "flood-kept-unread")
 	}
 	a := &act{name: name}
@@ -116,7 +109,7 @@ func (st *store) load(name string) (*act, error) {
 }
 
 func (st *store) save(a *act) error {
-	if st.aead == nil {
+	if st.key == nil {
 		return nil
 	}
 	text, err := json.Marshal(a)
@@ -130,7 +123,7 @@ func (st *store) save(a *act) error {
 	if slices.ContainsFunc(a.Jobs, func(j *job) bool { return !j.Done }) {
 		path, other = other, path
 	}
-	if err := keys.Replace(path, st.aead.Seal(nil, nil, text, []byte(a.name)), 0o600); err != nil {
+	if err := keys.Replace(path, st.key.Seal(a.name, text), 0o600); err != nil {
 		return err
 	}
 	// removeOld goes by this time, which must not depend on the clock of a file server.
@@ -166,7 +159,7 @@ func Unsent(ctx context.Context, s *officer.Session) (list []Waiting, err error)
 			continue
 		}
 		if st == nil {
-			if st, err = openStore(ctx, logOf(s)); err != nil {
+			if st, err = openStore(ctx, s); err != nil {
 				return nil, err
 			}
 		}

@@ -65,7 +65,7 @@ func newPlan(ctx context.Context, s *officer.Session, f *view.Formatter) (_ cont
 	if p.claims, err = readClaims(ctx, p.log); err != nil {
 		return nil, nil, err
 	}
-	p.store, err = openStore(ctx, p.log)
+	p.store, err = openStore(ctx, s)
 	return ctx, p, err
 }
 
@@ -190,7 +190,7 @@ func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
 		return err
 	}
 	p.shareRoom()
-	p.Targets = p.act.Targets
+	p.Targets, p.Status = p.act.Targets, p.act.Status
 	p.complete(ctx, p.format, p.log, p.claims)
 	return nil
 }

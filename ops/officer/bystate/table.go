@@ -27,6 +27,7 @@ import (
 // Table is the review of an act, for its drafter or its releaser. Its texts are in their language.
 type Table struct {
 	Lines   []*Line
+	Status  hotline.Status
 	Targets []string // the attacked addresses
 	// Notes say what is not sent, what waits, and how far the lists of networks can be trusted.
 	Notes []string

@@ -28,6 +28,7 @@ import (
 	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/internal/homekey"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -334,15 +335,8 @@ func (i *Session) SharesState(other *Session) bool { return i.state == other.sta
 
 // PreviousKey returns the key that the officer had before the one in use, or nil.
 func (s *Session) PreviousKey() *keys.Public {
-	inUse := false
-	for _, d := range slices.Backward(s.Documents.Of(s.Party())) {
-		switch o := d.OfficerByName(s.Settings.Officer); {
-		case o == nil:
-		case o.Key == s.Key.Public():
-			inUse = true
-		case inUse:
-			return &o.Key
-		}
+	if former := homekey.FormerKeys(s.Session); len(former) > 0 {
+		return &former[0]
 	}
 	return nil
 }

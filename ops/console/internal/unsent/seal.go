@@ -1,9 +1,6 @@
 package unsent
 
 import (
-	"crypto/aes"
-	"crypto/cipher"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,10 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/console/internal/auth"
+	"example.org/hotline/ops/internal/homekey"
 )
-
-// A form repeats what its case holds, so its file is sealed as the search cache is: under a key that
-// the group derives from its sealing keys and the officer's key, and that this machine never stores.
 
 const MaxFile = 11 * auth.MaxForm // JSON can turn each byte of a request into six, and sealing adds a third
 
@@ -37,20 +32,8 @@ type formFile struct {
 
 // Key seals the forms of one convention.
 type Key struct {
-	Secret [sha256.Size]byte
+	Secret homekey.Key
 	None   bool // the officer reads no bodies, so a form holds only their own words
-}
-
-func (k Key) aead() cipher.AEAD {
-	block, err := aes.NewCipher(k.Secret[:])
-	if err != nil {
-		panic("console: " + err.Error()) // the size of the key is right
-	}
-	aead, err := cipher.NewGCMWithRandomNonce(block)
-	if err != nil {
-		panic("console: " + err.Error())
-	}
-	return aead
 }
 
 // formFiles is the folder of the forms.
@@ -64,7 +47,7 @@ type formFiles struct {
 
 // SetKey seals all forms of a convention under a key: those in memory, those that an earlier
 // release left unsealed, and those under the key before or under one of earlier.
-func (l *formFiles) SetKey(instrument string, key Key, earlier ...Key) (err error) {
+func (l *formFiles) SetKey(instrument string, key Key, earlier ...homekey.Key) (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	old, had := l.keys[instrument]
@@ -73,15 +56,10 @@ func (l *formFiles) SetKey(instrument string, key Key, earlier ...Key) (err erro
 	}
 	l.keys[instrument] = key
 	for path, f := range l.filesLocked() {
-		if f.Instrument != instrument || f.Sealed != nil && f.open(path, key) != nil {
+		if f.Instrument != instrument || f.Sealed != nil && f.open(path, key.Secret) != nil {
 			continue
 		}
-		text := f.open(path, old)
-		for _, k := range earlier {
-			if text == nil {
-				text = f.open(path, k)
-			}
-		}
+		text := f.open(path, append([]homekey.Key{old.Secret}, earlier...)...)
 		switch {
 		case text == nil:
 			err = errors.Join(err, fmt.Errorf("an unsent form does not open, as after a change of keys: write it again, "+
@@ -93,13 +71,12 @@ func (l *formFiles) SetKey(instrument string, key Key, earlier ...Key) (err erro
 	return err
 }
 
-// open returns the form as JSON, or nil if it is sealed under another key.
-func (f *formFile) open(path string, key Key) []byte {
+// open returns the form as JSON, or nil if it is sealed under none of the keys.
+func (f *formFile) open(path string, candidates ...homekey.Key) []byte {
 	if f.Sealed == nil {
 		return f.plain
 	}
-	text, _ := key.aead().Open(nil, nil, f.Sealed, []byte(filepath.Base(path)))
-	return text
+	return homekey.Open(filepath.Base(path), f.Sealed, candidates...)
 }
 
 // writeLocked seals a form and stores it. Without a key it keeps the form in memory.
@@ -111,7 +88,7 @@ func (l *formFiles) writeLocked(path string, f *formFile) (err error) {
 	}
 	content := f.plain
 	if !key.None {
-		f.Sealed = key.aead().Seal(nil, nil, f.plain, []byte(filepath.Base(path)))
+		f.Sealed = key.Secret.Seal(filepath.Base(path), f.plain)
 		content, err = json.Marshal(f)
 	}
 	if err = errors.Join(err, os.MkdirAll(l.dir, 0o700)); err == nil {

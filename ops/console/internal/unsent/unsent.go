@@ -134,7 +134,7 @@ func (l *Store) FindSavedVersion(u *Form) *Form {
 // openLocked returns the form in a file, which may be nil. It returns nil if that cannot be shown.
 func (l *Store) openLocked(path string, f *formFile) *Form {
 	u := new(Form)
-	if f == nil || l.Hidden(f.Instrument) || json.Unmarshal(f.open(path, l.keys[f.Instrument]), u) != nil ||
+	if f == nil || l.Hidden(f.Instrument) || json.Unmarshal(f.open(path, l.keys[f.Instrument].Secret), u) != nil ||
 		l.filePath(u) != path {
 		return nil
 	}

@@ -1,0 +1,111 @@
+// Package homekey seals the unsent work in an officer's home directory: forms, and the lists of a
+// flood. These repeat what a case holds, so they are sealed as the search cache is. Our group
+// derives the secret from its sealing keys and the officer's key, and this machine never stores it.
+package homekey
+
+import (
+	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/sha256"
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+)
+
+// Purpose keeps the keys of different kinds of files apart. Stored files depend on these strings.
+type Purpose string
+
+// The purposes.
+const (
+	Forms  Purpose = "hotline/unsent-forms/1"
+	Floods Purpose = "hotline/floods/1"
+)
+
+// Key seals the files of one purpose.
+type Key [sha256.Size]byte
+
+// Fetch returns the key for new files. It returns nil if the node is too old, or the officer may
+// not read all bodies.
+func Fetch(ctx context.Context, s *officer.Session, p Purpose) (*Key, error) {
+	return fetch(ctx, s, p, nil)
+}
+
+// maxEarlier limits the requests of FetchEarlier.
+const maxEarlier = 4
+
+// FetchEarlier returns the keys of the files that the officer left before getting a new key. A node
+// before 0.11 gives none.
+func FetchEarlier(ctx context.Context, s *officer.Session, p Purpose) (list []Key, _ error) {
+	former := FormerKeys(s)
+	for _, public := range former[:min(len(former), maxEarlier)] {
+		key, err := fetch(ctx, s, p, new(public.ID()))
+		if err != nil {
+			return list, err
+		}
+		if key != nil {
+			list = append(list, *key)
+		}
+	}
+	return list, nil
+}
+
+func fetch(ctx context.Context, s *officer.Session, p Purpose, earlier *keys.ID) (*Key, error) {
+	r, err := s.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{Earlier: earlier}})
+	switch hotline.CodeOf(err) {
+	case hotline.CodeVersion, hotline.CodeMalformed, hotline.CodeDenied, hotline.CodeNotFound:
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if r.CacheKey == nil {
+		return nil, desk.ErrAnswer
+	}
+	return new(Key(sha256.Sum256(append([]byte(p), r.CacheKey.Key...)))), nil
+}
+
+// FormerKeys returns the keys that the officer had before the one in use, the newest first.
+func FormerKeys(s *officer.Session) (list []keys.Public) {
+	inUse := false
+	for _, d := range slices.Backward(s.Documents.Of(s.Party())) {
+		switch o := d.OfficerByName(s.Settings.Officer); {
+		case o == nil:
+		case o.Key == s.Key.Public():
+			inUse = true
+		case inUse && !slices.Contains(list, o.Key):
+			list = append(list, o.Key)
+		}
+	}
+	return list
+}
+
+// Seal encrypts the content of the file with a name.
+func (k Key) Seal(name string, content []byte) []byte {
+	return k.aead().Seal(nil, nil, content, []byte(name))
+}
+
+// Open returns the content of the file with a name, or nil if none of the keys has sealed it.
+func Open(name string, sealed []byte, candidates ...Key) []byte {
+	for _, k := range candidates {
+		if content, err := k.aead().Open(nil, nil, sealed, []byte(name)); err == nil {
+			return content
+		}
+	}
+	return nil
+}
+
+func (k Key) aead() cipher.AEAD {
+	block, err := aes.NewCipher(k[:])
+	if err != nil {
+		panic("homekey: " + err.Error()) // the size of the key is right
+	}
+	aead, err := cipher.NewGCMWithRandomNonce(block)
+	if err != nil {
+		panic("homekey: " + err.Error())
+	}
+	return aead
+}
