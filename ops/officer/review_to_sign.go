@@ -49,14 +49,21 @@ func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *view.D
 	if compose.KnownOf(m) == nil && m.Case != nil && err != nil {
 		compose.SetCase(m, history.Unread(*m.Case, s.Party()))
 	}
-	if draft.IsList(d) {
-		f := new(review.ListFile)
-		if f.Rows, f.Err = query.ReadList(ctx, s.query.Log, d.Body); f.Err == nil {
-			f.Owners, f.Err = s.query.ReadAddressOwners(ctx)
-		}
-		part.ListFile = f
+	if !draft.IsList(d) {
+		return reviewParts(ctx, &s.query, p, part)
 	}
-	return reviewParts(ctx, &s.query, p, part)
+	f := new(review.ListFile)
+	var drafts []view.Draft
+	if f.Rows, f.Err = query.ReadList(ctx, s.query.Log, d.Body); f.Err == nil {
+		f.Owners, f.Err = s.query.ReadAddressOwners(ctx)
+	}
+	if f.Err == nil {
+		drafts, f.Err = s.query.Drafts(ctx)
+	}
+	part.ListFile = f
+	r := reviewParts(ctx, &s.query, p, part)
+	r.AddCorrectedSources(p, drafts)
+	return r
 }
 
 // ReviewWarning reviews all steps of a warning. [Warning.EffectsOfSigning] tells of their readers

@@ -1,8 +1,17 @@
-// Package sources recognises the list of all sources that follows a request. A statement has room
-// for only a sample of a flood, so the rest travels as evidence with a file.
+// Package sources recognises the statements about a flood. A statement has room for only a sample
+// of the sources, so the list of all follows as evidence with a file.
 package sources
 
-import "example.org/hotline/hotline"
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+)
 
 // FileName is the name of the file of every list. It is signed, so it never changes.
 const FileName = "hotline-sources.csv"
@@ -11,4 +20,94 @@ const FileName = "hotline-sources.csv"
 func IsList(h *hotline.Header, body hotline.Body) bool {
 	e, ok := body.(*hotline.Evidence)
 	return ok && h.Re != nil && e.File != nil && e.File.Name == FileName && e.File.Sealed != nil
+}
+
+// IsRound reports whether a body tells one state of its sources in a flood: in a request, or in our
+// word that the flood goes on. No field says that, so it goes by a sentence that the desk puts into
+// each. Other releases look for the same sentence, so its wording never changes.
+func IsRound(body hotline.Body) bool {
+	var text, tag string
+	switch b := body.(type) {
+	case *hotline.Inquiry:
+		text, tag = strings.Join(b.Questions, "\n"), b.Language
+	case *hotline.Information:
+		text, tag = b.Text, b.Language
+	default:
+		return false
+	}
+	language, ok := codebook.ParseLanguage(tag)
+	if !ok {
+		language = codebook.English
+	}
+	return strings.Contains(text, codebook.Open(language).Text("write.flood-forged"))
+}
+
+// IsOfFlood reports whether a statement is a round or a list. Only such drafts are released
+// together. The same author and time prove nothing, since a script can draft many requests at once.
+func IsOfFlood(h *hotline.Header, body hotline.Body) bool { return IsList(h, body) || IsRound(body) }
+
+// Size says how many sources a round reports, with those that are only in its list. It returns ""
+// unless body is a round that has only a sample.
+func Size(b *codebook.Book, body hotline.Body) string {
+	t := hotline.TrafficOf(body)
+	if t.Omitted == 0 || len(t.Rows) == 0 || !IsRound(body) {
+		return ""
+	}
+	count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
+	if slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool { return row.Target != t.Rows[0].Target }) {
+		return b.Say("sample-pairs", "count", count)
+	}
+	return b.Say("sample-sources", "count", count)
+}
+
+// LastSeen returns the time of the newest traffic that a statement of a case reports. Rounds are
+// ordered by it, because the correction of an old round is signed after the newer ones.
+//
+// The sample of a correction may have rows of any round with the same sources. So a correction has
+// the time of the statements that it replaces.
+func LastSeen(f *casefile.File, x *casefile.Statement) (last hotline.Time) {
+	for _, original := range f.Statements {
+		isCorrection := func(c *casefile.Correction) bool { return c.Main == original }
+		if original != x && f.Current(original) != x || slices.ContainsFunc(f.Corrections(), isCorrection) {
+			continue
+		}
+		for _, row := range hotline.TrafficOf(original.Body).Rows {
+			last = max(last, row.First, row.Last)
+		}
+	}
+	return last
+}
+
+// NewestRound returns the round with the newest traffic among the statements that stand, or nil.
+func NewestRound(f *casefile.File, all []*casefile.Statement) *casefile.Statement {
+	rounds := slices.DeleteFunc(slices.Clone(all), func(x *casefile.Statement) bool { return !IsRound(x.Body) || f.Retracted(x) })
+	if len(rounds) == 0 {
+		return nil
+	}
+	return slices.MaxFunc(rounds, func(x, y *casefile.Statement) int { return cmp.Compare(LastSeen(f, x), LastSeen(f, y)) })
+}
+
+// PartOf returns the statement into which screens fold x, or nil. A list belongs to its sample, and
+// its retraction to the act that took the sample back. A list that was retracted alone stays in
+// sight.
+func PartOf(f *casefile.File, x *casefile.Statement) *casefile.Statement {
+	list := x
+	if x != nil && x.Kind == hotline.KindRetract {
+		list = f.Find(x.Re)
+	}
+	if list == nil || !IsList(&hotline.Header{Re: &list.Re}, list.Body) {
+		return nil
+	}
+	sample := f.Find(list.Re)
+	if sample == nil || sample.From != x.From || !IsRound(sample.Body) {
+		return nil
+	}
+	retraction := f.Retraction(x.From, sample.ID)
+	if x == list && (retraction != nil || !f.Retracted(list)) {
+		return sample
+	}
+	if c := f.CorrectedBy(sample.ID); c != nil {
+		return c.Main
+	}
+	return retraction
 }

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/draft"
@@ -31,13 +32,13 @@ type Release struct {
 // Drafts returns the drafts of a line: its request, its list, or both in that order.
 func (r *Release) Drafts(l *Line) []*view.Draft { return r.drafts[l] }
 
-// Together returns the drafts among all that belong to the same act as a statement: the requests to
-// single states, and the lists, with its authors and its time. It returns nil unless there is a
+// Together returns the drafts among all that belong to the same flood as a statement: the requests
+// to single states, and the lists, with its author and its time. It returns nil unless there is a
 // list among them or more than one request, or the statement itself has left. It also returns nil
 // if a table would not show all that is signed, as for a correction.
-func Together(st *hotline.Statement, all []view.Draft) (drafts []*view.Draft) {
+func Together(st *hotline.Statement, body hotline.Body, all []view.Draft) (drafts []*view.Draft) {
 	h := &st.Header
-	if h.Kind != hotline.KindInquiry && h.Kind != hotline.KindEvidence && h.Kind != hotline.KindInformation {
+	if !sources.IsOfFlood(h, body) {
 		return nil
 	}
 	for i := range all {
@@ -46,7 +47,10 @@ func Together(st *hotline.Statement, all []view.Draft) (drafts []*view.Draft) {
 		if x.Issued != h.Issued || x.Authors[0] != h.Authors[0] || x.Status != h.Status {
 			continue
 		}
-		isRequest := x.Kind == hotline.KindInquiry && d.Body != nil
+		isRequest := x.Kind == hotline.KindInquiry
+		if isRequest && !sources.IsRound(d.Body) {
+			continue
+		}
 		if len(x.To) != 1 || !isRequest && !isPlainList(d, all) {
 			return nil
 		}
@@ -90,16 +94,16 @@ func findTogether(ctx context.Context, log *query.Log, id string) ([]*view.Draft
 	}
 	d, err := log.FindDraft(ctx, id)
 	if err == nil {
-		return Together(d.Statement, all), nil
+		return Together(d.Statement, d.Body, all), nil
 	}
 	if failure.Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, nil // the release of a single draft says what is wrong
 	}
-	_, st, err := log.Conn.Find(ctx, id)
-	if err != nil {
+	_, st, body, err := log.Read(ctx, id)
+	if st == nil {
 		return nil, err
 	}
-	return Together(st, all), nil
+	return Together(st, body, all), nil
 }
 
 // FindRelease reviews the act to which the draft with an id belongs. It reads each list again, and
@@ -125,7 +129,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	if err != nil {
 		return nil, err
 	}
-	r := &Release{drafts: map[*Line][]*view.Draft{}}
+	r := &Release{Table: Table{Status: drafts[0].Statement.Header.Status}, drafts: map[*Line][]*view.Draft{}}
 	lines := map[hotline.ID]*Line{} // by the id of the statement with the sample
 	slices.SortStableFunc(drafts, func(a, b *view.Draft) int { return cmp.Compare(a.Statement.Header.Kind, b.Statement.Header.Kind) })
 	for _, d := range drafts {

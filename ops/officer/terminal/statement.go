@@ -40,7 +40,22 @@ func (p *Sheet) writeHeading(st *hotline.Statement) {
 // WriteStatement prints the header and the body of a statement. End the output with WriteMeaning.
 func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, body hotline.Body) {
 	p.writeHeading(st)
-	p.WriteRows(p.newFields().AddStatement(docs, st, body).Rows...)
+	rows := p.newFields().AddStatement(docs, st, body).Rows
+	if !st.ID.IsZero() && st.Complete() { // whoever still has to sign it sees every row
+		rows = p.foldSample(st.ID, rows)
+	}
+	p.WriteRows(rows...)
+}
+
+// foldSample replaces the sample of a flood by its size, and the command that shows it.
+func (p *Sheet) foldSample(id hotline.ID, rows []view.Row) []view.Row {
+	rows = slices.Clone(rows)
+	for i, r := range rows {
+		if r.Summary != "" && !p.Verbose {
+			rows[i].Value, rows[i].Quote = r.Summary+"\n"+p.Isolate("hotline show "+id.Short()+" --verbose"), ""
+		}
+	}
+	return rows
 }
 
 // WriteSaid prints all that a statement says, without its signers, ids and times.
@@ -63,7 +78,7 @@ func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotli
 		p.Line(p.retractionMark(r))
 	}
 	p.writeHeading(st)
-	p.WriteRows(p.newFields().AddLoggedStatement(docs, v, st, body).Rows...)
+	p.WriteRows(p.foldSample(st.ID, p.newFields().AddLoggedStatement(docs, v, st, body).Rows)...)
 	p.WriteMeaning(&st.Header, body, v)
 }
 
@@ -114,7 +129,7 @@ func (p *Sheet) WriteBulkAck(r *view.ReviewText) {
 		if c.Same != "" {
 			p.Line("  " + c.Same)
 		}
-		p.WriteRows(c.Fields...)
+		p.WriteRows(p.foldSample(c.First, c.Fields)...)
 		p.Line()
 	}
 	for _, line := range slices.Concat([]string{r.Title}, r.LeftOut, []string{r.Signs}) {

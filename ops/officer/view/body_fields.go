@@ -55,7 +55,7 @@ func (p *Fields) AddBody(b hotline.Body) *Fields {
 	default:
 		p.addStruct(reflect.ValueOf(b).Elem(), "")
 	}
-	return p.addTraffic(TrafficOf(b))
+	return p.addTraffic(b)
 }
 
 // addStruct adds a row for each non-zero field of a struct. language is that of its free text,

@@ -53,6 +53,8 @@ type Row struct {
 	Quote string
 	// Neutral is set for a fact that only says "not assessed", "other" or "unknown".
 	Neutral bool
+	// Summary is set for the sample of a flood. A screen may show it, and fold Value away.
+	Summary string `json:"-"`
 }
 
 // AddStatement adds the header and the body of a statement: coded facts in the reader's

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 )
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health
@@ -22,6 +23,8 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.KindName(h.Kind)
 	if h.Kind == hotline.KindText {
 		kind = p.Text("console.headline-message")
+	} else if sources.IsList(h, body) {
+		kind = p.Text("console.headline-list")
 	}
 	warns := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
 	var lead string

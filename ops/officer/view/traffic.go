@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -54,9 +55,10 @@ func copyWithoutObservations(b hotline.Body) hotline.Body {
 }
 
 // addTraffic adds observations as a table with a line for each row.
-func (p *Fields) addTraffic(t hotline.Traffic) *Fields {
-	if lines := p.TrafficLines(t); len(lines) > 0 {
+func (p *Fields) addTraffic(b hotline.Body) *Fields {
+	if lines := p.TrafficLines(TrafficOf(b)); len(lines) > 0 {
 		p.addQuote("observations", p.Label("observations"), strings.Join(lines, "\n"))
+		p.Rows[len(p.Rows)-1].Summary = sources.Size(p.Book, b)
 	}
 	return p
 }
@@ -119,10 +121,11 @@ type Sample struct {
 	List hotline.ID // the evidence whose file is the list
 	// Shown counts the rows of the statement, and Total those that its author says the list has.
 	Shown, Total uint64
+	LastSeen     hotline.Time // the newest traffic of its round
 }
 
 // SamplesIn returns the samples of a case that stand, and whose list has arrived and stands too,
-// the oldest first. The file needs its bodies.
+// the one with the newest traffic first. The file needs its bodies.
 func SamplesIn(f *casefile.File) (samples []Sample) {
 	for _, list := range f.Standing(hotline.KindEvidence) {
 		of := f.Find(list.Re)
@@ -130,9 +133,12 @@ func SamplesIn(f *casefile.File) (samples []Sample) {
 			continue
 		}
 		if t := TrafficOf(of.Body); t.Omitted > 0 {
-			samples = append(samples, Sample{of.ID, list.ID, uint64(len(t.Rows)), uint64(len(t.Rows)) + t.Omitted})
+			shown := uint64(len(t.Rows))
+			samples = append(samples, Sample{of.ID, list.ID, shown, shown + t.Omitted, sources.LastSeen(f, of)})
 		}
 	}
+	slices.Reverse(samples) // of two with the same traffic, the later one comes first
+	slices.SortStableFunc(samples, func(a, b Sample) int { return cmp.Compare(b.LastSeen, a.LastSeen) })
 	return samples
 }
 
@@ -148,6 +154,7 @@ type TrafficTable struct {
 	Rows    []TrafficCells
 	More    int    // observations that were left out because of the table's limit
 	Omitted uint64 // rows that the sender left out
+	Summary string // as in [Row]
 }
 
 // TrafficCells is one observation as text.

@@ -180,7 +180,12 @@ func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
 	err := s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		for _, x := range sent {
 			h := &x.Statement.Header
-			p.Line(p.Signed(h.Status), p.Column("kind", p.Kind(h.Kind)), p.Isolate(x.Statement.ID.Short()), p.Formatter().Parties(h.To))
+			cells := []string{p.Signed(h.Status), p.Column("kind", p.Kind(h.Kind)), p.Isolate(x.Statement.ID.Short()),
+				p.Formatter().Parties(h.To)}
+			if x.WaitsFor != nil {
+				cells = append(cells, p.Text("write.flood-is-draft"))
+			}
+			p.Line(cells...)
 			if len(x.Files) > 0 {
 				p.WriteSent(x)
 			}

@@ -410,7 +410,7 @@ func chooseDraft(ctx context.Context, s *cli.Session) (string, error) {
 				id = h.Case.ID
 			}
 			h := d.Statement.Header
-			if act := bystate.Together(d.Statement, all); act != nil && act[0] != d {
+			if act := bystate.Together(d.Statement, d.Body, all); act != nil && act[0] != d {
 				continue
 			} else if act != nil {
 				h.To = bystate.Parties(act)

@@ -34,7 +34,7 @@ func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, 
 	if report.Traffic.Omitted > 0 {
 		stands := fetchStanding(ctx, s, st)
 		p := s.NewPrinter(s.Err)
-		writeSamples(p, stands.samplesOf(st.ID))
+		stands.writeLists(p, st.ID)
 		stands.writeTakenOffLists(p)
 	}
 	if format == indicators.XARF {

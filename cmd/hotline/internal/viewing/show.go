@@ -191,13 +191,13 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		stands.writeCorrection(p)
 		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
 		writeVotes(p, stands.votes)
-		if samples := stands.samplesOf(st.ID); len(samples) > 0 {
+		if len(stands.samples) > 0 {
 			p.Line()
-			writeSamples(p, samples)
+			stands.writeLists(p, st.ID)
 		}
 		stands.writeTakenOffLists(p, stands.correctionsSince()...)
 		writeVictimsWords(s, p, stands.words)
-		writeAddresses(p, st.ID, addresses, stands.elsewhere)
+		writeAddresses(p, st.ID, addresses, &stands)
 		writeInquiryProgress(p, requests)
 		if notes != nil {
 			p.Line()

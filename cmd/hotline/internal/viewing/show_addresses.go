@@ -50,17 +50,23 @@ func addressesJSON(list []indicators.Listing) (result []map[string]any) {
 func isRetracted(l indicators.Listing) bool { return l.State == indicators.Retracted }
 
 // writeAddresses prints the addresses of a case, unless the statement above has said it all, and
-// the advice on blocking them.
-func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing, others elsewhere.Result) {
+// the advice on blocking them. Of a sample whose list has arrived, only --verbose prints the rows
+// that stand.
+func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing, stands *Standing) {
+	others := stands.elsewhere
+	unfolded := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool {
+		isSampled := slices.ContainsFunc(stands.samples, func(s view.Sample) bool { return s.Of.String() == l.Report.ID })
+		return isSampled && l.State == indicators.Added && l.Row.Source != "" && !p.Verbose
+	})
 	doubtful := !slices.ContainsFunc(list, isRetracted) && len(p.Formatter().ListingAdvice(list)) > 0
-	saysMore := len(others.Attacks) > 0 || slices.ContainsFunc(list, func(l indicators.Listing) bool {
+	saysMore := len(others.Attacks) > 0 || slices.ContainsFunc(unfolded, func(l indicators.Listing) bool {
 		return l.Report.ID != shown.String() || l.State == indicators.NoLongerListed || l.RetractedBy != ""
 	})
 	if doubtful || saysMore {
 		fmt.Fprintln(p)
 		var rows []view.Row
 		if saysMore {
-			rows = slices.DeleteFunc(p.Formatter().Fields().AddListings(list).Rows, func(r view.Row) bool { return r.Label == "mark" })
+			rows = slices.DeleteFunc(p.Formatter().Fields().AddListings(unfolded).Rows, func(r view.Row) bool { return r.Label == "mark" })
 		}
 		var label hotline.TLP // advice may name any of the values
 		for _, l := range list {
@@ -102,7 +108,7 @@ func writeCaseExport(ctx context.Context, s *cli.Session, st *hotline.Statement,
 	p, standing := s.NewPrinter(s.Err), slices.DeleteFunc(fetchAddresses(ctx, s, st), isRetracted)
 	cli.WriteWrappedText(p, p.Formatter().ListingAdvice(standing)...)
 	stands := fetchStanding(ctx, s, st)
-	writeSamples(p, stands.samples)
+	stands.writeLists(p, hotline.ID{})
 	stands.writeTakenOffLists(p)
 	data, err := s.Reader().ExportCase(ctx, *in, format)
 	if err == nil {

@@ -79,17 +79,22 @@ func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
 	return p.Formatter().Labelled(c.Label(), line)
 }
 
-// samplesOf returns the samples whose rows are in a statement, or whose list it is.
-func (x *Standing) samplesOf(id hotline.ID) []view.Sample {
-	return slices.DeleteFunc(slices.Clone(x.samples), func(s view.Sample) bool { return s.Of != id && s.List != id })
-}
-
-// writeSamples says of each sample that it is one, and how to get its list.
-func writeSamples(p *terminal.Sheet, samples []view.Sample) {
-	for _, s := range samples {
-		cli.WriteWrappedText(p, p.Formatter().SampleText(s))
-		fmt.Fprintf(p, "  hotline file save %s\n", s.List.Short())
+// writeLists says how to get each list of sources in the case, the newest first. It begins with
+// the size of the shown statement's sample, or else of the newest one.
+func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
+	if len(x.samples) == 0 {
+		return
 	}
+	f := p.Formatter()
+	own := slices.IndexFunc(x.samples, func(s view.Sample) bool { return s.Of == shown || s.List == shown })
+	cli.WriteWrappedText(p, f.SampleText(x.samples[max(0, own)]))
+	name := p.Text("console.save-list")
+	for _, s := range x.samples {
+		p.Line(name, "·", p.Isolate(f.Clock(s.LastSeen)))
+		fmt.Fprintf(p, "  hotline file save %s\n", s.List.Short())
+		name = p.Text("console.list-older")
+	}
+	cli.WriteWrappedText(p, p.Text("console.list-unspared"))
 }
 
 // writeTakenOffLists names the wrong addresses that were only in a list of sources. The rows of the

@@ -2,18 +2,22 @@ package read
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // downloadFile downloads the file attached to a statement. The decrypted copy is removed once it is
@@ -27,6 +31,10 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
+	name, err := nameOfFile(r.Context(), i, saved)
+	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(dir))
+	}
 	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
 		defer os.RemoveAll(dir)
 		f, err := os.Open(saved.Path)
@@ -35,8 +43,34 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 			return
 		}
 		defer f.Close()
-		web.SendAttachment(w, r, filepath.Base(saved.Path), f)
+		web.SendAttachment(w, r, name, f)
 	}}, nil
+}
+
+// nameOfFile names the download of a statement's or a draft's file. A list of sources has the time
+// of its newest traffic, as on its button, so that a corrected old list does not look like the
+// newest. Other files keep their names, from which tools may take their type.
+func nameOfFile(ctx context.Context, i *session.Session, saved *officer.SavedFile) (string, error) {
+	name := filepath.Base(saved.Path)
+	if saved.Name != sources.FileName {
+		return name, nil
+	}
+	_, st, err := i.Connection().Find(ctx, saved.Statement.String())
+	if err != nil {
+		drafts, _ := i.Reader().Drafts(ctx) // if they cannot be read, err remains
+		n := slices.IndexFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == saved.Statement })
+		if n < 0 {
+			return "", err
+		}
+		st = drafts[n].Statement
+	}
+	at := st.Header.Issued
+	if in := st.InCase(); in != nil && st.Header.Re != nil {
+		if f, err := i.Reader().FileOfCase(ctx, *in); err == nil && f.Find(*st.Header.Re) != nil {
+			at = cmp.Or(sources.LastSeen(f, f.Find(*st.Header.Re)), at)
+		}
+	}
+	return web.AttachmentName(&st.Header, at, hotline.StrictestTLP(st.Label(), saved.TLP), name), nil
 }
 
 // exportSuffixes maps each format in which a statement's indicators can be downloaded to its file

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -120,7 +121,7 @@ func (c *alarmCard) joinAnswers(r *web.Request) {
 func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 	isJoined := func(t *task) bool { return t.Act != "" && t.Body != nil }
 	count := c.acknowledgements()
-	joined := false
+	joined := isJoined(&c.task) && c.foldLists()
 	for n := range c.Also.Rows {
 		row := &c.Also.Rows[n]
 		if !isJoined(&c.task) || !isJoined(&row.task) {
@@ -133,6 +134,8 @@ func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 	}
 	if joined {
 		c.Action, c.Act = view.AcknowledgeAll, "/review/"+c.Instrument+"/"+c.Case.Key()
+	}
+	if joined && count > 1 {
 		c.Label = r.Translate("acknowledge-all", "count", strconv.FormatUint(count, 10))
 	}
 }
@@ -230,6 +233,9 @@ func (c *alarmCard) addFacts(r *web.Request) {
 
 func (c *alarmCard) addTraffic(r *web.Request, rows int) {
 	c.Traffic = web.StrikeWrong(view.NewTrafficTable(view.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
+	if c.Wrong == nil { // struck rows stay in sight
+		c.Traffic.Summary = sources.Size(r.Book, c.Body)
+	}
 }
 
 // CSSClass returns the CSS classes of the card. It is red for an actual FLASH, and amber for an

@@ -509,6 +509,9 @@ func summarizeAttack(r *web.Request, a *attackRow) string {
 // summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
 func summarizeSources(r *web.Request, a *view.Attack) string {
+	if size := sizeOfFlood(r, a); size != "" {
+		return "\n  " + size
+	}
 	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {
 		for _, x := range a.File.Between(victim, a.First.Other).Lists {

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -35,6 +36,7 @@ type statementPage struct {
 	Adoptable  bool              // this officer can adopt the inquiry as a detection
 	Open       bool              // this officer can still take a position on the question
 	File       *downloadProgress // progress of the attached file; nil if there is none
+	IsList     bool              // the file is the list of a flood's sources
 	Next       *view.Step        // the next step about requests, if this officer can take it
 	NextText   string
 
@@ -89,6 +91,7 @@ func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body h
 	f.Headline = r.Formatter().Headline(f.Letter.Header, body, i.Party())
 	t := view.TrafficOf(body)
 	f.Traffic = web.StrikeWrong(view.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
+	f.IsList = sources.IsList(f.Letter.Header, body)
 	for _, row := range f.Letter.Fields {
 		switch {
 		case row.Label == "root-key":

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -63,6 +64,8 @@ type message struct {
 	MoreValues int
 	Folded     bool // it is one of those, or of thread.Records
 
+	Size string // says how many sources a flood has, if this is a sample of them
+
 	Acknowledge bool // this officer can acknowledge it
 	Reply       bool
 
@@ -75,8 +78,8 @@ func (m *message) Path() string { return "/statement/" + m.thread.Instrument + "
 // FilePath returns the path of the attached file.
 func (m *message) FilePath() string { return "/file/" + m.thread.Instrument + "/" + m.ID.String() }
 
-// AcknowledgePath leads to the acknowledgement of the message. A correction has several statements,
-// and so needs the review of all that waits.
+// AcknowledgePath leads to the acknowledgement of the message. One with parts has several
+// statements, and so needs the review of all that waits.
 func (m *message) AcknowledgePath() string {
 	if m.Parts != nil {
 		return m.thread.ReviewPath
@@ -224,12 +227,19 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		}
 		m.Heading, m.Corrects = r.DescribeCorrection(i, a.Correction)
 		for _, x := range a.Parts {
-			if part := byID[x.ID]; part != nil && !part.Unproven && (m.Acknowledge || !part.Acknowledge) {
-				part.Folded = true
-				m.Parts = append(m.Parts, part)
-			}
+			m.fold(byID[x.ID])
 		}
 	}
+	t.foldLists(f, byID)
+}
+
+// fold makes another message a part of m, unless it needs attention of its own. Either may be nil.
+func (m *message) fold(part *message) {
+	if m == nil || part == nil || part.Unproven || part.Acknowledge && !m.Acknowledge {
+		return
+	}
+	part.Folded = true
+	m.Parts = append(m.Parts, part)
 }
 
 // markValues lists the values of a report if any of them is wrong or new. Those come first.
@@ -329,7 +339,7 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	card := web.NewStatementPanel(st.ID, h, body,
 		web.NewCardFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
 	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
-		File: attachmentProgress(r, i, body)}
+		File: attachmentProgress(r, i, body), Size: sources.Size(r.Book, body)}
 	card.Notes = append(prose.KeyNamed(r.Book, h, i.Profile().KeyNamers(h)), card.Notes...)
 	if h.Kind != hotline.KindText {
 		m.Heading = r.Formatter().Headline(h, body, i.Party())

@@ -39,7 +39,7 @@ func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body h
 	if split {
 		x.Words = ""
 	} else {
-		x.Traffic = view.NewTrafficTable(view.TrafficOf(body), hotline.MaxTrafficRows, r.Now())
+		x.Traffic = r.NewTrafficTable(b, body)
 	}
 	for _, row := range rows {
 		text := strings.TrimSpace(codebook.WithoutIsolates(row.Value))
@@ -72,6 +72,7 @@ type ContentCard struct {
 	Said     []view.Row // the title, the author's words and their translation
 	Rows     []view.Row // the rest of the content
 	Protocol []view.Row
+	Lists    []*ContentCard // of a sample: its list of all sources, and the retraction of the one before
 
 	// These are set by AddStanding.
 	session.StatementStanding
@@ -91,7 +92,7 @@ func (x *ContentCard) AddStanding(r *Request, i *session.Session, in hotline.Cas
 	x.Notes = NewWording(r.Formatter(), o.Body).Notes
 	n := slices.IndexFunc(x.Rows, func(row view.Row) bool { return row.Label == "observations" })
 	if n >= 0 {
-		x.Traffic = StrikeWrong(view.NewTrafficTable(view.TrafficOf(o.Body), hotline.MaxTrafficRows, r.Now()), x.Wrong)
+		x.Traffic = StrikeWrong(r.NewTrafficTable(r.Book, o.Body), x.Wrong)
 		x.Protocol = append(x.Protocol, x.Rows[n])
 		x.Rows = slices.Delete(x.Rows, n, n+1)
 	}

@@ -4,9 +4,20 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/view"
 )
+
+// NewTrafficTable lays out all observations of a body. It folds the sample of a flood.
+func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) view.TrafficTable {
+	traffic := view.TrafficOf(body)
+	t := view.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
+	t.Summary = sources.Size(b, body)
+	return t
+}
 
 // StrikeWrong marks the rows with an end that a correction has taken back.
 func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -76,6 +77,7 @@ func (r *request) newReviewPage(i *session.Session, s *waitingStatements, frame 
 			card.AddStanding(r.Request, i, *s.inCase)
 		}
 		page.addCautions(r, i)
+		page.foldLists(r, i, *s.inCase)
 	}
 	for _, c := range s.corrections {
 		page.addCorrection(r, i, c)
@@ -103,6 +105,30 @@ func (p *reviewPage) addCautions(r *request, i *session.Session) {
 		if review, err := i.Composer().ReviewMessage(r.Context(), r.Formatter(), m); err == nil {
 			p.Cautions.add(r.newCautions(review))
 		}
+	}
+}
+
+// foldLists moves each list of sources into the card of its sample. The texts then give no count,
+// since the officer sees fewer messages than are acknowledged.
+func (p *reviewPage) foldLists(r *request, i *session.Session, in hotline.CaseID) {
+	all := p.Cards
+	if !slices.ContainsFunc(all, func(card *web.ContentCard) bool { return card.Traffic.Summary != "" }) {
+		return
+	}
+	f, err := i.Reader().FileOfCase(r.Context(), in)
+	if err != nil {
+		return // each statement keeps its own card
+	}
+	p.Cards = nil
+	for _, card := range all {
+		whole := sources.PartOf(f, f.Find(card.First))
+		n := slices.IndexFunc(all, func(x *web.ContentCard) bool { return whole != nil && x.First == whole.ID })
+		if n < 0 {
+			p.Cards = append(p.Cards, card)
+			continue
+		}
+		all[n].Lists = append(all[n].Lists, card)
+		p.Title, p.Signs = r.Translate("nothing-signed"), r.TranslateFormText("flood-has-all", "officer", i.Self.Name)
 	}
 }
 

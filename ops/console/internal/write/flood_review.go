@@ -1,6 +1,7 @@
 package write
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -74,11 +75,11 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation, p *plannedFlood
 		}
 	}
 	for _, l := range p.Representatives() {
-		d.Button.Status = l.Request.Header.Status
 		letter := r.newFloodLetter(s.in, l, l.WithoutRows())
 		letter.Headline = codebook.Sentence(r.KindName(l.Request.Header.Kind))
 		d.Wordings = append(d.Wordings, letter)
 	}
+	d.Button.Status = p.Status
 	d.Says = r.TranslateFormText("flood-signs", "officer", s.in.Self.Name)
 	switch {
 	case p.release != nil:
@@ -106,14 +107,10 @@ func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFloo
 	d.States.Headings = append(d.States.Headings, r.TranslateFormText("flood-result"))
 	var waitsFor *hotline.Officer
 	for n, l := range p.Lines {
-		var cell web.Link
-		for _, sent := range []*view.Sent{l.ListSent, l.Sent} {
-			if sent == nil {
-				continue
-			}
-			cell = web.Link{Path: "/statement/" + s.in.Name + "/" + sent.Statement.ID.String(), Label: r.TranslateFormText("flood-is-signed")}
-			if sent.WaitsFor != nil {
-				waitsFor, cell.Label = sent.WaitsFor, r.TranslateFormText("flood-is-draft")
+		cell := r.whereIs(s.in, l)
+		for _, sent := range []*view.Sent{l.Sent, l.ListSent} {
+			if sent != nil {
+				waitsFor = cmp.Or(waitsFor, sent.WaitsFor)
 			}
 		}
 		if l.Ticked && l.Err != nil {
@@ -131,6 +128,22 @@ func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFloo
 	if err := p.Err(); err != nil {
 		d.Failure, d.AgainPath = officer.Explain(err), p.again
 	}
+}
+
+// whereIs says whether the statements of a line have left. Our word that a flood goes on leaves at
+// once, but its list still needs a release.
+func (r *request) whereIs(i *session.Session, l *bystate.Line) web.Link {
+	first := cmp.Or(l.Sent, l.ListSent)
+	if first == nil {
+		return web.Link{}
+	}
+	cell := web.Link{Path: "/statement/" + i.Name + "/" + first.Statement.ID.String(), Label: r.TranslateFormText("flood-is-signed")}
+	if first.WaitsFor != nil {
+		cell.Label = r.TranslateFormText("flood-is-draft")
+	} else if l.ListSent != nil && l.ListSent.WaitsFor != nil {
+		cell.Label = r.TranslateFormText("flood-list-is-draft")
+	}
+	return cell
 }
 
 func (r *request) newFloodLetter(i *session.Session, l *bystate.Line, body hotline.Body) *web.StatementLayout {
@@ -180,12 +193,14 @@ func floodStateView(r *request) (*web.Response, error) {
 	}
 	l := p.Lines[n]
 	if r.URL.Query().Has("list") {
-		return download("hotline-sources-"+string(l.Party)+".csv", l.List()), nil
+		h := &hotline.Header{From: s.in.Party(), Status: p.Status}
+		return download(web.AttachmentName(h, r.Now(), p.Review.Label, "hotline-sources-"+string(l.Party)+".csv"), l.List()), nil
 	}
 	d := &floodStatePage{Party: l.Party, Back: s.path(), Label: p.Review.Label,
 		Traffic: view.NewTrafficTable(hotline.Traffic{Rows: l.Rows}, hotline.MaxTrafficRows, r.Now())}
 	if l.Request != nil {
 		d.Letter = r.newFloodLetter(s.in, l, l.Body)
+		d.Letter.Traffic.Summary = "" // the officer has opened this page to see the rows
 	}
 	if l.HasList {
 		d.ListPath = r.URL.Path + "?list"

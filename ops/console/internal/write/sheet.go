@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -90,15 +91,27 @@ func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim h
 	if err != nil {
 		return r.Translate("seen-cut")
 	}
-	var sources []string
+	lists := f.Between(victim, i.Party()).Lists
+	var size string
+	if newest := sources.NewestRound(f, lists); newest != nil {
+		size = sources.Size(r.Book, newest.Body)
+	}
+	var named []string
 	label := hotline.TLPClear
-	for _, x := range f.Between(victim, i.Party()).Lists {
+	for _, x := range lists {
+		if size != "" && sources.IsRound(x.Body) { // the addresses of a sample would pass for all
+			continue
+		}
 		label = hotline.StrictestTLP(label, x.TLP)
-		known := append(f.WrongIn(x), sources...)
-		sources = append(sources, slices.DeleteFunc(casefile.Listed(x.Body), func(v string) bool { return slices.Contains(known, v) })...)
+		known := append(f.WrongIn(x), named...)
+		named = append(named, slices.DeleteFunc(casefile.Listed(x.Body), func(v string) bool { return slices.Contains(known, v) })...)
 	}
-	if len(sources) == 0 {
-		return ""
+	if len(named) == 0 {
+		return size
 	}
-	return r.Translate("seen-sources") + ": " + r.Isolate(view.OneLine(strings.Join(sources, ", "))+" ("+label.String()+")")
+	text := r.Isolate(view.OneLine(strings.Join(named, ", ")) + " (" + label.String() + ")")
+	if size != "" {
+		return size + " + " + text
+	}
+	return r.Translate("seen-sources") + ": " + text
 }

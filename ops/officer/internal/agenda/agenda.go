@@ -293,7 +293,7 @@ func foldDraftedCorrections(tasks []view.Task, drafts []view.Draft) []view.Task 
 // the task of the first request, if one is left.
 func foldDraftedFloods(tasks []view.Task) (folded []view.Task) {
 	isOfFlood := func(t *view.Task) bool {
-		return t.Signer != "" && t.Parts == nil && (t.Header.Kind == hotline.KindInquiry || sources.IsList(t.Header, t.Body))
+		return t.Signer != "" && t.Parts == nil && sources.IsOfFlood(t.Header, t.Body)
 	}
 	for _, t := range tasks {
 		n := slices.IndexFunc(folded, func(x view.Task) bool {

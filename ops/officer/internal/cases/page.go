@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -159,7 +160,7 @@ func viewEntry(past *history.Case, e *history.Entry) *view.Entry {
 // summarizeCaseEntries derives from a case's statements its TLP label, our alerts, what we can
 // retract, and the statement that best describes the event.
 func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.Entry) {
-	var others []*view.Entry
+	var others, lists []*view.Entry
 	beginnings := c.File.Beginnings(self)
 	for _, e := range caseEntries {
 		if slices.Contains(beginnings, c.File.Find(e.ID)) {
@@ -176,12 +177,14 @@ func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.
 		case !form.CanReferTo(form.Of(hotline.KindRetract), &e.Record.Item, e.Ours):
 		case casefile.IsAlert(e.Header.Kind):
 			c.Retractable = append(c.Retractable, e)
+		case sources.IsList(&e.Header, e.Body): // retracting its request takes it back too
+			lists = append(lists, e)
 		default:
 			others = append(others, e)
 		}
 	}
 	slices.Reverse(others)
-	c.Retractable = append(c.Retractable, others...)
+	c.Retractable = slices.Concat(c.Retractable, others, lists)
 	best := 0
 	for _, e := range caseEntries {
 		if n := rankByIncidentDetail(e); n > 0 && n >= best {

@@ -78,6 +78,8 @@ func (s *Reader) listReferableStatements(ctx context.Context, f *form.Form, scan
 	}
 	if f.Kind == hotline.KindEvidence || f.Kind == hotline.KindAdmission {
 		list = keepOldestPerCase(list)
+	} else if f.Kind == hotline.KindRetract {
+		list = withListsLast(list)
 	}
 	return list, truncated || status.MoreDuties > 0, nil
 }

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -132,13 +133,18 @@ func SentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 // sources are still seen, and how many. Rows that were added since come before it.
 func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 	isFlood := false
+	var newest hotline.Time
 	for _, e := range c.Standing() {
 		sent := view.TrafficOf(e.Body)
 		if len(sent.Rows) == 0 || !slices.Contains(e.To, p) {
 			continue
 		}
 		saysWhatGoesOn := e.Kind == hotline.KindInquiry || c.File.Find(e.ID).Says() == hotline.TrafficContinues
+		seen := sources.LastSeen(c.File, c.File.Find(e.ID))
+		newest = max(newest, seen)
 		switch {
+		case sent.Omitted > 0 && seen < newest && sources.IsRound(e.Body): // the correction of an earlier round
+			isFlood = true
 		case sent.Omitted > 0, isFlood && saysWhatGoesOn:
 			isFlood = true
 			t = hotline.Traffic{Rows: slices.Clone(sent.Rows), Omitted: sent.Omitted}
