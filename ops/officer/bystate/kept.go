@@ -1,6 +1,7 @@
 package bystate
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -77,6 +78,7 @@ type store struct {
 	dir     string
 	key     *homekey.Key  // nil if the group gives no key; nothing is kept then
 	earlier []homekey.Key // these only open
+	loaded  []byte        // the file of the act that load read last; nil if there was none
 }
 
 func openStore(ctx context.Context, s *officer.Session) (st *store, err error) {
@@ -88,13 +90,25 @@ func openStore(ctx context.Context, s *officer.Session) (st *store, err error) {
 	return st, err
 }
 
-// load returns the act with a name, or nil if there is none.
-func (st *store) load(name string) (*act, error) {
+func (st *store) read(name string) ([]byte, error) {
 	path := filepath.Join(st.dir, name)
 	sealed, err := ceremony.ReadFile(path+unsentSuffix, maxKeptBytes)
 	if errors.Is(err, fs.ErrNotExist) {
-		sealed, err = ceremony.ReadFile(path, maxKeptBytes)
+		return ceremony.ReadFile(path, maxKeptBytes)
 	}
+	return sealed, err
+}
+
+// hasChanged reports whether another attempt has stored an act since it was loaded.
+func (st *store) hasChanged(a *act) bool {
+	sealed, err := st.read(a.name)
+	return err == nil && !bytes.Equal(sealed, st.loaded)
+}
+
+// load returns the act with a name, or nil if there is none.
+func (st *store) load(name string) (*act, error) {
+	sealed, err := st.read(name)
+	st.loaded = sealed
 	if errors.Is(err, fs.ErrNotExist) || st.key == nil {
 		return nil, nil
 	} else if err != nil {

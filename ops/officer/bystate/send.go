@@ -21,11 +21,14 @@ import (
 // A plan is sent only once. To complete an act, prepare or resume it again.
 func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Addr) (err error) {
 	if p.isSent.Swap(true) {
-		return failure.Say(hotline.CodeDuplicate, "run the same command again: it sends only what is missing", "case-changed")
+		return errSentMeanwhile()
 	}
 	defer func() { p.isSent.Store(err == nil) }()
 	if err := p.untickAskedMeanwhile(ctx, logOf(s)); err != nil {
 		return err
+	}
+	if len(p.Ticked()) > 0 && p.store.hasChanged(p.act) { // as by the same review in another window
+		return errSentMeanwhile()
 	}
 	signer := s.Signer().Allowing(allowed...)
 	signed := map[*item][]byte{}
@@ -65,6 +68,10 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 	p.log.Warn(p.store.keepPublicAddress(p.act))
 	p.log.Warn(p.store.removeOld(s.Now()))
 	return nil
+}
+
+func errSentMeanwhile() error {
+	return failure.Say(hotline.CodeDuplicate, "run the same command again: it sends only what is missing", "case-changed")
 }
 
 // untickAskedMeanwhile leaves out the states that were asked about the same attack while the
