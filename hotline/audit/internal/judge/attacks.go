@@ -41,6 +41,9 @@ type Attack struct {
 
 	// Rejected is an answer to the request to stop that the victim's system did not accept.
 	Rejected RejectedReply
+	// Unconfirmable is set if that answer is "done", and the victim has lost the case with its log.
+	// Only Report.Attacks sets it.
+	Unconfirmable bool
 
 	// Dispute is set if the logs cannot tell whether the attack comes from the networks of To.
 	Dispute Dispute
@@ -113,7 +116,12 @@ func (a *Attack) LeftDeclined() bool {
 // Attacks yields the selected attacks.
 func (r *Report) Attacks() iter.Seq2[Attack, error] {
 	return withOrigins(r, func(rows caseRows, o origins) []Attack {
-		return slices.DeleteFunc(o.attacksIn(rows, r.selection), func(a Attack) bool { return !a.Selected })
+		list := slices.DeleteFunc(o.attacksIn(rows, r.selection), func(a Attack) bool { return !a.Selected })
+		for i := range list {
+			a := &list[i]
+			a.Unconfirmable = a.Rejected.Result == hotline.ResultDone && r.hasLostCase(rows, a.Victim)
+		}
+		return list
 	})
 }
 

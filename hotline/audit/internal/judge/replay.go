@@ -191,12 +191,7 @@ func (r *Report) addDocuments(docs *documents) {
 		if d, known := docs.newestDirectory(p), r.directories[p]; known == nil || d.Number > known.Number {
 			r.directories[p] = d
 		}
-		if r.begun[p] == nil {
-			r.begun[p] = map[uint64]hotline.Time{}
-		}
-		for _, d := range docs.directories[p] {
-			r.begun[p][d.Generation] = min(d.Issued, cmp.Or(r.begun[p][d.Generation], d.Issued))
-		}
+		r.addFirstDirectories(p, docs.directories[p])
 	}
 }
 

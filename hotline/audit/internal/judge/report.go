@@ -58,8 +58,8 @@ type Report struct {
 	directories map[hotline.Party]*hotline.SignedDirectory // the newest of each party in any log
 	unshown     map[hotline.Party]UnshownEntries
 	selection   Selection
-	// begun holds, by party and generation, when the first directory of that log was issued.
-	begun map[hotline.Party]map[uint64]hotline.Time
+	// firstDirectories holds each party's first directory of each generation, the oldest first.
+	firstDirectories map[hotline.Party][]*hotline.SignedDirectory
 
 	ownProgram   []hotline.Party // Options.OwnProgram
 	inDossier    bool
@@ -85,7 +85,7 @@ type Streams struct {
 func NewReport(s Streams) *Report {
 	return &Report{streams: s, Observations: []Observation{}, NotJudged: []string{}, clockPeriods: clockPeriods{},
 		directories: map[hotline.Party]*hotline.SignedDirectory{}, unshown: map[hotline.Party]UnshownEntries{},
-		begun: map[hotline.Party]map[uint64]hotline.Time{}}
+		firstDirectories: map[hotline.Party][]*hotline.SignedDirectory{}}
 }
 
 // MarkAsDossier notes that the maker of a dossier chose the options, and not its reader.

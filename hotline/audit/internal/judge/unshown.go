@@ -42,26 +42,6 @@ func (r *Report) NewestGeneration(p hotline.Party) (generation uint64, begun hot
 	return generation, begun
 }
 
-// LostLogBetween reports whether p began a new log after from, and not after until.
-func (r *Report) LostLogBetween(p hotline.Party, from, until hotline.Time) bool {
-	for generation, begun := range r.begun[p] {
-		if generation > 1 && from < begun && begun <= until {
-			return true
-		}
-	}
-	return false
-}
-
-// LostLogsBefore returns those parties to a duty that lost their logs while it ran.
-func (r *Report) LostLogsBefore(v *Verdict) (lost []hotline.Party) {
-	for _, p := range []hotline.Party{v.Party, v.Peer} {
-		if v.Opened != 0 && r.LostLogBetween(p, v.Opened, v.Due) {
-			lost = append(lost, p)
-		}
-	}
-	return lost
-}
-
 // logEnd is the place after the last entry of an export.
 type logEnd struct{ generation, size uint64 }
 

@@ -36,7 +36,7 @@ func (c *conductCounter) countAttacks() error {
 			if code == EndUnconfirmed && a.VictimUnseen {
 				f.relayed++
 			}
-			if code == EndUnconfirmed && isUnconfirmable(c.report, &a) {
+			if code == EndUnconfirmed && a.Unconfirmable {
 				f.unconfirmable++
 			}
 			if code == EndUnconfirmed && a.UnreadSinceRequest > 0 && !a.PassedOn {

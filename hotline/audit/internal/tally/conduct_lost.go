@@ -44,14 +44,8 @@ func WithoutRejected(f *Finding) *Finding {
 	return &rest
 }
 
-// isUnconfirmable reports whether a party said "done" to a victim that has lost the request with
-// its log, and so can confirm no end.
-func isUnconfirmable(r *judge.Report, a *judge.Attack) bool {
-	return a.Rejected.Result == hotline.ResultDone && r.LostLogBetween(a.Victim, a.Request.Since, EndOfSelection(r))
-}
-
-// IsUnconfirmable reports whether isUnconfirmable holds for every attack of a finding. What
-// withholds the all-clear is then the victim's loss, so the asked party gets no mark.
+// IsUnconfirmable reports whether, in every attack of a finding, the party said "done" to a victim
+// that has lost the case. What withholds the all-clear is then that loss, so the party gets no mark.
 func IsUnconfirmable(f *Finding) bool { return f.unconfirmable > 0 && f.unconfirmable == f.Count }
 
 // addAfterLoss counts a deadline, if any of its parties had lost its log by then.
