@@ -42,7 +42,7 @@ func TestVote(t *testing.T) {
 	p.open("/case/hotline/" + question.InCase().Key())
 	p.see(`.vote:has-text("` + text + `"):has(rect.for[width="3"]):has(line.needed[x1="4"])`)
 	p.inspect("vote")
-	p.illustrate("vote", 760)
+	p.illustrate("vote", 800)
 	p.sound()
 }
 

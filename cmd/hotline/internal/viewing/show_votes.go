@@ -3,9 +3,12 @@ package viewing
 import (
 	"context"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 )
@@ -23,10 +26,20 @@ func fetchVotes(ctx context.Context, s *cli.Session, st *hotline.Statement) *hot
 	return votes
 }
 
-// writeVotes prints the count and the verdict of a question. votes may be nil.
+// writeVotes prints the bar, the count and the verdict of a question. votes may be nil.
 func writeVotes(p *terminal.Sheet, votes *hotline.Count) {
-	if votes != nil {
-		p.Line()
-		p.WriteRows(p.Formatter().Fields().AddVoteResult(votes, votes.Basis.Until).Rows...)
+	if votes == nil {
+		return
 	}
+	p.Line()
+	if b := casefile.NewVoteBar(votes, votes.Basis.Until); b != nil {
+		cells := strings.Repeat("#", b.For) + strings.Repeat(".", b.None) + strings.Repeat("x", b.Other)
+		mark := min(b.Needed, len(cells))
+		p.Line("", "["+cells[:mark]+"|"+cells[mark:]+"]")
+		p.Line("", "#", p.Text("console.vote-for", "count", strconv.Itoa(b.For)))
+		p.Line("", ".", p.Text("console.vote-none", "count", strconv.Itoa(b.None)))
+		p.Line("", "x", p.Text("console.vote-other", "count", strconv.Itoa(b.Other)))
+		p.Line("", "|", p.Text("console.vote-needed", "count", strconv.Itoa(b.Needed)))
+	}
+	p.WriteRows(p.Formatter().Fields().AddVoteResult(votes, votes.Basis.Until).Rows...)
 }
