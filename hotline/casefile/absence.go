@@ -70,6 +70,42 @@ func (f *File) AbsenceOf(v Viewpoint, p hotline.Party, about hotline.ID) Absence
 	})
 }
 
+// absenceIn returns the absence of one side of an attack from its newest warning or request. A
+// victim does not need the third state that reported the attack.
+func (v *Viewpoint) absenceIn(a *Attack) Absence {
+	if own := a.file.AbsenceOf(*v, v.Self, hotline.ID{}); own.HasLeft() {
+		return own
+	}
+	if a.Report != nil && a.Victim == v.Self {
+		return Absence{}
+	}
+	var about hotline.ID
+	for _, x := range a.Lists {
+		if x.isWarning() || x.Kind == hotline.KindInquiry {
+			about = x.ID
+		}
+	}
+	return a.file.AbsenceOf(*v, a.Peer(v.Self), about)
+}
+
+// MustAskAnew reports whether a victim can reach the other state only in a new case.
+func (a *Attack) MustAskAnew(self hotline.Party) bool {
+	return a.GoesOn() && a.Victim == self && a.Absence.HasLostLog()
+}
+
+// isInVain reports whether a step of a case needs a party that cannot answer. A party that has lost
+// the case sends nothing in it, and rejects a confirmation. Our other steps remain, since it must
+// not end what we owe by a loss.
+func (v *Viewpoint) isInVain(f *File, s *Step) bool {
+	for _, linked := range v.Linked {
+		if linked.byID[s.About.ID] != nil {
+			f = linked
+		}
+	}
+	absence := f.AbsenceOf(*v, s.Party, s.About.ID)
+	return absence.HasLeft() || absence.HasLostLog() && (s.Form == 0 || s.Form == hotline.KindInformation)
+}
+
 // Recovery returns the directory with which a party began its present log after a loss, or nil if
 // it has lost none. directories are the party's, the oldest first.
 func Recovery(directories []*hotline.SignedDirectory) *hotline.SignedDirectory {

@@ -76,3 +76,34 @@ func TestWhoCanStillAnswer(t *testing.T) {
 		t.Error("XA has left, and can answer")
 	}
 }
+
+// Promise: nobody is told to wait for a party that cannot answer. A victim's loss leaves us the turn
+// to stop the traffic.
+func TestNobodyWaitsForAnAbsentParty(t *testing.T) {
+	for _, c := range []struct {
+		story   string
+		hasLeft bool
+		waits   bool
+	}{
+		{"ask ack", false, true},
+		{"ask ack", true, false},
+		{"ask ack loss", false, false},
+		{"ask ack loss ask", false, true},
+	} {
+		f, v := lossStory(c.story)
+		if c.hasLeft {
+			v.Convention.Parties = v.Convention.Parties[1:]
+		}
+		a := f.AttacksFor(v, true)[0]
+		next := f.Next(v, a.Stop.ID)
+		if !a.GoesOn() || a.Absence.IsAbsent() == c.waits || (a.Movers != nil) != c.waits || (next != nil) != c.waits {
+			t.Errorf("%+v: %+v, the turn of %v, and the step %+v", c, a.Absence, a.Movers, next)
+		}
+	}
+	f, v := lossStory("ask ack loss")
+	lost := v.Directories("XA")
+	v.Self, v.Directories = "XA", func(hotline.Party) []*hotline.SignedDirectory { return lost }
+	if a := f.AttacksFor(v, true)[0]; a.Absence.Party != "XB" || a.Step == nil || a.Step.Do != casefile.Reply {
+		t.Errorf("the asked state has %+v, and the step %+v", a.Absence, a.Step)
+	}
+}

@@ -103,10 +103,12 @@ type Attack struct {
 	LeadsTo hotline.Party
 
 	// Movers are the parties that must act next, and Move is what they must do. Both are zero once
-	// a party has left the convention. They are also zero after the attack has ended, unless we
-	// have still to pass something on.
+	// a party has left the convention, or if the move needs a party that has lost the case. They are
+	// also zero after the attack has ended, unless we have still to pass something on.
 	Movers []hotline.Party
 	Move   Move
+	// Absence names the party that can no longer answer, if any. Only [File.AttacksFor] sets it.
+	Absence Absence
 	// Only [File.AttacksFor] sets these two. Step is what we should do if it is our turn. It is nil
 	// if we only have to go on reporting, or if only a third state has reported the attack. Further
 	// holds the same attack as it stands with each party to which we have forwarded the request.
@@ -210,25 +212,22 @@ func (f *File) Attacks() (list []Attack) {
 func (f *File) AttacksFor(v Viewpoint, dutyRuns bool) []Attack {
 	list := slices.DeleteFunc(f.Attacks(), func(a Attack) bool { return a.Victim != v.Self && a.Other != v.Self })
 	for n := range list {
-		switch a := &list[n]; {
+		a := &list[n]
+		a.Absence = v.absenceIn(a)
+		switch {
 		case a.GoesOn() && !dutyRuns && f.isSilent(v.Now):
 			a.Traffic, a.Movers, a.Move = EndNotConfirmed, nil, ""
-		case v.isCutOff(a):
+		case a.Absence.HasLeft():
 			a.Movers, a.Move = nil, ""
 		default:
 			a.setTurnFor(&v)
 		}
+		// A victim's loss does not excuse us from stopping the traffic.
+		if a.Absence.HasLostLog() && (a.Victim == v.Self || slices.Contains(a.Movers, a.Victim)) {
+			a.Movers, a.Move, a.Step = nil, "", nil
+		}
 	}
 	return list
-}
-
-// isCutOff reports whether no statement can move an attack on, because one of its parties has left
-// or only observes. A victim does not need the third state that reported the attack.
-func (v *Viewpoint) isCutOff(a *Attack) bool {
-	if v.Convention == nil {
-		return false
-	}
-	return !v.speaks(v.Self) || !v.speaks(a.Victim) || a.Report == nil && !v.speaks(a.Other)
 }
 
 func (f *File) isSilent(now hotline.Time) bool {

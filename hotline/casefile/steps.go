@@ -195,7 +195,7 @@ func (f *File) AllSteps(v Viewpoint) (steps []Step) {
 		}
 	}
 	all = slices.Concat(all, f.stepsOfTurns(&v), f.uncorrected(v.Self))
-	all = slices.DeleteFunc(all, func(s *Step) bool { return s == nil || !v.speaks(s.Party) })
+	all = slices.DeleteFunc(all, func(s *Step) bool { return s == nil || v.isInVain(f, s) })
 	slices.SortStableFunc(all, byGravity)
 	type key struct {
 		do    Action
@@ -281,6 +281,9 @@ func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
 func (f *File) Next(v Viewpoint, inquiry hotline.ID) (wait *Step) {
 	for _, q := range f.RequestsOf(inquiry, v.Self) {
 		step := q.next(&v)
+		if step != nil && v.isInVain(f, step) {
+			continue
+		}
 		if step != nil && step.Do != Wait {
 			return step
 		}

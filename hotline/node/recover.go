@@ -231,7 +231,7 @@ func (r *recoverer) initFromBackup(ctx context.Context, dir string, documents []
 // because the log's next generation starts without these duties.
 func describeOpenDuties(s *ledger.State) (list []string) {
 	var v desk.StatusView
-	v.SetDuties(attention.OpenDuties(s, s.Time()))
+	v.SetDuties(attention.Shared{}.OpenDuties(s, s.Time()))
 	for _, d := range v.Duties {
 		if !d.Subject.IsZero() {
 			list = append(list, fmt.Sprintf("%s: %s %s %s, party %s",

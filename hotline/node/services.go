@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/addresses"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/deputy"
@@ -72,6 +73,7 @@ func (n *Node) openServices() (err error) {
 			return n.roster.Get().Able(duty, n.now(), isAvailable)
 		},
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
+		Shared:   func() attention.Shared { return n.local.board.Shared() },
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: n.anyVoterWakes, Stuck: n.pulse.Stuck}
@@ -256,7 +258,7 @@ func (n *Node) initDesks() {
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, Keys: n.keys, Docs: n.docs,
 			CanSign: n.peers.prover.checkCanSign, Checkpoint: n.peers.prover.signCheckpoint,
 			CheckRoot: n.peers.prover.checkRootOnDisk, Forks: n.local.witness.ForkProofs},
-		Events: &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now,
+		Events: &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now, IsWaived: n.local.pager.IsWaived,
 			Substitutes: n.officersOrSubstitutes},
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoingEnvelopes,
 			Incoming: n.peers.envelopes.Import},

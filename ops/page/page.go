@@ -91,6 +91,7 @@ type Notice struct {
 	Age      time.Duration // from the date of a received statement to its arrival
 	Stale    bool          // the node has no leader, so the duty may be done
 	LogAhead bool          // the log's time is ahead, so Due is too late and Age too great
+	CaseLost bool          `json:",omitempty"` // the peer has lost the case with its log, and so cannot answer
 
 	At time.Time // time of this attempt; the pager sets it
 

@@ -54,6 +54,9 @@ func (n *Notice) withRemarks(b *codebook.Book, text string) string {
 	} else if n.Stale {
 		add(b.Text("page.stale"))
 	}
+	if n.CaseLost {
+		add(b.Text("page.case-lost", "peer", string(n.Peer)))
+	}
 	if n.LogAhead {
 		add(strings.TrimRight(b.Text("attention.act-now"), ".。"))
 	} else {

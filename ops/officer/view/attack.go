@@ -74,7 +74,7 @@ type AttackText struct {
 	Trail    string     // names the states to which the trail has led, unless a line does
 	// StepTexts holds the remarks, such as that a newer message exists.
 	StepTexts []string
-	AskAgain  string       // the remark that the asked state owes no reply any more, or ""
+	AskAgain  string       // the remark that the asked state owes no reply any more or cannot give one, or ""
 	Due       hotline.Time // the deadline of What, or 0
 	Duties    []dueText    // our first duty, unless What names it
 }
@@ -114,7 +114,10 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 		t.StepTexts = slices.Concat(t.StepTexts, prose.TakenBack(p.Book, a.TakenBack),
 			[]string{p.Text("console.attack-correct-too")})
 	}
-	if x := &a.First; x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !x.OwesReply() {
+	if x := &a.First; x.GoesOn() && x.Absence.IsAbsent() {
+		t.AskAgain = p.absenceText(x.Absence, x.Victim == self)
+		t.StepTexts = append(t.StepTexts, t.AskAgain)
+	} else if x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !x.OwesReply() {
 		t.AskAgain = p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other))
 		t.StepTexts = append(t.StepTexts, t.AskAgain)
 	}
@@ -127,6 +130,19 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 		t.Duties = []dueText{{p.Text("console.owed-by-us") + ": " + p.OwedName(d), d.Deadline}}
 	}
 	return t
+}
+
+// absenceText says why a party cannot answer, and what works instead. weAsk is set if the request
+// is ours.
+func (p *Formatter) absenceText(a casefile.Absence, weAsk bool) string {
+	party := p.PartyName(a.Party)
+	switch {
+	case a.HasLeft():
+		return p.Text("console.attack-left", "party", party)
+	case weAsk:
+		return p.Text("console.attack-lost", "party", party)
+	}
+	return p.Text("console.attack-lost-victim", "party", party)
 }
 
 // firstDuty returns the duty of ours that is due first among those that a row holds, or nil.

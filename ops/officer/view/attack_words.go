@@ -186,7 +186,7 @@ func (p *Formatter) remarksOn(a *casefile.Attack, lines []wordLine) (remarks []s
 		}
 	}
 	isCorrected := a.GoesOn() && a.OwesReply() && a.Reply != nil && len(a.Stop.Versions()) > 1 && a.Reply.Index < a.Stop.Index
-	if isCorrected {
+	if isCorrected && !a.Absence.IsAbsent() {
 		remarks = append(remarks,
 			p.Text("console.attack-corrected", "party", p.PartyName(a.Victim), "other", p.PartyName(a.Other)))
 	}

@@ -69,7 +69,7 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	if it.Cause == "case-lost" && it.Step == desk.StepWrite {
 		parts = append(parts, p.Text("attention.warn-again"))
 	} else if it.Cause == "case-lost" {
-		parts = append(parts, p.Text("attention.ask-if-it-holds"))
+		parts = append(parts, p.Text("attention.ask-if-it-holds"), p.Text("attention.record-call"))
 	}
 	if it.Cause == "lists-lost" {
 		command := "hotline contacts send; hotline networks send"

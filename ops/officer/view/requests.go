@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -15,6 +16,8 @@ type Requests struct {
 	Inquiry hotline.ID   `json:"inquiry"`
 	Parties []ReplyState `json:"parties"`
 	Next    *Step        `json:"next,omitempty"` // nil if nothing is left for our party to do
+	// Absent holds the parties that owe us a last reply, and can no longer give it.
+	Absent []casefile.Absence `json:"-"`
 }
 
 // ReplyState is the progress of the requests to one party: the outcomes that it has reported, and
@@ -134,6 +137,9 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 			lines = append(lines, p.Say("asker-states", "text", p.Fact("confirmation", int(x.Traffic))))
 		}
 		p.addLabelledRow("standing", p.Labelled(x.TLP, strings.Join(lines, "\n")))
+	}
+	for _, a := range r.Absent {
+		p.addLabelledRow("next-step", p.absenceText(a, true))
 	}
 	if r.Next != nil {
 		p.addLabelledRow("next-step", p.NextActionText(r.Next))

@@ -100,7 +100,10 @@ func (l *List) IsCalm() bool {
 
 func forbidsCalm(it Item) bool {
 	isLoud := it.Rings && it.Task.AlarmSound() != view.RingChime
-	return it.Section == Alarm || it.Section == Ours || it.Kind == Attack || isLoud
+	// Nobody can end an attack with a party that has left, so it would forbid calm for a month.
+	canEnd := func(a view.Attack) bool { return !a.First.Absence.HasLeft() }
+	isAttack := it.Kind == Attack && slices.ContainsFunc(rowsOf(it.Attack), canEnd)
+	return it.Section == Alarm || it.Section == Ours || isAttack || isLoud
 }
 
 // IsComplete reports whether every part was read in full, from a node that has caught up.

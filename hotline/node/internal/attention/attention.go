@@ -86,6 +86,8 @@ type Item struct {
 	Sealed bool // see casefile.Step
 	// AwaitedSince is when we began to wait for the peer. It is 0 if the item cannot be taken.
 	AwaitedSince hotline.Time
+	// Generation is that of the peer's new log, if a call about the item waives its lost cases.
+	Generation uint64
 
 	// Rung is set if the item pages in place of a rung of the ladder: it is its number, from 1.
 	Rung int
@@ -186,7 +188,7 @@ func (l *lister) applyTake(it *Item, since, late hotline.Time) {
 		until = since + SetbacksKeptFor
 	}
 	switch {
-	case !ok || it.AwaitedSince > t.Seen || t.OnlyLate && late > t.At || !l.vouchesFor(&t):
+	case !ok || it.AwaitedSince > t.Seen || t.OnlyLate && late > t.At || !vouchesFor(l.Officers, &t):
 	case l.Now < until:
 		it.TakenBy, it.TakenUntil, it.Rings, it.Pages = t.By, until, false, Pages{}
 	case it.Pages.Every > 0:

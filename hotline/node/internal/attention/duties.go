@@ -11,9 +11,9 @@ import (
 )
 
 // OpenDuties lists the open duties for display.
-func OpenDuties(s *ledger.State, now hotline.Time) (list []desk.DutyView) {
+func (x Shared) OpenDuties(s *ledger.State, now hotline.Time) (list []desk.DutyView) {
 	for _, d := range s.OpenDuties() {
-		if isShown(d) && !IsVoid(s, d, max(now, s.Time())) {
+		if x.isListed(s, d, max(now, s.Time())) {
 			list = append(list, dutyView(d))
 		}
 	}
@@ -56,7 +56,7 @@ type dutyLister struct {
 func (l *lister) duties() (items []Item) {
 	dl := dutyLister{lister: l}
 	for _, d := range l.State.OpenDuties() {
-		if !isShown(d) || IsVoid(l.State, d, max(l.Now, l.State.Time())) {
+		if !l.Shared.isListed(l.State, d, max(l.Now, l.State.Time())) {
 			continue
 		}
 		v := dutyView(d)

@@ -17,6 +17,15 @@ type Shared struct {
 	Loss  Loss         `json:"loss,omitzero"`
 	// AdmissionsSince is when the first node began to page for admissions. An older node leaves it out.
 	AdmissionsSince hotline.Time `json:"admissions_since,omitempty"`
+	// LossCalls holds the newest for each peer, by peer. An older node leaves them out.
+	LossCalls []LossCall `json:"loss_calls,omitempty"`
+}
+
+// LossCall says that an officer has telephoned a peer about the cases that it has lost. It outlasts
+// its take, because a final report may be due weeks later.
+type LossCall struct {
+	Take
+	Generation uint64 `json:"generation"` // of the peer's new log
 }
 
 // Take says that an officer has telephoned a peer about the items that had arisen by Seen.
@@ -34,15 +43,25 @@ type Take struct {
 // isCurrent reports whether a take matters at now. One from the future was made by a wrong clock,
 // and must not silence anything. An ended one still dates the pages that follow it.
 func (t *Take) isCurrent(now hotline.Time) bool {
-	return t.At <= now+hotline.Time(hotline.SkewMark.Milliseconds()) && now < t.At+day
+	return !t.isAhead(now) && now < t.At+day
+}
+
+func (t *Take) isAhead(now hotline.Time) bool {
+	return t.At > now+hotline.Time(hotline.SkewMark.Milliseconds())
 }
 
 // vouchesFor reports whether the key that made a take is still trusted. A stolen key may have made
 // it to keep the watch asleep, and a new key under the same name does not revive it.
-func (f *Facts) vouchesFor(t *Take) bool {
-	return slices.ContainsFunc(f.Officers, func(o *hotline.Officer) bool {
+func vouchesFor(officers []*hotline.Officer, t *Take) bool {
+	return slices.ContainsFunc(officers, func(o *hotline.Officer) bool {
 		return o.Name == t.By && (t.Key == "" || t.Key == o.Key.ID().String())
 	})
+}
+
+// Trusted returns s without the calls about losses whose keys are no longer among the officers'.
+func (s Shared) Trusted(officers []*hotline.Officer) Shared {
+	s.LossCalls = slices.DeleteFunc(slices.Clone(s.LossCalls), func(c LossCall) bool { return !vouchesFor(officers, &c.Take) })
+	return s
 }
 
 func (s *Shared) takeOf(p hotline.Party, now hotline.Time) (Take, bool) {
@@ -60,6 +79,13 @@ func (s Shared) Merge(other Shared, now hotline.Time) Shared {
 	// A time from a clock that was ahead must not silence what comes next.
 	s.AdmissionsSince = min(earlier(s.AdmissionsSince, other.AdmissionsSince), now)
 	s.Loss = s.Loss.merge(other.Loss)
+	// A call from the future would outrank each later one.
+	calls := slices.DeleteFunc(slices.Concat(s.LossCalls, other.LossCalls), func(c LossCall) bool { return c.isAhead(now) })
+	slices.SortFunc(calls, func(a, b LossCall) int {
+		return cmp.Or(cmp.Compare(a.Peer, b.Peer), cmp.Compare(b.Generation, a.Generation), cmp.Compare(b.At, a.At),
+			cmp.Compare(a.By, b.By))
+	})
+	s.LossCalls = slices.CompactFunc(calls, func(a, b LossCall) bool { return a.Peer == b.Peer })
 	takes := slices.DeleteFunc(slices.Concat(s.Takes, other.Takes), func(t Take) bool { return !t.isCurrent(now) })
 	slices.SortFunc(takes, func(a, b Take) int {
 		return cmp.Or(cmp.Compare(a.Peer, b.Peer), cmp.Compare(b.At, a.At), cmp.Compare(b.Seen, a.Seen),
@@ -80,7 +106,7 @@ func earlier(a, b hotline.Time) hotline.Time { return min(cmp.Or(a, b), cmp.Or(b
 // Equal reports whether both say the same.
 func (s Shared) Equal(other Shared) bool {
 	return s.Since == other.Since && s.AdmissionsSince == other.AdmissionsSince && slices.Equal(s.Takes, other.Takes) &&
-		s.Loss.Generation == other.Loss.Generation && slices.Equal(s.Loss.Uncalled, other.Loss.Uncalled)
+		slices.Equal(s.LossCalls, other.LossCalls) && s.Loss.Generation == other.Loss.Generation && slices.Equal(s.Loss.Uncalled, other.Loss.Uncalled)
 }
 
 // TakesNotIn returns the takes that other lacks.

@@ -16,9 +16,6 @@ type CaseStep struct {
 // that the traffic continues.
 func (l *lister) caseSteps() (items []Item) {
 	for _, s := range l.Steps {
-		if s.Form == 0 && hasLost(l.State, s.Party, &s.In.ID, l.Now) {
-			continue // we would wait for ever
-		}
 		it := newItem(desk.Cause(s.Do), desk.StepWait, desk.DutyView{Class: s.Duty, Subject: s.About.ID, Case: &s.In.ID,
 			Peer: s.Party, Status: s.About.Status, Precedence: s.About.Precedence, Opened: s.Since})
 		if it.Sealed = s.Sealed; s.Do.Rests() {

@@ -126,7 +126,7 @@ func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *atten
 		TimeUnproven: b.LacksClockQuorum()}
 	b.mu.Lock()
 	f.Leaderless = b.leaderless
-	f.Setbacks, f.Shared, f.Amendments, f.Steps, f.Files = b.recent, b.shared, b.news, b.steps, b.files
+	f.Setbacks, f.Shared, f.Amendments, f.Steps, f.Files = b.recent, b.shared.Trusted(f.Officers), b.news, b.steps, b.files
 	b.mu.Unlock()
 	b.Store.View(func(s *ledger.State) {
 		now, jumped := b.Clock.NowAndJumps()
@@ -257,6 +257,7 @@ func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
 	v := &desk.TakeView{Until: now + attention.TakenFor}
 	items, f := b.list(nil)
 	var inTime uint64
+	var call attention.LossCall
 	for _, it := range items {
 		switch {
 		case it.Duty.Peer != r.Peer || it.AwaitedSince == 0 || it.AwaitedSince > t.Seen:
@@ -264,6 +265,7 @@ func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
 			inTime++
 		default:
 			v.Count++
+			call.Generation = max(call.Generation, it.Generation)
 		}
 	}
 	if t.OnlyLate = v.Count > 0; !t.OnlyLate {
@@ -273,8 +275,20 @@ func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement waits for %s to receive or acknowledge it", r.Peer)
 	}
 	b.Log.Warn("an officer has telephoned a peer, so its items pause", "officer", by, "peer", r.Peer, "items", v.Count)
-	b.merge(attention.Shared{Takes: []attention.Take{t}, Loss: f.Shared.Loss.Without(r.Peer)})
+	news := attention.Shared{Takes: []attention.Take{t}, Loss: f.Shared.Loss.Without(r.Peer)}
+	if call.Take = t; call.Generation != 0 {
+		news.LossCalls = []attention.LossCall{call}
+	}
+	b.merge(news)
 	return v, nil
+}
+
+// Shared returns what the nodes share, as far as it is trusted.
+func (b *Board) Shared() attention.Shared {
+	officers := b.Officers()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.shared.Trusted(officers)
 }
 
 // Report returns what this node shares with the others.

@@ -35,7 +35,14 @@ func (c *cases) read() (failed error) {
 		if s.Size() == c.size {
 			return
 		}
-		c.size, v = s.Size(), casefile.Viewpoint{Self: s.Self(), Convention: s.Convention(s.Time())}
+		directories := map[hotline.Party][]*hotline.SignedDirectory{} // v outlives this view of the state
+		for _, p := range s.Peers() {
+			if d := attention.Recovery(s, p); d != nil {
+				directories[p] = []*hotline.SignedDirectory{d}
+			}
+		}
+		c.size, v = s.Size(), casefile.Viewpoint{Self: s.Self(), Now: s.Time(), Convention: s.Convention(s.Time()),
+			Directories: func(p hotline.Party) []*hotline.SignedDirectory { return directories[p] }}
 		for _, k := range slices.Backward(s.Cases()) {
 			if mayHaveSteps(k.Known) {
 				list = append(list, ledger.Case{ID: k.ID, Status: k.Status, Known: remembered(k.Known, v.Self)})

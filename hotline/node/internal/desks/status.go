@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/internal/listing"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/node/internal/roster"
@@ -106,6 +105,7 @@ func (st *Status) buildView(findings []ready.Finding) *desk.StatusView {
 	}
 	lines := st.Lines()
 	var open []desk.DutyView
+	shared := st.Board.Shared()
 	st.Store.View(func(s *ledger.State) {
 		v.Generation, v.Size, v.Root, v.Time = s.Generation(), s.Size(), hotline.ID(s.Root()), s.Time()
 		v.Convention, v.Voters = s.ConventionID(), s.Voters()
@@ -123,7 +123,7 @@ func (st *Status) buildView(findings []ready.Finding) *desk.StatusView {
 		}
 		v.Peers = append(v.Peers, st.peersWithoutLog(s)...)
 		slices.SortFunc(v.Peers, func(a, b desk.PeerView) int { return cmp.Compare(a.Party, b.Party) })
-		open = attention.OpenDuties(s, st.Now())
+		open = shared.OpenDuties(s, st.Now())
 		v.Posts = officersOnDuty(s)
 	})
 	v.SetDuties(open)
@@ -173,7 +173,8 @@ func officersOnDuty(s *ledger.State) (views []desk.PostView) {
 
 func (st *Status) listDuties(r *desk.DutiesRequest, send sendFunc) error {
 	var open []desk.DutyView
-	st.Store.View(func(s *ledger.State) { open = attention.OpenDuties(s, st.Now()) })
+	shared := st.Board.Shared()
+	st.Store.View(func(s *ledger.State) { open = shared.OpenDuties(s, st.Now()) })
 	return r.Answer(open, send)
 }
 

@@ -148,6 +148,8 @@ type Events struct {
 	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
 	// nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
+	// IsWaived reports whether a page of the ledger goes to nobody.
+	IsWaived func(*ledger.Effect) bool
 }
 
 // streamLiveEvents streams events to a desk until it disconnects, or the node ends the watch.
@@ -166,6 +168,9 @@ func (ev *Events) streamLiveEvents(ctx context.Context, who *desk.Officer, send 
 	for {
 		select {
 		case e := <-x.events:
+			if e.Type == desk.EventPage && ev.IsWaived(&ledger.Effect{Duty: e.Duty, ID: e.ID, Peer: e.Peer, Case: e.Case}) {
+				continue
+			}
 			if names := ev.Substitutes(e.Duty, e.Targets); names != nil {
 				e.Targets = names
 			}

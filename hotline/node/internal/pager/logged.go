@@ -30,7 +30,9 @@ func (pg *Pager) NotifyPagesChanged() { wake.Up(pg.nudge) }
 // NotifyPageDue logs and counts a page of the ledger that is due, and has it delivered.
 func (pg *Pager) NotifyPageDue(e *ledger.Effect) {
 	pg.NotifyPagesChanged()
-	pg.logDuePage(e)
+	if !pg.IsWaived(e) {
+		pg.logDuePage(e)
+	}
 }
 
 func (pg *Pager) logDuePage(e *ledger.Effect) {
@@ -52,10 +54,7 @@ type loggedPages struct {
 	merge merge.Pages
 }
 
-func (s *loggedPages) open(now hotline.Time) (list []ledger.Paging) {
-	s.Store.View(func(st *ledger.State) { list = st.Pagings(now) })
-	return list
-}
+func (s *loggedPages) open(now hotline.Time) []ledger.Paging { return s.openPages(now) }
 
 func (s *loggedPages) startDue(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
 	s.merge.StartDuePages(open, now, start)
@@ -110,6 +109,7 @@ func (pg *Pager) noticeOf(e *ledger.Effect) page.Notice {
 		x.Due = time.UnixMilli(int64(e.Deadline))
 		pg.Store.View(func(st *ledger.State) {
 			x.LogAhead = st.Time()-pg.Now() > hotline.Time(hotline.SkewMark.Milliseconds())
+			x.CaseLost = attention.AwaitsLost(st, dutyOf(e), pg.Now())
 		})
 	}
 	if !e.ID.IsZero() {

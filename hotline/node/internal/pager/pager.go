@@ -62,6 +62,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/store"
@@ -90,6 +91,8 @@ type Config struct {
 	Able func(duty hotline.Duty, isAvailable func(officer string) bool) []string
 	// Officers returns our officers, except those who are removed, revoked or suspended.
 	Officers func() []*hotline.Officer
+	// Shared returns what officers have recorded about their calls. It may be nil.
+	Shared func() attention.Shared
 
 	Pages, Attempts, Ends *prometheus.CounterVec
 }

@@ -73,6 +73,7 @@ func (s *StandIn) unmetNeeds() (unmet []*need) {
 	now, calls := s.Pager.Now(), s.Calls()
 	var rungs []openRung
 	s.Pager.Store.View(func(st *ledger.State) { rungs = openRungs(st, now) })
+	rungs = slices.DeleteFunc(rungs, func(r openRung) bool { return s.Pager.IsWaived(&r.logged.Page) })
 	s.open = openPageKeys(rungs, calls)
 	for _, n := range append(s.rungs.update(rungs, now, s.Pager.describeRung), s.Pager.callNeeds(calls)...) {
 		if last := before[n.id]; last != nil {

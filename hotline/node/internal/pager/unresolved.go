@@ -82,7 +82,7 @@ func (d *pageJobs) needsRefresh(r *unresolvedNotice) bool {
 // acted. Alertmanager keeps any other too: otherwise it would tell an on-call service that the
 // duty's incident is resolved.
 func (d *pageJobs) resolveEndedPage(ctx context.Context, h *unresolvedPage) (keptOpen bool) {
-	owed := len(h.routes) > 0 && d.openDuty(&h.page) != nil
+	owed := len(h.routes) > 0 && d.openDuty(&h.page) != nil && !d.IsWaived(&h.page)
 	var kept []unresolvedNotice
 	for _, r := range h.routes {
 		if _, again := d.Channels.Lasting(r.channel); !owed || r.notice.Rung == 0 || again == 0 && !isUrgent(&r.notice) {

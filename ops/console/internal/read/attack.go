@@ -117,6 +117,8 @@ func (a *attackRow) addButtons(r *web.Request, i *session.Session, tasks []view.
 		open.Path = i.CaseURL(a.Untold[0])
 	case a.Ours && len(a.Victims) == 1:
 		a.Buttons = append(turnButtons(r, i, &a.Attack), refusalButtons(r, i, &a.Attack)...)
+	default:
+		a.Buttons = absenceButtons(r, i, &a.First)
 	}
 	if len(a.Buttons) < maxRowButtons {
 		a.Buttons = append(a.Buttons, button{Link: open})

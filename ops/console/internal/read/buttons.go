@@ -81,6 +81,19 @@ func refusalButtons(r *web.Request, i *session.Session, row *view.Attack) (list 
 	return list
 }
 
+// absenceButtons returns the ways to reach a party that has lost the case: a new request, and the
+// telephone.
+func absenceButtons(r *web.Request, i *session.Session, a *casefile.Attack) (list []button) {
+	if !a.GoesOn() || !a.Absence.HasLostLog() {
+		return nil
+	}
+	if a.MustAskAnew(i.Party()) && i.MaySignKind(hotline.KindInquiry) {
+		list = append(list, button{Link: web.Link{Path: "/report/" + i.Name, Label: r.Translate("ask-again")}})
+	}
+	label := r.Translate("attack-telephone", "party", r.Formatter().PartyName(a.Absence.Party))
+	return append(list, button{Link: web.Link{Path: i.PartyURL(a.Absence.Party), Label: label}})
+}
+
 // stoppedButton returns the button "We stopped it", or zero if this officer cannot sign what it
 // says. That is a reply while we owe one, and otherwise a message with casefile.PhraseStopped.
 func stoppedButton(r *web.Request, i *session.Session, a *casefile.Attack) button {

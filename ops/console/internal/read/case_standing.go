@@ -73,7 +73,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 			row := newAttackRow(r, i, a)
 			row.isOnCasePage = true
 			row.Duties = nil // the page lists all that is owed
-			row.Buttons = refusalButtons(r, i, a)
+			row.Buttons = append(refusalButtons(r, i, a), absenceButtons(r, i, &a.First)...)
 			s.Rows = append(s.Rows, row)
 		}
 	}
@@ -173,12 +173,13 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 	for _, other := range p.Parties {
 		a := p.File.Between(i.Party(), other)
 		about := cmp.Or(a.Report, a.About)
-		if about == nil || i.Convention().Member(other) == nil || slices.Contains(a.Origins, i.Party()) ||
+		if about == nil || !i.Convention().May(other, hotline.ActSpeak) || slices.Contains(a.Origins, i.Party()) ||
 			a.Began == nil && a.Says == 0 && (len(about.Requests) == 0 || p.File.Alert(i.Party(), other) != nil) {
 			continue
 		}
 		b := victimButtons{Action: "/traffic/" + i.Name, To: other, Case: about.ID}
-		if i.MaySignKind(hotline.KindInquiry) {
+		isLost := func(x casefile.Attack) bool { return x.Other == other && x.Absence.HasLostLog() }
+		if i.MaySignKind(hotline.KindInquiry) && !slices.ContainsFunc(p.Attacks, isLost) {
 			p.offerRequest(r, i, a, &b)
 		}
 		list = append(list, b)

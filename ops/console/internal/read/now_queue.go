@@ -62,7 +62,7 @@ func (a *attackRow) addTheirDuty(r *web.Request, now hotline.Time) {
 			first = d
 		}
 	}
-	if first == nil || a.Ours && first.Deadline >= now {
+	if first == nil || a.First.Absence.IsAbsent() || a.Ours && first.Deadline >= now {
 		return
 	}
 	text := r.Formatter().OwedName(first)

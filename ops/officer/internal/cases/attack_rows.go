@@ -71,11 +71,12 @@ func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 		word    casefile.Meaning
 		move    casefile.Move
 		traffic casefile.Traffic
+		absence casefile.Absence
 		natures [2]casefile.Nature
 	}
 	at := map[standing]int{}
 	for _, a := range attacks {
-		key := standing{by: a.Other, word: a.WordOf(a.Other).Means, move: a.Move, traffic: a.Traffic}
+		key := standing{by: a.Other, word: a.WordOf(a.Other).Means, move: a.Move, traffic: a.Traffic, absence: a.Absence}
 		copy(key.natures[:], a.Natures)
 		n, known := at[key]
 		switch {
@@ -116,6 +117,9 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 	showOwedReply(&row, v.Self)
 	if len(alike) == 1 && slices.Contains(row.Movers, v.Self) {
 		row.Commands = commandsOfTurn(&row.First, v.Self)
+	}
+	if row.First.MustAskAnew(v.Self) {
+		row.Commands = []string{"hotline inquire --to " + view.OneLine(string(row.First.Other)) + " --request stop --question TEXT"}
 	}
 	return row
 }

@@ -68,6 +68,9 @@ func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party,
 	self := v.Self
 	// Nobody has to move for an acknowledgement that is on its way.
 	owed := slices.DeleteFunc(slices.Clone(c.Owed), func(d desk.DutyView) bool {
+		if d.Class.AwaitsReport() && c.File.AbsenceOf(v, d.Peer, d.Subject).IsAbsent() {
+			return true // its missed deadline is listed, but nobody should wait for it
+		}
 		x := c.File.Find(d.Subject)
 		if (d.Class == hotline.DutySupplement || d.Class == hotline.DutyProgress) && v.Convention.Terms.Final != 0 {
 			return c.File.IsOver(d.Subject) // the final report does for these

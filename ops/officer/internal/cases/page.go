@@ -449,6 +449,13 @@ func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Stateme
 
 func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Requests, error) {
 	r := &view.Requests{Inquiry: q.ID, Parties: q.Progress()}
+	v := profile.Viewpoint(&s.Profile)
+	for _, x := range q.Case.File.RequestsOf(q.ID, v.Self) {
+		absence := q.Case.File.AbsenceOf(v, x.Asked, q.ID)
+		if x.From == v.Self && !x.Concluded() && !x.Withdrawn() && absence.IsAbsent() {
+			r.Absent = append(r.Absent, absence)
+		}
+	}
 	step, reply, err := s.NextStep(ctx, q)
 	if step == nil {
 		return r, err

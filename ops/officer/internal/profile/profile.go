@@ -270,7 +270,13 @@ func (s *Profile) PossibleOwners() (names []string) {
 
 // Viewpoint returns our party's view of cases, now.
 func Viewpoint(s *Profile) casefile.Viewpoint {
-	return casefile.Viewpoint{Self: s.Party(), Now: s.Time(), Convention: s.Convention()}
+	directories := func(p hotline.Party) []*hotline.SignedDirectory {
+		if s.Documents.Newest(p) < 2 {
+			return nil // a first directory shows no loss, and reading one costs a signature check
+		}
+		return s.Documents.Of(p)
+	}
+	return casefile.Viewpoint{Self: s.Party(), Now: s.Time(), Convention: s.Convention(), Directories: directories}
 }
 
 // SendsAutomaticAlerts reports whether our group sends an assessment by itself when no alert is
