@@ -78,3 +78,21 @@ func TestSealedBodyRefusals(t *testing.T) {
 		"another context":        {otherContext, keys.ErrOpen},
 	})
 }
+
+// Promise: an array beyond the limits is refused, and not skipped unread. Each hash of a path has
+// its full length.
+func TestArrayRefusals(t *testing.T) {
+	header := func(value string) error { return checkCanonicalMap([]byte("\xa1\x01"+value), "header") }
+	proof := func(hashLength int) error {
+		_, err := parseProof(mustEncode(t, []any{2, 0, [][]byte{make([]byte, hashLength)}}))
+		return err
+	}
+	expectErrors(t, refusals{
+		"the deepest array":      {header(strings.Repeat("\x81", MaxNesting-2) + "\x80"), nil},
+		"a deeper, empty array":  {header(strings.Repeat("\x81", MaxNesting-1) + "\x80"), ErrMalformed},
+		"the head of a long one": {header(string(AppendHead(nil, majorArray, MaxElements+1))), ErrMalformed},
+		"a hash":                 {proof(hashSize), nil},
+		"a short hash":           {proof(hashSize - 1), ErrMalformed},
+		"a long hash":            {proof(hashSize + 1), ErrMalformed},
+	})
+}

@@ -197,7 +197,8 @@ func TestDamageFailsEachRequest(t *testing.T) {
 	const tile, bundle = "tile/0/000", "tile/entries/000"
 	entry := func(s *Store) error { return second(s.Entry(200)) }
 	entries := func(s *Store) error { return firstError(s.Entries(200, 201)) }
-	emptyEntry := func(s *Store) error { return firstError(s.Entries(5, 6)) }
+	emptyEntry := func(s *Store) error { return second(s.Entry(5)) }
+	emptyEntries := func(s *Store) error { return firstError(s.Entries(5, 6)) }
 	truncate := func(s *Store) error { return s.Truncate(200) }
 	reopen := func(s *Store) error { return errors.Join(s.Sync(), s.Close(), second(Open(s.dir))) }
 	rows := refusals{}
@@ -210,6 +211,8 @@ func TestDamageFailsEachRequest(t *testing.T) {
 		"an entry of a cut bundle":     {bundle, 100, entry},
 		"entries of a cut bundle":      {bundle, 100, entries},
 		"an empty entry beyond a cut":  {bundle, 25, emptyEntry},
+		"a range with that entry":      {bundle, 25, emptyEntries},
+		"truncating after a cut tile":  {tile, 100, func(s *Store) error { return s.Truncate(tileWidth) }},
 		"truncating in a cut bundle":   {bundle, 100, truncate},
 		"truncating in a cut tile":     {tile, 100, truncate},
 		"serving a cut tile":           {tile, 100, func(s *Store) error { return second(s.HashTile(tile, 300)) }},
@@ -228,6 +231,28 @@ func TestDamageFailsEachRequest(t *testing.T) {
 		rows[name] = refusal{c.request(s), ErrCorrupt}
 	}
 	expectErrors(t, rows)
+}
+
+// Promise: a truncation that meets a damaged tile changes nothing.
+func TestRefusedTruncationKeepsTheFiles(t *testing.T) {
+	t.Parallel()
+	s := openStore(t, storeOf(t, 300))
+	writeFile(t, s.fullPath("tile/0/000"), nil)
+	before := snapshot(t, s.dir)
+	if err := s.Truncate(200); !errors.Is(err, ErrCorrupt) || !maps.EqualFunc(before, snapshot(t, s.dir), bytes.Equal) {
+		t.Errorf("the files have changed, or the damage was not named: %v", err)
+	}
+}
+
+// Promise: a bundle that a crash has cut is not taken, even if it lacks only an empty entry.
+func TestCutBundleIsNotRecovered(t *testing.T) {
+	t.Parallel()
+	s := openStore(t, t.TempDir())
+	err := errors.Join(s.Append(make([][]byte, tileWidth)...), s.Close(),
+		os.Truncate(s.fullPath("tile/entries/000"), 2*(tileWidth-1)))
+	if size := openStore(t, s.dir).Size(); err != nil || size != 0 {
+		t.Errorf("%d entries were taken: %v", size, err)
+	}
 }
 
 // Promise: a full tile above the lowest level is checked too, in a log and in its export.
@@ -267,25 +292,27 @@ func TestDamagedUpperTileIsCorrupt(t *testing.T) {
 // export. A closed log takes no change.
 func TestRequestRefusals(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, storeOf(t, 3))
-	export := func(size uint64) error {
-		return s.Export(func(string, []byte) error { return errCrash }, size)
+	const size = 300
+	s := openStore(t, storeOf(t, size))
+	write := func(name string, _ []byte) error {
+		t.Errorf("a refused export has written %s", name)
+		return nil
 	}
 	expectErrors(t, refusals{
-		"export":                 {export(4), errOther},
-		"root":                   {second(s.RootAt(4)), errOther},
+		"export":                 {s.Export(write, size+1), errOther},
+		"root":                   {second(s.RootAt(size + 1)), errOther},
 		"root at a wrapped size": {second(s.RootAt(1 << 63)), errOther},
 		"inclusion of no entry":  {second(s.Inclusion(3, 3)), errOther},
-		"inclusion in no tree":   {second(s.Inclusion(3, 4)), errOther},
+		"inclusion in no tree":   {second(s.Inclusion(3, size+1)), errOther},
 		"consistency backwards":  {second(s.Consistency(3, 2)), errOther},
-		"truncate":               {s.Truncate(4), errOther},
+		"truncate":               {s.Truncate(size + 1), errOther},
 		"sync after all those":   {s.Sync(), nil},
 	})
-	appendRange(t, s, 3, 4)
+	appendRange(t, s, size, size+1)
 	closeStore(t, s)
 	expectErrors(t, refusals{
 		"sync after close":     {s.Sync(), ErrClosed},
-		"truncate after close": {s.Truncate(4), ErrClosed},
+		"truncate after close": {s.Truncate(size + 1), ErrClosed},
 	})
 }
 
@@ -324,6 +351,7 @@ func TestArchiveWriterRefusals(t *testing.T) {
 // disk works again at once.
 func TestEachFailedChangeIsReported(t *testing.T) {
 	t.Parallel()
+	var failed string // the change that the disk has refused
 	life := func(dir string, hook func(op, path string) error) error {
 		s, err := openWithFileOpHook(dir, hook)
 		if err != nil {
@@ -333,6 +361,9 @@ func TestEachFailedChangeIsReported(t *testing.T) {
 		grow := func() error { return s.Append(make([][]byte, tileWidth)...) }
 		for _, step := range []func() error{grow, grow, s.Sync,
 			func() error { return s.Truncate(s.Size() - 1) }, func() error { return s.Truncate(1) }} {
+			if failed != "" {
+				return nil
+			}
 			if err := step(); err != nil {
 				return err
 			}
@@ -347,7 +378,8 @@ func TestEachFailedChangeIsReported(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "log")
 	for n := 1; ; n++ {
 		restore(t, dir, files)
-		calls, failed := 0, ""
+		failed = ""
+		calls := 0
 		err := life(dir, func(op, path string) error {
 			if calls++; calls != n {
 				return nil
