@@ -254,7 +254,7 @@ func (d *openDesk) list() *worklist.List {
 	v, err := d.session.Reader().StatusWithAllDuties(d.Context())
 	d.must(err)
 	o := d.session.Reader().Overview(d.Context(), v, nil)
-	watch.AddSlowParts(d.Context(), d.session, new(officer.Cases), o, v)
+	watch.AddSlowParts(d.Context(), d.session, o, v)
 	return worklist.New(o, v, v.Clock)
 }
 

@@ -53,6 +53,9 @@ func (b *bed) socket() net.PacketConn {
 // oneNode returns the first directory of a party whose only node is at a socket.
 func oneNode(p *hotlinetest.Party, at net.PacketConn) *hotline.Directory {
 	d := p.Page(1)
+	if p.OfficersOnly {
+		return d
+	}
 	d.Nodes = d.Nodes[:1]
 	d.Nodes[0].Addr = at.LocalAddr().String()
 	return d

@@ -330,7 +330,11 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 	if from.Hit != nil || a.Text(schema.Observation) != "" {
 		from.Owners, from.OwnersErr = s.query.ReadAddressOwners(ctx)
 	}
-	return s.guide(from).Attack(k, a), nil
+	attack := s.guide(from).Attack(k, a)
+	if k == 0 {
+		attack.Announced = query.Announced(ctx, s.query.Log, attack.Rows, hotline.Actual, from.Owners)
+	}
+	return attack, nil
 }
 
 // SettleObservations asks about each pasted row that could be read in two ways, and adds the

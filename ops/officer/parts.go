@@ -58,7 +58,8 @@ func (s *Session) connection() *group.Connection {
 }
 
 func (s *Session) log() *query.Log {
-	return &query.Log{Profile: s.Profile().identity, Conn: s.connection(), Warn: s.reportNonFatalError}
+	return &query.Log{Profile: s.Profile().identity, Conn: s.connection(), Warn: s.reportNonFatalError,
+		Register: s.register}
 }
 
 // Reader queries our log and builds view models from verified statements. It changes nothing.
@@ -167,8 +168,7 @@ func (s *Session) courier() *courier.Courier { return &courier.Courier{Log: s.lo
 // Cases lists the cases in our log with their statements, without bodies. Read fills the list; it
 // is safe for concurrent use. Package cases documents what is done with it.
 type Cases struct {
-	index    cases.Index
-	business query.Register
+	index cases.Index
 }
 
 // Read indexes new statements, then one page of older ones. Call it until done is true.
@@ -210,10 +210,10 @@ func (s *Reader) Attacks(ctx context.Context, c *Cases, status *desk.StatusView)
 }
 
 // Business returns what is open between states without being an attack, and how many older
-// statements of each party it did not read. c remembers what it has read.
-func (s *Reader) Business(ctx context.Context, c *Cases,
+// statements of each party it did not read. The session remembers what it has read.
+func (s *Reader) Business(ctx context.Context,
 	status *desk.StatusView) (list []view.Task, older map[hotline.Party]int, err error) {
-	return (&agenda.Reader{Log: s.log}).Business(ctx, &c.business, status)
+	return (&agenda.Reader{Log: s.log}).Business(ctx, status)
 }
 
 // Conversation reads a page of the texts exchanged with a party outside any case.

@@ -92,7 +92,9 @@ func (s *Composer) ReviewAgain(ctx context.Context, r *SigningReview) error {
 
 func reviewParts(ctx context.Context, g *query.Gatherer, p *view.Formatter, parts ...review.Part) *SigningReview {
 	for i := range parts {
-		parts[i].Around = g.Circumstances(ctx, compose.KnownOf(parts[i].Message), &parts[i].Header)
+		x := &parts[i]
+		x.Around = g.Circumstances(ctx, compose.KnownOf(x.Message), &x.Header)
+		x.Around.Announced = query.AnnouncedIn(ctx, g.Log, &x.Header, x.Body, x.Around.Owners)
 	}
 	return review.Of(p, &g.Profile, parts...)
 }

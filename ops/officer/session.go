@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/officer/internal/archive"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/unlock"
 )
 
@@ -39,6 +40,7 @@ type Session struct {
 	Record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 
 	openedWith uint64 // the number of our directory that Open used
+	register   *query.Register
 }
 
 // Options configure Open. Each may be left out.
@@ -75,7 +77,7 @@ const knownFile = "documents.known"
 // Close ends the session.
 func Open(ctx context.Context, o Options) (*Session, error) {
 	o.setDefaults()
-	s := &Session{Now: o.Now, Warn: o.Warn}
+	s := &Session{Now: o.Now, Warn: o.Warn, register: query.NewRegister()}
 	var err error
 	if s.Settings, err = profile.LoadSettings(o.Home); err != nil {
 		return nil, err

@@ -254,6 +254,6 @@ func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.
 func NeedsOfWarning(about string) Needs {
 	// The case is left out, because it must be read after the drafts: a draft that is released in
 	// between is then found in the log.
-	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Statements: []string{about},
+	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Notices: true, Statements: []string{about},
 		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
 }

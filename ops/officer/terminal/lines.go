@@ -2,6 +2,7 @@ package terminal
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -191,6 +192,8 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 	for _, q := range v.Sequences {
 		if p.Verbose {
 			fmt.Fprintf(p, "  tendered to %s as number %d\n", q.To, q.N)
+		} else if slices.Contains(x.ToCarry, q.To) {
+			p.Line("  " + p.Text("console.carry-command", "party", string(q.To), "command", "hotline envelope write "+string(q.To)+" DIR"))
 		} else {
 			fmt.Fprintf(p, "  on its way to %s\n", p.party(q.To))
 		}

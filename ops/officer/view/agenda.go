@@ -71,7 +71,8 @@ type Task struct {
 	Call    *desk.CallView // the open call for the duty director, if it was read
 	// Item says why a duty or a setback is on the list, and who has taken it.
 	Item    desk.Item
-	Command string // takes the next step of a case; "" for other tasks
+	Command string // takes the next step of a case, or writes an envelope; "" for other tasks
+	File    string // the path of an envelope that an officer must hand to Peer, or ""
 	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
 	Stop bool
 	// Correction is set if the task stands for Parts, the waiting statements of one correction.

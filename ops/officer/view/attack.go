@@ -89,6 +89,7 @@ type dueText struct {
 func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	t := AttackText{Standing: p.standing(&a.First, a.Victims, self, a.Movers, a.Move), Title: p.Text("console.case-untitled"),
 		From: cmp.Or(p.PartyNames(a.First.Origins), "?"), On: p.PartyNames(a.Victims), Lines: p.rowLines(a)}
+	t.Standing = p.sayUncarried(t.Standing, &a.CaseSummary)
 	t.Route = p.Text("console.attack-route", "from", t.From, "on", t.On)
 	if a.First.IsCalledAccident() {
 		t.Route = p.Text("console.attack-route-accident", "from", t.From, "on", t.On)
@@ -187,9 +188,10 @@ func (a *Attack) holdsStep(t *Task) bool {
 }
 
 // IsToldBy reports whether the rows of some attacks hold all that a task stands for, so that no
-// other list needs it. They hold no draft, and nothing about which somebody must telephone.
+// other list needs it. They hold no draft, no file to carry, and nothing about which somebody must
+// telephone.
 func (t *Task) IsToldBy(attacks []Attack) bool {
-	if t.Case == nil || t.Signer != "" || t.Item.Step == desk.StepTelephone || t.Correction != nil {
+	if t.Case == nil || t.Signer != "" || t.Item.Step == desk.StepTelephone || t.Correction != nil || t.IsToCarry() {
 		return false
 	}
 	step := casefile.Action(t.Item.Cause)
@@ -220,7 +222,7 @@ func (t *Task) IsToldBy(attacks []Attack) bool {
 // Standing words the last word of a case, which is that of its gravest attack, and its next move.
 func (p *Formatter) Standing(c *Case, self hotline.Party) Standing {
 	if len(c.Attacks) == 0 {
-		return p.standing(nil, nil, self, c.Movers, c.Move)
+		return p.sayUncarried(p.standing(nil, nil, self, c.Movers, c.Move), &c.CaseSummary)
 	}
 	gravest := slices.MaxFunc(c.Attacks, func(a, b casefile.Attack) int {
 		return cmp.Or(cmp.Compare(a.Gravity(), b.Gravity()), cmp.Compare(a.Last.Time, b.Last.Time))
@@ -232,7 +234,7 @@ func (p *Formatter) Standing(c *Case, self hotline.Party) Standing {
 		}
 	}
 	slices.Sort(victims)
-	return p.standing(&gravest, victims, self, c.Movers, c.Move)
+	return p.sayUncarried(p.standing(&gravest, victims, self, c.Movers, c.Move), &c.CaseSummary)
 }
 
 func (p *Formatter) standing(a *casefile.Attack, victims []hotline.Party, self hotline.Party, movers []hotline.Party,

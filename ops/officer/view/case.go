@@ -41,6 +41,8 @@ type CaseSummary struct {
 	Attacks   []casefile.Attack `json:"-"` // by or on our party, ended ones too
 	Words     []casefile.Attack `json:"-"` // what each victim has last said
 	File      *casefile.File    `json:"-"` // in a list, without bodies
+	// Uncarried holds the parties to which somebody has still to carry a file of ours.
+	Uncarried []hotline.Party `json:"-"`
 }
 
 // Case is a case with its conversation and with what this officer can do in it.

@@ -24,6 +24,7 @@ type Sent struct {
 	WaitsFor  *hotline.Officer  // who must sign a draft next
 	Kept      bool              // stored on this machine, because our party has no log
 	Files     []WrittenEnvelope // if Kept, the envelopes to hand to the addressees
+	ToCarry   []hotline.Party   // unless Kept, the addressees without nodes
 	Further   []*Sent           // the copies sent to further addressees
 }
 

@@ -85,6 +85,10 @@ func (p *Formatter) taskName(t *Task) string {
 		return trouble + seat
 	}
 	switch {
+	case t.File != "":
+		return p.Text("console.carry-give", "party", party, "file", OneLine(t.File))
+	case t.IsToCarry():
+		return p.Text("console.carry-write", "party", party)
 	case t.Stop:
 		return p.Text("attention.stop", "party", party)
 	case t.Correction != nil && t.Class == hotline.DutyAcknowledge:
@@ -119,6 +123,19 @@ func (p *Formatter) taskName(t *Task) string {
 		return codebook.Sentence(p.Duty(t.Class))
 	}
 	return codebook.Sentence(p.Duty(t.Class)) + " (" + p.Isolate(party) + ")" + seat
+}
+
+// IsToCarry reports whether the task is to write a file for a party, or to hand one over.
+func (t *Task) IsToCarry() bool {
+	return t.Class == hotline.DutyDeliver && (t.File != "" || t.Command != "")
+}
+
+// sayUncarried corrects whose turn it is: nobody waits for a party whose file is still here.
+func (p *Formatter) sayUncarried(s Standing, c *CaseSummary) Standing {
+	if len(c.Uncarried) > 0 && !s.Ours {
+		s.Who, s.What = p.Text("console.carry-waits", "parties", p.PartyNames(c.Uncarried)), ""
+	}
+	return s
 }
 
 // TimeLeft says how far away a deadline is, such as "in 30 days" or "OVERDUE by 4 min".

@@ -102,7 +102,7 @@ func writeWarningIfStale(ctx context.Context, p *terminal.Sheet) {
 // readOverview reads all that is open. A part that fails only warns.
 func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *view.Overview {
 	o := s.Reader().Overview(ctx, v, nil)
-	watch.AddSlowParts(ctx, s.Session, new(officer.Cases), o, v)
+	watch.AddSlowParts(ctx, s.Session, o, v)
 	for _, err := range o.Unread {
 		s.Warn(err)
 	}

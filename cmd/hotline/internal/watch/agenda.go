@@ -54,14 +54,13 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 const slowPartsTimeout = 15 * time.Second
 
 // AddSlowParts adds to an overview the parts for which no alarm may wait, and why any is missing.
-// known remembers the business that earlier calls have read.
-func AddSlowParts(ctx context.Context, s *officer.Session, known *officer.Cases, o *view.Overview, status *desk.StatusView) {
+func AddSlowParts(ctx context.Context, s *officer.Session, o *view.Overview, status *desk.StatusView) {
 	ctx, cancel := context.WithTimeout(ctx, slowPartsTimeout)
 	defer cancel()
 	var failed [3]error
 	var wg sync.WaitGroup
 	wg.Go(func() { o.Attacks, o.UnreadCases, failed[0] = s.Reader().Attacks(ctx, new(officer.Cases), status) })
-	wg.Go(func() { o.Business, o.OlderBusiness, failed[1] = s.Reader().Business(ctx, known, status) })
+	wg.Go(func() { o.Business, o.OlderBusiness, failed[1] = s.Reader().Business(ctx, status) })
 	o.Unsent, failed[2] = bystate.Unsent(ctx, s)
 	wg.Wait()
 	for _, err := range failed {
@@ -76,12 +75,11 @@ const slowPartsPause = 2 * time.Second
 
 // slowPartsLoop reads the slow parts for each new status until ctx ends.
 func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- view.Overview) {
-	known := new(officer.Cases)
 	for {
 		select {
 		case status := <-w.toRead:
 			var slow view.Overview
-			AddSlowParts(ctx, w.Session, known, &slow, status)
+			AddSlowParts(ctx, w.Session, &slow, status)
 			sendUnlessCanceled(ctx, results, slow)
 			sleep.For(ctx, slowPartsPause)
 		case <-ctx.Done():

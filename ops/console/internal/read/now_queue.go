@@ -58,7 +58,8 @@ func (a *attackRow) addTheirDuty(r *web.Request, now hotline.Time) {
 		subject := a.File.Find(d.Subject)
 		// No officer waits for the receipt of an acknowledgement.
 		isRoutine := d.Class == hotline.DutyDeliver && (subject == nil || !subject.Kind.Rules().OpensAck)
-		if view.WhoOwes(d.Class) == view.Theirs && !isRoutine && (first == nil || d.Deadline < first.Deadline) {
+		isAwaited := view.WhoOwes(d.Class) == view.Theirs && !slices.Contains(a.Uncarried, d.Peer)
+		if isAwaited && !isRoutine && (first == nil || d.Deadline < first.Deadline) {
 			first = d
 		}
 	}

@@ -92,6 +92,7 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	if of.Stalled || of.BlockedBy != "" {
 		t.Remedy = p.TaskName(&of) + "."
 	}
+	addCarrying(r, &t)
 	addButton(r, i, &t)
 	addChanges(r, i, &t)
 	t.Corrects = append(prose.KeyNamed(r.Book, t.Header, t.KeyNamers), t.Corrects...)
@@ -216,3 +217,14 @@ func (t task) Badges() hotline.Urgency {
 // ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
 // does not for a report that is due in a month.
 func (t task) ShowsPrecedence() bool { return worklist.PrecedenceOf(&t.Task) != 0 }
+
+// addCarrying words the task of carrying a file to a party, and leaves any other task as it is.
+func addCarrying(r *web.Request, t *task) {
+	switch p := r.Formatter(); {
+	case t.File != "":
+		t.Report, t.Remedy = p.TaskName(&t.Task), r.Translate("carry-remove")
+	case t.IsToCarry():
+		t.Report = p.TaskName(&t.Task)
+		t.Remedy += " " + r.Translate("carry-command", "party", p.PartyName(t.Peer), "command", t.Command)
+	}
+}

@@ -98,7 +98,7 @@ func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatu
 		}
 		p.NoteAttacksRead()
 	}
-	if p.Business, p.OlderBusiness, err = i.Reader().Business(r.Context(), &i.Cases, p.Status); err != nil {
+	if p.Business, p.OlderBusiness, err = i.Reader().Business(r.Context(), p.Status); err != nil {
 		return err
 	}
 	return officer.CheckCurrent(r.Context())

@@ -1,6 +1,7 @@
 package read
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -135,9 +136,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 	}
 	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.RepliedToExcerpt(i, &st.Header),
 		Adoptable: i.Profile().Adoptable(st), File: attachmentProgress(r, i, body)}
-	for _, to := range v.Item.Addressees {
-		f.Deliveries = append(f.Deliveries, newDeliveryStep(r, to.Party, to.Stage))
-	}
+	f.Deliveries = deliverySteps(r, i, &v.Item)
 	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.Profile().MayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
 	if _, ok := body.(*hotline.Question); ok {
@@ -206,4 +205,27 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 			d.Body, nil))
 	f.Case = d.Statement.Header.Case
 	return f.buildResponse(r, i, d.Body), nil
+}
+
+// deliverySteps says how far our statement has come towards each addressee. A file that somebody
+// must still carry is not under way.
+func deliverySteps(r *web.Request, i *session.Session, it *desk.InboxItem) (steps []deliveryStep) {
+	for _, to := range it.Addressees {
+		step := newDeliveryStep(r, to.Party, to.Stage)
+		if d := i.Documents.Directory(to.Party); to.Stage == desk.StageTendered && d != nil && !d.KeepsLog() {
+			step.Text = r.Translate("carry-command", "party", r.Formatter().PartyName(to.Party),
+				"command", "hotline envelope write "+string(to.Party)+" DIR")
+		}
+		steps = append(steps, step)
+	}
+	if !i.Profile().Offline() {
+		return steps
+	}
+	i.RefreshIfSigned(r.Context())
+	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(view.Agenda)).Tasks {
+		if t.File != "" && t.Subject == it.ID {
+			steps = append(steps, deliveryStep{Party: t.Peer, Text: r.Formatter().TaskName(&t), CSSClass: "current"})
+		}
+	}
+	return steps
 }

@@ -205,7 +205,7 @@ const businessTimeout = 15 * time.Second
 func (i *Session) readBusiness(ctx context.Context, b *backgroundData, status *desk.StatusView) error {
 	ctx, cancel := context.WithTimeout(ctx, businessTimeout)
 	defer cancel()
-	list, older, err := i.Reader().Business(ctx, &i.Cases, status)
+	list, older, err := i.Reader().Business(ctx, status)
 	if err == nil {
 		b.Business, b.OlderBusiness = list, older
 	}

@@ -14,9 +14,10 @@ type Option struct {
 	Chosen            bool
 }
 
-// SoleReleaser returns the only possible answer if q asks for the releaser, or else "".
+// SoleReleaser returns the only possible answer if q asks for the releaser, or else "". The
+// choice to send alone has a text, and is never taken for granted.
 func SoleReleaser(q *officer.Question) string {
-	if q.Name != schema.Releaser || !q.Must || len(q.Choices) != 1 {
+	if q.Name != schema.Releaser || !q.Must || len(q.Choices) != 1 || q.Choices[0].Text != "" {
 		return ""
 	}
 	return q.Choices[0].Answer

@@ -9,8 +9,9 @@ import (
 
 // cautions is the data of the templates "cautions" and "grave". The console adds none of its own.
 type cautions struct {
-	List  []officer.Caution // shown above the statement
-	Grave []officer.Caution // shown at the button
+	Instrument string            // for the link to an advance notice
+	List       []officer.Caution // shown above the statement
+	Grave      []officer.Caution // shown at the button
 }
 
 // showReview is newCautions for the review of a part. Signing that part then allows the addresses
@@ -22,6 +23,7 @@ func (r *request) showReview(of part, review *officer.SigningReview) cautions {
 
 // newCautions returns the cautions of a review in the words of the desk.
 func (r *request) newCautions(review *officer.SigningReview) (c cautions) {
+	c.Instrument = review.Instrument
 	for _, x := range review.Cautions {
 		if x.Text = codebook.Sentence(r.ShortenTimes(x.Text)); x.Grave() {
 			c.Grave = append(c.Grave, x)
@@ -34,6 +36,7 @@ func (r *request) newCautions(review *officer.SigningReview) (c cautions) {
 
 // add adds the cautions of another statement under the same signature, each only once.
 func (c *cautions) add(more cautions) {
+	c.Instrument = more.Instrument
 	for _, x := range more.List {
 		if !slices.Contains(c.List, x) {
 			c.List = append(c.List, x)

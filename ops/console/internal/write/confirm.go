@@ -1,6 +1,7 @@
 package write
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // storeConfirmationAndRedirect stores what is about to be signed, and redirects to the web page on
@@ -20,7 +22,33 @@ var signedTemplate = web.NewTemplate[signedPage]("signed")
 
 // signedPage replaces a confirmation page once all is signed.
 type signedPage struct {
-	Outcome string // path of the page that shows the result
+	Title   string
+	Outcome string   // path of the page that shows the result
+	Files   []string // sentences that name the files which the officer must hand over
+}
+
+// leadToOutcome redirects to the result of an act that is signed. At a party without nodes nothing
+// has left yet, so a page with the files to hand over comes first.
+func (r *request) leadToOutcome(c *confirmation) *web.Response {
+	if r.filesToGive(c.in) == nil {
+		return web.Redirect(*c.outcome.Load())
+	}
+	signed := &confirmation{in: c.in, act: c.act} // c has no page if a form has shown its act
+	signed.outcome.Store(c.outcome.Load())
+	return web.Redirect(r.signing.confirmations.add(signed).path())
+}
+
+func (r *request) filesToGive(i *session.Session) (sentences []string) {
+	if !i.Profile().Offline() {
+		return nil
+	}
+	i.RefreshIfSigned(r.Context())
+	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(view.Agenda)).Tasks {
+		if t.File != "" {
+			sentences = append(sentences, r.Formatter().TaskName(&t))
+		}
+	}
+	return sentences
 }
 
 // confirmationView shows exactly what the officer signs.
@@ -32,7 +60,11 @@ func confirmationView(r *request) (*web.Response, error) {
 	if outcome := s.outcome.Load(); outcome != nil {
 		// Show a page instead of redirecting to the result: the browser's Back button would land
 		// here and be sent forward again.
-		return signedTemplate.Show(r.Translate("signed-already"), signedPage{*outcome}), nil
+		page := signedPage{Title: r.Translate("signed-already"), Outcome: *outcome, Files: r.filesToGive(s.in)}
+		if page.Files != nil {
+			page.Title = r.Translate("carry-signed")
+		}
+		return signedTemplate.Show(page.Title, page), nil
 	}
 	return r.showConfirmation(s, nil), nil
 }

@@ -32,6 +32,7 @@ type doorPage struct {
 	Kept    map[string]string // the answers that have no control of their own
 	Ends    *endsPart
 	Notes   []string
+	Notices cautions   // the advance notices that match what was seen
 	Log     *logPicker // nil if this officer cannot ask states about a flood
 	Same    []sameAttack
 
@@ -76,7 +77,7 @@ func doorView(r *request) (*web.Response, error) {
 		return nil, err
 	}
 	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
-	i.Reader().Expect(r.Context(), officer.Needs{Hits: u.About != "", Networks: true})
+	i.Reader().Expect(r.Context(), officer.Needs{Hits: u.About != "", Networks: true, Notices: true})
 	a, err := i.Composer().ReadAttack(r.Context(), 0, u.About, u.Answers)
 	if err != nil {
 		return nil, err
@@ -105,6 +106,7 @@ func doorView(r *request) (*web.Response, error) {
 		d.Log = &logPicker{Path: floodPath(i), MaxBytes: bystate.MaxBytes, IsBegun: r.signing.floods.find(i) != nil,
 			Flood: r.FormValue("flood"), TooLarge: codebook.Sentence(r.Text("failure.flood-too-long"))}
 	}
+	d.addNotices(r, i, a)
 	d.addSameAttacks(r, i, a)
 	d.addActs(r, i, a)
 	return doorTemplate.Show(r.Translate("nav-attack"), d), nil
@@ -121,6 +123,18 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 	}
 	if _, err := i.Composer().ReadObservations(a.ReadAs, typed); err != nil {
 		d.Paste.Failure = officer.Explain(err)
+	}
+}
+
+// addNotices tells who has announced the traffic. The page has no label, so each names its own.
+func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack) {
+	d.Notices.Instrument = i.Name
+	for _, remark := range a.Announced.Remarks(r.Formatter(), hotline.TLPRed) {
+		c := officer.Caution{Code: "announced", Text: r.ShortenTimes(remark.Text)}
+		if !remark.Notice.IsZero() {
+			c.Notice = remark.Notice.String()
+		}
+		d.Notices.List = append(d.Notices.List, c)
 	}
 }
 

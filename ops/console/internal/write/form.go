@@ -143,7 +143,7 @@ func (d *formPage) place(r *request, x *field, mayFocus bool) {
 	case d.Addition != nil && x.Name == schema.Traffic:
 		x.Shape = "segments" // In a closed menu, the victim would overlook "It goes on".
 		d.First = append(d.First, x)
-	case x.Must || x.Prominent || isOutcome(x.Name) || slices.Contains(prominent, x.Name):
+	case x.Must || x.Prominent || isOutcome(x.Name) || slices.Contains(prominent, x.Name) || slices.Contains(prominentIn[d.Kind], x.Name):
 		d.First = append(d.First, x)
 	default:
 		d.More.Fields = append(d.More.Fields, x)
@@ -239,6 +239,13 @@ func (d *formPage) addPreview(r *request, i *session.Session, answers officer.An
 var prominent = []string{schema.To, schema.Status, schema.Precedence, schema.Releaser, schema.Text, schema.Note, schema.Question, schema.State,
 	schema.Always, "began", "impact", "outlook", schema.Ended, "cause", schema.Attached, schema.Request, schema.PassOn, schema.Traffic, schema.Tell,
 	schema.Title}
+
+// prominentIn adds to prominent for single kinds.
+var prominentIn = map[hotline.Kind][]string{
+	hotline.KindAdvanceNotice: {schema.Network}, // without them it matches no traffic
+	hotline.KindConsult:       {"means", "proposed"},
+	hotline.KindQuestion:      {schema.Share},
+}
 
 // ranks holds the sort keys of questions: the addressee first, then the content (0, the default),
 // then status, precedence and releaser.

@@ -48,6 +48,7 @@ func submitForm(r *request) (*web.Response, error) {
 	m, err := i.Composer().Fill(r.Context(), f, u.About, r.withLanguage(f.Kind, u.Answers))
 	if err == nil {
 		r.joinEarlierRequest(i, m, u.About)
+		r.leaveCaseOfOthers(i, m)
 		var v *web.Response
 		if v, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m),
 			func() { r.deleteForm(u) }); err == nil {
@@ -74,6 +75,25 @@ func (r *request) joinEarlierRequest(i *session.Session, m *officer.Message, abo
 			slices.ContainsFunc(a.Sources(), func(s string) bool { return slices.Contains(listed, s) }) {
 			m.Case = &row.ID
 			return
+		}
+	}
+}
+
+// leaveCaseOfOthers lets a request for help open a case of its own, if it goes to a state outside
+// a case that another party has opened. Only that party could bring the state in. The request keeps
+// the status and the label of the case.
+func (r *request) leaveCaseOfOthers(i *session.Session, m *officer.Message) {
+	if m.Kind != hotline.KindAssistanceRequest || m.Case == nil || m.Case.Party == i.Party() {
+		return
+	}
+	f, err := i.Reader().FileOfCase(r.Context(), *m.Case)
+	if err != nil {
+		return // our group will say what it refuses
+	}
+	for _, p := range m.To {
+		takesPart := func(x *casefile.Statement) bool { return x.From == p || slices.Contains(x.To, p) }
+		if !slices.ContainsFunc(f.Statements, takesPart) {
+			m.Case, m.Re = nil, nil
 		}
 	}
 }

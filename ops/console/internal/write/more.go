@@ -3,6 +3,7 @@ package write
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -23,7 +24,7 @@ type formListPage struct {
 // formsOf lists the forms that the officer may sign under one convention.
 type formsOf struct {
 	Instrument string
-	Jobs       []web.Link
+	Jobs       []jobLink
 	Groups     []formGroup
 }
 
@@ -46,11 +47,18 @@ func (r *request) newBlankForm(i *session.Session, k hotline.Kind) blankForm {
 type job struct {
 	kind  hotline.Kind // the officer must be able to sign it
 	label codebook.Key
-	path  string // "" for the form of the kind
+	path  string // "" for the form of the kind; {desk} stands for the name of the convention
+}
+
+// jobLink leads to a job. If the job needs a role that this officer lacks, Who says so instead.
+type jobLink struct {
+	web.Link
+	Who string
 }
 
 var jobs = []job{
 	{hotline.KindDetection, "write.does-detection", ""},
+	{hotline.KindAssessment, "console.job-accident", "/warn/{desk}?nature=accident"},
 	{hotline.KindText, "console.job-write", "/states"},
 	{hotline.KindInquiry, "console.job-ask", ""},
 	{hotline.KindInformation, "write.does-information", ""},
@@ -58,18 +66,28 @@ var jobs = []job{
 	{hotline.KindAssistanceRequest, "write.does-assistance-request", ""},
 	{hotline.KindConsult, "write.does-consult", ""},
 	{hotline.KindQuestion, "write.does-question", ""},
+	{hotline.KindAdmission, "write.does-admission", ""},
 	{hotline.KindSuspension, "write.does-suspension", ""},
 }
 
-// jobsOf returns the jobs of this officer's roles. Everybody is offered the door, because that page
-// tells the others whom to call.
-func (r *request) jobsOf(i *session.Session) []web.Link {
-	list := []web.Link{{ID: "job-attack", Path: "/report/" + i.Name, Label: r.Translate("nav-attack")}}
+// jobsOf returns the jobs of this officer's roles, and then those that a colleague could do.
+// Everybody is offered the door, because that page tells the others whom to call.
+func (r *request) jobsOf(i *session.Session) []jobLink {
+	list := []jobLink{{Link: web.Link{ID: "job-attack", Path: "/report/" + i.Name, Label: r.Translate("nav-attack")}}}
+	var ofColleagues []jobLink
 	for _, j := range jobs {
-		if i.MaySignKind(j.kind) {
-			list = append(list, web.Link{ID: "job-" + j.kind.String(),
-				Path:  cmp.Or(j.path, "/write/"+i.Name+"/"+j.kind.String()),
-				Label: r.Text(j.label)})
+		x := jobLink{Link: web.Link{Label: r.Text(j.label)}}
+		role := j.kind.Rules().Authors[0][0]
+		colleague := *i.Profile()
+		colleague.Self = &hotline.Officer{Roles: []hotline.Role{role}}
+		switch {
+		case i.MaySignKind(j.kind):
+			x.ID = "job-" + j.kind.String()
+			x.Path = strings.Replace(cmp.Or(j.path, "/write/{desk}/"+j.kind.String()), "{desk}", i.Name, 1)
+			list = append(list, x)
+		case colleague.MaySign(officer.FormOf(j.kind)):
+			x.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(role)))
+			ofColleagues = append(ofColleagues, x)
 		}
 	}
 	if len(r.Site.Sessions) > 1 {
@@ -77,7 +95,7 @@ func (r *request) jobsOf(i *session.Session) []web.Link {
 			list[n].ID += "-" + i.Name
 		}
 	}
-	return list
+	return append(list, ofColleagues...)
 }
 
 // formGroupOf returns the position of a kind's group: reports, questions, or the rest.

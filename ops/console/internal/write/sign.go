@@ -40,8 +40,8 @@ func (r *request) sign(c *confirmation, from entrance) (*web.Response, error) {
 	if review, err := from.revise(r, c); review != nil || err != nil {
 		return review, err
 	}
-	if outcome := c.outcome.Load(); outcome != nil {
-		return web.Redirect(*outcome), nil
+	if c.outcome.Load() != nil {
+		return r.leadToOutcome(c), nil
 	}
 	if r.Site.Lock.IsLockedForConvention(c.in.Name) {
 		if question, err := from.askPassphrase(r, c); question != nil || err != nil {
@@ -52,7 +52,7 @@ func (r *request) sign(c *confirmation, from entrance) (*web.Response, error) {
 	if err := r.signParts(c); err != nil {
 		return c.act.refused(r, c, err)
 	}
-	return web.Redirect(*c.outcome.Load()), nil
+	return r.leadToOutcome(c), nil
 }
 
 // signParts signs the parts that are not signed yet, and stores the outcome. It stops at a part

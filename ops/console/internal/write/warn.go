@@ -56,7 +56,7 @@ func (d *warnPage) FirstSources() string { return firstOf(d.Sources, 5, " ") }
 // These are the main questions of a warning, in the order of the page. They include each required
 // question that may lack a proposal.
 var (
-	descriptionFields = []string{schema.Title, schema.Text, "sector", schema.Incident, schema.State}
+	descriptionFields = []string{schema.Nature, schema.Title, schema.Text, "sector", schema.Incident, schema.State}
 	sendingFields     = []string{schema.Target, schema.Precedence, schema.Status, schema.Releaser}
 	decisionFields    = []string{schema.Answer, schema.Always, schema.Verdict}
 	mainOrder         = slices.Concat([]string{schema.Observation}, descriptionFields, []string{schema.To}, sendingFields, decisionFields)
@@ -87,9 +87,11 @@ func warningFormView(r *request) (*web.Response, error) {
 	}
 	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
 	defer i.KeepAnswersForAutosave(r.Context(), r.Act)
-	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
-		u.Answers = copyAnswers(u.Answers)
-		u.Answers[schema.To] = []string{to}
+	for _, name := range []string{schema.To, schema.Nature} { // from the page of a state, or the list of jobs
+		if answer := r.URL.Query().Get(name); answer != "" {
+			u.Answers = copyAnswers(u.Answers)
+			u.Answers[name] = []string{answer}
+		}
 	}
 	return r.renderWarning(i, u, false, nil)
 }
@@ -130,7 +132,7 @@ func (r *request) planWarning(i *session.Session, u *unsent.Form,
 	if slices.Contains(given[schema.Answer], "") {
 		delete(given, schema.Answer) // the verdict is open until every question has its answer
 	}
-	for _, name := range []string{schema.Observation, schema.Text} {
+	for _, name := range []string{schema.Observation, schema.Text, schema.Releaser} {
 		if len(given[name]) == 0 {
 			delete(given, name) // An emptied field counts as unanswered.
 		}

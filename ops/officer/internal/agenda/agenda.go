@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
@@ -45,7 +46,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	drafts := map[hotline.ID]desk.Item{}
 	for _, it := range view.AttentionFromStatus(status).Items {
 		t := s.newTask(&it.DutyRow)
-		t.Item = it
+		t.Item, t.Command = it, courier.CommandToCarry(&s.Profile, &it.Duty)
 		kind, _ := casefile.Action(it.Cause).Form()
 		switch class := it.Duty.Class; {
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
@@ -74,13 +75,18 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			a.Alarms = append(a.Alarms, t)
 		case it.Rings && s.maySignFormFor(class):
 			a.Alarms = append(a.Alarms, t)
-		case s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
+		case t.IsToCarry() && s.MayTake(), s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
 			it.Step == desk.StepTelephone && s.isNamedBy(&it):
 			a.Tasks = append(a.Tasks, t)
 		default:
 			a.Waits = append(a.Waits, t)
 		}
 	}
+	files, more, err := courier.FilesToGive(ctx, s.Log, status.Peers)
+	if err != nil {
+		a.Unread = append(a.Unread, err)
+	}
+	a.Tasks, a.More = append(a.Tasks, files...), a.More+more
 	if status.Drafts > 0 {
 		s.addDrafts(ctx, a, drafts)
 	}

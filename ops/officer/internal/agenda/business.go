@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/internal/business"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -43,7 +42,7 @@ type businessReader struct {
 // Business returns what is open between states without being an attack, and how many older
 // statements of each party it did not read. The parties take turns, so that a list that is cut shows
 // something of each. An officer who takes no part in the watch gets none.
-func (s *Reader) Business(ctx context.Context, r *query.Register,
+func (s *Reader) Business(ctx context.Context,
 	status *desk.StatusView) (tasks []view.Task, older map[hotline.Party]int, err error) {
 	if !s.MayTake() {
 		return nil, nil, nil
@@ -56,7 +55,7 @@ func (s *Reader) Business(ctx context.Context, r *query.Register,
 			kinds = append(kinds, b.kind)
 		}
 	}
-	entries, older, err := s.NewestOfEachParty(ctx, r, kinds...)
+	entries, older, err := s.NewestOfEachParty(ctx, kinds...)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -68,20 +67,7 @@ func (s *Reader) Business(ctx context.Context, r *query.Register,
 		}
 		tasks = append(tasks, rows...)
 	}
-	return inTurns(tasks), older, nil
-}
-
-// inTurns returns the first task of each party, then the second of each, and so on.
-func inTurns(tasks []view.Task) (list []view.Task) {
-	ofParties := seq.Group(tasks, func(t view.Task) hotline.Party { return t.Peer })
-	for turn := 0; len(list) < len(tasks); turn++ {
-		for _, own := range ofParties {
-			if turn < len(own) {
-				list = append(list, own[turn])
-			}
-		}
-	}
-	return list
+	return seq.InTurns(tasks, func(t view.Task) hotline.Party { return t.Peer }), older, nil
 }
 
 // newBusiness returns the task of a statement about which we need to do nothing.

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -57,7 +56,7 @@ func (s *Reader) OpenQuestions(ctx context.Context) ([]view.Task, error) {
 	}
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
-	entries, _, err := s.NewestOfEachParty(ctx, new(query.Register), hotline.KindQuestion)
+	entries, _, err := s.NewestOfEachParty(ctx, hotline.KindQuestion)
 	if err != nil {
 		return nil, err
 	}

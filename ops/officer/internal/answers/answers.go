@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/sources"
 )
 
@@ -20,7 +21,7 @@ type Last struct {
 	// request has been corrected since. Request is what it answers. Each may be nil.
 	Answer, Request *casefile.Statement
 	// Message is the newest other statement of its officers, if that is later than Answer, or nil.
-	// Acknowledgements and lists of sources do not count.
+	// Lists of sources do not count, and an acknowledgement only with urgent words.
 	Message *casefile.Statement
 }
 
@@ -51,7 +52,16 @@ func In(f *casefile.File, self hotline.Party) []Last {
 
 func isSaid(f *casefile.File, x *casefile.Statement) bool {
 	isList := sources.IsList(&hotline.Header{Re: &x.Re}, x.Body) // it only completes its request
-	return casefile.Retractable(x.Kind) && x.Kind.Rules().Class == hotline.ByOfficers && !isList && !f.Retracted(x)
+	return (casefile.Retractable(x.Kind) || hasUrgentWords(x)) && x.Kind.Rules().Class == hotline.ByOfficers && !isList && !f.Retracted(x)
+}
+
+// hasUrgentWords finds the words in a kind that needs no acknowledgement, such as a ratification.
+// They have woken nobody, so only the row tells of them.
+func hasUrgentWords(x *casefile.Statement) bool {
+	isUrgent := hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.IsUrgent()
+	isText := func(v schema.Value) bool { return v.Flag == schema.Text && !v.Empty() }
+	return isUrgent && x.Body != nil && x.Kind.Rules().Delivered && !x.Kind.Rules().OpensAck &&
+		slices.ContainsFunc(schema.Values(x.Body), isText)
 }
 
 // add goes by the time of signing, because statements can overtake each other on the way.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/agenda"
+	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
@@ -98,7 +99,11 @@ func (s *Reader) stillUnread(unlisted int, listed []hotline.CaseID, read []*hist
 
 // rowsOf returns the rows of all attacks in some cases, ended ones too.
 func (s *Reader) rowsOf(read []*history.Case, status *desk.StatusView) []view.Attack {
-	return attackRows(read, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), status.MoreDuties > 0)
+	rows := attackRows(read, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), status.MoreDuties > 0)
+	for n := range rows {
+		rows[n].Uncarried = courier.Uncarried(&s.Profile, &rows[n].CaseSummary)
+	}
+	return rows
 }
 
 // liveCases returns the first cases in which an attack may go on, and counts the others.

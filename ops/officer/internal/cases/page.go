@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/agenda"
+	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
@@ -81,6 +82,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		})
 	}
 	summarizeCaseEntries(c, s.Party(), all)
+	c.Uncarried = courier.Uncarried(&s.Profile, &c.CaseSummary)
 	c.Unwarned = unwarned(c, past)
 	c.Milestones = milestonesOf(c, all)
 	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
@@ -366,13 +368,16 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	add(hotline.KindDetection, newest(func(e *view.Entry) bool { return s.Adoptable(e.Statement) }))
 	// Inquiries, assistance requests and consultations take their addressees and case from the
 	// statement that they refer to.
-	shared := newest(func(e *view.Entry) bool { return e.Header.Kind.Rules().OpensAck })
-	add(hotline.KindInquiry, newest(func(e *view.Entry) bool { // one about such a reply goes to another state
-		return e.Header.Kind.Rules().OpensAck && !query.Disowns(&e.Header)
+	shared := subjectOfCase(c.ID, caseEntries, func(e *view.Entry) bool { return e.Header.Kind.Rules().OpensAck })
+	add(hotline.KindInquiry, subjectOfCase(c.ID, caseEntries, func(e *view.Entry) bool {
+		return e.Header.Kind.Rules().OpensAck && !query.Disowns(&e.Header) // that one would go to another state
 	}))
 	add(hotline.KindAssistanceRequest, shared)
 	add(hotline.KindConsult, shared)
-	addAboutSubject(hotline.KindEvidence, hotline.KindAssistanceDelivered, hotline.KindAdmission, hotline.KindFinding)
+	for _, k := range []hotline.Kind{hotline.KindEvidence, hotline.KindAdmission} {
+		add(k, subjectOfCase(c.ID, caseEntries, func(e *view.Entry) bool { return form.CanReferTo(form.Of(k), &e.Record.Item, e.Ours) }))
+	}
+	addAboutSubject(hotline.KindAssistanceDelivered, hotline.KindFinding)
 	add(hotline.KindPosition, newest(func(e *view.Entry) bool {
 		return slices.ContainsFunc(c.Questions, func(q view.Counted) bool {
 			return q.ID == e.ID && casefile.VoteOn(q.Count, s.Time()).Result == casefile.VoteOpen

@@ -74,7 +74,7 @@ func listedRows(rows []view.Attack) []view.Attack {
 }
 
 func (s *Reporter) addBusiness(ctx context.Context, r *view.Report, status *desk.StatusView) (err error) {
-	r.Open.Business, r.Open.OlderBusiness, err = s.Now.Business(ctx, new(query.Register), status)
+	r.Open.Business, r.Open.OlderBusiness, err = s.Now.Business(ctx, status)
 	if err != nil && failure.IsSingleStatementError(err) {
 		r.Open.Unread = append(r.Open.Unread, err)
 		return nil

@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Subject is a statement that a form can be about.
@@ -201,4 +203,24 @@ func keepOldestPerCase(list []Subject) []Subject {
 	})
 	slices.Reverse(list)
 	return list
+}
+
+// subjectOfCase returns the statement that a form under More is about, if the form concerns the
+// case as a whole: the newest standing warning or request that it accepts. The newest statement
+// could be a greeting to a third state. A case without either has its opening instead, and then its
+// newest statement. The result is nil if the form accepts none.
+func subjectOfCase(in hotline.CaseID, entries []*view.Entry, accepts func(*view.Entry) bool) *view.Entry {
+	var opening, newest *view.Entry
+	for _, e := range slices.Backward(entries) {
+		switch k := e.Header.Kind; {
+		case e.Retracted || !accepts(e):
+			continue
+		case casefile.IsAlert(k) || k == hotline.KindInquiry || k == hotline.KindThirdPartyReport:
+			return e
+		case e.ID == in.ID:
+			opening = e
+		}
+		newest = cmp.Or(newest, e)
+	}
+	return cmp.Or(opening, newest)
 }

@@ -101,6 +101,17 @@ func WithHint(err error, hint string) error {
 	return &f
 }
 
+// ReasonAndID returns the key of a failure's text, and the value of its placeholder "id" or "".
+func ReasonAndID(err error) (textKey, id string) {
+	f := Explain(err)
+	for n := 0; n+1 < len(f.args); n += 2 {
+		if f.args[n] == "id" {
+			id = fmt.Sprint(f.args[n+1])
+		}
+	}
+	return f.name, id
+}
+
 // SetInvalidField records which form field made a body invalid, and selects the codebook text that
 // explains the cause to an officer.
 func SetInvalidField(f *Failure, field string, rejectedInput []string) {

@@ -81,7 +81,7 @@ var Forms = []Form{
 	{hotline.KindAssistanceResponse, "REQUEST", "Approve or deny a request for assistance, or say that it is pending",
 		"The disposition is approved, denied or pending; after pending another term begins.", Sender},
 	{hotline.KindAssistanceDelivered, "REQUEST", "Report the help that was given on an approved request", "", Sender},
-	{hotline.KindConsult, "", "Call for a meeting, as an authority", "", Chosen},
+	{hotline.KindConsult, "", "Call for consultations, as an authority", "", Chosen},
 	{hotline.KindDispute, "STATEMENT", "Object, as an authority, to a statement of another party",
 		"It changes no clock. Retracting it ends it.", Sender},
 	{hotline.KindSuspension, "", "Suspend, as an authority, your party's part in a case or on a line, or resume it",

@@ -36,6 +36,9 @@ type Attack struct {
 	Doubt       *ends.Doubt // nil if there is nothing to ask or to offer
 	Named       []string    // the ends about which the officer has decided
 	ListsUnread bool        // our group did not give the other parties' lists of networks
+	// Announced holds the advance notices that match the rows, while no act is chosen. Act ignores
+	// them.
+	Announced history.Announced
 
 	self  hotline.Party
 	suite uint64

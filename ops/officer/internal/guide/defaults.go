@@ -35,8 +35,11 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 				a[schema.To] = append(a[schema.To], string(p))
 			}
 		}
-		if g.Kind == hotline.KindText {
+		switch g.Kind {
+		case hotline.KindText:
 			a[schema.To] = a[schema.To][:min(len(a[schema.To]), 1)]
+		case hotline.KindAssistanceRequest:
+			a[schema.To] = nil // The other party of a case may be the attacker.
 		}
 	}
 	a[schema.To] = append(a[schema.To], hotline.Strings(m.To)...)

@@ -50,7 +50,8 @@ var WarningTopics = []codebook.Key{"write.topic-event", "write.topic-advice", "w
 // field in the form's main section.
 func WarningFormSection(fieldName string) (heading codebook.Key) {
 	switch fieldName {
-	case schema.Observation, schema.Text, schema.To, schema.Target, schema.Precedence, schema.Status, schema.Answer, schema.Always, schema.Verdict:
+	case schema.Observation, schema.Nature, schema.Text, schema.To, schema.Target, schema.Precedence, schema.Status, schema.Answer,
+		schema.Always, schema.Verdict:
 		return ""
 	case schema.Advice, schema.Taken, schema.Measures, schema.HelpOffered, schema.Indicator, schema.Network:
 		return "write.topic-advice"
@@ -457,12 +458,8 @@ func (p *Planner) planAlert() (form.Answers, error) {
 	}
 	for _, q := range g.Questions {
 		switch q.Name {
-		case schema.Releaser: // Sending without a second officer is never the default.
-			if q.Must = q.Must || len(q.Choices) > 0; len(q.Choices) == 1 {
-				q.Usual = []string{q.Choices[0].Answer}
-			} else if slices.Contains(q.Choices, form.Choice{Answer: p.DefaultReleaser}) {
-				q.Usual = []string{p.DefaultReleaser}
-			}
+		case schema.Releaser:
+			p.proposeReleaser(&q, a)
 		case schema.Text:
 			if q.Label = "write.warn-ask-text"; p.assessed {
 				q.Usual = nil
@@ -476,4 +473,27 @@ func (p *Planner) planAlert() (form.Answers, error) {
 		p.addQuestion(q, q.Name == schema.Text && len(q.Usual) == 0)
 	}
 	return a, nil
+}
+
+// proposeReleaser completes the question for the releaser. Sending without a second officer is
+// never the default. A form offers it to a releaser who may, with the officer's own name as the
+// answer, because a browser also posts an empty answer for a menu that nobody has touched.
+func (p *Planner) proposeReleaser(q *Question, a form.Answers) {
+	offersAlone := p.Proposes && !q.Must && len(q.Choices) > 0 && p.Self.Has(hotline.Releaser)
+	q.Must = q.Must || len(q.Choices) > 0
+	if len(q.Choices) == 1 {
+		q.Usual = []string{q.Choices[0].Answer}
+	} else if slices.Contains(q.Choices, form.Choice{Answer: p.DefaultReleaser}) {
+		q.Usual = []string{p.DefaultReleaser}
+	}
+	if offersAlone {
+		q.Choices = append(q.Choices, form.Choice{Answer: p.Self.Name, Text: "write.send-alone"})
+	}
+	switch {
+	case !p.Proposes || a.Text(schema.Releaser) != p.Self.Name:
+	case offersAlone:
+		a[schema.Releaser] = []string{}
+	default:
+		delete(a, schema.Releaser) // the warning is no FLASH any more
+	}
 }

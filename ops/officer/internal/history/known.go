@@ -102,8 +102,9 @@ type Circumstances struct {
 	Owners     *Owners         // for an alert in a case with targets
 	Down       []hotline.Party // for an urgent statement: the parties whose lines are down
 	Drafts     []view.Draft
-	Reported   []*Entry // for a report of an event: our recent ones of its kind
-	Quotable   []*Entry // for a handover: the recent statements of all parties
+	Reported   []*Entry  // for a report of an event: our recent ones of its kind
+	Quotable   []*Entry  // for a handover: the recent statements of all parties
+	Announced  Announced // for a statement that calls some traffic an attack
 }
 
 // Known is what a statement is compared with.

@@ -26,6 +26,7 @@ type Needs struct {
 	Drafts    bool
 	Hits      bool
 	Networks  bool // the newest list of each party
+	Notices   bool // the newest advance notices; query.Log adds the request
 	// Inbox is the length of an unfiltered list of the newest statements, whose texts are read too.
 	Inbox uint64
 	// Recent names kinds of which our recent statements are read, as by a review.
@@ -55,6 +56,7 @@ func ToSign(h *hotline.Header, body hotline.Body) Needs {
 		n.Drafts, n.Recent = true, []hotline.Kind{h.Kind}
 	}
 	n.Networks = n.Networks || h.Kind == hotline.KindAlert
+	n.Notices = slices.Contains(Accusations, h.Kind)
 	n.Drafts = n.Drafts || casefile.IsReport(h.Kind)
 	n.quotable = h.Kind == hotline.KindHandover && body != nil
 	if h.Re != nil {
@@ -190,6 +192,10 @@ const (
 
 // Reports lists the kinds that report an event, where a duplicate would look like a second event.
 var Reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
+
+// Accusations lists the kinds that call some traffic an attack. Their review compares it with the
+// advance notices.
+var Accusations = []hotline.Kind{hotline.KindAlert, hotline.KindInquiry, hotline.KindThirdPartyReport}
 
 // SubmitWindow is how long after signing the ledger still takes a statement.
 const SubmitWindow = hotline.Time(hotline.SubmitWindow / time.Millisecond)

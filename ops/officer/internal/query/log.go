@@ -30,6 +30,8 @@ type Log struct {
 	profile.Profile
 	Conn *group.Connection
 	Warn func(error) // reports a problem that does not stop the operation, and ignores nil
+	// Register is shared by the list of open business and the reviews. It may be nil.
+	Register *Register
 }
 
 // Read finds a statement and opens its body. The body is nil where the group did not show it.
@@ -195,7 +197,11 @@ const AdvisoryTimeout = 3 * time.Second
 // Expect asks the group for all that n names, without waiting for the answers. It does nothing
 // unless ctx belongs to a [desk.Act].
 func (s *Log) Expect(ctx context.Context, n needs.Needs) {
-	s.Conn.Client.Expect(ctx, needs.Requests(n, s.Time())...)
+	requests := needs.Requests(n, s.Time())
+	if n.Notices {
+		requests = append(requests, &desk.Request{Inbox: new(s.firstPage())})
+	}
+	s.Conn.Client.Expect(ctx, requests...)
 }
 
 // ExpectListed asks for the statements that MarkRetracted and AddTitles read for a list.

@@ -3,9 +3,8 @@ package query
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
-	"sync"
+	"sync/atomic"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -19,17 +18,25 @@ import (
 // each party, so that one that sends very many hides nothing of the others.
 const MostPerParty = 20
 
-// Register remembers each party's newest statements of some kinds, so that a desk pages through the
-// log only once. Its zero value is empty, and it is safe for concurrent use.
+// registeredKinds lists the kinds that a [Register] remembers.
+var registeredKinds = []hotline.Kind{hotline.KindSuspension, hotline.KindAdmission, hotline.KindQuestion,
+	hotline.KindConsult, hotline.KindAdvanceNotice}
+
+// Register remembers each party's newest notices, calls, questions, admissions and suspensions, so
+// that a desk pages through the log only once. It is safe for concurrent use.
 type Register struct {
-	mu sync.Mutex
+	inUse  chan struct{} // a lock for which a form can stop waiting
+	isRead atomic.Bool   // a pass has reached the beginning of the log
 	registered
 }
+
+// NewRegister returns an empty register.
+func NewRegister() *Register { return &Register{inUse: make(chan struct{}, 1)} }
 
 type registered struct {
 	kinds  []hotline.Kind
 	newest map[authorAndKind][]*history.Entry // the newest first
-	older  map[hotline.Party]int
+	older  map[authorAndKind]int
 	// A pass reads backwards from the end of the log to last, where the pass before it began. If it
 	// was interrupted, first is where it began and before is where it goes on.
 	last, first *desk.InboxItem
@@ -41,28 +48,54 @@ type authorAndKind struct {
 	kind   hotline.Kind
 }
 
-// NewestOfEachParty returns each party's newest accepted statements of some kinds, ours too, the
-// newest first. It also counts, by author, the older ones that it has not opened. An entry has no
-// body if this officer cannot read it, and may be retracted. After an error, the next call with the
-// same register goes on where this one stopped.
-func (s *Log) NewestOfEachParty(ctx context.Context, r *Register,
-	kinds ...hotline.Kind) (list []history.Entry, older map[hotline.Party]int, err error) {
+// firstPage returns the request with which a pass begins.
+func (s *Log) firstPage() desk.InboxRequest {
 	// An older node refuses a kind that it does not know.
-	kinds = slices.DeleteFunc(slices.Clone(kinds), func(k hotline.Kind) bool { return k.Rules().Suite > s.Convention().Suite })
-	if len(kinds) == 0 {
+	isUnknown := func(k hotline.Kind) bool { return k.Rules().Suite > s.Convention().Suite }
+	request := desk.InboxRequest{Kinds: slices.DeleteFunc(slices.Clone(registeredKinds), isUnknown), Limit: hotline.MaxDeskInbox}
+	if s.Register != nil && s.Register.isRead.Load() {
+		request.Limit = needs.NewStatementsPage
+	}
+	return request
+}
+
+// NewestOfEachParty returns each party's newest accepted statements of some of the kinds that a
+// [Register] remembers, ours too, the newest first. It also counts, by author, the older ones that it
+// has not opened. An entry has no body if this officer cannot read it, and may be retracted. After an
+// error, the next call goes on where this one stopped.
+func (s *Log) NewestOfEachParty(ctx context.Context,
+	kinds ...hotline.Kind) (list []history.Entry, older map[hotline.Party]int, err error) {
+	r := cmp.Or(s.Register, NewRegister())
+	select {
+	case r.inUse <- struct{}{}:
+		defer func() { <-r.inUse }()
+	case <-ctx.Done():
+		return nil, nil, ctx.Err()
+	}
+	request := s.firstPage()
+	if len(request.Kinds) == 0 {
 		return nil, nil, nil
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !slices.Equal(kinds, r.kinds) {
-		r.reset(kinds)
+	if !slices.Equal(request.Kinds, r.kinds) {
+		r.reset(request.Kinds)
 	}
 	for isCurrent := false; !isCurrent; {
-		if isCurrent, err = r.pass(ctx, s.Conn); err != nil {
+		if isCurrent, err = r.pass(ctx, s.Conn, request); err != nil {
 			return nil, nil, err
 		}
 	}
-	entries := slices.Concat(slices.Collect(maps.Values(r.newest))...)
+	r.isRead.Store(true)
+	var entries []*history.Entry
+	older = map[hotline.Party]int{}
+	for key, newest := range r.newest {
+		if !slices.Contains(kinds, key.kind) {
+			continue
+		}
+		entries = append(entries, newest...)
+		if n := r.older[key]; n > 0 {
+			older[key.author] += n
+		}
+	}
 	slices.SortFunc(entries, compareNewestFirst)
 	if err := s.openRegistered(ctx, entries); err != nil {
 		return nil, nil, err
@@ -72,21 +105,18 @@ func (s *Log) NewestOfEachParty(ctx context.Context, r *Register,
 			list = append(list, *e)
 		}
 	}
-	return list, maps.Clone(r.older), nil
+	return list, older, nil
 }
 
 func compareNewestFirst(a, b *history.Entry) int { return cmp.Compare(b.Index, a.Index) }
 
 func (r *Register) reset(kinds []hotline.Kind) {
-	r.registered = registered{kinds: kinds, newest: map[authorAndKind][]*history.Entry{}, older: map[hotline.Party]int{}}
+	r.registered = registered{kinds: kinds, newest: map[authorAndKind][]*history.Entry{}, older: map[authorAndKind]int{}}
 }
 
 // pass reads a part of what is not registered yet, and reports whether that was all.
-func (r *Register) pass(ctx context.Context, conn *group.Connection) (isCurrent bool, err error) {
-	request := desk.InboxRequest{Kinds: r.kinds, Before: r.before}
-	if r.last != nil && r.before == 0 {
-		request.Limit = needs.NewStatementsPage
-	}
+func (r *Register) pass(ctx context.Context, conn *group.Connection, request desk.InboxRequest) (isCurrent bool, err error) {
+	request.Before = r.before
 	seen, metLast := 0, false
 	err = conn.ScanLog(ctx, request, func(it *desk.InboxItem) (bool, error) {
 		if r.last != nil && it.Index <= r.last.Index {
@@ -118,7 +148,7 @@ func (r *Register) add(it *desk.InboxItem) {
 	list := slices.Insert(r.newest[key], n, e)
 	if len(list) > MostPerParty {
 		list = list[:MostPerParty]
-		r.older[it.From]++
+		r.older[key]++
 	}
 	r.newest[key] = list
 }

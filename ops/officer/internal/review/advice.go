@@ -66,6 +66,30 @@ func (x *adviser) advise() {
 	x.addOtherSources()
 	x.addSealedWord()
 	x.addFurtherOpen()
+	x.addWakesNobody()
+	x.addAnnounced()
+}
+
+// addWakesNobody tells the author of urgent words that no ladder climbs for them, because their
+// kind needs no acknowledgement. An admission pages its adviser all the same.
+func (x *adviser) addWakesNobody() {
+	h, rules := &x.Header, x.Header.Kind.Rules()
+	pagesNobody := rules.Delivered && !rules.OpensAck && h.Kind != hotline.KindAdmission
+	isUrgent := hotline.Urgency{Status: h.Status, Precedence: h.Precedence}.IsUrgent()
+	if pagesNobody && isUrgent && prose.OwnWords(view.TextOf(x.Body)) != "" {
+		x.say(WakesNobody, "write.wakes-nobody", "parties", x.format.PartyNames(h.To))
+	}
+}
+
+// addAnnounced tells of the advance notices that match the traffic.
+func (x *adviser) addAnnounced() {
+	for _, r := range x.Around.Announced.Remarks(x.format, x.label()) {
+		c := Caution{Code: Announced, Text: r.Text}
+		if !r.Notice.IsZero() {
+			c.Notice, c.Next = r.Notice.String(), "hotline show "+r.Notice.Short()
+		}
+		x.list = append(x.list, c)
+	}
 }
 
 // addSealedWord tells a victim that auditors will not see the phrase in its message, and what they
@@ -96,13 +120,13 @@ func (x *adviser) addWrongAct() {
 	case h.Kind == hotline.KindAlert || h.Kind == hotline.KindAssessment && len(h.Notify) > 0:
 		rows := slices.Concat(c.Traffic.Rows, view.TrafficOf(x.Body).Rows)
 		if guide.AttackIn(x.signer, x.Around.Owners, rows, c.Hit).OnUs {
-			x.list = append(x.list, Caution{WeAreAttacked, x.Text("write.check-we-are-attacked"),
-				"hotline inquire --to PARTY --request stop asks the state that it comes from"})
+			x.list = append(x.list, Caution{Code: WeAreAttacked, Text: x.Text("write.check-we-are-attacked"),
+				Next: "hotline inquire --to PARTY --request stop asks the state that it comes from"})
 		}
 	case h.Kind == hotline.KindInquiry && h.Case == nil && h.Re == nil:
 		if guide.AttackIn(x.signer, x.Around.Owners, view.TrafficOf(x.Body).Rows, x.Hit).ByUs {
-			x.list = append(x.list, Caution{WeAreOrigin, x.Text("write.check-we-are-origin"),
-				"hotline warn warns the state that is attacked"})
+			x.list = append(x.list, Caution{Code: WeAreOrigin, Text: x.Text("write.check-we-are-origin"),
+				Next: "hotline warn warns the state that is attacked"})
 		}
 	}
 }
@@ -353,16 +377,18 @@ var endsHints = map[string]string{
 func (x *adviser) addRemarks() {
 	for name, args := range compose.EachRemark(x.Message) {
 		if next := endsHints[name]; next != "" {
-			x.list = append(x.list, Caution{AttackerEnd, x.Say(name, args...), next})
+			x.list = append(x.list, Caution{Code: AttackerEnd, Text: x.Say(name, args...), Next: next})
 		} else if name == "not-relisted" {
-			x.list = append(x.list, Caution{Input, x.Say(name, args...), "hotline confirm with --still-seen ADDRESS lists it"})
+			x.list = append(x.list, Caution{Code: Input, Text: x.Say(name, args...),
+				Next: "hotline confirm with --still-seen ADDRESS lists it"})
 		} else if !x.ShowsOwners || name != "rows-listed" {
 			x.add(cmp.Or(remarkCodes[name], Input), x.Say(name, args...))
 		}
 	}
-	for _, err := range compose.NotPassed(x.Message) {
-		x.addFailure(NotPassed, err)
-	}
+	x.addEach(seq.Map(compose.NotPassed(x.Message), func(err error) cautionAbout {
+		reason, id := failure.ReasonAndID(err)
+		return cautionAbout{x.ofFailure(NotPassed, err), reason, id}
+	}))
 }
 
 // Two officers may report the same event at about the same time. The second is told of the first

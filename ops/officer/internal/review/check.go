@@ -81,9 +81,10 @@ func (c *Check) addTo(all *cautions) {
 	for _, w := range c.later {
 		all.addLaterWord(w)
 	}
-	for _, id := range c.waiting {
-		all.say(DraftWaits, "write.check-waiting", "id", id.Short())
-	}
+	all.addEach(seq.Map(c.waiting, func(id hotline.ID) cautionAbout {
+		text := all.Text("write.check-waiting", "id", id.Short())
+		return cautionAbout{Caution: Caution{Code: DraftWaits, Text: text}, id: id.Short()}
+	}))
 	c.addValues(all)
 	all.drawOn(c.found.Label)
 	all.drawOn(c.found.PassedBack)
@@ -96,13 +97,14 @@ func (c *Check) addTo(all *cautions) {
 	if c.found.Assessed != 0 {
 		all.say(LessUrgent, "write.check-slower", "precedence", c.found.Assessed.String())
 	}
-	for _, e := range c.retracts {
+	all.addEach(seq.Map(c.retracts, func(e *history.Entry) cautionAbout {
+		key := codebook.Key("write.check-retracts")
 		if e.Kind == hotline.KindInquiry {
-			all.say(Retracts, "write.check-asks-anew", "id", e.ID.Short())
-		} else {
-			all.say(Retracts, "write.check-retracts", "kind", all.Kind(e.Kind), "id", e.ID.Short())
+			key = "write.check-asks-anew"
 		}
-	}
+		text := all.Text(key, "kind", all.Kind(e.Kind), "id", e.ID.Short())
+		return cautionAbout{Caution{Code: Retracts, Text: text}, string(key), e.ID.Short()}
+	}))
 	if len(c.retracts) > 0 && casefile.IsReport(c.retracts[0].Kind) {
 		all.say(Retracts, "write.check-restates")
 	}
@@ -117,9 +119,11 @@ func (c *Check) addTo(all *cautions) {
 		example.Source = "SOURCE"
 		all.say(LeftOut, "write.check-target-lost", "list", quoteSome(targets), "text", example.String())
 	}
-	for _, e := range c.elsewhere {
-		all.add(WrongElsewhere, codebook.Sentence(all.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))))
-	}
+	all.addEach(seq.Map(c.elsewhere, func(e *history.Entry) cautionAbout {
+		to := view.JoinParties(e.To)
+		text := codebook.Sentence(all.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", to))
+		return cautionAbout{Caution{Code: WrongElsewhere, Text: text}, to, e.ID.Short()}
+	}))
 	if len(c.relisted) > 0 {
 		all.say(Relisted, "write.check-relisted", "list", quoteSome(c.relisted))
 	}
@@ -183,8 +187,8 @@ func (c *cautions) addRestricted(code Code, text codebook.Key, next string, list
 		})
 		of := group[0].Source
 		c.drawOn(of.Label)
-		c.list = append(c.list, Caution{code, c.Text(text, "party", string(of.Party), "tlp", of.Label.String(),
-			"parties", c.List(hotline.Strings(readers[of])), "list", quoteSome(values)), next})
+		c.list = append(c.list, Caution{Code: code, Next: next, Text: c.Text(text, "party", string(of.Party), "tlp", of.Label.String(),
+			"parties", c.List(hotline.Strings(readers[of])), "list", quoteSome(values))})
 	}
 }
 

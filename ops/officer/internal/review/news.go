@@ -112,8 +112,8 @@ func (c *cautions) addNews(n news) {
 		sentences = append(sentences, c.Text("write.check-news-continues", "party", string(n.victim)))
 	}
 	c.drawOn(n.label)
-	c.list = append(c.list, Caution{VictimNews, strings.Join(append(sentences, c.Text("next.victim-news")), " "),
-		"hotline withdraw " + n.draft.Short() + " removes the draft"})
+	c.list = append(c.list, Caution{Code: VictimNews, Text: strings.Join(append(sentences, c.Text("next.victim-news")), " "),
+		Next: "hotline withdraw " + n.draft.Short() + " removes the draft"})
 }
 
 // laterWord is news that may have made a draft untrue, other than a victim's complaint.

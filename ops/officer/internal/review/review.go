@@ -15,6 +15,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strconv"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -75,17 +76,22 @@ const (
 	LeftOut        Code = "left-out"
 	Input          Code = "input"
 	OtherSources   Code = "other-sources"
+	Announced      Code = "announced"
+	WakesNobody    Code = "wakes-nobody"
 )
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
-	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen, OtherSources}
+	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen, OtherSources,
+	Announced, WakesNobody}
 
 // Caution is one thing that a signer must read.
 type Caution struct {
 	Code Code   `json:"code"`
 	Text string `json:"text"`           // in the reader's language
 	Next string `json:"next,omitempty"` // what helps on a command line, in English
+	// Notice is the id of the advance notice that the caution tells of, or "".
+	Notice string `json:"notice,omitempty"`
 }
 
 // Grave reports whether the statement should probably not leave as it is.
@@ -95,8 +101,9 @@ func (c Caution) Grave() bool {
 
 // Review is what an officer is shown before signing.
 type Review struct {
-	Readers  []string  // who may come to read the content, and when; other parties first
-	Cautions []Caution // the weightiest first
+	Instrument string    // the name of the convention at this desk
+	Readers    []string  // who may come to read the content, and when; other parties first
+	Cautions   []Caution // the weightiest first
 	// Consent holds the addresses that the officer must allow; see [Check.Addresses].
 	Consent []netip.Addr
 	// Sources holds the observed source addresses that an alert leaves out with their targets.
@@ -123,7 +130,7 @@ type Part struct {
 
 // Of reviews the parts of one act, for the officer s.
 func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
-	r := &Review{parts: parts}
+	r := &Review{Instrument: s.Settings.Name, parts: parts}
 	all := &cautions{Book: p.Book}
 	for i := range parts {
 		x := &adviser{&parts[i], s, p, all}
@@ -150,7 +157,7 @@ func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
 // Join returns one review for the statements of an act, each of which goes to a single state. It
 // says once what each of the reviews says of its own state.
 func Join(p *view.Formatter, s *profile.Profile, reviews []*Review) *Review {
-	all := new(Review)
+	all := &Review{Instrument: s.Settings.Name}
 	var widest hotline.TLP
 	for _, r := range reviews {
 		all.Consent = append(all.Consent, r.Consent...)
@@ -240,8 +247,30 @@ func (c *cautions) say(code Code, text codebook.Key, args ...string) {
 	c.add(code, c.Text(text, args...))
 }
 
-func (c *cautions) addFailure(code Code, err error) {
+func (c *cautions) addFailure(code Code, err error) { c.list = append(c.list, c.ofFailure(code, err)) }
+
+func (c *cautions) ofFailure(code Code, err error) Caution {
 	f := failure.Explain(err)
 	text, _, _ := f.In(c.Book)
-	c.list = append(c.list, Caution{code, text, f.Next})
+	return Caution{Code: code, Text: text, Next: f.Next}
+}
+
+// cautionAbout is a caution about one statement. Those with equal reasons say the same of theirs.
+type cautionAbout struct {
+	Caution
+	reason, id string
+}
+
+// addEach adds cautions, and makes one line with a count of more than two with the same reason.
+func (c *cautions) addEach(list []cautionAbout) {
+	for _, alike := range seq.Group(list, func(x cautionAbout) string { return x.reason }) {
+		if others := alike[1:]; len(others) > 1 {
+			ids := seq.Map(others, func(x cautionAbout) string { return x.id })
+			alike[0].Text += " · " + c.Text("write.check-alike", "count", strconv.Itoa(len(ids)), "list", quoteSome(ids))
+			alike = alike[:1]
+		}
+		for _, x := range alike {
+			c.list = append(c.list, x.Caution)
+		}
+	}
 }

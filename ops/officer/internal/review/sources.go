@@ -74,7 +74,7 @@ func (x *adviser) addOtherSources() {
 	add := func(text codebook.Key, sources []string) {
 		if sources != nil {
 			words := x.Text(text, "parties", x.List(hotline.Strings(h.To)), "list", quoteSome(seq.Unique(sources)))
-			x.list = append(x.list, Caution{OtherSources, words, next})
+			x.list = append(x.list, Caution{Code: OtherSources, Text: words, Next: next})
 			next = ""
 		}
 	}

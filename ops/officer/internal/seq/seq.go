@@ -54,6 +54,19 @@ func Group[E any, K comparable](list []E, key func(E) K) (groups [][]E) {
 	return groups
 }
 
+// InTurns returns the first element with each key, then the second with each, and so on.
+func InTurns[E any, K comparable](list []E, key func(E) K) (ordered []E) {
+	groups := Group(list, key)
+	for turn := 0; len(ordered) < len(list); turn++ {
+		for _, group := range groups {
+			if turn < len(group) {
+				ordered = append(ordered, group[turn])
+			}
+		}
+	}
+	return ordered
+}
+
 // Abridge returns at most limit texts, followed by an ellipsis if there are more.
 func Abridge(texts []string, limit int) []string {
 	if len(texts) > limit {

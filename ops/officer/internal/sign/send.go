@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/group"
@@ -46,6 +47,11 @@ func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*v
 		return &view.Sent{Statement: st, WaitsFor: s.Directory().Officer(st.Header.Authors[st.Signed])}, err
 	}
 	sent := &view.Sent{Statement: st}
+	for _, to := range st.Header.To {
+		if !s.Offline() && courier.HasNoNodes(&s.Profile, to) {
+			sent.ToCarry = append(sent.ToCarry, to)
+		}
+	}
 	if sent.Place, err = s.savePendingAndSubmit(ctx, st, adoptedHitKey); err == nil && s.Offline() {
 		sent.Kept = true
 		sent.Files, err = s.Courier.WriteToOutbox(ctx, st)

@@ -1,0 +1,44 @@
+package console
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+const hour = hotline.Time(time.Hour / time.Millisecond)
+
+// scanNotice returns XB's notice of a scan during the first nine hours.
+func (b *bed) scanNotice(network string, options ...hotlinetest.Option) *hotline.Statement {
+	h := b.XB.Header(hotline.KindAdvanceNotice, b.Time(), append(options, hotlinetest.To("XA"))...)
+	return b.XB.By(h, &hotline.AdvanceNotice{Activity: 1, From: hotlinetest.Epoch, Until: hotlinetest.Epoch + 9*hour,
+		Networks: []string{network}}, "O1")
+}
+
+// Promise: the door and the review link to a standing notice that matches the traffic. It changes
+// neither the proposed act nor what is signed.
+func TestMatchingNoticeIsShownBeforeAnAccusation(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, true)
+	const remark, row = `data-code="announced"`, "2026-01-01 00:30:00 UDP 203.0.113.88:4000 -> 198.51.100.23:123"
+	door := func(text string) *shown { return b.Browser.Post("/report/hotline", "observation", text) }
+	door(row).Lacks(remark)
+
+	notice := b.scanNotice("203.0.113.88/32")
+	b.Group.Take(notice, b.scanNotice("203.0.113.0/24", hotlinetest.Status(hotline.Exercise)))
+	b.Pass(time.Hour / 2)
+	link := `href="/statement/hotline/` + notice.ID.String()
+	door(strings.Replace(row, ".88", ".89", 1)).Lacks(remark)
+	door(strings.Replace(row, "2026-01-01", "2025-12-31", 1)).Lacks(remark)
+	page := door(row).Has(remark, link, "1 of 1", `value="inquiry" data-proposed`).Lacks("came after", "in no list")
+	form := b.Browser.press(page, "begin-inquiry")
+	b.Browser.submit(form, "do", "review", "releaser", "XA-R1").Has(`action="/sheet/`, remark, link, "IMMEDIATE")
+
+	h := b.XB.Header(hotline.KindRetract, b.Time(), hotlinetest.To("XA"), hotlinetest.In(hotlinetest.CaseOf(notice)),
+		hotlinetest.Re(notice.ID), hotlinetest.Reason("mistaken"))
+	b.Group.Take(b.XB.By(h, &hotline.Words{Text: "Called off."}, "O1", "R1"))
+	door(row).Lacks(remark)
+}

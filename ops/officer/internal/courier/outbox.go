@@ -1,0 +1,126 @@
+package courier
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+// No line leads to or from a party without nodes, so a person must carry each file. Towards such a
+// party, our log records when the file is written. At such a party nothing records it: a file waits
+// while it lies in the outbox, unless its addressee has acknowledged it.
+
+// outbox holds the paths of the files in the outbox.
+type outbox []string
+
+func readOutbox(p *profile.Profile) (o outbox, err error) {
+	dir, err := filepath.Abs(filepath.Join(p.Settings.Home, outDir))
+	if err != nil {
+		return nil, err
+	}
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		o = append(o, filepath.Join(dir, e.Name()))
+	}
+	return o, err
+}
+
+// find returns the path of a statement's envelope, or "".
+func (o outbox) find(head hotline.EnvelopeHead, id hotline.ID) string {
+	name := strings.TrimSuffix(head.FileOf(id.Short(), nil).Name, hotline.EnvelopeSuffix) // an address may follow
+	for _, path := range o {
+		if strings.HasPrefix(filepath.Base(path), name) {
+			return path
+		}
+	}
+	return ""
+}
+
+// maxFileTasks limits the files that get a task.
+const maxFileTasks = 64
+
+// FilesToGive returns a task for each file that waits in the outbox of a party without nodes, the
+// newest first, and counts those beyond its limit.
+func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (tasks []view.Task, more uint64, err error) {
+	if !s.Offline() {
+		return nil, 0, nil
+	}
+	files, err := readOutbox(&s.Profile)
+	if err != nil || files == nil {
+		return nil, 0, err
+	}
+	for _, peer := range peers {
+		waiting, err := (&Courier{Log: s}).WaitingFor(ctx, peer.Party)
+		if err != nil {
+			return nil, 0, err
+		}
+		for _, w := range slices.Backward(waiting) {
+			x := &w.Statement
+			path := files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID)
+			switch {
+			case path == "":
+			case len(tasks) == maxFileTasks:
+				more++
+			default:
+				tasks = append(tasks, view.Task{Count: 1, File: path, DutyView: desk.DutyView{Class: hotline.DutyDeliver,
+					Subject: x.ID, Peer: peer.Party, Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}})
+			}
+		}
+	}
+	return tasks, more, nil
+}
+
+// CommandToCarry returns the command that ends a duty to deliver to a party without nodes. It
+// returns "" for any other duty.
+func CommandToCarry(p *profile.Profile, d *desk.DutyView) string {
+	if d.Class != hotline.DutyDeliver || !HasNoNodes(p, d.Peer) {
+		return ""
+	}
+	return "hotline envelope write " + view.OneLine(string(d.Peer)) + " DIR"
+}
+
+// HasNoNodes reports whether a party is known to have no nodes.
+func HasNoNodes(p *profile.Profile, party hotline.Party) bool {
+	d := p.Documents.Directory(party)
+	return d != nil && !d.KeepsLog()
+}
+
+// Uncarried returns the parties for which a file of a case still waits here.
+func Uncarried(p *profile.Profile, c *view.CaseSummary) (parties []hotline.Party) {
+	for i := range c.Owed {
+		if d := &c.Owed[i]; CommandToCarry(p, d) != "" {
+			parties = append(parties, d.Peer)
+		}
+	}
+	if !p.Offline() {
+		return history.SortedParties(parties)
+	}
+	files, _ := readOutbox(p) // the agenda reports the error
+	for _, x := range c.File.Statements {
+		for _, to := range x.To {
+			acknowledges := func(y *casefile.Statement) bool {
+				return y.Kind == hotline.KindAcknowledgement && y.From == to && y.Re == x.ID
+			}
+			path := files.find(hotline.EnvelopeHead{From: x.From, To: to, Precedence: x.Precedence}, x.ID)
+			if path != "" && !slices.ContainsFunc(c.File.Statements, acknowledges) {
+				parties = append(parties, to)
+			}
+		}
+	}
+	return history.SortedParties(parties)
+}
