@@ -332,7 +332,7 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 	}
 	attack := s.guide(from).Attack(k, a)
 	if k == 0 {
-		attack.Announced = query.Announced(ctx, s.query.Log, attack.Rows, hotline.Actual, from.Owners)
+		attack.Announced = query.Announced(ctx, s.query.Log, attack.Rows, attack.Status, from.Owners)
 	}
 	return attack, nil
 }

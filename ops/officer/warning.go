@@ -87,6 +87,20 @@ func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string,
 		DefaultReleaser: defaultReleaser})
 }
 
+// FactsForFurther returns the answers with which a form can begin the warning of a further party in
+// a case of ours. They repeat what the case's newest warning says, as far as that party may read it.
+func (s *Composer) FactsForFurther(ctx context.Context, caseID string, to hotline.Party) (Answers, error) {
+	src, err := s.findWarningToResume(ctx, caseID, nil)
+	if err != nil || src.In == nil {
+		return nil, err
+	}
+	owners, err := s.query.ReadAddressOwners(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return guide.FactsForFurther(src.From.Case, owners, to), nil
+}
+
 // planWarning composes, checks and seals the statements in turn. Each refers to the one before it,
 // whose id is known once it is sealed.
 func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Planner) (w *Warning, err error) {

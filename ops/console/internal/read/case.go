@@ -45,6 +45,7 @@ type casePage struct {
 	Withdrawn  bool        // the officer has just withdrawn a draft
 	Notes      *notesPanel // nil if this officer may not read notes
 	Unwarned   *unwarnedParties
+	Warnable   []hotline.Party // the further states that this officer can warn in the case
 }
 
 // caseView shows a case as a conversation, with what to do next.
@@ -79,6 +80,7 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	p.Sighting, p.Links = newTrafficSummary(r, i, c), linksToCases(r, i, c)
 	p.Lists = newSourceLists(r, i, c.File)
 	p.addPendingAlertDetails(r, i)
+	p.Warnable = warnableParties(i, c)
 	p.Notes = newNotesPanel(r, i, c)
 	for n := range c.Questions {
 		p.Counts = append(p.Counts, newQuestionCount(r, i, &c.Questions[n]))

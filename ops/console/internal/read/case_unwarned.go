@@ -1,6 +1,8 @@
 package read
 
 import (
+	"slices"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -27,4 +29,21 @@ func newUnwarnedParties(r *web.Request, i *session.Session, c *view.Case) *unwar
 		u.Path = "/warn/" + i.Name + "?about=" + c.ID.ID.String()
 	}
 	return u
+}
+
+// warnableParties returns the parties that can get a warning which we have sent to others.
+func warnableParties(i *session.Session, c *view.Case) (list []hotline.Party) {
+	if len(c.Alerts) == 0 || c.ID.Party != i.Party() || !i.MaySignKind(hotline.KindAssessment) {
+		return nil
+	}
+	named := append(c.File.Notified(i.Party()), i.Party())
+	for _, alert := range c.Alerts {
+		named = append(named, alert.Header.To...)
+	}
+	for _, m := range i.Convention().Parties {
+		if !slices.Contains(named, m.Party) && i.Convention().Excludes(m.Party, &hotline.Header{Kind: hotline.KindAlert}) == "" {
+			list = append(list, m.Party)
+		}
+	}
+	return list
 }

@@ -139,9 +139,9 @@ func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack)
 }
 
 // addSameAttacks names the open attacks that blame one of the ends, so that one attack gets one
-// case.
+// case. Real traffic never joins an exercise, where nobody would act on it.
 func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Attack) {
-	attacks := i.CurrentStatus().Attacks
+	attacks := slices.DeleteFunc(slices.Clone(i.CurrentStatus().Attacks), func(x view.Attack) bool { return x.Status != a.Status })
 	if a.Named == nil && elsewhere.AttacksListing(attacks, a.Targets.Addresses) != nil {
 		// This may be a further call to a known control server, whose caller is a victim.
 		a.Act = 0

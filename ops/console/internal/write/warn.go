@@ -93,6 +93,23 @@ func warningFormView(r *request) (*web.Response, error) {
 			u.Answers[name] = []string{answer}
 		}
 	}
+	if further := r.URL.Query().Get("further"); further != "" { // from the page of a case
+		return r.beginFurtherWarning(i, u, hotline.Party(further))
+	}
+	return r.renderWarning(i, u, false, nil)
+}
+
+// beginFurtherWarning shows the form of a case's warning to a further state, with the facts of the
+// case. What the officer has already written for that state stays.
+func (r *request) beginFurtherWarning(i *session.Session, u *unsent.Form, to hotline.Party) (*web.Response, error) {
+	if !slices.Contains(u.Answers[schema.To], string(to)) {
+		facts, err := i.Composer().FactsForFurther(r.Context(), u.About, to)
+		if err != nil {
+			return nil, err
+		}
+		u.Answers = copyAnswers(facts)
+		u.Answers[schema.To] = []string{string(to)}
+	}
 	return r.renderWarning(i, u, false, nil)
 }
 

@@ -36,6 +36,8 @@ type Attack struct {
 	Doubt       *ends.Doubt // nil if there is nothing to ask or to offer
 	Named       []string    // the ends about which the officer has decided
 	ListsUnread bool        // our group did not give the other parties' lists of networks
+	// Status is ACTUAL unless the text says that it is an exercise or a test.
+	Status hotline.Status
 	// Announced holds the advance notices that match the rows, while no act is chosen. Act ignores
 	// them.
 	Announced history.Announced
@@ -77,6 +79,12 @@ func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 	}
 	a.Doubt, a.Named = said.Doubt(rows, answers[schema.Observation], h), said.Named()
 	a.ReadAs, a.ListsUnread = as, s.From.OwnersErr != nil
+	a.Status = hotline.Actual
+	for _, status := range []hotline.Status{hotline.Exercise, hotline.Test} {
+		if read.Status == status.String() {
+			a.Status = status
+		}
+	}
 	a.label = hotline.StrictestTLP(read.Label, policy.HitLabel(h))
 	if unsure {
 		a.Act, a.Unsure, a.OnUs, a.ByUs = 0, true, false, false

@@ -36,6 +36,7 @@ func (x *adviser) advise() {
 	if x.Header.Kind == hotline.KindAlert && x.Case != nil {
 		x.addMisdirected()
 		x.addOvertaken()
+		x.addNoFacts()
 		if others := seq.Without(h.To, x.Around.Case.Notified()...); len(others) > 0 {
 			x.say(Unassessed, "write.unnamed", "parties", x.List(hotline.Strings(others)))
 		}
@@ -68,6 +69,30 @@ func (x *adviser) advise() {
 	x.addFurtherOpen()
 	x.addWakesNobody()
 	x.addAnnounced()
+}
+
+// addNoFacts cautions against a warning to a further party that has only the codes of the case.
+func (x *adviser) addNoFacts() {
+	if x.Body == nil || describesEvent(x.Body) {
+		return
+	}
+	words := view.TextOf(x.Body)
+	saysMore := func(e *history.Entry) bool {
+		if e.Body == nil || seq.Covers(slices.Concat(e.To, e.Statement.Header.Notify), x.Header.To) {
+			return false
+		}
+		earlier := view.TextOf(e.Body)
+		return words == "" && earlier != "" || describesEvent(e.Body) && (earlier == "" || earlier != words)
+	}
+	if slices.ContainsFunc(slices.Concat(x.Around.Case.Alerts(), x.Around.Case.Assessments()), saysMore) {
+		x.say(NoFacts, "write.check-no-facts", "parties", x.format.PartyNames(x.Header.To))
+	}
+}
+
+// describesEvent reports whether a warning has a title, an indicator or an address.
+func describesEvent(b hotline.Body) bool {
+	f := view.FactsOf(b)
+	return f != nil && (f.Title != "" || len(f.Indicators)+len(f.Networks)+len(view.TrafficOf(b).Rows) > 0)
 }
 
 // addWakesNobody tells the author of urgent words that no ladder climbs for them, because their

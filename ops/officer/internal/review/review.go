@@ -78,12 +78,13 @@ const (
 	OtherSources   Code = "other-sources"
 	Announced      Code = "announced"
 	WakesNobody    Code = "wakes-nobody"
+	NoFacts        Code = "no-facts"
 )
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
 	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen, OtherSources,
-	Announced, WakesNobody}
+	Announced, WakesNobody, NoFacts}
 
 // Caution is one thing that a signer must read.
 type Caution struct {

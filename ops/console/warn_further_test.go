@@ -1,0 +1,51 @@
+package console
+
+import (
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// warnedOf signs a whole warning to XB, and returns its alert.
+func (b *bed) warnedOf(options ...hotlinetest.Option) *hotline.Statement {
+	detection := b.XA.Detection(hotlinetest.Epoch, options...)
+	assessment := b.XA.Assessment(hotlinetest.Epoch, detection, []hotline.Party{"XB"}, options...)
+	body := hotlinetest.AlertBody()
+	body.Facts.Title, body.Facts.Indicators, body.Text = "A worm", []string{"worm.example"}, "It has reached 203.0.113.60."
+	body.Facts.Networks, body.Facts.Typed = nil, nil
+	body.Traffic = &hotline.Traffic{Rows: []hotline.TrafficRow{{First: hotlinetest.Epoch, Source: "198.51.100.7", Target: "203.0.113.60"}}}
+	alert := b.XA.By(b.XA.Alert(hotlinetest.Epoch, assessment, []hotline.Party{"XB"}, options...).Header, body, "O1", "R1")
+	b.Group.Take(detection, assessment, alert)
+	b.catchUp()
+	return alert
+}
+
+// Promise: a case offers to warn a further state. The form begins with the facts of the case, but
+// not with the first victim's address, nor with anything that a label keeps for that victim.
+func TestCaseOffersToWarnAFurtherState(t *testing.T) {
+	t.Parallel()
+	formFor := func(label hotline.TLP) (*bed, *shown) {
+		b := newDoorBed(t, true)
+		page := b.Browser.Get(casePathOf(b.warnedOf(func(h *hotline.Header) { h.TLP = label }))).Lacks("further=XB")
+		return b, b.Browser.Get(strings.ReplaceAll(page.attribute(`href="(/warn/[^"]*further=XC)"`), "&amp;", "&"))
+	}
+	const caution = `data-code="no-facts"`
+	facts := []string{"A worm", "worm.example", "It has reached", "198.51.100.7"}
+	b, form := formFor(hotline.TLPAmber)
+	b.Browser.submit(form.Has(facts...), "do", "review", "releaser", "XA-R1").Has(`action="/sheet/`).Has(facts...).Lacks("203.0.113.60", caution)
+
+	b, form = formFor(hotline.TLPRed)
+	b.Browser.submit(form.Lacks(facts[:3]...), "do", "review", "releaser", "XA-R1").Has(`action="/sheet/`, caution)
+}
+
+// Promise: pasted traffic can join an exercise only if it says that it is one.
+func TestRealTrafficJoinsNoExercise(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, true)
+	b.warnedOf(hotlinetest.Status(hotline.Exercise))
+	const row, add = "198.51.100.7:4000 -> 203.0.113.61:22", `name="add"`
+	b.Browser.Post("/report/hotline", "observation", "EXERCISE\n"+row).Has(add)
+	b.Browser.Post("/report/hotline", "observation", row).Lacks(add)
+}
