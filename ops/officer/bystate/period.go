@@ -93,7 +93,22 @@ func (l *Log) Picture(f *view.Formatter, most int) *Picture {
 			IsTick: at%tick == 0, InPeriod: hasPeriod && at+c.Step > from && at <= to})
 	}
 	p.Caption = f.Text("write.flood-picture", "first", f.Clock(first), "last", f.Clock(last), "count", decimal(p.Most))
+	if steepest := steepestRise(c.Counts); steepest > 0 {
+		p.Caption += " " + f.Text("write.flood-rise", "time", f.Isolate(p.Bars[steepest].Clock+" UTC"))
+	}
 	return p
+}
+
+// steepestRise returns the index of the count that has grown most, or 0 if none has doubled. It
+// passes over the second count, because the log may cover only a part of the first slot.
+func steepestRise(counts []uint64) (index int) {
+	var most uint64
+	for i := 2; i < len(counts); i++ {
+		if before := max(counts[i-1], counts[i-2]); counts[i] >= 2*before && counts[i]-before > most {
+			index, most = i, counts[i]-before
+		}
+	}
+	return index
 }
 
 // Grid returns the picture as a table, whose bars are text.

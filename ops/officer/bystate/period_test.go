@@ -62,10 +62,11 @@ func TestPictureShowsTheBeginning(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := &Log{Log: counts, reading: Reading{From: End{Time: inMarch(t, "20 18:30")}}}
-	bars := l.Picture(&view.Formatter{Book: codebook.Open(codebook.English)}, 60).Bars
+	p := l.Picture(&view.Formatter{Book: codebook.Open(codebook.English)}, 60)
+	bars := p.Bars
 	high := slices.IndexFunc(bars, func(b Bar) bool { return b.Count == 10 })
 	marked := slices.IndexFunc(bars, func(b Bar) bool { return b.InPeriod })
-	if high < 0 || marked < 0 || bars[high].Clock != "18:34" || bars[marked].Clock != "18:30" {
-		t.Errorf("got %+v", bars)
+	if high < 0 || marked < 0 || bars[high].Clock != "18:34" || bars[marked].Clock != "18:30" || !strings.Contains(p.Caption, "18:34") {
+		t.Errorf("got %+v", p)
 	}
 }

@@ -146,7 +146,8 @@ func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog
 	if err != nil {
 		return err
 	}
-	usual := officer.Answers{schema.Precedence: {hotline.Immediate.String()}, schema.Request: {hotline.RequestStop.String()}}
+	x.proposeUrgencyLocked(i.Party(), i.CurrentStatus().Attacks)
+	usual := officer.Answers{schema.Precedence: {x.urgency.String()}, schema.Request: {hotline.RequestStop.String()}}
 	if x.counts.Marks.Status != "" {
 		usual[schema.Status] = []string{} // The log names a status, so the officer must choose one.
 	}
@@ -158,7 +159,8 @@ func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog
 			answer = q.Usual
 		}
 		f := r.newField(i, &q, answer)
-		f.Proposed = !answered && q.Name == schema.TLP // Untouched, it follows the log's label.
+		// Untouched, these follow the log's label, or the earlier request.
+		f.Proposed = !answered && (q.Name == schema.TLP || q.Name == schema.Precedence)
 		return f
 	}
 	question := func(name string) int {

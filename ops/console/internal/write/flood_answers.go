@@ -86,7 +86,6 @@ func (x *floodLog) continueFlood(i *session.Session, caseKey string) {
 
 func (x *floodLog) proposeAnswersOf(request *view.Attack) {
 	x.answers[schema.Status] = []string{request.Status.String()}
-	x.answers[schema.Precedence] = []string{request.Header.Precedence.String()}
 	if title := view.TitleOf(request.Body); title != "" {
 		x.answers[schema.Title] = []string{title}
 	}
@@ -112,6 +111,23 @@ func (x *floodLog) proposeTargetsLocked() {
 	x.earlier = nil
 	x.answers[otherTargetsAnswer] = []string{strings.Join(t.Chosen, ", ")}
 	x.answers[bystate.FieldServer] = []string{t.Server}
+}
+
+// proposeUrgencyLocked proposes IMMEDIATE, or the higher urgency with which we have asked about the
+// chosen targets in one of some attacks.
+func (x *floodLog) proposeUrgencyLocked(self hotline.Party, attacks []view.Attack) {
+	t := x.targetsLocked()
+	isChosen := func(row hotline.TrafficRow) bool {
+		return row.Target != "" && (row.Target == t.Server || slices.Contains(t.Chosen, row.Target))
+	}
+	status := cmp.Or(x.answers.Text(schema.Status), hotline.Actual.String())
+	x.urgency = hotline.Immediate
+	for _, a := range attacks {
+		isOurs := a.Header != nil && a.Header.From == self && a.Header.Status.String() == status
+		if isOurs && slices.ContainsFunc(view.TrafficOf(a.Body).Rows, isChosen) {
+			x.urgency = min(x.urgency, a.Header.Precedence)
+		}
+	}
 }
 
 // floodProgress tells the script of a waiting page how far the log has been read.
@@ -244,6 +260,9 @@ func (x *floodLog) choiceLocked() (bystate.Choice, error) {
 	c := bystate.Choice{Targets: x.targetsLocked(), NewCases: x.answers.Text(newCasesAnswer) != "", Answers: officer.Answers{}}
 	for _, code := range x.answers[bystate.FieldIgnore] {
 		c.Ignore = append(c.Ignore, hotline.Party(code))
+	}
+	if x.urgency != 0 {
+		c.Answers[schema.Precedence] = []string{x.urgency.String()}
 	}
 	for _, name := range requestAnswers {
 		if len(x.answers[name]) > 0 {

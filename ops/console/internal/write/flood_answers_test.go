@@ -17,15 +17,23 @@ import (
 // that target.
 func TestLaterRoundContinuesTheFirst(t *testing.T) {
 	const public = "203.0.113.60"
-	first := &view.Attack{Header: &hotline.Header{Precedence: hotline.Flash}, Card: new(view.AttackCard)}
+	first := view.Attack{Header: &hotline.Header{From: "XB", Status: hotline.Actual, Precedence: hotline.Flash}, Body: new(hotline.Inquiry)}
+	rows := hotline.Traffic{Rows: []hotline.TrafficRow{{First: 1, Source: "198.51.100.7", Target: public}}}
+	if err := (&hotline.Convention{Suite: hotline.Suite3}).SetTraffic(first.Body, rows, nil); err != nil {
+		t.Fatal(err)
+	}
 	for logged, wantServer := range map[string]string{public: "", "10.0.0.4": public} {
 		counts := &flood.Log{Targets: []flood.Target{{Addr: netip.MustParseAddr(logged)}}}
 		x := &floodLog{answers: officer.Answers{}, counts: &bystate.Log{Log: counts}, earlier: []string{public}}
-		x.proposeAnswersOf(first)
 		x.proposeTargetsLocked()
-		got := x.targetsLocked()
-		if !slices.Equal(got.Chosen, []string{logged}) || got.Server != wantServer || x.answers.Text(schema.Precedence) != "FLASH" {
-			t.Errorf("%s: proposes %v", logged, x.answers)
+		x.proposeUrgencyLocked("XB", []view.Attack{first})
+		choice, err := x.choiceLocked()
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := choice.Targets
+		if !slices.Equal(got.Chosen, []string{logged}) || got.Server != wantServer || choice.Answers.Text(schema.Precedence) != "FLASH" {
+			t.Errorf("%s: proposes %v", logged, choice)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
@@ -33,9 +34,10 @@ type floodLog struct {
 	reading bystate.Reading
 	counts  *bystate.Log
 	answers officer.Answers
-	earlier []string         // the targets of the round before, until they are proposed
-	spread  *bystate.Spread  // for the chosen targets, or nil
-	failure *officer.Failure // why there is no spread, or nil
+	earlier []string           // the targets of the round before, until they are proposed
+	urgency hotline.Precedence // what the form has last proposed; it is sent unless the officer changes it
+	spread  *bystate.Spread    // for the chosen targets, or nil
+	failure *officer.Failure   // why there is no spread, or nil
 }
 
 func floodPath(i *session.Session) string { return "/flood/" + i.Name }
