@@ -125,6 +125,9 @@ type Attack struct {
 	owesReply           bool       // no event so far was the last reply to Stop
 	news                *Statement // the other state's newest statement that the attack goes on
 
+	parts []*Attack           // see parts.go
+	held  map[*Statement]bool // of a part: its statements
+
 	file                  *File
 	inquiries             []*Request // of the victim to the other state
 	wordAbout             *Statement // the inquiry or warning that Word is about
@@ -208,9 +211,10 @@ func (f *File) Attacks() (list []Attack) {
 }
 
 // AttacksFor returns the attacks of the case as one party's desk has them, ended ones too.
+// A third party's reports about different states are attacks of their own there.
 // dutyRuns says whether that party's ledger has an open duty in the case.
 func (f *File) AttacksFor(v Viewpoint, dutyRuns bool) []Attack {
-	list := slices.DeleteFunc(f.Attacks(), func(a Attack) bool { return a.Victim != v.Self && a.Other != v.Self })
+	list := slices.DeleteFunc(inParts(f.Attacks()), func(a Attack) bool { return a.Victim != v.Self && a.Other != v.Self })
 	for n := range list {
 		a := &list[n]
 		a.Absence = v.absenceIn(a)

@@ -29,16 +29,26 @@ func (f *File) indexAttack(victim, other hotline.Party) {
 	if f.pairOf[direction{victim, other}] != nil {
 		return
 	}
+	all := f.between(victim, other)
+	a := f.readAttack(victim, other, slices.Clone(all))
+	f.pairs, f.pairOf[direction{victim, other}] = append(f.pairs, a), a
+	if a.Report != nil {
+		f.split(a, all)
+	}
+}
+
+// readAttack returns the state that follows from some statements of a pair. It reorders them.
+func (f *File) readAttack(victim, other hotline.Party, all []*Statement) *Attack {
 	a := &Attack{Victim: victim, Other: other, Origins: []hotline.Party{other}, Urgency: hotline.Routine,
 		PassedOn: !f.Origin(victim).IsZero(), file: f}
-	f.pairs, f.pairOf[direction{victim, other}] = append(f.pairs, a), a
 	r := &pairReader{File: f, attack: a, unended: map[bool]bool{},
 		named: map[string]bool{}, newest: map[hotline.Party]hotline.Time{}}
-	for _, e := range r.read() {
+	for _, e := range r.read(all) {
 		a.apply(e)
 	}
 	r.complete()
 	a.conclude()
+	return a
 }
 
 // pairReader reads the statements between a victim and another party. It gives the attack what
@@ -66,9 +76,8 @@ type pairReader struct {
 // read returns the events in the order of signing, because statements overtake each other. But the
 // log places an answer among the victim's statements, or a "done" with a false date would outrank
 // every complaint.
-func (r *pairReader) read() []event {
+func (r *pairReader) read(all []*Statement) []event {
 	a := r.attack
-	all := r.between(a.Victim, a.Other)
 	later := all
 	if first := all[0]; first.From == a.Other && first.isWarning() {
 		later = all[1:] // the victim has answered it, whatever the two clocks say

@@ -213,7 +213,7 @@ func (a *Attack) NewerMessageBut(skip func(*Statement) bool) *Statement {
 	}
 	for _, x := range slices.Backward(a.file.Statements[since:]) {
 		isBetween := x.From == a.Victim && slices.Contains(x.To, a.Other) || x.From == a.Other && slices.Contains(x.To, a.Victim)
-		if isBetween && isMessage(x.Kind) && !a.file.Retracted(x) && !skip(x) {
+		if isBetween && a.Holds(x) && isMessage(x.Kind) && !a.file.Retracted(x) && !skip(x) {
 			return x
 		}
 	}

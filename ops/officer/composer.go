@@ -298,7 +298,9 @@ func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, f *Form, 
 		}
 		confirms = slices.ContainsFunc(q.Case.File.RequestsOf(st.ID, s.Party()), func(x *casefile.Request) bool { return x.Answers != nil })
 	}
-	if !confirms {
+	// The case of a third party's report may hold its reports of other attacks.
+	isOfReport := h.Kind == hotline.KindThirdPartyReport && h.From != s.Party() && f.Kind == hotline.KindInformation
+	if !confirms && !isOfReport {
 		return form.WithDefault(a, schema.Case, st.ID.String()), nil
 	}
 	return form.WithDefault(a, schema.Re, st.ID.String()), nil

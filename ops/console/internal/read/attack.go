@@ -68,7 +68,11 @@ func (a attackRow) RowID() string {
 		first := slices.MinFunc(a.Card.Rows, func(x, y view.Attack) int { return cmp.Compare(x.First.Other, y.First.Other) })
 		return fmt.Sprintf("flood-%s-%s", a.Instrument, first.ID.ID.Short())
 	}
-	return fmt.Sprintf("attack-%s-%s-%s-%s", a.Instrument, a.ID.ID.Short(), a.First.Victim, a.First.Other)
+	id := fmt.Sprintf("attack-%s-%s-%s-%s", a.Instrument, a.ID.ID.Short(), a.First.Victim, a.First.Other)
+	if a.First.IsPart() {
+		id += "-" + string(cmp.Or(a.First.Origins...))
+	}
+	return id
 }
 
 // Badges returns the status and the precedence of the attack's case.

@@ -74,6 +74,9 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 			row.isOnCasePage = true
 			row.Duties = nil // the page lists all that is owed
 			row.Buttons = append(refusalButtons(r, i, a), absenceButtons(r, i, &a.First)...)
+			if a.First.IsPart() && row.Ours {
+				row.Buttons = turnButtons(r, i, a)
+			}
 			s.Rows = append(s.Rows, row)
 		}
 	}
@@ -176,6 +179,9 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 		if about == nil || !i.Convention().May(other, hotline.ActSpeak) || slices.Contains(a.Origins, i.Party()) ||
 			a.Began == nil && a.Says == 0 && (len(about.Requests) == 0 || p.File.Alert(i.Party(), other) != nil) {
 			continue
+		}
+		if slices.ContainsFunc(p.Attacks, func(x casefile.Attack) bool { return x.Other == other && x.IsPart() && x.GoesOn() }) {
+			continue // the row of each part has its own
 		}
 		b := victimButtons{Action: "/traffic/" + i.Name, To: other, Case: about.ID}
 		isLost := func(x casefile.Attack) bool { return x.Other == other && x.Absence.HasLostLog() }

@@ -515,6 +515,9 @@ func summarizeSources(r *web.Request, a *view.Attack) string {
 	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {
 		for _, x := range a.File.Between(victim, a.First.Other).Lists {
+			if !a.First.Holds(x) {
+				continue
+			}
 			for _, source := range casefile.Listed(x.Body) {
 				since[source] = cmp.Or(since[source], x.Time)
 			}

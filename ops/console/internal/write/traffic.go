@@ -19,9 +19,16 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 			a[name] = []string{value}
 		}
 	}
+	word := r.PostFormValue(schema.Traffic)
+	if word == "ended" || word == "continues" {
+		// The case may hold reports of other attacks. Preparing the word reports any error.
+		if st, _, err := i.Reader().FindCase(r.Context(), a.Text(schema.Case)); err == nil && st.Header.Kind == hotline.KindThirdPartyReport {
+			a[schema.Re] = []string{st.ID.String()}
+		}
+	}
 	var s []*newStatement
 	var err error
-	switch word := r.PostFormValue(schema.Traffic); word {
+	switch word {
 	case "stop":
 		s, err = r.prepareRequest(i, a)
 	case "stopped":

@@ -80,7 +80,8 @@ func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 		copy(key.natures[:], a.Natures)
 		n, known := at[key]
 		switch {
-		case a.Stop != nil || a.Says != 0 || a.Unread > 0 || a.Traffic == casefile.Seen || a.LifeAtRisk != nil || a.Step != nil:
+		case a.Stop != nil || a.Says != 0 || a.Unread > 0 || a.Traffic == casefile.Seen || a.LifeAtRisk != nil || a.Step != nil,
+			a.IsPart():
 			groups = append(groups, []casefile.Attack{a})
 		case known:
 			groups[n] = append(groups[n], a)
@@ -105,6 +106,10 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 	slices.Sort(row.Victims)
 	row.CaseSummary = summarize(c.File, v, owed)
 	row.Owed = slices.DeleteFunc(slices.Clone(owed), func(d desk.DutyView) bool { return !concerns[d.Peer] })
+	// The case of a team is named after its invitation, and may hold reports of other attacks.
+	if a := &row.First; a.Report != nil && (a.IsPart() || c.File.Subject().From != a.Other) {
+		row.Subject, row.Precedence = cmp.Or(append(slices.Clone(a.Lists), a.Report)...).ID, a.Urgency
+	}
 	if e := c.Find(row.Subject); e.Statement != nil {
 		row.Header, row.Body = &e.Statement.Header, e.Body
 		row.TLP = hotline.StrictestTLP(row.TLP, e.Label())
@@ -132,6 +137,9 @@ func addAnswers(row *view.Attack, said []answers.Last, attacks []casefile.Attack
 		return slices.ContainsFunc(attacks, func(a casefile.Attack) bool { return a.Peer(self) == p })
 	}
 	for _, last := range said {
+		if last.Message != nil && !row.First.Holds(last.Message) {
+			last.Message = nil
+		}
 		switch {
 		case last.From == self && isInRow(last.To) && row.First.Further == nil:
 			last.Message = nil // it is no news to us

@@ -69,6 +69,9 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 		if newer := repliedInsteadOf(f, about); newer != nil {
 			about, m.Re = newer, &newer.ID
 		}
+		if about != nil && about.Kind == hotline.KindThirdPartyReport {
+			m.sayAsPhrase()
+		}
 	} else {
 		words := append(f.Words(s.Party()), f.Attacks()...) // those also have a third state's report
 		n := slices.IndexFunc(words, func(w casefile.Attack) bool {
