@@ -14,6 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/xarftest"
@@ -318,7 +319,7 @@ func TestRecordedFeedLeadsToItsConclusions(t *testing.T) {
 }
 
 // checkPractice defends what a newcomer finds after the story: hits at XA, one FLASH at XB with
-// minutes to acknowledge it, and a log with a flood from each other party.
+// minutes to acknowledge it, a log with a flood from each other party, a notice and a question.
 func checkPractice(t *testing.T, w *testnet.Network) {
 	if err := w.PrepareOfficerTraining(t.Context(), time.Now(), nil); err != nil {
 		t.Fatal(err)
@@ -339,5 +340,12 @@ func checkPractice(t *testing.T, w *testnet.Network) {
 	waiting := slices.DeleteFunc(v.Duties, func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge })
 	if len(waiting) != 1 || waiting[0].Precedence != hotline.Flash || waiting[0].Deadline-waiting[0].Opened != 600_000 {
 		t.Errorf("XB must acknowledge %+v, want one FLASH within 10 minutes", waiting)
+	}
+	s, err := officer.Open(t.Context(), officer.Options{Home: w.Party("XB").Officer("A1").Home})
+	check(t, err)
+	defer s.Close()
+	business, _, err := s.Reader().Business(t.Context(), new(officer.Cases), v)
+	if err != nil || len(business) != 2 || business[0].Form != hotline.KindPosition || business[1].Header.Kind != hotline.KindAdvanceNotice {
+		t.Errorf("XB's authority has %+v, want a vote and a notice: %v", business, err)
 	}
 }

@@ -28,11 +28,11 @@ var desks = []struct {
 	{0, "O1", "XA's operator: sensor hits wait. Warn XB, report on a case, search."},
 	{0, "R1", "XA's releaser: rings when the operator has written a warning."},
 	{0, "L1", "XA's liaison: gets what XB writes."},
-	{1, "O1", "XB's operator: its sensor sees an attack from XA. Ask XA to stop it."},
+	{1, "O1", "XB's operator: its sensor sees an attack from XA. Ask XA to stop it. XA has also announced a scan."},
 	{1, "R1", "XB's releaser."},
 	{0, "L2", "XA's second liaison: takes over the shift from the first."},
 	{1, "L2", "XB's second liaison: takes over the shift from the first."},
-	{1, "A1", "XB's authority: keeps the rota, under Shift."},
+	{1, "A1", "XB's authority: votes on XA's question, and keeps the rota under Shift."},
 }
 
 // pagesFile is the file in the network's directory that receives what would go to pagers.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"strings"
 	"time"
@@ -19,14 +20,14 @@ import (
 // PrepareOfficerTraining leaves a network on which a newcomer can try every task of an officer. The
 // parties replace the story's deadlines by those of the profile "crisis" and exchange their lists
 // of networks. Hits wait in the triage of XA and XB, a FLASH of XA waits for XB's liaison, and the
-// network's directory has the log of a flood on XB. The network needs Options.Sensor and suite 3.
-// onStep is called after each step.
+// network's directory has the log of a flood on XB. XA has announced a scan and put a question. The
+// network needs Options.Sensor and suite 3. onStep is called after each step.
 func PrepareOfficerTraining(ctx context.Context, w *network.Network, demoStart time.Time, onStep func(Step)) error {
 	s := &scenario{Story: Story{Begin: demoStart, Tell: onStep}, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: new(Report)}
 	return w.RunWhileNodesUp(ctx, func(ctx context.Context) error {
 		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworkLists,
-			s.connectAllOfficers, s.signRotas, s.writeFloodLog, s.sendUnansweredFlash} {
+			s.connectAllOfficers, s.signRotas, s.writeFloodLog, s.openBusiness, s.sendUnansweredFlash} {
 			if err := step(ctx); err != nil {
 				return err
 			}
@@ -149,6 +150,39 @@ func (s *scenario) signRotas(ctx context.Context) error {
 		_, _, err = authority.Say(ctx, network.Letter{Kind: hotline.KindLadder, Precedence: hotline.Routine, Body: l})
 		if err != nil {
 			return fmt.Errorf("rota of %s: %w", p.Code, err)
+		}
+	}
+	return nil
+}
+
+// openBusiness lets XA announce a scan to XB and XC, and put a question to them. They acknowledge
+// both, and XB's vote is left for the user.
+func (s *scenario) openBusiness(ctx context.Context) error {
+	after := func(d time.Duration) []string { return []string{time.Now().Add(d).UTC().Format(time.RFC3339)} }
+	others := s.w.Parties[1:min(3, len(s.w.Parties))]
+	var to []string
+	for _, p := range others {
+		to = append(to, string(p.Code))
+	}
+	for _, b := range []struct {
+		author  string
+		kind    hotline.Kind
+		answers officer.Answers
+	}{
+		{"O1", hotline.KindAdvanceNotice, officer.Answers{"activity": {"scan"}, "network": {"198.51.100.240/28"},
+			"begins": after(0), "until": after(24 * time.Hour), "text": {"We look for unpatched mail servers."}}},
+		{"A1", hotline.KindQuestion, officer.Answers{"matter": {"joint-assessment"}, "option": {"Yes", "No"},
+			"share": {"2/3"}, "closes": after(12 * time.Hour), "text": {"Did the attack on XB come from a hijacked server?"}}},
+	} {
+		maps.Copy(b.answers, officer.Answers{"to": to, "precedence": {"ROUTINE"}, "language": {"en"}})
+		sent, err := submitForm(ctx, s.xa.Officer(b.author), b.kind, "", b.answers)
+		for _, p := range others {
+			if err == nil {
+				_, err = receiveAndAcknowledge(ctx, p, sent.Statement)
+			}
+		}
+		if err != nil {
+			return fmt.Errorf("%s of XA: %w", b.kind, err)
 		}
 	}
 	return nil
