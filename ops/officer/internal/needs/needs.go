@@ -148,7 +148,7 @@ func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
 		add(true, Ours(k, now-RepeatSpan))
 	}
 	add(n.Origins, &desk.Request{Inbox: OnwardInquiriesSince(max(0, now-RecentSpan))})
-	add(n.quotable, Quotable(now))
+	add(n.quotable, InHandover(now))
 	add(n.Networks, Gather(ofKind(hotline.KindNetworks, 0), desk.OnlyLatest, 0))
 	return append(list, n.lists...)
 }
@@ -158,9 +158,15 @@ func Ours(k hotline.Kind, since hotline.Time) *desk.Request {
 	return Gather(ofKind(k, max(0, since)), desk.OnlyOurs, MostReports)
 }
 
-// Quotable returns the request for the newest statements whose words a handover may repeat.
-func Quotable(now hotline.Time) *desk.Request {
-	kinds := slices.Concat(history.DecidingKinds, []hotline.Kind{hotline.KindText, hotline.KindQuestion, hotline.KindConsult,
+// InHandover returns the request for the newest statements whose words a handover may repeat.
+func InHandover(now hotline.Time) *desk.Request {
+	return Quotable(now, hotline.KindAdvanceNotice, hotline.KindSuspension, hotline.KindAdmission)
+}
+
+// Quotable returns the request for the newest statements about attacks and requests, and of more
+// kinds.
+func Quotable(now hotline.Time, more ...hotline.Kind) *desk.Request {
+	kinds := slices.Concat(history.DecidingKinds, more, []hotline.Kind{hotline.KindText, hotline.KindQuestion, hotline.KindConsult,
 		hotline.KindAssistanceRequest})
 	return Gather(desk.InboxRequest{Kinds: kinds, Since: max(0, now-RecentSpan)}, 0, MostReports)
 }

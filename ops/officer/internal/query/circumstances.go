@@ -44,7 +44,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 	}
 	if h.Kind == hotline.KindHandover && h.TLP != hotline.TLPRed {
 		var err error
-		x.Quotable, err = OpenNewest(ctx, s.Log, needs.Quotable(s.Time()))
+		x.Quotable, err = OpenNewest(ctx, s.Log, needs.InHandover(s.Time()))
 		x.Unanswered = x.Unanswered || err != nil && !failure.IsSingleStatementError(err)
 	}
 	if urgent {
