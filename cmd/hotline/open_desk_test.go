@@ -145,16 +145,22 @@ func (d *openDesk) arrives(at, id string) (it desk.InboxItem) {
 	return it
 }
 
+// open opens the session from which list reads.
+func (d *openDesk) open(name string) {
+	s, err := officer.Open(d.Context(), officer.Options{Home: d.home(name)})
+	d.must(err)
+	d.Cleanup(s.Close)
+	d.officer, d.session = name, s
+}
+
 // sitDown starts an officer's console and watch, and pairs a telephone.
 func (d *openDesk) sitDown(name string) {
-	d.officer, d.site = name, desktest.NewMobileSite(d, time.Now())
+	d.site = desktest.NewMobileSite(d, time.Now())
 	settings := filepath.Join(d.home(name), officer.SettingsFile)
 	old, err := os.ReadFile(settings)
 	d.must(err)
 	d.must(os.WriteFile(settings, append([]byte(d.site.Settings), old...), 0o600))
-	d.session, err = officer.Open(d.Context(), officer.Options{Home: d.home(name)})
-	d.must(err)
-	d.Cleanup(d.session.Close)
+	d.open(name)
 	d.console, err = console.Open(console.Options{Home: d.home(name), Sessions: []*officer.Session{d.session},
 		Language: codebook.English, Lock: time.Hour, Now: time.Now, ByAddress: true})
 	d.must(err)

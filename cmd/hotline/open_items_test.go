@@ -216,11 +216,16 @@ func (d *openDesk) consult(precedence string) {
 	d.acknowledge("XA", d.sign("XB-A1", "send", "consult", "--to", "XA", "--precedence", precedence, "--text", "Zebra crossing"))
 }
 
-// question has XB put a question to XA, which closes in an hour.
+// question has XB put a question to XA, and XA acknowledge that.
 func (d *openDesk) question() string {
-	return d.acknowledge("XA", d.sign("XB-A1", "question", "ask", "--to", "XA", "--matter", "joint-assessment",
-		"--text", "Zebra crossing", "--option", "Yes", "--option", "No", "--share", "2/3", "--precedence", "ROUTINE",
-		"--closes", inUTC(time.Hour)))
+	return d.acknowledge("XA", d.ask("XB", "XA", "--precedence", "ROUTINE"))
+}
+
+// ask puts a question, which closes in an hour.
+func (d *openDesk) ask(from, to string, more ...string) string {
+	return d.sign(from+"-A1", append([]string{"question", "ask", "--to", to, "--matter", "joint-assessment",
+		"--text", "Zebra crossing", "--option", "Yes", "--option", "No", "--share", "2/3",
+		"--closes", inUTC(time.Hour)}, more...)...)
 }
 
 // notice has a party announce a scan to XA, which goes on for a day.

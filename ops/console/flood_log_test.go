@@ -209,6 +209,10 @@ func TestFloodInTheBrowser(t *testing.T) {
 			victim := drafter
 			if word == "acknowledge" {
 				victim = openFarConsole(t, w, 1, "L1")
+				alarms := victim.refreshed().open("/", nil).all("class=alarm")
+				if len(alarms) != 1 || len(alarms[0].all("name=state")) != len(states) {
+					t.Errorf("the answers are not one alarm with a line for each state: %s", victim.page)
+				}
 			}
 			together := victim.open("/together/hotline", url.Values{"traffic": {word}, "state": states})
 			if text := together.text(); !strings.Contains(text, "XA") || !strings.Contains(text, "XC") {
