@@ -24,7 +24,7 @@ var byHand = map[string]bool{
 	"run the same command again to go on from here": true, "start again": true, "nothing was signed": true,
 	"nothing was written":                       true,
 	"try again with the passphrase of this key": true,
-	"see --passphrase":                          true, "leave it out": true, "leave ID out": true,
+	"see --passphrase":                          true, "leave it out": true, "leave it out of the script": true, "leave ID out": true,
 	"no statement of ID needs an acknowledgement":               true,
 	"run the same command again: it sends only what is missing": true,
 	"name the draft": true, "name the right key file": true, "name each signer once": true,

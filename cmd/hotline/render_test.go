@@ -200,7 +200,7 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.TrafficRow](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Traffic](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
-	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go"}
+	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go", "../../ops/internal/prose/vote.go"}
 	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil {

@@ -39,6 +39,10 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 			waiting = append(waiting, n.Name)
 		}
 	}
+	if 2*len(dropped) > len(voters) {
+		warnings = append(warnings, fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group "+
+			"cannot do at once: %s", proposed.Number, joinNames(dropped), adviceToDropVoters(dropped)))
+	}
 	if len(waiting) > 0 {
 		warnings = append(warnings, fmt.Sprintf("directory %d should come only after %s can vote: the right order is to "+
 			"import the directory that lists the old and the new nodes, start the new ones, and wait for their votes",
@@ -47,10 +51,6 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 		warnings = append(warnings, fmt.Sprintf("the desks of %s know no node of directory %d: have them run hotline "+
 			"status before the import, or copy that directory into their folders of documents",
 			joinNames(officers), proposed.Number))
-	}
-	if 2*len(dropped) > len(voters) {
-		warnings = append(warnings, fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group "+
-			"cannot do at once: %s", proposed.Number, joinNames(dropped), adviceToDropVoters(dropped)))
 	}
 	return strings.Join(warnings, "; ")
 }

@@ -49,7 +49,7 @@ func TestBothOfficersSignTheHandover(t *testing.T) {
 	b.Group.Take(b.XB.By(b.XB.Header(hotline.KindQuestion, hotlinetest.Epoch, hotlinetest.To("XA")),
 		&hotline.Question{Matter: 4, Text: "Do we meet?", Options: []string{"Yes", "No"},
 			Closes: hotlinetest.Epoch + 1e9, Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
-	b.Until("/shift", "Open questions\n- XB: Do we meet? (by ")
+	b.Until("/shift", "- XB puts a question to a vote “Do we meet?”")
 	b.Until("/shift", "- XB: How are you? (Not acknowledged)")
 	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, from XB against XA)\n  XB ").
 		Has(" UTC: Warns of the attack.\n  Waiting for XB\n")

@@ -17,7 +17,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 	for _, pattern := range []string{"*.go", "internal/read/*.go", "internal/write/*.go", "internal/web/*.go",
 		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../officer/view/*.go",
 		"../officer/terminal/*.go", "../officer/report/*.go", "../officer/unwarned/*.go", "../officer/worklist/*.go",
-		"../internal/prose/*.go",
+		"../internal/prose/*.go", "../officer/internal/business/*.go",
 		"../../cmd/hotline/internal/watch/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
@@ -31,7 +31,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, m := range regexp.MustCompile(`(?:\bsay "|\bTranslate\("|(?:Text\(|Ours: |Theirs: |Kind[A-Za-z]+, |casefile\.[A-Za-z]+: +)"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
+			for _, m := range regexp.MustCompile(`(?:\bsay "|\bTranslate\("|"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
 				named["console."+string(m[1])] = true
 			}
 		}

@@ -255,3 +255,8 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 	}
 	return x
 }
+
+// IsVote reports whether a question opened the case. The page then begins with it.
+func (p *casePage) IsVote() bool {
+	return slices.ContainsFunc(p.Questions, func(q view.Counted) bool { return q.ID == p.ID.ID })
+}

@@ -1,8 +1,6 @@
 package read
 
 import (
-	"slices"
-
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -23,9 +21,4 @@ func newQuestionCount(r *web.Request, i *session.Session, q *view.Counted) quest
 		IsOpen: casefile.VoteOn(q.Count, r.Now()).Result == casefile.VoteOpen,
 		Bar:    casefile.NewVoteBar(q.Count, r.Now()),
 		Rows:   web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows}
-}
-
-// IsVote reports whether a question opened the case. The page then begins with it.
-func (p *casePage) IsVote() bool {
-	return slices.ContainsFunc(p.Questions, func(q view.Counted) bool { return q.ID == p.ID.ID })
 }

@@ -51,21 +51,29 @@ type Formatter interface {
 	VoteSummary(*hotline.Count) string
 }
 
+var names = map[hotline.Kind]codebook.Key{
+	hotline.KindAdvanceNotice: "console.business-advance-notice",
+	hotline.KindConsult:       "console.business-consult",
+	hotline.KindQuestion:      "console.business-question",
+	hotline.KindAdmission:     "console.business-admission",
+	hotline.KindSuspension:    "console.business-suspension",
+}
+
 // Name says who announces, asks or has suspended what. It quotes no words.
 func (r *Row) Name(p Formatter) string {
 	h := r.Header
-	key := "console.business-" + h.Kind.String()
+	key := names[h.Kind]
 	activity := ""
 	if notice, ok := r.Body.(*hotline.AdvanceNotice); ok {
 		activity = p.Fact("activity", int(notice.Activity))
 	}
 	switch {
 	case r.Closed:
-		key += "-closed"
+		key = "console.business-question-closed"
 	case h.Kind == hotline.KindSuspension && h.Case != nil:
-		key += "-case"
+		key = "console.business-suspension-case"
 	}
-	return p.Text(codebook.Key(key), "party", p.PartyName(h.From), "parties", p.PartyNames(h.To), "activity", activity)
+	return p.Text(key, "party", p.PartyName(h.From), "parties", p.PartyNames(h.To), "activity", activity)
 }
 
 // maxNetworks is how many networks the row of an advance notice names.
