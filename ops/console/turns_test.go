@@ -454,10 +454,25 @@ func TestCorrectedRequestAwaitsANewReply(t *testing.T) {
 		if row := p.desks["XA"].queueRow("our-turn"); row.first("href=/reply").Node == nil {
 			p.Errorf("XA has no button to reply: %s", row.text())
 		}
-		for at, other := range map[string]string{"XA": "XB", "XB": "XA"} {
-			if row := p.rowAt(at, "XB").text(); strings.Contains(row, prose.English("console.move-theirs", "parties", other)) {
-				p.Errorf("%s has a step, and is told to wait: %s", at, row)
-			}
+	})
+}
+
+// Promise: a state that owes the reply to a corrected request is not told to wait, also if the
+// correction names no new source, and so leaves the victim its turn.
+func TestStateThatOwesANewReplyDoesNotWait(t *testing.T) {
+	long.Test(t, "plays a case")
+	t.Parallel()
+	begin := func(p *play) {
+		q := p.desks["XB"].send(hotline.KindInquiry, nil, p.firstAnswers("to=XA", "request=stop", "question=Stop it.",
+			"observation="+rowFrom(secondHost))...)
+		p.begun(q, &attackNotes{victim: "XB", other: "XA"})
+	}
+	scene{"", 2, begin, []string{"XA reply=refused"}}.play(t, func(p *play) {
+		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "wrong="+secondHost)
+		p.acknowledge()
+		row := p.desks["XA"].queueRow("our-turn")
+		if row.first("href=/reply").Node == nil || strings.Contains(row.text(), prose.English("console.move-theirs", "parties", "XB")) {
+			p.Errorf("XA is not asked for its reply: %s", row.text())
 		}
 	})
 }
