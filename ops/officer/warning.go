@@ -36,6 +36,10 @@ type Warning struct {
 	// Attack says who attacks whom in the rows. It is nil once the detection is signed: the review
 	// then has the cautions.
 	Attack *Attack
+	// FactsOfCase holds the answers that would tell a further party what the case's newest warning
+	// says, as far as that party may read it. The plan does not use them. Only a plan with defaults
+	// has them, and only for a single addressee.
+	FactsOfCase Answers
 
 	Done  []WarningStep // statements that are already signed, oldest first
 	Steps []WarningStep // to be signed, in this order
@@ -87,20 +91,6 @@ func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string,
 		DefaultReleaser: defaultReleaser})
 }
 
-// FactsForFurther returns the answers with which a form can begin the warning of a further party in
-// a case of ours. They repeat what the case's newest warning says, as far as that party may read it.
-func (s *Composer) FactsForFurther(ctx context.Context, caseID string, to hotline.Party) (Answers, error) {
-	src, err := s.findWarningToResume(ctx, caseID, nil)
-	if err != nil || src.In == nil {
-		return nil, err
-	}
-	owners, err := s.query.ReadAddressOwners(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return guide.FactsForFurther(src.From.Case, owners, to), nil
-}
-
 // planWarning composes, checks and seals the statements in turn. Each refers to the one before it,
 // whose id is known once it is sealed.
 func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Planner) (w *Warning, err error) {
@@ -120,6 +110,9 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Pl
 	w.from.Owners, w.from.OwnersErr = s.query.ReadAddressOwners(ctx)
 	if w.Case == nil {
 		w.Attack = s.guide(w.from).Attack(hotline.KindDetection, p.Given)
+	}
+	if to := p.Given[schema.To]; p.Proposes && w.Case != nil && len(to) == 1 && w.from.OwnersErr == nil {
+		w.FactsOfCase = guide.FactsForFurther(w.from.Case, w.from.Owners, hotline.Party(to[0]))
 	}
 	for _, k := range form.WarningKinds {
 		if a := p.Next(k, s.guide(w.from)); a != nil {

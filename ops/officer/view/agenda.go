@@ -73,6 +73,7 @@ type Task struct {
 	Item    desk.Item
 	Command string // takes the next step of a case, or writes an envelope; "" for other tasks
 	File    string // the path of an envelope that an officer must hand to Peer, or ""
+	ToCarry bool   // the task is to write an envelope for Peer, or to hand one over
 	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
 	Stop bool
 	// Correction is set if the task stands for Parts, the waiting statements of one correction.

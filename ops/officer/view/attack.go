@@ -191,7 +191,7 @@ func (a *Attack) holdsStep(t *Task) bool {
 // other list needs it. They hold no draft, no file to carry, and nothing about which somebody must
 // telephone.
 func (t *Task) IsToldBy(attacks []Attack) bool {
-	if t.Case == nil || t.Signer != "" || t.Item.Step == desk.StepTelephone || t.Correction != nil || t.IsToCarry() {
+	if t.Case == nil || t.Signer != "" || t.Item.Step == desk.StepTelephone || t.Correction != nil || t.ToCarry {
 		return false
 	}
 	step := casefile.Action(t.Item.Cause)

@@ -42,7 +42,7 @@ func FoldCards(rows []Attack) (folded []Attack) {
 // Holds reports whether a task is only the wait, within its term, for a state of the card to
 // acknowledge. The card's text names those states. c may be nil.
 func (c *AttackCard) Holds(t *Task) bool {
-	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.IsToCarry() {
+	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.ToCarry {
 		return false
 	}
 	var held uint64

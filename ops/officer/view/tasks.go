@@ -87,7 +87,7 @@ func (p *Formatter) taskName(t *Task) string {
 	switch {
 	case t.File != "":
 		return p.Text("console.carry-give", "party", party, "file", OneLine(t.File))
-	case t.IsToCarry():
+	case t.ToCarry:
 		return p.Text("console.carry-write", "party", party)
 	case t.Stop:
 		return p.Text("attention.stop", "party", party)
@@ -123,11 +123,6 @@ func (p *Formatter) taskName(t *Task) string {
 		return codebook.Sentence(p.Duty(t.Class))
 	}
 	return codebook.Sentence(p.Duty(t.Class)) + " (" + p.Isolate(party) + ")" + seat
-}
-
-// IsToCarry reports whether the task is to write a file for a party, or to hand one over.
-func (t *Task) IsToCarry() bool {
-	return t.Class == hotline.DutyDeliver && (t.File != "" || t.Command != "")
 }
 
 // sayUncarried corrects whose turn it is: nobody waits for a party whose file is still here.

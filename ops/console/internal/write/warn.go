@@ -103,11 +103,8 @@ func warningFormView(r *request) (*web.Response, error) {
 // case. What the officer has already written for that state stays.
 func (r *request) beginFurtherWarning(i *session.Session, u *unsent.Form, to hotline.Party) (*web.Response, error) {
 	if !slices.Contains(u.Answers[schema.To], string(to)) {
-		facts, err := i.Composer().FactsForFurther(r.Context(), u.About, to)
-		if err != nil {
-			return nil, err
-		}
-		u.Answers = copyAnswers(facts)
+		w, _ := r.planWarning(i, u, officer.Answers{schema.To: {string(to)}}) // the form shows a failure
+		u.Answers = copyAnswers(w.FactsOfCase)
 		u.Answers[schema.To] = []string{string(to)}
 	}
 	return r.renderWarning(i, u, false, nil)

@@ -47,6 +47,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	for _, it := range view.AttentionFromStatus(status).Items {
 		t := s.newTask(&it.DutyRow)
 		t.Item, t.Command = it, courier.CommandToCarry(&s.Profile, &it.Duty)
+		t.ToCarry = t.Command != ""
 		kind, _ := casefile.Action(it.Cause).Form()
 		switch class := it.Duty.Class; {
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
@@ -75,7 +76,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			a.Alarms = append(a.Alarms, t)
 		case it.Rings && s.maySignFormFor(class):
 			a.Alarms = append(a.Alarms, t)
-		case t.IsToCarry() && s.MayTake(), s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
+		case t.ToCarry && s.MayTake(), s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
 			it.Step == desk.StepTelephone && s.isNamedBy(&it):
 			a.Tasks = append(a.Tasks, t)
 		default:

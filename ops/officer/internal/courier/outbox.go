@@ -77,8 +77,9 @@ func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (task
 			case len(tasks) == maxFileTasks:
 				more++
 			default:
-				tasks = append(tasks, view.Task{Count: 1, File: path, DutyView: desk.DutyView{Class: hotline.DutyDeliver,
-					Subject: x.ID, Peer: peer.Party, Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}})
+				tasks = append(tasks, view.Task{Count: 1, File: path, ToCarry: true,
+					DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
+						Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}})
 			}
 		}
 	}
