@@ -77,7 +77,7 @@ func TestFinalReportFollowsTheEnd(t *testing.T) {
 }
 
 // Promise: a case offers the final report for a victim that still lacks it, and the other forms
-// about its newest fitting statement. A request about "not our network" would go to another state.
+// about its newest warning or request. A request about "not our network" would go to another state.
 func TestOptionalFormsOfACase(t *testing.T) {
 	d := newMemoryDesk(t)
 	first, second := d.warn("XB", hotlinetest.Facts()), d.warn("XC", hotlinetest.Facts())
@@ -86,9 +86,9 @@ func TestOptionalFormsOfACase(t *testing.T) {
 		t.Errorf("a warner is offered %+v", page.More)
 	}
 	request := d.ask("XA", "XB", firstSource)
-	denial := d.answer(request, hotline.ResultNotOurs)
+	d.answer(request, hotline.ResultNotOurs)
 	page := d.pageOf(request)
-	for k, want := range map[hotline.Kind]hotline.ID{hotline.KindInquiry: request.ID, hotline.KindAssistanceRequest: denial.ID,
+	for k, want := range map[hotline.Kind]hotline.ID{hotline.KindInquiry: request.ID, hotline.KindAssistanceRequest: request.ID,
 		hotline.KindFinal: {}} {
 		if got := subjectOf(page.More, k); got != want {
 			t.Errorf("a victim's %s is about %s, want %s", k, got, want)
