@@ -36,7 +36,7 @@ func Sent(ctx context.Context, s *officer.Session, kind hotline.Kind) (ours []de
 
 // MaySend reports whether the convention and the officer's roles allow a kind of statement.
 func MaySend(s *officer.Session, kind hotline.Kind) bool {
-	return s.Profile().MaySign(&officer.Form{Kind: kind}) && !s.Convention().IsAdviser(s.Party())
+	return s.Profile().MaySign(&officer.Form{Kind: kind})
 }
 
 // Lists holds a party's own lists. An empty one is not sent.
@@ -57,7 +57,7 @@ func OwnNetworks(s *officer.Settings) (list []netip.Prefix) {
 // Unsent returns those of the lists that this officer may send, and that nobody has sent yet.
 func (l Lists) Unsent(ctx context.Context, s *officer.Session) (unsent Lists, err error) {
 	for _, kind := range []hotline.Kind{hotline.KindContacts, hotline.KindNetworks} {
-		if !MaySend(s, kind) {
+		if !MaySend(s, kind) || !s.Profile().Exchanges(kind, hotline.Actual) {
 			continue
 		}
 		switch sent, all, err := Sent(ctx, s, kind); {
@@ -97,8 +97,7 @@ func Awaited(docs *ceremony.Documents, self hotline.Party) []hotline.Member {
 func Lines(docs *ceremony.Documents, self hotline.Party) []hotline.Party {
 	v := docs.Convention()
 	return slices.DeleteFunc(docs.Parties(), func(p hotline.Party) bool {
-		return p == self || !docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil ||
-			v.IsAdviser(p)
+		return p == self || !docs.Directory(p).KeepsLog() || !v.Carries(hotline.KindText, hotline.Test, self, p)
 	})
 }
 

@@ -126,6 +126,10 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 			list = append(list, "       "+mark)
 		}
 	}
+	if list == nil && !d.conventionInForce().Carries(hotline.KindContacts, hotline.Actual, p, d.Self) {
+		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s, and it cannot send us any.", p, ContactsFile),
+			fmt.Sprintf("   Ask %s for one, and write it into that file.", p)}
+	}
 	if list == nil {
 		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s: run hotline contacts fetch.", p, ContactsFile),
 			fmt.Sprintf("   If that brings none, ask %s to send its contacts.", p)}

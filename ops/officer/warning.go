@@ -95,6 +95,9 @@ func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string,
 // whose id is known once it is sealed.
 func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Planner) (w *Warning, err error) {
 	w = &Warning{profile: &s.query.Profile, proposed: p.Proposes}
+	if err := s.Restriction(s.Party()); err != nil && !s.Exchanges(hotline.KindAlert, 0) {
+		return w, err
+	}
 	if !s.MaySign(FormOf(hotline.KindAssessment)) {
 		return w, Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
 	}

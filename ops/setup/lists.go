@@ -77,12 +77,17 @@ func (f *folder) copyNumbers(home string) error {
 	return createIfMissing(filepath.Join(home, card.ContactsFile), text)
 }
 
+// listTo returns what the convention looks at in the header of a list of numbers or networks.
+func listTo(p hotline.Party) *hotline.Header {
+	return &hotline.Header{Kind: hotline.KindContacts, Status: hotline.Actual, To: []hotline.Party{p}}
+}
+
 // sendLists sends the party's numbers and networks if every line works, and otherwise says how.
 // Without a number it sends nothing, since nobody has agreed to that.
 func (l *launch) sendLists(ctx context.Context, r *Result) error {
 	v := l.docs.Convention()
 	sent, err := exists(l.pathInFolder(listsSentFile))
-	if err != nil || sent || v.Suite < hotline.Suite2 || v.IsAdviser(l.party) || v.Observes(l.party) {
+	if err != nil || sent || v.Suite < hotline.Suite2 || v.Excludes(l.party, listTo(l.party)) != "" {
 		l.People.Tell("    There is nothing to send.")
 		return err
 	}

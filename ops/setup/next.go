@@ -272,7 +272,8 @@ func (x *exchange) stepsToImport(s stage) []Step {
 	}
 	steps := []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command}}
 	for _, m := range v.Parties {
-		if x.isNewMember(m.Party) && !x.isNewMember(x.party) && !m.Adviser && !m.Observer && v.Suite >= hotline.Suite2 {
+		getsLists := v.Suite >= hotline.Suite2 && v.Carries(hotline.KindContacts, hotline.Actual, x.party, m.Party)
+		if x.isNewMember(m.Party) && !x.isNewMember(x.party) && getsLists {
 			steps = append(steps, Step{Text: "From that day on, a liaison sends the new party your numbers and networks:",
 				Command: "hotline resend " + string(m.Party)})
 		}

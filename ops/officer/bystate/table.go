@@ -284,7 +284,7 @@ func (c *claims) describe(f *view.Formatter, p hotline.Party) string {
 // notes names the states whose lists overlap, are missing or are unread.
 func (c *claims) notes(f *view.Formatter, log *query.Log) (texts []string) {
 	var missing, overlapping []hotline.Party
-	for _, choice := range profile.AddresseeChoices(&log.Profile, hotline.KindInquiry) {
+	for _, choice := range profile.AddresseeChoices(&log.Profile, hotline.KindInquiry, hotline.Actual) {
 		if p := hotline.Party(choice.Answer); c.of[p] == nil && !slices.Contains(c.unread, p) {
 			missing = append(missing, p)
 		}

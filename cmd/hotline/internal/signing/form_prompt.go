@@ -370,6 +370,9 @@ func pickSubjectFromMenu(s *cli.Session, p *terminal.Sheet, noSubjectLabel strin
 // chooseForm asks which kind of statement the officer wants to send.
 func chooseForm(s *cli.Session, p *terminal.Sheet) (*officer.Form, error) {
 	var list []*officer.Form
+	if err := s.Profile().Restriction(s.Party()); err != nil {
+		s.PrintWarning(err)
+	}
 	fmt.Fprintln(p, p.Text("write.choose"))
 	for i := range officer.Forms {
 		if f := &officer.Forms[i]; cli.TopLevelCommands[f.Kind] == "" && s.Profile().MaySign(f) {

@@ -65,7 +65,9 @@ func newContactsFetchCmd(a *cli.App) *cobra.Command {
 			for _, c := range list {
 				fmt.Fprintln(w, c.Party, c.Line())
 			}
-			if len(list) == 0 {
+			if s.Convention().Member(s.Party()) != nil && !s.Profile().Exchanges(hotline.KindContacts, hotline.Actual) {
+				fmt.Fprintf(w, "no party can send its numbers to %s: write them into %s\n", s.Party(), card.ContactsFile)
+			} else if len(list) == 0 {
 				fmt.Fprintf(w, "no party has sent its numbers: %s still holds your own list\n", card.ContactsFile)
 			}
 		})

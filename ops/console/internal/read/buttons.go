@@ -36,18 +36,22 @@ func turnButtons(r *web.Request, i *session.Session, row *view.Attack) (list []b
 			list = append(list, b)
 		}
 	}
-	about := cmp.Or(a.Report, a.About, a.Began)
+	addWord := func(label, word string) {
+		if i.MayTellOfTraffic(a.Other) {
+			list = append(list, wordButton(i, label, word, a.Other, cmp.Or(a.Report, a.About, a.Began)))
+		}
+	}
 	switch {
 	case a.Move == casefile.MoveTell:
 		add(a.Step.Form, passButton(r, i, a.Step))
 	case a.Move == casefile.MoveAsk:
 		add(hotline.KindInquiry, button{Link: askOriginLink(r, i, a)})
-		add(hotline.KindText, wordButton(i, r.Translate("step-ended"), "ended", a.Other, about))
+		addWord(r.Translate("step-ended"), "ended")
 	case a.Report != nil: // it says that the traffic comes from our networks
-		add(hotline.KindText, wordButton(i, r.Translate("step-ended"), "ended", a.Other, about))
+		addWord(r.Translate("step-ended"), "ended")
 	case a.Victim == i.Party():
-		add(hotline.KindText, wordButton(i, r.Translate("step-continues"), "continues", a.Other, about))
-		add(hotline.KindText, wordButton(i, r.Translate("step-ended"), "ended", a.Other, about))
+		addWord(r.Translate("step-continues"), "continues")
+		addWord(r.Translate("step-ended"), "ended")
 	default:
 		if a.IsInsisted() {
 			add(hotline.KindText, writeButton(r, i.CaseURL(row.ID), a.Victim))

@@ -92,7 +92,7 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 		return nil, err
 	}
 	if n := len(c.Entries); p.Report == nil && n > 0 {
-		p.Composer = newComposeBox(r, i, p.Thread, c.Parties)
+		p.Composer = newComposeBox(r, i, p.Thread, listeners(i, c))
 		setCase(p.Composer, c.Entries[n-1].ID, c.Status, c.TLP)
 	}
 	v := caseTemplate.Show(codebook.Sentence(r.Label("case")), p)

@@ -110,7 +110,10 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *traffi
 
 // addChanges adds the buttons Add and Correct. A party corrects only what it has listed itself.
 func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.Case) {
-	subjects := slices.Concat(c.Beginnings, c.Alerts)
+	subjects := slices.DeleteFunc(slices.Concat(c.Beginnings, c.Alerts), func(e *view.Entry) bool {
+		isReader := func(p hotline.Party) bool { return p == e.Header.From || slices.Contains(e.Header.To, p) }
+		return !slices.ContainsFunc(listeners(i, c), isReader)
+	})
 	if len(subjects) == 0 || !i.MaySignKind(hotline.KindSupplement) || i.IsOnlyReleaser(hotline.KindSupplement, c.Status) {
 		return
 	}

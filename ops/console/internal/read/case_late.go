@@ -39,7 +39,7 @@ func missedDeadlines(r *web.Request, i *session.Session, c *view.Case) (list []m
 				Label: r.Translate("late-explain")}
 		default:
 			m.Who = r.Translate("late-operators", "officers", r.List(i.OfficersWith(hotline.Operator)))
-			if i.MaySignKind(hotline.KindText) && slices.Contains(c.Parties, l.Peer) {
+			if i.MaySend(hotline.KindText, c.Status, l.Peer) && slices.Contains(c.Parties, l.Peer) {
 				m.Explain = web.Link{Path: i.CaseURL(c.ID) + "?write=text&phrase=late&to=" + string(l.Peer) + "&re=" +
 					l.Subject.String(), Label: r.Translate("late-tell", "party", r.Formatter().PartyName(l.Peer))}
 			}

@@ -43,6 +43,7 @@ type victimButtons struct {
 	// AskOrigin leads to a request to another state, if To has only reported the traffic, or says
 	// that it is not from its networks.
 	AskOrigin web.Link
+	OnlyEnds  bool // To has lost the case, so only the word that ends our own row is of use
 	Sealed    bool // we have said that it continues, and no auditor can see that
 }
 
@@ -176,14 +177,15 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 	for _, other := range p.Parties {
 		a := p.File.Between(i.Party(), other)
 		about := cmp.Or(a.Report, a.About)
-		if about == nil || !i.Convention().May(other, hotline.ActSpeak) || slices.Contains(a.Origins, i.Party()) ||
+		if about == nil || !i.MayTellOfTraffic(other) || slices.Contains(a.Origins, i.Party()) ||
 			a.Began == nil && a.Says == 0 && (len(about.Requests) == 0 || p.File.Alert(i.Party(), other) != nil) {
 			continue
 		}
 		if slices.ContainsFunc(p.Attacks, func(x casefile.Attack) bool { return x.Other == other && x.IsPart() && x.GoesOn() }) {
 			continue // the row of each part has its own
 		}
-		b := victimButtons{Action: "/traffic/" + i.Name, To: other, Case: about.ID}
+		b := victimButtons{Action: "/traffic/" + i.Name, To: other, Case: about.ID,
+			OnlyEnds: !slices.Contains(listeners(i, p.Case), other)}
 		isLost := func(x casefile.Attack) bool { return x.Other == other && x.Absence.HasLostLog() }
 		if i.MaySignKind(hotline.KindInquiry) && !slices.ContainsFunc(p.Attacks, isLost) {
 			p.offerRequest(r, i, a, &b)

@@ -1,6 +1,7 @@
 package read
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -25,7 +26,9 @@ type statePage struct {
 	MayWarn  bool
 	Outdated bool // see web.Request.MayBeOutdated
 
-	ContactsTLP hotline.TLP
+	ContactsTLP  hotline.TLP
+	SendsNumbers bool             // it may send us its contacts
+	Restriction  *officer.Failure // of that party or of ours, or nil
 }
 
 // casesOfState limits the cases on the page of a state.
@@ -38,11 +41,13 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if party == i.Party() || i.Convention().Member(party) == nil && len(talk.Entries) == 0 {
+	if party == i.Party() || i.Convention().Member(party) == nil && i.Restriction(party) == nil && len(talk.Entries) == 0 {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	p := &statePage{partyRow: partyRow{Instrument: i.Name, Path: i.PartyURL(party)},
-		MayWarn: i.MaySignKind(hotline.KindDetection)}
+		MayWarn:      i.MayWarn() && i.MaySend(hotline.KindAlert, hotline.Actual, party),
+		Restriction:  cmp.Or(i.Restriction(party), i.Restriction(i.Party())),
+		SendsNumbers: i.Convention().Carries(hotline.KindContacts, hotline.Actual, party, i.Party())}
 	p.Party = party
 	peers := i.KnownStatus().Peers
 	if n := slices.IndexFunc(peers, func(x desk.PeerView) bool { return x.Party == party }); n >= 0 {

@@ -143,7 +143,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 		if _, _, _, count, err = i.Reader().CountQuestion(r.Context(), st.ID.String()); err != nil {
 			return nil, err
 		}
-		f.Open = casefile.VoteOn(count, r.Now()).Result == casefile.VoteOpen && i.MaySignKind(hotline.KindPosition)
+		f.Open = casefile.VoteOn(count, r.Now()).Result == casefile.VoteOpen && i.Profile().MaySignAbout(hotline.KindPosition, &v.Item)
 	}
 	fields := web.NewLocalTimeFields(r.Book).AddLoggedStatement(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
 	fields.Heading = st.Header.TLP
@@ -153,7 +153,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if requests, err := i.Reader().InquiryRequestProgress(r.Context(), st); err != nil {
 		return nil, err
 	} else if fields.AddRequests(requests); requests != nil && requests.Next != nil {
-		if form := officer.FormOf(requests.Next.Form); form != nil && i.Profile().MaySign(form) {
+		if form := officer.FormOf(requests.Next.Form); form != nil && i.MaySend(form.Kind, 0, requests.Next.Party) {
 			f.Next, f.NextText = requests.Next, fields.NextActionText(requests.Next)
 		}
 	}

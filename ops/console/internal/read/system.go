@@ -62,7 +62,7 @@ func newSystemGroup(r *web.Request, i *session.Session, p *session.CachedStatus)
 				if d := i.Documents.Directory(party); d != nil {
 					row.EnvelopeAddress = d.Post
 				}
-			} else if g.MayTest && !row.Observer {
+			} else if i.MaySend(hotline.KindText, hotline.Test, party) {
 				row.TestPath = "/test/" + i.Name
 			}
 			g.Rows = append(g.Rows, row)

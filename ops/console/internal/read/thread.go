@@ -476,14 +476,19 @@ func (t *thread) addDrafts(r *web.Request, i *session.Session, c *view.Case) {
 	}
 }
 
+// listeners returns the other parties of a case whose logs still take statements in it.
+func listeners(i *session.Session, c *view.Case) []hotline.Party {
+	return slices.DeleteFunc(slices.Clone(c.Parties), func(p hotline.Party) bool {
+		hasLostIt := p == c.ID.Party && i.Profile().HasLostItsCase(c.ID, c.File.Opening().Time)
+		return p == i.Party() || hasLostIt || !i.Convention().May(p, hotline.ActSpeak)
+	})
+}
+
 // newComposeBox returns the compose box below a thread, or nil if this officer cannot write to any
 // of the parties.
 func newComposeBox(r *web.Request, i *session.Session, t *thread, parties []hotline.Party) *web.ComposeBox {
-	parties = slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool {
-		return i.Convention().Member(p) == nil ||
-			i.Convention().Excludes(p, &hotline.Header{Kind: hotline.KindText}) != ""
-	})
-	mayWrite := len(parties) > 0 && i.MaySignKind(hotline.KindText)
+	parties = slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool { return !i.MaySend(hotline.KindText, 0, p) })
+	mayWrite := len(parties) > 0
 	for _, m := range t.Messages {
 		m.Reply = m.Reply && mayWrite && slices.Contains(parties, m.Header.From)
 	}
@@ -496,6 +501,9 @@ func newComposeBox(r *web.Request, i *session.Session, t *thread, parties []hotl
 		c.To = parties[0]
 	} else if to := hotline.Party(r.FormValue("to")); slices.Contains(parties, to) {
 		c.To = to
+	}
+	if c.To != "" && !i.MaySend(hotline.KindText, c.Status, c.To) {
+		c.Status = hotline.Exercise // one of us is a secretariat
 	}
 	if k := codebook.Key("phrase." + r.FormValue("phrase")); slices.Contains(prose.Phrases, k) {
 		c.Text = prose.English(k)

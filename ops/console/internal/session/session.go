@@ -214,6 +214,43 @@ func (i *Session) KnownStatus() *desk.StatusView {
 	return cmp.Or(i.CurrentStatus().Status, new(desk.StatusView))
 }
 
+// MayBegin reports whether this officer may sign the form of a kind outside any case.
+func (i *Session) MayBegin(k hotline.Kind) bool { return i.Profile().MayBegin(officer.FormOf(k)) }
+
+// MayWarn reports whether this officer may begin a warning.
+func (i *Session) MayWarn() bool {
+	return i.MaySignKind(hotline.KindAssessment) && i.MaySignKind(hotline.KindAlert)
+}
+
+// MaySend reports whether this officer may sign a kind with a status, and a party may get it. A
+// status of 0 stands for any.
+func (i *Session) MaySend(k hotline.Kind, status hotline.Status, to hotline.Party) bool {
+	return i.MaySignKind(k) && i.Convention().Carries(k, status, i.Party(), to)
+}
+
+// KindOfVictimsWord returns the kind in which this officer says that traffic goes on or has ended.
+// That is a message with a phrase if the suite has no confirmations, or the officer may sign none.
+func (i *Session) KindOfVictimsWord() hotline.Kind {
+	if i.Convention().Suite >= hotline.Suite3 && i.MaySignKind(hotline.KindInformation) {
+		return hotline.KindInformation
+	}
+	return hotline.KindText
+}
+
+// MayTellOfTraffic reports whether this officer may say to a party that traffic goes on or has
+// ended.
+func (i *Session) MayTellOfTraffic(to hotline.Party) bool {
+	return i.MaySignKind(hotline.KindText) && i.MaySend(i.KindOfVictimsWord(), 0, to)
+}
+
+// Restriction says why a party exchanges only some statements, or none. It is nil for a state.
+func (i *Session) Restriction(p hotline.Party) *officer.Failure {
+	if err := i.Profile().Restriction(p); err != nil {
+		return officer.Explain(err)
+	}
+	return nil
+}
+
 // MaySignKind reports whether this officer may sign the form of a kind.
 func (i *Session) MaySignKind(k hotline.Kind) bool {
 	return i.Profile().MaySign(officer.FormOf(k))

@@ -146,7 +146,7 @@ func (r *Request) newLayout(v *Response, closed []error) *layout {
 	var cases, hits uint64
 	for _, i := range r.Sessions() {
 		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, formatRoleList(r.Book, i.Self.Roles)
-		f.MayWarn, f.mayTriage = f.MayWarn || i.MaySignKind(hotline.KindAssessment), f.mayTriage || i.Profile().MayTriage()
+		f.MayWarn, f.mayTriage = f.MayWarn || i.MayWarn(), f.mayTriage || i.Profile().MayTriage()
 		p := i.CurrentStatus()
 		if p.Status != nil {
 			open := i.FindCases(officer.CaseFilter{Open: true}, 0)

@@ -71,10 +71,24 @@ var doorFields = []officer.Field{{Name: schema.Observation, Many: true}, {Name: 
 	{Name: schema.Attacker, Many: true}, {Name: schema.Victim, Many: true}, {Name: schema.Bystander, Many: true},
 	{Name: schema.Incident}}
 
+var restrictedTemplate = web.NewTemplate[*officer.Failure]("restricted")
+
+// explainRestriction returns the page for a member that can report no attack, or else nil.
+func (r *request) explainRestriction(i *session.Session) *web.Response {
+	why := i.Restriction(i.Party())
+	if why == nil || i.Profile().Exchanges(hotline.KindAlert, 0) {
+		return nil
+	}
+	return restrictedTemplate.Show(r.Translate("nav-attack"), why)
+}
+
 func doorView(r *request) (*web.Response, error) {
 	i, u, err := r.formOfDesk(unsent.DoorForm)
 	if err != nil {
 		return nil, err
+	}
+	if v := r.explainRestriction(i); v != nil {
+		return v, nil
 	}
 	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
 	i.Reader().Expect(r.Context(), officer.Needs{Hits: u.About != "", Networks: true, Notices: true})

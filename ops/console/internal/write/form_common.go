@@ -151,7 +151,7 @@ func (r *request) newUnsentForm(i *session.Session, kind string) (*unsent.Form, 
 // a warning.
 func (r *request) conventionsOpenToWarnings() (names []string) {
 	for _, i := range r.Sessions() {
-		if i.MaySignKind(hotline.KindAssessment) {
+		if i.MayWarn() {
 			names = append(names, i.Name)
 		}
 	}

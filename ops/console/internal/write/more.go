@@ -23,9 +23,10 @@ type formListPage struct {
 
 // formsOf lists the forms that the officer may sign under one convention.
 type formsOf struct {
-	Instrument string
-	Jobs       []jobLink
-	Groups     []formGroup
+	Instrument  string
+	Restriction *officer.Failure // of our party, or nil
+	Jobs        []jobLink
+	Groups      []formGroup
 }
 
 type formGroup struct {
@@ -81,11 +82,11 @@ func (r *request) jobsOf(i *session.Session) []jobLink {
 		colleague := *i.Profile()
 		colleague.Self = &hotline.Officer{Roles: []hotline.Role{role}}
 		switch {
-		case i.MaySignKind(j.kind):
+		case i.MayBegin(j.kind):
 			x.ID = "job-" + j.kind.String()
 			x.Path = strings.Replace(cmp.Or(j.path, "/write/{desk}/"+j.kind.String()), "{desk}", i.Name, 1)
 			list = append(list, x)
-		case colleague.MaySign(officer.FormOf(j.kind)):
+		case colleague.MayBegin(officer.FormOf(j.kind)):
 			x.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(role)))
 			ofColleagues = append(ofColleagues, x)
 		}
@@ -118,11 +119,11 @@ func formGroupOf(k hotline.Kind) int {
 func formListView(r *request) (*web.Response, error) {
 	w := &formListPage{Open: r.openForms(func(*unsent.Form) bool { return true })}
 	for _, i := range r.Sessions() {
-		of := formsOf{i.Name, r.jobsOf(i), []formGroup{{Heading: r.TranslateFormText("group-report")},
+		of := formsOf{i.Name, i.Restriction(i.Party()), r.jobsOf(i), []formGroup{{Heading: r.TranslateFormText("group-report")},
 			{Heading: r.TranslateFormText("group-ask")},
 			{Heading: r.TranslateFormText("group-other")}}}
 		for n := range officer.Forms {
-			if f := &officer.Forms[n]; i.Profile().MaySign(f) {
+			if f := &officer.Forms[n]; i.Profile().MayBegin(f) {
 				g := &of.Groups[formGroupOf(f.Kind)]
 				g.Forms = append(g.Forms, r.newBlankForm(i, f.Kind))
 			}

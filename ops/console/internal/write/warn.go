@@ -78,7 +78,10 @@ func warningFormView(r *request) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !i.MaySignKind(hotline.KindAssessment) {
+	if v := r.explainRestriction(i); v != nil {
+		return v, nil
+	}
+	if !i.MayWarn() {
 		d := &operatorRequiredPage{Operators: i.OfficersWith(hotline.Operator)}
 		if i.MaySignKind(hotline.KindText) {
 			d.WritePath = r.newBlankForm(i, hotline.KindText).Path

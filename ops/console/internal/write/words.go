@@ -14,10 +14,9 @@ import (
 )
 
 // fillVictimsWord adds to a form's answers that the traffic continues or has ended, and returns the
-// kind of statement to send. That is a message with a phrase if the suite has no confirmations, or
-// this officer may not sign one.
+// kind of statement to send.
 func fillVictimsWord(i *session.Session, a officer.Answers, says hotline.Confirmation) hotline.Kind {
-	if i.Convention().Suite >= hotline.Suite3 && i.MaySignKind(hotline.KindInformation) {
+	if i.KindOfVictimsWord() == hotline.KindInformation {
 		a[schema.Traffic] = []string{says.String()}
 		return hotline.KindInformation
 	}

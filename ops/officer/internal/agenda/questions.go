@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -25,8 +26,6 @@ func (s *businessReader) questions(ctx context.Context, entries []history.Entry)
 		return !s.MaySign(form.Of(hotline.KindPosition)) // who could vote is warned of it below
 	})
 	counted, err := s.countQuestions(ctx, seq.Map(entries, func(e history.Entry) desk.InboxItem { return e.InboxItem }))
-	position := &hotline.Header{Kind: hotline.KindPosition, From: s.Party(), Case: &hotline.CaseID{}}
-	takesPositions := s.Convention().Excludes(s.Party(), position) == ""
 	for _, q := range counted {
 		result := casefile.VoteOn(q.Count, s.Time()).Result
 		if result == casefile.VoteRetracted {
@@ -40,6 +39,8 @@ func (s *businessReader) questions(ctx context.Context, entries []history.Entry)
 			t.Deadline = q.Count.Closes
 		}
 		hasAnswered := slices.ContainsFunc(q.Count.Positions, func(p hotline.Stand) bool { return p.Party == s.Party() })
+		takesPositions := s.Exchanges(hotline.KindPosition, 0) &&
+			profile.HasAddressee(&s.Profile, form.Of(hotline.KindPosition), &e.InboxItem, e.Time)
 		if takesPositions && !hasAnswered && !t.Business.Closed {
 			s.makeOurTurn(&t, hotline.KindPosition)
 		}

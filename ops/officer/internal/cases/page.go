@@ -276,6 +276,9 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 		}
 	}
 	for _, q := range c.Questions {
+		if !profile.HasAddressee(&s.Profile, form.Of(hotline.KindPosition), &q.InboxItem, q.Time) {
+			continue
+		}
 		isOurPosition := func(e *view.Entry) bool {
 			return e.Ours && !e.Retracted &&
 				slices.ContainsFunc(q.Count.Positions, func(x hotline.Stand) bool { return x.Statement == e.ID.String() })
@@ -342,7 +345,8 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 		return nil
 	}
 	add := func(k hotline.Kind, about *view.Entry) {
-		if about != nil && s.MaySign(form.Of(k)) {
+		f := form.Of(k)
+		if about != nil && s.MaySign(f) && profile.HasAddressee(&s.Profile, f, &about.Record.Item, c.File.Opening().Time) {
 			c.More = append(c.More, view.CaseAction{Do: "form", Form: k, About: about.ID, Allowed: true})
 		}
 	}
@@ -372,6 +376,11 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	add(hotline.KindInquiry, subjectOfCase(c.ID, caseEntries, func(e *view.Entry) bool {
 		return e.Header.Kind.Rules().OpensAck && !query.Disowns(&e.Header) // that one would go to another state
 	}))
+	for _, k := range []hotline.Kind{hotline.KindInformation, hotline.KindThirdPartyReport} {
+		if profile.NeedsInvitation(&s.Profile, k) { // others begin these with a blank form
+			add(k, shared)
+		}
+	}
 	add(hotline.KindAssistanceRequest, shared)
 	add(hotline.KindConsult, shared)
 	for _, k := range []hotline.Kind{hotline.KindEvidence, hotline.KindAdmission} {

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/view"
 )
@@ -66,7 +67,10 @@ func (s *Reader) listReferableStatements(ctx context.Context, f *form.Form, scan
 		if err != nil {
 			return nil, false, err
 		}
-		list = append(list, Subject{v.Item, d})
+		lacksReason := func(l desk.LateView) bool { return l.Subject == d.Subject && l.Reason == "" }
+		if f.Kind != hotline.KindLateReason || slices.ContainsFunc(v.Late, lacksReason) {
+			list = append(list, Subject{v.Item, d})
+		}
 	}
 	items, truncated, err := s.scanReferableStatements(ctx, f, status.Duties, scanLimit)
 	if err != nil {
@@ -119,7 +123,8 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *form.Form, duti
 		if live[*it.Case] = it.ID; history.NothingPrecedes(it) {
 			live[*it.Case] = hotline.ID{}
 		}
-		if all = append(all, *it); form.CanReferTo(f, it, it.From == s.Party()) {
+		all = append(all, *it)
+		if form.CanReferTo(f, it, it.From == s.Party()) && profile.HasAddressee(&s.Profile, f, it, it.Time) {
 			list = append(list, *it)
 		}
 	}

@@ -188,8 +188,10 @@ func (s *Composer) copyHeaderFromStatement(f *form.Form, m *Message, e *history.
 			return nil, failure.Say(hotline.CodeReference, "hotline question list lists the questions",
 				"no-question", "id", st.ID.Short(), "kind", h.Kind)
 		}
-		m.To = s.FilterAddressable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
-			func(p hotline.Party) bool { return p == s.Party() || s.Convention().IsAdviser(p) }))
+		m.To = s.FilterAddressable(slices.DeleteFunc(append(slices.Clone(h.To), h.From), func(p hotline.Party) bool {
+			hasNoPart := s.Convention().Excludes(p, &hotline.Header{Kind: f.Kind}) == hotline.CodeNoPart
+			return p == s.Party() || hasNoPart || s.Convention().IsAdviser(p)
+		}))
 		if f.Kind == hotline.KindPosition && h.Digest != nil && h.From != s.Party() {
 			// A position on a question to all goes to the asker alone (SPEC §4.46).
 			m.To = []hotline.Party{h.From}

@@ -204,11 +204,8 @@ func (s *Composer) ExpandEverybodyToParties(m *Message) {
 		return
 	}
 	*list, m.toAll = nil, true
-	for _, c := range profile.AddresseeChoices(&s.Profile, m.Kind) {
+	for _, c := range profile.AddresseeChoices(&s.Profile, m.Kind, m.Status) {
 		p := hotline.Party(c.Answer)
-		if s.Convention().Excludes(p, &hotline.Header{Kind: m.Kind, Status: m.Status, To: []hotline.Party{p}}) != "" {
-			continue
-		}
 		if s.Documents.Directory(p) != nil {
 			*list = append(*list, p)
 		} else {

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -30,11 +31,8 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	}
 	if st := g.Subject; st != nil && g.About == "" {
 		a[schema.Re], a[schema.Status] = []string{st.ID.String()}, []string{st.Header.Status.String()}
-		for _, p := range append([]hotline.Party{st.Header.From}, st.Header.To...) {
-			if p != s.Party() {
-				a[schema.To] = append(a[schema.To], string(p))
-			}
-		}
+		readers := append([]hotline.Party{st.Header.From}, st.Header.To...)
+		a[schema.To] = hotline.Strings(profile.Reachable(&s.Profile, g.Kind, st.Header.Status, readers...))
 		switch g.Kind {
 		case hotline.KindText:
 			a[schema.To] = a[schema.To][:min(len(a[schema.To]), 1)]

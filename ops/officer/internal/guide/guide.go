@@ -44,9 +44,10 @@ type Guide struct {
 	Subject *hotline.Statement // the statement that the form is about; nil means none
 	Body    hotline.Body       // body of the subject; nil if unreadable
 
-	onward   form.Answers // default answers for an inquiry that forwards a received one; otherwise nil
-	request  form.Answers // likewise for a request that follows a third state's report
-	passBack form.Answers // likewise for a reply that passes a further party's result back
+	status   hotline.Status // as far as it is known; it narrows the addressees
+	onward   form.Answers   // default answers for an inquiry that forwards a received one; otherwise nil
+	request  form.Answers   // likewise for a request that follows a third state's report
+	passBack form.Answers   // likewise for a reply that passes a further party's result back
 }
 
 // Asker works out the questions of forms from the material of its composer.
@@ -79,7 +80,9 @@ func (s *Asker) Guide(f *form.Form, answers form.Answers) (*Guide, error) {
 	if s.From.Report != nil {
 		g.request = s.requestDefaults(answers.Text(schema.Language))
 	}
+	g.status = s.statusSoFar(m, answers)
 	s.BuildQuestions(g, subject, answers)
+	s.fitQuestionsToMember(g, answers)
 	if e := s.From.Report; e != nil {
 		g.Subject, g.Body = e.Statement, e.Body
 		g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool { return q.Name == schema.Re || q.Name == schema.Case })
@@ -90,6 +93,36 @@ func (s *Asker) Guide(f *form.Form, answers form.Answers) (*Guide, error) {
 		g.fitQuestionsToCase()
 	}
 	return g, nil
+}
+
+// statusSoFar returns the status that a message has by the answers so far, or 0 if our party must
+// still choose one.
+func (s *Asker) statusSoFar(m *compose.Message, answers form.Answers) hotline.Status {
+	status := m.Status
+	_ = form.ParseCodeInto(answers, schema.Status, form.StatusWords, &status) // the form refuses a bad one
+	if !s.Exchanges(m.Kind, status) {
+		return 0
+	}
+	return status
+}
+
+// fitQuestionsToMember asks a member that is no state for what the ledger demands of it.
+func (s *Asker) fitQuestionsToMember(g *Guide, answers form.Answers) {
+	for i := range g.Questions {
+		switch q := &g.Questions[i]; {
+		case q.Name == schema.To && g.To == form.Assessed && len(g.Message.To) > 0:
+			if len(profile.Reachable(&s.Profile, g.Kind, g.status, g.Message.To...)) == 0 { // they have left
+				q.Usual, q.Must = nil, true
+			}
+		case g.Message.Case != nil:
+		case q.Name == schema.Status && s.Exchanges(g.Kind, 0) && !s.Exchanges(g.Kind, hotline.Actual):
+			// There is no default, so that nobody sends as an exercise what they take for real.
+			q.Choices = slices.DeleteFunc(q.Choices, func(c form.Choice) bool { return c.Answer == hotline.Actual.String() })
+			q.Usual, q.Must = nil, true
+		case q.Name == schema.Case && profile.NeedsInvitation(&s.Profile, g.Kind):
+			q.Must = answers.Text(schema.Re) == ""
+		}
+	}
 }
 
 // ContextOfRows returns what helps to read the rows in the answers to a form of kind k.
@@ -263,7 +296,12 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 
 // setAddresseeChoices offers the parties that the statement may go to.
 func (s *Asker) setAddresseeChoices(g *Guide, q *Question, answers form.Answers) {
-	q.Choices = profile.AddresseeChoices(&s.Profile, g.Kind)
+	q.Choices = profile.AddresseeChoices(&s.Profile, g.Kind, g.status)
+	if q.Name == schema.Notify && s.From.Case != nil { // the ledger takes no party twice
+		q.Choices = slices.DeleteFunc(q.Choices, func(c form.Choice) bool {
+			return slices.Contains(s.From.Case.Notified(), hotline.Party(c.Answer))
+		})
+	}
 	if form.SaysBelowThreshold(answers) {
 		q.Choices = []form.Choice{}
 	}

@@ -249,9 +249,13 @@ func (p *Planner) chooseAddressees() error {
 	if err != nil {
 		return err
 	}
+	m := &compose.Message{Kind: hotline.KindAlert, Status: hotline.Actual}
+	if p.detected() {
+		m.Status = p.From.Subject.Statement.Header.Status
+	}
 	q := Question{Field: form.Field{Name: schema.To, Many: true, Commas: true}, Label: "write.warn-ask-to",
 		Usual:   hotline.Strings(history.SortedParties(slices.Concat(proposed, src.notified))),
-		Choices: profile.AddresseeChoices(&p.Profile, hotline.KindAlert)}
+		Choices: profile.AddresseeChoices(&p.Profile, m.Kind, p.statusSoFar(m, p.Given))}
 	if len(q.Choices) == 1 {
 		q.Usual = []string{q.Choices[0].Answer}
 	} else if len(q.Choices) > 2 {
@@ -267,12 +271,8 @@ func (p *Planner) chooseAddressees() error {
 	} else if _, emptied := p.Given[schema.To]; emptied && p.Proposes && !below {
 		p.refuse(failure.SayWrong(schema.To, "no-addressee"))
 	}
-	m := &compose.Message{Kind: hotline.KindAlert, Status: hotline.Actual}
 	if m.To, err = form.ParseParties(chosen, schema.To); err != nil {
 		return err
-	}
-	if p.detected() {
-		m.Status = p.From.Subject.Statement.Header.Status
 	}
 	p.ExpandEverybodyToParties(m)
 	if p.to = history.SortedParties(m.To); len(p.to) == 1 && !below && len(seq.Without(p.to, src.notified...)) == 1 {

@@ -125,7 +125,7 @@ func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyP
 		return nil, err
 	}
 	list := []view.PartyPicture{{Party: s.Party()}}
-	for _, c := range profile.AddresseeChoices(&s.Profile, hotline.KindPicture) {
+	for _, c := range profile.AddresseeChoices(&s.Profile, hotline.KindPicture, hotline.Actual) {
 		list = append(list, view.PartyPicture{Party: hotline.Party(c.Answer)})
 	}
 	at := map[hotline.Party]*view.PartyPicture{}

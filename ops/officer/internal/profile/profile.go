@@ -112,15 +112,17 @@ func (s *Profile) MaySign(f *form.Form) bool {
 	c := s.Convention()
 	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite &&
 		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind, From: s.Party(), Case: &hotline.CaseID{}}) == "" &&
-		(f.Kind != hotline.KindAdmission || len(AdviserChoices(s)) > 0)
+		(f.Kind != hotline.KindAdmission || len(AdviserChoices(s)) > 0) &&
+		(!rules.OpensAck && !rules.Opens || leftWith(s, s.Party()) == nil)
 }
 
-// AddresseeChoices lists the parties to which a kind can go.
-func AddresseeChoices(s *Profile, k hotline.Kind) []form.Choice {
+// AddresseeChoices lists the parties to which a kind can go with a status, or with any if that is 0.
+func AddresseeChoices(s *Profile, k hotline.Kind, status hotline.Status) []form.Choice {
 	list := []form.Choice{}
 	c := s.Convention()
 	for _, m := range c.Parties {
-		if m.Party != s.Party() && c.Excludes(m.Party, &hotline.Header{Kind: k}) == "" {
+		h := &hotline.Header{Kind: k, Status: status, To: []hotline.Party{m.Party}}
+		if m.Party != s.Party() && c.Excludes(m.Party, h) == "" {
 			list = append(list, form.Choice{Answer: string(m.Party)})
 		}
 	}
@@ -170,12 +172,6 @@ func (s *Profile) HasPicture() bool { return s.Convention().Suite >= hotline.Kin
 // MayShare reports whether this officer can sign a situation picture under the convention in force.
 func (s *Profile) MayShare() bool {
 	return s.MaySign(&form.Form{Kind: hotline.KindPicture}) && s.Exchanges(hotline.KindPicture, hotline.Actual)
-}
-
-// Exchanges reports whether the convention lets our party send a kind of statement with a status
-// to anybody. A member that may send no lists or counts gets none either.
-func (s *Profile) Exchanges(k hotline.Kind, status hotline.Status) bool {
-	return s.Convention().Carries(k, status, s.Party(), s.Party())
 }
 
 // Party returns our party.
@@ -234,10 +230,8 @@ const minDrift = 10_000
 // AdviserChoices lists the advisers of the convention.
 func AdviserChoices(s *Profile) []form.Choice {
 	list := []form.Choice{}
-	for _, m := range s.Convention().Parties {
-		if m.Adviser {
-			list = append(list, form.Choice{Answer: string(m.Party)})
-		}
+	for _, p := range advisers(s) {
+		list = append(list, form.Choice{Answer: string(p)})
 	}
 	return list
 }

@@ -142,6 +142,9 @@ func (s *Sealer) buildUnsigned(ctx context.Context, m *compose.Message, issued h
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
+	if err := s.rejectIfExcluded(h.From, &h); err != nil {
+		return nil, err
+	}
 	if err := convention.CheckBody(&h, m.Body); err != nil {
 		return nil, failure.InvalidBody(err)
 	}
@@ -176,8 +179,15 @@ func (s *Sealer) rejectIfWeHaveLeft(m *compose.Message) error {
 	if !m.Kind.Rules().OpensAck && s.Time() < left.ValidFrom+hotline.Time(left.Overlap) {
 		return nil
 	}
-	return failure.Say(hotline.CodeConvention, "telephone if it is urgent: hotline card has the numbers",
-		"party-left", "party", s.Party(), "version", left.Version)
+	return s.Restriction(s.Party())
+}
+
+// rejectIfExcluded refuses a statement in which the type of a member gives it no part.
+func (s *Sealer) rejectIfExcluded(p hotline.Party, h *hotline.Header) error {
+	if s.Convention().Excludes(p, h) == "" {
+		return nil
+	}
+	return s.Restriction(p)
 }
 
 // rejectIfAlreadyDrafted refuses a statement that duplicates a waiting draft: if both were
@@ -217,16 +227,8 @@ func (s *Sealer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 			return nil, failure.Say(hotline.CodeWrongAddressee, "hotline documents import FILE publishes it",
 				"no-directory", "party", p)
 		}
-		switch code := c.Excludes(p, h); code {
-		case hotline.CodeObserver:
-			return nil, failure.Say(code, "leave it out", "party-observes", "party", p, "version", c.Version)
-		case hotline.CodeStatus:
-			return nil, failure.Say(code, "leave it out", "party-secretariat", "party", p)
-		case hotline.CodeNoPart:
-			if c.IsAdviser(p) {
-				return nil, failure.Say(code, "hotline admit STATEMENT passes it on afterwards", "party-adviser", "party", p)
-			}
-			return nil, failure.Say(code, "leave it out", "party-no-part", "party", p)
+		if err := s.rejectIfExcluded(p, h); err != nil {
+			return nil, err
 		}
 		if directory.Sealing.HasLowOrder() {
 			// It stays an addressee: the header wakes its officers, and its group answers
