@@ -44,13 +44,13 @@ func openFarConsole(t *testing.T, w *far.Network, party int, post string) *farBr
 // openIdleConsole returns a console that learns of news only when the test refreshes it.
 func openIdleConsole(t *testing.T, w *far.Network, party int, post string) *farBrowser {
 	home := w.Parties[party].Officer(post).Home
-	s, err := officer.Open(t.Context(), officer.Options{Home: home, Dialer: w.Dialer})
+	s, err := officer.Open(t.Context(), officer.Options{Home: home, Dialer: w.Dialer, Now: w.Now})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Close)
 	c, err := Open(Options{Home: home, Sessions: []*officer.Session{s}, Language: codebook.English, Lock: time.Hour,
-		Now: time.Now, Warn: func(err error) { t.Error(err) }, ByAddress: true})
+		Now: w.Now, Warn: func(err error) { t.Error(err) }, ByAddress: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +85,8 @@ func (b *farBrowser) fetch(path string, form url.Values) {
 	b.handler.ServeHTTP(got, r)
 	b.page, b.next = withoutLayout(got.Body.String()), got.Header().Get("Location")
 	if got.Code >= http.StatusBadRequest && !(b.refusable && got.Code == http.StatusUnprocessableEntity) {
-		b.Fatalf("%s: status %d: %s", path, got.Code, cmp.Or(wordsOf(b.page, `class="(trouble|error)".*?</div>`), b.page))
+		b.Fatalf("%s: status %d: %s", path, got.Code, cmp.Or(wordsOf(b.page, `class="(trouble|error)".*?</div>`),
+			wordsOf(b.page, `<main.*</main>`), b.page))
 	}
 }
 

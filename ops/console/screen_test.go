@@ -43,7 +43,8 @@ func (b *farBrowser) press(e element, typed url.Values) element {
 	form := e.form().answers()
 	maps.Copy(form, typed)
 	form.Add(cmp.Or(e.attr("name"), "pressed"), e.attr("value"))
-	return b.open(e.form().attr("action"), form)
+	path, _, _ := strings.Cut(e.form().attr("action"), "#")
+	return b.open(path, form)
 }
 
 func (e element) has(name string) bool {

@@ -6,8 +6,11 @@
 package far
 
 import (
+	"errors"
+	"fmt"
 	"log/slog"
 	"net"
+	"os"
 	"path/filepath"
 	"sync/atomic"
 	"testing"
@@ -18,6 +21,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/recovery"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/virtual"
@@ -63,6 +67,27 @@ func (w *Network) StopNode(t *testing.T, n *testnet.Node) {
 	}
 }
 
+// LoseLog gives a party of one node an empty log of the next generation, as a recovery without a
+// backup does. The recovery itself needs real sockets.
+func (w *Network) LoseLog(t *testing.T, p *testnet.Party, last hotline.ClosedLog) {
+	t.Helper()
+	n := p.Nodes[0]
+	w.StopNode(t, n)
+	c, old := loadConfig(t, n), w.Documents.Directory(p.Code)
+	draft := network.DirectoryDraft(p, old.Number+1)
+	draft.Generation, draft.Closed = old.Generation+1, fmt.Sprintf("%d:%s", last.Size, last.Root)
+	_, err := (*network.Network)(w.Network).SignDirectory(p, draft, hotline.Time(w.Now().UnixMilli()))
+	record := &recovery.Record{Party: p.Code, Generation: old.Generation, Opened: draft.Generation,
+		Heads: map[hotline.Party]*recovery.Head{}}
+	err = errors.Join(err, w.Documents.Store(c.Documents), os.RemoveAll(c.Data), node.Found(c),
+		record.Write(filepath.Join(c.Data, recovery.File)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.StartNode(t, n)
+	time.Sleep(time.Minute)
+}
+
 func loadConfig(t *testing.T, n *testnet.Node) *config.Config {
 	t.Helper()
 	c, err := config.Load(filepath.Join(filepath.Dir(n.Log), "hotlined.toml"))
@@ -96,6 +121,17 @@ func Test(t *testing.T, f func(*testing.T, *Network)) { TestOf(t, 2, 3, f) }
 
 // TestOf is Test with any number of parties, and of nodes in each.
 func TestOf(t *testing.T, parties, nodes int, f func(*testing.T, *Network)) {
+	run(t, testnet.Options{Parties: parties, Nodes: nodes}, route, f)
+}
+
+// TestNear is Test with further options, and with desks that are as near as nodes. Many acts then
+// cost few heartbeats. It sets the folder, the terms, the suite and the territory.
+func TestNear(t *testing.T, o testnet.Options, f func(*testing.T, *Network)) {
+	run(t, o, func(_, _ *net.UDPAddr) (time.Duration, bool) { return nodeDelay, true }, f)
+}
+
+func run(t *testing.T, o testnet.Options, route func(from, to *net.UDPAddr) (time.Duration, bool),
+	f func(*testing.T, *Network)) {
 	synctest.Test(t, func(t *testing.T) {
 		must := func(err error) {
 			t.Helper()
@@ -103,9 +139,9 @@ func TestOf(t *testing.T, parties, nodes int, f func(*testing.T, *Network)) {
 				t.Fatal(err)
 			}
 		}
-		terms, _ := hotline.Profile("standard")
-		w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: parties, Nodes: nodes, Terms: terms,
-			Suite: hotline.MaxSuite, Territory: testnet.SampleTerritory})
+		o.Terms, _ = hotline.Profile("standard")
+		o.Dir, o.Suite, o.Territory = t.TempDir(), hotline.MaxSuite, testnet.SampleTerritory
+		w, err := testnet.New(o)
 		must(err)
 		lines := virtual.NewPackets(route)
 		network := &Network{Network: w, Dialer: desk.Dialer{Network: lines}, lines: lines,
