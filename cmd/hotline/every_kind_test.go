@@ -26,8 +26,8 @@ import (
 type sentKind struct {
 	kind  hotline.Kind
 	pages bool
-	// shows has the kinds of item on the list after the acknowledgement, with those of the statements
-	// that it needs before it.
+	// shows has the kinds of item on the list after the acknowledgement, with those of the
+	// statements that it needs before it.
 	shows []worklist.Kind
 	send  func(*openDesk)
 	// notSent says why this test sends none. The row is then held only to the table of kinds.

@@ -316,8 +316,8 @@ func TestRequestRefusals(t *testing.T) {
 	})
 }
 
-// Promise: an archive is never written over a file, which an earlier archive might share. An earlier
-// archive that lacks a file says which.
+// Promise: an archive is never written over a file, which an earlier archive might share. An
+// earlier archive that lacks a file says which.
 func TestArchiveWriterRefusals(t *testing.T) {
 	t.Parallel()
 	earlier, _, _, err := writeAfter(t, "", "entry ", tileWidth)

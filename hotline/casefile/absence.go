@@ -10,8 +10,8 @@ import (
 // Absence says why a party can no longer answer in a case. It is zero if the party can.
 type Absence struct {
 	Party hotline.Party
-	// Recovery is the directory with which the party began a new log, after it had lost the one that
-	// knew the case. It is nil if the party has left the convention, or only observes.
+	// Recovery is the directory with which the party began a new log, after it had lost the one
+	// that knew the case. It is nil if the party has left the convention, or only observes.
 	Recovery *hotline.SignedDirectory `json:"-"`
 }
 

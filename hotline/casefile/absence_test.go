@@ -77,8 +77,8 @@ func TestWhoCanStillAnswer(t *testing.T) {
 	}
 }
 
-// Promise: nobody is told to wait for a party that cannot answer. A victim's loss leaves us the turn
-// to stop the traffic.
+// Promise: nobody is told to wait for a party that cannot answer. A victim's loss leaves us the
+// turn to stop the traffic.
 func TestNobodyWaitsForAnAbsentParty(t *testing.T) {
 	for _, c := range []struct {
 		story   string

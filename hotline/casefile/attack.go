@@ -103,8 +103,8 @@ type Attack struct {
 	LeadsTo hotline.Party
 
 	// Movers are the parties that must act next, and Move is what they must do. Both are zero once
-	// a party has left the convention, or if the move needs a party that has lost the case. They are
-	// also zero after the attack has ended, unless we have still to pass something on.
+	// a party has left the convention, or if the move needs a party that has lost the case. They
+	// are also zero after the attack has ended, unless we have still to pass something on.
 	Movers []hotline.Party
 	Move   Move
 	// Absence names the party that can no longer answer, if any. Only [File.AttacksFor] sets it.

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 )
 
-// Promise: each state that a team's reports concern has an attack with the urgency and the report of
-// its own. The end of one ends no other, also for a node that reads no reports.
+// Promise: each state that a team's reports concern has an attack with the urgency and the report
+// of its own. The end of one ends no other, also for a node that reads no reports.
 func TestReportsOfATeamAreSeparateAttacks(t *testing.T) {
 	var list []casefile.Statement
 	add := func(from, to hotline.Party, k hotline.Kind, p hotline.Precedence, body hotline.Body) *casefile.Statement {

@@ -74,7 +74,8 @@ func (v *Viewpoint) trailThrough(a *Attack, cases []*File) *trail {
 			continue
 		}
 		for _, to := range f.Opening().To {
-			// A state that has lost our request must be asked anew. What it has answered still holds.
+			// A state that has lost our request must be asked anew. What it has answered still
+			// holds.
 			further := f.Between(v.Self, to)
 			absence := v.absenceIn(further)
 			if isLost := absence.HasLostLog() && slices.Contains(further.Movers, to); !isLost && !absence.HasLeft() {

@@ -84,7 +84,8 @@ func resultOfClosed(n *hotline.Count) (_ VoteResult, deciding []hotline.Party) {
 
 // supportByPositions reports whether a party is for the proposal, and whether the reader can know.
 func supportByPositions(n *hotline.Count, p hotline.Party) (isFor, isKnown bool) {
-	// A party's own log has all its positions. On a question to all, the asker's has all that count.
+	// A party's own log has all its positions. On a question to all, the asker's has all that
+	// count.
 	isKnown = slices.Contains(n.Basis.Complete, p) || n.Digest != "" && slices.Contains(n.Basis.Complete, n.From)
 	for i := range n.Positions { // a party's later position replaces its earlier one
 		x := &n.Positions[i]

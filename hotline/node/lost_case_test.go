@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/testnet/quick"
 )
 
-// Promise: a peer's recovery by itself ends no page and removes no missed deadline. What pages names
-// the loss, and stands on its officers' list. After their call the lost case pages nobody.
+// Promise: a peer's recovery by itself ends no page and removes no missed deadline. What pages
+// names the loss, and stands on its officers' list. After their call the lost case pages nobody.
 func TestLostCasePagesUntilTheCall(t *testing.T) {
 	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()

@@ -278,8 +278,8 @@ func TestRestoreAfterRotation(t *testing.T) {
 	})
 }
 
-// Promise: a node that joins keeps a key that is ordered destroyed while a duty needs it, even if it
-// starts long before it gets the log. If it lacks that key, ready says so until the duty ends.
+// Promise: a node that joins keeps a key that is ordered destroyed while a duty needs it, even if
+// it starts long before it gets the log. If it lacks that key, ready says so until the duty ends.
 func TestNewNodeAndKeyThatIsStillNeeded(t *testing.T) {
 	t.Parallel()
 	for _, hasKey := range []bool{true, false} {

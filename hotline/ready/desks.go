@@ -65,8 +65,8 @@ func (c *readinessChecker) checkDesksFoundNodes() {
 	}
 }
 
-// adviseOnStrandedDesks names each officer whose desk knows no node that answers now. A page may wake
-// that officer, also if a colleague could act.
+// adviseOnStrandedDesks names each officer whose desk knows no node that answers now. A page may
+// wake that officer, also if a colleague could act.
 func (c *readinessChecker) adviseOnStrandedDesks() {
 	answering := slices.DeleteFunc(slices.Clone(c.Directory.Nodes), func(n hotline.Node) bool { return !c.answers(n.Name) })
 	if names := c.desksKnowingNoneOf(answering); len(names) > 0 {

@@ -19,8 +19,8 @@ func withNodes(d hotline.Directory, names string) *hotline.Directory {
 }
 
 // Promise: a preview warns exactly if the leader would have to keep the dropped voters, or if an
-// added node has no vote yet. It counts the real voters where they are known, since the group may not
-// have followed the last directory.
+// added node has no vote yet. It counts the real voters where they are known, since the group may
+// not have followed the last directory.
 func TestPreviewWarnsOfDroppedVoters(t *testing.T) {
 	for _, test := range []struct {
 		listed, voters, next string

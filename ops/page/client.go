@@ -70,8 +70,8 @@ func newHTTPClient(trust *certificates, dial func(context.Context, string, strin
 	}
 }
 
-// sendRequest is like client.Do, but its error hides the URL, which may hold a secret. If the request
-// went out and no answer came, the error says that the page may have arrived.
+// sendRequest is like client.Do, but its error hides the URL, which may hold a secret. If the
+// request went out and no answer came, the error says that the page may have arrived.
 func sendRequest(client *http.Client, r *http.Request) (*http.Response, error) {
 	var wentOut atomic.Bool
 	trace := &httptrace.ClientTrace{WroteRequest: func(w httptrace.WroteRequestInfo) { wentOut.Store(w.Err == nil) }}

@@ -123,8 +123,9 @@ func (f *folder) isKeyListed(id keys.ID) bool {
 }
 
 // copyKeys gives the folder of a node or an officer the retired and current keys that it lacks.
-// That includes a key which is ordered destroyed: the group may have refused the order, and each node
-// destroys the key once nothing needs it. A node that runs in the folder may have done so already.
+// That includes a key which is ordered destroyed: the group may have refused the order, and each
+// node destroys the key once nothing needs it. A node that runs in the folder may have done so
+// already.
 func (f *folder) copyKeys(dir string, purposes ...string) error {
 	if len(f.retiredKeys()) == 0 {
 		return nil

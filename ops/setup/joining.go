@@ -29,8 +29,8 @@ func (f *folder) directoryToJoinWith(node string) *hotline.SignedDirectory {
 	return f.ourDirectory()
 }
 
-// storeNodeDocuments fills the folder of documents of a node. If the node has not run there, it gets
-// no directory after that of directoryToJoinWith. Its group hands it those.
+// storeNodeDocuments fills the folder of documents of a node. If the node has not run there, it
+// gets no directory after that of directoryToJoinWith. Its group hands it those.
 func (f *folder) storeNodeDocuments(node string) error {
 	last := f.directoryToJoinWith(node)
 	if ran, _ := exists(f.pathInFolder(node, folderData)); ran {
@@ -44,8 +44,8 @@ func (f *folder) storeNodeDocuments(node string) error {
 	return ceremony.RemoveDocuments(dir, later) // an earlier release has stored them all
 }
 
-// storeDeskDocuments fills the folder of documents in an officer's home. It leaves out a removal that
-// keeps only nodes which were just added, because none of them may run yet.
+// storeDeskDocuments fills the folder of documents in an officer's home. It leaves out a removal
+// that keeps only nodes which were just added, because none of them may run yet.
 func (f *folder) storeDeskDocuments(home string) error {
 	own, last := f.docs.Of(f.party), f.ourDirectory()
 	if n := len(own); n >= 3 && last.KeepsLog() {

@@ -19,8 +19,8 @@ import (
 const copiedFile = "copied.sha256"
 
 // kitSettings copies settings and secrets into the recovery kit. People put a node's present files
-// there, while the party's folder may still have those of the first day. So a job replaces only what
-// a job has written. File times would not tell, because sticks and copies lose them.
+// there, while the party's folder may still have those of the first day. So a job replaces only
+// what a job has written. File times would not tell, because sticks and copies lose them.
 type kitSettings struct {
 	kit    string
 	copied map[string]string // digests, by path in the kit

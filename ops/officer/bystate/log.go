@@ -42,7 +42,8 @@ type Reading struct {
 	Open     func() (io.ReadCloser, error)
 	From, To End      // the period
 	Answers  []string // to the Questions of an earlier reading
-	// IsUnattended is set if nobody can answer. A few forwarded addresses then bring only a caution.
+	// IsUnattended is set if nobody can answer. A few forwarded addresses then bring only a
+	// caution.
 	IsUnattended bool
 	// Progress, unless it is nil, is told the lines and bytes that have been read.
 	Progress func(lines int, bytes int64)
@@ -267,7 +268,8 @@ func (l *Log) checkAnswered() error {
 type Targets struct {
 	Chosen []string // addresses or networks
 	// Server is the target of the lines that name none, as in the log of a web server. If no line
-	// names one, a single chosen address serves too. It also renames chosen targets that are private.
+	// names one, a single chosen address serves too. It also renames chosen targets that are
+	// private.
 	Server string
 }
 

@@ -233,8 +233,8 @@ func (b *flooded) copyFolders(from, to string, names []string) {
 	}
 }
 
-// Promise: wherever the drafter's act stops, the same log or the unsent act completes it. Each state
-// gets one request or word, and one list, with one release.
+// Promise: wherever the drafter's act stops, the same log or the unsent act completes it. Each
+// state gets one request or word, and one list, with one release.
 func TestRepeatedActCompletesTheFirst(t *testing.T) {
 	t.Run("a request, by the log", func(t *testing.T) {
 		withFloods(t, func(b *flooded) { b.repeatAtEachStop(hotline.KindInquiry, true) })

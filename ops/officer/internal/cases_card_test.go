@@ -130,7 +130,8 @@ func TestSampleNamesItsList(t *testing.T) {
 		later []casefile.Statement
 		want  []view.Sample
 	}{
-		"with its list":       {[]casefile.Statement{theirs}, []view.Sample{{Of: request.ID, List: theirs.ID, Shown: 1, Total: 100}}},
+		"with its list": {[]casefile.Statement{theirs}, []view.Sample{{Of: request.ID, List: theirs.ID, Shown: 1, Total: 100,
+			LastSeen: hotlinetest.Epoch}}},
 		"another's list":      {[]casefile.Statement{foreign}, nil},
 		"a retracted list":    {[]casefile.Statement{theirs, theirs.RetractionAt(1)}, nil},
 		"a retracted request": {[]casefile.Statement{theirs, request.RetractionAt(1)}, nil},

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/officer/worklist"
 )
 
-// Promise: the answers to one flood are one alarm, and push no other FLASH down. A warning in one of
-// the flood's cases is no answer.
+// Promise: the answers to one flood are one alarm, and push no other FLASH down. A warning in one
+// of the flood's cases is no answer.
 func TestAnswersToAFloodPushNoFlashDown(t *testing.T) {
 	flood := new(view.AttackCard)
 	var attacks []view.Attack

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/officer/worklist"
 )
 
-// Promise: a row says why a party cannot answer. It allows calm if the party has left, but not after
-// a loss, which any party can announce.
+// Promise: a row says why a party cannot answer. It allows calm if the party has left, but not
+// after a loss, which any party can announce.
 func TestRowSaysWhyAPartyCannotAnswer(t *testing.T) {
 	f := inEnglish()
 	file := casefile.New(hotline.CaseID{}, []casefile.Statement{{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XB",

@@ -119,9 +119,9 @@ func (l *List) PressesColleague() bool {
 	})
 }
 
-// CountOurTurn returns how many attacks, tasks and rows of business need this officer soon, without the
-// alarms. A flood counts once. An attack in which we only go on reporting counts by its tasks, so
-// not while the report is due in a month.
+// CountOurTurn returns how many attacks, tasks and rows of business need this officer soon, without
+// the alarms. A flood counts once. An attack in which we only go on reporting counts by its tasks,
+// so not while the report is due in a month.
 func (l *List) CountOurTurn() (count uint64) {
 	ours := slices.DeleteFunc(slices.Clone(l.Attacks), func(a view.Attack) bool {
 		return !slices.Contains(a.Movers, l.self) || a.First.Move == casefile.MoveReport

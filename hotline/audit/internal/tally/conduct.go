@@ -93,8 +93,8 @@ type Finding struct {
 	// one of the two parties had left the convention. Left holds the parties that had.
 	AfterLeaving uint64          `json:"after_leaving,omitempty"`
 	Left         []hotline.Party `json:"left,omitempty"`
-	// AfterLoss is how many of the missed deadlines passed after one of the two parties had lost the
-	// log that knew the duty. Lost holds the parties that had.
+	// AfterLoss is how many of the missed deadlines passed after one of the two parties had lost
+	// the log that knew the duty. Lost holds the parties that had.
 	AfterLoss uint64          `json:"after_loss,omitempty"`
 	Lost      []hotline.Party `json:"lost,omitempty"`
 	// Rejected counts the requests without an outcome for which the party did send one.

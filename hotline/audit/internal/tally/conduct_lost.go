@@ -45,7 +45,8 @@ func WithoutRejected(f *Finding) *Finding {
 }
 
 // IsUnconfirmable reports whether, in every attack of a finding, the party said "done" to a victim
-// that has lost the case. What withholds the all-clear is then that loss, so the party gets no mark.
+// that has lost the case. What withholds the all-clear is then that loss, so the party gets no
+// mark.
 func IsUnconfirmable(f *Finding) bool { return f.unconfirmable > 0 && f.unconfirmable == f.Count }
 
 // addAfterLoss counts a deadline, if any of its parties had lost its log by then.

@@ -15,7 +15,8 @@ type Shared struct {
 	Since hotline.Time `json:"since"`
 	Takes []Take       `json:"takes,omitempty"` // the newest for each peer, by peer
 	Loss  Loss         `json:"loss,omitzero"`
-	// AdmissionsSince is when the first node began to page for admissions. An older node leaves it out.
+	// AdmissionsSince is when the first node began to page for admissions. An older node leaves it
+	// out.
 	AdmissionsSince hotline.Time `json:"admissions_since,omitempty"`
 	// LossCalls holds the newest for each peer, by peer. An older node leaves them out.
 	LossCalls []LossCall `json:"loss_calls,omitempty"`

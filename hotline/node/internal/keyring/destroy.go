@@ -57,9 +57,9 @@ func (r *Rotation) destroyKeys() {
 	r.missing.Store(new(r.describeMissingKeys(d)))
 }
 
-// describeMissingKeys names the keys that d orders destroyed and this node lacks, although a draft or
-// the subject of a duty needs them. No node destroys such a key, so this one never had it. The other
-// reasons of whyKeyIsNeeded can also arise after a proper destruction.
+// describeMissingKeys names the keys that d orders destroyed and this node lacks, although a draft
+// or the subject of a duty needs them. No node destroys such a key, so this one never had it. The
+// other reasons of whyKeyIsNeeded can also arise after a proper destruction.
 func (r *Rotation) describeMissingKeys(d *hotline.SignedDirectory) string {
 	if r.Store.Complete() != nil {
 		return ""
@@ -115,7 +115,8 @@ func (r *Rotation) whyKeyIsNeeded(key keys.ID) string {
 	return r.describeEnvelopeInTransit(key)
 }
 
-// whatNeedsKey names the first of these drafts and statements that is sealed to a key, or returns "".
+// whatNeedsKey names the first of these drafts and statements that is sealed to a key, or returns
+// "".
 func (r *Rotation) whatNeedsKey(key keys.ID, drafts []ledger.DraftItem, open []openItem) string {
 	for _, d := range drafts {
 		if st, err := hotline.Parse(d.Raw); err == nil && isSealedTo(st, key) {

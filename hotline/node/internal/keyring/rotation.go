@@ -37,8 +37,8 @@ type Rotation struct {
 
 	pending atomic.Pointer[string] // the text of UndestroyedKeyAlarm
 	missing atomic.Pointer[string] // the text of MissingKeyAlarm
-	// unneeded holds the keys that are ordered destroyed, and were once seen to be needed by nothing.
-	// Only DestroyLoop uses it.
+	// unneeded holds the keys that are ordered destroyed, and were once seen to be needed by
+	// nothing. Only DestroyLoop uses it.
 	unneeded []keys.ID
 }
 

@@ -191,8 +191,8 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 
 // RecordTest notes the result of a test that a technician's command has made: of an officer's
 // address, or of the whole channel if officer is "". The channel's success only undoes an earlier
-// test, because the command may have rights that the node lacks. So if the channel is down, the node
-// tests it at once: it may have no page to send that would show the repair.
+// test, because the command may have rights that the node lacks. So if the channel is down, the
+// node tests it at once: it may have no page to send that would show the repair.
 func (pg *Pager) RecordTest(channel, officer string, passed bool) {
 	defer wake.Up(pg.attempted)
 	if passed {

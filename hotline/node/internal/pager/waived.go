@@ -5,8 +5,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// IsWaived reports whether a page of the ledger is for a case that its peer has lost, and an officer
-// has telephoned about that. The ledger cannot know of the call, so it still asks for the page.
+// IsWaived reports whether a page of the ledger is for a case that its peer has lost, and an
+// officer has telephoned about that. The ledger cannot know of the call, so it still asks for the
+// page.
 func (pg *Pager) IsWaived(e *ledger.Effect) (is bool) {
 	if !e.Duty.AwaitsReport() || pg.Shared == nil {
 		return false

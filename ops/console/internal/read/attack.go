@@ -6,9 +6,11 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -203,4 +205,17 @@ func (a *attackRow) foldFlood(r *web.Request, i *session.Session, tasks []view.T
 // covers reports whether the row tells of a case.
 func (a attackRow) covers(id hotline.CaseID) bool {
 	return a.ID == id || a.Card != nil && slices.ContainsFunc(a.Card.Rows, func(x view.Attack) bool { return x.ID == id })
+}
+
+// sizeOfFlood says how many sources the newest round of an attack has. It returns "" unless that
+// round has a list.
+func sizeOfFlood(r *web.Request, a *view.Attack) string {
+	var all []*casefile.Statement
+	for _, victim := range a.Victims {
+		all = append(all, a.File.Between(victim, a.First.Other).Lists...)
+	}
+	if newest := sources.NewestRound(a.File, all); newest != nil {
+		return sources.Size(r.Book, newest.Body)
+	}
+	return ""
 }

@@ -18,7 +18,8 @@ type sourceLists struct {
 	Sample string // says how much of the newest list its sample has
 	Newest sourceList
 	Older  []sourceList // the newer first
-	// Outdated is set if a statement about later traffic has left out rows too, and has no list yet.
+	// Outdated is set if a statement about later traffic has left out rows too, and has no list
+	// yet.
 	Outdated bool
 }
 
@@ -45,46 +46,4 @@ func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourc
 	}
 	return &sourceLists{Size: sources.Size(r.Book, newest.Body), Sample: r.Formatter().SampleText(samples[0]),
 		Newest: lists[0], Older: lists[1:], Outdated: slices.ContainsFunc(f.Statements, hasNewerRows)}
-}
-
-// foldLists shows each list of sources as a part of its sample. A list stays in sight if it has not
-// reached its addressee.
-func (t *thread) foldLists(f *casefile.File, byID map[hotline.ID]*message) {
-	hasFailed := func(tick deliveryTick) bool { return tick.Class == "failed" }
-	for _, m := range t.Messages {
-		if whole := sources.PartOf(f, f.Find(m.ID)); whole != nil && !slices.ContainsFunc(m.Marks, hasFailed) {
-			byID[whole.ID].fold(m)
-		}
-	}
-}
-
-// sizeOfFlood says how many sources the newest round of an attack has. It returns "" unless that
-// round has a list.
-func sizeOfFlood(r *web.Request, a *view.Attack) string {
-	var all []*casefile.Statement
-	for _, victim := range a.Victims {
-		all = append(all, a.File.Between(victim, a.First.Other).Lists...)
-	}
-	if newest := sources.NewestRound(a.File, all); newest != nil {
-		return sources.Size(r.Book, newest.Body)
-	}
-	return ""
-}
-
-// foldLists removes the rows of the lists whose samples are on the card, and reports whether there
-// were any. The card's button must then acknowledge them too.
-func (c *alarmCard) foldLists() (folded bool) {
-	subjects := map[hotline.ID]bool{c.Subject: true}
-	for _, row := range c.Also.Rows {
-		subjects[row.Subject] = true
-	}
-	c.Also.Rows = slices.DeleteFunc(c.Also.Rows, func(row taskRow) bool {
-		isList := row.Act != "" && row.Count <= 1 && row.Header != nil && sources.IsList(row.Header, row.Body)
-		if !isList || !subjects[*row.Header.Re] {
-			return false
-		}
-		folded, c.Deadline = true, min(c.Deadline, row.Deadline)
-		return true
-	})
-	return folded
 }

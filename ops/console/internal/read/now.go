@@ -219,8 +219,8 @@ func (n *nowPage) PointsToColleague() bool { return n.forColleague && n.Cards ==
 // WorstFindings returns the findings for which Now has room. The page System has them all.
 func (n *nowPage) WorstFindings() []web.Finding { return n.Findings[:min(len(n.Findings), 3)] }
 
-// cardFor returns the card that already asks us to acknowledge something in the case or the flood of
-// a statement, or nil. A FLASH never goes below a card that rings less.
+// cardFor returns the card that already asks us to acknowledge something in the case or the flood
+// of a statement, or nil. A FLASH never goes below a card that rings less.
 func (n *nowPage) cardFor(t *task, flood *view.AttackCard) *alarmCard {
 	for k := range n.Cards {
 		c := &n.Cards[k]

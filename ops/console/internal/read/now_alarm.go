@@ -295,3 +295,21 @@ func indicatorTexts(texts []string, typed []hotline.Indicator) []string {
 	}
 	return texts
 }
+
+// foldLists removes the rows of the lists whose samples are on the card, and reports whether there
+// were any. The card's button must then acknowledge them too.
+func (c *alarmCard) foldLists() (folded bool) {
+	subjects := map[hotline.ID]bool{c.Subject: true}
+	for _, row := range c.Also.Rows {
+		subjects[row.Subject] = true
+	}
+	c.Also.Rows = slices.DeleteFunc(c.Also.Rows, func(row taskRow) bool {
+		isList := row.Act != "" && row.Count <= 1 && row.Header != nil && sources.IsList(row.Header, row.Body)
+		if !isList || !subjects[*row.Header.Re] {
+			return false
+		}
+		folded, c.Deadline = true, min(c.Deadline, row.Deadline)
+		return true
+	})
+	return folded
+}

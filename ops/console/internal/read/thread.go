@@ -539,3 +539,14 @@ func attachmentProgress(r *web.Request, i *session.Session, body hotline.Body) *
 	}
 	return &downloadProgress{f.Whole, r.Formatter().FormatDownloadProgress(f)}
 }
+
+// foldLists shows each list of sources as a part of its sample. A list stays in sight if it has not
+// reached its addressee.
+func (t *thread) foldLists(f *casefile.File, byID map[hotline.ID]*message) {
+	hasFailed := func(tick deliveryTick) bool { return tick.Class == "failed" }
+	for _, m := range t.Messages {
+		if whole := sources.PartOf(f, f.Find(m.ID)); whole != nil && !slices.ContainsFunc(m.Marks, hasFailed) {
+			byID[whole.ID].fold(m)
+		}
+	}
+}

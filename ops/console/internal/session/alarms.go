@@ -63,8 +63,8 @@ func (s Set) Alarms() (list []Alarm) {
 }
 
 // SortByDeadline puts alarms into the order of Now: equally urgent ones by deadline. The parties
-// still take turns, so that none can fill the cards, and the answers to a flood come last. What rings
-// is announced in the group's order, which has the newest first.
+// still take turns, so that none can fill the cards, and the answers to a flood come last. What
+// rings is announced in the group's order, which has the newest first.
 func SortByDeadline(list []Alarm) []Alarm {
 	type queue struct {
 		in      *Session

@@ -40,8 +40,8 @@ type businessReader struct {
 }
 
 // Business returns what is open between states without being an attack, and how many older
-// statements of each party it did not read. The parties take turns, so that a list that is cut shows
-// something of each. An officer who takes no part in the watch gets none.
+// statements of each party it did not read. The parties take turns, so that a list that is cut
+// shows something of each. An officer who takes no part in the watch gets none.
 func (s *Reader) Business(ctx context.Context,
 	status *desk.StatusView) (tasks []view.Task, older map[hotline.Party]int, err error) {
 	if !s.MayTake() {
@@ -149,8 +149,8 @@ func (s *businessReader) suspensions(ctx context.Context, entries []history.Entr
 	return rows, nil
 }
 
-// admissions returns a row for each admission of our party as an adviser that no finding of ours has
-// followed.
+// admissions returns a row for each admission of our party as an adviser that no finding of ours
+// has followed.
 func (s *businessReader) admissions(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
 	for _, e := range entries {
 		until := e.Time + listedAfterAdmission
@@ -205,8 +205,8 @@ func (s *businessReader) consultations(ctx context.Context, entries []history.En
 	return rows, nil
 }
 
-// recentlyReplied returns the statements that have had a reply for which a call stays on the list. It
-// reads nothing unless some call is older than that.
+// recentlyReplied returns the statements that have had a reply for which a call stays on the list.
+// It reads nothing unless some call is older than that.
 func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.Entry) (map[hotline.ID]bool, error) {
 	since := s.Time() - listedAfterReply
 	if !slices.ContainsFunc(calls, func(e history.Entry) bool { return e.Time <= since }) {

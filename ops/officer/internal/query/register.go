@@ -60,9 +60,9 @@ func (s *Log) firstPage() desk.InboxRequest {
 }
 
 // NewestOfEachParty returns each party's newest accepted statements of some of the kinds that a
-// [Register] remembers, ours too, the newest first. It also counts, by author, the older ones that it
-// has not opened. An entry has no body if this officer cannot read it, and may be retracted. After an
-// error, the next call goes on where this one stopped.
+// [Register] remembers, ours too, the newest first. It also counts, by author, the older ones that
+// it has not opened. An entry has no body if this officer cannot read it, and may be retracted.
+// After an error, the next call goes on where this one stopped.
 func (s *Log) NewestOfEachParty(ctx context.Context,
 	kinds ...hotline.Kind) (list []history.Entry, older map[hotline.Party]int, err error) {
 	r := cmp.Or(s.Register, NewRegister())

@@ -146,7 +146,7 @@ func (x *adviser) addWrongAct() {
 		rows := slices.Concat(c.Traffic.Rows, view.TrafficOf(x.Body).Rows)
 		if guide.AttackIn(x.signer, x.Around.Owners, rows, c.Hit).OnUs {
 			x.list = append(x.list, Caution{Code: WeAreAttacked, Text: x.Text("write.check-we-are-attacked"),
-				Next: "hotline inquire --to PARTY --request stop asks the state that it comes from"})
+				Next: "hotline inquire --to PARTY asks the state that it comes from; add --request stop"})
 		}
 	case h.Kind == hotline.KindInquiry && h.Case == nil && h.Re == nil:
 		if guide.AttackIn(x.signer, x.Around.Owners, view.TrafficOf(x.Body).Rows, x.Hit).ByUs {
@@ -405,7 +405,7 @@ func (x *adviser) addRemarks() {
 			x.list = append(x.list, Caution{Code: AttackerEnd, Text: x.Say(name, args...), Next: next})
 		} else if name == "not-relisted" {
 			x.list = append(x.list, Caution{Code: Input, Text: x.Say(name, args...),
-				Next: "hotline confirm with --still-seen ADDRESS lists it"})
+				Next: "hotline confirm ID with --still-seen ADDRESS lists it"})
 		} else if !x.ShowsOwners || name != "rows-listed" {
 			x.add(cmp.Or(remarkCodes[name], Input), x.Say(name, args...))
 		}

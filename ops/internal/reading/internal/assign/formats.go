@@ -28,7 +28,8 @@ type namedFormat struct {
 	// asked, and likely has the ends and ports to propose, if any.
 	unless func(get lookup) bool
 	likely string
-	// byAddresses is set if unless only asks whether two addresses are equal, which a skeleton tells.
+	// byAddresses is set if unless only asks whether two addresses are equal, which a skeleton
+	// tells.
 	byAddresses bool
 }
 

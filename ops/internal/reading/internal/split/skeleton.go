@@ -31,7 +31,8 @@ const (
 )
 
 // Read takes the skeleton of a line, and reports whether it has one. With withoutQuotations, quoted
-// text is a value too, unless it may begin or end with an address. In JSON, only a client's text is.
+// text is a value too, unless it may begin or end with an address. In JSON, only a client's text
+// is.
 func (s *Skeleton) Read(line string, withoutQuotations bool) bool {
 	const longNumber, mostAddresses = 10, 32
 	*s = Skeleton{Key: s.Key[:0], line: line, values: s.values[:0], addresses: s.addresses[:0]}
