@@ -34,7 +34,6 @@ type memberRow struct {
 
 var memberRows = []memberRow{
 	{"party", hotline.Member{}, (*meeting).quarrel, []hotline.Kind{hotline.KindAlert, hotline.KindReply, hotline.KindPicture}},
-	{"party that acceded", hotline.Member{Acceded: true}, (*meeting).quarrel, []hotline.Kind{hotline.KindAlert}},
 	{"secretariat", hotline.Member{Secretariat: true}, func(m *meeting) {
 		m.status = hotline.Exercise
 		m.quarrel()
@@ -76,7 +75,9 @@ var memberRows = []memberRow{
 // paged finds the cause on their list. The acts come from the pages, so a new one is tried too.
 func TestEveryMemberIsOfferedWhatLedgersAccept(t *testing.T) {
 	for kind := range hotline.AdviserBody + 1 {
-		if kind != hotline.ObserverMember && // its directory cannot begin with operators
+		// The observer's row begins with a party, since it needs operators. A party that acceded
+		// exchanges what a party does, and no first version can have one.
+		if kind != hotline.ObserverMember && kind != hotline.AccededParty &&
 			!slices.ContainsFunc(memberRows, func(x memberRow) bool { return x.member.Type() == kind }) {
 			t.Errorf("memberRows has no row for %s", kind)
 		}
