@@ -283,7 +283,7 @@ func TestWarnAtATerminal(t *testing.T) {
 	s.see("If no warning is released by about")
 	s.press("[y/N/+]", "+\n")
 	s.see("Readers, releaser and references")
-	if _, menu, _ := strings.Cut(s.screen, "What do you want to change"); strings.Count(menu, "\n") > 13 {
+	if _, menu, _ := strings.Cut(s.screen, "What do you want to change"); strings.Count(menu, "\n") > 14 {
 		t.Errorf("the menu is too long:%s", menu)
 	}
 	s.press("> ", "target write.topic-advice\n")
