@@ -41,6 +41,8 @@ func TestFloodAtATerminal(t *testing.T) {
 	s := newTerminalSession(t, program, xa.Officer("O1"))
 	end := s.start("inquire", "--by-state", "--observations", log)
 	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("When did the attack begin?", "2026-01-31 09:00\n") // after the log's end
+	s.press("Until when", "\n")
 	s.press("When did the attack begin?", "2026-01-31 03:00\n")
 	s.press("Until when", "\n")
 	s.press("public address of the server", "198.51.100.60\n")

@@ -160,6 +160,15 @@ func TestFloodInTheBrowser(t *testing.T) {
 		if choices.first("name=title", "value=The tax portal").Node == nil {
 			t.Errorf("a fresh log does not get the title: %s", choices.text())
 		}
+		// Since the requests, three sources have come once, and one four times.
+		if text := choices.first("id=busiest").text(); !strings.Contains(text, "100.30.0.77") || strings.Count(text, "100.") != 4 {
+			t.Errorf("the counts are not those of the later round: %s", text)
+		}
+		backwards := drafter.press(choices.reviewButton(), url.Values{"from": {"2200-01-01 00:00"}})
+		if !strings.Contains(backwards.first("id=period").text(), "2200") {
+			t.Errorf("a start after the end is not refused at its field: %s", backwards.text())
+		}
+		choices = drafter.press(backwards.reviewButton(), url.Values{"from": {""}})
 		fresh := drafter.press(choices.reviewButton(), url.Values{"other-min-count": {"3"}, "releaser": {"XB-R1"}})
 		if text := fresh.first("id=states").text(); !strings.Contains(text, "counted since") || !strings.Contains(text, "still seen: 3") {
 			t.Errorf("XA looks as if it had stopped: %s", text)

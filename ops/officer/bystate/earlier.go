@@ -77,6 +77,15 @@ func findEarlierCases(ctx context.Context, log *query.Log, m matter) (map[hotlin
 	return findCases(ctx, log, m.isIn)
 }
 
+// timesOf returns the time after which each state's traffic counts.
+func timesOf(earlier map[hotline.Party]*earlierCase) map[hotline.Party]hotline.Time {
+	since := map[hotline.Party]hotline.Time{}
+	for p, c := range earlier {
+		since[p] = c.since
+	}
+	return since
+}
+
 // findOtherAttacks returns those of some states whose newest attack on other targets than the
 // matter's goes on, and those targets.
 func findOtherAttacks(ctx context.Context, log *query.Log, m matter, states []hotline.Party) (from []hotline.Party, targets []string, _ error) {

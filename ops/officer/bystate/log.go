@@ -26,6 +26,8 @@ import (
 
 // The names of the choices, as [officer.Failure.Field] gives them.
 const (
+	FieldFrom    = "from"
+	FieldUntil   = "until"
 	FieldTargets = schema.Victim
 	FieldServer  = "server"
 	FieldLeast   = "min-count"
@@ -54,6 +56,7 @@ type Log struct {
 	*flood.Log
 	reading Reading        // with the days of its period, and the assumed answer
 	assumed *reading.Doubt // the doubt that nobody could be asked about, or nil
+	recount *recount       // the last that Spread has needed, or nil
 }
 
 // Read counts the sources of a log. It needs no network.
@@ -79,6 +82,9 @@ func Read(ctx context.Context, s *officer.Session, r Reading) (*Log, error) {
 		if l, err = read(ctx, s, r, nil); err != nil {
 			return nil, err
 		}
+	}
+	if err := l.checkPeriod(); err != nil {
+		return nil, err
 	}
 	l.assumed = assumed
 	return l, nil
@@ -138,8 +144,8 @@ func (l *Log) Describe(f *view.Formatter) []string {
 	if l.First != 0 {
 		texts = append(texts, f.Text("write.flood-period", "first", f.Clock(l.First), "last", f.Clock(l.Last)))
 	}
-	if from, to := l.reading.From.Time, l.reading.To.Time; l.First != 0 && l.reading.HasPeriod() {
-		texts = append(texts, f.Text("write.flood-chosen", "first", f.Clock(cmp.Or(from, l.First)), "last", f.Clock(cmp.Or(to, l.Last))))
+	if l.First != 0 && l.reading.HasPeriod() {
+		texts = append(texts, l.describePeriod(f))
 	}
 	if l.Places != nil {
 		texts = append(texts, codebook.Sentence(f.Say("rows-places", "list", view.OneLine(strings.Join(l.Places, ", ")))))
@@ -297,6 +303,12 @@ func (l *Log) chosen(t Targets) (chosen flood.Targets, _ error) {
 	return chosen, nil
 }
 
+// CheckTargets refuses targets that cannot be read, or that have no traffic.
+func (l *Log) CheckTargets(t Targets) error {
+	_, err := l.tally(t)
+	return err
+}
+
 func (l *Log) tally(t Targets) (*flood.Tally, error) {
 	if l.Counted == 0 {
 		return nil, failure.SayWrong(schema.Observation, "flood-no-lines")
@@ -340,42 +352,6 @@ func (l *Log) BusiestTargets(b *codebook.Book) Grid {
 		g = append(g, []string{t.Addr.String(), strconv.Itoa(t.Sources), decimal(t.Count)})
 	}
 	return g
-}
-
-// Spread is what an officer needs to choose the least count.
-type Spread struct {
-	Busiest Grid // the ten busiest sources
-	Ranges  Grid // how many sources have which counts
-	// Least holds the lowest count of each range, in the order of Ranges. None is a default.
-	Least []uint64
-	// Shares holds the sources of each range, as a percentage of those of the fullest.
-	Shares []int
-	Advice string
-}
-
-// Spread returns how the traffic at some targets is spread over its sources.
-func (l *Log) Spread(b *codebook.Book, t Targets) (*Spread, error) {
-	tally, err := l.tally(t)
-	if err != nil {
-		return nil, err
-	}
-	x := &Spread{Advice: b.Text("write.flood-least-advice"), Busiest: Grid{{b.Label("source"), b.Label("count")}},
-		Ranges: Grid{{b.Label("count"), b.Text("write.flood-sources"), b.Text("write.flood-at-least")}}}
-	for _, s := range tally.Busiest() {
-		x.Busiest = append(x.Busiest, []string{s.Addr.String(), decimal(s.Count)})
-	}
-	ranges := tally.Ranges()
-	fullest := slices.MaxFunc(ranges, func(a, b flood.Range) int { return a.Sources - b.Sources })
-	for _, r := range ranges {
-		counts := decimal(r.Least)
-		if r.Most > r.Least {
-			counts += "–" + decimal(r.Most)
-		}
-		x.Ranges = append(x.Ranges, []string{counts, strconv.Itoa(r.Sources), strconv.Itoa(r.AtLeast)})
-		x.Least = append(x.Least, r.Least)
-		x.Shares = append(x.Shares, Scale(uint64(r.Sources), uint64(fullest.Sources), 100))
-	}
-	return x, nil
 }
 
 func decimal(n uint64) string { return strconv.FormatUint(n, 10) }

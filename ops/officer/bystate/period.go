@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -42,6 +43,33 @@ func (e End) within(l *flood.Log, notBefore hotline.Time) End {
 		t += flood.Day
 	}
 	return End{Time: t}
+}
+
+// period returns the first and the last moment that count. The log gives an end that is open.
+func (l *Log) period() (from, to hotline.Time) {
+	return cmp.Or(l.reading.From.Time, l.First), cmp.Or(l.reading.To.Time, l.Last)
+}
+
+// checkPeriod refuses a period that ends before it begins, as when one end is in local time.
+func (l *Log) checkPeriod() error {
+	from, to := l.period()
+	if from <= to || l.First == 0 || len(l.Doubts) > 0 {
+		return nil
+	}
+	field := FieldFrom
+	if l.reading.From.Time == 0 {
+		field = FieldUntil
+	}
+	return failure.SayWrong(field, "flood-backwards", "first", view.Clock(from), "last", view.Clock(to))
+}
+
+func (l *Log) describePeriod(f *view.Formatter) string {
+	text := codebook.Key("write.flood-whole")
+	if l.reading.HasPeriod() {
+		text = "write.flood-chosen"
+	}
+	from, to := l.period()
+	return f.Text(text, "first", f.Clock(from), "last", f.Clock(to))
 }
 
 // Picture shows the events of a log over time.

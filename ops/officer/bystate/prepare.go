@@ -81,11 +81,17 @@ func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log,
 	return p, p.cautionOfOtherTargets(ctx)
 }
 
-// cautionOfChoices says what was assumed for the officer, and which requests go to nobody.
+// cautionOfChoices says what was assumed for the officer, and which sources and requests go to
+// nobody.
 func (d *divider) cautionOfChoices() {
 	if x := d.counts.assumed; x != nil {
 		text := d.format.Text("write.flood-forwarded", "count", strconv.Itoa(x.Lines)) + " " + quoteLine(d.format.Book, x.Line, x.Text)
 		d.caution(review.Caution{Code: review.Input, Text: text, Next: hintOfWays(x)})
+	}
+	if count, states := d.stillSeen(); count > 0 {
+		text := d.format.Text("write.flood-still-seen", "parties", d.format.List(hotline.Strings(states)),
+			"count", strconv.Itoa(count), "least", decimal(d.Least))
+		d.caution(review.Caution{Code: review.LeftOut, Text: text, Next: "without --" + FieldLeast + ", the command shows the counts"})
 	}
 	var unasked []hotline.Party
 	var requests []string
@@ -166,13 +172,17 @@ type divider struct {
 	unasked map[hotline.Party][]hotline.Request
 }
 
-// begin splits the sources, and finds the act that the officer repeats, if any.
-func (d *divider) begin(status hotline.Status) (err error) {
-	listed, spared := d.claims.owners(d.Ignore), profile.SparedList(d.log.Settings)
-	d.owners = flood.Owners{Self: d.log.Party(), Of: listed.Of, IsSpared: func(addr netip.Addr) bool {
+func (d *divider) ownersOfSources() flood.Owners {
+	spared := profile.SparedList(d.log.Settings)
+	return flood.Owners{Self: d.log.Party(), Of: d.claims.owners(d.Ignore).Of, IsSpared: func(addr netip.Addr) bool {
 		why, _ := spared.Network(netip.PrefixFrom(addr, addr.BitLen()), nil)
 		return why != ""
 	}}
+}
+
+// begin splits the sources, and finds the act that the officer repeats, if any.
+func (d *divider) begin(status hotline.Status) (err error) {
+	d.owners = d.ownersOfSources()
 	if d.split, err = d.tally.Split(d.Least, d.owners); err != nil {
 		return err
 	}
@@ -188,7 +198,7 @@ func (d *divider) begin(status hotline.Status) (err error) {
 	}
 	targets := slices.Sorted(maps.Keys(attacked))
 	for _, target := range targets {
-		if of := listed.Of(history.Addr(target)); len(of) > 0 && !slices.Contains(of, d.log.Party()) {
+		if of := d.owners.Of(history.Addr(target)); len(of) > 0 && !slices.Contains(of, d.log.Party()) {
 			err := failure.SayWrong(FieldTargets, "flood-foreign-target", "address", target, "parties", view.JoinParties(of))
 			return failure.WithHint(err, "choose only our own targets; --"+FieldIgnore+" PARTY ignores a list that is wrong")
 		}
@@ -280,12 +290,11 @@ func (c *earlierCase) stepFor(rows []hotline.TrafficRow) Step {
 // case. A log that has grown would otherwise lift an ordinary visitor over the least count, or tell
 // a state that has acted of traffic from before.
 func (d *divider) readLater(ctx context.Context, earlier map[hotline.Party]*earlierCase) (map[hotline.Party]*Later, error) {
-	since, later := map[hotline.Party]hotline.Time{}, map[hotline.Party]*Later{}
+	later := map[hotline.Party]*Later{}
 	for p, c := range earlier {
-		since[p] = c.since
 		later[p] = &Later{Since: c.since, LogIsOlder: d.counts.Last <= c.since}
 	}
-	l, err := read(ctx, d.session, d.counts.reading, d.owners.After(since))
+	l, err := read(ctx, d.session, d.counts.reading, d.owners.After(timesOf(earlier)))
 	if err != nil {
 		return nil, err
 	}
@@ -301,12 +310,7 @@ func (d *divider) readLater(ctx context.Context, earlier map[hotline.Party]*earl
 	if err != nil {
 		return nil, err
 	}
-	isBusy := map[netip.Addr]bool{}
-	for _, state := range d.split.States {
-		for _, s := range state.Sources {
-			isBusy[s.Addr] = true
-		}
-	}
+	isBusy := sourcesOfStates(d.split)
 	for _, state := range seen.States {
 		x := later[state.Party]
 		if x == nil {
@@ -326,6 +330,28 @@ func (d *divider) readLater(ctx context.Context, earlier map[hotline.Party]*earl
 	return later, nil
 }
 
+// sourcesOfStates returns the set of the sources that a split gives to states.
+func sourcesOfStates(split *flood.Split) map[netip.Addr]bool {
+	set := map[netip.Addr]bool{}
+	for _, state := range split.States {
+		for _, s := range state.Sources {
+			set[s.Addr] = true
+		}
+	}
+	return set
+}
+
+// stillSeen counts the sources that reach the least count in the whole period, and are seen below
+// it in a later round. It also returns their states.
+func (t *Table) stillSeen() (count int, states []hotline.Party) {
+	for _, l := range t.Lines {
+		if l.Later != nil && l.Later.StillSeen > 0 {
+			count, states = count+l.Later.StillSeen, append(states, l.Party)
+		}
+	}
+	return count, history.SortedParties(states)
+}
+
 // withoutCorrected takes out the addresses that we have called wrong in a case, and says so.
 func (p *Plan) withoutCorrected(c *history.Case, rows []hotline.TrafficRow) []hotline.TrafficRow {
 	wrong := draft.TakenBack(c)
@@ -341,7 +367,10 @@ func (p *Plan) withoutCorrected(c *history.Case, rows []hotline.TrafficRow) []ho
 
 func (d *divider) noteWhatIsNotSent(isLaterRound bool) {
 	x, b := d.split, d.format.Book
-	notes := []string{b.Text("write.flood-below", "least", decimal(d.Least), "count", strconv.Itoa(x.Below))}
+	stillSeen, _ := d.stillSeen()
+	below := x.Below + stillSeen
+	notes := []string{d.counts.describePeriod(d.format),
+		b.Text("write.flood-below", "least", decimal(d.Least), "count", strconv.Itoa(below))}
 	notes = appendCount(notes, b, "write.flood-own", len(x.Own))
 	notes = appendCount(notes, b, "write.flood-spared", len(x.Spared))
 	notes = appendCount(notes, b, "write.flood-unlisted", len(x.Unlisted))
@@ -365,7 +394,7 @@ func (d *divider) noteWhatIsNotSent(isLaterRound bool) {
 		notes = append(notes, b.Text("write.flood-later-round"))
 	}
 	d.Notes = append(notes, d.Notes...)
-	d.NotSent = NotSent{Below: x.Below, Own: len(x.Own), Spared: len(x.Spared), Unlisted: len(x.Unlisted), Shared: len(x.Shared),
+	d.NotSent = NotSent{Below: below, Own: len(x.Own), Spared: len(x.Spared), Unlisted: len(x.Unlisted), Shared: len(x.Shared),
 		split: x}
 }
 

@@ -2,6 +2,7 @@ package signing
 
 import (
 	"bytes"
+	"cmp"
 	"compress/flate"
 	"context"
 	"fmt"
@@ -221,7 +222,8 @@ func (d *floodDialogue) run(ctx context.Context, notSentPath string) error {
 		return err
 	}
 	if !d.mayAsk {
-		plan.Notes = append(d.log.Describe(d.p.Formatter()), plan.Notes...)
+		isNoted := func(text string) bool { return slices.Contains(plan.Notes, text) }
+		plan.Notes = append(slices.DeleteFunc(d.log.Describe(d.p.Formatter()), isNoted), plan.Notes...)
 	}
 	if file := plan.NotSent.File(); file != nil && notSentPath != "" {
 		if err := keys.Write(notSentPath, file); err != nil {
@@ -254,9 +256,10 @@ func (d *floodDialogue) read(ctx context.Context) error {
 			fmt.Fprint(d.Err, d.p.Text("write.flood-progress", "count", strconv.Itoa(lines)), "\r")
 		}
 	}
-	return d.interruptibly(func() (err error) {
+	return d.interruptibly(func() error {
 		// The interrupt must end the program with its own exit code, not fail the read first.
-		d.log, err = bystate.Read(context.WithoutCancel(ctx), d.Session.Session, d.reading)
+		log, err := bystate.Read(context.WithoutCancel(ctx), d.Session.Session, d.reading)
+		d.log = cmp.Or(log, d.log)
 		return err
 	})
 }
@@ -319,7 +322,7 @@ func (d *floodDialogue) askUntilValid(question codebook.Key, usual string, take 
 // choose asks for the period, the targets and the least count.
 func (d *floodDialogue) choose(ctx context.Context) error {
 	if !d.mayAsk {
-		d.showCounts()
+		d.showCounts(ctx)
 		return nil
 	}
 	if d.log.Counted > 0 && !d.reading.HasPeriod() {
@@ -330,7 +333,11 @@ func (d *floodDialogue) choose(ctx context.Context) error {
 	if err := d.askTargets(); err != nil {
 		return err
 	}
-	spread, err := d.log.Spread(d.p.Book, d.choice.Targets)
+	var spread *bystate.Spread
+	err := d.interruptibly(func() (err error) {
+		spread, err = d.log.Spread(context.WithoutCancel(ctx), d.Session.Session, d.p.Formatter(), d.choice)
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -344,12 +351,12 @@ func (d *floodDialogue) choose(ctx context.Context) error {
 }
 
 // showCounts prints what a script's author needs to choose the targets and the least count.
-func (d *floodDialogue) showCounts() {
-	targets := d.log.BusiestTargets(d.p.Book)
-	spread, _ := d.log.Spread(d.p.Book, d.choice.Targets) // Prepare refuses the same targets
+func (d *floodDialogue) showCounts(ctx context.Context) {
 	if d.JSON {
 		return // the refusal is the one value
 	}
+	targets := d.log.BusiestTargets(d.p.Book)
+	spread, _ := d.log.Spread(ctx, d.Session.Session, d.p.Formatter(), d.choice) // Prepare refuses the same targets
 	p := d.NewPrinter(d.Out)
 	cli.WriteWrappedText(p, d.log.Describe(p.Formatter())...)
 	writeGrid(p, targets)
@@ -375,16 +382,27 @@ func (d *floodDialogue) askPeriod(ctx context.Context) error {
 			return err
 		})
 	}
-	if err := ask("write.flood-ask-from", d.log.First, &d.reading.From); err != nil {
-		return err
+	for {
+		if err := ask("write.flood-ask-from", d.log.First, &d.reading.From); err != nil {
+			return err
+		}
+		if err := ask("write.flood-ask-until", d.log.Last, &d.reading.To); err != nil {
+			return err
+		}
+		if !d.reading.HasPeriod() {
+			return nil
+		}
+		err := d.read(ctx)
+		if err == nil {
+			return nil
+		}
+		f := officer.Explain(err)
+		if f.Field != bystate.FieldFrom && f.Field != bystate.FieldUntil {
+			return err
+		}
+		text, _, _ := f.In(d.p.Book)
+		cli.WriteWrappedText(d.p, text)
 	}
-	if err := ask("write.flood-ask-until", d.log.Last, &d.reading.To); err != nil {
-		return err
-	}
-	if !d.reading.HasPeriod() {
-		return nil
-	}
-	return d.read(ctx)
 }
 
 // askTargets asks for the targets and their public address, unless the command line has them.
@@ -393,10 +411,7 @@ func (d *floodDialogue) askTargets() error {
 	if t.Server != "" {
 		return nil
 	}
-	check := func() error {
-		_, err := d.log.Spread(d.p.Book, *t)
-		return err
-	}
+	check := func() error { return d.log.CheckTargets(*t) }
 	isNamed := t.Chosen != nil
 	if !isNamed && len(d.log.Targets) > 0 {
 		writeGrid(d.p, d.log.BusiestTargets(d.p.Book))

@@ -105,6 +105,7 @@ func newAttackRows(r *web.Request, i *session.Session, l *worklist.List) (rows [
 			row.foldFlood(r, i, tasks)
 		} else {
 			row.addButtons(r, i, tasks)
+			row.offerFreshLog(r, i)
 		}
 		rows = append(rows, row)
 	}
@@ -197,9 +198,22 @@ func (a *attackRow) foldFlood(r *web.Request, i *session.Session, tasks []view.T
 		s.Rows = append(s.Rows, row)
 	}
 	if i.MaySignKind(hotline.KindInquiry) {
-		path := "/report/" + i.Name + "?flood=" + a.ID.Key() + "#log-file"
-		a.Buttons = []button{{Link: web.Link{Path: path, Label: r.Translate("attack-card-fresh-log")}}}
+		a.Buttons = []button{a.freshLogButton(r)}
 	}
+}
+
+// offerFreshLog offers a later round of a flood from one state, which its list tells from other
+// attacks. Like a form, the button comes before the one that opens the case, or in its place.
+func (a *attackRow) offerFreshLog(r *web.Request, i *session.Session) {
+	isOurFlood := a.First.Victim == i.Party() && sizeOfFlood(r, &a.Attack) != ""
+	if isOurFlood && a.opensCase && i.MaySignKind(hotline.KindInquiry) {
+		a.Buttons = slices.Insert(a.Buttons, len(a.Buttons)-1, a.freshLogButton(r))[:maxRowButtons]
+	}
+}
+
+func (a *attackRow) freshLogButton(r *web.Request) button {
+	path := "/report/" + a.Instrument + "?flood=" + a.ID.Key() + "#log-file"
+	return button{Link: web.Link{Path: path, Label: r.Translate("attack-card-fresh-log")}}
 }
 
 // covers reports whether the row tells of a case.

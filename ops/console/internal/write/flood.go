@@ -105,7 +105,9 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 	for n, t := range []hotline.Time{x.counts.First, x.counts.Last} {
 		end := d.Period[n]
 		end.Time, end.Hint = true, r.TranslateFormText("flood-clock")
-		end.Example = time.UnixMilli(int64(t)).UTC().Format(time.DateTime)
+		if t != 0 {
+			end.Example = time.UnixMilli(int64(t)).UTC().Format(time.DateTime)
+		}
 	}
 	if targets := x.counts.BusiestTargets(r.Book); targets != nil {
 		d.Busiest = newGrid(targets)

@@ -65,7 +65,7 @@ func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 	}
 	upload = nil
 	x.continueFlood(i, r.URL.Query().Get("flood"))
-	x.spreadLocked(r) // No other request can reach x yet.
+	x.spreadLocked(r, i) // No other request can reach x yet.
 	x.expiry = time.AfterFunc(floodLifetime, func() { logs.drop(x) })
 	logs.drop(logs.current.Load())
 	logs.current.Store(x)
@@ -77,7 +77,7 @@ func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 // least count is not proposed, because it depends on the log.
 func (x *floodLog) continueFlood(i *session.Session, caseKey string) {
 	rows := i.CurrentStatus().Attacks
-	n := slices.IndexFunc(rows, func(a view.Attack) bool { return a.ID.Key() == caseKey && a.Card != nil })
+	n := slices.IndexFunc(rows, func(a view.Attack) bool { return a.ID.Key() == caseKey })
 	if n < 0 || rows[n].Header == nil {
 		return
 	}
@@ -92,7 +92,11 @@ func (x *floodLog) proposeAnswersOf(request *view.Attack) {
 	if !request.Header.TLP.MayPassOn() { // a signed request always has a label
 		x.answers[schema.TLP] = []string{strings.TrimPrefix(request.Header.TLP.String(), "TLP:")}
 	}
-	for _, a := range request.Card.Rows {
+	asked := []view.Attack{*request}
+	if request.Card != nil {
+		asked = request.Card.Rows
+	}
+	for _, a := range asked {
 		for _, row := range view.TrafficOf(a.Body).Rows {
 			if row.Target != "" && !slices.Contains(x.earlier, row.Target) {
 				x.earlier = append(x.earlier, row.Target)
@@ -144,8 +148,8 @@ func download(name string, content []byte) *web.Response {
 
 // The names of the answers that are no part of an inquiry's form.
 const (
-	fromAnswer         = "from"
-	untilAnswer        = "until"
+	fromAnswer         = bystate.FieldFrom
+	untilAnswer        = bystate.FieldUntil
 	otherTargetsAnswer = "other-targets"
 	otherLeastAnswer   = "other-min-count"
 	newCasesAnswer     = "new-cases"
@@ -182,19 +186,20 @@ func (x *floodLog) takeLocked(r *request, i *session.Session) {
 		x.failure = officer.Explain(err)
 		return
 	}
-	x.spreadLocked(r)
+	x.spreadLocked(r, i)
 }
 
 // spreadLocked counts the sources, once the targets are chosen and no line is in doubt.
-func (x *floodLog) spreadLocked(r *request) {
+func (x *floodLog) spreadLocked(r *request, i *session.Session) {
 	x.proposeTargetsLocked()
 	targets := x.targetsLocked()
 	hasTargets := len(targets.Chosen) > 0 || targets.Server != ""
 	if !hasTargets || len(x.counts.Doubts) > 0 {
 		return
 	}
+	choice, _ := x.choiceLocked() // Only the least count can be wrong, and the spread needs none.
 	var err error
-	if x.spread, err = x.counts.Spread(r.Book, targets); err != nil {
+	if x.spread, err = x.counts.Spread(r.Context(), i.Session, r.Formatter(), choice); err != nil {
 		x.failure = officer.Explain(err)
 	}
 }
