@@ -162,6 +162,7 @@ func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Att
 		d.Notes = append(d.Notes, r.TranslateFormText("attack-target-is-source"))
 	}
 	ends := slices.Concat(a.Sources.Addresses, a.Targets.Addresses)
+	attacks = slices.DeleteFunc(attacks, func(x view.Attack) bool { return x.First.MustAskAnew(i.Party()) })
 	for _, open := range elsewhere.AttacksListing(attacks, ends) {
 		x := sameAttack{SharedAttack: r.NewSharedAttack(i, open)}
 		subjects := subjectsOfAddition(open.File, i.Party())

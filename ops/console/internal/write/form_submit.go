@@ -72,7 +72,7 @@ func (r *request) joinEarlierRequest(i *session.Session, m *officer.Message, abo
 	listed := casefile.Listed(m.Body)
 	for _, row := range i.CurrentStatus().Attacks {
 		if a := &row.First; a.GoesOn() && a.Stop != nil && !a.PassedOn && a.Other == m.To[0] && row.Status == m.Status &&
-			slices.ContainsFunc(a.Sources(), func(s string) bool { return slices.Contains(listed, s) }) {
+			!a.MustAskAnew(i.Party()) && slices.ContainsFunc(a.Sources(), func(s string) bool { return slices.Contains(listed, s) }) {
 			m.Case = &row.ID
 			return
 		}
