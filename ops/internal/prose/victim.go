@@ -36,8 +36,10 @@ var answerTexts = map[casefile.Answer]codebook.Key{casefile.SaidStopped: "consol
 // LastWord describes what one side has last said in an attack, without naming that side.
 func LastWord(b *codebook.Book, w casefile.LastWord, in *casefile.Attack) string {
 	reply, leadsTo := hotline.AsReply(w.Body), in.LeadsTo
+	// The line has the time of w, so a later change of mind must not make it speak of an attack.
+	wasAccident := slices.ContainsFunc(in.Natures, func(n casefile.Nature) bool { return n.From == in.Other && n.NamesAccident() })
 	say := func(key codebook.Key) string {
-		if in.IsCalledAccident() {
+		if wasAccident && w.NatureCode() != casefile.NatureAttack {
 			key = cmp.Or(incidentTexts[key], key)
 		}
 		return b.Text(key)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -305,4 +306,46 @@ func TestArabicBriefKeepsItsSpeakersApart(t *testing.T) {
 	var page strings.Builder
 	d.must(report.Write(&page, r, codebook.Open(codebook.Arabic)))
 	d.wantAll("the page", page.String(), "\u2069 · \u2068XB\u2069: ")
+}
+
+// Promise: a line with a time says what was said at that time. A changed word has a line of its
+// own, with its author's reasons, also after a later greeting.
+func TestChangedWordHasItsOwnTime(t *testing.T) {
+	const reason = "An intruder began it."
+	d := newMemoryDesk(t)
+	facts := hotline.Facts{Nature: casefile.NatureAccident, Category: 5, Relation: 1, Actor: 1, State: 1, Title: "A scan"}
+	warning := d.say("XB", "XA", hotline.KindAlert, &hotline.Alert{Facts: facts, Text: "Look."},
+		hotlinetest.In(hotline.CaseID{Party: "XB", ID: hotline.ID{1}}), hotlinetest.Re(hotline.ID{1}), hotlinetest.Detected(d.now))
+	facts.Nature = casefile.NatureAttack
+	d.now += 7 * 60_000
+	d.say("XB", "XA", hotline.KindSupplement, &hotline.Supplement{Facts: facts, Text: reason}, inCaseOf(warning),
+		hotlinetest.Re(warning.ID))
+	want := []string{inEnglish().Text("console.word-warns-incident"), "now says: an attack", reason}
+	d.wantAll("the status", d.statusText(), want...)
+	d.greet("XB", warning, "Good morning.")
+	d.wantAll("the status after a greeting", d.statusText(), want...)
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	d.wantAll("the brief of the period", brief, want...)
+	brief, _ = d.parts(d.session.Reader().CaseReport(t.Context(), *warning.InCase(), false))
+	d.wantMatch(brief, `:00, XB warned XA of this: accident.*:07, XB wrote to XA about this: attack`)
+}
+
+// Promise: an adviser's finding stays in the row of an attack on both sides, under its label,
+// whatever the adviser sends later.
+func TestFindingStaysInTheRow(t *testing.T) {
+	const text = "The refusal was not justified."
+	for _, sides := range [][2]hotline.Party{{"XA", "XB"}, {"XB", "XA"}} {
+		d := newMemoryDesk(t)
+		request := d.ask(sides[0], sides[1], firstSource)
+		finding := d.say("XC", "XA", hotline.KindFinding, &hotline.Finding{Confidence: 1, Text: text}, inCaseOf(request),
+			hotlinetest.To("XA", "XB"), withLabel(hotline.TLPRed))
+		d.say("XC", "XA", hotline.KindEvidence, listBody, inCaseOf(request))
+		d.wantAll("the status", d.statusText(), "TLP:RED", codebook.Sentence(inEnglish().KindName(hotline.KindFinding)), text)
+		brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+		d.wantAll("the brief of the period", brief, "TLP:RED", text)
+		d.retract(finding)
+		if got := d.statusText(); strings.Contains(got, text) {
+			t.Errorf("a retracted finding is shown:\n%s", got)
+		}
+	}
 }

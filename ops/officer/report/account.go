@@ -110,9 +110,10 @@ var unbroken = strings.NewReplacer("-", "\u2011", " ", "\u00a0")
 func (p *page) beginning(f *casefile.File, facts *hotline.Facts) string {
 	var first *casefile.Statement
 	var warned []hotline.Party
+	var events []string
 	for _, x := range f.Statements {
 		if casefile.IsAlert(x.Kind) { // even a retracted one has been acted on
-			first, warned = cmp.Or(first, x), append(warned, x.To...)
+			first, warned, events = cmp.Or(first, x), append(warned, x.To...), append(events, p.eventIn(x))
 		}
 	}
 	if x := f.Opening(); first == nil && len(x.To) == 0 {
@@ -124,10 +125,22 @@ func (p *page) beginning(f *casefile.File, facts *hotline.Facts) string {
 	}
 	slices.Sort(warned)
 	to := p.PartyNames(slices.Compact(warned))
-	if what := p.event(facts); what != "" {
-		return p.tell("report.warned", first, "to", to, "what", what)
+	text, warnedOf := p.tell("report.warned-plain", first, "to", to), ""
+	if events[0] != "" && len(slices.Compact(events)) == 1 {
+		text, warnedOf = p.tell("report.warned", first, "to", to, "what", events[0]), events[0]
 	}
-	return p.tell("report.warned-plain", first, "to", to)
+	// A report that names the event otherwise has a time of its own.
+	newest := p.factsTo(f, p.event)
+	for _, t := range newest[:min(len(newest), mostParties)] {
+		if what := p.eventIn(t.Statement); what != "" && what != warnedOf {
+			text = sentences(text, p.tell("report.wrote", t.Statement, "to", p.PartyNames(t.readers), "what", what))
+		}
+	}
+	return text
+}
+
+func (p *page) eventIn(x *casefile.Statement) string {
+	return p.event(cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)))
 }
 
 // event names an event by the facts that say something, or returns "".

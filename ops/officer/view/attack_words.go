@@ -67,7 +67,7 @@ func (p *Formatter) rowLines(a *Attack) []wordLine {
 		}
 	}
 	if a.First.GoesOn() { // the sentence about an end has them
-		lines = p.withNatures(lines, &a.First)
+		lines = p.withNatures(lines, a)
 	}
 	if len(lines) > words {
 		slices.SortStableFunc(lines, func(x, y wordLine) int { return cmp.Compare(y.Word.Index, x.Word.Index) })
@@ -75,15 +75,19 @@ func (p *Formatter) rowLines(a *Attack) []wordLine {
 	return lines
 }
 
-// withNatures adds what each side calls the event, to the line of the statement that says so.
-func (p *Formatter) withNatures(lines []wordLine, a *casefile.Attack) []wordLine {
-	for _, x := range a.Natures {
+// withNatures adds what each side calls the event, to the line of the statement that says so. A
+// changed word is quoted, for its reasons.
+func (p *Formatter) withNatures(lines []wordLine, a *Attack) []wordLine {
+	for _, x := range a.First.Natures {
 		text := prose.Nature(p.Book, x)
 		n := slices.IndexFunc(lines, func(l wordLine) bool { return l.Word.ID == x.ID })
 		if n < 0 {
-			lines = append(lines, wordLine{Party: p.PartyName(x.From), Word: x.Statement, Text: text})
+			n, lines = len(lines), append(lines, wordLine{Party: p.PartyName(x.From), Word: x.Statement, Text: text})
 		} else {
 			lines[n].Text = followedBy(lines[n].Text, text)
+		}
+		if x.Former != nil {
+			lines[n].Words = p.quote(x.Statement, a.TLP)
 		}
 	}
 	return lines
@@ -103,6 +107,8 @@ func (p *Formatter) answerLine(last *answers.Last, label hotline.TLP) wordLine {
 	isToConsult := last.Request != nil && last.Request.Kind == hotline.KindConsult
 	var parts []string
 	switch {
+	case x.Kind == hotline.KindFinding:
+		parts = []string{codebook.Sentence(p.KindName(x.Kind))}
 	case x.Kind != hotline.KindReply:
 		parts = []string{codebook.Sentence(p.KindName(x.Kind)) + cmp.Or(colons[p.Language()], ": ") + p.Disposition(x.Disposition)}
 	case !x.Disposition.Concludes():
@@ -144,7 +150,7 @@ func (p *Formatter) quote(x *casefile.Statement, label hotline.TLP) string {
 	if text == "" || isProposed || x.TLP < label {
 		return ""
 	}
-	return p.FirstWords(x.Body)
+	return p.FirstWords(&hotline.Note{Text: text}) // without the title, which a follow-up only copies
 }
 
 // trailText names the states to which the trail of an attack was said to lead. It returns "" if

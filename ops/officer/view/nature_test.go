@@ -62,7 +62,7 @@ func TestAccidentIsCalledOne(t *testing.T) {
 				t.Errorf("%s: %q or %q lacks %q", name, lines, row.Sentence, want)
 			}
 		}
-		isAccident := c.warner[len(c.warner)-1] == accident
+		isAccident := slices.Contains(c.warner, accident) && c.warner[0] != attack
 		if len(a.Natures) != len(c.want) || strings.Contains(lines, f.Text("console.word-warns")) == isAccident {
 			t.Errorf("%s: %q", name, lines)
 		}

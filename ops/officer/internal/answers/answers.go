@@ -17,8 +17,9 @@ import (
 // do those that stay in their author's log, such as an assessment.
 type Last struct {
 	From, To hotline.Party
-	// Answer is the newest reply, or response to a request for assistance. It counts also if its
-	// request has been corrected since. Request is what it answers. Each may be nil.
+	// Answer is the newest reply, response to a request for assistance, or finding of an adviser. It
+	// counts also if its request has been corrected since. Request is what it answers. Each may be
+	// nil.
 	Answer, Request *casefile.Statement
 	// Message is the newest other statement of its officers, if that is later than Answer, or nil.
 	// Lists of sources do not count, and an acknowledgement only with urgent words.
@@ -67,7 +68,7 @@ func hasUrgentWords(x *casefile.Statement) bool {
 // add goes by the time of signing, because statements can overtake each other on the way.
 func (l *Last) add(f *casefile.File, x *casefile.Statement) {
 	isBefore := func(y *casefile.Statement) bool { return y != nil && x.Signed() < y.Signed() }
-	isAnswer := x.Kind == hotline.KindReply || x.Kind == hotline.KindAssistanceResponse
+	isAnswer := x.Kind == hotline.KindReply || x.Kind == hotline.KindAssistanceResponse || x.Kind == hotline.KindFinding
 	switch {
 	case isBefore(l.Answer):
 	case isAnswer:
