@@ -265,6 +265,13 @@ func TestListedSourceIsCorrectedInTheBrowser(t *testing.T) {
 		drafter.signTable(drafter.reviewLog(accessLog("100.20.0", 1, 99, 5)+accessLog("100.20.0", 200, 200, 4)), "XA")
 		release()
 
+		// A flood from one state has no card, but has later rounds too.
+		door := drafter.press(drafter.refreshed().open("/", nil).first("href=?flood="), nil)
+		drafter.postLog(door.first("id=log-file").attr("action"), accessLog("100.20.0", 1, 3, 5))
+		if choices := drafter.open("/flood/hotline", nil); choices.first("name=server", "value="+floodTarget).Node == nil {
+			t.Errorf("a fresh log does not get the target: %s", choices.text())
+		}
+
 		const inSample, inList, mistyped = "100.20.0.1", "100.20.0.200", "100.20.0.222"
 		request := requestTo(xa)
 		form := drafter.press(drafter.refreshed().open(casePathOf(request), nil).first("id=correct-address"), nil)

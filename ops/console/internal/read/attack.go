@@ -38,8 +38,9 @@ type attackRow struct {
 	// Only Now sets these.
 	Short     bool
 	Notes     notesSummary
-	TheirDuty *rowDuty // the other side's next deadline, if the row shows it
-	OurDuty   *rowDuty // in a short row, in place of Duties
+	TheirDuty *rowDuty  // the other side's next deadline, if the row shows it
+	OurDuty   *rowDuty  // in a short row, in place of Duties
+	FreshLog  *web.Link // in a short row, in place of that button
 
 	isDrafted    bool // our next step is a draft that waits for its release
 	opensCase    bool // the last button opens the case
@@ -207,7 +208,9 @@ func (a *attackRow) foldFlood(r *web.Request, i *session.Session, tasks []view.T
 func (a *attackRow) offerFreshLog(r *web.Request, i *session.Session) {
 	isOurFlood := a.First.Victim == i.Party() && sizeOfFlood(r, &a.Attack) != ""
 	if isOurFlood && a.opensCase && i.MaySignKind(hotline.KindInquiry) {
-		a.Buttons = slices.Insert(a.Buttons, len(a.Buttons)-1, a.freshLogButton(r))[:maxRowButtons]
+		b := a.freshLogButton(r)
+		a.FreshLog = &b.Link
+		a.Buttons = slices.Insert(a.Buttons, len(a.Buttons)-1, b)[:maxRowButtons]
 	}
 }
 
