@@ -118,7 +118,7 @@ func TestAddressBelongsToAllItsAttacks(t *testing.T) {
 		xb.shows(casePathOf(first), "!Unblock", "Keep "+firstHost+" blocked", `href="`+casePathOf(second)+`"`, "Hospital")
 		xb.shows("/print/hotline/"+first.InCase().Key(), "!Hospital")
 
-		pasted := rowFrom(firstHost) + "\n" + rowFrom(thirdHost)
+		pasted := "EXERCISE\n" + rowFrom(firstHost) + "\n" + rowFrom(thirdHost)
 		xa.do("paste", anyTrips, "/report/hotline", "observation", pasted, "do", "keep")
 		xa.shows("/report/hotline", "Hospital", "!Water works", `name="add" value="`+second.ID.String())
 		xa.do("add", anyTrips, "/report/hotline", "observation", pasted, "add", second.ID.String())
