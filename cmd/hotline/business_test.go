@@ -113,7 +113,11 @@ func TestManyNoticesHideNothing(t *testing.T) {
 	d.arrives("XA", last.ID.String())
 	d.arrives("XA", d.flash("XC-L1", "send", "text", "--to", "XA"))
 	d.sitDown("XA-L1")
-	screens := map[string]func() string{onNow: d.now, inStatus: d.status, inWatch: d.watch, onShift: d.shift,
+	d.await("the alarm in watch, which leaves what does not fit to status", func() (string, bool) {
+		frame := d.watch()
+		return frame, strings.Contains(frame, "Call me now")
+	})
+	screens := map[string]func() string{onNow: d.now, inStatus: d.status, onShift: d.shift,
 		atHandover: d.handover, inHandover: d.handoverText, inReport: d.report}
 	for name, read := range screens {
 		for _, want := range []string{"Call me now", "198.51.100.64/28", "not read: 980"} {
