@@ -135,6 +135,12 @@ func (i *Session) Refresh(ctx context.Context) {
 	if number < i.cached.number {
 		return
 	}
+	hasGrown := i.cached.Status != nil && next.Status != nil && next.Status.Size != i.cached.Status.Size
+	if hasGrown && i.Profile().Offline() {
+		// An archive sends no events, so any new statement may have changed these.
+		i.counted.Store(false)
+		i.onCards.Store(false)
+	}
 	// Keep the calls and the background data, which other goroutines may have updated meanwhile.
 	next.Calls, next.backgroundData = i.cached.Calls, i.cached.backgroundData
 	next.number = number
