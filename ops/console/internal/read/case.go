@@ -144,7 +144,8 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 	next = withOnePassing(next)
 	for n, a := range next {
 		// A report that is due later needs no attention while an earlier step waits.
-		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Form == hotline.KindReply || a.Duty.Overdue || p.File.IsOver(a.About)) {
+		isAnswer := a.Form == hotline.KindReply || a.Form == hotline.KindAssistanceResponse
+		if n < maxNextSteps && (n == 0 || a.Do != "duty" || isAnswer || a.Duty.Overdue || p.File.IsOver(a.About)) {
 			p.NextSteps = append(p.NextSteps, p.nextStepForAction(r, i, a))
 		}
 	}

@@ -236,7 +236,7 @@ func (a *archive) isAcknowledgedBy(p hotline.Party, st *hotline.Statement) (done
 	return done && pendingSeats == 0, pendingSeats
 }
 
-// buildStatus reports the statements that wait for an acknowledgement, here or by other parties.
+// buildStatus reports what we owe, and our statements that wait for an acknowledgement.
 func (a *archive) buildStatus(who *desk.Officer) (*desk.Reply, error) {
 	now, drafts := a.Now(), 0
 	if err := a.forEachDraft(func(x *archivedStatement) error {
@@ -274,7 +274,7 @@ func (a *archive) openDuties() (list []desk.DutyView) {
 				Overdue: now > a.acknowledgementDeadline(&x), Seat: left})
 		}
 	}
-	return list
+	return append(list, a.answerDuties(now)...)
 }
 
 // awaitsAcknowledgement reports whether a person here still has to acknowledge a statement.
