@@ -416,13 +416,18 @@ func (p *page) passedOn(c *view.ReportCase) string {
 
 // nextMove says who must act next, and how.
 func (p *page) nextMove(c *view.ReportCase) string {
+	standing := p.Standing(c.Case, p.report.Party)
 	switch {
-	case c.State != view.CaseOpen || c.Movers == nil && p.isEndedVote(c):
+	case c.State != view.CaseOpen:
+		return ""
+	case len(c.Uncarried) > 0 && !standing.Ours:
+		return p.Text("report.move-uncarried", "parties", p.PartyNames(c.Uncarried))
+	case c.Movers == nil && p.isEndedVote(c):
 		return ""
 	case c.Movers == nil:
 		return p.Text("report.now-open")
 	}
-	what := p.Standing(c.Case, p.report.Party).What
+	what := standing.What
 	if c.Move.Duty != nil {
 		what = codebook.Sentence(p.owed(c.Move.Duty.Class))
 	}

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -85,6 +86,9 @@ func (p *Formatter) taskName(t *Task) string {
 		return trouble + seat
 	}
 	switch {
+	case t.AlsoTo != nil:
+		return p.Text("console.carry-give-each", "parties", p.PartyNames(append([]hotline.Party{t.Peer}, t.AlsoTo...)),
+			"id", t.Subject.Short(), "folder", OneLine(filepath.Dir(t.File)))
 	case t.File != "":
 		return p.Text("console.carry-give", "party", party, "file", OneLine(t.File))
 	case t.ToCarry:

@@ -66,7 +66,7 @@ func nextMove(c *view.Case, v casefile.Viewpoint) ([]hotline.Party, view.CaseAct
 
 func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
 	self := v.Self
-	// Nobody has to move for an acknowledgement that is on its way.
+	// Nobody has to move for a statement on its way that needs no acknowledgement.
 	owed := slices.DeleteFunc(slices.Clone(c.Owed), func(d desk.DutyView) bool {
 		if d.Class.AwaitsReport() && c.File.AbsenceOf(v, d.Peer, d.Subject).IsAbsent() {
 			return true // its missed deadline is listed, but nobody should wait for it
@@ -75,7 +75,7 @@ func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party,
 		if (d.Class == hotline.DutySupplement || d.Class == hotline.DutyProgress) && v.Convention.Terms.Final != 0 {
 			return c.File.IsOver(d.Subject) // the final report does for these
 		}
-		return d.Class == hotline.DutyDeliver && x != nil && x.Kind == hotline.KindAcknowledgement
+		return d.Class == hotline.DutyDeliver && x != nil && !x.Kind.Rules().OpensAck
 	})
 	notOursToRead := func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge }
 	for _, later := range []func(desk.DutyView) bool{notOursToRead, isReportDuty} {

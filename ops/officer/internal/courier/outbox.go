@@ -51,11 +51,11 @@ func (o outbox) find(head hotline.EnvelopeHead, id hotline.ID) string {
 	return ""
 }
 
-// maxFileTasks limits the files that get a task.
+// maxFileTasks limits the statements that get a task.
 const maxFileTasks = 64
 
-// FilesToGive returns a task for each file that waits in the outbox of a party without nodes, the
-// newest first, and counts those beyond its limit.
+// FilesToGive returns a task for each statement whose files wait in the outbox of a party without
+// nodes, the newest first, and counts the files beyond its limit.
 func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (tasks []view.Task, more uint64, err error) {
 	if !s.Offline() {
 		return nil, 0, nil
@@ -72,8 +72,11 @@ func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (task
 		for _, w := range slices.Backward(waiting) {
 			x := &w.Statement
 			path := files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID)
+			n := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == x.ID })
 			switch {
 			case path == "":
+			case n >= 0:
+				tasks[n].AlsoTo = append(tasks[n].AlsoTo, peer.Party)
 			case len(tasks) == maxFileTasks:
 				more++
 			default:
