@@ -53,6 +53,10 @@ var memberRows = []memberRow{
 	{"adviser", hotline.Member{Adviser: true}, func(m *meeting) {
 		request := m.say("XA-O1", hotline.KindInquiry, nil, "to=XB", "question=Why?")
 		admission := m.say("XA-O1", hotline.KindAdmission, request, "adviser=XC", "text=Advise us.")
+		m.acknowledge()
+		if page := m.desks["XC-A1"].refreshed().open(casePathOf(admission), nil); page.first("id=move").Node == nil {
+			m.Error("the adviser's case does not say that it is our turn")
+		}
 		m.say("XC-A1", hotline.KindFinding, admission, "confidence=high", "text=An accident.")
 	}, []hotline.Kind{hotline.KindFinding, hotline.KindEvidence}},
 	{"observer", hotline.Member{}, func(m *meeting) {

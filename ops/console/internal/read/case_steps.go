@@ -91,7 +91,7 @@ func explainSuggestedForm(r *web.Request, a *view.CaseAction) string {
 		return r.Translate("step-confirm", "party", party)
 	case string(casefile.Replace):
 		return r.Text("attention.retracted-by-us", "party", party)
-	case "duty", "position":
+	case "duty", "position", "finding":
 		return r.TranslateFormText("does-" + a.Form.String())
 	}
 	return codebook.Sentence(r.Say("step-"+a.Do, "party", party))

@@ -161,13 +161,21 @@ func (s *businessReader) admissions(ctx context.Context, entries []history.Entry
 		if err != nil {
 			return nil, err
 		}
-		if !slices.ContainsFunc(c.Ours(hotline.KindFinding), func(x *history.Entry) bool { return x.Index > e.Index }) {
+		if AwaitsFinding(c, &e, s.Time()) {
 			t := newBusiness(&e, until)
 			s.makeOurTurn(&t, hotline.KindFinding)
 			rows = append(rows, t)
 		}
 	}
 	return rows, nil
+}
+
+// AwaitsFinding reports whether e is a recent admission of our party as an adviser that no finding
+// of ours has followed.
+func AwaitsFinding(c *history.Case, e *history.Entry, now hotline.Time) bool {
+	b, ok := e.Body.(*hotline.Admission)
+	return ok && b.Adviser == c.Self && now < e.Time+listedAfterAdmission &&
+		!slices.ContainsFunc(c.Ours(hotline.KindFinding), func(x *history.Entry) bool { return x.Index > e.Index })
 }
 
 // consultations returns a row for each call to which a reply is owed, or whose meeting lies ahead.

@@ -290,6 +290,14 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 			}
 		}
 	}
+	for _, e := range past.Entries {
+		if agenda.AwaitsFinding(past, e, s.Time()) {
+			s.suggestNextStatement(c, view.CaseAction{Do: "finding", Form: hotline.KindFinding, About: e.ID, Party: e.From})
+			if c.Movers == nil {
+				c.Movers, c.Move = []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindFinding}
+			}
+		}
+	}
 	for n := range c.Owed {
 		if d := &c.Owed[n]; form.For(d.Class) != nil {
 			action := view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject, Party: d.Peer, Duty: d}
