@@ -151,6 +151,10 @@ func (f *File) Added(x *Statement) (values []string) {
 	if lists == nil {
 		lists = f.filter(func(y *Statement) bool { return sharesList(x, y) })
 	}
+	// What was corrected after x was signed had been told by then.
+	lists = append(lists, f.filter(func(y *Statement) bool {
+		return f.replacedBy[y] != nil && f.replacedBy[y].Issued > x.Issued && sharesList(x, y)
+	})...)
 	for _, y := range lists {
 		if inIssuedOrder(y, x) >= 0 {
 			continue

@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,5 +101,73 @@ func TestListBelongsToItsSample(t *testing.T) {
 		if list.first("id=before-blocking").Node == nil {
 			t.Errorf("the page of a list has no caution about blocking: %s", list.text())
 		}
+	})
+}
+
+// Promise: the asked state gets exactly the sources of the newest round first, also after a
+// correction of several rounds, and if that round needs no list. Earlier lists stay at hand.
+func TestNewestRoundComesFirst(t *testing.T) {
+	long.Test(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
+		xa := openFarConsole(t, w, 0, "O1")
+		xa.claim("100.20.0")
+		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
+		releaseAll := func() {
+			for range 4 {
+				time.Sleep(time.Minute)
+				if link := releaser.refreshed().open("/", nil).first("href=/release/"); link.Node != nil {
+					releaser.signTable(releaser.press(link, nil), "XA")
+				}
+			}
+		}
+		report := func(log string) {
+			drafter.signTable(drafter.reviewLog(log), "XA")
+			releaseAll()
+		}
+		report(accessLog("100.20.0", 1, 100, 4))
+		request := requestTo(xa)
+		// wantLists checks the size at the top of the case, and the rows of each list that it offers.
+		wantLists := func(size string, rows ...int) element {
+			t.Helper()
+			note := xa.refreshed().open(casePathOf(request), nil).first("class=sample-note")
+			if !strings.HasPrefix(strings.TrimSpace(note.text()), prose.English("say.sample-sources", "count", size)) {
+				t.Errorf("the case does not lead with %s sources: %s", size, note.text())
+			}
+			var got []int
+			for _, link := range note.all("href=/file/") {
+				_, list := xa.download(link)
+				got = append(got, strings.Count(list, "\n")-1)
+			}
+			if !slices.Equal(got, rows) {
+				t.Errorf("the lists have %v rows, want %v", got, rows)
+			}
+			return note
+		}
+		correct := func(wrong string) {
+			t.Helper()
+			form := drafter.refreshed().open(casePathOf(request)+"?write=supplement&change=correct&about="+request.ID.String(), nil)
+			review := drafter.press(form.reviewButton(), url.Values{"wrong": {wrong}, "releaser": {"XB-R1"}})
+			if !strings.Contains(review.text(), prose.English("attention.corrected-wrong", "values", wrong)) {
+				t.Errorf("the review does not name %s: %s", wrong, review.text())
+			}
+			drafter.press(review.signButton(), nil)
+			releaseAll()
+		}
+		report(accessLog("100.20.0", 91, 170, 4))
+		correct("100.20.0.95")
+		wantLists("79", 79, 99)
+
+		report(accessLog("100.20.0", 96, 96, 4) + accessLog("100.20.0", 201, 207, 4))
+		note := wantLists("8", 79, 99)
+		if !strings.Contains(note.text(), "100.20.0.207") || strings.Contains(note.text(), prose.English("console.save-list")) {
+			t.Errorf("the case lacks the newest sources, or offers an earlier list as theirs: %s", note.text())
+		}
+		handover := openFarConsole(t, w, 0, "L1").refreshed().open("/shift", nil)
+		if text := handover.text(); !strings.Contains(text, "100.20.0.201") || strings.Contains(text, "100.20.0.100") {
+			t.Errorf("the handover does not keep to the newest round: %s", text)
+		}
+		correct("100.20.0.96")
+		wantLists("7", 78, 98)
 	})
 }

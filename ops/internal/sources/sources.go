@@ -53,6 +53,11 @@ func Size(b *codebook.Book, body hotline.Body) string {
 	if t.Omitted == 0 || len(t.Rows) == 0 || !IsRound(body) {
 		return ""
 	}
+	return Count(b, t)
+}
+
+// Count says how many sources the traffic of a round has, whether or not it is a sample.
+func Count(b *codebook.Book, t hotline.Traffic) string {
 	count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
 	if slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool { return row.Target != t.Rows[0].Target }) {
 		return b.Say("sample-pairs", "count", count)
@@ -85,6 +90,31 @@ func NewestRound(f *casefile.File, all []*casefile.Statement) *casefile.Statemen
 		return nil
 	}
 	return slices.MaxFunc(rounds, func(x, y *casefile.Statement) int { return cmp.Compare(LastSeen(f, x), LastSeen(f, y)) })
+}
+
+// RoundAfter returns the statement about the newest traffic if that is newer than the traffic of a
+// sample, or else nil. Either it needs no list, or its list has not arrived.
+func RoundAfter(f *casefile.File, sample *casefile.Statement) (newest *casefile.Statement) {
+	last := LastSeen(f, sample)
+	for _, x := range f.Statements {
+		isRound := IsRound(x.Body) || hotline.TrafficOf(x.Body).Omitted > 0
+		if !isRound || x.From != sample.From || !slices.Equal(x.To, sample.To) || f.Retracted(x) {
+			continue
+		}
+		if seen := LastSeen(f, x); seen > last {
+			newest, last = x, seen
+		}
+	}
+	return newest
+}
+
+// WithoutEarlier returns the statements without the rounds and samples that a newer round outdates.
+func WithoutEarlier(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
+	newest := NewestRound(f, all)
+	return slices.DeleteFunc(slices.Clone(all), func(x *casefile.Statement) bool {
+		isOfRound := IsRound(x.Body) || hotline.TrafficOf(x.Body).Omitted > 0
+		return newest != nil && isOfRound && LastSeen(f, x) < LastSeen(f, newest)
+	})
 }
 
 // PartOf returns the statement into which screens fold x, or nil. A list belongs to its sample, and

@@ -25,8 +25,9 @@ type Standing struct {
 	stages     *desk.CaseView       // see CaseStages
 	elsewhere  elsewhere.Result
 	votes      *hotline.Count // nil unless the statement is a question
-	// These two are of the whole case.
+	// These are of the whole case.
 	samples     []view.Sample
+	file        *casefile.File
 	corrections []*casefile.Correction
 }
 
@@ -38,7 +39,7 @@ func fetchStanding(ctx context.Context, s *cli.Session, st *hotline.Statement) (
 	}
 	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
 		x = Standing{words: f.Words(s.Party()), correction: f.CorrectedBy(st.ID),
-			samples: view.SamplesIn(f), corrections: f.Corrections()}
+			file: f, samples: view.SamplesIn(f), corrections: f.Corrections()}
 	}
 	return x
 }
@@ -80,15 +81,26 @@ func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
 }
 
 // writeLists says how to get each list of sources in the case, the newest first. It begins with
-// the size of the shown statement's sample, or else of the newest one.
+// a newer round that has no list, and the size of the shown statement's sample or the newest one.
 func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 	if len(x.samples) == 0 {
 		return
 	}
 	f := p.Formatter()
 	own := slices.IndexFunc(x.samples, func(s view.Sample) bool { return s.Of == shown || s.List == shown })
-	cli.WriteWrappedText(p, f.SampleText(x.samples[max(0, own)]))
 	name := p.Text("console.save-list")
+	newer, size := bystate.NewerRound(p.Book, x.file, x.samples[0].Of)
+	if newer != nil {
+		p.Line(p.Text("console.round-newest"), "·", size)
+		fmt.Fprintf(p, "  hotline show %s\n", newer.ID.Short())
+		if view.TrafficOf(newer.Body).Omitted > 0 {
+			cli.WriteWrappedText(p, p.Text("console.list-awaited"))
+		}
+		name = p.Text("console.list-older")
+	}
+	if own >= 0 || newer == nil {
+		cli.WriteWrappedText(p, f.SampleText(x.samples[max(0, own)]))
+	}
 	for _, s := range x.samples {
 		p.Line(name, "·", p.Isolate(f.Clock(s.LastSeen)))
 		fmt.Fprintf(p, "  hotline file save %s\n", s.List.Short())

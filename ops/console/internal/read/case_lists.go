@@ -1,8 +1,6 @@
 package read
 
 import (
-	"slices"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
@@ -14,13 +12,18 @@ import (
 // sourceLists is the data of the part "source-lists": the files with all sources of a flood, of
 // which the statements of a case hold only samples.
 type sourceLists struct {
-	Size   string // of the newest list
-	Sample string // says how much of the newest list its sample has
-	Newest sourceList
-	Older  []sourceList // the newer first
-	// Outdated is set if a statement about later traffic has left out rows too, and has no list
-	// yet.
-	Outdated bool
+	Size   string      // of the newest round
+	Newest *sourceList // nil if that round has no list
+	Sample string      // says how much of Newest its sample has
+	// Round is the newest round if it has no list.
+	Round *unlistedRound
+	Older []sourceList // the newer first
+}
+
+// unlistedRound is a round that needs no list, or whose list has not arrived.
+type unlistedRound struct {
+	At      hotline.Time // of its newest traffic
+	Sources []string     // nil if it has only a sample
 }
 
 // sourceList is the file of one round.
@@ -39,11 +42,15 @@ func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourc
 	for _, s := range samples {
 		lists = append(lists, sourceList{"/file/" + i.Name + "/" + s.List.String(), s.LastSeen})
 	}
-	newest := f.Find(samples[0].Of)
-	hasNewerRows := func(x *casefile.Statement) bool {
-		isSample := x.From == newest.From && view.TrafficOf(x.Body).Omitted > 0 && !f.Retracted(x)
-		return isSample && sources.LastSeen(f, x) > samples[0].LastSeen
+	sample := f.Find(samples[0].Of)
+	x := sources.RoundAfter(f, sample)
+	if x == nil {
+		return &sourceLists{Size: sources.Count(r.Book, view.TrafficOf(sample.Body)),
+			Sample: r.Formatter().SampleText(samples[0]), Newest: &lists[0], Older: lists[1:]}
 	}
-	return &sourceLists{Size: sources.Size(r.Book, newest.Body), Sample: r.Formatter().SampleText(samples[0]),
-		Newest: lists[0], Older: lists[1:], Outdated: slices.ContainsFunc(f.Statements, hasNewerRows)}
+	t, round := view.TrafficOf(x.Body), &unlistedRound{At: sources.LastSeen(f, x)}
+	if t.Omitted == 0 {
+		round.Sources = casefile.Listed(x.Body)
+	}
+	return &sourceLists{Size: sources.Count(r.Book, t), Round: round, Older: lists}
 }

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -514,7 +515,7 @@ func summarizeSources(r *web.Request, a *view.Attack) string {
 	}
 	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {
-		for _, x := range a.File.Between(victim, a.First.Other).Lists {
+		for _, x := range sources.WithoutEarlier(a.File, a.File.Between(victim, a.First.Other).Lists) {
 			if !a.First.Holds(x) {
 				continue
 			}

@@ -339,7 +339,10 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	card := web.NewStatementPanel(st.ID, h, body,
 		web.NewCardFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
 	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
-		File: attachmentProgress(r, i, body), Size: sources.Size(r.Book, body)}
+		File: attachmentProgress(r, i, body)}
+	if t := view.TrafficOf(body); sources.IsRound(body) && len(t.Rows) > 0 {
+		m.Size = sources.Count(r.Book, t)
+	}
 	card.Notes = append(prose.KeyNamed(r.Book, h, i.Profile().KeyNamers(h)), card.Notes...)
 	if h.Kind != hotline.KindText {
 		m.Heading = r.Formatter().Headline(h, body, i.Party())

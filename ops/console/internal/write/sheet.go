@@ -91,7 +91,7 @@ func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim h
 	if err != nil {
 		return r.Translate("seen-cut")
 	}
-	lists := f.Between(victim, i.Party()).Lists
+	lists := sources.WithoutEarlier(f, f.Between(victim, i.Party()).Lists)
 	var size string
 	if newest := sources.NewestRound(f, lists); newest != nil {
 		size = sources.Size(r.Book, newest.Body)

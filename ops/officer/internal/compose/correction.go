@@ -126,6 +126,20 @@ func (c *correction) without(t hotline.Traffic) hotline.Traffic {
 	return c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
 }
 
+// withoutOtherRounds returns t without the rows of the rounds that m does not say anew.
+func (m *Message) withoutOtherRounds(t hotline.Traffic) hotline.Traffic {
+	if m.correction.Round == nil {
+		return t
+	}
+	own := m.correction.without(view.TrafficOf(m.correction.Round.Body))
+	for _, e := range m.known.Case.Rounds(m.known.Case.Standing()) {
+		other := m.correction.without(view.TrafficOf(e.Body))
+		t.Rows = seq.Without(t.Rows, seq.Without(other.Rows, own.Rows...)...)
+	}
+	t.Omitted = own.Omitted
+	return t
+}
+
 // sampleOfRelist returns t as a sample of the list that a correction sends anew, if there is one.
 // It holds each source and target of that list at most once, and counts the others. So its total is
 // that of the list, with any rows that the officer has entered.

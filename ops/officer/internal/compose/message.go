@@ -132,6 +132,9 @@ func EachRemark(m *Message) iter.Seq2[string, []string] {
 // CorrectionOf returns what a message takes back.
 func CorrectionOf(m *Message) *plan.Correction { return &m.correction.Correction }
 
+// WrongOf returns the values that the correction of m takes back.
+func WrongOf(m *Message) []string { return m.correction.wrong }
+
 // LostTargets returns a row for each target that the correction of m takes back, although it does
 // not call the target wrong.
 func LostTargets(m *Message) []hotline.TrafficRow {

@@ -25,7 +25,9 @@ func UnsaidBy(m *Message) (list []history.Told) {
 	for _, same := range seq.Group(m.correction.Retract, (*history.Entry).Label) {
 		rest := history.Told{TLP: same[0].Label()}
 		for _, e := range same {
-			rest.Traffic.Rows = seq.Union(rest.Traffic.Rows, view.TrafficOf(e.Body).Rows)
+			if !slices.Contains(m.correction.Earlier, e) {
+				rest.Traffic.Rows = seq.Union(rest.Traffic.Rows, view.TrafficOf(e.Body).Rows)
+			}
 			if facts := view.IncidentFactsOf(e.Body); facts != nil {
 				values := casefile.Listed(&hotline.Information{Facts: facts})
 				rest.Facts.Indicators = seq.Union(rest.Facts.Indicators, seq.Without(values, facts.Networks...))
@@ -63,8 +65,8 @@ func dropListed(t *history.Told, body hotline.Body) {
 	t.Facts.Networks = seq.Without(t.Facts.Networks, listed...)
 }
 
-// Relistings returns the messages that say what UnsaidBy returns. They are ROUTINE, because they
-// tell nothing new.
+// Relistings returns the messages that say what UnsaidBy returns, and the earlier rounds of a
+// flood. They are ROUTINE, because they tell nothing new.
 func (s *Composer) Relistings(m *Message) (list []*Message, err error) {
 	for _, rest := range UnsaidBy(m) {
 		bodies, err := s.bodiesFor(&rest, m.known.Case)
@@ -78,16 +80,28 @@ func (s *Composer) Relistings(m *Message) (list []*Message, err error) {
 			}
 		}
 	}
+	for _, e := range m.correction.Earlier {
+		x := &Message{Kind: hotline.KindInformation, Status: m.Status, Case: m.Case, To: m.To, TLP: e.Label(),
+			Precedence: hotline.Routine, Body: newRelisting(), undated: m.known.Case.Undated()}
+		rows := m.correction.wrong.TakeBackFromList(e.Listed)
+		x.correction.Relist, x.retractsWith = rows, ReleaserOfRelist(m)
+		sample := x.correction.sampleOfRelist(m.correction.without(view.TrafficOf(e.Body)), hotline.Traffic{})
+		if err := s.setTraffic(x, sample, nil, nil); err != nil {
+			return nil, err
+		}
+		list = append(list, x)
+	}
 	return list, nil
+}
+
+func newRelisting() *hotline.Information {
+	return &hotline.Information{Language: "en", Text: prose.English("write.lists-again")}
 }
 
 // bodiesFor divides values among as many bodies as they need.
 func (s *Composer) bodiesFor(t *history.Told, c *history.Case) (list []hotline.Body, _ error) {
-	newBody := func() *hotline.Information {
-		return &hotline.Information{Language: "en", Text: prose.English("write.lists-again")}
-	}
 	if len(t.Facts.Indicators)+len(t.Facts.Networks) > 0 {
-		body := newBody()
+		body := newRelisting()
 		body.Facts = &hotline.Facts{Indicators: t.Facts.Indicators, Networks: t.Facts.Networks}
 		list = append(list, body)
 	}
@@ -96,7 +110,7 @@ func (s *Composer) bodiesFor(t *history.Told, c *history.Case) (list []hotline.B
 		most = maxRowsInText
 	}
 	for rows := range slices.Chunk(t.Traffic.Rows, most) {
-		x := &Message{Kind: hotline.KindInformation, Body: newBody(), undated: c.Undated()}
+		x := &Message{Kind: hotline.KindInformation, Body: newRelisting(), undated: c.Undated()}
 		if err := s.setTraffic(x, hotline.Traffic{Rows: rows}, nil, nil); err != nil {
 			return nil, err
 		}

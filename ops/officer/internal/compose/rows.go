@@ -56,7 +56,7 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 	if (m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert) && c.Adopts() == "" {
 		all = in.Refers.Ends.Turn(all) // the detection may have been signed before the officer knew
 	}
-	all = m.correction.sampleOfRelist(all, entered)
+	all = m.correction.sampleOfRelist(m.withoutOtherRounds(all), entered)
 	m.addDoubtRemark(in, entered, all)
 	readers := history.SortedParties(slices.Concat(m.To, m.Notify))
 	if len(readers) == 0 || !c.MayNameVictims() && !all.HasTargets() && in.Targets == nil {

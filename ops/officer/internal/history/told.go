@@ -143,7 +143,7 @@ func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 		seen := sources.LastSeen(c.File, c.File.Find(e.ID))
 		newest = max(newest, seen)
 		switch {
-		case sent.Omitted > 0 && seen < newest && sources.IsRound(e.Body): // the correction of an earlier round
+		case sent.Omitted > 0 && seen < newest && c.isRound(e): // the correction of an earlier round
 			isFlood = true
 		case sent.Omitted > 0, isFlood && saysWhatGoesOn:
 			isFlood = true
@@ -156,6 +156,17 @@ func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 	}
 	return withoutTakenBack(c, t)
 }
+
+// Rounds returns those of our statements that are rounds of a flood, the newest traffic last.
+func (c *Case) Rounds(all []*Entry) []*Entry {
+	rounds := slices.DeleteFunc(slices.Clone(all), func(e *Entry) bool { return !c.isRound(e) })
+	seen := func(e *Entry) hotline.Time { return sources.LastSeen(c.File, c.File.Find(e.ID)) }
+	slices.SortStableFunc(rounds, func(a, b *Entry) int { return cmp.Compare(seen(a), seen(b)) })
+	return rounds
+}
+
+// isRound also knows a round that a correction has said again in other words, by its list.
+func (c *Case) isRound(e *Entry) bool { return sources.IsRound(e.Body) || len(c.ListsOf(e.ID)) > 0 }
 
 func withoutTakenBack(c *Case, t hotline.Traffic) hotline.Traffic {
 	for _, l := range c.Addresses() {

@@ -101,9 +101,13 @@ func (v Values) markFields(body hotline.Body) {
 type Correction struct {
 	Retract []*history.Entry
 	// Lists holds the lists of sources that follow the statements in Retract. They are retracted
-	// too, and Relist is what remains of them.
-	Lists  []*history.Entry
-	Relist []hotline.TrafficRow
+	// too.
+	Lists []*history.Entry
+	// Round is the newest round of a flood in Retract, or nil, and Relist what remains of its list.
+	// Rounds do not add up, so each Earlier one that has a list is said again apart.
+	Round   *history.Entry
+	Relist  []hotline.TrafficRow
+	Earlier []*history.Entry
 	// Restate has one entry for each label and set of addressees in Retract, the newest last: a
 	// reader who may see a retraction must also see what still stands.
 	Restate []*Restatement
@@ -153,11 +157,17 @@ func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Corre
 		if slices.Contains(casefile.SaidAnew, e.Kind) && slices.Equal(to, e.To) && len(wrong.listedBy(e)) > 0 {
 			x.Retract = append(x.Retract, e)
 			x.Lists = append(x.Lists, c.ListsOf(e.ID)...)
-			x.Relist = wrong.TakeBackFromList(slices.Concat(x.Relist, e.Listed))
 		} else {
 			x.leave(e, to, wrong)
 		}
 	}
+	rounds := c.Rounds(x.Retract)
+	if len(rounds) == 0 {
+		return x
+	}
+	x.Round = rounds[len(rounds)-1]
+	x.Relist = wrong.TakeBackFromList(x.Round.Listed)
+	x.Earlier = slices.DeleteFunc(rounds, func(e *history.Entry) bool { return e == x.Round || len(e.Listed) == 0 })
 	return x
 }
 

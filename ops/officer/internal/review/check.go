@@ -34,8 +34,10 @@ type Check struct {
 	draft      *view.Draft           // what was checked, if it is a draft
 	news       []news                // from victims, since a draft was written
 	later      []laterWord
-	relists    bool // a correction sends a list of sources anew
-	listsAgain bool // see compose.UnsaidBy
+	relists    bool     // a correction sends a list of sources anew
+	earlier    bool     // and those of earlier rounds, apart
+	wrong      []string // what it takes back from a round, whose rows may be folded
+	listsAgain bool     // see compose.UnsaidBy
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -107,6 +109,12 @@ func (c *Check) addTo(all *cautions) {
 	}))
 	if len(c.retracts) > 0 && casefile.IsReport(c.retracts[0].Kind) {
 		all.say(Retracts, "write.check-restates")
+	}
+	if len(c.wrong) > 0 {
+		all.say(Retracts, "attention.corrected-wrong", "values", view.OneLine(strings.Join(c.wrong, ", ")))
+	}
+	if c.earlier {
+		all.say(Retracts, "write.check-relists-earlier")
 	}
 	if c.relists {
 		all.say(Retracts, "write.check-relists")
@@ -244,6 +252,9 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 	c := &Check{label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
 		retracts: slices.Concat(x.Retract, x.Lists, compose.ListsRetractedWith(m)), relists: len(x.Relist) > 0,
 		listsAgain: compose.UnsaidBy(m) != nil, withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
+	if x.Round != nil {
+		c.wrong, c.earlier = compose.WrongOf(m), len(x.Earlier) > 0
+	}
 	for _, part := range compose.SplitByAddressees(m) {
 		c.compare(known, new(part.Header()), part.Body)
 	}

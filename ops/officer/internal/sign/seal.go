@@ -281,7 +281,11 @@ func (s *Sealer) relistingParts(ctx context.Context, m *compose.Message, issued 
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, u)
+		lists, err := s.partsForLists(ctx, x, u)
+		if err != nil {
+			return nil, err
+		}
+		list = append(append(list, u), lists...)
 	}
 	return list, err
 }
