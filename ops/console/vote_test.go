@@ -86,3 +86,50 @@ func TestRetractedQuestionHasNoResult(t *testing.T) {
 		b.Pass(2 * time.Hour)
 	}
 }
+
+// Promise: a position that was written in time is not signed after the question has closed, since
+// its time of issue would say that it may count. A later one gets a caution.
+func TestPositionIsNotBackdated(t *testing.T) {
+	t.Parallel()
+	b := newBallot(t)
+	b.Until(casePathOf(b.question), "Take a position")
+	write := func() *shown {
+		return b.Browser.Post("/write/hotline/position?about="+b.question.ID.String(), "do", "review",
+			"choice", "1", "confidence", "high")
+	}
+	b.Pass(55 * time.Minute)
+	sheet := write().Lacks("will not be counted")
+	b.Pass(6 * time.Minute)
+	for range 2 {
+		b.Browser.Post(sheet.Link("/sheet/"), "passphrase", passphrase).Has("while you were reading")
+	}
+	if len(b.Group.Signed()) != 0 {
+		t.Error("the position was signed")
+	}
+	write().Has("will not be counted")
+}
+
+// Promise: a count of option 1 says what option 1 is, and the report of a vote begins with both.
+func TestCountNamesTheProposal(t *testing.T) {
+	t.Parallel()
+	b := newBallot(t)
+	b.askerChooses(1)
+	b.Until("/", "for option 1: 1 of 2")
+	b.Browser.Get("/").Has("Ask it")
+	b.Browser.Get("/print/hotline").Has("Ask it")
+	b.Pass(2 * time.Hour)
+	b.Until(casePathOf(b.question), "share not reached")
+	first := b.brief()
+	_, first.Text, _ = strings.Cut(first.Text, `id="happened"`)
+	first.Text, _, _ = strings.Cut(first.Text, "</p>")
+	first.Has("Ask it", "share not reached")
+}
+
+// Promise: a question that is begun from a case says that it opens a case of its own.
+func TestQuestionSaysThatItLeavesTheCase(t *testing.T) {
+	t.Parallel()
+	b := newBallot(t)
+	b.Until(casePathOf(b.question), "Take a position")
+	b.Browser.Get("/write/hotline/question?about="+b.question.ID.String()).Has("opens a new case", "Abstain")
+	b.Browser.Get("/write/hotline/question").Lacks("opens a new case")
+}

@@ -80,7 +80,8 @@ func (w *Warning) partsToReview() (parts []review.Part) {
 }
 
 // ReviewAgain returns a failure if a colleague has reported the same event while the officer read
-// r, or a victim has reported more traffic. The officer may then still sign.
+// r, or a victim has reported more traffic. The officer may then still sign. A failure with the
+// code [hotline.CodeNotOwed] is final: the question of a position has closed meanwhile.
 func (s *Composer) ReviewAgain(ctx context.Context, r *SigningReview) error {
 	if err := review.FreshNews(r, func(d *view.Draft) (*Check, error) { return s.CheckDraft(ctx, d) }); err != nil {
 		return err

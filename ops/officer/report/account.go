@@ -18,7 +18,7 @@ import (
 const mostRequests = 2
 
 // account tells a case in three paragraphs: what was attacked, whether it goes on, and who must
-// act. But for a title, it uses only codes, so it is in the reader's language.
+// act. But for a title or a proposal, it uses only codes, so it is in the reader's language.
 func (p *page) account(c *view.ReportCase) []paragraph {
 	f := c.File
 	if f == nil || f.Opening() == nil {
@@ -165,7 +165,8 @@ func (p *page) event(f *hotline.Facts) string {
 
 func codeOf(field, name string) uint8 { return uint8(slices.Index(hotline.FactCodes[field], name) + 1) }
 
-// target says what was attacked: the sectors, or else the title of the case.
+// target says what was attacked: the sectors, or else the title of the case. Of a vote it gives
+// the result.
 func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 	var victims []hotline.Party
 	for _, w := range c.Words {
@@ -196,7 +197,7 @@ func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 	case c.Opening == nil:
 		return ""
 	case c.Opening.Header.Kind == hotline.KindQuestion && p.report.Since == 0: // the whole question follows
-		return ""
+		return p.voteLead(c)
 	}
 	subject := p.Text("report.subject", "title", codebook.WithoutIsolates(p.title(c)))
 	if victims == nil || !casefile.IsAlert(c.File.Subject().Kind) && len(c.File.Subject().Requests) == 0 {

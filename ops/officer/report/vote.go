@@ -37,6 +37,16 @@ func (p *page) questionLines(c *view.ReportCase) (lines []line) {
 	return lines
 }
 
+// voteLead names the proposal of the question that has opened a case, and says how the vote stands.
+func (p *page) voteLead(c *view.ReportCase) string {
+	n := slices.IndexFunc(c.Questions, func(q view.Counted) bool { return q.ID == c.ID.ID })
+	if n < 0 {
+		return ""
+	}
+	q := c.Questions[n]
+	return p.Text("report.vote", "proposal", quote(q.Asks.Options[0]), "result", codebook.Sentence(p.VoteSummary(q.Count)))
+}
+
 func (p *page) isOpen(q view.Counted) bool {
 	return casefile.VoteOn(q.Count, p.report.Made).Result == casefile.VoteOpen
 }

@@ -91,6 +91,8 @@ func (p *Formatter) KindName(k hotline.Kind) string {
 		return p.Text("console.automatic-warning")
 	case hotline.KindSupplement:
 		return p.Text("console.follow-up")
+	case hotline.KindQuietPosition: // the desk chooses between the two kinds, and they count alike
+		return p.Kind(hotline.KindPosition)
 	}
 	return p.Kind(k)
 }

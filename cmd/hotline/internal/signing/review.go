@@ -81,7 +81,11 @@ func confirmAgain(ctx context.Context, s *cli.Session, r *officer.SigningReview,
 		fmt.Fprintf(s.Err, "hotline: %v\n", first)
 		return nil
 	}
-	text, _, _ := officer.Explain(first).In(s.ReaderCodebook())
+	news := officer.Explain(first)
+	if news.Code == string(hotline.CodeNotOwed) { // a second yes would change nothing
+		return first
+	}
+	text, _, _ := news.In(s.ReaderCodebook())
 	fmt.Fprintln(s.Err, text)
 	return s.PromptForYes(question + " ")
 }

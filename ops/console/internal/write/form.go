@@ -79,6 +79,13 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		if q.Name == outcomePrefix+hotline.RequestStop.String() {
 			x.Hint = r.sourcesToStop(i, g.Message.Case, g.Subject.Header.From)
 		}
+		if q.Name == schema.Choice {
+			x.Hint = r.TranslateFormText("to-abstain")
+		}
+		leavesCase := f.Kind == hotline.KindQuestion && d.About != nil && u.Answers.Text(schema.Case) == ""
+		if leavesCase && q.Name == schema.Text {
+			x.Hint = r.TranslateFormText("question-alone")
+		}
 		x.Pasted = r.newPastedTable(i, readAs, x.Name, u.Answers)
 		if d.asks(schema.Indicator) {
 			x.Pasted.offerIndicators(u.Answers)

@@ -98,6 +98,8 @@ func (r *Row) Lines(p Formatter) (lines []Line) {
 		}
 		lines = append(lines, r.answerLines(p)...)
 	case *hotline.Question:
+		proposal := p.FirstWords(&hotline.Note{Text: b.Options[0]})
+		lines = append(lines, Line{Text: p.Text("console.business-proposal"), Words: proposal})
 		add(codebook.Sentence(p.VoteSummary(r.Count)))
 	}
 	if r.Header.Kind == hotline.KindSuspension {

@@ -51,6 +51,7 @@ type Message struct {
 	toAll bool // the officer addressed Everybody instead of naming parties
 
 	asked        hotline.Body    // the inquiry that a detection adopts, or nil
+	openUntil    hotline.Time    // when the question of a position closes; 0 if it had closed already
 	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
 	undated      reading.Undated // the rows whose time was not observed
 	typedMarks   reading.Marks   // the label and the status that the author's words name

@@ -25,8 +25,12 @@ func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotl
 			return s.addAdviserAndExcerpts(m, b, in)
 		}
 	case *hotline.Position:
-		if of, ok := subject.(*hotline.Question); ok && int(b.Choice) > len(of.Options) {
+		of, ok := subject.(*hotline.Question)
+		if ok && int(b.Choice) > len(of.Options) {
 			return failure.SayWrong(schema.Choice, "no-option", "most", len(of.Options))
+		}
+		if ok && s.Time() < of.Closes {
+			m.openUntil = of.Closes
 		}
 		if s.Convention().Suite >= hotline.Suite3 && m.Seats == 0 {
 			m.Kind = hotline.KindQuietPosition
@@ -37,6 +41,15 @@ func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotl
 		if b.File != nil && b.File.TLP == 0 {
 			b.File.TLP = cmp.Or(m.TLP, hotline.TLPAmber)
 		}
+	}
+	return nil
+}
+
+// CheckStillOpen refuses a position whose question has closed since it was written. Its time of
+// issue would tell every reader that it may count.
+func CheckStillOpen(m *Message, now hotline.Time) error {
+	if m.openUntil != 0 && m.openUntil <= now {
+		return failure.Say(hotline.CodeNotOwed, "", "vote-closed", "time", view.Clock(m.openUntil))
 	}
 	return nil
 }

@@ -52,9 +52,7 @@ func (x *adviser) advise() {
 	} else {
 		x.addAskedTwice()
 	}
-	if h.Kind.IsPosition() && h.Re != nil && !x.mayVote() {
-		x.say(NoVote, "write.voteless", "party", string(x.signer.Party()))
-	}
+	x.addNoVote()
 	if down := seq.Without(h.To, seq.Without(h.To, x.Around.Down...)...); len(down) > 0 && rules.Delivered {
 		x.say(LineDown, "write.line-is-down", "parties", x.List(hotline.Strings(down)))
 	}
@@ -348,6 +346,20 @@ func (x *adviser) addQuoted() {
 		x.drawOn(strictest)
 		x.say(StricterValue, "write.check-stricter", "list", quoteSome(seq.Unique(quoted)), "source", strictest.String(),
 			"tlp", x.label().String())
+	}
+}
+
+// addNoVote says why a position will not be counted.
+func (x *adviser) addNoVote() {
+	if !x.Header.Kind.IsPosition() || x.Header.Re == nil {
+		return
+	}
+	if !x.mayVote() {
+		x.say(NoVote, "write.voteless", "party", string(x.signer.Party()))
+	} else if x.Around.Re != nil {
+		if q, ok := x.Around.Re.Body.(*hotline.Question); ok && q.Closes <= x.signer.Time() {
+			x.say(NoVote, "write.vote-closed", "time", view.Clock(q.Closes))
+		}
 	}
 }
 

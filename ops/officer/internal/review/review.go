@@ -213,9 +213,14 @@ func (r *Review) Texts(code Code) (list []string) {
 	return list
 }
 
-// Again returns a failure that names an earlier report of the same event, unless r has told of one.
-// fetch returns the circumstances of a statement as they are now.
+// Again returns a failure that names an earlier report of the same event, unless r has told of one,
+// or that of [compose.CheckStillOpen]. fetch returns a statement's present circumstances.
 func Again(r *Review, s *profile.Profile, fetch func(*hotline.Header) history.Circumstances) error {
+	for _, part := range r.parts {
+		if err := compose.CheckStillOpen(part.Message, s.Time()); err != nil {
+			return err
+		}
+	}
 	if r.Texts(Repeated) != nil {
 		return nil
 	}
