@@ -25,7 +25,7 @@ func TestAddKeepsTheRolesOfItsCase(t *testing.T) {
 		xa.open(add, url.Values{"observation": {rowFrom(thirdHost)}})
 
 		const victim = "203.0.113.61"
-		beacon := url.Values{"observation": {victim + ":49900 -> " + firstHost + ":443"}, "indicator": {"new.example"}}
+		beacon := url.Values{"observation": {"EXERCISE\n" + victim + ":49900 -> " + firstHost + ":443"}, "indicator": {"new.example"}}
 		door := xa.refreshed().open("/report/hotline", beacon)
 		if door.first("data-proposed=").Node != nil {
 			p.Errorf("the desk proposes a new act: %s", door.text())
