@@ -93,6 +93,20 @@ func (a *Attack) MustAskAnew(self hotline.Party) bool {
 	return a.GoesOn() && a.Victim == self && a.Absence.HasLostLog()
 }
 
+// isAskedAnewIn reports whether b may stand for an attack that the other state has lost. It must
+// hide no risk to life while it goes on.
+func (a *Attack) isAskedAnewIn(b *Attack) bool {
+	hidesRisk := a.LifeAtRisk != nil && b.GoesOn() && b.LifeAtRisk == nil
+	return b.Other == a.Other && !b.Absence.IsAbsent() && b.Stop.Time >= a.Began.Time && !hidesRisk
+}
+
+// IsEndForOldLog reports whether a statement says that the traffic has ended, in a way that a party
+// rejects if it has lost the case.
+func IsEndForOldLog(h *hotline.Header, body hotline.Body, p hotline.Party) bool {
+	isInItsCase := h.Case != nil && h.Case.Party == p
+	return h.Confirms == hotline.TrafficEnded || isInItsCase && PhraseIn(h.Kind, body) == hotline.TrafficEnded
+}
+
 // isInVain reports whether a step of a case needs a party that cannot answer. A party that has lost
 // the case sends nothing in it, and rejects a confirmation. Our other steps remain, since it must
 // not end what we owe by a loss.

@@ -330,11 +330,12 @@ func (a *Attack) Leads() (replies []*Statement) {
 	return replies
 }
 
-// IsTakenUpBy reports whether the victim of a third state's report has asked to stop all its
-// sources, in the other attacks. Those then stand for it. One does not count for a source that was
-// reported after its end.
+// IsTakenUpBy reports whether the victim of a third state's report, or of an attack that the other
+// state has lost, has asked to stop all its sources, in the other attacks. Those then stand for it.
+// One does not count for a source that was reported after its end.
 func (a *Attack) IsTakenUpBy(others []Attack) bool {
-	if a.Report == nil {
+	isLost := a.Absence.HasLostLog() && a.Absence.Party == a.Other
+	if a.Report == nil && !isLost {
 		return false
 	}
 	open := a.lastSeen()
@@ -342,7 +343,7 @@ func (a *Attack) IsTakenUpBy(others []Attack) bool {
 		return false
 	}
 	for _, b := range others {
-		if b.Stop == nil || b.Victim != a.Victim || b.Began.Status != a.Began.Status {
+		if b.Stop == nil || b.Victim != a.Victim || b.Began.Status != a.Began.Status || isLost && !a.isAskedAnewIn(&b) {
 			continue
 		}
 		for _, s := range b.Sources() {
@@ -354,8 +355,8 @@ func (a *Attack) IsTakenUpBy(others []Attack) bool {
 	return len(open) == 0
 }
 
-// lastSeen returns when each source of a third state's report was last said to attack. The victim's
-// complaint, or a last word that names no source, speaks of all.
+// lastSeen returns when each source was last said to attack. The victim's complaint, or
+// a last word that names no source, speaks of all.
 func (a *Attack) lastSeen() map[string]hotline.Time {
 	var all hotline.Time
 	if a.Says == hotline.TrafficContinues || a.GoesOn() && len(a.Last.listed) == 0 {

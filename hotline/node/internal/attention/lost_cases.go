@@ -42,6 +42,11 @@ func AwaitsLost(s *ledger.State, d *ledger.Duty, now hotline.Time) bool {
 	return d.Class.AwaitsReport() && absenceOf(s, d.Peer, d.Case, d.Subject, now).HasLostLog()
 }
 
+// HasLost reports whether a party has lost a case with its log.
+func HasLost(s *ledger.State, p hotline.Party, in *hotline.CaseID, now hotline.Time) bool {
+	return absenceOf(s, p, in, hotline.ID{}, now).HasLostLog()
+}
+
 // IsWaived reports whether a duty awaits a lost case, and an officer has telephoned about that
 // loss. It then pages nobody, and is not listed.
 func (x Shared) IsWaived(s *ledger.State, d *ledger.Duty, now hotline.Time) bool {
@@ -87,7 +92,7 @@ func (l *lister) lostCases() (items []Item) {
 		switch {
 		case AwaitsLost(l.State, d, l.Now) && !l.Shared.IsWaived(l.State, d, l.Now):
 			add(l.awaitedLostCase(x))
-		case isOwed && absenceOf(l.State, d.Peer, d.Case, hotline.ID{}, l.Now).HasLostLog():
+		case isOwed && HasLost(l.State, d.Peer, d.Case, l.Now):
 			recent = append(recent, x)
 		}
 	}

@@ -96,6 +96,7 @@ func Open(c Config) *Board {
 		cases: cases{store: c.Store, keys: c.Keys}, rootKeys: rootKeys{store: c.Store},
 		amendments: amendments{store: c.Store, recent: map[uint64]*ready.Amendment{},
 			recoveries: map[hotline.Party]hotline.Time{}}}
+	b.setbacks.open = b.cases.open
 	raw, err := os.ReadFile(filepath.Join(c.DataDir, SharedFile))
 	if err == nil {
 		err = json.Unmarshal(raw, &b.shared)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
@@ -23,6 +24,7 @@ var setbackKinds = []hotline.Kind{hotline.KindReject, hotline.KindUnreadable, ho
 // index, so other traffic costs nothing.
 type setbacks struct {
 	store *store.Store
+	open  func(*hotline.Statement) hotline.Body
 	next  uint64 // the entries before it have been read; 0 before the first read
 	list  []attention.Setback
 
@@ -162,6 +164,8 @@ func (s *setbacks) setbackAt(index uint64) (*attention.Setback, error) {
 		if subject != nil && subject.Header.Kind == hotline.KindAcknowledgement && s.hasRecovered(h.From) {
 			x.Cause, x.Reason = attention.CauseCaseLost, ""
 			subject, err = s.statement(*subject.Header.Re)
+		} else if subject != nil && s.isExpectedRejection(x, subject) {
+			return nil, nil
 		}
 	default:
 		return nil, nil
@@ -196,6 +200,17 @@ func (s *setbacks) admitsUs(h *hotline.Header) (is bool) {
 		is = state.Conventions()[h.ConventionVersion-1].IsAdviser(state.Self())
 	})
 	return is
+}
+
+// isExpectedRejection reports whether a peer has rejected our word that the traffic has ended,
+// because it has lost the case. That word only had to end our own row, and nobody need repeat it.
+func (s *setbacks) isExpectedRejection(x *attention.Setback, subject *hotline.Statement) bool {
+	if x.Cause != desk.CauseRejected || x.Reason != hotline.CodeCase && x.Reason != hotline.CodeReference {
+		return false
+	}
+	var isLost bool
+	s.store.View(func(state *ledger.State) { isLost = attention.HasLost(state, x.Peer, subject.InCase(), x.Time) })
+	return isLost && casefile.IsEndForOldLog(&subject.Header, s.open(subject), x.Peer)
 }
 
 func (s *setbacks) hasRecovered(p hotline.Party) (has bool) {

@@ -92,7 +92,11 @@ func absenceButtons(r *web.Request, i *session.Session, a *casefile.Attack) (lis
 		return nil
 	}
 	if a.MustAskAnew(i.Party()) && i.MaySignKind(hotline.KindInquiry) {
-		list = append(list, button{Link: web.Link{Path: "/report/" + i.Name, Label: r.Translate("ask-again")}})
+		path := "/report/" + i.Name
+		if len(a.Lists) > 0 {
+			path = i.FormURL(hotline.KindInquiry, a.Lists[0].ID)
+		}
+		list = append(list, button{Link: web.Link{Path: path, Label: r.Translate("ask-again")}})
 	}
 	label := r.Translate("attack-telephone", "party", r.Formatter().PartyName(a.Absence.Party))
 	return append(list, button{Link: web.Link{Path: i.PartyURL(a.Absence.Party), Label: label}})

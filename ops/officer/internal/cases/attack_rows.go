@@ -31,6 +31,8 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 		}
 	}
 	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsOfOrigin(rows, x, v.Self) })
+	// The state that has lost a case cannot be told of its end.
+	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsAskedAnew(rows, x, v.Self) })
 	for _, standFor := range []func(*view.Attack) []*view.Attack{
 		func(x *view.Attack) []*view.Attack { return rowsAskedInstead(rows, x, v.Self) },
 		func(x *view.Attack) []*view.Attack { return rowsThatTakeUp(rows, x) },
@@ -178,7 +180,7 @@ func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 	for _, n := range a.Natures {
 		told = append(told, n.Statement, n.Former)
 	}
-	if a.Report != nil { // its sources decide which other row stands for it
+	if a.Report != nil || a.Absence.HasLostLog() { // its sources decide which other row stands for it
 		told = append(told, a.Lists...)
 	}
 	for _, x := range told {
@@ -309,10 +311,26 @@ func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
 }
 
 // rowsThatTakeUp returns the rows of our own requests that stand for a third state's report in x.
-func rowsThatTakeUp(rows []view.Attack, x *view.Attack) (list []*view.Attack) {
+func rowsThatTakeUp(rows []view.Attack, x *view.Attack) []*view.Attack {
 	if x.First.Report == nil || !x.First.GoesOn() && x.First.Traffic != casefile.Ended {
 		return nil
 	}
+	return requestsForAllSources(rows, x)
+}
+
+// rowsAskedAnew returns the rows of our later requests that stand for x, which the other state has
+// lost.
+func rowsAskedAnew(rows []view.Attack, x *view.Attack, self hotline.Party) []*view.Attack {
+	if !x.First.MustAskAnew(self) {
+		return nil
+	}
+	isElsewhere := func(a *view.Attack) bool { return a.First.Other != x.First.Other || a.First.Absence.IsAbsent() }
+	return slices.DeleteFunc(requestsForAllSources(rows, x), isElsewhere)
+}
+
+// requestsForAllSources returns the rows of our requests that share a source with x, if together
+// they take it up.
+func requestsForAllSources(rows []view.Attack, x *view.Attack) (list []*view.Attack) {
 	var own []casefile.Attack
 	sources := x.First.Sources()
 	for n := range rows {

@@ -209,8 +209,8 @@ func hasEndedBefore(a casefile.Attack) bool {
 }
 
 // requestsSinceReports returns the first cases that we have opened with an inquiry since a third
-// state reported an attack on us, or an asked state disowned one. Such a case is no longer live
-// once we have confirmed the end.
+// state reported an attack on us, or an asked state disowned or lost one. Such a case is no longer
+// live once we have confirmed the end.
 func (s *Reader) requestsSinceReports(ctx context.Context, read []*history.Case) (ids []hotline.CaseID, err error) {
 	var reported []hotline.Time
 	for _, c := range read {
@@ -222,6 +222,11 @@ func (s *Reader) requestsSinceReports(ctx context.Context, read []*history.Case)
 		for _, a := range c.File.Attacks() {
 			if a.Victim == s.Party() && a.Answer == casefile.NotOurs && !a.PassedOn {
 				reported = append(reported, a.Reply.Time)
+			}
+		}
+		for _, a := range c.File.AttacksFor(profile.Viewpoint(&s.Profile), true) {
+			if a.MustAskAnew(s.Party()) {
+				reported = append(reported, a.Began.Time)
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -71,6 +72,9 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 		}
 		if about != nil && about.Kind == hotline.KindThirdPartyReport {
 			m.sayAsPhrase()
+		} else if s.awaitsLostReply(f, about, m.To) {
+			m.Re = nil // the new log does not know it
+			m.sayAsPhrase()
 		}
 	} else {
 		words := append(f.Words(s.Party()), f.Attacks()...) // those also have a third state's report
@@ -93,6 +97,15 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 		m.Precedence = min(m.Precedence, about.Precedence)
 	}
 	return nil
+}
+
+// awaitsLostReply reports whether a statement, which may be nil, is our inquiry to a party that has
+// lost it before any reply.
+func (s *Composer) awaitsLostReply(f *casefile.File, x *casefile.Statement, to []hotline.Party) bool {
+	if x == nil || x.Kind != hotline.KindInquiry || x.From != s.Party() || len(to) != 1 {
+		return false
+	}
+	return f.Confirmable(s.Party(), to[0]) == nil && f.AbsenceOf(profile.Viewpoint(&s.Profile), to[0], x.ID).HasLostLog()
 }
 
 // repliedInsteadOf returns the corrected version of an inquiry, if only that has got a reply. The

@@ -150,7 +150,7 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 			if e := s.From.Report; e.Kind == hotline.KindReply { // it denies what its own list may say
 				owners = seq.Without(owners, e.From)
 			}
-			return len(owners) > 0 && !slices.Contains(owners, m.To[0])
+			return len(owners) > 0 && !slices.Contains(owners, m.To[0]) && m.To[0] != s.From.LostBy
 		})
 	case slices.Contains(casefile.SaidAnew, m.Kind) && len(m.correction.wrong) > 0:
 		t = m.correction.without(history.SentToAll(m.known.Case, m.To))

@@ -285,8 +285,8 @@ func (s *Asker) replacedChoices(answers form.Answers) []form.Choice {
 }
 
 // requestDefaults returns the answers of a request to stop what a third state has reported, or
-// another state has disowned. Free text may name that state, so none is copied. Compose adds the
-// rows.
+// another state has disowned. Free text may name that state, so none is copied, unless we ask the
+// same state again after its loss. Compose adds the rows.
 func (s *Asker) requestDefaults(language string) form.Answers {
 	e, b := s.From.Report, form.CodebookFor(language)
 	a := form.Answers{schema.Question: {codebook.WithoutIsolates(b.Text("write.stop-question"))},
@@ -295,8 +295,15 @@ func (s *Asker) requestDefaults(language string) form.Answers {
 		facts := cmp.Or(view.IncidentFactsOf(x.Body), new(hotline.Facts))
 		values := seq.Map(facts.Typed, func(x hotline.Indicator) string { return x.Value })
 		a[schema.Network] = seq.Union(a[schema.Network], facts.Networks)
+		if s.From.LostBy != "" {
+			listed := casefile.Listed(x.Body) // without the remarks among the indicators
+			values = slices.DeleteFunc(seq.Unique(append(values, facts.Indicators...)),
+				func(v string) bool { return !slices.Contains(listed, v) })
+			setUnlessEmpty(a, schema.Title, cmp.Or(a.Text(schema.Title), facts.Title))
+		}
 		a[schema.Indicator] = seq.Union(a[schema.Indicator], values)
 	}
+	setUnlessEmpty(a, schema.To, string(s.From.LostBy))
 	if s.Convention().Suite >= hotline.Suite3 {
 		a[schema.Request] = []string{hotline.RequestStop.String()}
 	}

@@ -23,10 +23,12 @@ type Material struct {
 	InCase  *hotline.Statement // the statement by which the officer has chosen a case
 
 	// A request that opens a case of its own can follow a statement in the case Earlier. Report is
-	// a third state's report, or a reply that says "not our network". Onward is a received inquiry
-	// that is passed on.
+	// a third state's report, a reply that says "not our network", or see LostBy. Onward is a
+	// received inquiry that is passed on.
 	Report, Onward *Entry
 	Earlier        *Case
+	// LostBy is set if Report is a warning or request that this party has lost with its log.
+	LostBy hotline.Party
 
 	LeadsTo  hotline.Party    // where we have said that its trail leads
 	Further  []*casefile.File // the cases in which we have forwarded requests of Earlier
@@ -50,6 +52,14 @@ func (m *Material) Copied() (list []*Entry) {
 	e, c := cmp.Or(m.Onward, m.Report), m.Earlier
 	if e == nil {
 		return nil
+	}
+	if m.LostBy != "" { // the request repeats what either side has listed
+		for _, x := range c.File.Between(c.Self, m.LostBy).Lists {
+			if x.Body != nil {
+				list = append(list, c.Find(x.ID))
+			}
+		}
+		return list
 	}
 	a, author := c.File.Between(c.Self, e.From), e.From
 	var since uint64

@@ -132,8 +132,8 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 	return in, err
 }
 
-// addReport fetches the subject of an inquiry, if that is a third state's report or a reply that
-// disowns the sources, and the officer has not put the inquiry into a case.
+// addReport fetches the subject of an inquiry, if that is a third state's report, a reply that
+// disowns the sources or part of a lost attack, and the officer has not put the inquiry into a case.
 func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form.References) error {
 	if r.Re+r.Case+r.Onward != "" || needs.CheckID(r.Subject) != nil {
 		return nil
@@ -142,13 +142,38 @@ func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form
 	if failure.IsSingleStatementError(err) || failure.IsNotFound(err) {
 		return nil
 	}
-	if err != nil || e.Kind != hotline.KindThirdPartyReport && !Disowns(&e.Statement.Header) || e.From == s.Party() || e.Body == nil {
+	if err != nil || e.Body == nil {
 		return err
+	}
+	if e.Kind != hotline.KindThirdPartyReport && !Disowns(&e.Statement.Header) || e.From == s.Party() {
+		if from.LostBy, err = s.whoHasLost(ctx, e); from.LostBy == "" {
+			return err
+		}
 	}
 	from.Report = e
 	from.Owners, from.OwnersErr = s.ReadAddressOwners(ctx)
 	from.Earlier, err = s.CaseOf(ctx, e.Statement.InCase(), nil)
 	return err
+}
+
+// whoHasLost returns the party that we must ask anew about the attack whose sources a statement
+// lists, or "".
+func (s *Gatherer) whoHasLost(ctx context.Context, e *history.Entry) (hotline.Party, error) {
+	v := profile.Viewpoint(&s.Profile)
+	hasRecovered := func(p hotline.Party) bool { return p != v.Self && casefile.Recovery(v.Directories(p)) != nil }
+	if !hasRecovered(e.From) && !slices.ContainsFunc(e.To, hasRecovered) {
+		return "", nil
+	}
+	c, err := s.CaseOf(ctx, e.Statement.InCase(), nil)
+	if err != nil {
+		return "", err
+	}
+	for _, a := range c.File.AttacksFor(v, true) {
+		if a.MustAskAnew(v.Self) && slices.Contains(a.Lists, c.File.Find(e.ID)) {
+			return a.Other, nil
+		}
+	}
+	return "", nil
 }
 
 // Disowns reports whether a statement answers a request to stop with "not our network".

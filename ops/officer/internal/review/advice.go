@@ -64,6 +64,7 @@ func (x *adviser) advise() {
 	x.addNoSourcePort()
 	x.addOtherSources()
 	x.addSealedWord()
+	x.addEndOfLostCase()
 	x.addFurtherOpen()
 	x.addWakesNobody()
 	x.addAnnounced()
@@ -132,6 +133,16 @@ func (x *adviser) addSealedWord() {
 			c.Next = "auditors see this: hotline confirm " + q.ID.Short() + " --traffic " + says.String()
 		}
 		x.list = append(x.list, c)
+	}
+}
+
+// addEndOfLostCase announces that a party will reject an end, because it has lost the case.
+func (x *adviser) addEndOfLostCase() {
+	for _, p := range x.Header.To {
+		if x.Around.Case != nil && casefile.IsEndForOldLog(&x.Header, x.Body, p) &&
+			x.Around.Case.File.AbsenceOf(profile.Viewpoint(x.signer), p, hotline.ID{}).HasLostLog() {
+			x.say(Input, "write.end-of-lost-case", "party", x.format.PartyName(p))
+		}
 	}
 }
 
