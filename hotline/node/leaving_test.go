@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -131,6 +132,32 @@ func TestWhoWillLeaveIsNotReady(t *testing.T) {
 		until(t, "the finding at XC", func() bool { return finding(c.nodes[0], "leaving") != nil })
 		if finding(c.nodes[0], "leaving").Date != day || finding(a.nodes[0], "leaving") != nil {
 			t.Errorf("XC says:\n%s\nXA says:\n%s", c.nodes[0].Ready(), a.nodes[0].Ready())
+		}
+	})
+}
+
+// Promise: once the overlap is over, a party that has left is not paged for what it can no longer
+// sign.
+func TestPartyThatHasLeftIsNotPagedForItsDuties(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w, pages := startWithPagesAtXA(t)
+		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
+		alert := w.warn("XB", "XA")
+		until(t, "the alert", func() bool { return a.hasDuty(t, alert.ID) })
+		a.submit(t, 0, a.Detection(now()))
+		next := b.Convention.Convention
+		next.Version, next.Previous, next.Parties = 2, b.Convention.Hash, next.Parties[1:]
+		next.ValidFrom, next.Overlap = now(), (3 * time.Minute).Milliseconds()
+		b.publish(t, hotlinetest.SignConvention(b.Convention, &next, b.Party, c.Party))
+		if pages.during(3*time.Minute, hotline.DutyAcknowledge.String()) == nil {
+			t.Error("no page during the overlap, in which XA can still acknowledge")
+		}
+		pages.during(time.Second, "")
+		for _, p := range pages.during(2*time.Hour, "") {
+			if strings.Contains(p.Summary, hotline.DutyAcknowledge.String()) || strings.Contains(p.Summary, hotline.DutyAssess.String()) {
+				t.Errorf("after the overlap: %s", p.Summary)
+			}
 		}
 	})
 }

@@ -26,8 +26,13 @@ func IsVoid(s *ledger.State, d *ledger.Duty, now hotline.Time) bool {
 	}
 	to := addressees(s, d)
 	stays := func(p hotline.Party) bool { return !isGone(s, p, now) }
-	return len(to) > 0 && !slices.ContainsFunc(to, stays) ||
-		!maySend(s, s.Self(), cmp.Or(d.Class.FulfilledBy(), hotline.KindAcknowledgement), now)
+	return len(to) > 0 && !slices.ContainsFunc(to, stays) || IsBarred(s, d.Class, now)
+}
+
+// IsBarred reports whether our party can no longer sign what one of its duties asks for, because it
+// has left or become an observer. Nobody could end a page for such a duty.
+func IsBarred(s *ledger.State, d hotline.Duty, now hotline.Time) bool {
+	return !maySend(s, s.Self(), cmp.Or(d.FulfilledBy(), hotline.KindAcknowledgement), now)
 }
 
 // isGone reports whether no statement can be addressed to a party.

@@ -3,12 +3,17 @@ package pager
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 )
 
-// IsWaived reports whether a page of the ledger is for a case that its peer has lost, and an
-// officer has telephoned about that. The ledger cannot know of the call, so it still asks for the
-// page.
+// IsWaived reports whether a page that the ledger asks for goes to nobody. Either our party can no
+// longer sign what would end it, or its peer has lost the case and an officer has telephoned about
+// that.
 func (pg *Pager) IsWaived(e *ledger.Effect) (is bool) {
+	if e.Duty != 0 && e.Duty.Owned() {
+		pg.Store.View(func(st *ledger.State) { is = attention.IsBarred(st, e.Duty, pg.Now()) })
+		return is
+	}
 	if !e.Duty.AwaitsReport() || pg.Shared == nil {
 		return false
 	}
