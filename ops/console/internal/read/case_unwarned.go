@@ -41,7 +41,7 @@ func warnableParties(i *session.Session, c *view.Case) (list []hotline.Party) {
 		named = append(named, alert.Header.To...)
 	}
 	for _, m := range i.Convention().Parties {
-		if !slices.Contains(named, m.Party) && i.Convention().Excludes(m.Party, &hotline.Header{Kind: hotline.KindAlert}) == "" {
+		if !slices.Contains(named, m.Party) && i.Convention().Carries(hotline.KindAlert, c.Status, i.Party(), m.Party) {
 			list = append(list, m.Party)
 		}
 	}

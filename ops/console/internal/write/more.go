@@ -72,10 +72,12 @@ var jobs = []job{
 }
 
 // jobsOf returns the jobs of this officer's roles, and then those that a colleague could do.
-// Everybody is offered the door, because that page tells the others whom to call.
+// If our party can warn, each officer is offered the door: it tells the others whom to call.
 func (r *request) jobsOf(i *session.Session) []jobLink {
-	list := []jobLink{{Link: web.Link{ID: "job-attack", Path: "/report/" + i.Name, Label: r.Translate("nav-attack")}}}
-	var ofColleagues []jobLink
+	var list, ofColleagues []jobLink
+	if i.Profile().Exchanges(hotline.KindAlert, 0) {
+		list = []jobLink{{Link: web.Link{ID: "job-attack", Path: "/report/" + i.Name, Label: r.Translate("nav-attack")}}}
+	}
 	for _, j := range jobs {
 		x := jobLink{Link: web.Link{Label: r.Text(j.label)}}
 		role := j.kind.Rules().Authors[0][0]
