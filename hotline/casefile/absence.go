@@ -71,12 +71,15 @@ func (f *File) AbsenceOf(v Viewpoint, p hotline.Party, about hotline.ID) Absence
 }
 
 // absenceIn returns the absence of one side of an attack from its newest warning or request. A
-// victim does not need the third state that reported the attack.
+// victim does not need the third state that reported the attack, but one that it names.
 func (v *Viewpoint) absenceIn(a *Attack) Absence {
 	if own := a.file.AbsenceOf(*v, v.Self, hotline.ID{}); own.HasLeft() {
 		return own
 	}
 	if a.Report != nil && a.Victim == v.Self {
+		if len(a.Origins) > 0 && !slices.ContainsFunc(a.Origins, func(p hotline.Party) bool { return !v.hasLeft(p) }) {
+			return Absence{Party: a.Origins[0]}
+		}
 		return Absence{}
 	}
 	var about hotline.ID
@@ -86,6 +89,18 @@ func (v *Viewpoint) absenceIn(a *Attack) Absence {
 		}
 	}
 	return a.file.AbsenceOf(*v, a.Peer(v.Self), about)
+}
+
+// hasLeft reports whether a state no longer takes part. A report may also name one that never did,
+// and so has no directory.
+func (v *Viewpoint) hasLeft(p hotline.Party) bool {
+	return v.Convention != nil && !v.speaks(p) && v.Directories != nil && len(v.Directories(p)) > 0
+}
+
+// HasOriginLeft reports whether the states that a third party has reported as the origin have all
+// left. The victim can ask none of them, but can still tell the reporter of the end.
+func (a *Attack) HasOriginLeft() bool {
+	return a.Report != nil && a.Absence.HasLeft() && a.Absence.Party != a.Victim && a.Absence.Party != a.Other
 }
 
 // MustAskAnew reports whether a victim can reach the other state only in a new case.

@@ -115,6 +115,44 @@ func TestEveryMemberIsOfferedWhatLedgersAccept(t *testing.T) {
 	}
 }
 
+// Promise: nobody is told to ask a state that has left, and no other state is proposed in its
+// place. The reporter can still be told of the end.
+func TestReportedOriginHasLeft(t *testing.T) {
+	t.Parallel()
+	memberRow{}.meet(t, func(m *meeting) {
+		report := m.say("XC-O1", hotline.KindThirdPartyReport, nil, "to=XA", "concerned=XB", "precedence=FLASH",
+			"state=ongoing", "text=Seen.", "observation=203.0.113.9 -> 198.51.100.7")
+		m.acknowledge()
+		b, form := m.desks["XA-O1"], "/write/hotline/inquiry?about="+report.ID.String()
+		offers := func() (asks, ends int) {
+			for _, path := range []string{"/", casePathOf(report)} {
+				page := b.refreshed().open(path, nil)
+				asks += min(1, len(page.all("a", "class=button", "href="+form)))
+				ends += min(1, len(page.all("value=ended")))
+			}
+			return asks, ends
+		}
+		if asks, ends := offers(); asks != 2 || ends != 2 {
+			m.Fatalf("while XB takes part, %d pages offer to ask it, and %d to end the attack", asks, ends)
+		}
+		m.amend(func(c *hotline.Convention) { c.Parties = slices.Delete(slices.Clone(c.Parties), 1, 2) })
+		m.network.Skip(m.T, 25*time.Hour)
+		m.openDesks()
+		b = m.desks["XA-O1"]
+		if asks, ends := offers(); asks != 0 || ends != 2 {
+			m.Errorf("%d pages offer to ask XB, and %d to end the attack", asks, ends)
+		}
+		if b.open(casePathOf(report), nil).first("id=move").Node != nil {
+			m.Error("it is still our turn")
+		}
+		for _, path := range []string{form, "/write/hotline/inquiry"} {
+			if to := cmp.Or(b.open(path, nil).reviewButton().form().answers()["to"]...); to != "" {
+				m.Errorf("%s proposes %s", path, to)
+			}
+		}
+	})
+}
+
 // meeting is the network of a row, with the desks of XA and XC.
 type meeting struct {
 	*testing.T

@@ -177,7 +177,7 @@ func promptQuestion(s *cli.Session, p *terminal.Sheet, q *officer.Question) ([]s
 	if len(q.Asks) > 0 {
 		return promptDecisionQuestions(s, p, q)
 	}
-	if len(q.Choices) == 1 && q.Must {
+	if len(q.Choices) == 1 && q.Must && q.Name != schema.To { // the guide proposes addressees
 		q.Usual = []string{q.Choices[0].Answer}
 	}
 	fmt.Fprintln(p)

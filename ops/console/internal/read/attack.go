@@ -123,7 +123,7 @@ func (a *attackRow) addButtons(r *web.Request, i *session.Session, tasks []view.
 		a.isDrafted = true
 	case a.Untold != nil:
 		open.Path = i.CaseURL(a.Untold[0])
-	case a.Ours && len(a.Victims) == 1:
+	case a.Ours && len(a.Victims) == 1, a.First.HasOriginLeft():
 		a.Buttons = append(turnButtons(r, i, &a.Attack), refusalButtons(r, i, &a.Attack)...)
 	default:
 		a.Buttons = absenceButtons(r, i, &a.First)

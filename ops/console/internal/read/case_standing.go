@@ -75,7 +75,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 			row.isOnCasePage = true
 			row.Duties = nil // the page lists all that is owed
 			row.Buttons = append(refusalButtons(r, i, a), absenceButtons(r, i, &a.First)...)
-			if a.First.IsPart() && row.Ours {
+			if a.First.IsPart() && (row.Ours || a.First.HasOriginLeft()) {
 				row.Buttons = turnButtons(r, i, a)
 			}
 			s.Rows = append(s.Rows, row)
@@ -186,8 +186,8 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 		}
 		b := victimButtons{Action: "/traffic/" + i.Name, To: other, Case: about.ID,
 			OnlyEnds: !slices.Contains(listeners(i, p.Case), other)}
-		isLost := func(x casefile.Attack) bool { return x.Other == other && x.Absence.HasLostLog() }
-		if i.MaySignKind(hotline.KindInquiry) && !slices.ContainsFunc(p.Attacks, isLost) {
+		isAbsent := func(x casefile.Attack) bool { return x.Other == other && x.Absence.IsAbsent() }
+		if i.MaySignKind(hotline.KindInquiry) && !slices.ContainsFunc(p.Attacks, isAbsent) {
 			p.offerRequest(r, i, a, &b)
 		}
 		list = append(list, b)

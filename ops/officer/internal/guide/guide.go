@@ -176,12 +176,22 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 			s.setChoices(g, &q, answers)
 		}
 		if q.Must && len(q.Choices) == 1 {
-			q.Usual = []string{q.Choices[0].Answer}
+			q.Usual = s.proposeOnlyChoice(g, &q)
 		}
 		if q.Must || q.Choices == nil || len(q.Choices) > 0 {
 			g.Questions = append(g.Questions, q)
 		}
 	}
+}
+
+// proposeOnlyChoice returns the default of a question with one choice. The only party that can be
+// addressed need not be the one that is meant: a report may name another, or that one has left.
+func (s *Asker) proposeOnlyChoice(g *Guide, q *Question) []string {
+	only := q.Choices[0].Answer
+	if q.Name == schema.To && !slices.Contains(q.Usual, only) && (g.request != nil || profile.HasAnyLeft(&s.Profile)) {
+		return nil
+	}
+	return []string{only}
 }
 
 // hasRowsToTurn reports whether a statement of kind k has observations of our own that are new to

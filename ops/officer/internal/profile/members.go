@@ -101,7 +101,7 @@ func (s *Profile) Restriction(p hotline.Party) error {
 		return failure.Say(hotline.CodeObserver, hint("use another channel", "leave it out"),
 			"party-observes", "party", p, "version", c.Version)
 	case t == hotline.SecretariatBody:
-		return failure.Say(hotline.CodeStatus, hint("give --status EXERCISE or TEST", "leave it out"),
+		return failure.Say(hotline.CodeStatus, hint("send only an EXERCISE or a TEST, with --status if the command has it", "leave it out"),
 			"party-secretariat", "party", p)
 	case t == hotline.TechnicalBody && p == s.Party():
 		return failure.Say(hotline.CodeNoPart, "name that information with --case", "party-uninvited", "party", p)
@@ -113,6 +113,15 @@ func (s *Profile) Restriction(p hotline.Party) error {
 			"party-adviser", "party", p)
 	}
 	return nil
+}
+
+// HasAnyLeft reports whether a party has left the convention, or has become an observer.
+func HasAnyLeft(s *Profile) bool {
+	now := s.Convention()
+	isSilent := func(p hotline.Party) bool { return !slices.Contains(now.Speakers(), p) }
+	return slices.ContainsFunc(s.Documents.Conventions, func(c *hotline.SignedConvention) bool {
+		return c.Version < now.Version && slices.ContainsFunc(c.Speakers(), isSilent)
+	})
 }
 
 // leftWith returns the version of the convention with which a party has left, or nil.

@@ -265,7 +265,7 @@ func (s *Profile) PossibleOwners() (names []string) {
 // Viewpoint returns our party's view of cases, now.
 func Viewpoint(s *Profile) casefile.Viewpoint {
 	directories := func(p hotline.Party) []*hotline.SignedDirectory {
-		if s.Documents.Newest(p) < 2 {
+		if s.Documents.Newest(p) < 2 && s.Convention().May(p, hotline.ActSpeak) {
 			return nil // a first directory shows no loss, and reading one costs a signature check
 		}
 		return s.Documents.Of(p)
