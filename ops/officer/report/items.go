@@ -47,11 +47,10 @@ func isCall(it worklist.Item) bool { return it.Task != nil && it.Task.Item.Step 
 // isNoWait reports whether an item of the section Waiting stands under another heading.
 func isNoWait(it worklist.Item) bool { return isCall(it) || worklist.Rests(it) }
 
-// businessLines returns the rows of open business, whoever has the turn. The report of a case tells
-// its vote in full instead.
+// businessLines returns the rows of open business, whoever has the turn.
 func (p *page) businessLines() (lines []line) {
 	for _, it := range p.list.Items {
-		if it.Kind != worklist.Business || p.report.Since == 0 && it.Task.Business.Count != nil {
+		if it.Kind != worklist.Business || p.isInAccount(it.Task) {
 			continue
 		}
 		t := it.Task
@@ -65,6 +64,14 @@ func (p *page) businessLines() (lines []line) {
 		lines = append(lines, line{Text: text})
 	}
 	return lines
+}
+
+// isInAccount reports whether the report of a case tells a row of business in its own sentences. It
+// does so for a vote, and for consultations about an attack, except for a proposed time.
+func (p *page) isInAccount(t *view.Task) bool {
+	call, isCall := t.Body.(*hotline.Consult)
+	isAboutAttack := isCall && call.Proposed == 0 && len(p.list.Attacks) > 0
+	return p.report.Since == 0 && (t.Business.Count != nil || isAboutAttack)
 }
 
 // itemsIn returns the items of some sections of the list. The table of attacks has no deadlines, so
