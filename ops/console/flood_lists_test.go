@@ -127,7 +127,8 @@ func TestNewestRoundComesFirst(t *testing.T) {
 		}
 		report(accessLog("100.20.0", 1, 100, 4))
 		request := requestTo(xa)
-		// wantLists checks the size at the top of the case, and the rows of each list that it offers.
+		// wantLists checks the size at the top of the case, and the rows of each list that it
+		// offers.
 		wantLists := func(size string, rows ...int) element {
 			t.Helper()
 			note := xa.refreshed().open(casePathOf(request), nil).first("class=sample-note")
@@ -157,6 +158,9 @@ func TestNewestRoundComesFirst(t *testing.T) {
 		report(accessLog("100.20.0", 91, 170, 4))
 		correct("100.20.0.95")
 		wantLists("79", 79, 99)
+		if newest := xa.open(casePathOf(request), nil).first("id=newest"); !strings.Contains(newest.text(), "100.20.0.95") {
+			t.Errorf("the newest message is not the correction: %s", newest.text())
+		}
 
 		report(accessLog("100.20.0", 96, 96, 4) + accessLog("100.20.0", 201, 207, 4))
 		note := wantLists("8", 79, 99)

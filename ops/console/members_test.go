@@ -75,8 +75,8 @@ var memberRows = []memberRow{
 	}, []hotline.Kind{hotline.KindAlert, hotline.KindText}},
 }
 
-// Promise: the ledgers accept each act that a desk offers to a member, or towards it, and whoever is
-// paged finds the cause on their list. The acts come from the pages, so a new one is tried too.
+// Promise: the ledgers accept each act that a desk offers to a member, or towards it, and whoever
+// is paged finds the cause on their list. The acts come from the pages, so a new one is tried too.
 func TestEveryMemberIsOfferedWhatLedgersAccept(t *testing.T) {
 	for kind := range hotline.AdviserBody + 1 {
 		// The observer's row begins with a party, since it needs operators. A party that acceded

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -246,8 +247,13 @@ func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefi
 // newestMessage returns nil on a page of older messages, and if the thread has no other.
 func (p threadOfCase) newestMessage(r *web.Request) *newestMessage {
 	const columns = 240
+	// A correction sends the earlier rounds of a flood again, with their lists. They are no news.
+	current := sources.WithoutEarlier(p.File, p.File.Statements)
+	isEarlier := func(x *casefile.Statement) bool { return x != nil && !slices.Contains(current, x) }
 	written := slices.DeleteFunc(slices.Clone(p.Thread.Messages), func(m *message) bool {
-		return m.Folded || m.Minor || m.Waits != ""
+		x := p.File.Find(m.ID)
+		isEarlierList := x != nil && sources.IsList(m.Header, x.Body) && isEarlier(p.File.Find(x.Re))
+		return m.Folded || m.Minor || m.Waits != "" || isEarlier(x) || isEarlierList
 	})
 	if p.Newer > 0 || len(written) < 2 {
 		return nil
