@@ -256,7 +256,8 @@ func (p *Planner) chooseAddressees() error {
 	q := Question{Field: form.Field{Name: schema.To, Many: true, Commas: true}, Label: "write.warn-ask-to",
 		Usual:   hotline.Strings(history.SortedParties(slices.Concat(proposed, src.notified))),
 		Choices: profile.AddresseeChoices(&p.Profile, m.Kind, p.statusSoFar(m, p.Given))}
-	if len(q.Choices) == 1 {
+	mayMeanAnother := p.Proposes && profile.HasAnyLeft(&p.Profile) // the victim may be the one that left
+	if len(q.Choices) == 1 && !mayMeanAnother {
 		q.Usual = []string{q.Choices[0].Answer}
 	} else if len(q.Choices) > 2 {
 		q.Choices = append(q.Choices, form.Choice{Answer: form.Everybody, Text: "write.everybody"})
