@@ -344,7 +344,7 @@ func checkPractice(t *testing.T, w *testnet.Network) {
 	s, err := officer.Open(t.Context(), officer.Options{Home: w.Party("XB").Officer("A1").Home})
 	check(t, err)
 	defer s.Close()
-	business, _, err := s.Reader().Business(t.Context(), new(officer.Cases), v)
+	business, _, err := s.Reader().Business(t.Context(), v)
 	if err != nil || len(business) != 2 || business[0].Form != hotline.KindPosition || business[1].Header.Kind != hotline.KindAdvanceNotice {
 		t.Errorf("XB's authority has %+v, want a vote and a notice: %v", business, err)
 	}

@@ -226,7 +226,7 @@ func TestLogs(t *testing.T) {
 		{"dateTime      srcIp:srcPort    dstIp:dstPort   protocol flags  bytes\n" +
 			"2026.03.14 10:26:53 CET   $A:40112    $B:22   TCP   ---    42", ssh},
 		{"#Fields: date time s-ip cs-method cs-uri-stem cs-uri-query s-port cs-username c-ip sc-status sc-bytes time-taken\n" +
-			"2026-03-14 09:26:53 $B GET / - 443 - $A 404 0 15", "03-14T09:26:53 A>B:443 ?z"},
+			"2026-03-14 09:26:53 $B GET / - 443 - $A 404 0 15", "03-14T09:26:53 A>B:443"},
 		{"1,2026/03/14 09:26:53,0001,TRAFFIC,drop,$A,$B,0.0.0.0,0.0.0.0,rule,tcp", "line 1 asked: fields"},
 		{at + "id=firewall src=$A:40112:X0 dst=$B:22:X1 proto=tcp/ssh", ssh},
 		{"\x1b[31mMar 14 09:26:53\x1b[0m $A -> $B", "03-14T09:26:53 A>B ?z"},

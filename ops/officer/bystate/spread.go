@@ -94,7 +94,8 @@ func (l *Log) laterTally(ctx context.Context, s *officer.Session, f *view.Format
 	if err != nil {
 		return nil, err
 	}
-	// The others count over the whole period, and would offer counts that no state's source reaches.
+	// The others count over the whole period, and would offer counts that no state's source
+	// reaches.
 	hasState := sourcesOfStates(split)
 	tally.Sources = slices.DeleteFunc(tally.Sources, func(s flood.Source) bool { return !hasState[s.Addr] })
 	return tally, nil

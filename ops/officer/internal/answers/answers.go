@@ -17,9 +17,9 @@ import (
 // do those that stay in their author's log, such as an assessment.
 type Last struct {
 	From, To hotline.Party
-	// Answer is the newest reply, response to a request for assistance, or finding of an adviser. It
-	// counts also if its request has been corrected since. Request is what it answers. Each may be
-	// nil.
+	// Answer is the newest reply, response to a request for assistance, or finding of an adviser.
+	// It counts also if its request has been corrected since. Request is what it answers. Each may
+	// be nil.
 	Answer, Request *casefile.Statement
 	// Message is the newest other statement of its officers, if that is later than Answer, or nil.
 	// Lists of sources do not count, and an acknowledgement only with urgent words.

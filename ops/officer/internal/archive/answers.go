@@ -14,7 +14,8 @@ import (
 func (a *archive) answerDuties(now hotline.Time) (list []desk.DutyView) {
 	for _, f := range a.cases() {
 		for _, q := range f.Requests() {
-			// A last answer ends the duty for good. If it is retracted, the case has a step for that.
+			// A last answer ends the duty for good. If it is retracted, the case has a step for
+			// that.
 			isAnswered := slices.ContainsFunc(q.Answers, func(x *casefile.Statement) bool { return x.Disposition.Concludes() })
 			if q.Asked != a.Party || isAnswered || q.Withdrawn() || a.docs.ConventionAt(now).Member(q.From) == nil {
 				continue

@@ -116,7 +116,8 @@ func (s *Profile) MaySign(f *form.Form) bool {
 		(!rules.OpensAck && !rules.Opens || leftWith(s, s.Party()) == nil)
 }
 
-// AddresseeChoices lists the parties to which a kind can go with a status, or with any if that is 0.
+// AddresseeChoices lists the parties to which a kind can go with a status, or with any if that is
+// 0.
 func AddresseeChoices(s *Profile, k hotline.Kind, status hotline.Status) []form.Choice {
 	list := []form.Choice{}
 	c := s.Convention()

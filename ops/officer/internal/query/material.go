@@ -133,7 +133,8 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 }
 
 // addReport fetches the subject of an inquiry, if that is a third state's report, a reply that
-// disowns the sources or part of a lost attack, and the officer has not put the inquiry into a case.
+// disowns the sources or part of a lost attack, and the officer has not put the inquiry into a
+// case.
 func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form.References) error {
 	if r.Re+r.Case+r.Onward != "" || needs.CheckID(r.Subject) != nil {
 		return nil
