@@ -18,7 +18,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../officer/view/*.go",
 		"../officer/terminal/*.go", "../officer/report/*.go", "../officer/unwarned/*.go", "../officer/worklist/*.go",
 		"../internal/prose/*.go", "../officer/internal/business/*.go",
-		"../../cmd/hotline/internal/watch/*.go"} {
+		"../../cmd/hotline/internal/watch/*.go", "../../cmd/hotline/internal/viewing/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %v", pattern, err)
