@@ -40,6 +40,9 @@ type Warning struct {
 	// says, as far as that party may read it. The plan does not use them. Only a plan with defaults
 	// has them, and only for a single addressee.
 	FactsOfCase Answers
+	// LabelOfCase is the strictest label in the case that the warning continues, or 0 if it opens
+	// one. A screen that shows the case's rows names it.
+	LabelOfCase hotline.TLP
 
 	Done  []WarningStep // statements that are already signed, oldest first
 	Steps []WarningStep // to be signed, in this order
@@ -113,6 +116,8 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Pl
 	w.from.Owners, w.from.OwnersErr = s.query.ReadAddressOwners(ctx)
 	if w.Case == nil {
 		w.Attack = s.guide(w.from).Attack(hotline.KindDetection, p.Given)
+	} else {
+		w.LabelOfCase = w.from.Case.StrictestLabel()
 	}
 	if to := p.Given[schema.To]; p.Proposes && w.Case != nil && len(to) == 1 && w.from.OwnersErr == nil {
 		w.FactsOfCase = guide.FactsForFurther(w.from.Case, w.from.Owners, hotline.Party(to[0]))

@@ -29,8 +29,9 @@ var labels = []hotline.TLP{hotline.TLPClear, hotline.TLPGreen, hotline.TLPAmber,
 
 // A marker is a word or a source address that holds the number of its label.
 var (
-	markers   = regexp.MustCompile(`(?:marked|198\.51\.100\.1)([1-5])\w+`)
-	labelText = regexp.MustCompile(`(?i)TLP:(RED|AMBER\+STRICT|AMBER|GREEN|CLEAR)`)
+	markers      = regexp.MustCompile(`(?:marked|198\.51\.100\.1)([1-5])\w+`)
+	limitedWords = regexp.MustCompile(`marked[12]`)
+	labelText    = regexp.MustCompile(`(?i)TLP:(RED|AMBER\+STRICT|AMBER|GREEN|CLEAR)`)
 )
 
 // strictestMarker returns the marker with the strictest label in a text, or "" and TLP:CLEAR.
@@ -44,7 +45,7 @@ func strictestMarker(text string) (marker string, label hotline.TLP) {
 	return marker, label
 }
 
-// crawl is three parties with the real programs. XC is sent no marked word.
+// crawl is three parties with the real programs. XC is sent no marked word unasked.
 type crawl struct {
 	*testing.T
 	net      *network.Network
@@ -198,7 +199,12 @@ func (c *crawl) checkLogs() {
 			}
 			// An inquiry that is passed on names the sources, which is its purpose.
 			passedOn := it.Kind == hotline.KindInquiry && need >= hotline.TLPAmber && !strings.Contains(text, "marked")
-			if slices.Contains(slices.Concat(st.Header.To, st.Header.Notify), "XC") && marker != "" && !passedOn {
+			// A case offers to warn XC too. That names our own sources, and repeats no words that
+			// are limited to their addressees.
+			readers := slices.Concat(st.Header.To, st.Header.Notify)
+			isWarning := it.Kind == hotline.KindAlert || it.Kind == hotline.KindAssessment
+			warnsFurther := isWarning && len(readers) == 1 && !limitedWords.MatchString(text)
+			if slices.Contains(readers, "XC") && marker != "" && !passedOn && !warnsFurther {
 				c.Errorf("%s of %s takes %s to XC", it.Kind, it.From, marker)
 			}
 		}

@@ -27,8 +27,9 @@ type warnPage struct {
 	Desks   []web.Tab // the conventions under which the officer can warn
 	Open    []openForm
 	Hit     *web.HitRow
-	HitGone string // says that the hit no longer waits, or is ""
-	Case    string // path of the case, if an earlier attempt has opened it
+	HitGone string      // says that the hit no longer waits, or is ""
+	Case    string      // path of the case, if an earlier attempt has opened it
+	Label   hotline.TLP // of that case
 	Ends    *endsPart
 
 	Paste                          *pasteFold // or nil
@@ -188,7 +189,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 		d.HitGone = r.Translate("warn-hit-kept")
 	}
 	if len(w.Done) > 0 {
-		d.Case = i.CaseURL(*w.Case)
+		d.Case, d.Label = i.CaseURL(*w.Case), w.LabelOfCase
 	}
 	if u.About == "" {
 		d.Open = r.openForms(func(x *unsent.Form) bool { return x.Kind == unsent.WarningForm && x.About != "" })

@@ -41,14 +41,15 @@ func (w *plannedWarning) show(r *request, c *confirmation, frame signingPage) *w
 // warningReviewPage shows all statements of a warning before they are signed.
 type warningReviewPage struct {
 	signingPage
-	Alerts    []addressedAlert
-	Meaning   []string        // what the alerts do not imply, once for all
-	Decisions []view.Row      // the convention's questions with their answers
-	Records   []warningRecord // the detection and the assessments
-	Neutral   []view.Row      // the facts of Records that say nothing
-	Follows   *signingEffects
-	Claims    []string // sentences that say which party lists each target as its own
-	Cautions  cautions
+	Alerts      []addressedAlert
+	Meaning     []string        // what the alerts do not imply, once for all
+	Decisions   []view.Row      // the convention's questions with their answers
+	Records     []warningRecord // the detection and the assessments
+	Neutral     []view.Row      // the facts of Records that say nothing
+	Follows     *signingEffects
+	Claims      []string // sentences that say which party lists each target as its own
+	Cautions    cautions
+	LabelOfCase hotline.TLP
 }
 
 // warningRecord is a statement of a warning that stays in our log.
@@ -107,7 +108,7 @@ func (r *request) newWarningReview(i *session.Session, w *plannedWarning, review
 	p := r.Formatter()
 	d := &warningReviewPage{signingPage: frame, Follows: r.describeSigningEffects(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
-		Cautions: r.showReview(w, review)}
+		Cautions: r.showReview(w, review), LabelOfCase: w.LabelOfCase}
 	d.Button.Act, d.Button.Back = r.TranslateFormText("warn-sign-below"), w.form.Load().URL()
 	var to []hotline.Party
 	act := codebook.Key("write.warn-sign")
