@@ -67,6 +67,7 @@ func TestPublicKeyRefusals(t *testing.T) {
 		return second(PeerKey(tls.ConnectionState{PeerCertificates: []*x509.Certificate{{PublicKey: key}}}))
 	}
 	point := func(curve elliptic.Curve, y *big.Int) *ecdsa.PublicKey {
+		//lint:ignore SA1019 only the raw coordinates can make a point that is not on its curve
 		return &ecdsa.PublicKey{Curve: curve, X: curve.Params().Gx, Y: y}
 	}
 	p256, p384 := elliptic.P256(), elliptic.P384()
