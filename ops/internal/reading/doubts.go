@@ -27,7 +27,7 @@ type Doubt struct {
 	// Ways are the answers to offer. None is a default, and the last leaves the lines out. A person
 	// may also answer DoubtZone with [SetZone], and DoubtDay with [SetDate].
 	Ways []Way
-	// Assumed, unless it is empty, is the answer that may stand in where nobody can be asked.
+	// Assumed, unless it is empty, is the answer to use if nobody can be asked.
 	Assumed string
 
 	key string

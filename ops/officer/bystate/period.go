@@ -128,7 +128,7 @@ func (l *Log) Picture(f *view.Formatter, most int) *Picture {
 }
 
 // steepestRise returns the index of the count that has grown most, or 0 if none has doubled. It
-// passes over the second count, because the log may cover only a part of the first slot.
+// skips the second count, because the log may cover only a part of the first slot.
 func steepestRise(counts []uint64) (index int) {
 	var most uint64
 	for i := 2; i < len(counts); i++ {

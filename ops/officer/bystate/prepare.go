@@ -269,7 +269,7 @@ func (d *divider) statesWith(earlier map[hotline.Party]*earlierCase) []flood.Sta
 	return states
 }
 
-// hasRequested reports whether a request of ours that stands in the case asks for r.
+// hasRequested reports whether one of our requests in the case asks for r, and is not retracted.
 func (c *earlierCase) hasRequested(r hotline.Request) bool {
 	return slices.ContainsFunc(c.Entries, func(e *history.Entry) bool {
 		return e.From == c.Self && e.Statement != nil && slices.Contains(e.Statement.Header.Requests, r) && !c.Retracted(e)

@@ -129,7 +129,12 @@ func Alarms(a *view.Agenda, attacks []view.Attack) (items []Item) {
 		}
 		l.add(it)
 	}
-	place := func(it Item) int { return slices.Index([]bool{it.Flood == nil, true}, true) }
+	place := func(it Item) int {
+		if it.Flood != nil {
+			return 1
+		}
+		return 0
+	}
 	slices.SortStableFunc(l.Items, func(x, y Item) int {
 		return cmp.Or(view.CompareUrgency(x.Task, y.Task), place(x)-place(y))
 	})
