@@ -78,8 +78,12 @@ func (n *Node) initLeader() {
 }
 
 func (n *Node) replicaConfig(bootstrap bool) replica.Config {
+	self, isListed := n.roster.GroupNodeByName(n.cfg.Node)
+	if !isListed {
+		self = *n.docs.LastInFolderWith(n.cfg.Node).Node(n.cfg.Node)
+	}
 	c := replica.Config{
-		Address: n.roster.Get().Nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
+		Address: self.Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
 		Network: n.peers.endpoint.RaftNetwork(),
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
@@ -143,21 +147,29 @@ func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
 
 // CheckKeys opens the node's keys and compares them with its directory. It starts no node.
 func CheckKeys(cfg *config.Config, docs *ceremony.Documents, passphrase []byte) error {
-	_, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase)
+	_, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
 	return err
 }
 
+// errLeftDirectory refuses a node that the party has removed.
+var errLeftDirectory = errors.New("it has left, and runs only with its own data and while it is still a voter: " +
+	"disable it, unless hotlined ready on another node asks for it")
+
 // loadCheckedKeys opens the node's keys, and compares them and its name with the directory in the
-// folder. Other nodes would refuse a wrong key without saying why.
-func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte) (*keyring.Keyring, error) {
+// folder. Other nodes would refuse a wrong key without saying why. mayHaveLeft accepts a node that
+// only an earlier directory lists.
+func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte, mayHaveLeft bool) (*keyring.Keyring, error) {
 	k, err := keyring.Load(cfg.Keys.Dir, passphrase, docs)
 	if err != nil {
 		return nil, err
 	}
-	d := docs.OwnDirectoryInFolder()
-	if d == nil || d.Node(cfg.Node) == nil {
+	d := docs.LastInFolderWith(cfg.Node)
+	if d == nil {
 		return nil, fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node",
 			cfg.Node, cfg.Party, cfg.Documents)
+	}
+	if newest := docs.OwnDirectoryInFolder(); d.Number < newest.Number && !mayHaveLeft {
+		return nil, fmt.Errorf("node %s is not in directory %d: %w", cfg.Node, newest.Number, errLeftDirectory)
 	}
 	if !k.SelectTLSKey(d.Node(cfg.Node).Key) {
 		return nil, fmt.Errorf("the tls key in %s differs from the key of %s in the directory: "+

@@ -283,3 +283,5 @@ func (n *Node) ClaimsToWake() bool { return *n.readinessReport().Wakes }
 func (n *Node) PagesReport() []byte {
 	return n.routeGroupRequest(n.ctx, &group.Request{Pages: true}).Pages
 }
+
+var ErrLeftDirectory = errLeftDirectory

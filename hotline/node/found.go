@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/membership"
 	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/recovery"
@@ -120,6 +121,21 @@ func refuseDataFromBeforeGrowth(cfg *config.Config, docs *documents.View) error 
 				"only if the other nodes have never joined, remove %s, start again, and repeat the import",
 				cfg.Data, inData.Number, d.Number, len(d.Nodes), cfg.Node, proof)
 		}
+	}
+	return nil
+}
+
+// refuseDroppedNode refuses a node that has left the directory, unless Raft still counts it as a
+// voter. Then the others may need its vote to elect the leader that drops it. They admit it only in
+// that case.
+func (n *Node) refuseDroppedNode() error {
+	members, err := n.group.Members()
+	if err != nil {
+		return err
+	}
+	d := n.docs.OwnDirectoryInFolder()
+	if d.Node(n.cfg.Node) == nil && !membership.IsVoter(members, n.cfg.Node) {
+		return fmt.Errorf("node %s is not in directory %d: %w", n.cfg.Node, d.Number, errLeftDirectory)
 	}
 	return nil
 }

@@ -156,7 +156,7 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 		// Open the store while the keys are decrypted: with a long log, both take equally long.
 		go openStore()
 	}
-	if err = n.loadDocumentsAndSecrets(); err == nil {
+	if err = n.loadDocumentsAndSecrets(restart); err == nil {
 		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnDirectoryInFolder().Nodes))
 	}
 	if restart && err == nil {
@@ -170,14 +170,14 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 }
 
 // loadDocumentsAndSecrets reads the documents, the keys and the secrets of the page channels.
-func (n *Node) loadDocumentsAndSecrets() (err error) {
+func (n *Node) loadDocumentsAndSecrets(restart bool) (err error) {
 	if n.docs.Folder, err = OpenDocuments(n.cfg); err != nil {
 		return fmt.Errorf("documents: %w", err)
 	}
 	for _, err := range n.docs.Folder.Refused {
 		n.log.Warn("a file in the documents folder is skipped", "why", err)
 	}
-	if n.keys, err = loadCheckedKeys(n.cfg, n.docs, n.opt.Passphrase); err != nil {
+	if n.keys, err = loadCheckedKeys(n.cfg, n.docs, n.opt.Passphrase, restart); err != nil {
 		return err
 	}
 	if len(n.cfg.Pages) == 0 {
@@ -206,6 +206,9 @@ func (n *Node) joinGroup(bootstrap bool) error {
 		}
 	}
 	if err := n.group.StartRaft(n.store, n.replicaConfig(bootstrap)); err != nil {
+		return err
+	}
+	if err := n.refuseDroppedNode(); err != nil {
 		return err
 	}
 	if err := removeBootstrapMarker(n.cfg); err != nil {

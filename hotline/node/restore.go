@@ -114,7 +114,7 @@ func restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
 	log *slog.Logger) (*openedBackup, error) {
 	own := docs.Directory(hotline.Party(cfg.Party))
-	k, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase)
+	k, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/quick"
@@ -135,5 +137,60 @@ func TestReadyBesideAVoterWithAnEmptyDisk(t *testing.T) {
 		if r.Ready || !strings.Contains(r.Findings[0].Fix, "RECOVERY") || slices.ContainsFunc(r.Findings, lagsHere) {
 			t.Error(r)
 		}
+	})
+}
+
+// Promise: a voter that has left the directory starts again while the group needs its vote, so
+// stopping it too early forces no recovery. With an empty disk it has no vote, and does not start.
+func TestLeavingVoterStartsAgain(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		p := w.parties["XA"]
+		p.stop(t, 1)
+		p.lead(t, 0, 2)
+		next := p.Page(2)
+		next.Nodes = p.page.Nodes[:2]
+		raw := p.SignDirectory(next)
+		p.commit(t, 0, 0, &desk.Request{Publish: &desk.PublishRequest{Document: raw}})
+		p.stop(t, 2)
+		if err := os.WriteFile(filepath.Join(w.docs, "directory-XA-2.cbor"), raw, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		p.untilStatus(t, 0, func(s *desk.StatusView) bool { return s.Leader == "" })
+
+		empty := *p.cfgs[2]
+		empty.Data, empty.Group.Join = t.TempDir(), true
+		if _, err := node.Open(&empty, node.Options{Passphrase: testPassphrase}); !errors.Is(err, node.ErrLeftDirectory) {
+			t.Fatalf("the start with an empty disk: %v", err)
+		}
+		p.nodes[2] = w.start(p.cfgs[2])
+		p.untilStatus(t, 0, hasVoters("[XA-1 XA-2 XA-3]"))
+		p.nodes[1] = w.start(p.cfgs[1])
+		p.untilStatus(t, 0, hasVoters("[XA-1 XA-2]"))
+	})
+}
+
+// Promise: if one of two voters has left the directory and is stopped before the group has dropped
+// it, starting it again completes the change.
+func TestOneOfTwoVotersIsStoppedTooEarly(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 2, "XA", "XB")
+		w.ready()
+		p := w.parties["XA"]
+		p.stop(t, 0)
+		next := p.Page(2)
+		next.Nodes = p.page.Nodes[1:]
+		if err := os.WriteFile(filepath.Join(w.docs, "directory-XA-2.cbor"), p.SignDirectory(next), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		p.stop(t, 1)
+		p.nodes[1] = w.start(p.cfgs[1])
+		p.nodes[0] = w.start(p.cfgs[0])
+		p.untilStatus(t, 1, hasVoters("[XA-2]"))
+		p.stop(t, 0)
+		p.submit(t, 1, p.Text(now(), "XB", "words"))
 	})
 }

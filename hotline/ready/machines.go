@@ -108,7 +108,7 @@ func (c *readinessChecker) reportSilent(n *Node) {
 	case len(c.votersMissingFromMajority()) > 0:
 		f.Fix = "see no-leader"
 	case c.Directory != nil && c.Directory.Node(n.Name) == nil:
-		f.Fix = "it has left the directory and does not start again: the group drops it once the listed nodes run and vote"
+		f.Fix = "it has left the directory: the group drops it once the listed nodes run and vote"
 	}
 }
 

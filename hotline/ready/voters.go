@@ -77,28 +77,18 @@ func (f *Facts) votersMissingFromMajority() (missing []string) {
 // adviceToRegainMajority says what can help a group without a majority. A node cannot tell a lost
 // disk from a cut cable, and a needless recovery forks the log, so that comes with its condition.
 func (f *Facts) adviceToRegainMajority(missing []string) string {
-	var left []string
-	if f.Directory != nil {
-		left = unlistedVoters(missing, f.Directory)
+	start := "reconnect " + joinNames(missing) + ", or start it with its own data"
+	if f.Directory != nil && len(unlistedVoters(missing, f.Directory)) > 0 {
+		start += ", also a node that has left the directory"
 	}
-	listed := slices.DeleteFunc(slices.Clone(missing), func(name string) bool { return slices.Contains(left, name) })
-	steps := []string{"if another node has a leader, this one is cut off or was replaced"}
-	if len(left) > 0 {
-		steps = append(steps, joinNames(left)+" has left the directory and does not start again, but reconnect it if it "+
-			"still runs")
-	}
-	condition := "only if too few can return because a node that has left is stopped"
-	if 2*len(left) < len(f.Voters) {
-		steps = append(steps, "reconnect "+joinNames(listed)+", or start it with its own data")
-		condition = "only if that disk is lost for good"
-	}
-	return strings.Join(append(steps, "no import and no hotline node replace works without a majority",
-		condition+", see RECOVERY.md, If a node has survived"), "; ")
+	return "if another node has a leader, this one is cut off or was replaced; " + start +
+		"; no import and no hotline node replace works without a majority; " +
+		"only if that disk is lost for good, see RECOVERY.md, If a node has survived"
 }
 
 // adviceToDropVoters says how a group gets rid of the voters that its directory does not list.
 func adviceToDropVoters(dropped []string) string {
-	return "keep " + joinNames(dropped) + " running, and start every node that the directory lists; stop or restart " +
+	return "keep " + joinNames(dropped) + " running, and start every node that the directory lists; stop " +
 		"a node only when hotline node list no longer shows it as a voter"
 }
 

@@ -73,8 +73,8 @@ func TestFixesWithoutMajority(t *testing.T) {
 	}{
 		"one of two is silent":        {"XA-1 XA-2", "XA-1 XA-2", "XA-1", "", "XA-1", lostDisk},
 		"one of two has no log":       {"XA-1 XA-2", "XA-1 XA-2", "", "XA-1", "XA-1", lostDisk},
-		"one leaves, another is dead": {"XA-1 XA-2", "XA-1 XA-2 XA-3", "XA-1 XA-3", "", "XA-1", lostDisk},
-		"one of two leaves":           {"XA-2", "XA-1 XA-2", "XA-1", "", "", "only if too few can return"},
+		"one leaves, another is dead": {"XA-1 XA-2", "XA-1 XA-2 XA-3", "XA-1 XA-3", "", "XA-1, XA-3", lostDisk},
+		"one of two leaves":           {"XA-2", "XA-1 XA-2", "XA-1", "", "XA-1", lostDisk},
 		"an election is under way":    {"XA-1 XA-2 XA-3", "XA-1 XA-2 XA-3", "XA-1", "", "", ""},
 	} {
 		f := sound()

@@ -30,6 +30,17 @@ type View struct {
 // OwnDirectoryInFolder returns our newest directory in the folder.
 func (v *View) OwnDirectoryInFolder() *hotline.SignedDirectory { return v.Folder.Directory(v.Party) }
 
+// LastInFolderWith returns the folder's newest directory of our present log that lists a node, or
+// nil.
+func (v *View) LastInFolderWith(node string) *hotline.SignedDirectory {
+	for _, d := range slices.Backward(v.Folder.Of(v.Party)) {
+		if d.Node(node) != nil && d.Generation == v.OwnDirectoryInFolder().Generation {
+			return d
+		}
+	}
+	return nil
+}
+
 // ConventionsInLedger returns the versions of the convention that the ledger holds, oldest first.
 func (v *View) ConventionsInLedger() (list []*hotline.SignedConvention) {
 	v.Store.View(func(s *ledger.State) { list = s.Conventions() })

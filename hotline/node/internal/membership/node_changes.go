@@ -38,7 +38,7 @@ func (m *Manager) FollowNodeChanges(ctx context.Context) {
 			t.fetchDirectory(ctx, members)
 			t.readmitDepartedVotersForQuorum(ctx, members)
 		}
-		t.recalled = slices.DeleteFunc(t.recalled, func(x hotline.Node) bool { return !isVoter(members, x.Name) })
+		t.recalled = slices.DeleteFunc(t.recalled, func(x hotline.Node) bool { return !IsVoter(members, x.Name) })
 		unlisted := slices.Clone(t.recalled)
 		if t.learned != nil && t.learned.Number > m.Docs.NewestOwnDirectory().Number {
 			unlisted = append(unlisted, t.learned.Nodes...)
@@ -48,7 +48,8 @@ func (m *Manager) FollowNodeChanges(ctx context.Context) {
 	}
 }
 
-func isVoter(members []replica.Server, name string) bool {
+// IsVoter reports whether the named member has a vote.
+func IsVoter(members []replica.Server, name string) bool {
 	return slices.ContainsFunc(members, func(member replica.Server) bool { return member.ID == name && member.Voter })
 }
 
