@@ -180,3 +180,30 @@ func TestOneTaskForAllFilesWithoutNodes(t *testing.T) {
 	b.Browser.Post(review.Link("/sheet/")).Has("its file: XB, XD").Lacks("Give this file")
 	b.Until("/", "its file").Lacks("Give this file")
 }
+
+// Promise: a draft has no file yet, so signing it leads to the draft and its releaser, even while
+// older files wait.
+func TestDraftLeadsToItsReleaserWithoutNodes(t *testing.T) {
+	t.Parallel()
+	b := newBedWithoutNodes(t, "O1")
+	b.askToStop("XB")
+	b.Pass(time.Second)
+	review := b.Browser.Post("/write/hotline/inquiry", "do", "review", "to", "XB", "status", "ACTUAL", "request", "stop",
+		"releaser", "XA-R1", "question", "Stop it.", "observation", "203.0.113.89:4000 -> 198.51.100.23:123")
+	b.Browser.Post(review.Has("Sign as a draft").Link("/sheet/")).Has("XA-R1").Lacks("Give this file")
+}
+
+// Promise: the list of cases does not say that nothing is owed while a vote is open.
+func TestOpenVoteIsNotSettledWithoutNodes(t *testing.T) {
+	t.Parallel()
+	b := newBedWithoutNodes(t, "O1")
+	asks := &hotline.Question{Matter: 4, Text: "Do we ask?", Options: []string{"Ask", "Wait"},
+		Closes: b.Time() + hour, Share: hotline.Share{Num: 1, Den: 1}}
+	question := b.XB.By(b.XB.Header(hotline.KindQuestion, b.Time(), hotlinetest.To("XA")), asks, "A1")
+	b.readEnvelopes(question)
+	submit := &desk.Request{Submit: &desk.SubmitRequest{Statement: b.XA.Acknowledgement(b.Time(), question).Raw}}
+	_, err := b.Console.site.Sessions.Current()[0].Client.Do(t.Context(), submit)
+	b.must(err)
+	b.readEnvelopes()
+	b.Browser.Get("/cases?show=all").Has("Do we ask?").Lacks("Nothing owed")
+}

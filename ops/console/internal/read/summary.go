@@ -114,6 +114,17 @@ func stepsIn(i *session.Session, id hotline.CaseID) (steps []view.Task) {
 	return steps
 }
 
+// openVotesIn returns the rows of a case's questions that have not closed. A vote is no duty, so
+// the case alone would look settled.
+func openVotesIn(i *session.Session, id hotline.CaseID) (votes []view.Task) {
+	for _, t := range i.CurrentStatus().Business {
+		if isOpen := t.Business.Count != nil && !t.Business.Closed; isOpen && t.Case != nil && *t.Case == id {
+			votes = append(votes, t)
+		}
+	}
+	return votes
+}
+
 // listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
 func listCases(i *session.Session, f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
 	list := i.FindCases(f, limit)
@@ -141,7 +152,7 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 					r.Formatter().PartyNames(c.Parties)
 				c.addNature(r)
 				c.WeOwe, c.TheyOwe = owedStatements(r, &c.CaseSummary)
-				for _, t := range stepsIn(c.in, c.ID) {
+				for _, t := range append(stepsIn(c.in, c.ID), openVotesIn(c.in, c.ID)...) {
 					c.Steps = append(c.Steps, r.Formatter().TaskName(&t))
 				}
 				c.Notes = summarizeNotes(r, c.in, c.ID, c.Status)

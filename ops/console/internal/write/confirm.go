@@ -28,9 +28,10 @@ type signedPage struct {
 }
 
 // leadToOutcome redirects to the result of an act that is signed. At a party without nodes nothing
-// has left yet, so a page with the files to hand over comes first.
+// has left yet, so a page with the files to hand over comes first. A draft has no file.
 func (r *request) leadToOutcome(c *confirmation) *web.Response {
-	if r.filesToGive(c.in) == nil {
+	isNew := func(t view.Task) bool { return t.Opened >= hotline.Time(c.made.UnixMilli()) }
+	if !slices.ContainsFunc(r.filesToGive(c.in), isNew) {
 		return web.Redirect(*c.outcome.Load())
 	}
 	signed := &confirmation{in: c.in, act: c.act} // c has no page if a form has shown its act
@@ -38,17 +39,17 @@ func (r *request) leadToOutcome(c *confirmation) *web.Response {
 	return web.Redirect(r.signing.confirmations.add(signed).path())
 }
 
-func (r *request) filesToGive(i *session.Session) (sentences []string) {
+func (r *request) filesToGive(i *session.Session) (tasks []view.Task) {
 	if !i.Profile().Offline() {
 		return nil
 	}
 	i.RefreshIfSigned(r.Context())
 	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(view.Agenda)).Tasks {
 		if t.File != "" {
-			sentences = append(sentences, r.Formatter().TaskName(&t))
+			tasks = append(tasks, t)
 		}
 	}
-	return sentences
+	return tasks
 }
 
 // confirmationView shows exactly what the officer signs.
@@ -60,9 +61,10 @@ func confirmationView(r *request) (*web.Response, error) {
 	if outcome := s.outcome.Load(); outcome != nil {
 		// Show a page instead of redirecting to the result: the browser's Back button would land
 		// here and be sent forward again.
-		page := signedPage{Title: r.Translate("signed-already"), Outcome: *outcome, Files: r.filesToGive(s.in)}
-		if page.Files != nil {
+		page := signedPage{Title: r.Translate("signed-already"), Outcome: *outcome}
+		for _, t := range r.filesToGive(s.in) {
 			page.Title = r.Translate("carry-signed")
+			page.Files = append(page.Files, r.Formatter().TaskName(&t))
 		}
 		return signedTemplate.Show(page.Title, page), nil
 	}
