@@ -8,19 +8,14 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
 
 // business returns the rows of business that the list has at a later time.
-func (d *openDesk) business(after time.Duration) []worklist.Item {
-	l := d.list()
-	v, err := d.session.Reader().StatusWithAllDuties(d.Context())
-	d.must(err)
-	items := worklist.New(l.Overview, v, v.Clock+hotline.Time(after.Milliseconds())).Items
-	return slices.DeleteFunc(items, func(it worklist.Item) bool { return it.Kind != worklist.Business })
+func (d *openDesk) business(after time.Duration) []listedItem {
+	return slices.DeleteFunc(d.list(after), func(it listedItem) bool { return it.kind != "business" })
 }
 
 // Promise: open business stays on the list until a statement or its time ends it, and no longer.
@@ -142,7 +137,7 @@ func TestBusinessKeepsItsLabel(t *testing.T) {
 	d.release("XB", "XA", "reply", call, "--disposition", "final", "--text", "Zebra crossing", "--tlp", "RED")
 	d.sitDown("XA-A1") // whose telephone lists the vote
 	rows := d.business(0)
-	if len(rows) != 4 || slices.ContainsFunc(rows, func(it worklist.Item) bool { return it.TLP != hotline.TLPRed }) {
+	if len(rows) != 4 || slices.ContainsFunc(rows, func(it listedItem) bool { return it.TLP != hotline.TLPRed }) {
 		t.Errorf("want four RED rows: %+v", rows)
 	}
 	for name, read := range map[string]func() string{onNow: d.now, inStatus: d.status, onShift: d.shift} {

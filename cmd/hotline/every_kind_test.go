@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/quick"
 )
@@ -28,7 +27,7 @@ type sentKind struct {
 	pages bool
 	// shows has the kinds of item on the list after the acknowledgement, with those of the
 	// statements that it needs before it.
-	shows []worklist.Kind
+	shows []string
 	send  func(*openDesk)
 	// notSent says why this test sends none. The row is then held only to the table of kinds.
 	notSent string
@@ -37,16 +36,16 @@ type sentKind struct {
 }
 
 var (
-	anAttack     = []worklist.Kind{worklist.Attack}
-	someBusiness = []worklist.Kind{worklist.Business}
-	aTask        = []worklist.Kind{worklist.Task}
+	anAttack     = []string{"attack"}
+	someBusiness = []string{"business"}
+	aTask        = []string{"task"}
 )
 
 const byNodes = "nodes send it by themselves, and the tests of hotline/node make them"
 
 var sentKinds = []sentKind{
 	{kind: hotline.KindAlert, pages: true, shows: anAttack, send: func(d *openDesk) { d.alertAlone() }},
-	{kind: hotline.KindAutomaticAlert, pages: true, shows: []worklist.Kind{worklist.Attack, worklist.MarkedCase},
+	{kind: hotline.KindAutomaticAlert, pages: true, shows: []string{"attack", "marked case"},
 		send:   func(d *openDesk) { d.assess() },
 		change: func(o *testnet.Options) { o.Terms.Alert[hotline.Flash-1] = 1000 }},
 	{kind: hotline.KindRatification, shows: anAttack,
@@ -77,7 +76,7 @@ var sentKinds = []sentKind{
 	}},
 	{kind: hotline.KindReply, pages: true,
 		send: func(d *openDesk) { d.flashByTwo("reply", d.inquiry(), "--disposition", "final") }},
-	{kind: hotline.KindDispute, pages: true, shows: []worklist.Kind{worklist.Task, worklist.MarkedCase},
+	{kind: hotline.KindDispute, pages: true, shows: []string{"marked case", "task"},
 		send: func(d *openDesk) { d.flash("XB-A1", "send", "dispute", d.inquiry()) }},
 	{kind: hotline.KindAssistanceRequest, pages: true, shows: aTask,
 		send: func(d *openDesk) { d.flash("XB-O1", "send", "assistance-request", "--to", "XA", "--form", "legal") }},
@@ -193,9 +192,9 @@ func (x *sentKind) check(t *testing.T) {
 	}
 	d.open(at + "-O1")
 	d.await(fmt.Sprint("items of the kinds ", x.shows), func() (string, bool) {
-		var kinds []worklist.Kind
-		for _, it := range d.list().Items {
-			kinds = append(kinds, it.Kind)
+		var kinds []string
+		for _, it := range d.list(0) {
+			kinds = append(kinds, it.kind)
 		}
 		slices.Sort(kinds)
 		return fmt.Sprintln(kinds) + d.status(), slices.Equal(slices.Compact(kinds), x.shows)

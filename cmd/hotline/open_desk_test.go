@@ -29,7 +29,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/worklist"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/desktest"
 )
@@ -256,12 +257,24 @@ func (d *openDesk) pair() {
 	d.token = d.call("/open", key.Assert(d.call("/challenge", nil).Challenge)).Token
 }
 
-func (d *openDesk) list() *worklist.List {
+// listedItem is an item of the list of what is open, with the names of its kind and section.
+type listedItem struct {
+	kind, section string
+	TLP           hotline.TLP
+	Task          *view.Task
+}
+
+// list returns what is open now, as the list will have it after some time.
+func (d *openDesk) list(after time.Duration) (items []listedItem) {
 	v, err := d.session.Reader().StatusWithAllDuties(d.Context())
 	d.must(err)
 	o := d.session.Reader().Overview(d.Context(), v, nil)
 	watch.AddSlowParts(d.Context(), d.session, o, v)
-	return worklist.New(o, v, v.Clock)
+	v.Clock += hotline.Time(after.Milliseconds())
+	for _, it := range terminal.OpenItems(o, v).Items {
+		items = append(items, listedItem{it.Kind.String(), it.Section.String(), it.TLP, it.Task})
+	}
+	return items
 }
 
 // between returns the part of a page between two texts.

@@ -10,7 +10,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/worklist"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -30,8 +31,8 @@ const (
 // openItem is one thing that is open, alone, at the desk of an officer of XA.
 type openItem struct {
 	name    string
-	kind    worklist.Kind
-	section worklist.Section
+	kind    string
+	section string
 	officer string
 	arrange func(*openDesk)
 	shown   string            // a text by which a screen shows it
@@ -46,24 +47,24 @@ const (
 )
 
 var openItems = []openItem{
-	{name: "a FLASH to acknowledge", kind: worklist.Task, section: worklist.Alarm, officer: "L1", shown: "Zebra crossing",
+	{name: "a FLASH to acknowledge", kind: "task", section: "alarm", officer: "L1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.text("XB", "XA", "FLASH", "Zebra crossing") }},
-	{name: "a FLASH that a colleague must acknowledge", kind: worklist.Task, section: worklist.Colleague, officer: "A1",
+	{name: "a FLASH that a colleague must acknowledge", kind: "task", section: "colleague", officer: "A1",
 		shown:   "Zebra crossing",
 		arrange: func(d *openDesk) { d.text("XB", "XA", "FLASH", "Zebra crossing") }},
-	{name: "a FLASH that calls for a meeting", kind: worklist.Business, section: worklist.Ours, officer: "O1", shown: "FLASH",
+	{name: "a FLASH that calls for a meeting", kind: "business", section: "ours", officer: "O1", shown: "FLASH",
 		arrange: func(d *openDesk) { d.consult("FLASH") }},
-	{name: "a ROUTINE call for a meeting", kind: worklist.Business, section: worklist.Later, officer: "O1", shown: "Zebra crossing",
+	{name: "a ROUTINE call for a meeting", kind: "business", section: "later", officer: "O1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.consult("ROUTINE") }, isCalm: true},
-	{name: "a draft for a colleague", kind: worklist.Task, section: worklist.Colleague, officer: "O1", shown: "XA-R1",
+	{name: "a draft for a colleague", kind: "task", section: "colleague", officer: "O1", shown: "XA-R1",
 		arrange: func(d *openDesk) {
 			d.sign("XA-O1", "inquire", "--to", "XB", "--question", "Is it yours?", "--precedence", "ROUTINE", "--releaser", "XA-R1")
 		},
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
-	{name: "our FLASH, not yet acknowledged", kind: worklist.Task, section: worklist.Waiting, officer: "L1", shown: "Zebra crossing",
+	{name: "our FLASH, not yet acknowledged", kind: "task", section: "waiting", officer: "L1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.text("XA", "XB", "FLASH", "Zebra crossing") },
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
-	{name: "our call for a meeting about an attack", kind: worklist.Task, section: worklist.Waiting, officer: "L1",
+	{name: "our call for a meeting about an attack", kind: "task", section: "waiting", officer: "L1",
 		shown: "consultations",
 		arrange: func(d *openDesk) {
 			request := d.askToStop("XA", "XB")
@@ -71,39 +72,39 @@ var openItems = []openItem{
 		},
 		omitted: map[string]string{onTelephone: notForTelephone}},
 
-	{name: "our vote", kind: worklist.Business, section: worklist.Ours, officer: "A1", shown: "Zebra crossing",
+	{name: "our vote", kind: "business", section: "ours", officer: "A1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.question() }},
-	{name: "a colleague's vote", kind: worklist.Business, section: worklist.Colleague, officer: "L1", shown: "Zebra crossing",
+	{name: "a colleague's vote", kind: "business", section: "colleague", officer: "L1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.question() },
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
-	{name: "the votes of others", kind: worklist.Business, section: worklist.Waiting, officer: "A1", shown: "Zebra crossing",
+	{name: "the votes of others", kind: "business", section: "waiting", officer: "A1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) {
 			d.sign("XA-A1", "position", d.question(), "--choice", "1", "--confidence", "high", "--text", "Yes.")
 		},
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
-	{name: "an announced scan", kind: worklist.Business, section: worklist.Waiting, officer: "L1", shown: "198.51.100.64/28",
+	{name: "an announced scan", kind: "business", section: "waiting", officer: "L1", shown: "198.51.100.64/28",
 		arrange: func(d *openDesk) { d.acknowledge("XA", d.notice("XB", "198.51.100.64/28")) },
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
-	{name: "a refusal to meet", kind: worklist.Business, section: worklist.Waiting, officer: "L1", shown: "We will not meet",
+	{name: "a refusal to meet", kind: "business", section: "waiting", officer: "L1", shown: "We will not meet",
 		arrange: func(d *openDesk) {
 			call := d.acknowledge("XB", d.sign("XA-A1", "send", "consult", "--to", "XB", "--text", "Let us meet."))
 			d.release("XB", "XA", "reply", call, "--disposition", "final", "--text", "We will not meet.")
 		},
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
-	{name: "a suspended line", kind: worklist.Business, section: worklist.Waiting, officer: "L1", shown: "XB has suspended",
+	{name: "a suspended line", kind: "business", section: "waiting", officer: "L1", shown: "XB has suspended",
 		arrange: func(d *openDesk) { d.acknowledge("XA", d.suspension("suspended")) },
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
 
-	{name: "an attack that we must stop", kind: worklist.Attack, section: worklist.Ours, officer: "O1", shown: "Zebra crossing",
+	{name: "an attack that we must stop", kind: "attack", section: "ours", officer: "O1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.askToStop("XB", "XA") }},
-	{name: "an answer before our correction", kind: worklist.Attack, section: worklist.Waiting, officer: "L1",
+	{name: "an answer before our correction", kind: "attack", section: "waiting", officer: "L1",
 		shown: "Most hosts are cut off",
 		arrange: func(d *openDesk) {
 			request := d.askToStop("XA", "XB")
 			d.release("XB", "XA", "reply", request, "--outcome", "stop=working", "--text", "Most hosts are cut off.")
 			d.release("XA", "XB", "send", "supplement", request, "--text", "One is innocent.", "--wrong", "198.51.100.11")
 		}},
-	{name: "a refusal to meet behind a greeting", kind: worklist.Attack, section: worklist.Waiting, officer: "O1",
+	{name: "a refusal to meet behind a greeting", kind: "attack", section: "waiting", officer: "O1",
 		shown: "We will not meet",
 		arrange: func(d *openDesk) {
 			request := d.askToStop("XA", "XB")
@@ -112,14 +113,14 @@ var openItems = []openItem{
 			d.acknowledge("XA", d.sign("XB-L1", "send", "text", "--to", "XA", "--case", request, "--text", "Good morning."))
 		}},
 
-	{name: "a dispute", kind: worklist.MarkedCase, section: worklist.Waiting, officer: "L1", shown: "DISPUTED by XB",
+	{name: "a dispute", kind: "marked case", section: "waiting", officer: "L1", shown: "DISPUTED by XB",
 		arrange: func(d *openDesk) {
 			inquiry := d.release("XA", "XB", "inquire", "--to", "XB", "--question", "Is it yours?", "--precedence", "ROUTINE")
 			d.acknowledge("XA", d.sign("XB-A1", "send", "dispute", inquiry, "--text", "We object."))
 		},
 		omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
 
-	{name: "a list that was not sent", kind: worklist.UnsentList, section: worklist.Ours, officer: "O1",
+	{name: "a list that was not sent", kind: "unsent list", section: "ours", officer: "O1",
 		shown: "lists of sources on this machine",
 		arrange: func(d *openDesk) {
 			dir := filepath.Join(d.home("XA-O1"), "floods")
@@ -128,13 +129,13 @@ var openItems = []openItem{
 		},
 		shownAs: map[string]string{onTelephone: onlyAtDesk}},
 
-	{name: "a sensor hit", kind: worklist.Hits, section: worklist.Ours, officer: "O1", shown: "Sensor hits that wait: 1",
+	{name: "a sensor hit", kind: "hits", section: "ours", officer: "O1", shown: "Sensor hits that wait: 1",
 		arrange: (*openDesk).reportHit, shownAs: map[string]string{onNow: "Zebra crossing", onTelephone: onlyAtDesk}},
-	{name: "a sensor hit for a colleague", kind: worklist.Hits, section: worklist.Colleague, officer: "L2",
+	{name: "a sensor hit for a colleague", kind: "hits", section: "colleague", officer: "L2",
 		shown:   "Sensor hits that wait: 1",
 		arrange: (*openDesk).reportHit, omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
 
-	{name: "an amendment that we have signed", kind: worklist.Amendment, section: worklist.Later, officer: "L1",
+	{name: "an amendment that we have signed", kind: "amendment", section: "later", officer: "L1",
 		shown: "The convention is amended: version 2",
 		arrange: func(d *openDesk) {
 			c, err := far.SignAmendment(d.net, func(c *hotline.Convention) { c.Terms.Assess += 60_000 })
@@ -144,7 +145,7 @@ var openItems = []openItem{
 		},
 		omitted: map[string]string{onTelephone: "it can wait for the desk"}, isCalm: true},
 
-	{name: "a suspended key", kind: worklist.Notice, section: worklist.Ours, officer: "A1", shown: "A key is suspended",
+	{name: "a suspended key", kind: "notice", section: "ours", officer: "A1", shown: "A key is suspended",
 		arrange: func(d *openDesk) { d.run("XA-A1", "officer", "suspend", "XA-L2", "--yes") },
 		shownAs: map[string]string{onTelephone: onlyAtDesk}},
 }
@@ -152,9 +153,11 @@ var openItems = []openItem{
 // Promise: every screen shows each kind of open item, or leaves it out for a reason that is written
 // here, and none is calm while an item is ours.
 func TestEveryScreenKnowsEveryOpenItem(t *testing.T) {
-	for kind := range worklist.NumKinds {
-		if !slices.ContainsFunc(openItems, func(x openItem) bool { return x.kind == kind }) {
-			t.Errorf("openItems has no row for kind %d", kind)
+	// The type of the kinds is internal to ops, so the test takes it from some item.
+	kind := terminal.OpenItems(&view.Overview{Unsent: []view.UnsentList{{}}}, new(desk.StatusView)).Items[0].Kind
+	for kind = 0; kind.String() != ""; kind++ {
+		if !slices.ContainsFunc(openItems, func(x openItem) bool { return x.kind == kind.String() }) {
+			t.Errorf("openItems has no row for kind %d, %s", kind, kind)
 		}
 	}
 	quick.Omit(t, "a network for each item")
@@ -165,7 +168,7 @@ func TestEveryScreenKnowsEveryOpenItem(t *testing.T) {
 			x.arrange(d)
 			d.sitDown("XA-" + x.officer)
 			d.await("the item on the list", func() (string, bool) {
-				return "", slices.ContainsFunc(d.list().Items, func(it worklist.Item) bool { return it.Kind == x.kind && it.Section == x.section })
+				return "", slices.ContainsFunc(d.list(0), func(it listedItem) bool { return it.kind == x.kind && it.section == x.section })
 			})
 			x.check(d)
 		})

@@ -255,6 +255,7 @@ var layers = []layer{
 	{"ops/officer/view", []string{"hotline", "hotline/casefile",
 		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
+		"ops/internal/business",
 		"ops/internal/hitrules", "ops/internal/sources", "ops/spared"}},
 	{"ops/officer/suspended", []string{"hotline/ready", "hotline/schema", "ops/officer"}},
 	{"ops/officer/bystate", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "hotline/schema",
@@ -262,12 +263,10 @@ var layers = []layer{
 	{"ops/officer/elsewhere", []string{"hotline", "ops/indicators", "ops/internal/ipvalue", "ops/officer/view",
 		"ops/officer/internal/seq"}},
 	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline",
-		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/officer/worklist",
+		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/internal/worklist",
 		"ops/officer/internal/seq", "ops/internal/prose"}},
-	{"ops/officer/worklist", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "ops/officer/view",
-		"ops/officer/internal/business"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
-		"ops/officer/view", "ops/officer/worklist", "ops/officer/internal/policy", "ops/internal/prose"}},
+		"ops/officer/view", "ops/internal/worklist", "ops/officer/internal/policy", "ops/internal/prose"}},
 	{"ops/officer", []string{"hotline", "hotline/casefile", "hotline/lineage",
 		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
@@ -283,6 +282,9 @@ var layers = []layer{
 	{"ops/internal/ipvalue", []string{"ops/internal/defang"}},
 	{"ops/internal/keypair", nil},
 	{"ops/internal/flood", []string{"hotline", "ops/internal/ipscope", "ops/internal/reading", "ops/networks"}},
+	{"ops/internal/business", []string{"hotline", "hotline/codebook"}},
+	{"ops/internal/worklist", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "ops/officer/view",
+		"ops/internal/business"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/homekey", []string{"hotline", "hotline/desk", "crypto/keys", "ops/officer"}},
 	{"ops/internal/sources", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
@@ -358,7 +360,7 @@ var (
 		"hotline/articles", "hotline/internal/listing", "hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
 		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs",
-		"ops/officer/internal/answers", "ops/officer/worklist"}
+		"ops/officer/internal/answers", "ops/internal/worklist"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
 )

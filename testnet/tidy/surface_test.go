@@ -39,7 +39,7 @@ var releasedNames = map[string]int{
 	"ops/ladder":             13,
 	"ops/manual":             2,
 	"ops/officer":            442,
-	"ops/officer/terminal":   60,
+	"ops/officer/terminal":   61,
 	"ops/officer/view":       200,
 	"ops/page":               45,
 	"ops/page/kinds":         3,

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // CommandFunc returns the command that does a task, or "".
@@ -24,7 +24,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	if len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 		p.Line(p.Text("attention.act-now"))
 	}
-	l := worklist.New(o, v, v.Clock)
+	l := OpenItems(o, v)
 	switch {
 	case l.IsCalm():
 		p.Line(p.Text("console.calm"))
@@ -46,6 +46,11 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 }
 
 func hasTask(it worklist.Item) bool { return it.Task != nil }
+
+// OpenItems returns the list of all that is open at the time of a status, for [Sheet.WriteList].
+func OpenItems(o *view.Overview, v *desk.StatusView) *worklist.List {
+	return worklist.New(o, v, v.Clock)
+}
 
 // WriteList prints every item of a list. The attacks have a heading of their own whoever has the
 // turn, and so have the cases that are disputed or late, and the business that rests.

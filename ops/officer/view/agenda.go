@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/business"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/officer/internal/policy"
 )
 

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/strict"
 )
 
@@ -120,9 +119,9 @@ func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet
 		s.Warn(err)
 		return
 	}
-	l := worklist.New(readOverview(ctx, s, v), v, v.Clock)
+	l := terminal.OpenItems(readOverview(ctx, s, v), v)
 	writeWarningIfStale(ctx, p)
-	p.WriteList(l.Without(worklist.IsBesideHandover), v, CommandFor)
+	p.WriteList(l.ForHandover(), v, CommandFor)
 }
 
 // CommandFor returns the command with which this officer does a task, or "".

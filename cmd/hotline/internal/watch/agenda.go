@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // The watch has keys for acknowledgements, releases and telephone calls. This file shows whatever
@@ -128,8 +127,7 @@ func (s *Screen) listLines(width, room int) []string {
 	p.Columns, now.Clock = width, s.groupTime()
 	o := s.slow
 	o.Agenda, o.Marked, o.MarkedCut = *s.agenda, s.marked, s.markedCut
-	l := worklist.New(&o, &now, now.Clock)
-	p.WriteList(l.Without(func(it worklist.Item) bool { return it.Rings && hasKey(*it.Task) }), &now, s.CommandFor)
+	p.WriteList(terminal.OpenItems(&o, &now).WithoutAlarms(hasKey), &now, s.CommandFor)
 	for _, err := range s.slow.Unread {
 		p.Line(view.OneLine(officer.Explain(err).Error()))
 	}

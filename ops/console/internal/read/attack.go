@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // attackList holds the attacks that go on.

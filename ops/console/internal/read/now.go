@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/hitrules"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 var nowTemplate = web.NewTemplate[*nowPage]("now")

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // MobileBoard returns the list of one convention for its telephones. Of the other conventions it

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // queueRows returns the rows of the attacks as Now shows them.

@@ -17,9 +17,9 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 var shiftTemplate = web.NewTemplate[*shiftPage]("shift")

@@ -10,9 +10,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // task is a view.Task with the texts and links that Now shows for it.
@@ -21,15 +22,15 @@ type task struct {
 	Instrument string
 	TLP        hotline.TLP // of all that the task quotes; 0 if its statement was not read
 	Headline   string
-	Folded     string                  // says for how many similar duties the task stands; "" for a single one
-	Corrects   []string                // see DescribeCorrection; of a follow-up, what is new
-	Outcomes   []bulletPoint           // what a reply or a confirmation that waits for a signature says in codes
-	Lines      []worklist.BusinessLine // what a row of open business says beyond Words
-	Words      string                  // the first words of the subject
-	Link       string                  // path of the subject's case, or of the subject
-	Act, Label string                  // path and text of the button; "" if it is someone else's turn
-	Report     string                  // what the officer has to report; "" for other tasks
-	Who        string                  // says who must write the report instead, or is ""
+	Folded     string          // says for how many similar duties the task stands; "" for a single one
+	Corrects   []string        // see DescribeCorrection; of a follow-up, what is new
+	Outcomes   []bulletPoint   // what a reply or a confirmation that waits for a signature says in codes
+	Lines      []business.Line // what a row of open business says beyond Words
+	Words      string          // the first words of the subject
+	Link       string          // path of the subject's case, or of the subject
+	Act, Label string          // path and text of the button; "" if it is someone else's turn
+	Report     string          // what the officer has to report; "" for other tasks
+	Who        string          // says who must write the report instead, or is ""
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned

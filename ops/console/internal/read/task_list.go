@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // taskList is the data of the part "tasks".

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Alarm is a statement to acknowledge, a draft to release, a peer to telephone, or an urgent duty

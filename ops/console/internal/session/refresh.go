@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // refreshLoop keeps the cached status and the case index up to date, until ctx ends or the state

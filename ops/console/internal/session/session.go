@@ -30,9 +30,9 @@ import (
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/internal/homekey"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 const (

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -24,7 +25,6 @@ import (
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Reader builds the lists of what waits.

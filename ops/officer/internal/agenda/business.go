@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/business"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/group"
@@ -15,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Limits on what the report of a period fetches.

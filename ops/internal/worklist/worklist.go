@@ -5,8 +5,6 @@
 //
 // The list is made from parts that are already read, so no alarm waits for it. The package does no
 // I/O.
-//
-// Public only for this module.
 package worklist
 
 import (
@@ -16,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/business"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -35,8 +33,18 @@ const (
 	// Notice is what else the group lists: a readiness finding, a suspended key, a draft that this
 	// officer cannot read, or something that only a newer node knows. It has Notice.
 	Notice
-	NumKinds // the number of kinds
+	numKinds
 )
+
+var kindNames = [numKinds]string{"task", "business", "attack", "marked case", "unsent list", "hits", "amendment", "notice"}
+
+// String names a kind for tests and logs. It returns "" beyond the last kind.
+func (k Kind) String() string {
+	if k >= numKinds {
+		return ""
+	}
+	return cmp.Or(kindNames[k], "unnamed")
+}
 
 // Section says who must act on an item, and how soon.
 type Section uint8
@@ -49,6 +57,11 @@ const (
 	Waiting                      // another party must act, or nobody
 	Later                        // this officer must act, but has more than a day
 )
+
+// String names a section for tests and logs.
+func (s Section) String() string {
+	return [...]string{"none", "alarm", "ours", "colleague", "waiting", "later"}[s]
+}
 
 // Item is one thing that is open.
 type Item struct {
@@ -336,3 +349,11 @@ func (l *List) Without(omit func(Item) bool) *List {
 	rest.InRows = slices.DeleteFunc(slices.Clone(l.InRows), omit)
 	return &rest
 }
+
+// WithoutAlarms returns the list without the alarms that a screen shows in another place.
+func (l *List) WithoutAlarms(isShown func(view.Task) bool) *List {
+	return l.Without(func(it Item) bool { return it.Rings && isShown(*it.Task) })
+}
+
+// ForHandover returns the list as both officers of a handover see it.
+func (l *List) ForHandover() *List { return l.Without(IsBesideHandover) }

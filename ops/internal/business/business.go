@@ -8,7 +8,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // Row is one piece of open business.
@@ -79,6 +78,17 @@ func (r *Row) Name(p Formatter) string {
 // maxNetworks is how many networks the row of an advance notice names.
 const maxNetworks = 4
 
+func firstNetworks(p Formatter, networks []string) string {
+	var shown []string
+	for _, network := range networks[:min(len(networks), maxNetworks)] {
+		shown = append(shown, p.Isolate(network))
+	}
+	if len(networks) > maxNetworks {
+		shown = append(shown, "…")
+	}
+	return p.List(shown)
+}
+
 // Lines returns what a row says below its name and its author's words. The row may be nil.
 func (r *Row) Lines(p Formatter) (lines []Line) {
 	if r == nil {
@@ -89,8 +99,7 @@ func (r *Row) Lines(p Formatter) (lines []Line) {
 	case *hotline.AdvanceNotice:
 		add(p.Text("console.business-window", "from", minute(b.From), "to", minute(b.Until)))
 		if len(b.Networks) > 0 {
-			networks := seq.Abridge(seq.Map(b.Networks, p.Isolate), maxNetworks)
-			add(p.Text("console.business-networks", "networks", p.List(networks)))
+			add(p.Text("console.business-networks", "networks", firstNetworks(p, b.Networks)))
 		}
 	case *hotline.Consult:
 		if b.Proposed != 0 {

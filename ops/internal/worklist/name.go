@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/business"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -41,9 +40,6 @@ func (it *Item) Name(f *view.Formatter) string {
 	}
 	return cmp.Or(f.Trouble(it.Notice), view.OneLine(string(it.Notice.Cause)))
 }
-
-// BusinessLine is a line of a row of open business.
-type BusinessLine = business.Line
 
 // SayOlderBusiness returns a sentence for each party of which older business was not read. That
 // forbids no calm, or one party could deny it for ever.
