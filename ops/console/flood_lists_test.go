@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/auth"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/testnet/far"
@@ -86,6 +87,7 @@ func TestListBelongsToItsSample(t *testing.T) {
 		page := xa.refreshed().open(casePathOf(request), nil)
 		wantSize("the corrected case", page.first("class=sample-note"), "120")
 		wantSize("the last handover", liaison.refreshed().open("/shift", nil), "120")
+		wantSize("what was seen", page.first("id=seen").first("dt"), "120")
 		links := page.first("class=sample-note").all("href=/file/")
 		name, newest := xa.download(links[0])
 		if !strings.Contains(newest, "100.20.0.220,") {
@@ -173,5 +175,63 @@ func TestNewestRoundComesFirst(t *testing.T) {
 		}
 		correct("100.20.0.96")
 		wantLists("7", 78, 98)
+	})
+}
+
+// Promise: after several rounds the asked state sees which sources the newest one names, and can
+// save just those, also if no round has a list. The export of the case keeps all rounds.
+func TestNewestRoundCanBeSavedAlone(t *testing.T) {
+	long.Test(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
+		xa := openFarConsole(t, w, 0, "O1")
+		xa.claim("100.20.0")
+		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
+		report := func(first, last int) {
+			drafter.signTable(drafter.reviewLog(accessLog("100.20.0", first, last, 4)), "XA")
+			if link := releaser.refreshed().open("/", nil).first("href=/release/"); link.Node != nil {
+				releaser.signTable(releaser.press(link, nil), "XA")
+			}
+			time.Sleep(time.Minute)
+		}
+		wantHosts := func(where, text string, want ...string) {
+			t.Helper()
+			var got []string
+			for _, match := range regexp.MustCompile(`100\.20\.0\.(\d+)`).FindAllStringSubmatch(text, -1) {
+				got = append(got, match[1])
+			}
+			if slices.Sort(got); !slices.Equal(slices.Compact(got), want) {
+				t.Errorf("%s lacks some of the hosts %v, or has others: %s", where, want, text)
+			}
+		}
+		report(1, 3)
+		request := requestTo(xa)
+		wantNewest := func(hosts ...string) element {
+			t.Helper()
+			page := xa.refreshed().open(casePathOf(request), nil)
+			wantHosts("the first list of what was seen", page.first("id=seen").first("dd").text(), hosts...)
+			link := page.first("id=save-round")
+			if link.Node == nil {
+				t.Fatalf("the newest round cannot be saved: %s", page.text())
+			}
+			wantHosts("the top of the case", page.first("class=sample-note").text(), hosts...)
+			_, table := xa.download(link)
+			wantHosts("the saved round", table, hosts...)
+			return page
+		}
+
+		report(3, 5) // our word that the traffic goes on
+		wantNewest("3", "4", "5")
+
+		(&watch{xa, openFarConsole(t, w, 0, "L1")}).acknowledge(request)
+		xa.send(hotline.KindReply, request, "outcome=stop=done")
+		time.Sleep(time.Minute)
+		report(5, 7) // a new request
+		_, whole := xa.download(wantNewest("5", "6", "7").first("id=export-csv"))
+		wantHosts("the export of the case", whole, "1", "2", "3", "4", "5", "6", "7")
+
+		drafter.send(hotline.KindSupplement, request, "wrong=100.20.0.5")
+		time.Sleep(time.Minute)
+		wantNewest("6", "7")
 	})
 }

@@ -108,6 +108,15 @@ func RoundAfter(f *casefile.File, sample *casefile.Statement) (newest *casefile.
 	return newest
 }
 
+// LaterRound returns the newest round of a case if there was an earlier one, or else nil.
+func LaterRound(f *casefile.File) *casefile.Statement {
+	first := slices.IndexFunc(f.Statements, func(x *casefile.Statement) bool { return IsRound(x.Body) })
+	if first < 0 {
+		return nil
+	}
+	return RoundAfter(f, f.Statements[first])
+}
+
 // WithoutEarlier returns the statements without the rounds and samples that a newer round outdates.
 func WithoutEarlier(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
 	newest := NewestRound(f, all)

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/view"
 )
@@ -19,6 +20,7 @@ import (
 // describes the event best.
 type trafficSummary struct {
 	*view.Entry
+	Newest                       truncatedList // those of Sources that the newest of several rounds names
 	Sources, Targets, Indicators truncatedList
 	Truncated                    bool   // the case has more addresses than the desk reads
 	Period                       string // in which the traffic was seen; "" without rows
@@ -159,6 +161,7 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 			standing.Rows = append(standing.Rows, l.Row)
 		}
 	}
+	s.Newest = newestSources(r, c.File, sources)
 	s.Sources = newTruncatedList(r.Translate("seen-sources"), sources)
 	s.Targets = newTruncatedList(r.Translate("seen-targets"), targets)
 	s.Indicators = newTruncatedList(r.Label("indicators"), signs)
@@ -169,6 +172,19 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 	if lines = slices.Concat(r.Formatter().TrafficLines(standing), lines, others); len(lines) > 0 {
 		s.Copy = c.Status.String() + " " + hotline.StrictestTLP(label, s.Label()).String() + "\n" + strings.Join(lines, "\n")
 	}
+}
+
+// newestSources lists those of all sources that the newest of several rounds of a flood names. The
+// round may have only a sample, so the heading gives its size.
+func newestSources(r *web.Request, f *casefile.File, all []listedValue) truncatedList {
+	round := sources.LaterRound(f)
+	if round == nil {
+		return truncatedList{}
+	}
+	named := casefile.Listed(round.Body)
+	values := slices.DeleteFunc(slices.Clone(all), func(v listedValue) bool { return !slices.Contains(named, v.Text) })
+	size := sources.Count(r.Book, view.TrafficOf(round.Body))
+	return newTruncatedList(r.Translate("round-newest")+" · "+size, values)
 }
 
 // formatPeriod writes a period in UTC. It names a day only once, and not at all if it is today.

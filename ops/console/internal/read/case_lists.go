@@ -5,6 +5,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -24,6 +25,7 @@ type sourceLists struct {
 type unlistedRound struct {
 	At      hotline.Time // of its newest traffic
 	Sources []string     // nil if it has only a sample
+	Path    string       // of the export of Sources
 }
 
 // sourceList is the file of one round.
@@ -32,25 +34,28 @@ type sourceList struct {
 	At   hotline.Time // of its newest traffic
 }
 
-// newSourceLists returns nil if the case has no list.
+// newSourceLists returns nil if the case has neither a list nor several rounds.
 func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourceLists {
 	samples := view.SamplesIn(f)
-	if samples == nil {
-		return nil
-	}
 	var lists []sourceList
 	for _, s := range samples {
 		lists = append(lists, sourceList{"/file/" + i.Name + "/" + s.List.String(), s.LastSeen})
 	}
-	sample := f.Find(samples[0].Of)
-	x := sources.RoundAfter(f, sample)
+	x := sources.LaterRound(f)
+	if samples != nil {
+		sample := f.Find(samples[0].Of)
+		if x = sources.RoundAfter(f, sample); x == nil {
+			return &sourceLists{Size: sources.Count(r.Book, view.TrafficOf(sample.Body)),
+				Sample: r.Formatter().SampleText(samples[0]), Newest: &lists[0], Older: lists[1:]}
+		}
+	}
 	if x == nil {
-		return &sourceLists{Size: sources.Count(r.Book, view.TrafficOf(sample.Body)),
-			Sample: r.Formatter().SampleText(samples[0]), Newest: &lists[0], Older: lists[1:]}
+		return nil
 	}
 	t, round := view.TrafficOf(x.Body), &unlistedRound{At: sources.LastSeen(f, x)}
 	if t.Omitted == 0 {
 		round.Sources = casefile.Listed(x.Body)
+		round.Path = "/export/" + i.Name + "/" + x.ID.String() + "/" + indicators.CSV + "?round"
 	}
 	return &sourceLists{Size: sources.Count(r.Book, t), Round: round, Older: lists}
 }

@@ -79,7 +79,8 @@ var exportSuffixes = map[string]string{indicators.MISP: ".misp.json", indicators
 	indicators.XARF: ".xarf.jsonl", indicators.CSV: ".csv"}
 
 // downloadExport downloads the observations and indicators of a statement for another tool, or
-// with the parameter "case" those of its whole case.
+// with the parameter "case" those of its whole case. "round" asks for the rows of one round of a
+// flood.
 func downloadExport(r *web.Request, i *session.Session) (*web.Response, error) {
 	format := r.PathValue("format")
 	if exportSuffixes[format] == "" {
@@ -94,12 +95,29 @@ func downloadExport(r *web.Request, i *session.Session) (*web.Response, error) {
 	if in := st.InCase(); in != nil && r.URL.Query().Has("case") && format != indicators.XARF {
 		name = "hotline-" + string(in.Party) + "-" + in.ID.Short() + exportSuffixes[format]
 		data, err = i.Reader().ExportCase(r.Context(), *in, format)
+	} else if in != nil && r.URL.Query().Has("round") && format == indicators.CSV {
+		name, data, err = exportRound(r.Context(), i, st)
 	} else {
 		data, err = exportStatement(i, r.Context(), v, st, format)
 	}
 	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
 		web.SendAttachment(w, r, name, bytes.NewReader(data))
 	}}, err
+}
+
+// exportRound returns a statement's part of the table of its case, and a name for it. A later round
+// may have no facts, and the export of a single statement refuses that.
+func exportRound(ctx context.Context, i *session.Session, st *hotline.Statement) (name string, _ []byte, _ error) {
+	reports, err := i.Reader().CaseReports(ctx, *st.InCase())
+	if err != nil {
+		return "", nil, err
+	}
+	n := slices.IndexFunc(reports, func(r indicators.Report) bool { return r.ID == st.ID.String() })
+	if n < 0 {
+		return "", nil, officer.Say(hotline.CodeUnreadable, "", "no-addresses")
+	}
+	data, err := indicators.Write(indicators.CSV, &reports[n])
+	return web.AttachmentName(&st.Header, st.Header.Issued, reports[n].TLP, "hotline-"+st.ID.Short()+".csv"), data, err
 }
 
 func exportStatement(i *session.Session, ctx context.Context, v *desk.ShowView, st *hotline.Statement,
