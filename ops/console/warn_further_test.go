@@ -1,11 +1,15 @@
 package console
 
 import (
+	"net/netip"
+	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // warnedOf signs a whole warning to XB, and returns its alert.
@@ -48,4 +52,43 @@ func TestRealTrafficJoinsNoExercise(t *testing.T) {
 	const row, add = "198.51.100.7:4000 -> 203.0.113.61:22", `name="add"`
 	b.Browser.Post("/report/hotline", "observation", "EXERCISE\n"+row).Has(add)
 	b.Browser.Post("/report/hotline", "observation", row).Lacks(add)
+}
+
+// Promise: a warning to a further state repeats no address that we have taken back, and is no
+// correction.
+func TestFurtherWarningLeavesOutWhatWasTakenBack(t *testing.T) {
+	after(t, func(*play) {}, nil, func(p *play) {
+		xa := p.desks["XA"]
+		detection := xa.send(hotline.KindDetection, nil, "text=Seen.", "detected="+time.Now().UTC().Format(time.RFC3339),
+			"observation="+rowFrom(firstHost), "observation="+rowFrom(secondHost))
+		assessment := xa.send(hotline.KindAssessment, detection, "verdict=notifiable", "notify=XB", "answer=yes",
+			"answer=yes", "answer=yes", "answer=yes", "nature=attack", "category=other", "relation=origin", "state=ongoing")
+		alert := xa.send(hotline.KindAlert, assessment, "to=XB", "text=A worm in clinics.")
+		xa.send(hotline.KindSupplement, alert, "wrong="+secondHost, "text="+secondHost+" was a typing error.")
+		time.Sleep(time.Second)
+
+		offer := xa.refreshed().open(casePathOf(alert), nil).first("href=further=XC")
+		form := xa.press(offer, nil)
+		review := xa.press(form.reviewButton(), url.Values{"releaser": {"XA-R1"}, "target": {""}})
+		if review.first("form", "action=/sheet/").Node == nil {
+			p.Fatalf("there is no review: %s", review.text())
+		}
+		shown := func(page element) string { return page.text() + page.reviewButton().form().answers().Encode() }
+
+		// Once XB lists the target, XC gets no rows, and the form offers the sources that it lacks.
+		networks := []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")}
+		_, err := p.desks["XB"].session().Signer().SendNetworks(p.Context(), networks, []hotline.Party{"XA"})
+		xa.must(err)
+		time.Sleep(time.Minute)
+		withoutRows := xa.refreshed().press(offer, nil)
+
+		for _, text := range []string{shown(form), review.text(), shown(withoutRows)} {
+			if !strings.Contains(text, firstHost) || strings.Contains(text, secondHost) {
+				p.Errorf("want only %s in: %s", firstHost, text)
+			}
+			if strings.Contains(text, prose.Restatement()) {
+				p.Errorf("the first warning to XC calls itself a correction: %s", text)
+			}
+		}
+	})
 }

@@ -2,12 +2,14 @@ package internal_test
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
@@ -243,5 +245,22 @@ func TestCommandOfAStep(t *testing.T) {
 		if !strings.Contains(got+" ", want) {
 			t.Errorf("%s: %s", do, got)
 		}
+	}
+}
+
+// Promise: a hit proposes no source again that we have taken back as wrong.
+func TestHitProposesNothingThatWasTakenBack(t *testing.T) {
+	d := newMemoryDesk(t)
+	hit := &hotline.Hit{Key: strings.Repeat("0", hotline.HitKeyLength), Source: "suricata", Protocol: "TCP", Count: 2,
+		Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Signatures: []string{"ET SCAN"},
+		First: int64(hotlinetest.Epoch), Last: int64(hotlinetest.Epoch), From: []string{firstSource, secondSource}, FromTotal: 2}
+	detection := d.say("XA", "XB", hotline.KindDetection, &hotline.Detection{Hit: hit},
+		hotlinetest.Detected(hotlinetest.Epoch), func(h *hotline.Header) { h.To = nil })
+	told := d.say("XA", "XB", hotline.KindInquiry, inquiryAbout(secondSource), inCaseOf(detection))
+	words := &hotline.Words{Language: "en", Text: prose.English("write.wrongly-lists", "values", strconv.Quote(secondSource))}
+	d.say("XA", "XB", hotline.KindRetract, words, inCaseOf(detection), hotlinetest.Re(told.ID),
+		func(h *hotline.Header) { h.Reason = "mistaken" })
+	if got := d.proposed(hotline.KindAssessment, detection, "network"); got != firstSource+"/32" {
+		t.Errorf("the proposed networks are %q", got)
 	}
 }

@@ -120,10 +120,7 @@ type correction struct {
 
 // without returns the rows that remain of t.
 func (c *correction) without(t hotline.Traffic) hotline.Traffic {
-	if len(c.wrong) == 0 {
-		return t
-	}
-	return c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
+	return c.wrong.TakeBackFromTraffic(t)
 }
 
 // withoutOtherRounds returns t without the rows of the rounds that m does not say anew.

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/networks"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
@@ -124,9 +125,9 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 		// The addressee knows these rows, but can pass on only what the inquiry holds.
 		return m.correction.without(plan.Merge(c.ReportedBy(m.To[0]), history.LastSentTo(c, m.To[0]))), true
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
-		return c.Traffic, false
+		return draft.Observed(c), false
 	case m.Kind == hotline.KindAlert:
-		return plan.AlertTraffic(c, m.To, in.Targets != nil), false
+		return draft.TakenBack(c).TakeBackFromTraffic(plan.AlertTraffic(c, m.To, in.Targets != nil)), false
 	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
 		return view.TrafficOf(inherited), false
 	}

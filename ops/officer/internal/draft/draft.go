@@ -200,3 +200,7 @@ func TakenBack(cases ...*history.Case) (wrong plan.Values) {
 	}
 	return slices.Compact(slices.Sorted(slices.Values(wrong)))
 }
+
+// Observed returns the rows of our detection without what our corrections have taken back. The
+// detection itself is never corrected, since it stays in our log.
+func Observed(c *history.Case) hotline.Traffic { return TakenBack(c).TakeBackFromTraffic(c.Traffic) }

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
@@ -53,6 +54,8 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
 		AddHitDefaults(a, d.Hit)
+		wrong := draft.TakenBack(s.From.Case)
+		a[schema.Indicator], a[schema.Network] = wrong.Without(a[schema.Indicator]), wrong.Without(a[schema.Network])
 		addClassificationDefaults(a, d.Hit)
 	}
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {

@@ -1,8 +1,11 @@
 package guide
 
 import (
+	"strings"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
@@ -29,7 +32,8 @@ func FactsForFurther(c *history.Case, owners *history.Owners, to hotline.Party) 
 	b := &hotline.Alert{Facts: hotline.Facts{Title: told.Facts.Title, Networks: networks[:min(len(networks), hotline.MaxNetworks)]}}
 	// Before suite 3 the rows are among the indicators.
 	_, b.Facts.Indicators = hotline.SplitTraffic(told.Facts.Indicators)
-	b.Text = view.TextOf(newest.Body)
+	// The further party has no earlier report that this one could replace.
+	b.Text = strings.TrimSpace(strings.TrimPrefix(view.TextOf(newest.Body), prose.Restatement()))
 	readers := []hotline.Party{to}
 	plan.NewAudience(c, owners, told.Traffic).Redact(b, readers, false)
 	plan.Withhold(b, hotline.Traffic{}, (&history.Known{Case: c, Owners: owners}).Restricted(readers))

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
@@ -288,7 +289,7 @@ func (p *Planner) chooseAddressees() error {
 // proposeParties returns the parties that list a target as theirs, and the party whose inquiry the
 // case adopts.
 func (p *Planner) proposeParties() (list []hotline.Party, err error) {
-	if p.Hit, p.Traffic = p.From.Case.Hit, p.From.Case.Traffic; !p.detected() {
+	if p.Hit, p.Traffic = p.From.Case.Hit, draft.Observed(p.From.Case); !p.detected() {
 		if read, err := p.ReadRows(hotline.KindDetection, p.Given); err == nil && read.FirstOpen() == nil {
 			p.Traffic = plan.Merge(read.Traffic(), p.Traffic) // another answer was refused
 		}

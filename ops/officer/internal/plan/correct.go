@@ -38,8 +38,7 @@ func (v Values) RemoveFrom(t history.Told) *history.Told {
 	t.Traffic.Rows = slices.DeleteFunc(slices.Clone(t.Traffic.Rows), func(r hotline.TrafficRow) bool {
 		return v.name(r.Source, r.Target)
 	})
-	f.Indicators = slices.DeleteFunc(slices.Clone(f.Indicators), func(text string) bool { return v.name(text) })
-	f.Networks = slices.DeleteFunc(slices.Clone(f.Networks), func(text string) bool { return v.name(text) })
+	f.Indicators, f.Networks = v.Without(f.Indicators), v.Without(f.Networks)
 	f.Typed = slices.DeleteFunc(slices.Clone(f.Typed), func(x hotline.Indicator) bool { return v.name(x.Value) })
 	return &t
 }
@@ -57,6 +56,19 @@ func (v Values) TakeBack(t history.Told) *history.Told {
 	}
 	v.markFields(&rest.Facts)
 	return rest
+}
+
+// TakeBackFromTraffic is TakeBack for rows alone.
+func (v Values) TakeBackFromTraffic(t hotline.Traffic) hotline.Traffic {
+	if len(v) == 0 {
+		return t
+	}
+	return v.TakeBack(history.Told{Traffic: t}).Traffic
+}
+
+// Without returns the indicators or networks that are none of the values.
+func (v Values) Without(texts []string) []string {
+	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return v.name(text) })
 }
 
 // LostTargets returns a row for each target that the reports list only with a wrong source, and

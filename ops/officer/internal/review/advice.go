@@ -286,7 +286,7 @@ func (x *adviser) missingSources() (list []string) {
 		}
 		named, networks := history.Mentions(part.Body)
 		restricted := cmp.Or(compose.KnownOf(x.Message), &history.Known{Case: x.Around.Case}).Restricted(part.To)
-		for _, row := range x.Around.Case.Traffic.Rows {
+		for _, row := range draft.Observed(x.Around.Case).Rows {
 			source, err := netip.ParseAddr(row.Source)
 			if err == nil && !slices.Contains(named, source) && !compose.AnyNetworkContains(networks, source) &&
 				restricted.Words[row.Source].Party == "" {
