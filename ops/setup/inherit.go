@@ -65,7 +65,21 @@ func (j *nodeJobs) chooseConfigToCopy(preferred, given string, withoutChannels b
 	if err == nil {
 		err = read(place)
 	}
+	if err == nil {
+		j.warnOfOtherSettingsInKit(m)
+	}
 	return m, err
+}
+
+// warnOfOtherSettingsInKit warns if a template is from the party's folder, while a person has put
+// other files of that node into the kit. Those are probably the ones in use.
+func (j *nodeJobs) warnOfOtherSettingsInKit(m *nodeTemplate) {
+	other := loadKitSettings(j.pathInFolder(kitDir)).filesOfPeople(j.Dir, m.cfg.Node)
+	if len(other) > 0 && filepath.Dir(m.file) == j.pathInFolder(m.cfg.Node) {
+		j.People.Tell("    WARNING: the new node takes its settings from %s, but %s has other ones: %s. If those are in "+
+			"use, bring the new node's folder up to date before you start it.",
+			filepath.Dir(m.file), j.pathInFolder(kitDir, m.cfg.Node), strings.Join(other, ", "))
+	}
 }
 
 // readNodeTemplate reads a node's folder or configuration file.

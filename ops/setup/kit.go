@@ -109,18 +109,37 @@ func (h *handout) writeKitNodes(kit string, settings *kitSettings) error {
 			return err
 		}
 	}
+	seen := map[string]bool{}
 	for _, old := range h.docs.Of(h.party) {
 		for _, n := range old.Nodes {
-			dir := filepath.Join(kit, n.Name)
-			if ran, _ := exists(filepath.Join(dir, folderData)); d.Node(n.Name) != nil || ran {
+			if ran, _ := exists(filepath.Join(kit, n.Name, folderData)); d.Node(n.Name) != nil || ran || seen[n.Name] {
 				continue
 			}
-			if err := os.RemoveAll(dir); err != nil {
+			seen[n.Name] = true
+			if err := h.dropKitNode(n.Name, settings); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// dropKitNode removes a node that has left from the kit. It keeps what a person has put there,
+// which may be the only right copy of a secret.
+func (h *handout) dropKitNode(name string, settings *kitSettings) error {
+	dir, kept := h.pathInFolder(kitDir, name), settings.filesOfPeople(h.Dir, name)
+	if len(kept) == 0 {
+		return os.RemoveAll(dir)
+	}
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if !slices.Contains(kept, e.Name()) {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+		}
+	}
+	h.People.Tell("    WARNING: %s has left, but %s keeps what a person has put there: %s. Copy what the other nodes "+
+		"need into their folders in the kit. Then delete that folder.", name, dir, strings.Join(kept, ", "))
+	return err
 }
 
 // guardKitNode saves, as hotlined import does, the directory with which a node ceased to be alone.

@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/ceremony"
 )
 
@@ -40,15 +42,14 @@ func loadKitSettings(kit string) *kitSettings {
 
 // write stores a file in the kit, unless somebody else has put another one there.
 func (k *kitSettings) write(path string, text []byte) error {
-	if ext := filepath.Ext(path); ext == ceremony.PublicExt || ext == ceremony.DocumentExt {
-		return replaceIfChanged(path, text) // these follow the directory
+	if followsDirectory(path) {
+		return replaceIfChanged(path, text)
 	}
 	name, err := filepath.Rel(k.kit, path)
 	if err != nil {
 		return err
 	}
 	name = filepath.ToSlash(name)
-	digestOf := func(text []byte) string { return fmt.Sprintf("%x", sha256.Sum256(text)) }
 	switch old, err := ceremony.ReadFile(path, maxCopied); {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil, !bytes.Equal(old, text) && digestOf(old) != k.copied[name]:
@@ -61,6 +62,29 @@ func (k *kitSettings) write(path string, text []byte) error {
 	}
 	k.copied[name] = digestOf(text)
 	return nil
+}
+
+func followsDirectory(path string) bool {
+	return filepath.Ext(path) == ceremony.PublicExt || filepath.Ext(path) == ceremony.DocumentExt
+}
+
+func digestOf(text []byte) string { return fmt.Sprintf("%x", sha256.Sum256(text)) }
+
+// filesOfPeople returns the settings and secrets of a node in the kit that no job has written, and
+// that the party's folder does not have either.
+func (k *kitSettings) filesOfPeople(partyDir, node string) (names []string) {
+	entries, _ := os.ReadDir(filepath.Join(k.kit, node)) // the kit may lack the node
+	for _, e := range entries {
+		if e.IsDir() || followsDirectory(e.Name()) || e.Name() == kitMark || packed.IsLitter(e.Name()) {
+			continue
+		}
+		text, err := ceremony.ReadFile(filepath.Join(k.kit, node, e.Name()), maxCopied)
+		other, _ := ceremony.ReadFile(filepath.Join(partyDir, node, e.Name()), maxCopied)
+		if err != nil || digestOf(text) != k.copied[node+"/"+e.Name()] && !bytes.Equal(text, other) {
+			names = append(names, e.Name())
+		}
+	}
+	return names
 }
 
 func (k *kitSettings) save() error {

@@ -160,6 +160,32 @@ func TestKitKeepsWhatPeoplePutThere(t *testing.T) {
 	renew(0, version("fourth"))
 }
 
+// Promise: the secrets that a person has put into the kit outlast their node. A new node that takes
+// other ones gets a warning.
+func TestKitKeepsSecretsOfANodeThatLeaves(t *testing.T) {
+	a, _ := setUp(t, false)
+	kit := filepath.Join(a, kitDir)
+	writeFiles(t, a, map[string]string{"XA-1/hook": "first"})
+	writeFiles(t, kit, map[string]string{"XA-1/hook": "of the machine"})
+	people := &listeningPeople{fakePeople: fakePeople{t: t}}
+	jobs := &nodeJobs{newEditor(&Ceremony{Dir: a, People: people, Now: time.Now})}
+	if err := jobs.openPartyFolder(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := jobs.chooseConfigToCopy("XA-1", filepath.Join(a, "XA-1"), true); err != nil || len(people.told) != 1 {
+		t.Errorf("the choice of settings tells %q: %v", people.told, err)
+	}
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
+		return c.AddNodes(Addition{Addresses: []string{"192.0.2.7", "192.0.2.8"}, WithoutChannels: true})
+	})
+	for node, want := range map[string][]string{"XA-1": {"hook"}, "XA-2": nil} {
+		doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.RemoveNode(node) })
+		if left, _ := fs.Glob(os.DirFS(filepath.Join(kit, node)), "*"); !slices.Equal(left, want) {
+			t.Errorf("the kit keeps %q of %s, want %q", left, node, want)
+		}
+	}
+}
+
 // Promise: a new node gets a key that is ordered destroyed, since the group may have refused the
 // order. Once people have confirmed the destruction, no folder has the key.
 func TestNewNodeGetsKeyThatMayBeNeeded(t *testing.T) {
