@@ -29,6 +29,11 @@ func (f *folder) directoryToJoinWith(node string) *hotline.SignedDirectory {
 	return f.ourDirectory()
 }
 
+// firstDirectoryWith returns the position, among our directories, of the first that lists a node.
+func (f *folder) firstDirectoryWith(node string) int {
+	return slices.IndexFunc(f.docs.Of(f.party), func(d *hotline.SignedDirectory) bool { return d.Node(node) != nil })
+}
+
 // storeNodeDocuments fills the folder of documents of a node. If the node has not run there, it
 // gets no directory after that of directoryToJoinWith. Its group hands it those.
 func (f *folder) storeNodeDocuments(node string) error {

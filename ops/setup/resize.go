@@ -223,7 +223,7 @@ func (j *nodeJobs) removeNodeFromDraft(name string) error {
 func (j *nodeJobs) stepsToFinishAddition(leaving, removalPath string) []Step {
 	for _, n := range slices.Backward(j.ourDirectory().Nodes) {
 		both := j.directoryToJoinWith(n.Name)
-		if both.Node(leaving) == nil {
+		if both.Node(leaving) == nil || j.firstDirectoryWith(leaving) >= j.firstDirectoryWith(n.Name) {
 			continue
 		}
 		return []Step{

@@ -161,6 +161,18 @@ func TestSetupNamesTheImport(t *testing.T) {
 	}
 }
 
+// Promise: the steps of a removal never ask for the help of a node that came with those that stay.
+func TestRemovalOfAnAddedNodeFinishesNoAddition(t *testing.T) {
+	a, _ := setUp(t, false)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
+		return c.AddNodes(Addition{Addresses: []string{"192.0.2.7", "192.0.2.8"}, WithoutChannels: true})
+	})
+	removed := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.RemoveNode("XA-3") })
+	if slices.Contains(removed.Next, connectDesksStep) {
+		t.Errorf("the steps are %q", removed.Next)
+	}
+}
+
 // Promise: if a node is added and another removed in one sitting, the new node and the desks here
 // still know the old one, and the steps put the addition first. The kit has every directory.
 func TestAdditionAndRemovalInOneSitting(t *testing.T) {
