@@ -60,6 +60,11 @@ func (n *Node) initLeader() {
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log, LacksKeys: n.lacksKeysOfAnotherVoter}
 	n.moves = membership.AddressCheck{Self: n.cfg.Node, Roster: n.roster, Dial: n.peers.endpoint.RaftNetwork().Probe}
+	for _, d := range n.docs.OwnDirectoriesOfGeneration() {
+		if self := d.Node(n.cfg.Node); self != nil && self.Addr == n.cfg.Listen {
+			n.moves.Listens = self.Addr
+		}
+	}
 	n.joining = membership.ObstacleCheck{Self: n.cfg.Node, Roster: n.roster, Group: n.group, Log: n.log,
 		Try: n.peers.endpoint.RaftNetwork().Try}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,

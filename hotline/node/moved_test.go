@@ -99,12 +99,17 @@ func TestOnlyNodeThatHasNotMovedIsAFinding(t *testing.T) {
 		p.publish(t, p.SignDirectory(moved))
 		until(t, "the finding", func() bool { return finding(p.nodes[0], "node-not-moved") != nil })
 
-		// Behind NAT a node may never reach its own address, so a restart must end the finding.
-		p.stop(t, 0)
-		p.nodes[0] = w.start(p.cfgs[0])
-		time.Sleep(20 * time.Second)
-		if f := finding(p.nodes[0], "node-not-moved"); f != nil {
-			t.Errorf("after a restart: %v", f)
+		// Behind NAT a node may never reach its own address, so a restart must end the finding,
+		// unless the node still listens at the old one.
+		for _, listen := range []string{p.cfgs[0].Listen, freeAddr(t)} {
+			p.stop(t, 0)
+			p.cfgs[0].Listen = listen
+			p.nodes[0] = w.start(p.cfgs[0])
+			time.Sleep(20 * time.Second)
+			isOld := listen == p.page.Nodes[0].Addr
+			if f := finding(p.nodes[0], "node-not-moved"); (f != nil) != isOld {
+				t.Errorf("after a restart at %s: %v", listen, f)
+			}
 		}
 	})
 }

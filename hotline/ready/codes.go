@@ -116,8 +116,8 @@ var usual = map[Code]Finding{
 	diskSlow: {Severity: Degraded,
 		Fix: "check that disk, and what else uses it, such as a backup; if that node leads and the others are sound, stop it"},
 	nodeNotMoved: {Severity: Degraded,
-		Fix: "give that machine the address, open the firewalls for it, and restart that node; if the address is " +
-			"wrong, run hotline node replace --move again; until then, restart no other node"},
+		Fix: "give that machine the address, correct listen and listen_tcp, open the firewalls, and restart that node; " +
+			"if the address is wrong, run hotline node replace --move again; until then, restart no other node"},
 	logUnread: {Severity: Degraded,
 		Fix: "press Ctrl-Q in its terminal, or restart the program that reads its log, such as systemd-journald; " +
 			"if the reader of a pipe has ended, restart the node"},

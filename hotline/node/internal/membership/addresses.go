@@ -16,10 +16,13 @@ const addressCheckPause = 5 * time.Second
 
 // AddressCheck dials each other node whose address has changed, until it answers there. Connections
 // to the old address live on, so a node that has not moved would look well until the next restart.
-// A party's only node dials itself. If NAT prevents that, its restart ends the alarm.
+// A party's only node dials itself. If NAT prevents that, its restart ends the alarm, unless it
+// still listens at its old address.
 type AddressCheck struct {
 	Self   string
 	Roster *roster.Tracker
+	// Listens is the address at which this node listens, if a directory has ever listed that.
+	Listens string
 	// Dial opens a new connection to a node at its address in the directory, and closes it.
 	Dial func(ctx context.Context, node string) error
 
@@ -29,6 +32,9 @@ type AddressCheck struct {
 // Run checks the addresses until ctx ends.
 func (c *AddressCheck) Run(ctx context.Context) {
 	dialled := map[string]string{} // by node; a first address has no connection that could hide a fault
+	if c.Listens != "" {
+		dialled[c.Self] = c.Listens
+	}
 	for ; ctx.Err() == nil; sleep.For(ctx, addressCheckPause) {
 		nodes := c.Roster.Get().Nodes
 		maps.DeleteFunc(dialled, func(name, _ string) bool { return nodes[name].Name == "" })
