@@ -43,6 +43,9 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 		warnings = append(warnings, fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group "+
 			"cannot do at once: %s", proposed.Number, joinNames(dropped), adviceToDropVoters(dropped)))
 	}
+	if len(dropped) == len(voters) {
+		warnings = append(warnings, "from the import until a listed node runs, desks and other parties reach no node")
+	}
 	if len(waiting) > 0 {
 		warnings = append(warnings, fmt.Sprintf("directory %d should come only after %s can vote: the right order is to "+
 			"import the directory that lists the old and the new nodes, start the new ones, and wait for their votes",
