@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/setup"
 )
 
@@ -149,4 +150,19 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 		t.Errorf("a second recovery would forget the call to XB: %v", kept)
 	}
 	wantBackups(t, 2) // the closed generation's last backup stays
+}
+
+// Promise: if a backup had no addresses, as one from a desk never has, the restore names the file
+// of a surviving node that holds them.
+func TestRestoreWithoutAddressesNamesTheirFile(t *testing.T) {
+	cfg := &config.Config{Data: t.TempDir()}
+	for _, isRestored := range []bool{false, true} {
+		if isRestored {
+			writeFile(t, filepath.Join(cfg.Data, addressesFile), "[]")
+		}
+		var out strings.Builder
+		if warnOfLaterAddresses(&out, cfg); strings.Contains(out.String(), addressesFile) == isRestored {
+			t.Errorf("restored: %t\n%s", isRestored, &out)
+		}
+	}
 }
