@@ -145,7 +145,7 @@ func TestReportedOriginHasLeft(t *testing.T) {
 		if b.open(casePathOf(report), nil).first("id=move").Node != nil {
 			m.Error("it is still our turn")
 		}
-		for _, path := range []string{form, "/write/hotline/inquiry"} {
+		for _, path := range []string{form, "/write/hotline/inquiry", "/warn/hotline"} {
 			if to := cmp.Or(b.open(path, nil).reviewButton().form().answers()["to"]...); to != "" {
 				m.Errorf("%s proposes %s", path, to)
 			}
