@@ -56,6 +56,27 @@ func Size(b *codebook.Book, body hotline.Body) string {
 	return Count(b, t)
 }
 
+// maxTargets is how many targets a summary names.
+const maxTargets = 3
+
+// Summary is Size with the attacked addresses, for a screen that folds the sample's rows away.
+func Summary(b *codebook.Book, body hotline.Body) string {
+	size := Size(b, body)
+	var targets []string
+	for _, row := range hotline.TrafficOf(body).Rows {
+		if target := b.Isolate(row.Target); row.Target != "" && !slices.Contains(targets, target) {
+			targets = append(targets, target)
+		}
+	}
+	if size == "" || targets == nil {
+		return size
+	}
+	if len(targets) > maxTargets {
+		targets = append(targets[:maxTargets], "…")
+	}
+	return size + " · " + b.Text("write.flood-targets", "list", strings.Join(targets, ", "))
+}
+
 // Count says how many sources the traffic of a round has, whether or not it is a sample.
 func Count(b *codebook.Book, t hotline.Traffic) string {
 	count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)

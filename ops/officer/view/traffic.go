@@ -58,7 +58,7 @@ func copyWithoutObservations(b hotline.Body) hotline.Body {
 func (p *Fields) addTraffic(b hotline.Body) *Fields {
 	if lines := p.TrafficLines(TrafficOf(b)); len(lines) > 0 {
 		p.addQuote("observations", p.Label("observations"), strings.Join(lines, "\n"))
-		p.Rows[len(p.Rows)-1].Summary = sources.Size(p.Book, b)
+		p.Rows[len(p.Rows)-1].Summary = sources.Summary(p.Book, b)
 	}
 	return p
 }

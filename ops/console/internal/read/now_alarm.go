@@ -234,7 +234,7 @@ func (c *alarmCard) addFacts(r *web.Request) {
 func (c *alarmCard) addTraffic(r *web.Request, rows int) {
 	c.Traffic = web.StrikeWrong(view.NewTrafficTable(view.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
 	if c.Wrong == nil { // struck rows stay in sight
-		c.Traffic.Summary = sources.Size(r.Book, c.Body)
+		c.Traffic.Summary = sources.Summary(r.Book, c.Body)
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) view.TrafficTable {
 	traffic := view.TrafficOf(body)
 	t := view.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
-	t.Summary = sources.Size(b, body)
+	t.Summary = sources.Summary(b, body)
 	return t
 }
 
