@@ -184,14 +184,26 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 	}
 }
 
-// proposeOnlyChoice returns the default of a question with one choice. The only party that can be
-// addressed need not be the one that is meant: a report may name another, or that one has left.
+// proposeOnlyChoice returns the default of a question with one choice.
 func (s *Asker) proposeOnlyChoice(g *Guide, q *Question) []string {
 	only := q.Choices[0].Answer
-	if q.Name == schema.To && !slices.Contains(q.Usual, only) && (g.request != nil || profile.HasAnyLeft(&s.Profile)) {
+	if q.Name == schema.To && !slices.Contains(q.Usual, only) && s.mayMeanAnother(g, hotline.Party(only)) {
 		return nil
 	}
 	return []string{only}
+}
+
+// mayMeanAnother reports whether the only party that can be addressed need not be the one that is
+// meant: a report may name another, or that one has left. Scripts ask about a hit without naming
+// the party, so only its own list can rule it out there.
+func (s *Asker) mayMeanAnother(g *Guide, only hotline.Party) bool {
+	h, owners := g.Message.Hit, s.From.Owners
+	if h == nil || g.Kind != hotline.KindInquiry {
+		return g.request != nil || profile.HasAnyLeft(&s.Profile)
+	}
+	isListed := func(source string) bool { return slices.Contains(owners.Of(history.Addr(source)), only) }
+	return profile.HasAnyLeft(&s.Profile) && owners != nil && owners.HasList(only) &&
+		!slices.ContainsFunc(ends.Origins(h), isListed)
 }
 
 // hasRowsToTurn reports whether a statement of kind k has observations of our own that are new to

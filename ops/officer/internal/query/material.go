@@ -90,6 +90,9 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 			// Or the form would default to the victim's case and party.
 			from.Subject, id = nil, nil
 		}
+		if from.Hit != nil && profile.HasAnyLeft(&s.Profile) { // the sources may be that party's
+			from.Owners, from.OwnersErr = s.ReadAddressOwners(ctx)
+		}
 	}
 	if err == nil && f.Kind == hotline.KindReply && len(from.Subject.Statement.Header.Requests) > 0 {
 		var isDue bool
