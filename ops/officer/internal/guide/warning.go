@@ -235,6 +235,8 @@ func (p *Planner) planDetection() (form.Answers, error) {
 			q.Must = own && len(form.NonEmptyValues(a, schema.Observation)) == 0
 		case schema.Observation:
 			q.Label = "write.warn-ask-rows"
+		case schema.Status: // A secretariat must choose one only if somebody is to be warned.
+			q.Must = q.Must && p.givenOrDerivedVerdict() != hotline.BelowThreshold
 		}
 		p.addQuestion(q, q.Name == schema.Precedence || q.Name == schema.Text ||
 			q.Name == schema.Observation && own && a.Text(schema.Text) == "")
