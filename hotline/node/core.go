@@ -157,8 +157,8 @@ func CheckKeys(cfg *config.Config, docs *ceremony.Documents, passphrase []byte) 
 }
 
 // errLeftDirectory refuses a node that the party has removed.
-var errLeftDirectory = errors.New("it has left, and runs only with its own data and while it is still a voter: " +
-	"disable it, unless hotlined ready on another node asks for it")
+var errLeftDirectory = errors.New("it has left, and runs only with its own data and while it is still a voter. " +
+	"If hotlined ready on another node asks for it, start it with systemctl start or hotlined run; otherwise disable it")
 
 // loadCheckedKeys opens the node's keys, and compares them and its name with the directory in the
 // folder. Other nodes would refuse a wrong key without saying why. mayHaveLeft accepts a node that

@@ -43,6 +43,10 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 		warnings = append(warnings, fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group "+
 			"cannot do at once: %s", proposed.Number, joinNames(dropped), adviceToDropVoters(dropped)))
 	}
+	if silent := f.silentAmong(voters, dropped); 2*len(silent) >= len(voters)-len(dropped) && silent != nil {
+		warnings = append(warnings, fmt.Sprintf("the voters that stay are no majority while %s does not answer: %s",
+			joinNames(silent), adviceToDropVoters(dropped)))
+	}
 	if len(dropped) == len(voters) {
 		warnings = append(warnings, "from the import until a listed node runs, desks and other parties reach no node")
 	}
@@ -58,6 +62,16 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 	return strings.Join(warnings, "; ")
 }
 
+// silentAmong returns the voters that are known not to answer, except those that leave.
+func (f *Facts) silentAmong(voters, leaving []string) (silent []string) {
+	for _, n := range f.Nodes {
+		if slices.Contains(voters, n.Name) && !slices.Contains(leaving, n.Name) && !f.answers(n.Name) {
+			silent = append(silent, n.Name)
+		}
+	}
+	return silent
+}
+
 // answers reports whether a node of our group runs and has joined it, as far as is known.
 func (f *Facts) answers(name string) bool {
 	return slices.ContainsFunc(f.Nodes, func(n Node) bool { return n.Name == name && n.Silent == 0 && !n.Unjoined })
@@ -65,12 +79,8 @@ func (f *Facts) answers(name string) bool {
 
 // votersMissingFromMajority returns the voters that are known to be away or to have no log, if the
 // rest can elect no leader. Otherwise it returns nil.
-func (f *Facts) votersMissingFromMajority() (missing []string) {
-	for _, n := range f.Nodes {
-		if slices.Contains(f.Voters, n.Name) && !f.answers(n.Name) {
-			missing = append(missing, n.Name)
-		}
-	}
+func (f *Facts) votersMissingFromMajority() []string {
+	missing := f.silentAmong(f.Voters, nil)
 	if f.Leader != "" || 2*len(missing) < len(f.Voters) {
 		return nil
 	}
@@ -82,7 +92,7 @@ func (f *Facts) votersMissingFromMajority() (missing []string) {
 func (f *Facts) adviceToRegainMajority(missing []string) string {
 	start := "reconnect " + joinNames(missing) + ", or start it with its own data"
 	if f.Directory != nil && len(unlistedVoters(missing, f.Directory)) > 0 {
-		start += ", also a node that has left the directory"
+		start += ", also a node that has left the directory (with systemctl start, or hotlined run)"
 	}
 	return "if another node has a leader, this one is cut off or was replaced; " + start +
 		"; no import and no hotline node replace works without a majority; " +

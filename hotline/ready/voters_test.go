@@ -53,6 +53,17 @@ func TestPreviewWarnsOfDroppedVoters(t *testing.T) {
 	}
 }
 
+// Promise: the preview of a removal warns if the voters that stay and answer are no majority.
+func TestPreviewWarnsOfARemovalBesideASilentNode(t *testing.T) {
+	for silent, warns := range []bool{true, true, false} {
+		f := sound()
+		f.Nodes[silent].Silent = now
+		if p := f.Preview(withNodes(*f.Directory, "XA-1 XA-2")); strings.Contains(p.Warning, "keep XA-3 running") != warns {
+			t.Errorf("if node %d is silent, the warning is %q", silent+1, p.Warning)
+		}
+	}
+}
+
 // Promise: ready names a voter that has left the directory, but only as advice.
 func TestAdviceOnLeavingVoter(t *testing.T) {
 	f := sound()

@@ -161,10 +161,28 @@ func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Se
 			continue
 		}
 		rest := slices.DeleteFunc(slices.Clone(members), func(y replica.Server) bool { return y.ID == x.ID })
-		if !x.Voter || enoughStay && m.canReachQuorum(ctx, rest) {
-			m.logMemberChange("removed", x.ID, m.Group.Remove(ctx, x.ID))
-			return
+		if x.Voter && !(enoughStay && m.canReachQuorum(ctx, rest)) {
+			continue
 		}
+		if x.ID == m.Self {
+			m.handOverToOneOf(ctx, want)
+		} else {
+			m.logMemberChange("removed", x.ID, m.Group.Remove(ctx, x.ID))
+		}
+		return
+	}
+}
+
+// handOverToOneOf makes way for a leader that will remove this node. If a leader removed itself and
+// lost its lead before the commit, it would stand in no election, and refuse its vote to every node
+// that lacks the entry. A group of two would never have a leader again.
+func (m *Manager) handOverToOneOf(ctx context.Context, staying []hotline.Node) {
+	var names []string
+	for _, n := range staying {
+		names = append(names, n.Name)
+	}
+	if err := m.Group.TransferLeadershipTo(ctx, names); err != nil && ctx.Err() == nil {
+		m.Log.Warn("this node could not hand over leadership", "why", err)
 	}
 }
 

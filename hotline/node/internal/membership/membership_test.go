@@ -55,6 +55,22 @@ func TestDepartedVoterGoesOnlyIfAQuorumStays(t *testing.T) {
 	}
 }
 
+// Promise: a leader that has left the directory never removes itself, but hands over to a voter that
+// stays.
+func TestDepartedLeaderLeavesItsRemovalToASuccessor(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		nodes := w.Group(2)
+		m := managerOf(nodes[0])
+		members, err := m.Group.Members()
+		nodetest.Must(t, err)
+		m.removeDepartedMember(t.Context(), members, w.A.Page(2).Nodes[1:2])
+		time.Sleep(2 * time.Second)
+		if got := nodes[1].Group.OtherVoters(); !nodes[1].Group.IsLeader() || len(got) != 1 {
+			t.Errorf("the successor leads: %t; its other voters are %v", nodes[1].Group.IsLeader(), got)
+		}
+	})
+}
+
 // Promise: most voters do not go while a node that replaces them has no vote yet.
 func TestMostVotersWaitForTheirSuccessors(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
