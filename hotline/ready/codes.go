@@ -109,7 +109,8 @@ var usual = map[Code]Finding{
 	NodeSilent: {Severity: Degraded,
 		Fix: "start this node or read its log; if it is lost, run hotline node replace"},
 	NodeNotVoting: {Severity: Degraded,
-		Fix: "run hotline node start FOLDER on its machine, or wait until it has caught up"},
+		Fix: "run hotline node start FOLDER on its machine, or wait until it has caught up; " +
+			"after a recovery, first run hotlined recover --join there"},
 	nodeStuck: {Severity: Degraded,
 		Fix: "check its disk and its network to the other nodes; if those run, stop it with kill -QUIT, keep its log, " +
 			"and start it again"},

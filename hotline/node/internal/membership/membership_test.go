@@ -55,8 +55,8 @@ func TestDepartedVoterGoesOnlyIfAQuorumStays(t *testing.T) {
 	}
 }
 
-// Promise: a leader that has left the directory never removes itself, but hands over to a voter that
-// stays.
+// Promise: a leader that has left the directory never removes itself, but hands over to a voter
+// that stays.
 func TestDepartedLeaderLeavesItsRemovalToASuccessor(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
 		nodes := w.Group(2)
