@@ -43,11 +43,12 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 		warnings = append(warnings, fmt.Sprintf("directory %d drops more than half of the voters (%s), which the group "+
 			"cannot do at once: %s", proposed.Number, joinNames(dropped), adviceToDropVoters(dropped)))
 	}
-	if silent := f.silentAmong(voters, dropped); 2*len(silent) >= len(voters)-len(dropped) && silent != nil {
+	silent, staying := f.silentAmong(voters, dropped), len(voters)-len(dropped)
+	if silent != nil && 2*len(silent) >= staying {
 		warnings = append(warnings, fmt.Sprintf("the voters that stay are no majority while %s does not answer: %s",
 			joinNames(silent), adviceToDropVoters(dropped)))
 	}
-	if len(dropped) == len(voters) {
+	if staying == 0 {
 		warnings = append(warnings, "from the import until a listed node runs, desks and other parties reach no node")
 	}
 	if len(waiting) > 0 {

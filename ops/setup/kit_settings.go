@@ -80,7 +80,8 @@ func (k *kitSettings) filesOfPeople(partyDir, node string) (names []string) {
 		}
 		text, err := ceremony.ReadFile(filepath.Join(k.kit, node, e.Name()), maxCopied)
 		other, _ := ceremony.ReadFile(filepath.Join(partyDir, node, e.Name()), maxCopied)
-		if err != nil || digestOf(text) != k.copied[node+"/"+e.Name()] && !bytes.Equal(text, other) {
+		isCopy := digestOf(text) == k.copied[node+"/"+e.Name()] || bytes.Equal(text, other)
+		if err != nil || !isCopy {
 			names = append(names, e.Name())
 		}
 	}

@@ -161,7 +161,7 @@ func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Se
 			continue
 		}
 		rest := slices.DeleteFunc(slices.Clone(members), func(y replica.Server) bool { return y.ID == x.ID })
-		if x.Voter && !(enoughStay && m.canReachQuorum(ctx, rest)) {
+		if mayGo := !x.Voter || enoughStay && m.canReachQuorum(ctx, rest); !mayGo {
 			continue
 		}
 		if x.ID == m.Self {

@@ -118,7 +118,8 @@ func stepsIn(i *session.Session, id hotline.CaseID) (steps []view.Task) {
 // the case alone would look settled.
 func openVotesIn(i *session.Session, id hotline.CaseID) (votes []view.Task) {
 	for _, t := range i.CurrentStatus().Business {
-		if isOpen := t.Business.Count != nil && !t.Business.Closed; isOpen && t.Case != nil && *t.Case == id {
+		isOpenVote := t.Business.Count != nil && !t.Business.Closed
+		if isOpenVote && t.Case != nil && *t.Case == id {
 			votes = append(votes, t)
 		}
 	}
