@@ -321,6 +321,10 @@ func (p *play) fill(d *deed, m meaning, form element) url.Values {
 		d.mark = cmp.Or(typed.Get("state"), proposed.Get("state"), "ongoing")
 		typed.Set("state", d.mark)
 	}
+	if d.button == "assistance-request" { // Its form proposes no state, since that may be the attacker.
+		isPartner := func(state string) bool { return state != d.by && p.cases[state] != "" }
+		typed.Set("to", p.states[slices.IndexFunc(p.states, isPartner)])
+	}
 	if d.button == "add" || d.button == "correct" {
 		typed.Set("observation", p.freshRow())
 		d.host = p.lastHost()
