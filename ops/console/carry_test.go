@@ -205,5 +205,5 @@ func TestOpenVoteIsNotSettledWithoutNodes(t *testing.T) {
 	_, err := b.Console.site.Sessions.Current()[0].Client.Do(t.Context(), submit)
 	b.must(err)
 	b.readEnvelopes()
-	b.Browser.Get("/cases?show=all").Has("Do we ask?").Lacks("Nothing owed")
+	b.Until("/cases?show=all", "Do we ask?").Lacks("Nothing owed")
 }
