@@ -71,7 +71,7 @@ func TestSignedWordingNeverChanges(t *testing.T) {
 		t.Error("the English wording of a victim's word has changed")
 	}
 	for _, k := range codebook.Open(codebook.English).Keys() {
-		if strings.HasPrefix(string(k), "phrase.") && !slices.Contains(Phrases, k) {
+		if strings.HasPrefix(string(k), "phrase.") && !slices.Contains(Phrases, k) && !slices.Contains(Attendances, k) {
 			t.Errorf("no desk offers %s", k)
 		}
 	}

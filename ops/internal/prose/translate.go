@@ -108,7 +108,7 @@ func Translate(reader *codebook.Book, text, tag string) string {
 }
 
 func translateLine(reader *codebook.Book, from codebook.Language, line string) string {
-	for _, k := range Phrases {
+	for _, k := range slices.Concat(Phrases, Attendances) {
 		if English(k) == line {
 			return reader.Text(k)
 		}
