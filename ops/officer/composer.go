@@ -37,7 +37,7 @@ type Composer struct {
 
 // Composer returns the part that drafts statements.
 func (s *Session) Composer() *Composer {
-	log := s.log()
+	log := s.Log()
 	return &Composer{*s.Profile(), query.Gatherer{Log: log, Record: s.Record}, sign.Sealer{Log: log}}
 }
 

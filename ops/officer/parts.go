@@ -57,7 +57,9 @@ func (s *Session) connection() *group.Connection {
 	return &group.Connection{Client: s.Client, Warn: s.reportNonFatalError, FindNodes: s.findNodes}
 }
 
-func (s *Session) log() *query.Log {
+// Log returns the reader of our log that the parts share. It is for the packages of this module;
+// other programs use [Session.Reader].
+func (s *Session) Log() *query.Log {
 	return &query.Log{Profile: s.Profile().identity, Conn: s.connection(), Warn: s.reportNonFatalError,
 		Register: s.register}
 }
@@ -77,7 +79,7 @@ type Reader struct {
 
 // Reader returns the part that queries the log.
 func (s *Session) Reader() *Reader {
-	log := s.log()
+	log := s.Log()
 	now, pages := &agenda.Reader{Log: log}, &cases.Reader{Log: log}
 	return &Reader{*s.Profile(), log, now, &cases.Reporter{Reader: pages, Now: now},
 		&picture.Reader{Log: log}, s.courier(), log, pages}
@@ -163,7 +165,7 @@ type carrying interface {
 // Courier returns the part that moves envelopes and files.
 func (s *Session) Courier() *Courier { return &Courier{*s.Profile(), s.courier()} }
 
-func (s *Session) courier() *courier.Courier { return &courier.Courier{Log: s.log(), Update: s.Update} }
+func (s *Session) courier() *courier.Courier { return &courier.Courier{Log: s.Log(), Update: s.Update} }
 
 // Cases lists the cases in our log with their statements, without bodies. Read fills the list; it
 // is safe for concurrent use. Package cases documents what is done with it.

@@ -65,12 +65,12 @@ func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit in
 		return nil, err
 	}
 	// Notes are few, and the group may drop them, so they are read each time and never cached.
-	notebooks, err := s.log().Notebooks(ctx, &desk.NotesRequest{All: true})
+	notebooks, err := s.Log().Notebooks(ctx, &desk.NotesRequest{All: true})
 	found := x.index.Find(q.terms, skip, limit, notebooks...)
 	found.NotesUnread = found.NotesUnread || err != nil
 	for i := range found.Matches {
 		if m := &found.Matches[i]; m.Retracts != nil && len(m.Excerpts) > 0 {
-			c, err := s.log().History(ctx, *m.Retracts)
+			c, err := s.Log().History(ctx, *m.Retracts)
 			if err != nil {
 				return nil, err
 			}

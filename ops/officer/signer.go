@@ -43,7 +43,7 @@ type signing interface {
 
 // Signer returns the part that signs and submits statements.
 func (s *Session) Signer() *Signer {
-	key := &sign.Signer{Log: s.log(), Key: s.Key, Courier: s.courier()}
+	key := &sign.Signer{Log: s.Log(), Key: s.Key, Courier: s.courier()}
 	return &Signer{*s.Profile(), key, key, key.Log, *s.Composer(), s.Now}
 }
 

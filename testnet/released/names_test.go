@@ -56,6 +56,38 @@ func TestReleasedNamesAreKept(t *testing.T) {
 	}
 }
 
+// Promise: the packages of the officer's desk gain no exported name, method or field.
+func TestNamesOfTheDeskStopGrowing(t *testing.T) {
+	long.Test(t, "compiles every package")
+	const officer = "example.org/hotline/ops/officer"
+	m := loadModule(t)
+	text, err := os.ReadFile("names.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	isAllowed := map[string]bool{}
+	for _, line := range splitLines(text) {
+		path, name, _ := splitName(line)
+		isAllowed[path+" "+name] = true
+	}
+	// The list lacks these, because their types are from packages about which we promise nothing.
+	unlisted := map[string][]string{
+		officer: {"CaseFile.Read", "Reader.FileOfCase", "Session.Log"},
+		officer + "/view": {"Agenda.Files", "Attack.First", "Attack.Steps", "Case.Trail", "CaseAction.Step",
+			"CaseSummary.Attacks", "CaseSummary.File", "CaseSummary.Words", "ReportCase.Further",
+			"Requests.Absent", "SamplesIn", "Standing.Source", "Standing.Word", "Task.Correction"},
+		officer + "/terminal": nil,
+	}
+	for path, known := range unlisted {
+		for _, name := range m.namesIn(path) {
+			o := m.find(path, name)
+			if o != nil && o.Exported() && !isAllowed[path+" "+name] && !slices.Contains(known, name) {
+				t.Errorf("%s %s is new: keep it unexported, or put it into an internal package", path, name)
+			}
+		}
+	}
+}
+
 func splitName(line string) (path, name, description string) {
 	path, rest, _ := strings.Cut(line, " ")
 	name, description, _ = strings.Cut(rest, " ")

@@ -38,7 +38,7 @@ var releasedNames = map[string]int{
 	"ops/indicators":         38,
 	"ops/ladder":             13,
 	"ops/manual":             2,
-	"ops/officer":            442,
+	"ops/officer":            443,
 	"ops/officer/terminal":   61,
 	"ops/officer/view":       200,
 	"ops/page":               45,

@@ -20,21 +20,3 @@
 //
 // Public only for this module.
 package bystate
-
-import (
-	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/group"
-	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/officer/internal/query"
-)
-
-// logOf returns the reader of our group's log for a session.
-func logOf(s *officer.Session) *query.Log {
-	warn := func(err error) {
-		if err != nil && s.Warn != nil {
-			s.Warn(err)
-		}
-	}
-	return &query.Log{Profile: profile.New(s.Settings, s.Documents, s.Self, s.Now, warn),
-		Conn: &group.Connection{Client: s.Client, Warn: warn}, Warn: warn}
-}

@@ -111,7 +111,7 @@ func read(ctx context.Context, s *officer.Session, r Reading, after func(netip.A
 	if r.To.IsClock {
 		r.To = End{}
 	}
-	c := compose.Composer{Profile: logOf(s).Profile}
+	c := compose.Composer{Profile: s.Log().Profile}
 	how := reading.StreamOptions{Context: c.ReadingContext(hotline.KindInquiry, 0), Answers: r.Answers, Progress: r.Progress}
 	counts, err := flood.Read(ctx, file, flood.Options{StreamOptions: how, From: r.From.Time, To: r.To.Time, After: after})
 	if err != nil {

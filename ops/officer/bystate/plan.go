@@ -54,7 +54,7 @@ type item struct {
 
 // newPlan also returns the context in which to review the plan.
 func newPlan(ctx context.Context, s *officer.Session, f *view.Formatter) (_ context.Context, p *Plan, err error) {
-	p = &Plan{session: s, log: logOf(s), format: f}
+	p = &Plan{session: s, log: s.Log(), format: f}
 	p.log.Expect(ctx, needs.Needs{Status: true, Drafts: true, Networks: true})
 	if ctx, p.snapshot, err = query.TakeSnapshot(ctx, p.log); err != nil {
 		return nil, nil, err

@@ -112,7 +112,7 @@ func findTogether(ctx context.Context, log *query.Log, id string) ([]*view.Draft
 func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id string) (*Release, error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
-	log := logOf(s)
+	log := s.Log()
 	drafts, err := findTogether(ctx, log, id)
 	drafts = slices.DeleteFunc(drafts, func(d *view.Draft) bool { return d.Next() != s.Self.Key.ID() })
 	if len(drafts) == 0 {
@@ -197,7 +197,7 @@ func (r *Release) Send(ctx context.Context, s *officer.Session, allowed ...netip
 // Withdraw withdraws all drafts of the act to which the draft with an id belongs, and returns their
 // ids. Either of its officers may do so.
 func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []hotline.ID, err error) {
-	log := logOf(s)
+	log := s.Log()
 	drafts, err := findTogether(ctx, log, id)
 	if err != nil {
 		return nil, err

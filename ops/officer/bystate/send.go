@@ -24,7 +24,7 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 		return errSentMeanwhile()
 	}
 	defer func() { p.isSent.Store(err == nil) }()
-	if err := p.untickAskedMeanwhile(ctx, logOf(s)); err != nil {
+	if err := p.untickAskedMeanwhile(ctx, s.Log()); err != nil {
 		return err
 	}
 	if len(p.Ticked()) > 0 && p.store.hasChanged(p.act) { // as by the same review in another window
@@ -103,7 +103,7 @@ func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 
 // sendLists drafts the list of each state whose request our group has.
 func (p *Plan) sendLists(ctx context.Context, s *officer.Session, outage *sign.Outage) {
-	sealer, signer := &sign.Sealer{Log: logOf(s)}, s.Signer()
+	sealer, signer := &sign.Sealer{Log: s.Log()}, s.Signer()
 	signed := map[*item][]byte{}
 	for _, x := range p.items {
 		if !x.Ticked || !x.HasList || x.ListWaits || x.Err != nil {

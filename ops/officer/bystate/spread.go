@@ -35,7 +35,7 @@ func (l *Log) Spread(ctx context.Context, s *officer.Session, f *view.Formatter,
 		return nil, err
 	}
 	later, err := l.laterTally(ctx, s, f, c, tally)
-	logOf(s).Warn(err) // Prepare needs the same, and refuses without it
+	s.Log().Warn(err) // Prepare needs the same, and refuses without it
 	if later == nil || len(later.Sources) == 0 {
 		return newSpread(f.Book, tally), nil
 	}
