@@ -37,3 +37,6 @@ func AttendanceIn(body hotline.Body) (phrase codebook.Key, rest string) {
 	}
 	return phrase, strings.TrimSpace(strings.Join(others, ""))
 }
+
+// AttendanceField names the answer with which a form chooses one of Attendances.
+const AttendanceField = "attendance"

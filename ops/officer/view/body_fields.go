@@ -27,6 +27,9 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 			body = &rest
 		}
 	}
+	if phrase, _ := prose.AttendanceIn(body); phrase != "" && h.Kind == hotline.KindReply {
+		p.addLabelledRow(prose.AttendanceField, p.Text(phrase))
+	}
 	if body != nil {
 		p.AddBody(body)
 	}

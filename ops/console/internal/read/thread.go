@@ -153,7 +153,7 @@ type deliveryTick struct{ Sign, Text, Class string }
 // and the case's card "What was seen" already show most of them.
 var detailLabels = []string{"nature", "category", "relation", "state", "sectors", "actor", "title", "incident",
 	"severity", "ticket", "indicators", "typed_indicators", "networks", "observations", "advice", "taken", "hit",
-	"pass-on"}
+	"pass-on", prose.AttendanceField}
 
 // newThread lays out a conversation for the page at path. No message repeats the page's title.
 func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, title string) *thread {
@@ -359,6 +359,9 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	}
 	if h.Kind == hotline.KindAutomaticAlert {
 		card.Meaning = append(card.Meaning, r.Fixed("automatic"))
+	}
+	if phrase, rest := prose.AttendanceIn(body); phrase != "" && h.Kind == hotline.KindReply {
+		card.Notes, card.Words = append(card.Notes, r.Text(phrase)), rest
 	}
 	if prose.RepeatsCodes(h, card.Words, card.Language) {
 		card.Words = ""

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
@@ -146,7 +147,7 @@ func (r *request) newField(i *session.Session, q *officer.Question, answer []str
 // chooseInputControl picks the control for a field with choices.
 func (x *field) chooseInputControl() {
 	switch wordy := x.Name == schema.TLP || x.Name == schema.Category || x.Name == schema.Choice; {
-	case x.Many, isOutcome(x.Name):
+	case x.Many, isOutcome(x.Name), x.Name == prose.AttendanceField:
 		x.Shape = "chips"
 	case !x.isOptional() && len(x.Options) <= maxSegments && !wordy:
 		x.Shape = "segments"

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
@@ -49,6 +50,9 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 			m.Body = &r
 		}
 		request := s.From.Find(*m.Re)
+		if in.Attendance != 0 && request.Kind != hotline.KindConsult {
+			return failure.SayWrong(prose.AttendanceField, "no-call")
+		}
 		if n := view.TrafficOf(request.Body).Omitted; n > 0 && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultDone) {
 			m.addRemark("reply-sample", "count", strconv.FormatUint(n, 10))
 		}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
@@ -101,7 +102,11 @@ var Forms = []Form{
 			"not-our-network, it takes our addresses to the state in --to.\n\nUse it when we are attacked. If the attack comes from our networks, use hotline warn.", Chosen},
 	{hotline.KindReply, "REQUEST", "Reply to an inquiry or a consult",
 		"The disposition is interim or final; after interim another term begins. A final reply has an outcome for each\n" +
-			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.",
+			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.\n\n" +
+			"To a consult, --attendance puts one of these lines before your text. A script may also write the line itself:\n" +
+			"  We will take part in the consultations.\n" +
+			"  We will not take part in the consultations.\n" +
+			"  We propose another time for the consultations.",
 		Sender},
 	{hotline.KindQuestion, "", "Ask parties, as an authority, for their position",
 		"The first option is the proposal, and the share is the share of all parties that it needs. No log holds an outcome: hotline question\n" +
@@ -200,6 +205,10 @@ func (f *Form) Fields() []Field {
 	add(len(rules.Authors) == 2, schema.Releaser, "", "role name of the officer who signs after you")
 	add(rules.Reason == hotline.Must, schema.Reason, "", "one of "+strings.Join(ReasonChoices(f.Kind), ", "))
 	list = append(list, requestFields(f.Kind)...)
+	if f.Kind == hotline.KindReply {
+		list = append(list, Field{Name: prose.AttendanceField, Body: true,
+			Help: "in the reply to a consult: " + strings.Join(AttendanceWords, ", ")})
+	}
 	add(rules.Dispositions != nil, schema.Disposition, "", "one of "+strings.Join(DispositionChoices(rules), ", "))
 	add(judges, schema.Answer, "", "yes or no to each decision question, in order: yes,no,yes")
 	add(judges, schema.Always, "", "item of the convention's list that is always notifiable")

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -54,6 +55,7 @@ type Input struct {
 
 	PassOn, ReplaceObservations bool
 	Details                     hotline.Reply // what the outcomes of a reply require, without words
+	Attendance                  uint8         // the chosen one of AttendanceWords, from 1; or 0
 	Withhold                    []hotline.BodyPart
 	Attached                    string // path of the file that follows evidence
 	WholeBody                   bool   // the officer gave the body as JSON
@@ -84,7 +86,7 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 	in := &Input{Form: ExplanationFormIfRequested(f, a), Refers: ReferencesOf(subjectID, a), Releaser: a.Text(schema.Releaser),
 		Wrong: NonEmptyValues(a, schema.Wrong), Remove: NonEmptyValues(a, schema.Remove), PassOn: a.isYes(schema.PassOn),
 		ReplaceObservations: a.isYes(schema.ReplaceObservations), WholeBody: a.Text(schema.WholeBody) != "",
-		answers: f.withAnswersFromOutcomes(a), convention: c}
+		answers: f.withAnswersFromOutcomes(f.withAttendance(a)), convention: c}
 	in.Kind = in.Form.Kind
 	if seen, answered := a[schema.StillSeen]; answered {
 		in.StillSeen = append([]string{}, seq.Without(seen, "", NoRows)...)
@@ -144,7 +146,7 @@ func (in *Input) parseOwnFields(a Answers) (err error) {
 	case in.Kind == hotline.KindAssessment:
 		err = in.fillDecisionAnswers(in.convention, a)
 	case in.Kind == hotline.KindReply:
-		err = in.parseOutcomeDetails(a)
+		err = cmp.Or(in.parseOutcomeDetails(a), ParseCodeInto(a, prose.AttendanceField, AttendanceWords, &in.Attendance))
 	case in.Kind == hotline.KindAdmission:
 		in.Withhold, err = ParsePartsToWithhold(NonEmptyValues(WithDefault(a, schema.Withhold, WithholdWords[0]), schema.Withhold))
 	case in.Kind != hotline.KindEvidence:

@@ -9,7 +9,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -283,4 +285,27 @@ func ExplanationFormIfRequested(f *Form, a Answers) *Form {
 		return &explanationForm
 	}
 	return f
+}
+
+// AttendanceWords are the answers that choose a phrase of [prose.Attendances].
+var AttendanceWords = seq.Map(prose.Attendances, func(k codebook.Key) string {
+	return strings.TrimPrefix(string(k), "phrase.")
+})
+
+// withAttendance puts the chosen phrase about consultations before the officer's own words.
+func (f *Form) withAttendance(a Answers) Answers {
+	n, err := parseNamedCode(prose.AttendanceField, a.Text(prose.AttendanceField), AttendanceWords)
+	if f.Kind != hotline.KindReply || err != nil {
+		return a // parseOwnFields refuses a bad word
+	}
+	phrase, words := prose.Attendances[n-1], a.Text(schema.Text)
+	if typed, _ := prose.AttendanceIn(&hotline.Words{Text: words}); typed == phrase {
+		return a
+	}
+	a = maps.Clone(a)
+	a[schema.Text] = []string{strings.TrimSpace(prose.English(phrase) + "\n" + words)}
+	if words == "" {
+		a[schema.Language] = []string{string(codebook.English)}
+	}
+	return a
 }

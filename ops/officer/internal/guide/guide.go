@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/ends"
@@ -296,6 +297,11 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 		if of, ok := g.Body.(*hotline.Question); ok {
 			q.Choices = form.QuestionOptions(of)
 		}
+	case prose.AttendanceField:
+		q.Choices = []form.Choice{}
+		if g.Subject != nil && g.Subject.Header.Kind == hotline.KindConsult {
+			q.Choices, q.Prominent = codeChoices("phrase", form.AttendanceWords), true
+		}
 	case schema.StillSeen:
 		q.Choices = s.replacedChoices(answers)
 	case schema.Adviser:
@@ -490,6 +496,9 @@ func replyChoices(request string) []form.Choice {
 func (g *Guide) canCodesReplaceText(answers form.Answers) bool {
 	if g.Kind != hotline.KindReply {
 		return answers.Text(schema.Traffic) != ""
+	}
+	if answers.Text(prose.AttendanceField) != "" {
+		return true
 	}
 	return form.DispositionOf(answers) != "" || len(g.requests()) > 0 && answers.Text(schema.Disposition) == ""
 }

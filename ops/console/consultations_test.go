@@ -1,0 +1,39 @@
+package console
+
+import (
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// Promise: the reply to a call offers the three phrases, and proposes none. The chosen one is
+// signed as an English line before the officer's words.
+func TestReplyToACallOffersAttendance(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, false)
+	call := b.XB.By(b.XB.Header(hotline.KindConsult, hotlinetest.Epoch, hotlinetest.To("XA")),
+		&hotline.Consult{Subject: "Meet."}, "A1")
+	b.Group.Take(call)
+	form := b.Browser.Get("/write/hotline/reply?about=" + call.ID.String())
+	for _, value := range []string{"take-part", "not-take-part", "another-time"} {
+		form.Has(`name="attendance" value="` + value + `"`).Lacks(`value="` + value + `" checked`)
+	}
+	b.Browser.submit(form, "do", "review", "attendance", "another-time", "text", "Friday.", "disposition", "final",
+		"releaser", "XA-R1").Has(`action="/sheet/`, "We propose another time for the consultations.\nFriday.")
+}
+
+// Promise: the conversation says a reply's phrase in the reader's language, beside its own words.
+func TestConversationTranslatesAttendance(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, false)
+	call := b.XA.By(b.XA.Header(hotline.KindConsult, hotlinetest.Epoch, hotlinetest.To("XB")),
+		&hotline.Consult{Subject: "Meet."}, "A1")
+	h := b.XB.Header(hotline.KindReply, hotlinetest.Epoch+1, hotlinetest.To("XA"), hotlinetest.In(*call.InCase()),
+		hotlinetest.Re(call.ID))
+	h.Disposition = hotline.Conclusive
+	b.Group.Take(call, b.XB.By(h, &hotline.Words{Text: "We will take part in the consultations.\nGladly."}, "O1", "R1"))
+	b.Browser.Post("/language", "language", "ru")
+	b.Browser.Get(casePathOf(call)).Has("<b>"+codebook.Open(codebook.Russian).Text("phrase.take-part"), ">Gladly.<")
+}

@@ -1,0 +1,48 @@
+package internal_test
+
+import (
+	"slices"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Promise: only the reply to a call takes a phrase about consultations. It is signed once, in
+// English, and each reader gets it in their language, also beside the author's own words.
+func TestAttendanceIsSignedInEnglishAndReadInAnyLanguage(t *testing.T) {
+	const line = "We will not take part in the consultations."
+	d := newMemoryDesk(t)
+	call := d.say("XB", "XA", hotline.KindConsult, &hotline.Consult{Subject: "Meet."})
+	answers := func(attendance, words string) officer.Answers {
+		return officer.Answers{"attendance": {attendance}, "text": {words}, "disposition": {"final"}, "releaser": {"XA-R1"}}
+	}
+	french := &view.Formatter{Book: codebook.Open(codebook.French)}
+	for _, c := range []struct{ attendance, words, signed string }{
+		{"not-take-part", "", line},
+		{"not-take-part", "Нет.", line + "\nНет."},
+		{"not-take-part", line + "\nNo.", line + "\nNo."},
+		{"", "No.", "No."},
+	} {
+		m := d.fillForm(hotline.KindReply, call, answers(c.attendance, c.words))
+		if got := view.TextOf(m.Body); got != c.signed {
+			t.Errorf("%+v: signed %q", c, got)
+		}
+		rows := french.Fields().AddSaid(new(m.Header()), m.Body).Rows
+		isPhrase := func(r view.Row) bool { return r.Value == french.Text("phrase.not-take-part") }
+		if slices.ContainsFunc(rows, isPhrase) != (c.attendance != "") {
+			t.Errorf("%+v: shown as %+v", c, rows)
+		}
+	}
+	inquiry := d.say("XB", "XA", hotline.KindInquiry, inquiryAbout(firstSource))
+	if d.choices(hotline.KindReply, inquiry, nil)["attendance"] != nil {
+		t.Error("the reply to an inquiry asks about consultations")
+	}
+	for about, word := range map[*hotline.Statement]string{inquiry: "take-part", call: "perhaps"} {
+		if _, err := d.tryForm(hotline.KindReply, about, answers(word, "Yes.")); err == nil || officer.Explain(err).Field != "attendance" {
+			t.Errorf("%s to a %s: %v", word, about.Header.Kind, err)
+		}
+	}
+}
