@@ -164,7 +164,7 @@ func TestManyPartiesAnswerOneQuestion(t *testing.T) {
 	}
 	p.await("the positions go to XA", "XB-A1", "question", "show", id)
 	time.Sleep(time.Until(closes))
-	total := fmt.Sprintf("parties for option 1: %d of %d", yes, n)
+	total := fmt.Sprintf("%d for ", yes)
 	p.await("hotline send tally "+id[:12], "XA-A1", "question", "show", id)
 	p.run("XA-A1", "send", "tally", id)
 	last := string(p.Parties[n-2].Code) + "-A1"

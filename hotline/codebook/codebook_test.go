@@ -300,7 +300,8 @@ func TestTextsAgree(t *testing.T) {
 func TestNumbersBendNoWord(t *testing.T) {
 	counted := regexp.MustCompile(`\{(count|hits|drafts|size|questions|sources|lost|outbox)\} (?:de )?(\p{L}{4,})`)
 	always := map[Key]string{"say.parts": "two or more", "audit.times": "three or more", "say.network-count": "nine or more",
-		"say.proven": "the checkpoint of a whole log", "say.file-saved": "bytes with their unit"}
+		"say.proven": "the checkpoint of a whole log", "say.file-saved": "bytes with their unit",
+		"say.votes-for": "a preposition", "say.votes-of": "a preposition"}
 	for _, l := range Languages {
 		if l == Chinese { // its words have one form
 			continue

@@ -185,12 +185,12 @@ func TestCaseCountsPositions(t *testing.T) {
 	b.Group.Take(question)
 	b.Until("/cases", "Do we meet in March?")
 	b.Until(b.Until("/cases", "Do we meet in March?").Link("/case/"),
-		"no position").Has("parties for option 1: 0 of 2; needed: 1", "positions can still come")
+		"no position").Has("Open: 0 for", "positions can still come")
 	b.Group.Take(b.XA.By(b.XA.Header(hotline.KindPosition, at+1000, hotlinetest.To("XB"),
 		hotlinetest.In(*question.InCase()), hotlinetest.Re(question.ID)),
 		&hotline.Position{Choice: 2, Confidence: 3, Text: "We need time."}, "A1"))
-	b.Until(b.Until("/cases", "Do we meet in March?").Link("/case/"), "We need time.").Has("2: Later",
-		"parties for option 1: 0 of 2; needed: 1", "Take a position")
+	b.Until(b.Until("/cases", "Do we meet in March?").Link("/case/"), "We need time.").Has("2: “Later”",
+		"Open: 0 for", "Take a position")
 	b.Until("/statement/hotline/"+question.ID.String(), "option 2, confidence: high").Has("no proof here that another party logged the position in time")
 }
 
@@ -204,7 +204,7 @@ func TestCaseShowsUndeliveredQuestion(t *testing.T) {
 	question := b.XA.By(b.XA.Header(hotline.KindQuestion, at, hotlinetest.To("XB")), asks, "A1")
 	b.Group.Take(question)
 	for _, place := range []string{b.Until("/cases", "Do we meet?").Link("/case/"), "/statement/hotline/" + question.ID.String()} {
-		b.Until(place, "parties for option 1").Has("unconfirmed", "no proof here that the question arrived")
+		b.Until(place, "Open: ").Has("unconfirmed", "no proof here that the question arrived")
 	}
 }
 
@@ -230,7 +230,7 @@ func TestLongCaseCountsEveryPosition(t *testing.T) {
 		b.Group.Take(in(hotline.KindText, opening, &hotline.Note{Text: "More."}, "L1"))
 	}
 	b.Group.Take(question) // arrives by another route
-	s := b.Until(b.Until("/cases", "Is this yours?").Link("/case/"), "Do we meet?").Has("parties for option 1: 1 of 2; needed: 1")
+	s := b.Until(b.Until("/cases", "Is this yours?").Link("/case/"), "Do we meet?").Has("Open: 1 for")
 	b.Browser.Get(s.Path+"?skip=200").Has("Show newer messages: 200", "Is this yours?")
 	if s.Has("Show older messages: 2"); strings.Contains(s.Text, "/write/hotline/position") {
 		t.Error("a liaison officer gets a button for the position of an authority")

@@ -56,15 +56,15 @@ func TestClosedVoteShowsItsResult(t *testing.T) {
 	b := newBallot(t)
 	b.askerChooses(2)
 	b.askerChooses(1)
-	b.Until(casePathOf(b.question), "parties for option 1: 1 of 2", "Positions so far", "Take a position")
+	b.Until(casePathOf(b.question), "Open: 1 for", "Take a position")
 	page := b.Browser.Get(casePathOf(b.question))
 	page.Text, _, _ = strings.Cut(page.Text, `id="standing"`)
 	page.Has(longQuestion, `<rect class="for" width="1"`, `<line class="needed" x1="2"`)
 
 	b.Pass(2 * time.Hour)
-	b.Until(casePathOf(b.question), "share not reached").Lacks("Positions so far", "Take a position")
+	b.Until(casePathOf(b.question), "share not reached").Lacks("Open:", "Take a position")
 	b.brief().Has(longQuestion, "Ask it", "share not reached", "rests on the log of").
-		Lacks("Positions so far", "· Open", "The case is open")
+		Lacks("Open:", "· Open", "The case is open")
 	night := b.Browser.Get("/print/hotline")
 	if n := strings.Count(night.Text, "REPLACED by a later position"); n != 1 {
 		t.Errorf("the record marks %d of two positions as replaced:\n%s", n, night.Text)
@@ -81,7 +81,7 @@ func TestRetractedQuestionHasNoResult(t *testing.T) {
 	b.askerChooses(1)
 	b.askerRetracts()
 	for range 2 { // before and after the time at which it would have closed
-		b.Until(casePathOf(b.question), "has no result").Lacks("Take a position", "Positions so far", "share not", `class="needed"`)
+		b.Until(casePathOf(b.question), "has no result").Lacks("Take a position", "Open:", "share not", `class="needed"`)
 		b.brief().Has("has no result").Lacks("share not reached")
 		b.Pass(2 * time.Hour)
 	}
@@ -109,22 +109,6 @@ func TestPositionIsNotBackdated(t *testing.T) {
 	write().Has("will not be counted")
 }
 
-// Promise: a count of option 1 says what option 1 is, and the report of a vote begins with both.
-func TestCountNamesTheProposal(t *testing.T) {
-	t.Parallel()
-	b := newBallot(t)
-	b.askerChooses(1)
-	b.Until("/", "for option 1: 1 of 2")
-	b.Browser.Get("/").Has("Ask it")
-	b.Browser.Get("/print/hotline").Has("Ask it")
-	b.Pass(2 * time.Hour)
-	b.Until(casePathOf(b.question), "share not reached")
-	first := b.brief()
-	_, first.Text, _ = strings.Cut(first.Text, `id="happened"`)
-	first.Text, _, _ = strings.Cut(first.Text, "</p>")
-	first.Has("Ask it", "share not reached")
-}
-
 // Promise: a question that is begun from a case says that it opens a case of its own.
 func TestQuestionSaysThatItLeavesTheCase(t *testing.T) {
 	t.Parallel()
@@ -132,4 +116,24 @@ func TestQuestionSaysThatItLeavesTheCase(t *testing.T) {
 	b.Until(casePathOf(b.question), "Take a position")
 	b.Browser.Get("/write/hotline/question?about="+b.question.ID.String()).Has("opens a new case", "Abstain")
 	b.Browser.Get("/write/hotline/question").Lacks("opens a new case")
+}
+
+// Promise: a vote leads with its verdict on every screen, and its report names the evidence.
+func TestVoteLeadsWithItsVerdict(t *testing.T) {
+	t.Parallel()
+	b := newBallot(t)
+	b.askerChooses(1)
+	b.Group.Take(b.XB.By(b.headerOfAsker(hotline.KindEvidence), &hotline.Evidence{Obtained: 1, Text: "Our flow records."}, "O1", "R1"))
+	b.askerChooses(1)
+	const count = "1 for “Ask it”, and 2 are needed"
+	b.Until("/", "Open: "+count, "1 for “Ask it”: XB", "Not voted (1): XA")
+	page := b.Browser.Get(casePathOf(b.question))
+	_, page.Text, _ = strings.Cut(page.Text, `id="counts"`)
+	page.Text, _, _ = strings.Cut(page.Text, longQuestion)
+	page.Has("Open: " + count)
+	b.Browser.Get("/print/hotline").Has("Open: " + count)
+
+	b.Pass(2 * time.Hour)
+	b.Until(casePathOf(b.question), "share not reached")
+	b.brief().Has(`id="account"><p><b>Closed, share not reached: `+count, "Our flow records.")
 }

@@ -79,7 +79,7 @@ func TestResultShowsMemberWithoutVote(t *testing.T) {
 	h := a.Header(hotline.KindPosition, at, hotlinetest.To("XB"), hotlinetest.In(*question.InCase()), hotlinetest.Re(question.ID))
 	got := resultOf(hotline.CountPositions(question, asks, &c, []hotline.Said{
 		{Statement: a.By(h, body, "A1"), Body: body, Generation: 1, Seen: []hotline.Sighting{{Party: "XB", Time: at}}}}))
-	for _, part := range []string{"option 1: 0 of 1", "could change it: XB", "no vote: XA: option 1"} {
+	for _, part := range []string{"0 for “", "could change it: XB", "no vote: XA: option 1"} {
 		if !strings.Contains(got, part) {
 			t.Errorf("%q is missing in\n%s", part, got)
 		}

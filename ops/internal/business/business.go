@@ -36,6 +36,9 @@ type Answer struct {
 type Line struct {
 	Text  string
 	Words string // a party's own, which follow the text as a quotation
+	// IsDeadline marks the line that says until when a vote is open. A screen that shows the
+	// deadline of the row leaves it out.
+	IsDeadline bool
 }
 
 // Formatter is a view.Formatter, whose package imports this one.
@@ -47,7 +50,10 @@ type Formatter interface {
 	PartyName(hotline.Party) string
 	PartyNames([]hotline.Party) string
 	FirstWords(hotline.Body) string
-	VoteSummary(*hotline.Count) string
+	Say(name string, args ...string) string
+	Language() codebook.Language
+	Clock(hotline.Time) string
+	Parties([]hotline.Party) string
 }
 
 var names = map[hotline.Kind]codebook.Key{
@@ -107,9 +113,7 @@ func (r *Row) Lines(p Formatter) (lines []Line) {
 		}
 		lines = append(lines, r.answerLines(p)...)
 	case *hotline.Question:
-		proposal := p.FirstWords(&hotline.Note{Text: b.Options[0]})
-		lines = append(lines, Line{Text: p.Text("console.business-proposal"), Words: proposal})
-		add(codebook.Sentence(p.VoteSummary(r.Count)))
+		return r.voteLines(p)
 	}
 	if r.Header.Kind == hotline.KindSuspension {
 		add(p.Text("console.business-since", "time", minute(r.Header.Issued)))

@@ -166,8 +166,11 @@ func (p *page) event(f *hotline.Facts) string {
 func codeOf(field, name string) uint8 { return uint8(slices.Index(hotline.FactCodes[field], name) + 1) }
 
 // target says what was attacked: the sectors, or else the title of the case. Of a vote it gives
-// the result.
+// the verdict.
 func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
+	if verdict := p.voteLead(c); verdict != "" && p.report.Since == 0 { // the whole question follows
+		return verdict
+	}
 	var victims []hotline.Party
 	for _, w := range c.Words {
 		if !slices.Contains(victims, w.Victim) && w.About != nil && c.File.Stands(w.About) {
@@ -196,8 +199,6 @@ func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 		return p.Text("report.target", "sector", what)
 	case c.Opening == nil:
 		return ""
-	case c.Opening.Header.Kind == hotline.KindQuestion && p.report.Since == 0: // the whole question follows
-		return p.voteLead(c)
 	}
 	subject := p.Text("report.subject", "title", codebook.WithoutIsolates(p.title(c)))
 	if victims == nil || !casefile.IsAlert(c.File.Subject().Kind) && len(c.File.Subject().Requests) == 0 {

@@ -2,49 +2,73 @@ package report
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
-// questionLines returns each question of a case with its options and its result. It does not
-// shorten the question, which may name its subject last.
+// questionLines returns each question of a case with its result, and then the evidence. It does
+// not shorten the question, which may name its subject last.
 func (p *page) questionLines(c *view.ReportCase) (lines []line) {
-	add := func(row view.Row) {
-		text := quote(strings.ReplaceAll(row.Value, "\n", " · "))
+	add := func(row view.Row) { // package view has made the asker's words in it safe
+		text := view.IsolateAddresses(strings.ReplaceAll(row.Value, "\n", " · "))
 		lines = append(lines, line{Lead: codebook.Sentence(row.Name), Text: text})
 	}
 	for _, q := range c.Questions {
+		result := p.Fields().AddVoteResult(q.Count, p.report.Made).Rows
+		if q.ID != c.ID.ID { // or else the account begins with it
+			lines = append(lines, line{Lead: view.IsolateAddresses(result[0].Value)})
+		}
 		lines = append(lines, line{Lead: codebook.Sentence(p.KindName(q.Kind)), Text: p.PartyName(q.From),
 			Words: quote(q.Asks.Text)})
 		for _, row := range p.Fields().AddSaid(&hotline.Header{Kind: q.Kind}, q.Asks).Rows {
-			if slices.Contains([]string{"options", "concerned", "closes"}, row.Label) {
+			if row.Label == "concerned" || row.Label == "closes" {
 				add(row)
 			}
 		}
-		result := p.Fields().AddVoteResult(q.Count, p.report.Made).Rows
-		if result[0].Name = p.Text("console.case-result"); p.isOpen(q) {
-			result[0].Name = p.Text("console.case-count")
+		if q.Count.Partial && len(q.Count.Tallies) == 0 { // no count names the options
+			for i, option := range q.Asks.Options {
+				add(view.Row{Name: p.Say("option", "choice", strconv.Itoa(i+1)), Value: business.QuoteOption(p.Formatter, option)})
+			}
 		}
-		for _, row := range result {
+		for _, row := range result[1:] {
 			add(row)
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return append(lines, p.evidenceLines(c)...)
+}
+
+// evidenceLines says who has shown which evidence in a case.
+func (p *page) evidenceLines(c *view.ReportCase) (lines []line) {
+	for _, a := range p.actsOf(c) {
+		if a.Header.Kind != hotline.KindEvidence {
+			continue
+		}
+		x := p.saying(a)
+		lines = append(lines, line{Time: minute(x.at), Lead: x.What, Text: p.PartyName(x.from), Words: shorten(x.Words)})
+		if b, ok := a.Body.(*hotline.Evidence); ok && b.File != nil {
+			lines = append(lines, line{Lead: codebook.Sentence(p.Book.Label("file")), Words: quote(b.File.Name)})
 		}
 	}
 	return lines
 }
 
-// voteLead names the proposal of the question that has opened a case, and says how the vote stands.
+// voteLead returns the verdict on the question that has opened a case, or "".
 func (p *page) voteLead(c *view.ReportCase) string {
 	n := slices.IndexFunc(c.Questions, func(q view.Counted) bool { return q.ID == c.ID.ID })
 	if n < 0 {
 		return ""
 	}
-	q := c.Questions[n]
-	return p.Text("report.vote", "proposal", quote(q.Asks.Options[0]), "result", codebook.Sentence(p.VoteSummary(q.Count)))
+	return view.IsolateAddresses(business.Verdict(p.Formatter, c.Questions[n].Count, p.report.Made)) + "."
 }
 
 func (p *page) isOpen(q view.Counted) bool {

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/options"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -21,7 +22,7 @@ import (
 func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
 		if list := options.CachedVotingOptions(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
-			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
+			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+business.QuoteOption(p, list[x.Choice-1]))
 			rest := *x
 			rest.Choice = 0
 			body = &rest
@@ -182,7 +183,7 @@ func joinFieldValues(fieldName string, values []string) string {
 	case "options":
 		var lines []string
 		for i, o := range values {
-			lines = append(lines, fmt.Sprintf("%d  %s", i+1, strings.ReplaceAll(o, "\n", " ")))
+			lines = append(lines, fmt.Sprintf("%d  %s", i+1, OneLine(o)))
 		}
 		return strings.Join(lines, "\n")
 	}

@@ -7,6 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/seq"
 )
@@ -17,24 +19,30 @@ func (p *Fields) AddResultAndVotes(votes *hotline.Count, now hotline.Time) *Fiel
 	p.AddVoteResult(votes, now)
 	for i := range votes.Positions {
 		x := &votes.Positions[i]
-		vote := strings.Split(p.formatPartyVote(votes, x), "\n")
-		vote = seq.Map(vote, func(line string) string { return p.Labelled(x.TLP, line) })
-		p.addRow("count", p.Isolate(string(x.Party)), strings.Join(vote, "\n"))
+		p.addRow("count", p.Isolate(string(x.Party)), p.labelLines(x.TLP, p.formatPartyVote(votes, x)))
+		if b := x.Position; b != nil && b.Text != "" { // in a row of its own, or it could pass for the proof
+			p.addQuote("text", p.Label("text"), codebook.WithoutIsolates(p.labelLines(x.TLP, b.Text)))
+		}
 	}
 	p.addFixedRemark("positions")
 	return p
 }
 
-// AddVoteResult adds the options of a question with their parties, the members that answered
-// without a vote, and the parties without a position.
+func (p *Fields) labelLines(label hotline.TLP, text string) string {
+	return joinLines(strings.Split(text, "\n"), func(line string) string { return p.Labelled(label, line) })
+}
+
+// AddVoteResult adds the verdict as its first row. Then it adds the options of a question with
+// their parties, the members that answered without a vote, and the parties without a position.
 func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
-	total := strings.Join(p.countAndVerdict(votes, now), "\n")
-	p.addLabelledRow("count", p.Labelled(votes.TLP, total))
+	p.addLabelledRow("count", p.Labelled(votes.TLP, business.Verdict(p, votes, now)))
+	voters := p.Say("voters", "count", strconv.Itoa(votes.Parties))
+	p.addRow("count", "", strings.Join(append(business.Reservations(p, votes, now), voters), "\n"))
 	p.addTallies(votes, now)
 	if votes.Partial { // A partial count cannot tell which parties have no position.
 		return p
 	}
-	p.addOptions(votes.Options)
+	p.addOptions(votes, votes.Options)
 	var voteless []string
 	for _, x := range votes.Positions {
 		switch {
@@ -67,65 +75,19 @@ func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
 }
 
 // VoteSummary returns one line that says how many parties chose a question's first option and how
-// many are needed. If a desk made the count, the verdict at that time follows.
+// many are needed. If a desk made the count, the line begins with the verdict at that time.
 func (p *Formatter) VoteSummary(votes *hotline.Count) string {
-	if votes.Basis.Until == 0 {
-		return p.formatCount(votes)
+	now := votes.Basis.Until
+	if now == 0 {
+		return business.Support(p, votes)
 	}
-	return strings.Join(p.countAndVerdict(votes, votes.Basis.Until), "; ")
+	return strings.Join(append([]string{business.Verdict(p, votes, now)}, business.Reservations(p, votes, now)...), "; ")
 }
 
-// countAndVerdict words the count of a question and its verdict, one phrase at a time.
-func (p *Formatter) countAndVerdict(votes *hotline.Count, now hotline.Time) []string {
-	v := casefile.VoteOn(votes, now)
-	retraction := func(key string) string {
-		return p.Say(key, "party", p.PartyName(votes.From), "time", p.Clock(v.Retracted))
-	}
-	phrases := []string{p.formatCount(votes)}
-	switch v.Result {
-	case casefile.VoteRetracted: // a count would pass for a result
-		return []string{retraction("vote-retracted")}
-	case casefile.VoteOpen:
-		return append(phrases, p.Say("still-open", "time", p.Clock(votes.Closes)))
-	case casefile.VoteReached:
-		phrases = append(phrases, p.Say("share-reached"))
-	case casefile.VoteMissed:
-		phrases = append(phrases, p.Say("share-missed"))
-	case casefile.VoteUncertain:
-		phrases = append(phrases, p.Say("share-unproven", "parties", p.Parties(v.Deciding)))
-	}
-	if v.Result != casefile.VoteAwaited && v.Logs != nil {
-		phrases = append(phrases, p.Say("vote-basis", "party", p.Parties(v.Logs)))
-	}
-	if v.Retracted >= votes.Closes {
-		phrases = append(phrases, retraction("vote-retracted-late"))
-	} else if v.Retracted != 0 {
-		phrases = append(phrases, retraction("vote-retracted-unproven"))
-	}
-	return phrases
-}
-
-// formatCount says how many parties chose the first option and how many are needed, or that the
-// count is incomplete.
-func (p *Formatter) formatCount(votes *hotline.Count) string {
-	parties, need := strconv.Itoa(votes.Parties), strconv.Itoa(votes.Needed)
-	switch {
-	case votes.Partial && len(votes.Tallies) > 0:
-		return p.formatAskersTally(votes, &votes.Tallies[0])
-	case votes.Partial:
-		return p.Say("tally-awaited", "party", string(votes.From), "need", need, "parties", parties)
-	case votes.Undecided:
-		return p.Say("share-undecided", "parties", parties, "need", need)
-	}
-	return p.Say("count", "count", strconv.Itoa(votes.For), "parties", parties, "need", need)
-}
-
-// addOptions adds each option that a party chose.
-func (p *Fields) addOptions(options []hotline.OptionCount) {
-	for i, o := range options {
-		if len(o.Parties) > 0 {
-			p.addRow("count", strconv.Itoa(i+1), p.Isolate(o.Text)+"\n"+p.Parties(o.Parties))
-		}
+// addOptions adds each option of a question, with the parties that chose it according to counts.
+func (p *Fields) addOptions(votes *hotline.Count, counts []hotline.OptionCount) {
+	for i, o := range counts {
+		p.addRow("count", p.Say("option", "choice", strconv.Itoa(i+1)), business.Chose(p, votes.Options[i].Text, o.Parties))
 	}
 }
 
@@ -135,14 +97,11 @@ func (p *Fields) formatChoice(b *hotline.Position) string {
 	return p.Say("position", "choice", strconv.Itoa(int(b.Choice)), "confidence", confidence)
 }
 
-// formatPartyVote returns a position with its reasons, its proof, and why it does not count.
+// formatPartyVote returns a position with its proof, and why it does not count.
 func (p *Fields) formatPartyVote(votes *hotline.Count, vote *hotline.Stand) string {
 	text := ""
 	if b := vote.Position; b != nil {
 		text = p.formatChoice(b) + "\n"
-		if b.Text != "" {
-			text += p.Isolate(b.Text) + "\n"
-		}
 	}
 	if vote.First != nil {
 		text += p.Say("position-proof", "party", string(vote.First.Party), "time", p.Clock(vote.First.Time)) + "\n"
@@ -162,9 +121,9 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 	for _, t := range n.Tallies {
 		if n.Partial {
 			if len(n.Tallies) > 1 { // the count above shows only the first
-				p.addLabelledRow("count", p.formatAskersTally(n, &t))
+				p.addLabelledRow("count", business.Claim(p, n, &t))
 			}
-			p.addOptions(t.Options)
+			p.addOptions(n, t.Options)
 		}
 		if len(t.LeftOut) > 0 {
 			p.addLabelledRow("count", p.Say("tally-left-out", "party", asker, "parties", JoinParties(t.LeftOut)))
@@ -173,11 +132,6 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 			p.addLabelledRow("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
 		}
 	}
-}
-
-func (p *Formatter) formatAskersTally(n *hotline.Count, t *hotline.TallyCheck) string {
-	return p.Say("tally-claim", "party", string(n.From), "count", strconv.Itoa(t.For),
-		"parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
 }
 
 // formatTally returns a line for each option that a party chose.

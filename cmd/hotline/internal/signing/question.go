@@ -43,6 +43,7 @@ func newQuestionCmd(a *cli.App, ask *cobra.Command) *cobra.Command {
 		view := map[string]any{"header": view.JSONValue(st.Header), "body": view.BodyJSONValue(asks),
 			"signatures": s.Profile().SignatureStatus(st), "count": newLabelledCount(count)}
 		return s.PrintJSONOrSheet(view, func(p *terminal.Sheet) {
+			p.Line(p.Formatter().Fields().AddVoteResult(count, s.Time()).Rows[0].Value, p.Isolate(count.TLP.String()))
 			p.Heading = st.Label()
 			p.WriteStatement(s.Documents, st, asks)
 			p.WriteProof(s.Profile().SignatureStatus(st))

@@ -26,12 +26,14 @@ func fetchVotes(ctx context.Context, s *cli.Session, st *hotline.Statement) *hot
 	return votes
 }
 
-// writeVotes prints the bar, the count and the verdict of a question. votes may be nil.
+// writeVotes prints the verdict, the bar and the count of a question. votes may be nil.
 func writeVotes(p *terminal.Sheet, votes *hotline.Count) {
 	if votes == nil {
 		return
 	}
+	rows := p.Formatter().Fields().AddVoteResult(votes, votes.Basis.Until).Rows
 	p.Line()
+	p.Line(rows[0].Value)
 	if b := casefile.NewVoteBar(votes, votes.Basis.Until); b != nil {
 		cells := strings.Repeat("#", b.For) + strings.Repeat(".", b.None) + strings.Repeat("x", b.Other)
 		mark := min(b.Needed, len(cells))
@@ -41,5 +43,5 @@ func writeVotes(p *terminal.Sheet, votes *hotline.Count) {
 		p.Line("", "x", p.Text("console.vote-other", "count", strconv.Itoa(b.Other)))
 		p.Line("", "|", p.Text("console.vote-needed", "count", strconv.Itoa(b.Needed)))
 	}
-	p.WriteRows(p.Formatter().Fields().AddVoteResult(votes, votes.Basis.Until).Rows...)
+	p.WriteRows(rows[1:]...)
 }

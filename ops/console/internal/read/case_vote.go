@@ -11,14 +11,13 @@ import (
 type questionCount struct {
 	Path     string
 	Question string
-	IsOpen   bool
+	Verdict  string
 	Bar      *casefile.VoteBar // nil if there is no count to draw
 	Rows     []view.Row
 }
 
 func newQuestionCount(r *web.Request, i *session.Session, q *view.Counted) questionCount {
+	rows := web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows
 	return questionCount{Path: "/statement/" + i.Name + "/" + q.ID.String(), Question: q.Asks.Text,
-		IsOpen: casefile.VoteOn(q.Count, r.Now()).Result == casefile.VoteOpen,
-		Bar:    casefile.NewVoteBar(q.Count, r.Now()),
-		Rows:   web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows}
+		Verdict: rows[0].Value, Bar: casefile.NewVoteBar(q.Count, r.Now()), Rows: rows[1:]}
 }
