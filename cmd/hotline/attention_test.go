@@ -161,6 +161,7 @@ func TestNoDraftUndoesACorrection(t *testing.T) {
 			d.shows(d.try(nil, "XB-R1", "release", id, "--yes"), "FAILED", first)
 		}
 		d.run("XA-L1", "ack", alert)
+		d.shows(d.run("XB-R1", "status"), "Our correction to XA")
 		d.run("XB-R1", "release", first)
 		d.shows(d.run("XB-R1", "release"), "Draft "+older+" was written before")
 		d.shows(d.run("XB-R1", "status"), "out of date", "hotline withdraw "+older, "!hotline release "+older)

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/officer"
 )
 
@@ -29,5 +30,28 @@ func TestPromptLeavesOutSuspendedOfficers(t *testing.T) {
 		given, given, false)
 	if got := fmt.Sprint(s.Err); strings.Contains(got, "XA-L1") || !strings.Contains(got, "XA-L2") {
 		t.Errorf("%v after:\n%s", err, got)
+	}
+}
+
+// Promise: the terminal says which second signer is on call. Each keeps the number of the earlier
+// releases, by which a script may answer.
+func TestPromptNamesTheOfficerOnCall(t *testing.T) {
+	var ladder *hotline.Ladder
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		return send(&desk.Reply{Ladder: ladder, Ready: &ready.Report{Party: "XA"}})
+	}))
+	s.Self = new(*s.Self)
+	s.Self.Roles = hotline.Roles
+	choices := s.Profile().Successors()
+	last := choices[len(choices)-1].Answer
+	w := rota.Watch{From: s.Time() - rota.Minute, Until: s.Time() + 60*rota.Minute, Officers: []string{last}}
+	ladder = &hotline.Ladder{From: w.From, Until: w.Until,
+		Rotas: []hotline.Rota{rota.Pack(&rota.Rota{Name: "desk", Watches: []rota.Watch{w}})}}
+	given := officer.Answers{"text": {"All quiet."}, "precedence": {"ROUTINE"}, "status": {"TEST"}, "case": nil}
+	p := s.NewPrinter(s.Err)
+	_, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindHandover), "", given, given, false)
+	want := fmt.Sprintf("%d  %s\n", len(choices), p.Text("terminal.on-call", "officer", last))
+	if got := fmt.Sprint(s.Err); !strings.Contains(got, want) {
+		t.Errorf("%v, and no %q in:\n%s", err, want, got)
 	}
 }

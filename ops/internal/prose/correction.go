@@ -22,23 +22,43 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 	if c == nil {
 		return nil
 	}
-	say := func(key, without codebook.Key, values []string) {
-		if len(values) == 0 {
-			key = without
-		}
-		lines = append(lines, b.Text(key, "values", abridge(values)))
-	}
-	say("attention.corrected-wrong", "attention.corrected-words", AllWrong(c))
+	lines = []string{whatWasWrong(b, abridge(AllWrong(c)))}
 	if c.Stands() {
 		added := c.Added()
 		rest := slices.DeleteFunc(casefile.Listed(c.Main.Body), func(v string) bool { return slices.Contains(added, v) })
 		if hotline.TrafficOf(c.Main.Body).Omitted > 0 {
 			rest = nil // A count of the sample would pass for all that holds.
 		}
-		say("attention.corrected-holds", "attention.corrected-stands", rest)
+		holds := b.Text("attention.corrected-stands")
+		if len(rest) > 0 {
+			holds = b.Text("attention.corrected-holds", "values", abridge(rest))
+		}
+		lines = append(lines, holds)
 		lines = append(lines, Added(b, added)...)
 	}
 	return lines
+}
+
+// CorrectionFrom returns the heading of another party's correction.
+func CorrectionFrom(b *codebook.Book, party string) string {
+	return b.Text("attention.correction", "party", party)
+}
+
+// OurCorrection returns the heading of a correction of ours, or of its drafts.
+func OurCorrection(b *codebook.Book, addressees string) string {
+	return b.Text("console.headline-our-correction", "parties", addressees)
+}
+
+// WrongInFull is the first line of [Correction] with all of its values.
+func WrongInFull(b *codebook.Book, c *casefile.Correction) string {
+	return whatWasWrong(b, strings.Join(AllWrong(c), ", "))
+}
+
+func whatWasWrong(b *codebook.Book, values string) string {
+	if values == "" {
+		return b.Text("attention.corrected-words")
+	}
+	return b.Text("attention.corrected-wrong", "values", values)
 }
 
 // AllWrong returns what a correction takes back, also from lists of sources.
@@ -104,7 +124,7 @@ func NamedAsWrong(retraction hotline.Body) (wrong []string) {
 // Corrected says what was wrong in a report that a correction has replaced, and that it stands.
 func Corrected(b *codebook.Book, wrong []string) (lines []string) {
 	if len(wrong) > 0 {
-		lines = append(lines, b.Text("attention.corrected-wrong", "values", abridge(wrong)))
+		lines = append(lines, whatWasWrong(b, abridge(wrong)))
 	}
 	return append(lines, b.Text("attention.corrected-stands"))
 }

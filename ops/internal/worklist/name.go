@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,11 +29,8 @@ func (it *Item) Name(f *view.Formatter) string {
 	case it.Kind == Hits:
 		return f.Text("console.shift-hits", "count", strconv.FormatUint(x.Count, 10))
 	case it.Kind == Amendment:
-		text := f.Text("attention.amendment", "version", strconv.FormatUint(x.Version, 10), "time", f.Clock(x.ValidFrom))
-		if it.Section == Ours {
-			text += " " + f.Text("attention.amendment-urgent")
-		}
-		return text
+		said := prose.Amendment(f.Book, x, f.Clock(x.ValidFrom))
+		return strings.TrimSpace(said.Title + " " + said.Urgent)
 	case x.Cause == desk.CauseDraft:
 		return f.Text("attention.draft", "officers", view.OneLine(strings.Join(x.Who, " ")))
 	case x.Cause == desk.CauseFinding || x.Cause == desk.CauseSuspension:

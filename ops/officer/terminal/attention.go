@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -38,11 +39,11 @@ func (p *Sheet) itemLine(it *desk.Item, now hotline.Time) string {
 	case it.Cause == desk.CauseDraft:
 		return p.itemMarks(it) + "  " + p.Text("attention.draft", "officers", view.OneLine(strings.Join(it.Who, " ")))
 	case it.Version != 0:
-		text := p.Text("attention.amendment", "version", decimal(it.Version), "time", p.Clock(it.ValidFrom))
-		if isUrgentAmendment(*it) {
-			text = p.Precedence(it.Duty.Precedence) + "  " + text + "  " + p.Text("attention.amendment-urgent")
+		said := prose.Amendment(p.Book, it, p.Clock(it.ValidFrom))
+		if said.Urgent == "" {
+			return said.Title + "  " + said.Command
 		}
-		return text + "  " + p.Text("attention.amendment-command", "command", "hotline documents")
+		return strings.Join([]string{p.Precedence(it.Duty.Precedence), said.Title, said.Urgent, said.Command}, "  ")
 	case trouble != "" && it.Duty.Subject.IsZero():
 		return trouble
 	case trouble != "":
@@ -50,8 +51,6 @@ func (p *Sheet) itemLine(it *desk.Item, now hotline.Time) string {
 	}
 	return ""
 }
-
-func isUrgentAmendment(it desk.Item) bool { return it.Version != 0 && it.Duty.Urgency().IsUrgent() }
 
 // writeAdvice prints what to do about an item. told holds the peers whose numbers were printed.
 func (p *Sheet) writeAdvice(indent string, it *desk.Item, told *[]hotline.Party) {

@@ -346,15 +346,10 @@ func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
 
 func (p *Sheet) writeLineGroups(v *desk.StatusView) {
 	for _, g := range view.GroupLines(v.Peers) {
-		state := p.Text("console.lines-down")
-		switch g.Link {
-		case desk.LinkUp:
-			state = p.Text("console.lines-up")
-		case desk.LinkSilent:
-			state = p.Text("console.lines-silent")
-		case desk.LinkNone:
-			state = p.Text("console.lines-none")
+		said := prose.Lines(p.Book, g.Link, len(g.Parties))
+		if said.NamesParties {
+			said.Words += " " + p.Isolate(strings.Join(hotline.Strings(g.Parties), ", "))
 		}
-		p.Line(state + " " + p.Isolate(strings.Join(hotline.Strings(g.Parties), ", ")))
+		p.Line(said.Words)
 	}
 }

@@ -108,6 +108,9 @@ func (p *Sheet) writePosts(v *desk.StatusView) {
 		p.Line(p.Say("post", "role", p.Word(codebook.Roles, string(post.Role)), "officer", post.Officer,
 			"time", p.Clock(post.Since)))
 	}
+	if len(v.Posts) > 0 {
+		p.Line(p.Say("post-handovers", "list", "hotline inbox --kind handover", "command", "hotline show ID"))
+	}
 }
 
 func (p *Sheet) writeAlarms(v *desk.StatusView) {

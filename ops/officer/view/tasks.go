@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // Overview holds all that is open at a desk, in the parts in which it is read. Screens do not lay
@@ -63,7 +64,11 @@ func (p *Formatter) TaskName(t *Task) string {
 		return p.taskName(t) + " · " + p.Word(codebook.Stages, "retracted")
 	}
 	if t.Correction != nil && t.Class != hotline.DutyAcknowledge {
-		return p.taskName(t) + " · " + p.Text("console.headline-our-correction", "parties", p.PartyName(t.Peer))
+		return p.taskName(t) + " · " + prose.OurCorrection(p.Book, p.PartyName(t.Peer))
+	}
+	isCorrectionDraft := t.Signer != "" && t.Parts != nil && t.Header != nil
+	if isCorrectionDraft {
+		return p.taskName(t) + " · " + prose.OurCorrection(p.Book, p.PartyNames(t.Header.To))
 	}
 	if t.Corrected && t.Count <= 1 {
 		return p.taskName(t) + " · " + p.Text("console.corrected")
@@ -96,7 +101,7 @@ func (p *Formatter) taskName(t *Task) string {
 	case t.Stop:
 		return p.Text("attention.stop", "party", party)
 	case t.Correction != nil && t.Class == hotline.DutyAcknowledge:
-		return codebook.Sentence(p.Duty(t.Class)) + " · " + p.Text("attention.correction", "party", party) + seat
+		return codebook.Sentence(p.Duty(t.Class)) + " · " + prose.CorrectionFrom(p.Book, party) + seat
 	case t.Outdated:
 		return p.Text("attention.draft-outdated")
 	case t.BlockedBy != "" && t.Stalled:

@@ -465,7 +465,7 @@ func (d *floodDialogue) askReleaser(ctx context.Context) (err error) {
 	questions := d.Composer().Choices(officer.FormOf(hotline.KindInquiry), d.choice.Answers)
 	q := &questions[slices.IndexFunc(questions, func(q officer.Question) bool { return q.Name == schema.Releaser })]
 	q.Must = true
-	dropSuspendedReleasers(ctx, d.Session, q)
+	describeReleasers(ctx, d.Session, q)
 	d.choice.Answers[schema.Releaser], err = promptQuestion(d.Session, d.p, q)
 	return err
 }

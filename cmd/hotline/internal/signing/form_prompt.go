@@ -123,7 +123,7 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 		if i >= 0 {
 			q := &g.Questions[i]
 			asked[q.Name], refused = true, ""
-			dropSuspendedReleasers(ctx, s, q)
+			describeReleasers(ctx, s, q)
 			if afterPrompts[q.Name], err = promptQuestion(s, p, q); err != nil {
 				return nil, err
 			}

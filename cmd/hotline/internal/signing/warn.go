@@ -177,7 +177,7 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 			}
 		}
 		for i := range ask {
-			dropSuspendedReleasers(ctx, s, &ask[i])
+			describeReleasers(ctx, s, &ask[i])
 		}
 		if err := promptWarningQuestions(s, p, w, ask, answers); err != nil {
 			return nil, err

@@ -73,11 +73,7 @@ func (x *Standing) correctionsSince() (list []*casefile.Correction) {
 }
 
 func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
-	line := p.Text("attention.corrected-words")
-	if wrong := bystate.AllWrong(c); len(wrong) > 0 {
-		line = p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
-	}
-	return p.Formatter().Labelled(c.Label(), line)
+	return p.Formatter().Labelled(c.Label(), view.OneLine(bystate.WrongInFull(p.Book, c)))
 }
 
 // writeLists says how to get each list of sources in the case, the newest first. It begins with

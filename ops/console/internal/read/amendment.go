@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -17,7 +18,7 @@ const maxChanges = 8
 // amendment is a new version of the convention, in the reader's language.
 type amendment struct {
 	ID      string
-	Title   string
+	Words   prose.AmendmentWords
 	Changes []string
 	Urgent  bool // it was made without us, and our authorities must read it now
 	Folded  bool // a part of the changes would mislead, so they are all behind one click
@@ -30,15 +31,15 @@ func newAmendments(b *codebook.Book, i *session.Session, v *desk.StatusView) (li
 		if it.Version == 0 {
 			continue
 		}
-		x := amendment{Title: b.Text("attention.amendment", "version", fmt.Sprint(it.Version),
-			"time", time.UnixMilli(int64(it.ValidFrom)).UTC().Format("2006-01-02 15:04 UTC"))}
+		validFrom := time.UnixMilli(int64(it.ValidFrom)).UTC().Format("2006-01-02 15:04 UTC")
+		x := amendment{Words: prose.Amendment(b, &it, validFrom)}
+		x.Urgent = x.Words.Urgent != ""
 		x.ID = fmt.Sprintf("amendment-%s-%d", i.Name, len(list))
-		x.Urgent = it.Duty.Urgency().IsUrgent()
 		if a := ceremony.SignedAmendment(i.Documents.Conventions, it.Version); a != nil {
 			x.Changes = a.Changes(b)
 		}
 		if x.Folded = len(x.Changes) > maxChanges; len(x.Changes) == 0 || it.Count > 1 {
-			x.Changes = append(x.Changes, b.Text("attention.amendment-command", "command", "hotline documents"))
+			x.Changes = append(x.Changes, x.Words.Command)
 		}
 		list = append(list, x)
 	}

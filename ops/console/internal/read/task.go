@@ -161,7 +161,7 @@ func addChanges(r *web.Request, i *session.Session, t *task) {
 	case !t.Corrected && t.Wrong != nil:
 		t.Corrects = prose.TakenBack(r.Book, t.Wrong)
 	case t.Signer != "" && t.Parts != nil:
-		t.Headline = r.Translate("headline-our-correction", "parties", r.Formatter().PartyNames(t.Header.To))
+		t.Headline = prose.OurCorrection(r.Book, r.Formatter().PartyNames(t.Header.To))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/oncall"
 	"example.org/hotline/ops/officer/suspended"
 )
 
@@ -22,20 +23,9 @@ func (i *Session) Releasers() []string {
 }
 
 // onCallAmong returns those of the officers who have a planned watch now, by the cached ladder.
-func (i *Session) onCallAmong(officers []string) (names []string) {
+func (i *Session) onCallAmong(officers []string) []string {
 	p := i.CurrentStatus()
-	if p.Ladder == nil {
-		return nil
-	}
-	now := i.Time() + p.Drift
-	for _, r := range rota.Unpack(p.Ladder, now) {
-		for _, w := range r.Between(now, now+1) {
-			if !w.Unplanned {
-				names = append(names, w.Officers...)
-			}
-		}
-	}
-	return slices.DeleteFunc(rota.Names(names), func(name string) bool { return !slices.Contains(officers, name) })
+	return oncall.Among(officers, p.Ladder, i.Time()+p.Drift)
 }
 
 // ProposedReleaser returns the releaser to suggest for a draft, or "" if there is no clear choice.

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/internal/prose"
@@ -45,6 +46,8 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"duty":       func(d hotline.Duty) string { return session.DutyName(format, d) },
 		"seat":       func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) },
 		"caseMarks":  format.Marks,
+		"line":       func(state desk.LinkState) string { return prose.Line(b, state) },
+		"lines":      func(g view.LineGroup) prose.LineGroup { return prose.Lines(b, g.Link, len(g.Parties)) },
 		"class":      func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
 
 		// Texts.

@@ -47,9 +47,9 @@ func (r *Request) LinkToCase(i *session.Session, h *hotline.Header, titleSource 
 
 // DescribeCorrection returns the heading of a correction, and what was wrong and still holds.
 func (r *Request) DescribeCorrection(i *session.Session, c *casefile.Correction) (heading string, lines []string) {
-	heading = r.Text("attention.correction", "party", r.Formatter().PartyName(c.Main.From))
+	heading = prose.CorrectionFrom(r.Book, r.Formatter().PartyName(c.Main.From))
 	if c.Main.From == i.Party() {
-		heading = r.Translate("headline-our-correction", "parties", r.Formatter().PartyNames(c.Main.To))
+		heading = prose.OurCorrection(r.Book, r.Formatter().PartyNames(c.Main.To))
 	}
 	return heading, prose.Correction(r.Book, c)
 }
