@@ -137,3 +137,65 @@ func TestEditedHandoverSaysThatItLacksNews(t *testing.T) {
 	}
 	p.sound()
 }
+
+// Promise: after an alarm has taken the officer from a form, one link leads back to it, with what
+// was typed and ticked. That holds also for a form that the console does not store.
+func TestWayBackFromAnAlarm(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Sensor: true, Suite: hotline.Suite3})
+	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "192.0.2.1", 2)
+	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{Width: 1280, Height: 800})
+	const wayBack, question, tick = `#way-back:not([hidden]) a`, `#form textarea[name=question]`, `#triage tbody input`
+	flash := func() string {
+		return b.hotline("XB-L1", "send", "text", "--to", "XA", "--precedence", "FLASH", "--text", "Power stations are under attack.")
+	}
+	goBack := func(alarm string) {
+		p.see(rings)
+		b.hotline("XA-L1", "ack", alarm)
+		p.see(silent)
+		p.click(`#nav-cases`)
+		p.see(`.view-cases`)
+		p.click(wayBack)
+		p.gone(wayBack)
+	}
+
+	// The officer has come back to a stored form, and not typed since. So the alarm opens Now.
+	p.open("/write/hotline/inquiry")
+	p.write(question, "Half a question")
+	p.see(question + `:has-text("Half a question")`)
+	p.open("/write/hotline/inquiry")
+	goBack(flash())
+	p.see(question + `:has-text("Half a question")`)
+
+	// The officer is ticking boxes, and follows the notice of the alarm.
+	p.open("/hits")
+	p.click(tick)
+	alarm := flash()
+	p.click(`.toast.waits a`)
+	goBack(alarm)
+	p.see(tick + `:checked`)
+	p.sound()
+}
+
+// Promise: a screen reader hears each new FLASH wherever the focus is, also the second of two that
+// read alike. The live region is there before its words, or they would not be spoken.
+func TestScreenReaderHearsEachFlash(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{Width: 1280, Height: 800})
+	p.write(`#search`, "half a word")
+	eval[bool](p, `(() => {
+		let count = 0;
+		const observer = new MutationObserver((changes) => {
+			count += changes.filter((c) => [...c.addedNodes].some((e) => e.textContent.includes('FLASH'))).length;
+			document.body.dataset.heard = count;
+		});
+		for (const region of document.querySelectorAll('[role=alert]')) {
+			if (region.checkVisibility()) observer.observe(region, { childList: true, subtree: true });
+		}
+		return true;
+	})()`)
+	for _, count := range []string{"1", "2"} {
+		b.hotline("XB-L1", "send", "text", "--to", "XA", "--precedence", "FLASH", "--text", "Attack "+count+".")
+		p.see(`body[data-heard="` + count + `"] #search:focus`)
+	}
+	p.sound()
+}

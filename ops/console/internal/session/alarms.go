@@ -111,6 +111,8 @@ type AlarmSoundState struct {
 	Waiting  uint64 // the number of things that need this officer
 	// Causes has a word for each thing that rings. A window sounds at once for a new one.
 	Causes []string
+	// Spoken holds what a screen reader says for each cause that is an alarm.
+	Spoken map[string]string
 }
 
 // CurrentAlarmSoundState sums up what rings under all conventions.
@@ -133,8 +135,10 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 		}
 	}
 	alarms := s.Alarms()
+	a.Spoken = map[string]string{}
 	for _, x := range alarms {
 		a.Causes = append(a.Causes, x.Subject.String())
+		a.Spoken[x.Subject.String()] = x.summarySentence(translations)
 		a.Intrudes = a.Intrudes || x.Action != 0 || x.Stalled || x.AlarmSound() == view.RingFlash
 		if x.Action != 0 || x.AlarmSound() != view.RingChime {
 			a.Waiting += x.Count

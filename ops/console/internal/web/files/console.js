@@ -16,6 +16,7 @@ const byId = (id) => document.getElementById(id);
 let place = location.pathname + location.search;
 let { title } = document;
 let typed = false; // The officer has typed into <main>, or it shows a refused form.
+let refused = false; // <main> shows a refused form, whose answers its address would not bring back.
 let ahead = Number(view.dataset.now) - Date.now(); // the group's clock minus this machine's, in ms
 
 // state holds what only this window knows.
@@ -32,6 +33,44 @@ function setState(change) {
   for (const button of view.querySelectorAll('.toast .dismiss')) {
     button.hidden = false;
     button.parentElement.hidden = dismissed.has(button.parentElement.id);
+  }
+  const back = [...interrupted.keys()].findLast((other) => other !== place);
+  byId('way-back').hidden = !back || view.dataset.path.startsWith('/sheet/'); // It could cover the signing.
+  if (back) wayBack().setAttribute('href', back);
+}
+
+// interrupted holds the input of each form that the officer has left for an alarm, by its place. It
+// is only in memory, because the browser's profile must hold no content.
+const interrupted = new Map(), maxInterrupted = 8;
+const wayBack = () => byId('way-back').querySelector('a');
+const isBox = (e) => e.matches('[type=checkbox], [type=radio]');
+const nameOf = (e) => [e.form?.getAttribute('action'), e.name, isBox(e) ? e.value : ''].join(' ');
+const inputOf = (e) => (isBox(e) ? e.checked : e.value);
+// A box without a name, such as "Select all", is left out: it would also tick what has come since.
+const controls = () => [...byId('main').querySelectorAll(':is(input, textarea, select)[name]')]
+  .filter((e) => !e.matches('[type=hidden], [type=file], [type=password], [data-unsent]'));
+
+function isChanged(e) {
+  if (e.matches('select')) return e.selectedIndex !== Math.max(0, [...e.options].findIndex((o) => o.defaultSelected));
+  return inputOf(e) !== (isBox(e) ? e.defaultChecked : e.defaultValue);
+}
+
+// keepWayBack remembers a begun form that an alarm is about to replace.
+export function keepWayBack() {
+  if (!typed && !byId('form')) return;
+  interrupted.delete(place);
+  interrupted.set(place, new Map(controls().filter((e) => refused || isChanged(e)).map((e) => [nameOf(e), inputOf(e)])));
+  if (interrupted.size > maxInterrupted) interrupted.delete(interrupted.keys().next().value);
+}
+
+// resumeForm gives an interrupted form its input again, as if the officer had entered it.
+function resumeForm() {
+  const input = interrupted.get(place);
+  interrupted.delete(place);
+  const changed = controls().filter((e) => input?.has(nameOf(e)) && input.get(nameOf(e)) !== inputOf(e));
+  for (const e of changed) e[isBox(e) ? 'checked' : 'value'] = input.get(nameOf(e));
+  for (const e of changed) {
+    for (const type of ['input', 'change']) e.dispatchEvent(new Event(type, { bubbles: true }));
   }
 }
 
@@ -118,6 +157,7 @@ function show(text, moved) {
   const forgets = view.dataset.forgotten !== fresh.dataset.forgotten;
   if (forgets) {
     typed = false;
+    interrupted.clear();
     document.dispatchEvent(new Event('forget'));
   }
   Object.assign(view.dataset, fresh.dataset);
@@ -155,7 +195,9 @@ export async function visit(url, options) {
     const to = new URL(answer.url), next = to.pathname + to.search, { hash } = new URL(url, location);
     if (next !== place) history.pushState(null, '', next + hash);
     place = next;
-    typed = Boolean(options) && !answer.redirected;
+    refused = Boolean(options) && !answer.redirected;
+    typed = refused;
+    resumeForm();
     scrollTo(0, 0);
     const first = view.querySelector('[autofocus]');
     (first || byId('main')).focus({ preventScroll: !first });
@@ -199,6 +241,7 @@ async function renew() {
 document.addEventListener('click', (e) => {
   if (e.target.matches('.toast .dismiss')) {
     dismissed.add(e.target.parentElement.id);
+    if (e.target.closest('#way-back')) interrupted.delete(wayBack().getAttribute('href'));
     setState({});
   }
   const copy = e.target.closest('[data-copy]');

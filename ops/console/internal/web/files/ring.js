@@ -1,5 +1,5 @@
 // This script wakes the officer: it rings, notifies the desktop, and brings a new alarm to the screen.
-import { view, state, visit } from './console.js';
+import { view, state, visit, keepWayBack } from './console.js';
 
 const byId = (id) => document.getElementById(id);
 
@@ -102,6 +102,20 @@ function reveal() {
   unseen = '';
 }
 
+// speak tells a screen reader of new alarms, wherever the focus is. The live region lies outside the
+// view, so it lasts when the alarm opens Now. Each alarm has an element, since two may read alike.
+function speak(news) {
+  const region = byId('spoken'), sentenceOf = (cause) => byId('spoken-' + cause)?.dataset.sentence;
+  const fresh = news.filter(sentenceOf).map((cause) => {
+    const line = document.createElement('p');
+    line.dataset.cause = cause;
+    line.textContent = sentenceOf(cause);
+    return line;
+  });
+  if (fresh.length) region.replaceChildren(...fresh);
+  else if (![...region.children].some((line) => sentenceOf(line.dataset.cause))) region.replaceChildren();
+}
+
 // data-causes names all that rings, so a cause is news whichever request brings it, and at any rank.
 const causes = () => view.dataset.causes.split(' ').filter(Boolean);
 let { alarm, reason } = view.dataset, known = causes();
@@ -113,13 +127,17 @@ document.addEventListener('view', ({ detail }) => {
   if (news.length || view.dataset.alarm !== alarm || view.dataset.reason !== reason) notify();
   ({ alarm, reason } = view.dataset);
   known = causes();
+  speak(news);
   if (!news.length) return;
   ringForNews();
   const { path, pull } = view.dataset, busy = detail.moved || detail.typed || path.startsWith('/sheet/') || view.ariaBusy;
   if (!pull || !news.includes(alarm)) return;
-  if (!busy) visit('/');
-  else if (detail.typed) unseen = alarm;
+  if (!busy) {
+    keepWayBack();
+    visit('/');
+  } else if (detail.typed) unseen = alarm;
 });
+document.addEventListener('click', ({ target }) => { if (target.closest('.toast.waits a')) keepWayBack(); }, true);
 unheard = known.length > 0; // The document itself may bring an alarm.
 if (sessionStorage.getItem('sound')) startAudio();
 showSound();
