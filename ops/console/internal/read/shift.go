@@ -34,6 +34,7 @@ type shiftPage struct {
 type shift struct {
 	Instrument    string
 	Posts         []desk.PostView
+	Handovers     signedHandovers
 	Successors    []officer.Choice
 	Attacks       attackList
 	Cases         []caseLine // those of Attacks too
@@ -85,6 +86,7 @@ func shiftView(r *web.Request) (*web.Response, error) {
 			quoted = newShift(&plain, i, p)
 		}
 		s.Summary, s.TLP = quoted.draftHandoverText(&plain), quoted.TLP
+		s.Handovers = newSignedHandovers(r, i, p.Status.Posts)
 		list = append(list, s)
 	}
 	return shiftTemplate.Show(r.Translate("shift"), &shiftPage{list, r.MobileStatuses()}), nil

@@ -104,6 +104,14 @@ type state struct {
 	// formAct is the act that last showed a warning's form, or nil if the group may have changed.
 	formAct *desk.Act
 	read    map[hotline.ID]*DecryptedStatement
+	// handovers holds the newest handover that was found for each role.
+	handovers map[hotline.Role]foundHandover
+}
+
+// foundHandover is the statement that has put an officer on duty.
+type foundHandover struct {
+	post desk.PostView
+	id   hotline.ID
 }
 
 // CachedStatus holds what every page shows about a group, as of one moment.

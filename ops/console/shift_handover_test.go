@@ -1,0 +1,42 @@
+package console
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Promise: a signed handover stays on Shift until the next one, with all its words and its label.
+// The first and last lines of a long one are not folded, and the next handover takes nothing from it.
+func TestSignedHandoverStaysOnShift(t *testing.T) {
+	t.Parallel()
+	first := newBed(t, "L1")
+	second := first.Colleague("L2")
+	handOver := func(from, to *bed, name, text, label string) {
+		from.Pass(time.Minute)
+		form := from.Until("/shift", "Hand over the desk").Link("/shift/")
+		from.Browser.Post(from.Browser.Post(form, "to", name, "text", text, "tlp", label).Link("/sheet/"))
+		sheet := to.Browser.Get(to.Until("/shift", `href="/release/`).Link("/release/"))
+		to.Browser.Post(sheet.Link("/sheet/"))
+	}
+	lines := []string{"Call the <b>minister</b> at six."}
+	for n := range 30 {
+		lines = append(lines, fmt.Sprintf("- Open point %d.", n))
+	}
+	lines = append(lines, "The spare key is in the safe.")
+	handOver(first, second, "XA-L2", strings.Join(lines, "\n"), "TLP:RED")
+
+	page := second.Until("/shift", "The spare key").Has("XA-L1 handed over to XA-L2", "TLP:RED").Has(lines[1:]...).
+		Lacks("<b>minister", "<option selected>TLP:RED")
+	unfolded := regexp.MustCompile(`(?s)<details.*?</details>`).ReplaceAllString(page.Text, "")
+	for words, want := range map[string]int{"minister": 1, "The spare key": 1, "point 15": 0} {
+		if got := strings.Count(unfolded, words); got != want {
+			t.Errorf("%q is in sight %d times, want %d", words, got, want)
+		}
+	}
+
+	handOver(second, first, "XA-L1", "The key is back.", "TLP:AMBER")
+	first.Until("/shift", "XA-L2 handed over to XA-L1").Has("The key is back.").Lacks("The spare key")
+}
