@@ -26,6 +26,10 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 		if canonicalize == nil || f.Name == "from" && cmd.Name() == "detect" {
 			return
 		}
+		isEnd := f.Name == schema.Closes || f.Name == schema.Until && cmd.Name() == hotline.KindAdvanceNotice.String()
+		if isEnd && strict.DateAlone(f.Value.String()) != "" {
+			return // the form must see it as typed, to give its caution
+		}
 		if err := normalizeFlagValue(f, canonicalize, stdin, warnings); err != nil {
 			all = append(all, fmt.Errorf("--%s: %w", f.Name, err))
 		}

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/rota"
@@ -53,5 +54,23 @@ func TestPromptNamesTheOfficerOnCall(t *testing.T) {
 	want := fmt.Sprintf("%d  %s\n", len(choices), p.Text("terminal.on-call", "officer", last))
 	if got := fmt.Sprint(s.Err); !strings.Contains(got, want) {
 		t.Errorf("%v, and no %q in:\n%s", err, want, got)
+	}
+}
+
+// Promise: the prompt for a question proposes its options in the officer's language, and takes
+// others on a line each.
+func TestPromptProposesOptions(t *testing.T) {
+	for typed, want := range map[string]string{"\n": "[Oui Non Abstention]", "Lundi, tôt\nMardi\n\n": "[Lundi, tôt Mardi]"} {
+		s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+			return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+		}))
+		s.In = strings.NewReader(typed)
+		p := s.NewPrinter(s.Err)
+		p.Book = codebook.Open(codebook.French)
+		given := officer.Answers{"text": {"Quand ?"}, "precedence": {"ROUTINE"}, "to": {"XB"}, "matter": {"other"}}
+		_, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindQuestion), "", nil, given, false)
+		if got := fmt.Sprint(given["option"]); got != want {
+			t.Errorf("the options are %s, after %v:\n%s", got, err, s.Err)
+		}
 	}
 }

@@ -66,6 +66,8 @@ const (
 	Concerned   = "concerned"
 	Question    = "question"
 	Option      = "option"
+	Closes      = "closes"
+	Until       = "until"
 	Share       = "share"
 	Record      = "record"
 	Choice      = "choice"

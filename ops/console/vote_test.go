@@ -114,7 +114,7 @@ func TestQuestionSaysThatItLeavesTheCase(t *testing.T) {
 	t.Parallel()
 	b := newBallot(t)
 	b.Until(casePathOf(b.question), "Take a position")
-	b.Browser.Get("/write/hotline/question?about="+b.question.ID.String()).Has("opens a new case", "Abstain")
+	b.Browser.Get("/write/hotline/question?about=" + b.question.ID.String()).Has("opens a new case")
 	b.Browser.Get("/write/hotline/question").Lacks("opens a new case")
 }
 
@@ -136,4 +136,21 @@ func TestVoteLeadsWithItsVerdict(t *testing.T) {
 	b.Pass(2 * time.Hour)
 	b.Until(casePathOf(b.question), "share not reached")
 	b.brief().Has(`id="account"><p><b>Closed, share not reached: `+count, "Our flow records.")
+}
+
+// Promise: the form of a question proposes its options, and the review says how many votes are
+// needed. A date alone ends neither a vote nor a notice: the officer is asked for the time.
+func TestQuestionIsProposedAndReviewed(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "A1")
+	b.Browser.Get("/write/hotline/question").Has("Yes\nNo\nAbstain</textarea>")
+	ask := func(closes string) *shown {
+		return b.Browser.Post("/write/hotline/question", "do", "review", "to", "XB", "matter", "other", "text", "Do we meet?",
+			"option", "Yes\nNo\nAbstain", "share", "2/3", "closes", closes)
+	}
+	ask("2090-01-01").Has("2090-01-01 23:59").Lacks("/sheet/")
+	ask("2090-01-01 00:00").Has("/sheet/", "Abstain", "Votes needed for “Yes”: 2 of 2").Lacks("23:59")
+	b = newBed(t, "O1")
+	b.Browser.Post("/write/hotline/advance-notice", "do", "review", "to", "XB", "activity", "scan", "text", "A scan.",
+		"begins", "2089-01-01", "until", "2090-01-01").Has("2090-01-01 23:59").Lacks("/sheet/")
 }

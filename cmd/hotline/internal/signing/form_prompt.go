@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // promptForm prompts for the missing answers of a form, shows the whole statement, and signs and
@@ -112,7 +113,11 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 		if err := settleEnds(ctx, s, f.Kind, subjectID, afterPrompts); err != nil {
 			return nil, err
 		}
-		g, err := s.Composer().Guide(ctx, f, subjectID, afterPrompts)
+		given := maps.Clone(afterPrompts)
+		if f.Kind == hotline.KindQuestion && given.Text(schema.Language) == "" { // for the proposed options
+			given[schema.Language] = []string{string(p.Language())}
+		}
+		g, err := s.Composer().Guide(ctx, f, subjectID, given)
 		if err != nil {
 			return nil, err
 		}
@@ -196,6 +201,9 @@ func promptQuestion(s *cli.Session, p *terminal.Sheet, q *officer.Question) ([]s
 		if q.Name == schema.Observation && answer != "" {
 			return promptObservations(s, answer)
 		}
+		if q.Name == schema.Option && answer != "" {
+			return promptOptions(s, answer)
+		}
 		list, wrong := parseAnswer(q, answer)
 		switch {
 		case wrong != "":
@@ -216,6 +224,9 @@ func formatInputPrompt(p *terminal.Sheet, q *officer.Question) string {
 	text := ""
 	if q.Many && len(q.Choices) > 1 {
 		text = p.Text("terminal.several") + " "
+	}
+	if q.Name == schema.Option {
+		text = p.Text("terminal.options") + " "
 	}
 	usual := strings.Join(q.Usual, ", ")
 	for _, c := range q.Choices {
@@ -252,7 +263,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 	for _, part := range parts {
 		if len(q.Choices) == 0 {
 			text, err := part, error(nil)
-			if read := cli.FlagValueNormalizer(q.Name); read != nil {
+			if read := cli.FlagValueNormalizer(q.Name); read != nil && !isEndDate(q, part) {
 				text, err = read(part)
 			}
 			if err != nil {
@@ -276,6 +287,25 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 		return nil, line
 	}
 	return list, ""
+}
+
+// isEndDate reports whether an answer ends a vote or a notice with a date alone. The form must see
+// that as typed, to give its caution.
+func isEndDate(q *officer.Question, answer string) bool {
+	return (q.Name == schema.Closes || q.Name == schema.Until) && strict.DateAlone(answer) != ""
+}
+
+// promptOptions reads the further options of a question, up to an empty line.
+func promptOptions(s *cli.Session, first string) ([]string, error) {
+	options := []string{first}
+	for len(options) <= hotline.MaxOptions { // the form refuses one too many
+		option, err := s.PromptLine("> ")
+		if err != nil || option == "" {
+			return options, err
+		}
+		options = append(options, option)
+	}
+	return options, nil
 }
 
 // promptDecisionQuestions asks the convention's decision questions.

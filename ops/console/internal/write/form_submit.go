@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
@@ -44,6 +45,12 @@ func submitForm(r *request) (*web.Response, error) {
 	}
 	if r.newEndsPart(i, r.attackInForm(i, f, u)).Blocks() {
 		return r.renderForm(i, f, u, officer.Explain(officer.SayWrong(endsButton, "needed")))
+	}
+	// A date alone would mean 00:00, a day sooner than most people intend.
+	for _, end := range []string{schema.Closes, schema.Until} {
+		if date := strict.DateAlone(u.Answers.Text(end)); date != "" {
+			return r.renderForm(i, f, u, officer.Explain(officer.SayWrong(end, "time-of-day", "time", date+" 23:59")))
+		}
 	}
 	m, err := i.Composer().Fill(r.Context(), f, u.About, r.withLanguage(f.Kind, u.Answers))
 	if err == nil {

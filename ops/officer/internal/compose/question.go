@@ -3,6 +3,7 @@ package compose
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
@@ -16,6 +17,9 @@ import (
 // record of duties and a file's TLP label. It refuses a position on an option that does not exist,
 // and a question that fails checkAndSaltQuestion.
 func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotline.Body) error {
+	if in.EndDate != "" {
+		m.addRemark("date-alone", "date", in.EndDate, "time", in.EndDate+" 23:59")
+	}
 	switch b := m.Body.(type) {
 	case *hotline.Question:
 		b.Record = cmp.Or(s.From.Record, b.Record)
@@ -74,6 +78,10 @@ func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 	if q.Share.Den != 0 && votes < q.Share.Of(len(voters)) {
 		return failure.SayWrong(schema.Share, "share-unreachable", "need", q.Share.Of(len(voters)), "parties", len(voters),
 			"count", votes)
+	}
+	if q.Validate() == nil {
+		m.addRemark("votes-needed", "option", view.OneLine(q.Options[0]), "need", strconv.Itoa(q.Share.Of(len(voters))),
+			"count", strconv.Itoa(len(voters)))
 	}
 	if len(to) <= hotline.MaxAddressees {
 		return nil

@@ -27,6 +27,7 @@ import (
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // Input is a filled form, parsed. Nothing after [Parse] looks up an answer by its name.
@@ -58,6 +59,7 @@ type Input struct {
 	Attendance                  uint8         // the chosen one of AttendanceWords, from 1; or 0
 	Withhold                    []hotline.BodyPart
 	Attached                    string // path of the file that follows evidence
+	EndDate                     string // the end of a vote or a notice, if it has no time of day
 	WholeBody                   bool   // the officer gave the body as JSON
 
 	answers    Answers
@@ -79,6 +81,7 @@ func ReferencesOf(subjectID string, a Answers) References {
 
 // Parse reads the answers to a form about subjectID, under the convention in force at now.
 func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, now hotline.Time) (*Input, error) {
+	endDate := strict.DateAlone(cmp.Or(a.Text(schema.Closes), a.Text(schema.Until)))
 	a, err := Normalized(a)
 	if err != nil {
 		return nil, err
@@ -88,6 +91,7 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 		ReplaceObservations: a.isYes(schema.ReplaceObservations), WholeBody: a.Text(schema.WholeBody) != "",
 		answers: f.withAnswersFromOutcomes(f.withAttendance(a)), convention: c}
 	in.Kind = in.Form.Kind
+	in.EndDate = endDate
 	if seen, answered := a[schema.StillSeen]; answered {
 		in.StillSeen = append([]string{}, seq.Without(seen, "", NoRows)...)
 	}

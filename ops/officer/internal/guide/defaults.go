@@ -62,6 +62,10 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 		AddInquiryDefaults(a, h, answers.Text(schema.Language))
 		addClassificationDefaults(a, h)
 	}
+	if g.Kind == hotline.KindQuestion {
+		b := form.CodebookFor(answers.Text(schema.Language))
+		a[schema.Option] = []string{codebook.Sentence(b.Say("yes")), codebook.Sentence(b.Say("no")), b.Text("write.abstain")}
+	}
 	readers := answers[schema.Notify]
 	if g.Kind != hotline.KindAssessment {
 		readers = answers[schema.To]
