@@ -154,3 +154,15 @@ func TestQuestionIsProposedAndReviewed(t *testing.T) {
 	b.Browser.Post("/write/hotline/advance-notice", "do", "review", "to", "XB", "activity", "scan", "text", "A scan.",
 		"begins", "2089-01-01", "until", "2090-01-01").Has("2090-01-01 23:59").Lacks("/sheet/")
 }
+
+// Promise: a Persian word keeps its joiner on screens and on paper. In an address it is marked.
+func TestPersianWordsStayWhole(t *testing.T) {
+	t.Parallel()
+	const word = "می\u200cخواهیم"
+	b := newBallot(t)
+	body := &hotline.Position{Choice: 1, Confidence: 3, Text: word + " https://نامه\u200cای.example/1"}
+	b.Group.Take(b.XB.By(b.headerOfAsker(hotline.KindPosition), body, "A1"))
+	for _, page := range []*shown{b.Until(casePathOf(b.question), "Open: 1 for"), b.Browser.Get("/print/hotline")} {
+		page.Has(word).Lacks("نامه\u200cای")
+	}
+}

@@ -9,20 +9,18 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // QuoteOption returns an option of a question in quotation marks, to stand in a sentence of ours.
 // The asker wrote it, so it can neither begin a line nor end the quotation.
 func QuoteOption(p Formatter, option string) string {
 	option = strings.Map(func(r rune) rune {
-		switch {
-		case r == '\n':
-			return ' '
-		case unicode.Is(unicode.Quotation_Mark, r):
+		if unicode.Is(unicode.Quotation_Mark, r) {
 			return '\''
 		}
 		return r
-	}, hotline.Printable(option))
+	}, prose.LegibleLine(option))
 	if l := p.Language(); l == codebook.English || l == codebook.Chinese {
 		return "“" + p.Isolate(option) + "”"
 	}

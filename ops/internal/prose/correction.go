@@ -137,11 +137,12 @@ func Added(b *codebook.Book, values []string) []string {
 	return []string{b.Text("attention.added", "values", abridge(values))}
 }
 
+// abridge lists the values of another party. It makes them safe before they join our words.
 func abridge(values []string) string {
 	if n := len(values) - maxValues; n > 0 {
 		values = append(values[:maxValues:maxValues], "+"+strconv.Itoa(n))
 	}
-	return strings.Join(values, ", ")
+	return LegibleLine(strings.Join(values, ", "))
 }
 
 // Restatement begins and marks a report that a correction says again. It is the same on every desk.

@@ -1,9 +1,11 @@
 package report
 
 import (
+	"regexp"
 	"strings"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -19,9 +21,19 @@ func quote(text string) string {
 	return view.IsolateAddresses(strings.Join(strings.Fields(view.OneLine(text)), " "))
 }
 
-// shorten cuts a result of quote for the brief. It never cuts within a word that could be an
-// address, because a part of an address is another address.
+// quoteLines is quote for the record. It keeps the lines of a text, but at most one empty line in a
+// row, or a short text could fill many sheets.
+func quoteLines(text string) string {
+	text = prose.Legible(strings.ReplaceAll(text, "\t", "    "))
+	return view.IsolateAddresses(emptyLines.ReplaceAllString(strings.TrimSpace(text), "\n\n"))
+}
+
+var emptyLines = regexp.MustCompile(`\n[\pZ\n]*\n`)
+
+// shorten makes one short line of a quotation, for the brief. It never cuts within a word that
+// could be an address, because a part of an address is another address.
 func shorten(quoted string) string {
+	quoted = strings.Join(strings.Fields(quoted), " ")
 	text := codebook.WithoutIsolates(quoted)
 	cut := len(view.Cut(text, quotationColumns))
 	if cut == len(text) {

@@ -227,7 +227,7 @@ func (p *page) saying(a act) *saying {
 		x.Words = cmp.Or(view.TitleOf(e.Body), codebook.WithoutIsolates(p.FirstWords(e.Body)))
 	}
 	x.What = view.IsolateAddresses(p.statusPrefix(h.Status) + join(what...))
-	x.Words = quote(x.Words)
+	x.Words = quoteLines(x.Words)
 	for _, ack := range e.ReadBy {
 		at := minute(ack.Time())
 		if at[:10] == minute(x.at)[:10] {

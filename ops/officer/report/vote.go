@@ -37,6 +37,7 @@ func (p *page) questionLines(c *view.ReportCase) (lines []line) {
 				add(view.Row{Name: p.Say("option", "choice", strconv.Itoa(i+1)), Value: business.QuoteOption(p.Formatter, option)})
 			}
 		}
+		result[1].Value = codebook.Sentence(result[1].Value) // the reservations have no name
 		for _, row := range result[1:] {
 			add(row)
 		}

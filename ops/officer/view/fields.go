@@ -187,7 +187,7 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 		return p
 	}
 	if r.Corrected {
-		p.addLabelledRow("mark", OneLine(strings.Join(prose.Corrected(p.Book, r.Wrong), ". ")))
+		p.addLabelledRow("mark", strings.Join(prose.Corrected(p.Book, r.Wrong), ". "))
 		return p
 	}
 	p.addLabelledRow("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),

@@ -37,7 +37,7 @@ func FormatDuration(d time.Duration) string {
 func JoinParties(list []hotline.Party) string { return strings.Join(hotline.Strings(list), ",") }
 
 // OneLine returns untrusted text as one printable line.
-func OneLine(s string) string { return strings.ReplaceAll(hotline.Printable(s), "\n", " ") }
+func OneLine(s string) string { return prose.LegibleLine(s) }
 
 // Bytes returns a number of bytes for people, as 3.2 MiB.
 func Bytes(n uint64) string {
@@ -79,7 +79,7 @@ func runeWidth(r rune) int {
 func Cut(s string, n int) string {
 	for i, r := range s {
 		if n -= runeWidth(r); n < 0 {
-			return s[:i]
+			return strings.TrimRight(s[:i], prose.Joiners) // at the end, one would be spelled out
 		}
 	}
 	return s

@@ -188,12 +188,16 @@ func writeNoteText(p *terminal.Sheet, text string) {
 	if text == "" {
 		return
 	}
+	var lines []string
+	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
+		lines = append(lines, view.OneLine(line))
+	}
 	const margin, unlimited = "    | ", 1 << 20
 	room := unlimited
 	if p.Columns > 0 {
 		room = max(10, p.Columns-view.Width(margin))
 	}
-	for _, line := range terminal.Wrap(hotline.Printable(strings.ReplaceAll(text, "\t", "    ")), room) {
+	for _, line := range terminal.Wrap(strings.Join(lines, "\n"), room) {
 		p.Line(margin + p.Isolate(line))
 	}
 }

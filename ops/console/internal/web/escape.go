@@ -5,7 +5,6 @@ import (
 	"strings"
 	"unicode"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 )
@@ -56,10 +55,10 @@ func escapeUnprintable(page string) string {
 	for {
 		n := strings.IndexAny(page, isolates)
 		if n < 0 {
-			b.WriteString(hotline.Printable(page))
+			b.WriteString(prose.Legible(page))
 			return b.String()
 		}
-		b.WriteString(hotline.Printable(page[:n]))
+		b.WriteString(prose.Legible(page[:n]))
 		b.WriteString(page[n : n+len("\u2068")])
 		page = page[n+len("\u2068"):]
 	}
@@ -68,5 +67,6 @@ func escapeUnprintable(page string) string {
 // Escape is the last step for every finished page: it keeps addresses whole, and makes unprintable
 // characters visible.
 func Escape(html string, l codebook.Language) string {
-	return escapeUnprintable(isolateAddresses(html, l.Direction() == "rtl"))
+	// In the other order, a part of an address could pass for a word, and keep its joiners hidden.
+	return isolateAddresses(escapeUnprintable(html), l.Direction() == "rtl")
 }
