@@ -23,13 +23,15 @@ type Row struct {
 // HasEnded reports whether the row has left the list by a time.
 func (r *Row) HasEnded(now hotline.Time) bool { return r.Until != 0 && r.Until <= now }
 
-// Answer is the reply of one party that counts. It has only Party if there is none.
+// Answer is the reply of one party that counts. It has only Party and HasLeft if there is
+// none.
 type Answer struct {
 	Party       hotline.Party
 	ID          hotline.ID
 	Time        hotline.Time
 	Disposition hotline.Disposition
 	Body        hotline.Body
+	HasLeft     bool // the party no longer takes part in the convention, so no reply is awaited
 }
 
 // Line is one line of a row.

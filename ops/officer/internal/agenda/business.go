@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -231,7 +232,8 @@ func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.En
 	return replied, err
 }
 
-// addAnswers adds each party's answer to the task of a call, and reports whether all are final.
+// addAnswers adds each party's answer to the task of a call, and reports whether no further one
+// is awaited.
 func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded bool) {
 	isConcluded = true
 	for _, q := range c.File.RequestsOf(t.Subject, s.Party()) {
@@ -240,8 +242,9 @@ func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded 
 			a = business.Answer{Party: q.Asked, ID: x.ID, Time: x.Time, Disposition: x.Disposition, Body: x.Body}
 			t.Quoted = hotline.StrictestTLP(t.Quoted, x.TLP)
 		}
+		a.HasLeft = c.File.AbsenceOf(profile.Viewpoint(&s.Profile), q.Asked, t.Subject).HasLeft()
 		t.Business.Answers = append(t.Business.Answers, a)
-		isConcluded = isConcluded && q.Concluded()
+		isConcluded = isConcluded && (q.Concluded() || a.HasLeft)
 	}
 	return isConcluded
 }
