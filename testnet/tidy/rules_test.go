@@ -257,6 +257,7 @@ var layers = []layer{
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
 		"ops/internal/business", "ops/internal/hitrules", "ops/internal/sources", "ops/spared"}},
 	{"ops/officer/oncall", []string{"hotline", "hotline/rota"}},
+	{"ops/officer/admissions", []string{"hotline", "hotline/casefile", "ops/internal/prose"}},
 	{"ops/officer/suspended", []string{"hotline/ready", "hotline/schema", "ops/officer"}},
 	{"ops/officer/bystate", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "hotline/schema",
 		"crypto/keys", "ops/"}},

@@ -43,3 +43,10 @@ func TestSignedTextsNeverChange(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the line by which desks recognise an unfinished admission never changes either.
+func TestLineOfAnAdmissionNeverChanges(t *testing.T) {
+	if got := English(NotAllFit); got != "Not all statements of the case fit into this admission." {
+		t.Error(got)
+	}
+}

@@ -264,3 +264,61 @@ func TestHitProposesNothingThatWasTakenBack(t *testing.T) {
 		t.Errorf("the proposed networks are %q", got)
 	}
 }
+
+// Promise: the answer to a request for help is proposed as urgent as the request. A script keeps
+// the lower default.
+func TestAnswerToARequestForHelpIsAsUrgent(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.say("XB", "XA", hotline.KindAssistanceRequest, &hotline.AssistanceRequest{Forms: []uint16{1}, Text: "Help."},
+		hotlinetest.Precedence(hotline.Flash))
+	proposed := d.proposed(hotline.KindAssistanceResponse, request, "precedence")
+	m := d.fillForm(hotline.KindAssistanceResponse, request, officer.Answers{"disposition": {"approved"}, "text": {"Yes."}})
+	if proposed != "FLASH" || m.Precedence != hotline.Priority {
+		t.Errorf("a form proposes %s, and a script sends %s", proposed, m.Precedence)
+	}
+}
+
+// Promise: a follow-up repeats no fact that a stricter one has replaced, and reveals none of the
+// stricter facts by itself. Its author is told which facts those are.
+func TestFollowUpRepeatsNoFactThatAStricterOneReplaced(t *testing.T) {
+	const notAssessed, contained = 3, 2
+	d, facts := newMemoryDesk(t), hotlinetest.Facts()
+	facts.Nature, facts.State, facts.Title, facts.Sectors = casefile.NatureAttack, 1, "A worm", []uint16{1, 2}
+	alert := d.warn("XB", facts)
+	red := facts
+	red.Nature, red.State, red.Title, red.Sectors = casefile.NatureAccident, contained, "Our mistake", []uint16{2, 3}
+	d.say("XA", "XB", hotline.KindSupplement, &hotline.Supplement{Facts: red, Text: "Sorry."},
+		inCaseOf(alert), hotlinetest.Re(alert.ID), withLabel(hotline.TLPRed))
+	follow := func(a officer.Answers) (*hotline.Facts, *officer.SigningReview) {
+		a["text"] = []string{"More."}
+		a["releaser"] = []string{"XA-R1"}
+		m := d.fillForm(hotline.KindSupplement, alert, a)
+		r, err := d.session.Composer().ReviewMessage(d.Context(), inEnglish(), m)
+		d.must(err)
+		return view.FactsOf(m.Body), r
+	}
+	says := func(texts []string, word string) bool { return strings.Contains(strings.Join(texts, " "), word) }
+
+	got, r := follow(officer.Answers{"tlp": {"AMBER"}})
+	if got.Nature != notAssessed || got.Title != "" || !slices.Equal(got.Sectors, []uint16{2}) || got.State == contained ||
+		got.Relation != facts.Relation {
+		t.Errorf("the AMBER follow-up signs %+v", got)
+	}
+	if told := r.Texts("left-out"); !says(told, "nature") || !says(told, "state") || says(told, "accident") {
+		t.Errorf("its author is told %q", told)
+	}
+	if _, r = follow(officer.Answers{"tlp": {"AMBER"}, "nature": {"accident"}}); !says(r.Texts("stricter-value"), "nature") {
+		t.Errorf("the RED word goes out as AMBER with the cautions %+v", r.Cautions)
+	}
+	if got, _ = follow(officer.Answers{}); got.Nature != casefile.NatureAccident {
+		t.Errorf("a RED follow-up signs %+v", got)
+	}
+	g, err := d.session.Composer().Guide(d.Context(), officer.FormOf(hotline.KindSupplement), alert.ID.String(),
+		officer.Answers{"tlp": {"AMBER"}})
+	d.must(err)
+	for _, q := range g.Questions {
+		if says(q.Usual, "accident") || says(q.Usual, "attack") || q.Name == "state" && (q.Usual != nil || !q.Must) {
+			t.Errorf("the AMBER form proposes %s=%s", q.Name, q.Usual)
+		}
+	}
+}

@@ -34,6 +34,9 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if body != nil {
 		p.AddBody(body)
 	}
+	if a, ok := body.(*hotline.Admission); ok {
+		p.addLabelledRow("selection", prose.Selection(p.Book, a))
+	}
 	return p
 }
 

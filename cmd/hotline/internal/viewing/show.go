@@ -199,6 +199,7 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		writeVictimsWords(s, p, stands.words)
 		writeAddresses(p, st.ID, addresses, &stands)
 		writeInquiryProgress(p, requests)
+		stands.writeForwardRest(p, s.Party())
 		if notes != nil {
 			p.Line()
 			writeNotebooks(p, *notes)

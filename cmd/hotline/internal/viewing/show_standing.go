@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/terminal"
@@ -55,6 +56,20 @@ func (x *Standing) writeCorrection(p *terminal.Sheet) {
 	}
 	p.Line(p.Text("attention.corrected-stands"))
 	fmt.Fprintf(p, "  hotline show %s\n\n", since[len(since)-1].Main.ID.Short())
+}
+
+// writeForwardRest names the command that passes on what did not fit into our admissions.
+func (x *Standing) writeForwardRest(p *terminal.Sheet, self hotline.Party) {
+	if x.file == nil {
+		return
+	}
+	for _, st := range admissions.Unfinished(x.file, self) {
+		a := st.Body.(*hotline.Admission)
+		p.Line()
+		p.Line(p.Text("terminal.forward-rest", "party", string(a.Adviser)))
+		fmt.Fprintf(p, "  hotline admit %s --adviser %s --withhold %s --text QUESTION --releaser OFFICER\n",
+			st.ID.Short(), a.Adviser, strings.Join(admissions.Withheld(x.file, self, a.Adviser), ","))
+	}
 }
 
 // correctionsSince returns the correction that has replaced the statement, and the later ones

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -66,6 +67,9 @@ type message struct {
 
 	Size string // says how many sources a flood has, if this is a sample of them
 
+	Forwarded   []*message // what an admission passes on
+	ForwardRest bool       // this officer can pass on what did not fit
+
 	Acknowledge bool // this officer can acknowledge it
 	Reply       bool
 
@@ -77,6 +81,11 @@ func (m *message) Path() string { return "/statement/" + m.thread.Instrument + "
 
 // FilePath returns the path of the attached file.
 func (m *message) FilePath() string { return "/file/" + m.thread.Instrument + "/" + m.ID.String() }
+
+// ForwardPath leads to the form of an admission that continues this one.
+func (m *message) ForwardPath() string {
+	return "/write/" + m.thread.Instrument + "/" + hotline.KindAdmission.String() + "?about=" + m.ID.String()
+}
 
 // AcknowledgePath leads to the acknowledgement of the message. One with parts has several
 // statements, and so needs the review of all that waits.
@@ -153,7 +162,7 @@ type deliveryTick struct{ Sign, Text, Class string }
 // and the case's card "What was seen" already show most of them.
 var detailLabels = []string{"nature", "category", "relation", "state", "sectors", "actor", "title", "incident",
 	"severity", "ticket", "indicators", "typed_indicators", "networks", "observations", "advice", "taken", "hit",
-	"pass-on", prose.AttendanceField}
+	"pass-on", prose.AttendanceField, "selection"}
 
 // newThread lays out a conversation for the page at path. No message repeats the page's title.
 func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, title string) *thread {
@@ -182,6 +191,9 @@ func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, t
 
 func (t *thread) add(m *message) {
 	m.thread = t
+	for _, x := range m.Forwarded {
+		x.thread = t
+	}
 	// A disclaimer stands at the first message to which it applies. That a message is automatic
 	// is news each time.
 	m.Meaning = slices.DeleteFunc(m.Meaning, func(remark string) bool {
@@ -231,6 +243,11 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		}
 	}
 	t.foldLists(f, byID)
+	for _, x := range admissions.Unfinished(f, i.Party()) {
+		if m := byID[x.ID]; m != nil {
+			m.ForwardRest = i.MaySend(hotline.KindAdmission, x.Status, x.Body.(*hotline.Admission).Adviser)
+		}
+	}
 }
 
 // fold makes another message a part of m, unless it needs attention of its own. Either may be nil.
@@ -336,8 +353,7 @@ func proofRowsSayVerified(b *codebook.Book, proofs []view.Row) bool {
 // and proofs.
 func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, body hotline.Body) *message {
 	h := &st.Header
-	card := web.NewStatementPanel(st.ID, h, body,
-		web.NewCardFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
+	card := web.NewStatementPanel(st.ID, h, body, web.NewCardFields(r.Book).AddContent(h, body))
 	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
 		File: attachmentProgress(r, i, body)}
 	if t := view.TrafficOf(body); sources.IsRound(body) && len(t.Rows) > 0 {
@@ -377,7 +393,48 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 		return false
 	})
 	m.foldUndatedNotes(r)
+	if a, ok := body.(*hotline.Admission); ok {
+		m.addForwarded(r, i, a)
+	}
 	return m
+}
+
+// addForwarded lays out the statements that an admission passes on, and says that they are a part.
+func (m *message) addForwarded(r *web.Request, i *session.Session, a *hotline.Admission) {
+	if question, isPartial := prose.QuestionIn(a); isPartial {
+		m.Words, m.Notes = question, append(m.Notes, r.Text(prose.NotAllFit))
+	}
+	if !m.Ours {
+		m.Meaning = append(m.Meaning, r.Say("selection"))
+	}
+	rows := web.NewCardFields(r.Book).AddExcerpts(i.Documents, a).Rows
+	for n, e := range a.Excerpts {
+		st, body, err := e.Open()
+		if err != nil || st.Header.Kind == hotline.KindAdmission {
+			m.Fields = append(m.Fields, rows[n])
+			continue
+		}
+		x := layOutStatement(r, i, st, body)
+		x.At, x.Heading = st.Header.Issued, r.Formatter().Headline(&st.Header, body, i.Party())
+		x.Fields = append(x.Fields, web.NewCardFields(r.Book).AddWithheld(e.Withheld()).Rows...)
+		x.Details, x.Unproven = rows[n:n+1], i.Profile().SignatureStatus(st) != view.Verified
+		if a.Adviser == i.Party() {
+			x.Points = append(pointsOfHeadline(r, &st.Header), x.Points...)
+		}
+		x.File, x.Size = nil, "" // They lead to pages that an adviser does not have.
+		m.Forwarded = append(m.Forwarded, x)
+	}
+}
+
+// pointsOfHeadline returns the codes that a headline states only to a sender or an addressee.
+func pointsOfHeadline(r *web.Request, h *hotline.Header) (list []bulletPoint) {
+	if slices.Contains(h.Requests, hotline.RequestStop) {
+		list = append(list, bulletPoint{Text: r.Fact("request", int(hotline.RequestStop))})
+	}
+	if h.Confirms != 0 {
+		list = append(list, bulletPoint{Text: r.Fact("confirmation", int(h.Confirms))})
+	}
+	return list
 }
 
 // foldUndatedNotes moves the lines in which a desk has written that a row has no observed time
@@ -476,6 +533,11 @@ func (t *thread) addDrafts(r *web.Request, i *session.Session, c *view.Case) {
 			continue // it is released with its correction
 		}
 		m := layOutStatement(r, i, d.Whole(), d.Body)
+		if m.Header.Kind == hotline.KindAdmission { // a second draft would forward the same again
+			for _, earlier := range t.Messages {
+				earlier.ForwardRest = false
+			}
+		}
 		m.At, m.Title = d.Since, ""
 		m.Waits = r.Translate("draft-waits", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 		t.add(m)

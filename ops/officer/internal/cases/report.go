@@ -396,6 +396,7 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, status *des
 		if e.Header.Kind.Rules().Class == hotline.ByOfficers && s.Verify(e.Statement) != nil {
 			r.Unproven = append(r.Unproven, e.ID)
 		}
+		r.Unproven = append(r.Unproven, s.unprovenExcerpts(e.Body)...)
 	}
 	if r.Notes {
 		r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmberStrict) // notes never leave our own party
@@ -441,4 +442,19 @@ func (s *Reporter) tightenByTask(ctx context.Context, r *view.Report, t *view.Ta
 	}
 	r.TLP = hotline.StrictestTLP(r.TLP, (&history.Entry{Statement: st, Body: t.Body}).Label())
 	return nil
+}
+
+// unprovenExcerpts returns the statements that an admission passes on to us as an adviser, and
+// whose signatures do not verify.
+func (s *Reporter) unprovenExcerpts(body hotline.Body) (ids []hotline.ID) {
+	a, ok := body.(*hotline.Admission)
+	if !ok || a.Adviser != s.Party() {
+		return nil
+	}
+	for _, e := range a.Excerpts {
+		if st, err := hotline.Parse(e.Statement); err == nil && s.Verify(st) != nil {
+			ids = append(ids, st.ID)
+		}
+	}
+	return ids
 }

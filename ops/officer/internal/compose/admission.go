@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
@@ -40,13 +42,21 @@ func NotPassed(m *Message) []error { return m.notPassed }
 
 func (m *Message) notPassing(why error) { m.notPassed = append(m.notPassed, why) }
 
-// addExcerpts sets the excerpts of an admission, without the restricted values.
+// addExcerpts sets the excerpts of an admission, without the restricted values. If some do not fit,
+// it ends the text with the line that says so.
 func (s *Composer) addExcerpts(m *Message, b *hotline.Admission, r history.Restricted) {
 	b.Excerpts, m.notPassed = nil, nil
 	earlier, passed := sealedStatementsIn(m.known.Case, b.Adviser)
 	h := &hotline.Header{From: s.Party(), To: m.To, Case: m.Case, Status: m.Status,
 		TLP: cmp.Or(m.TLP, hotline.TLPAmber), Convention: s.Convention().ID}
 	room, more := maxSealableBodySize(len(m.To)+1), 0
+	question, _ := prose.QuestionIn(b)
+	b.Text = question + "\n" + prose.English(prose.NotAllFit) // so that the line has room
+	position := map[string]int{}
+	for n, x := range earlier {
+		position[string(x.st.Raw)] = n
+	}
+	slices.SortStableFunc(earlier, func(x, y sealedStatement) int { return cmp.Compare(x.rank(), y.rank()) })
 	for _, x := range earlier {
 		e := m.excerptForAdviser(h, b, x)
 		if e != nil {
@@ -63,15 +73,41 @@ func (s *Composer) addExcerpts(m *Message, b *hotline.Admission, r history.Restr
 		case len(hotline.MustMarshal(&alone)) > room:
 			m.notPassing(failure.Say(codeWithheld, "hand it over as a file: hotline show ID --disclose FILE", "too-large-to-pass",
 				"kind", x.st.Header.Kind, "id", x.st.ID.Short()))
-		case len(hotline.MustMarshal(&with)) > room:
+		case len(hotline.MustMarshal(&with)) > room, more > 0 && x.rank() == forwardLast:
 			more++
 		default:
 			*b = with
 		}
 	}
+	slices.SortFunc(b.Excerpts, func(x, y hotline.Excerpt) int {
+		return cmp.Compare(position[string(x.Statement)], position[string(y.Statement)])
+	})
+	if more == 0 || len(b.Text) > hotline.MaxText { // the line must not get a long question refused
+		b.Text = question
+	}
 	if more > 0 {
 		m.notPassing(failure.Say(codeWithheld, "", "more-to-pass", "count", more))
 	}
+}
+
+// The order in which statements get the room of an admission.
+const (
+	forwardFirst = iota // warnings, requests and answers, and the retractions that void them
+	forwardNext
+	forwardLast // acknowledgements
+)
+
+func (x sealedStatement) rank() int {
+	h := &x.st.Header
+	leading := []hotline.Kind{hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest,
+		hotline.KindReply, hotline.KindAssistanceResponse, hotline.KindRetract}
+	switch {
+	case h.Kind == hotline.KindAcknowledgement:
+		return forwardLast
+	case casefile.IsAlert(h.Kind), slices.Contains(leading, h.Kind):
+		return forwardFirst
+	}
+	return forwardNext
 }
 
 // withoutRestricted returns as much of an excerpt as holds no restricted value, or nil. A signed

@@ -11,6 +11,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/ends"
@@ -52,6 +54,12 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 		// The assessment's note was written for the parties to notify, so it is the default text.
 		setUnlessEmpty(a, schema.Text, note.Note)
 	}
+	if earlier, ok := g.Body.(*hotline.Admission); ok && g.Kind == hotline.KindAdmission && g.Subject.Header.From == s.Party() {
+		question, _ := prose.QuestionIn(earlier)
+		a[schema.Adviser], a[schema.Text] = []string{string(earlier.Adviser)}, []string{question}
+		a[schema.Withhold] = admissions.Withheld(s.From.Case.File, s.Party(), earlier.Adviser)
+		setUnlessEmpty(a, schema.Language, earlier.Language)
+	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
 		AddHitDefaults(a, d.Hit)
 		wrong := draft.TakenBack(s.From.Case)
@@ -78,6 +86,10 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 // previous report. The form proposes "ended" only if every victim has confirmed the end, or if the
 // officer has entered the time of the end in a final report.
 func (s *Asker) adjustProposedMark(g *Guide, a, answers form.Answers) {
+	isState := func(r history.Replaced) bool { return r.Field.Flag == schema.State }
+	if told := compose.ToldOf(g.Message); told != nil && slices.ContainsFunc(told.Replaced, isState) {
+		delete(a, schema.State)
+	}
 	isFinal := g.Kind == hotline.KindFinal
 	if isFinal {
 		// In a final report this field means measures against a recurrence, so do not copy it.
@@ -112,12 +124,12 @@ func (s *Asker) awaitsOurAnswer(victim hotline.Party) bool {
 }
 
 // proposedPrecedence makes whatever asks for action or reports traffic as urgent as the attack, and
-// a reply as urgent as its request. Scripts keep the lower default in g.Message.
+// an answer as urgent as its request. Scripts keep the lower default in g.Message.
 func (s *Asker) proposedPrecedence(g *Guide, answers form.Answers) hotline.Precedence {
 	asks := g.Kind == hotline.KindInquiry || g.Kind == hotline.KindAssistanceRequest ||
 		answers.Text(schema.Traffic) == hotline.TrafficContinues.String() || form.IsFollowUp(g.Kind) && reportsTraffic(answers)
 	switch c := cmp.Or(s.From.Earlier, s.From.Case); {
-	case g.Kind == hotline.KindReply && g.Subject != nil:
+	case (g.Kind == hotline.KindReply || g.Kind == hotline.KindAssistanceResponse) && g.Subject != nil:
 		return g.Subject.Header.Precedence
 	case asks && c != nil:
 		return min(g.Message.Precedence, c.File.Urgency(s.Party()))

@@ -57,7 +57,9 @@ type Asker struct{ *compose.Composer }
 // Guide returns the questions of a form, with defaults taken from its subject. The answers given so
 // far narrow the choices of other questions.
 func (s *Asker) Guide(f *form.Form, answers form.Answers) (*Guide, error) {
-	m, subject, err := s.CopyHeaderFromSubject(form.ExplanationFormIfRequested(f, answers), 0)
+	var chosen hotline.TLP
+	_ = form.ParseTLPInto(answers, &chosen) // the form refuses a bad label
+	m, subject, err := s.CopyHeaderFromSubject(form.ExplanationFormIfRequested(f, answers), chosen)
 	if err != nil {
 		return nil, err
 	}
@@ -307,7 +309,9 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 	case schema.Adviser:
 		q.Choices = profile.AdviserChoices(&s.Profile)
 	case schema.Withhold:
-		q.Usual = form.WithholdWords[:1]
+		if q.Usual == nil {
+			q.Usual = form.WithholdWords[:1]
+		}
 		q.Choices = append(codeChoices("label", form.WithholdWords[:2]),
 			form.Choice{Answer: form.WithholdWords[2], Text: "write.nothing"})
 	case schema.Always:

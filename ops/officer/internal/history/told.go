@@ -41,6 +41,7 @@ type Told struct {
 	Traffic  hotline.Traffic
 	TLP      hotline.TLP // the strictest label of all this
 	Withheld bool        // stricter reports are left out
+	Replaced []Replaced  // the facts that those have changed since
 }
 
 // Told returns what all the parties have been told, or nil if no report to them can be read. If
@@ -54,6 +55,7 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 		}
 	}
 	var t *Told
+	var stricter *hotline.Facts // the newest facts, if a report that is left out has changed them
 	var reports []indicators.Report
 	sent := c.sentReports()
 	slices.SortStableFunc(sent, func(a, b report) int { return a.Time.Compare(b.Time) })
@@ -69,7 +71,13 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 		}
 		if r.TLP < chosen {
 			withheld = true
+			if t != nil {
+				stricter = factsAfter(r.entry.Body, *cmp.Or(stricter, &t.Facts))
+			}
 			continue
+		}
+		if stricter != nil {
+			stricter = factsAfter(r.entry.Body, *stricter)
 		}
 		reports = append(reports, r.Report)
 		if facts := view.FactsOf(r.entry.Body); facts != nil {
@@ -99,11 +107,22 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 		}
 	}
 	t.Withheld = withheld
+	if stricter != nil {
+		t.dropReplaced(stricter)
+	}
 	labels := c.Labels()
 	for _, value := range Words(t.Body()) {
 		t.TLP = hotline.StrictestTLP(t.TLP, labels[value])
 	}
 	return t
+}
+
+// factsAfter returns the facts that hold after a report. A progress report changes only the state.
+func factsAfter(report hotline.Body, before hotline.Facts) *hotline.Facts {
+	if p, ok := report.(*hotline.Progress); ok {
+		before.State = p.State
+	}
+	return cmp.Or(view.FactsOf(report), &before)
 }
 
 // ReportedBy returns the rows that a party has reported, and not taken back.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/compose"
@@ -68,6 +69,37 @@ func (x *adviser) advise() {
 	x.addFurtherOpen()
 	x.addWakesNobody()
 	x.addAnnounced()
+	x.addReplacedFacts()
+}
+
+// addReplacedFacts names the facts of a follow-up that a stricter one has changed. It quotes no
+// value, because the review has the label of the follow-up.
+func (x *adviser) addReplacedFacts() {
+	told := compose.ToldOf(x.Message)
+	if told == nil {
+		return
+	}
+	facts := view.FactsOf(x.Body)
+	progress, isProgress := x.Body.(*hotline.Progress)
+	if isProgress {
+		facts = &hotline.Facts{State: progress.State}
+	}
+	var revealed, outdated []string
+	for _, r := range told.Replaced {
+		switch {
+		case facts == nil, isProgress && r.Field.Flag != schema.State:
+		case r.IsRevealedBy(facts):
+			revealed = append(revealed, x.Label(r.Field.Name))
+		default:
+			outdated = append(outdated, x.Label(r.Field.Name))
+		}
+	}
+	if revealed != nil {
+		x.say(StricterValue, "write.check-facts-revealed", "list", x.List(revealed))
+	}
+	if outdated != nil {
+		x.say(LeftOut, "write.check-facts-replaced", "list", x.List(outdated))
+	}
 }
 
 // addNoFacts cautions against a warning to a further party that has only the codes of the case.
