@@ -335,6 +335,7 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 	attack := s.guide(from).Attack(k, a)
 	if k == 0 {
 		attack.Announced = query.Announced(ctx, s.query.Log, attack.Rows, attack.Status, from.Owners)
+		attack.Announced.IsSample = attack.Hit != nil && attack.Hit.Traffic().Omitted > 0
 	}
 	return attack, nil
 }

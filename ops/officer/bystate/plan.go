@@ -212,7 +212,7 @@ func (p *Plan) build(ctx context.Context, c *officer.Composer, x *item) error {
 	if err != nil {
 		return err
 	}
-	r, err := c.ReviewMessage(ctx, p.format, m)
+	r, err := c.ReviewMessage(query.WithWholeList(ctx, x.Rows), p.format, m)
 	if err != nil {
 		return err
 	}

@@ -132,7 +132,8 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	r := &Release{Table: Table{Status: drafts[0].Statement.Header.Status}, drafts: map[*Line][]*view.Draft{}}
 	lines := map[hotline.ID]*Line{} // by the id of the statement with the sample
 	slices.SortStableFunc(drafts, func(a, b *view.Draft) int { return cmp.Compare(a.Statement.Header.Kind, b.Statement.Header.Kind) })
-	for _, d := range drafts {
+	reviews := reviewDrafts(ctx, s, f, drafts)
+	for n, d := range drafts {
 		sample := d.Statement.ID
 		if draft.IsList(d) {
 			sample = *d.Statement.Header.Re
@@ -144,7 +145,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 			r.Lines = append(r.Lines, l)
 		}
 		r.drafts[l] = append(r.drafts[l], d)
-		l.take(d, s.Composer().ReviewDraft(ctx, f, d))
+		l.take(d, reviews[n])
 	}
 	for _, l := range r.Lines {
 		l.ListWaits = !l.HasList && view.TrafficOf(l.Body).Omitted > 0
@@ -152,6 +153,20 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	}
 	r.complete(ctx, f, log, c)
 	return r, nil
+}
+
+// reviewDrafts reviews drafts in which each list follows its request. It begins at the end, so that
+// the review of a request has the rows of its list.
+func reviewDrafts(ctx context.Context, s *officer.Session, f *view.Formatter, drafts []*view.Draft) []*officer.SigningReview {
+	reviews := make([]*officer.SigningReview, len(drafts))
+	listed := map[hotline.ID][]hotline.TrafficRow{}
+	for n, d := range slices.Backward(drafts) {
+		reviews[n] = s.Composer().ReviewDraft(query.WithWholeList(ctx, listed[d.Statement.ID]), f, d)
+		if draft.IsList(d) {
+			listed[*d.Statement.Header.Re] = reviews[n].Listed
+		}
+	}
+	return reviews
 }
 
 // take adds a reviewed draft to a line.

@@ -16,9 +16,10 @@ import (
 // Announced holds the advance notices in whose networks and windows some traffic lies. A notice may
 // be a cover for an attack, so this is only shown: nothing else may depend on it.
 type Announced struct {
-	Notices []Notice
-	Older   []hotline.Party // they list a source, and some of their notices were not opened
-	Unread  bool            // our group did not give all notices, or all retractions
+	Notices  []Notice
+	Older    []hotline.Party // they list a source, and some of their notices were not opened
+	Unread   bool            // our group did not give all notices, or all retractions
+	IsSample bool            // the traffic has further rows, which were not compared
 }
 
 // Notice is an advance notice that matches some traffic.
@@ -90,7 +91,7 @@ const maxNotices = 3
 func (a *Announced) Remarks(f *view.Formatter, label hotline.TLP) (list []Remark) {
 	notices := inTurns(a.Notices)
 	for _, n := range notices[:min(len(notices), maxNotices)] {
-		list = append(list, Remark{n.describe(f, label), n.ID})
+		list = append(list, Remark{n.describe(f, label, a.IsSample), n.ID})
 	}
 	if rest := notices[len(list):]; len(rest) > 0 {
 		authors := SortedParties(seq.Map(rest, func(n Notice) hotline.Party { return n.From }))
@@ -114,7 +115,7 @@ func inTurns(notices []Notice) []Notice {
 	return seq.InTurns(notices, func(n Notice) hotline.Party { return n.From })
 }
 
-func (n Notice) describe(f *view.Formatter, label hotline.TLP) string {
+func (n Notice) describe(f *view.Formatter, label hotline.TLP, isSample bool) string {
 	b, own := n.Body.(*hotline.AdvanceNotice), cmp.Or(n.Label(), hotline.TLPAmber)
 	slots := []string{"party", string(n.From), "time", view.Clock(n.Time), "tlp", own.String(),
 		"activity", f.Fact("activity", int(b.Activity)), "from", view.Clock(b.From), "until", view.Clock(b.Until),
@@ -122,6 +123,8 @@ func (n Notice) describe(f *view.Formatter, label hotline.TLP) string {
 	keys := []codebook.Key{"write.notice-matches"}
 	if own < label {
 		keys[0] = "write.notice-stricter"
+	} else if isSample {
+		keys = append(keys, "write.notice-sample")
 	}
 	if n.IsLate {
 		keys = append(keys, "write.notice-late")

@@ -13,12 +13,21 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
+type wholeListKey struct{}
+
+// WithWholeList returns a context for the review of a statement that has only a sample of rows.
+func WithWholeList(ctx context.Context, rows []hotline.TrafficRow) context.Context {
+	return context.WithValue(ctx, wholeListKey{}, rows)
+}
+
 // AnnouncedIn is [Announced] for the traffic that a new statement calls an attack.
 func AnnouncedIn(ctx context.Context, s *Log, h *hotline.Header, body hotline.Body, owners *history.Owners) history.Announced {
 	if body == nil || !slices.Contains(needs.Accusations, h.Kind) {
 		return history.Announced{}
 	}
-	rows := slices.Clone(view.TrafficOf(body).Rows)
+	sample := view.TrafficOf(body)
+	whole, _ := ctx.Value(wholeListKey{}).([]hotline.TrafficRow)
+	rows := slices.Concat(sample.Rows, whole)
 	for _, network := range indicators.Networks(casefile.Listed(body)) {
 		source := network.Addr().String()
 		hasRow := slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool { return row.Source == source })
@@ -26,7 +35,9 @@ func AnnouncedIn(ctx context.Context, s *Log, h *hotline.Header, body hotline.Bo
 			rows = append(rows, hotline.TrafficRow{Source: source, First: h.Detected})
 		}
 	}
-	return Announced(ctx, s, rows, h.Status, owners)
+	a := Announced(ctx, s, rows, h.Status, owners)
+	a.IsSample = sample.Omitted > 0 && len(whole) == 0
+	return a
 }
 
 // Announced finds the standing advance notices that match some traffic. A notice counts if it is
