@@ -16,7 +16,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
 	for _, pattern := range []string{"*.go", "internal/read/*.go", "internal/write/*.go", "internal/web/*.go",
 		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../officer/view/*.go",
-		"../officer/terminal/*.go", "../officer/report/*.go", "../officer/unwarned/*.go", "../internal/worklist/*.go",
+		"../officer/terminal/*.go", "../officer/situation/*.go", "../officer/report/*.go", "../officer/unwarned/*.go", "../internal/worklist/*.go",
 		"../internal/prose/*.go", "../internal/business/*.go",
 		"../../cmd/hotline/internal/watch/*.go", "../../cmd/hotline/internal/viewing/*.go"} {
 		files, err := filepath.Glob(pattern)

@@ -41,6 +41,8 @@ type Line struct {
 	// IsDeadline marks the line that says until when a vote is open. A screen that shows the
 	// deadline of the row leaves it out.
 	IsDeadline bool
+	// Answer is the one that the line tells. If it names who has given none, it is one of those.
+	Answer *Answer
 }
 
 // Formatter is a view.Formatter, whose package imports this one.
@@ -59,11 +61,12 @@ type Formatter interface {
 }
 
 var names = map[hotline.Kind]codebook.Key{
-	hotline.KindAdvanceNotice: "console.business-advance-notice",
-	hotline.KindConsult:       "console.business-consult",
-	hotline.KindQuestion:      "console.business-question",
-	hotline.KindAdmission:     "console.business-admission",
-	hotline.KindSuspension:    "console.business-suspension",
+	hotline.KindAdvanceNotice:     "console.business-advance-notice",
+	hotline.KindConsult:           "console.business-consult",
+	hotline.KindAssistanceRequest: "situation.asks-help",
+	hotline.KindQuestion:          "console.business-question",
+	hotline.KindAdmission:         "console.business-admission",
+	hotline.KindSuspension:        "console.business-suspension",
 }
 
 // Name says who announces, asks or has suspended what. It quotes no words.
@@ -105,44 +108,24 @@ func (r *Row) Lines(p Formatter) (lines []Line) {
 	add := func(text string) { lines = append(lines, Line{Text: text}) }
 	switch b := r.Body.(type) {
 	case *hotline.AdvanceNotice:
-		add(p.Text("console.business-window", "from", minute(b.From), "to", minute(b.Until)))
+		add(p.Text("console.business-window", "from", Minute(b.From), "to", Minute(b.Until)))
 		if len(b.Networks) > 0 {
 			add(p.Text("console.business-networks", "networks", firstNetworks(p, b.Networks)))
 		}
 	case *hotline.Consult:
 		if b.Proposed != 0 {
-			add(p.Text("console.business-proposed", "time", minute(b.Proposed)))
+			add(p.Text("console.business-proposed", "time", Minute(b.Proposed)))
 		}
-		lines = append(lines, r.answerLines(p)...)
 	case *hotline.Question:
 		return r.voteLines(p)
 	}
 	if r.Header.Kind == hotline.KindSuspension {
-		add(p.Text("console.business-since", "time", minute(r.Header.Issued)))
+		add(p.Text("console.business-since", "time", Minute(r.Header.Issued)))
 	}
-	return lines
+	return append(lines, r.answerLines(p)...)
 }
 
-func (r *Row) answerLines(p Formatter) (lines []Line) {
-	var silent []string
-	for _, a := range r.Answers {
-		if a.ID.IsZero() {
-			silent = append(silent, p.PartyName(a.Party))
-			continue
-		}
-		key := codebook.Key("console.business-answer")
-		if a.Disposition == hotline.Interim {
-			key = "console.business-interim"
-		}
-		text := p.Text(key, "party", p.PartyName(a.Party), "time", minute(a.Time))
-		lines = append(lines, Line{Text: text, Words: p.FirstWords(a.Body)})
-	}
-	if silent != nil {
-		lines = append(lines, Line{Text: p.Text("console.business-silent", "parties", p.List(silent))})
-	}
-	return lines
-}
-
-func minute(t hotline.Time) string {
+// Minute returns a time in UTC with its date.
+func Minute(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
 }

@@ -33,45 +33,61 @@ var answerTexts = map[casefile.Answer]codebook.Key{casefile.SaidStopped: "consol
 	casefile.LeadsOn: "console.word-leads-on", casefile.Declined: "console.word-declined",
 	casefile.NoResult: "console.word-answered"}
 
-// LastWord describes what one side has last said in an attack, without naming that side.
-func LastWord(b *codebook.Book, w casefile.LastWord, in *casefile.Attack) string {
-	reply, leadsTo := hotline.AsReply(w.Body), in.LeadsTo
+// MeaningOf tells what one side has last said in an attack. It returns the key of that sentence,
+// and the further state that the sentence names, if any.
+func MeaningOf(w casefile.LastWord, in *casefile.Attack) (sentence codebook.Key, further hotline.Party) {
+	reply := hotline.AsReply(w.Body)
 	// The line has the time of w, so a later change of mind must not make it speak of an attack.
 	wasAccident := slices.ContainsFunc(in.Natures, func(n casefile.Nature) bool { return n.From == in.Other && n.NamesAccident() })
-	say := func(key codebook.Key) string {
+	ofEvent := func(key codebook.Key) codebook.Key {
 		if wasAccident && w.NatureCode() != casefile.NatureAttack {
-			key = cmp.Or(incidentTexts[key], key)
+			return cmp.Or(incidentTexts[key], key)
 		}
-		return b.Text(key)
+		return key
 	}
 	switch {
 	case w.Means == casefile.Warns && w.Kind == hotline.KindThirdPartyReport:
-		return say("console.word-reports")
+		return ofEvent("console.word-reports"), ""
 	case w.Means == casefile.MarksEnded && w.Body == nil:
-		return b.Text("console.word-final")
+		return "console.word-final", ""
 	case w.Means != casefile.Answers:
-		return say(wordTexts[w.Means])
+		return ofEvent(wordTexts[w.Means]), ""
 	case w.Answer == casefile.LeadsOn && reply.LeadsTo != "":
-		return b.Text("console.word-leads-to", "party", b.Named(string(reply.LeadsTo)))
+		return "console.word-leads-to", reply.LeadsTo
 	case w.Answer == casefile.NotFound && PassesNotFoundBack(reply):
-		return b.Text("console.word-passes-not-found")
+		return "console.word-passes-not-found", ""
 	case w.Answer != casefile.Declined:
-		return b.Text(answerTexts[w.Answer])
-	}
+		return answerTexts[w.Answer], ""
 	// The codes of a refusal say "we decline" even if the sender only forwards another's refusal.
-	text := b.Text("console.word-declined")
-	switch {
-	case PassesRefusalBack(reply) && leadsTo != "":
-		text = b.Text("console.word-passes-back-of", "party", b.Named(string(leadsTo)))
+	case PassesRefusalBack(reply) && in.LeadsTo != "":
+		return "console.word-passes-back-of", in.LeadsTo
 	case PassesRefusalBack(reply):
-		text = b.Text("console.word-passes-back")
+		return "console.word-passes-back", ""
 	case w.OnTrail:
-		text = b.Text("console.word-declined-on-trail")
+		return "console.word-declined-on-trail", ""
 	}
-	if reply.Ground != 0 {
-		text += " " + b.Text("console.word-ground", "words", b.Fact("ground", int(reply.Ground)))
+	return "console.word-declined", ""
+}
+
+// LastWord describes what one side has last said in an attack, without naming that side.
+func LastWord(b *codebook.Book, w casefile.LastWord, in *casefile.Attack) string {
+	sentence, further := MeaningOf(w, in)
+	text := b.Text(sentence, "party", b.Named(string(further)))
+	if ground := hotline.AsReply(w.Body).Ground; w.Answer == casefile.Declined && ground != 0 {
+		text += " " + b.Text("console.word-ground", "words", b.Fact("ground", int(ground)))
 	}
 	return text
+}
+
+// WordsBeyondCodes returns the text of a statement without what its author's desk has proposed.
+// Those lines say nothing beyond the codes.
+func WordsBeyondCodes(x *casefile.Statement, text, language string) string {
+	codes := &hotline.Header{Requests: x.Requests, Outcomes: x.Outcomes, Confirms: x.Confirms}
+	if text == "" || RepeatsCodes(codes, text, language) {
+		return ""
+	}
+	lines := slices.DeleteFunc(strings.Split(OwnWords(text), "\n"), func(line string) bool { return IsStock(line, language) })
+	return strings.Join(lines, "\n")
 }
 
 // PassedBack returns the text with which a state in the middle of a trail tells the victim what a

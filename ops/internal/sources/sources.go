@@ -79,11 +79,18 @@ func Summary(b *codebook.Book, body hotline.Body) string {
 
 // Count says how many sources the traffic of a round has, whether or not it is a sample.
 func Count(b *codebook.Book, t hotline.Traffic) string {
-	count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
-	if slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool { return row.Target != t.Rows[0].Target }) {
-		return b.Say("sample-pairs", "count", count)
+	count, arePairs := Number(t)
+	if arePairs {
+		return b.Say("sample-pairs", "count", strconv.FormatUint(count, 10))
 	}
-	return b.Say("sample-sources", "count", count)
+	return b.Say("sample-sources", "count", strconv.FormatUint(count, 10))
+}
+
+// Number returns the number that Count gives. With several targets, that counts pairs of source and
+// target.
+func Number(t hotline.Traffic) (count uint64, arePairs bool) {
+	isOtherTarget := func(row hotline.TrafficRow) bool { return row.Target != t.Rows[0].Target }
+	return uint64(len(t.Rows)) + t.Omitted, slices.ContainsFunc(t.Rows, isOtherTarget)
 }
 
 // LastSeen returns the time of the newest traffic that a statement of a case reports. Rounds are

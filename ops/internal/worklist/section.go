@@ -18,7 +18,7 @@ func (l *List) sectionOf(it *Item) Section {
 	case Task, Business:
 		return l.sectionOfTask(it)
 	case Attack:
-		if slices.ContainsFunc(rowsOf(it.Attack), l.needsUs) {
+		if slices.ContainsFunc(RowsOf(it.Attack), l.needsUs) {
 			return Ours
 		}
 		return Waiting
@@ -47,7 +47,7 @@ func (l *List) sectionOfTask(it *Item) Section {
 	t := it.Task
 	ringsForColleague := t.Action == 0 && (t.Class == hotline.DutyAcknowledge || t.Item.Step == desk.StepTelephone)
 	// The convention may allow days for the answer to an urgent request, but its author waits now.
-	canWait := t.Deadline > l.now+soon && !t.Stop && !t.Urgency().IsUrgent()
+	canWait := l.ActBy(t) > l.now+soon && !t.Stop && !t.Urgency().IsUrgent()
 	isOwedByUs := t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
 	switch {
 	case it.Rings && !ringsForColleague:
@@ -62,8 +62,18 @@ func (l *List) sectionOfTask(it *Item) Section {
 	return Waiting
 }
 
-// rowsOf returns the rows that a folded row stands for.
-func rowsOf(a *view.Attack) []view.Attack {
+// ActBy returns the time by which a task should be done, or 0. That is its deadline, unless it is
+// about a call for consultations that proposes an earlier time which is still ahead.
+func (l *List) ActBy(t *view.Task) hotline.Time {
+	call, isCall := t.Body.(*hotline.Consult)
+	if isCall && call.Proposed > l.now && (t.Deadline == 0 || call.Proposed < t.Deadline) {
+		return call.Proposed
+	}
+	return t.Deadline
+}
+
+// RowsOf returns the rows that a folded row stands for.
+func RowsOf(a *view.Attack) []view.Attack {
 	if a.Card != nil {
 		return a.Card.Rows
 	}
@@ -102,7 +112,7 @@ func forbidsCalm(it Item) bool {
 	isLoud := it.Rings && it.Task.AlarmSound() != view.RingChime
 	// Nobody can end an attack with a party that has left, so it would forbid calm for a month.
 	canEnd := func(a view.Attack) bool { return !a.First.Absence.HasLeft() }
-	isAttack := it.Kind == Attack && slices.ContainsFunc(rowsOf(it.Attack), canEnd)
+	isAttack := it.Kind == Attack && slices.ContainsFunc(RowsOf(it.Attack), canEnd)
 	return it.Section == Alarm || it.Section == Ours || isAttack || isLoud
 }
 
@@ -115,7 +125,12 @@ func (l *List) IsComplete() bool {
 // ladder may page anybody for it.
 func (l *List) PressesColleague() bool {
 	return l.ForColleague || slices.ContainsFunc(l.Items, func(it Item) bool {
-		return it.Kind == Business && it.Section == Colleague && it.Task.Urgency().IsUrgent()
+		if it.Kind != Business || it.Section != Colleague {
+			return false
+		}
+		actBy := l.ActBy(it.Task)
+		meetsSoon := actBy != it.Task.Deadline && actBy <= l.now+soon
+		return meetsSoon || it.Task.Urgency().IsUrgent()
 	})
 }
 

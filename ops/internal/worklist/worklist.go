@@ -1,7 +1,7 @@
 // Package worklist makes one list of all that is open at a desk. It gives each item its section,
-// and says whether all is calm. Now, the telephone, status, watch, the handover and the report only
-// lay that list out, so that none of them forgets what another knows. A screen that leaves out a
-// section or a kind does so by name.
+// and says whether all is calm. Package situation groups the items. Now, the telephone, status,
+// watch, the handover and the report only lay that out, so that none of them forgets what another
+// knows. A screen that leaves out a section or a kind does so by name.
 //
 // The list is made from parts that are already read, so no alarm waits for it. The package does no
 // I/O.
@@ -100,6 +100,12 @@ type List struct {
 	now  hotline.Time
 }
 
+// Self returns our party.
+func (l *List) Self() hotline.Party { return l.self }
+
+// Now returns the group's time at which the list was made.
+func (l *List) Now() hotline.Time { return l.now }
+
 // New makes the list from the parts that were read for a status. now is the group's time.
 func New(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
 	l := &List{Overview: o, self: status.Party, now: now}
@@ -124,6 +130,15 @@ func New(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
 	}
 	slices.SortStableFunc(l.Items, func(x, y Item) int { return cmp.Compare(x.Section, y.Section) })
 	return l
+}
+
+// CountMessages returns for how many messages a task to acknowledge stands. A correction counts
+// once.
+func CountMessages(t *view.Task) uint64 {
+	if t.Correction != nil {
+		return 1
+	}
+	return max(1, t.Count)
 }
 
 // Alarms returns only the items that ring, the most urgent first. The answers to a flood follow the

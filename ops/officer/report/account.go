@@ -181,12 +181,11 @@ func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 	if c.File.Origin(p.report.Party) != (hotline.ID{}) {
 		victims = nil // we ask on behalf of another state
 	}
-	sectors := func(f *hotline.Facts) string { return p.List(p.TranslateCodes("sector", f.Sectors)) }
-	what := sectors(facts)
-	if each := p.factsTo(c.File, sectors); len(each) > 1 {
+	what := p.sectors(facts)
+	if each := p.factsTo(c.File, p.sectors); len(each) > 1 {
 		var list []string
 		for _, t := range each[:min(len(each), mostParties)] {
-			if own := sectors(view.IncidentFactsOf(t.Body)); own != "" {
+			if own := p.sectors(view.IncidentFactsOf(t.Body)); own != "" {
 				list = append(list, p.Text("report.target-in", "sector", own, "parties", p.PartyNames(t.readers)))
 			}
 		}

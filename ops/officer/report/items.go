@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -17,126 +18,44 @@ import (
 // then the decisions that only a director can take and the attacks. The technicians' work and
 // practice come last.
 func (p *page) decideLines() []line {
-	var alarms, attacks, others, findings, practice []worklist.Item
-	for _, it := range p.itemsIn(worklist.Alarm, worklist.Ours, worklist.Colleague, worklist.Waiting) {
+	var alarms, others, findings, practice []worklist.Item
+	for _, it := range p.board.Rest.In(worklist.Alarm, worklist.Ours, worklist.Colleague, worklist.Waiting) {
 		switch {
-		case it.Section == worklist.Waiting && it.Kind != worklist.Attack && !isCall(it):
+		case it.Section == worklist.Waiting && !isCall(it):
 		case p.statusPrefix(it.Status) != "":
 			practice = append(practice, it)
 		case it.IsFinding():
 			findings = append(findings, it)
 		case it.Rings:
 			alarms = append(alarms, it)
-		case it.Kind == worklist.Attack:
-			attacks = append(attacks, it)
 		default:
 			others = append(others, it)
 		}
 	}
-	lines := slices.Concat(p.itemLines(alarms), p.legalLines(), p.turnLines(attacks), p.itemLines(others),
-		p.itemLines(findings), p.turnLines(practice), p.itemLines(practice))
+	todo := func(isPractice bool) []line {
+		return p.todoLines(func(t *situation.Text, in worklist.Section) bool {
+			return in != worklist.Later && (p.statusPrefix(t.Status) != "") == isPractice
+		})
+	}
+	lines := slices.Concat(p.itemLines(alarms), p.legalLines(), todo(false), p.itemLines(others),
+		p.itemLines(findings), todo(true), p.itemLines(practice))
 	if p.report.Since == 0 {
 		lines = append(lines, p.standingOrders(&p.report.Cases[0])...)
 	}
 	return lines
 }
 
+// laterLines returns what we must do with more than a day left.
+func (p *page) laterLines() []line {
+	isLater := func(_ *situation.Text, in worklist.Section) bool { return in == worklist.Later }
+	return append(p.todoLines(isLater), p.itemLines(p.board.Rest.In(worklist.Later))...)
+}
+
 // isCall reports whether one of our officers must telephone about an item for which we wait.
 func isCall(it worklist.Item) bool { return it.Task != nil && it.Task.Item.Step == desk.StepTelephone }
 
-// isNoWait reports whether an item of the section Waiting stands under another heading.
-func isNoWait(it worklist.Item) bool { return isCall(it) || worklist.Rests(it) }
-
-// businessLines returns the rows of open business, whoever has the turn.
-func (p *page) businessLines() (lines []line) {
-	for _, it := range p.list.Items {
-		if it.Kind != worklist.Business || p.isInAccount(it.Task) {
-			continue
-		}
-		t := it.Task
-		lines = append(lines, line{Time: minute(t.Opened), Words: shorten(view.IsolateAddresses(view.TextOf(t.Body))),
-			Lead: p.number(it.Case) + p.statusPrefix(it.Status) + t.Business.Name(p.Formatter)})
-		for _, x := range t.Business.Lines(p.Formatter) {
-			lines = append(lines, line{Text: x.Text, Words: view.IsolateAddresses(x.Words)})
-		}
-	}
-	for _, text := range p.list.SayOlderBusiness(p.Formatter) {
-		lines = append(lines, line{Text: text})
-	}
-	return lines
-}
-
-// isInAccount reports whether the report of a case tells a row of business in its own sentences. It
-// does so for a vote, and for consultations about an attack, except for a proposed time.
-func (p *page) isInAccount(t *view.Task) bool {
-	call, isCall := t.Body.(*hotline.Consult)
-	isAboutAttack := isCall && call.Proposed == 0 && len(p.list.Attacks) > 0
-	return p.report.Since == 0 && (t.Business.Count != nil || isAboutAttack)
-}
-
-// itemsIn returns the items of some sections of the list. The table of attacks has no deadlines, so
-// it adds the duties that rows stand for, but not the wait for each state of a flood.
-func (p *page) itemsIn(sections ...worklist.Section) []worklist.Item {
-	items := p.list.In(sections...)
-	for _, it := range p.list.InRows {
-		isOfFlood := slices.ContainsFunc(p.list.Attacks, func(a view.Attack) bool {
-			return a.Card != nil && it.Case != nil && a.ID == *it.Case
-		})
-		isDuty := it.Task.Item.Cause == desk.CauseDuty
-		if slices.Contains(sections, it.Section) && isDuty && !(isOfFlood && it.Section == worklist.Waiting) {
-			items = append(items, it)
-		}
-	}
-	return items
-}
-
-// turnLines says what we must do in the attacks among some items. The same move towards several
-// states of a case is one line. A move that is a duty has the line of that duty instead.
-func (p *page) turnLines(items []worklist.Item) (lines []line) {
-	type turn struct{ lead, move, title string }
-	var order []turn
-	states := map[turn][]hotline.Party{}
-	for _, it := range items {
-		if it.Kind != worklist.Attack {
-			continue
-		}
-		rows := []view.Attack{*it.Attack}
-		if it.Attack.Card != nil {
-			rows = it.Attack.Card.Rows
-		}
-		for _, a := range rows {
-			text := p.AttackText(&a, p.report.Party)
-			// If no reply is owed, the turn is the other state's, but nothing reminds it.
-			move := cmp.Or(text.What, text.AskAgain)
-			if move == "" || text.Ours && p.hasDutyForTurn(&a) {
-				continue
-			}
-			t := turn{lead: p.number(it.Case) + p.statusPrefix(it.Status), move: move}
-			if p.report.Since != 0 { // its row may be on a later sheet
-				t.title = shorten(view.IsolateAddresses(p.textOf(it.Attack).Title))
-			}
-			if states[t] == nil {
-				order = append(order, t)
-			}
-			states[t] = append(states[t], a.First.Peer(p.report.Party))
-		}
-	}
-	for _, t := range order {
-		lines = append(lines, line{Lead: t.lead + t.move, Text: p.allNames(states[t]), Words: t.title})
-	}
-	return lines
-}
-
-func (p *page) hasDutyForTurn(a *view.Attack) bool {
-	return slices.ContainsFunc(p.list.InRows, func(it worklist.Item) bool {
-		t := it.Task
-		isMove := a.Move.Duty != nil && t.Class == a.Move.Duty.Class || t.Stop && a.Move.Do == string(casefile.MoveStop)
-		return isMove && t.Item.Cause == desk.CauseDuty && t.Peer == a.First.Peer(p.report.Party) && slices.Contains(a.Cases, *t.Case)
-	})
-}
-
-// itemLines returns a line for each item, except for attacks and marked cases, which have sections
-// of their own. Equal tasks of one case share a line, with the earliest deadline.
+// itemLines returns a line for each item, except for marked cases, which have a section of their
+// own. Equal tasks of one case share a line, with the earliest deadline.
 func (p *page) itemLines(items []worklist.Item) (lines []line) {
 	type key struct {
 		name string
@@ -150,7 +69,7 @@ func (p *page) itemLines(items []worklist.Item) (lines []line) {
 	var order []key
 	groups := map[key]*group{}
 	for _, it := range items {
-		if it.Kind == worklist.Attack || it.Kind == worklist.MarkedCase {
+		if it.Kind == worklist.MarkedCase {
 			continue
 		}
 		k := key{p.itemName(it), *cmp.Or(it.Case, new(hotline.CaseID))}
@@ -176,15 +95,20 @@ func (p *page) itemLines(items []worklist.Item) (lines []line) {
 		if g.count > 1 {
 			l.Lead += " " + p.Isolate("×"+strconv.FormatUint(g.count, 10))
 		}
-		if g.deadline != 0 {
-			l.Time, l.Grave = minute(g.deadline), g.deadline < p.report.Made
-		}
-		if l.Grave {
-			l.Text = join(p.Say("overdue"), l.Text)
-		}
-		lines = append(lines, l)
+		lines = append(lines, p.withDeadline(l, g.deadline))
 	}
 	return lines
+}
+
+// withDeadline gives a line a deadline, unless that is 0.
+func (p *page) withDeadline(l line, deadline hotline.Time) line {
+	if deadline != 0 {
+		l.Time, l.Grave = minute(deadline), deadline < p.report.Made
+	}
+	if l.Grave {
+		l.Text = join(p.Say("overdue"), l.Text)
+	}
+	return l
 }
 
 func (p *page) itemName(it worklist.Item) string {
@@ -210,7 +134,7 @@ func (p *page) subjectOf(t *view.Task) string {
 	if t.Header == nil || isInTable {
 		return ""
 	}
-	return shorten(view.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
+	return situation.Shorten(view.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
 }
 
 // marksOfOtherCases returns a line for each disputed or late case that the report has not read.

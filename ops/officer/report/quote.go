@@ -4,16 +4,8 @@ import (
 	"regexp"
 	"strings"
 
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
-)
-
-const (
-	// quotationColumns is the length at which the brief cuts a quotation: about two printed lines.
-	quotationColumns = 200
-	// longestAddress is the length of an IPv6 network, written out and defanged.
-	longestAddress = 60
 )
 
 // quote returns a text as one line, with its addresses kept apart from right-to-left words.
@@ -29,22 +21,3 @@ func quoteLines(text string) string {
 }
 
 var emptyLines = regexp.MustCompile(`\n[\pZ\n]*\n`)
-
-// shorten makes one short line of a quotation, for the brief. It never cuts within a word that
-// could be an address, because a part of an address is another address.
-func shorten(quoted string) string {
-	quoted = strings.Join(strings.Fields(quoted), " ")
-	text := codebook.WithoutIsolates(quoted)
-	cut := len(view.Cut(text, quotationColumns))
-	if cut == len(text) {
-		return quoted
-	}
-	begin := len(strings.TrimRightFunc(text[:cut], isASCIIWord))
-	end := len(text) - len(strings.TrimLeftFunc(text[cut:], isASCIIWord))
-	if end > cut && end-begin <= longestAddress {
-		cut = begin
-	}
-	return view.IsolateAddresses(strings.TrimSpace(text[:cut]) + " …")
-}
-
-func isASCIIWord(r rune) bool { return r > ' ' && r <= '~' }

@@ -1,7 +1,7 @@
 // Package report lays out a [view.Report] as HTML to print, for the command and the console.
 //
 // The brief comes first, and is for a director: the officer's summary, what we must decide, and
-// each row of the list of what is open. It cuts quotations at a fixed length. The record begins on
+// each situation with its table. It cuts quotations at a fixed length. The record begins on
 // a new sheet, with the timeline and what each party wrote, uncut.
 //
 // Nothing is left out to fit a sheet: the browser breaks the pages. So the order of the brief
@@ -30,6 +30,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -76,8 +77,10 @@ type page struct {
 	Said     []exchange
 	Appendix []*section
 
-	report *view.Report
-	list   *worklist.List
+	report     *view.Report
+	list       *worklist.List
+	board      *situation.Board
+	situations []*situation.Text
 }
 
 // maxSummary limits an officer's summary in characters, so that it leaves room on the first sheet.
@@ -121,7 +124,10 @@ func withOpenCasesFirst(r *view.Report) *view.Report {
 func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
 		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
-	p.list = worklist.New(&r.Open, &r.Status, r.Made)
+	r.Status.Party = cmp.Or(r.Status.Party, r.Party)
+	p.list, p.board = situation.OfReport(r)
+	p.writeSituations()
+	p.orderCases()
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
 	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
 	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)
@@ -130,6 +136,9 @@ func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 		p.Kind, p.Title = p.Text("report.case"), view.IsolateAddresses(p.title(c))
 		p.About = join(p.Status(c.Status)+" "+p.Precedence(c.Precedence), p.standing(c),
 			p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))
+		if t := p.flood(); t != nil {
+			p.Title, p.About = view.IsolateAddresses(t.Title), join(p.Status(c.Status)+" "+p.Precedence(t.Precedence), t.Route)
+		}
 		if c.Status != hotline.Actual {
 			p.Exercise = p.Status(c.Status)
 		}
@@ -145,9 +154,20 @@ func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 	return p, err
 }
 
+// orderCases puts the cases of the situations first, so that the brief reads in the order of their
+// numbers.
+func (p *page) orderCases() {
+	order := slices.Concat(p.board.Attacks(), p.board.Business(worklist.Ours, worklist.Colleague, worklist.Waiting, worklist.Later))
+	place := func(c view.ReportCase) uint {
+		// A case without a situation gets the largest number.
+		return uint(slices.IndexFunc(order, func(s *situation.Situation) bool { return slices.Contains(s.Cases, c.ID) }))
+	}
+	slices.SortStableFunc(p.report.Cases, func(a, b view.ReportCase) int { return cmp.Compare(place(a), place(b)) })
+}
+
 // picture returns the timeline of the one case, with that of a request that we have passed on.
 func (p *page) picture() *timeline.Timeline {
-	if p.report.Since != 0 || p.report.Cases[0].File == nil {
+	if p.report.Since != 0 || p.report.Cases[0].File == nil || p.flood() != nil {
 		return new(timeline.Timeline)
 	}
 	c := &p.report.Cases[0]

@@ -12,18 +12,19 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
-// section is a heading with a list, or with the table of attacks.
+// section is a heading with a list, or with situations.
 type section struct {
 	ID, Heading string
 	Account     []paragraph // above the lines
 	Lines       []line
-	Attacks     *attackTable
+	Blocks      []block
 }
 
-func (s *section) isEmpty() bool { return s.Account == nil && s.Lines == nil && s.Attacks == nil }
+func (s *section) isEmpty() bool { return s.Account == nil && s.Lines == nil && s.Blocks == nil }
 
 // paragraph is some sentences, of which the first are in bold.
 type paragraph struct{ Lead, Text string }
@@ -45,28 +46,35 @@ func (p *page) brief() []*section {
 	r := p.report
 	happened := &section{ID: "happened", Heading: p.Text("report.happened")}
 	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)), Lines: p.decideLines()}
-	attacks := &section{ID: "attacks", Heading: p.Text("report.attacks"), Attacks: p.attackTable()}
+	attacks := &section{ID: "attacks", Heading: p.Text("report.attacks"), Blocks: p.attackBlocks()}
 	last := &section{ID: "last", Heading: p.Text("report.last")}
 	cases := &section{ID: "cases", Heading: p.Text("report.cases")}
 	marked := &section{ID: "marked", Heading: p.Say("marked")}
 	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"),
-		Lines: p.itemLines(slices.DeleteFunc(p.itemsIn(worklist.Waiting), isNoWait))}
-	business := &section{ID: "business", Heading: p.Text("console.business"), Lines: p.businessLines()}
-	later := &section{ID: "later", Heading: p.Text("console.due-later"), Lines: p.itemLines(p.itemsIn(worklist.Later))}
+		Lines: p.itemLines(slices.DeleteFunc(p.board.Rest.In(worklist.Waiting), isCall))}
+	business := &section{ID: "business", Heading: p.Text("console.business"), Blocks: p.businessBlocks()}
+	for _, text := range p.list.SayOlderBusiness(p.Formatter) {
+		business.Lines = append(business.Lines, line{Text: text})
+	}
+	later := &section{ID: "later", Heading: p.Text("console.due-later"), Lines: p.laterLines()}
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		last.Lines = append(last.Lines, p.lastLines(c)...)
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
-		if r.Since != 0 && c.Rows == nil {
+		isTold := func(s *situation.Situation) bool { return slices.Contains(s.Cases, c.ID) }
+		if r.Since != 0 && !slices.ContainsFunc(p.board.Situations, isTold) {
 			cases.Lines = append(cases.Lines, p.caseLine(c))
 		}
 	}
 	marked.Lines = append(marked.Lines, p.marksOfOtherCases()...)
 	order := []*section{decide, last, attacks, happened, business, cases, marked, wait, later}
-	if r.Since == 0 {
+	switch {
+	case p.flood() != nil: // the account of one state's case would pass for that of all
+		happened.Lines = p.questionLines(&r.Cases[0])
+	case r.Since == 0:
 		happened.Account, happened.Lines = p.account(&r.Cases[0]), p.questionLines(&r.Cases[0])
 		order = []*section{happened, decide, attacks, last, business, marked, wait, later}
-	} else {
+	default:
 		happened.Account = p.accountOfPeriod()
 	}
 	if decide.Lines == nil && p.list.IsCalm() {
@@ -114,22 +122,25 @@ func (p *page) appendix() (list []*section) {
 
 // caseLine is the line of a case without an attack, in the report of a period.
 func (p *page) caseLine(c *view.ReportCase) line {
-	return line{Time: minute(c.Opened), Words: shorten(view.IsolateAddresses(p.title(c))),
+	return line{Time: minute(c.Opened), Words: situation.Shorten(view.IsolateAddresses(p.title(c))),
 		Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
 		Text: join(p.standing(c), p.incident(c))}
 }
 
 // lastLines returns what each party of a case said last. The parties that refuse something come
-// first, then those that spoke last, and then we. The brief of a period has only the refusals that
-// its table of attacks does not tell.
+// first, then those that spoke last, and then we. It leaves out what a table quotes. The brief of
+// a period has only the refusals that no situation tells.
 func (p *page) lastLines(c *view.ReportCase) []line {
 	var parties []hotline.Party
 	said := map[hotline.Party][]act{}
+	isFolded := slices.ContainsFunc(p.situations, func(t *situation.Text) bool { return t.IsFolded })
 	for _, a := range slices.Backward(p.actsOf(c)) {
-		if !isLast(c, a.ID) || p.report.Since != 0 && (!mayRefuse(a) || p.isInTable(c, a)) {
+		from := a.Header.From
+		isBrief := p.report.Since != 0 || p.flood() != nil
+		isQuoted := p.isInTable(a.ID) && (isBrief || from != p.report.Party && !isFolded)
+		if !isLast(c, a.ID) || isQuoted || isBrief && !mayRefuse(a) {
 			continue
 		}
-		from := a.Header.From
 		if said[from] == nil {
 			parties = append(parties, from)
 		}
@@ -157,8 +168,8 @@ func (p *page) lastLine(c *view.ReportCase, a act) line {
 	if x.from == p.report.Party && len(x.to) < len(c.Parties) {
 		lead = p.Text("console.attack-to", "party", lead, "parties", p.PartyNames(x.to))
 	}
-	return line{Time: minute(x.at), Lead: p.number(&c.ID) + lead, Text: x.What, Words: shorten(x.Words),
-		Translation: shorten(x.Translation), Grave: refuses(&a.Header)}
+	return line{Time: minute(x.at), Lead: p.number(&c.ID) + lead, Text: x.What, Words: situation.Shorten(x.Words),
+		Translation: situation.Shorten(x.Translation), Grave: refuses(&a.Header)}
 }
 
 // refuses reports whether the codes of a statement refuse a request.
@@ -184,8 +195,7 @@ func (p *page) incident(c *view.ReportCase) string {
 		return ""
 	}
 	facts := p.newestFacts(c.File)
-	sectors := p.List(p.TranslateCodes("sector", facts.Sectors))
-	return join(p.event(facts), sectors)
+	return join(p.event(facts), p.sectors(facts))
 }
 
 // number returns the number by which the report of a period refers to one of its cases, or "".
@@ -264,8 +274,10 @@ func join(parts ...string) string {
 
 // addressLines gives the sources and the targets of one case. It counts the sources of a flood.
 func (p *page) addressLines(c *view.ReportCase) (lines []line) {
-	lines = p.floodLines(c)
-	isFlood := lines != nil
+	if p.flood() == nil { // or else the table counts those of each state
+		lines = p.floodLines(c)
+	}
+	isFlood := lines != nil || p.flood() != nil
 	shown := map[string]bool{"": true} // a source that stands in one row is not retracted by another
 	var targets []string
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {

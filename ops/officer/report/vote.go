@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -55,7 +56,7 @@ func (p *page) evidenceLines(c *view.ReportCase) (lines []line) {
 			continue
 		}
 		x := p.saying(a)
-		lines = append(lines, line{Time: minute(x.at), Lead: x.What, Text: p.PartyName(x.from), Words: shorten(x.Words)})
+		lines = append(lines, line{Time: minute(x.at), Lead: x.What, Text: p.PartyName(x.from), Words: situation.Shorten(x.Words)})
 		if b, ok := a.Body.(*hotline.Evidence); ok && b.File != nil {
 			lines = append(lines, line{Lead: codebook.Sentence(p.Book.Label("file")), Words: quote(b.File.Name)})
 		}

@@ -3,7 +3,6 @@ package terminal
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -11,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -55,22 +55,33 @@ func OpenItems(o *view.Overview, v *desk.StatusView) *worklist.List {
 // WriteList prints every item of a list. The attacks have a heading of their own whoever has the
 // turn, and so have the cases that are disputed or late, and the business that rests.
 func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandFunc) {
+	b := situation.New(l)
 	section := func(heading string, sections ...worklist.Section) {
-		items := l.Without(worklist.Rests).In(sections...)
-		for _, it := range l.InRows {
-			if slices.Contains(sections, it.Section) && p.needsLine(it, l.Attacks) {
+		items := b.Rest.In(sections...)
+		for _, it := range b.Rest.InRows {
+			// The lines have its deadlines, but no command for a task about several cases.
+			if isOwn := it.Section == worklist.Ours || it.Section == worklist.Later; isOwn && slices.Contains(sections, it.Section) {
 				items = append(items, it)
 			}
 		}
-		p.writeItems(heading, items, v, command)
+		business := b.Business(sections...)
+		if slices.Contains(sections, worklist.Waiting) {
+			business = nil
+		}
+		if !p.writeItems(heading, items, v, command) && business != nil {
+			p.Line(heading)
+		}
+		p.writeSituations(business, v, command)
 	}
 	section(p.Text("console.needs-you"), worklist.Alarm, worklist.Ours)
-	p.WriteAttacks(l.Overview, v, command)
+	p.writeAttacks(b, v, command)
 	p.WriteMarked(l.Overview, v.Party)
 	section(p.Text("console.owed-by-us"), worklist.Colleague)
 	section(p.Text("console.we-wait"), worklist.Waiting)
-	resting := slices.DeleteFunc(l.In(worklist.Waiting), func(it worklist.Item) bool { return !worklist.Rests(it) })
-	p.writeItems(p.Text("console.business"), resting, v, command)
+	if resting := b.Business(worklist.Waiting); resting != nil {
+		p.Line(p.Text("console.business"))
+		p.writeSituations(resting, v, command)
+	}
 	for _, line := range l.SayOlderBusiness(p.Formatter()) {
 		p.Line(line)
 	}
@@ -80,19 +91,10 @@ func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandF
 	}
 }
 
-// needsLine reports whether the printed rows lack something of a task that they stand for. A row
-// has no command for a task about several cases, and a verbose sheet has no cards.
-func (p *Sheet) needsLine(it worklist.Item, rows []view.Attack) bool {
-	isOwn := it.Section == worklist.Ours || it.Section == worklist.Later
-	return isOwn && it.Task.Count > 1 || p.Verbose && !it.Task.IsToldBy(rows)
-}
-
 // writeItems prints the tasks among some items below a heading, and then a line for each other
-// one. It leaves the attacks to WriteAttacks, and the marked cases to WriteMarked.
-func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.StatusView, command CommandFunc) {
-	items = slices.DeleteFunc(slices.Clone(items), func(it worklist.Item) bool {
-		return it.Kind == worklist.Attack || it.Kind == worklist.MarkedCase
-	})
+// one. It leaves the marked cases to WriteMarked, and reports whether it has printed anything.
+func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.StatusView, command CommandFunc) bool {
+	items = slices.DeleteFunc(slices.Clone(items), func(it worklist.Item) bool { return it.Kind == worklist.MarkedCase })
 	if len(items) > 0 {
 		p.Line(heading)
 	}
@@ -111,17 +113,20 @@ func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.Status
 			p.writeItem(&it)
 		}
 	}
+	return len(items) > 0
 }
 
 // writeAnswers prints the answers to one flood as one alarm.
 func (p *Sheet) writeAnswers(answers []worklist.Item, v *desk.StatusView, command CommandFunc) {
 	f, first := p.Formatter(), answers[0].Task
 	label, deadline := first.TLP(), first.Deadline
+	var count uint64
 	for _, it := range answers {
+		count += worklist.CountMessages(it.Task)
 		label = hotline.StrictestTLP(label, it.TLP)
 		deadline = min(deadline, it.Task.Deadline)
 	}
-	name := p.Text("console.flood-answers", "count", strconv.Itoa(len(answers)))
+	name := p.Text("console.flood-answers", "count", decimal(count))
 	p.Line(p.withLabel("  "+p.Signed(first.Status)+" "+p.Precedence(first.Precedence)+"  "+name, label))
 	for _, it := range answers {
 		t := it.Task
@@ -146,88 +151,6 @@ func (p *Sheet) writeItem(it *worklist.Item) {
 	} else {
 		p.Line(indent + p.Isolate(itemCommands[it.Kind]))
 	}
-}
-
-// WriteAttacks prints the row of each attack that goes on, and counts the cases that were not read.
-// Below a row stand the commands of the tasks that it holds. Unless the sheet is verbose, the rows
-// of a card are one entry.
-func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command CommandFunc) {
-	if len(o.Attacks) > 0 {
-		p.Line(p.Text("console.attacks"))
-	}
-	f, rows := p.Formatter(), o.Attacks
-	if !p.Verbose {
-		rows = view.FoldCards(rows)
-	}
-	for n := range rows {
-		a := &rows[n]
-		if a.Card == nil || p.Verbose {
-			p.writeAttack(a, f.AttackText(a, v.Party), v.Clock)
-			for _, line := range commandsOf(a, o.Tasks, command) {
-				p.Line(indent + p.Isolate(line))
-			}
-			continue
-		}
-		p.writeAttack(a, f.CardText(a.Card, v.Party), v.Clock)
-		for _, x := range a.Card.Rows {
-			for _, line := range commandsOf(&x, o.Tasks, command)[1:] {
-				p.Line(indent+p.Isolate(string(x.First.Other)), p.Isolate(line))
-			}
-		}
-		p.Line(indent+p.Text("console.attack-card-rows"), p.Isolate("hotline status --verbose"))
-	}
-	if o.UnreadCases > 0 {
-		p.Line(p.Text("console.attacks-unread", "count", strconv.Itoa(o.UnreadCases)))
-	}
-}
-
-func (p *Sheet) writeAttack(a *view.Attack, row view.AttackText, now hotline.Time) {
-	due := func(text string, at hotline.Time) string {
-		if at == 0 {
-			return text
-		}
-		return text + " (" + p.Formatter().TimeLeft(at, now) + ")"
-	}
-	head := []string{"  " + p.Signed(a.Status) + " " + p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
-		row.Route}
-	if row.Risk != "" {
-		head = append(head, row.Risk)
-	}
-	p.Line(head...)
-	p.writeQuoted(indent, row.Title)
-	for _, l := range row.Lines {
-		p.Line(indent+l.Party, p.Isolate(p.Clock(l.Word.Time)), l.Text)
-		if l.Words != "" {
-			p.writeQuoted(indent+"  ", l.Words)
-		}
-	}
-	for _, remark := range append([]string{row.Reported, row.Trail}, row.StepTexts...) {
-		if remark != "" {
-			p.Line(indent + remark)
-		}
-	}
-	if row.What != "" {
-		p.Line(indent + row.Who + " · " + due(row.What, row.Due))
-	} else if row.Who != "" {
-		p.Line(indent + row.Who)
-	}
-	for _, d := range row.Duties {
-		p.Line(indent + due(d.Text, d.Due))
-	}
-}
-
-// commandsOf returns the command that shows an attack, and then those of the tasks that its row
-// holds.
-func commandsOf(a *view.Attack, tasks []view.Task, command CommandFunc) []string {
-	show := "hotline show " + a.Subject.Short()
-	others := slices.DeleteFunc(slices.Clone(a.Commands), func(line string) bool { return line == show })
-	commands := append([]string{show}, others...)
-	for _, t := range tasks {
-		if line := command(&t); line != "" && t.Class != 0 && t.IsToldBy([]view.Attack{*a}) && !slices.Contains(commands, line) {
-			commands = append(commands, line)
-		}
-	}
-	return commands
 }
 
 // WriteTasks prints tasks below a heading, or nothing if there are none.
@@ -268,6 +191,11 @@ func (p *Sheet) writeTask(t *view.Task, v *desk.StatusView, command CommandFunc,
 	}
 	if t.Corrected {
 		p.Line(indent + view.OneLine(strings.Join(prose.Corrected(f.Book, t.Wrong), ". ")))
+	}
+	if !t.Corrected {
+		for _, line := range prose.TakenBack(f.Book, t.Wrong) {
+			p.Line(indent + view.OneLine(line))
+		}
 	}
 	if t.Retracted && t.Count > 1 {
 		p.Line(indent+p.Isolate(t.Subject.Short()), p.Word(codebook.Stages, "retracted"))

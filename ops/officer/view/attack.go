@@ -61,8 +61,8 @@ type Standing struct {
 	Advice string
 }
 
-// AttackText is the row of an attack in the reader's words. Every screen shows its parts in the
-// same order: the title, a line for each state, the remarks, the turn and our next deadline.
+// AttackText is the row of an attack in the reader's words. Package situation takes the title, the
+// route and the turn from it, and has a table in place of its lines.
 type AttackText struct {
 	Standing // What is "" unless the turn is ours
 	Title    string
@@ -101,7 +101,7 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 		t.On = p.Text("console.victim-unnamed")
 		t.Route = p.Text("console.attack-route-unnamed", "from", t.From)
 	}
-	if isLifeAtRisk(&a.First) {
+	if answers.IsLifeAtRisk(&a.First) {
 		t.Risk = p.Text("console.attack-risk")
 	}
 	t.Trail = p.trailText(&a.First)

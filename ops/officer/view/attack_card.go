@@ -9,11 +9,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/answers"
 	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // AttackCard is one attack about which we have asked several states at once, each in a case of its
-// own. Lists show it as one entry; see [FoldCards] and [Formatter.CardText].
+// own. Screens show it as one situation.
 type AttackCard struct {
 	Rows       []Attack // one for each state, the gravest first and the ended ones last
 	Incomplete bool     // we may have asked more states, whose cases were not read
@@ -40,7 +41,7 @@ func FoldCards(rows []Attack) (folded []Attack) {
 }
 
 // Holds reports whether a task is only the wait, within its term, for a state of the card to
-// acknowledge. The card's text names those states. c may be nil.
+// acknowledge. The line of that state shows the wait. c may be nil.
 func (c *AttackCard) Holds(t *Task) bool {
 	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.ToCarry {
 		return false
@@ -72,6 +73,8 @@ const (
 
 // CardText words a card like the row of one attack. It has a line for each different newest word,
 // which counts and names the states that stand so.
+//
+// Deprecated: No screen calls it. They lay out the table of package situation.
 func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 	t := AttackText{Title: TitleOf(c.Rows[0].Body), On: p.PartyName(self), Lines: p.cardLines(c, self)}
 	var asked, awaited, silent, lackingNewer, lackingList []hotline.Party
@@ -90,7 +93,7 @@ func (p *Formatter) CardText(c *AttackCard, self hotline.Party) AttackText {
 		switch {
 		case slices.ContainsFunc(waits, func(d desk.DutyView) bool { return d.Subject == a.ID.ID }):
 			silent = append(silent, a.First.Other) // it has not even acknowledged the first request
-		case slices.ContainsFunc(waits, func(d desk.DutyView) bool { return !isList(a.File.Find(d.Subject)) }):
+		case slices.ContainsFunc(waits, func(d desk.DutyView) bool { return !answers.IsList(a.File.Find(d.Subject)) }):
 			lackingNewer = append(lackingNewer, a.First.Other)
 		case len(waits) > 0:
 			lackingList = append(lackingList, a.First.Other)

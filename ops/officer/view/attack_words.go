@@ -144,10 +144,8 @@ func (p *Formatter) messageLine(x *casefile.Statement, label hotline.TLP) wordLi
 // that a desk has proposed, and for those of a stricter statement: any message could otherwise keep
 // the whole row from telephones and handovers.
 func (p *Formatter) quote(x *casefile.Statement, label hotline.TLP) string {
-	text, language := TextOf(x.Body), LanguageOf(x.Body)
-	codes := &hotline.Header{Requests: x.Requests, Outcomes: x.Outcomes, Confirms: x.Confirms}
-	isProposed := prose.IsStock(text, language) || prose.RepeatsCodes(codes, text, language)
-	if text == "" || isProposed || x.TLP < label {
+	text := prose.WordsBeyondCodes(x, TextOf(x.Body), LanguageOf(x.Body))
+	if text == "" || x.TLP < label {
 		return ""
 	}
 	return p.FirstWords(&hotline.Note{Text: text}) // without the title, which a follow-up only copies
@@ -171,50 +169,25 @@ func (p *Formatter) trailText(a *casefile.Attack) string {
 	return strings.Join(sentences, " ")
 }
 
-func isLifeAtRisk(a *casefile.Attack) bool {
-	return a.GoesOn() && a.LifeAtRisk != nil ||
-		slices.ContainsFunc(a.Further, func(x casefile.Attack) bool { return isLifeAtRisk(&x) })
-}
-
 // remarksOn returns the remarks for an attack's row, such as that an answer was retracted. lines
 // are those of the row.
 func (p *Formatter) remarksOn(a *casefile.Attack, lines []wordLine) (remarks []string) {
-	if a.GoesOn() && a.Retraction != nil {
-		remarks = append(remarks, p.Text("console.stands-retracted", "party", p.PartyName(a.Other)))
-	}
-	for _, x := range append([]casefile.Attack{*a}, a.Further...) {
-		switch by, saidStopped := x.RetractedAnswer(); {
-		case by == nil || !a.GoesOn():
-		case saidStopped:
-			remarks = append(remarks, p.Text("console.attack-stop-retracted", "party", p.PartyName(x.Other)))
-		default:
-			remarks = append(remarks, p.Text("console.attack-answer-retracted", "party", p.PartyName(x.Other)))
+	for _, r := range answers.RemarksOn(a) {
+		hasLine := slices.ContainsFunc(lines, func(l wordLine) bool { return l.Word == r.About })
+		if r.Kind != answers.NewerMessage || !hasLine {
+			remarks = append(remarks, p.Text(remarkTexts[r.Kind], "party", p.PartyName(r.Party), "other", p.PartyName(a.Other)))
 		}
-	}
-	isCorrected := a.GoesOn() && a.OwesReply() && a.Reply != nil && len(a.Stop.Versions()) > 1 && a.Reply.Index < a.Stop.Index
-	if isCorrected && !a.Absence.IsAbsent() {
-		remarks = append(remarks,
-			p.Text("console.attack-corrected", "party", p.PartyName(a.Victim), "other", p.PartyName(a.Other)))
-	}
-	if a.Unread > 0 && !a.Known() {
-		return append(remarks, p.Text("attention.word-unknown", "party", p.PartyName(a.Victim)))
-	}
-	newest := a.NewerMessageBut(isList) // a list only completes its request
-	for _, further := range a.Further {
-		x := further.NewerMessageBut(isList)
-		if newest != nil && newest.From == further.Victim {
-			// Our own message only forwards what another state has said, so it is no news.
-			newest = nil
-		}
-		if x != nil && x.From == further.Other && (newest == nil || x.Index > newest.Index) {
-			newest = x
-		}
-	}
-	hasLine := slices.ContainsFunc(lines, func(l wordLine) bool { return l.Word == newest })
-	if newest != nil && !hasLine {
-		remarks = append(remarks, p.Text("console.attack-newer", "party", p.PartyName(newest.From)))
 	}
 	return remarks
+}
+
+var remarkTexts = map[answers.RemarkKind]codebook.Key{
+	answers.WarningRetracted: "console.stands-retracted",
+	answers.StopRetracted:    "console.attack-stop-retracted",
+	answers.AnswerRetracted:  "console.attack-answer-retracted",
+	answers.RequestCorrected: "console.attack-corrected",
+	answers.WordUnread:       "attention.word-unknown",
+	answers.NewerMessage:     "console.attack-newer",
 }
 
 // sentenceOn says in one sentence how an attack has ended, or else what each side has said last. It

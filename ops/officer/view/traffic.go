@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/officer/internal/answers"
 )
 
 // TrafficOf is like hotline.TrafficOf, and also reads the body of an automatic alert.
@@ -129,7 +130,7 @@ type Sample struct {
 func SamplesIn(f *casefile.File) (samples []Sample) {
 	for _, list := range f.Standing(hotline.KindEvidence) {
 		of := f.Find(list.Re)
-		if !isList(list) || of == nil || of.From != list.From || f.Retracted(of) {
+		if !answers.IsList(list) || of == nil || of.From != list.From || f.Retracted(of) {
 			continue
 		}
 		if t := TrafficOf(of.Body); t.Omitted > 0 {
@@ -141,8 +142,6 @@ func SamplesIn(f *casefile.File) (samples []Sample) {
 	slices.SortStableFunc(samples, func(a, b Sample) int { return cmp.Compare(b.LastSeen, a.LastSeen) })
 	return samples
 }
-
-func isList(x *casefile.Statement) bool { return sources.IsList(&hotline.Header{Re: &x.Re}, x.Body) }
 
 // SampleText says that rows are a sample, and what uses the sample alone.
 func (p *Formatter) SampleText(s Sample) string {

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
@@ -21,6 +22,7 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 	var telephoned, since string
 	var printed reportFlags
 	var begin hotline.Time
+	var withSituations bool
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show what you must do, what we wait for, and the lines",
@@ -29,15 +31,21 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 			"witnesses and each duty with its ladder.\n\n" +
 			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
 			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.\n\n" +
-			"--report writes a report about the last 24 hours for a director, with the strictest label of what it shows.",
+			"--report writes a report about the last 24 hours for a director, with the strictest label of what it shows.\n\n" +
+			"--situations adds to the JSON each attack and each piece of open business as a table, and the attacks that have\n" +
+			"ended since --since. If one is missing, that never means that it has ended.",
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about what is late, or else about all that we wait for")
 	printed.register(cmd, "the night")
-	cmd.Flags().StringVar(&since, "since", "24h", "with --report: since a time, as 2026-01-31T18:00:00Z, or the last hours or days, as 12h or 2d")
+	cmd.Flags().StringVar(&since, "since", "24h", "with --report or --situations: since a time, as 2026-01-31T18:00:00Z, or the last hours or days, as 12h or 2d")
+	cmd.Flags().BoolVar(&withSituations, "situations", false, "with --json: add the situations, and the attacks that have ended lately")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) (err error) {
-		if cmd.Flags().Changed("since") && printed.file == "" {
-			return cli.NewUsageError("--since applies only to --report FILE: leave it out")
+		if cmd.Flags().Changed("since") && printed.file == "" && !withSituations {
+			return cli.NewUsageError("--since applies only to --report FILE and --situations: leave it out")
+		}
+		if withSituations && (!a.JSON || printed.file != "") {
+			return cli.NewUsageError("--situations applies only to --json without --report: the text and the report always have them")
 		}
 		if telephoned = strict.Party(telephoned); cmd.Flags().Changed("telephoned") && !hotline.Party(telephoned).Valid() {
 			return cli.NewUsageError("--telephoned: %q is no party code", telephoned)
@@ -54,15 +62,19 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 				return err
 			}
 		}
-		if printed.file == "" {
-			return printStatus(ctx, s)
+		switch {
+		case printed.file != "":
+			return writePeriodReport(ctx, s, begin, &printed)
+		case withSituations:
+			return printStatus(ctx, s, &begin)
 		}
-		return writePeriodReport(ctx, s, begin, &printed)
+		return printStatus(ctx, s, nil)
 	})
 	return cmd
 }
 
-func printStatus(ctx context.Context, s *cli.Session) error {
+// printStatus prints the status. With endedSince, its JSON also has the situations.
+func printStatus(ctx context.Context, s *cli.Session, endedSince *hotline.Time) error {
 	asked := s.Time()
 	v, err := s.Reader().StatusWithAllDuties(ctx)
 	if err != nil {
@@ -80,7 +92,11 @@ func printStatus(ctx context.Context, s *cli.Session) error {
 	if err := AddTelephoneNumbers(ctx, s, new(card.PhoneBook), v); err != nil {
 		s.Warn(err)
 	}
-	return s.PrintJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) {
+	object := view.JSONValue(v)
+	if endedSince != nil {
+		object.(map[string]any)["situations"] = view.JSONValue(readSituations(ctx, s, v, *endedSince))
+	}
+	return s.PrintJSONOrSheet(object, func(p *terminal.Sheet) {
 		o := readOverview(ctx, s, v)
 		writeWarningIfStale(ctx, p)
 		if text := cli.DescribeDrift(p.Book, s.Profile().DriftSince(asked, v), report); text != "" {
@@ -88,6 +104,18 @@ func printStatus(ctx context.Context, s *cli.Session) error {
 		}
 		p.WriteOverview(v, o, CommandFor)
 	})
+}
+
+// readSituations reads the situations for a program. A part that fails only warns, and the result
+// says that it is incomplete.
+func readSituations(ctx context.Context, s *cli.Session, v *desk.StatusView, endedSince hotline.Time) *situation.Listing {
+	open := terminal.OpenItems(readOverview(ctx, s, v), v)
+	period, err := s.Reader().PeriodReport(ctx, endedSince, false)
+	if err != nil {
+		s.Warn(err)
+		period = &view.Report{Since: endedSince, Incomplete: true}
+	}
+	return situation.NewListing(open, period)
 }
 
 // writeWarningIfStale goes above a list of what waits. The cause follows when the command ends, but

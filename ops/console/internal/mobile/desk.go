@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -48,7 +49,7 @@ func (s *State) hasGroup() bool { return s.Status != nil && s.Lost == nil }
 // Board is what Now lists under one convention, in its order.
 type Board struct {
 	Rings, Owed  []view.Task
-	Attacks      []view.Attack
+	Attacks      []*situation.Situation
 	More         uint64   // duties that the group did not list
 	UnreadCases  int      // in which more attacks may go on
 	Broken       []string // the titles of the findings that keep a FLASH from working

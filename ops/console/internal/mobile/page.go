@@ -96,8 +96,8 @@ func (s *Site) show(ctx context.Context, c *call, v *visit) (*reply, error) {
 		for _, t := range x.alike[:min(len(x.alike), maxRows)] {
 			p.Alike = append(p.Alike, rows.task(ctx, &t))
 		}
-	} else if a := c.board.findAttack(x.attack); a != nil {
-		p.Attack = new(rows.attack(a))
+	} else if a, in := c.board.findAttack(x.attack); a != nil {
+		p.Attack = new(rows.attack(in.With(a)))
 	}
 	var html strings.Builder
 	if err := templatesIn[c.book.Language()]().ExecuteTemplate(&html, "screen", p); err != nil {

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/business"
+	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -42,11 +44,6 @@ type timeLeft struct {
 	Late bool
 }
 
-type dutyRow struct {
-	Text string
-	timeLeft
-}
-
 type taskRow struct {
 	marks
 	Card
@@ -58,12 +55,18 @@ type taskRow struct {
 
 type attackRow struct {
 	marks
-	*view.AttackText          // nil above the label
-	Due              timeLeft // of the next move
-	Words            []wordRow
-	Duties           []dutyRow
-	Party            string
+	Text   *situation.Text // nil if all of it is above the label
+	Lines  []plainRow
+	AtDesk string      // names the states whose rows are above the label, or is ""
+	States []stateLink // lead to the screen of each row
 }
+
+type plainRow struct {
+	situation.PlainLine
+	timeLeft
+}
+
+type stateLink struct{ Key, Name string }
 
 // rowWriter words the rows for one call.
 type rowWriter struct {
@@ -84,10 +87,13 @@ func (w *rowWriter) lists(ctx context.Context) *lists {
 		return rows
 	}
 	l.Rings = rowsOf(b.Rings)
-	l.Owed = rowsOf(b.Owed)
-	for _, a := range b.Attacks[:min(len(b.Attacks), maxRows)] {
-		l.Attacks = append(l.Attacks, w.attack(&a))
+	owed := slices.Clone(b.Owed)
+	for _, s := range b.Attacks[:min(len(b.Attacks), maxRows)] {
+		row := w.attack(s)
+		l.Attacks = append(l.Attacks, row)
+		owed = slices.DeleteFunc(owed, row.shows)
 	}
+	l.Owed = rowsOf(owed)
 	if ends := w.port.health().CertificateEnds; ends != 0 {
 		l.Certificate = CertificateNotice(w.format, ends)
 	}
@@ -156,27 +162,33 @@ func (w *rowWriter) withoutContent(t *view.Task, trouble string) Card {
 	return Card{Heading: f.Text("mobile.at-desk")}
 }
 
-// wordRow is what one state has said last in an attack.
-type wordRow struct{ Party, Time, Text, Words string }
-
-func (w *rowWriter) attack(a *view.Attack) attackRow {
-	self := w.state.Party()
-	text := w.format.AttackText(a, self)
-	r := attackRow{Party: w.format.PartyName(otherParty(a, self)), Due: w.timeUntil(text.Due),
-		marks: marks{Key: keyOfAttack(a), Status: a.Status, Precedence: a.Precedence}}
-	if !w.mayShow(a.TLP) {
+func (w *rowWriter) attack(s *situation.Situation) attackRow {
+	r := attackRow{marks: marks{Status: s.Status, Precedence: s.Precedence}}
+	var withheld []*view.Attack
+	for _, a := range s.Rows {
+		if a.First.GoesOn() || a.Movers != nil {
+			r.States = append(r.States, stateLink{keyOfAttack(a), w.format.PartyName(otherParty(a, w.state.Party()))})
+		}
+		if !w.mayShow(a.TLP) {
+			withheld = append(withheld, a)
+		}
+	}
+	r.AtDesk = w.format.PartyNames(s.StatesIn(withheld))
+	part := s.UpTo(w.config.label)
+	if part == nil {
 		return r
 	}
-	r.AttackText = &text
-	r.Label = a.TLP
-	for _, l := range text.Lines {
-		at := time.UnixMilli(int64(l.Word.Time)).UTC().Format("2006-01-02 15:04 UTC")
-		r.Words = append(r.Words, wordRow{l.Party, w.format.Isolate(at), l.Text, l.Words})
-	}
-	for _, d := range text.Duties {
-		r.Duties = append(r.Duties, dutyRow{d.Text, w.timeUntil(d.Due)})
+	writer := &situation.Writer{Formatter: w.format}
+	r.Text, r.Label = writer.Write(part), part.Label
+	for _, l := range writer.Plain(r.Text, business.Minute) {
+		r.Lines = append(r.Lines, plainRow{l, w.timeUntil(l.Due)})
 	}
 	return r
+}
+
+// shows reports whether a task stands inside the attack.
+func (r attackRow) shows(t view.Task) bool {
+	return r.Text != nil && slices.ContainsFunc(r.Text.Tasks, func(it worklist.Item) bool { return keyOf(it.Task) == keyOf(&t) })
 }
 
 // otherParty returns the state with which a party deals in an attack.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -80,14 +81,16 @@ func (b *Board) findTask(key string) *view.Task {
 	return nil
 }
 
-// findAttack returns the attack with a key, or nil.
-func (b *Board) findAttack(key string) *view.Attack {
-	for _, a := range b.Attacks {
-		if keyOfAttack(&a) == key {
-			return &a
+// findAttack returns the row with a key and its situation, or nil.
+func (b *Board) findAttack(key string) (*view.Attack, *situation.Situation) {
+	for _, s := range b.Attacks {
+		for _, a := range s.Rows {
+			if keyOfAttack(a) == key {
+				return a, s
+			}
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 // isAcknowledgement reports whether this officer can acknowledge what a task is about.
@@ -126,7 +129,7 @@ func (s *Site) view(ctx context.Context, c *call, v *visit, _ *List) error {
 		v.screen = &screen{notice: say("mobile.ended")}
 		if t := c.board.findTask(c.Screen); t != nil {
 			v.screen = s.newTaskScreen(ctx, c, t)
-		} else if a := c.board.findAttack(c.Screen); a != nil {
+		} else if a, _ := c.board.findAttack(c.Screen); a != nil {
 			v.screen = s.newAttackScreen(ctx, &c.state, a)
 		}
 	}
@@ -140,7 +143,8 @@ func (x *screen) stillWaits(c *call) bool {
 	case c.state.Status == nil:
 		return true
 	case x.attack != "":
-		return c.board.findAttack(x.attack) != nil
+		a, _ := c.board.findAttack(x.attack)
+		return a != nil
 	case x.task == nil || c.board.findTask(keyOf(x.task)) != nil:
 		return true
 	}

@@ -22,9 +22,11 @@ type casePage struct {
 	Instrument string
 	Path       string
 	Title      string
-	With       string // the names of the other parties
-	PartyPath  string // of the other party; "" unless there is just one
-	Ending     string // says how the case ended; "" while it is open
+	Label      hotline.TLP // of all that the page shows
+	States     []web.Tab   // lead to the other cases of its flood
+	With       string      // the names of the other parties
+	PartyPath  string      // of the other party; "" unless there is just one
+	Ending     string      // says how the case ended; "" while it is open
 	Standing   *standing
 	Warnings   []string // what the ledger notes beside the case
 	Late       []missedDeadline
@@ -88,6 +90,7 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if p.Standing, err = (threadOfCase{c, p.Thread}).newStanding(r, i); err != nil {
 		return nil, err
 	}
+	p.addSituations(r, i)
 	if p.Report, err = newReportForm(r, i, c); err != nil {
 		return nil, err
 	}
@@ -102,6 +105,30 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 
 // Badges returns the status and the precedence of the case.
 func (p *casePage) Badges() hotline.Urgency { return badgesOf(&p.CaseSummary) }
+
+// addSituations lets the head of the page speak for its situations. That of a flood stands for all
+// its cases.
+func (p *casePage) addSituations(r *web.Request, i *session.Session) {
+	p.Label = p.TLP
+	for _, s := range p.Standing.Situations {
+		p.Label = hotline.StrictestTLP(p.Label, s.Label)
+		if !s.IsFlood {
+			continue
+		}
+		p.Title = s.Title
+		for _, l := range s.Lines {
+			p.States = append(p.States, web.Tab{Path: i.CaseURL(l.Row.ID), Label: r.Formatter().PartyName(l.State), Current: l.Row.ID == p.ID})
+		}
+	}
+}
+
+// Only returns the one attack that the head of the page describes, or nil.
+func (p *casePage) Only() *situationRow {
+	if all := p.Standing.Situations; len(all) == 1 && all[0].IsAttack() {
+		return all[0]
+	}
+	return nil
+}
 
 // addMarks adds what the ledger notes beside the case, such as SUSPENDED.
 func (p *casePage) addMarks(r *web.Request) {

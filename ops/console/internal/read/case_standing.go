@@ -13,23 +13,22 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
 // standing is the top of a case: how it stands, whose turn it is, and what was said last.
 type standing struct {
 	view.Standing
-	Rows []attackRow // of the attacks that go on, in place of the sentence
-	// NamesRoutes is set if each row must say from where to where its traffic goes.
-	NamesRoutes bool
-	Since       hotline.Time // of the statement that is its source; 0 if there is none
-	Class       string       // "bad" while a victim says that the traffic continues
-	Victims     []string     // the victims' words that Sentence leaves out
-	Buttons     []victimButtons
-	Stopped     []button // "We stopped it", for each victim of traffic from our side
-	Newest      *newestMessage
-	Timeline    template.HTML // empty while it would show a single act
+	Situations []*situationRow
+	GoesOn     bool         // an attack does, so its table takes the place of the sentence
+	Since      hotline.Time // of the statement that is its source; 0 if there is none
+	Class      string       // "bad" while a victim says that the traffic continues
+	Victims    []string     // the victims' words that Sentence leaves out
+	Buttons    []victimButtons
+	Stopped    []button      // "We stopped it", for each victim of traffic from our side
+	Timeline   template.HTML // empty while it would show a single act
 }
 
 // victimButtons are our words to one party whose traffic has hit us.
@@ -48,14 +47,6 @@ type victimButtons struct {
 	Sealed    bool // we have said that it continues, and no auditor can see that
 }
 
-// newestMessage is the beginning of the last statement that officers wrote.
-type newestMessage struct {
-	*message
-	From      string
-	Beginning web.Words
-	IsInRow   bool // the row of an attack beside it tells its outcome
-}
-
 const (
 	maxVictimLines  = 4  // the timeline has a band for each
 	maxTimelineActs = 16 // two rows on a desk, so that the conversation stays near
@@ -70,22 +61,11 @@ type threadOfCase struct {
 func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing, error) {
 	s := &standing{Standing: r.Formatter().Standing(p.Case, i.Party())}
 	told := p.chooseSentence(r, i, s)
-	for n := range p.AttackRows {
-		if a := &p.AttackRows[n]; a.First.GoesOn() && len(s.Rows) < maxVictimLines {
-			row := newAttackRow(r, i, a)
-			row.isOnCasePage = true
-			row.Duties = nil // the page lists all that is owed
-			row.Buttons = append(refusalButtons(r, i, a), absenceButtons(r, i, &a.First)...)
-			if a.First.IsPart() && (row.Ours || a.First.HasOriginLeft()) {
-				row.Buttons = turnButtons(r, i, a)
-			}
-			s.Rows = append(s.Rows, row)
-		}
-	}
-	s.NamesRoutes = len(s.Rows) > 1 || len(p.Trail) > 0
+	s.Situations = p.situations(r, i)
+	s.GoesOn = slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool { return a.First.GoesOn() })
 	isInRow := func(w *casefile.Attack) bool {
-		return slices.ContainsFunc(s.Rows, func(a attackRow) bool {
-			return a.First.Other == w.Other && slices.Contains(a.Victims, w.Victim) || w.PassedOn
+		return slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool {
+			return a.First.GoesOn() && (a.First.Other == w.Other && slices.Contains(a.Victims, w.Victim) || w.PassedOn)
 		})
 	}
 	for n := range p.Words {
@@ -98,13 +78,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	if s.Victims = slices.Compact(s.Victims); len(s.Victims) > maxVictimLines {
 		s.Victims = append(s.Victims[:maxVictimLines], r.Translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
-	s.Buttons, s.Stopped, s.Newest = p.victimButtons(r, i), p.stoppedButtons(r, i), p.newestMessage(r)
-	if m := s.Newest; m != nil && told != nil && m.ID == told.Word.ID && m.Words == "" {
-		s.Newest = nil // the sentence says all of it
-	}
-	if m := s.Newest; m != nil {
-		m.IsInRow = slices.ContainsFunc(s.Rows, func(a attackRow) bool { return a.Source != nil && a.Source.ID == m.ID })
-	}
+	s.Buttons, s.Stopped = p.victimButtons(r, i), p.stoppedButtons(r, i)
 	picture := timeline.Of(append([]*casefile.File{p.File}, p.Trail...)...)
 	if len(picture.Acts) < 2 {
 		return s, nil
@@ -128,6 +102,29 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	return s, err
 }
 
+// situations returns the attacks of the case, or else its open business. The page has lists of its
+// own for all that is owed in this case, and for its votes.
+func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*situationRow) {
+	status := i.CurrentStatus()
+	l := worklist.New(new(view.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
+	if status.Status != nil {
+		l = status.OpenItems(r.Site.Now())
+	}
+	l = l.Without(func(it worklist.Item) bool {
+		isCall := it.Kind == worklist.Business && it.Task.Header.Kind == hotline.KindConsult
+		return it.Case == nil || *it.Case == p.ID && !isCall
+	})
+	layout := newSituationLayout(r, i, l)
+	layout.onPage, layout.writer.Covered = &p.ID, p.TLP
+	for _, s := range situation.Of(l, p.AttackRows).Situations {
+		if slices.Contains(s.Cases, p.ID) {
+			s.Tasks = slices.DeleteFunc(s.Tasks, func(it worklist.Item) bool { return *it.Case == p.ID })
+			rows = append(rows, layout.row(s))
+		}
+	}
+	return rows
+}
+
 // chooseSentence chooses the sentence at the top of a case. If the case has ended and no attack
 // goes on, it says how the case ended. Otherwise it tells what was said last. If that is a victim's
 // report on the traffic, chooseSentence returns its attack.
@@ -135,11 +132,6 @@ func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *stan
 	switch ending := describeCaseEnding(r, p.Case); {
 	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool { return a.First.GoesOn() }):
 		s.Sentence, s.Class = ending, string(p.State)
-		for _, a := range p.AttackRows {
-			for _, n := range a.First.Natures {
-				s.Victims = append(s.Victims, prose.Nature(r.Book, n))
-			}
-		}
 	case s.Source != nil:
 		s.Since = s.Source.Time
 		if p.Continues != nil {
@@ -242,23 +234,4 @@ func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefi
 	if p.Status == hotline.Actual {
 		b.Releasers = i.Releasers()
 	}
-}
-
-// newestMessage returns nil on a page of older messages, and if the thread has no other.
-func (p threadOfCase) newestMessage(r *web.Request) *newestMessage {
-	const columns = 240
-	// A correction sends the earlier rounds of a flood again, with their lists. They are no news.
-	current := sources.WithoutEarlier(p.File, p.File.Statements)
-	isEarlier := func(x *casefile.Statement) bool { return x != nil && !slices.Contains(current, x) }
-	written := slices.DeleteFunc(slices.Clone(p.Thread.Messages), func(m *message) bool {
-		x := p.File.Find(m.ID)
-		isEarlierList := x != nil && sources.IsList(m.Header, x.Body) && isEarlier(p.File.Find(x.Re))
-		return m.Folded || m.Minor || m.Waits != "" || isEarlier(x) || isEarlierList
-	})
-	if p.Newer > 0 || len(written) < 2 {
-		return nil
-	}
-	m := written[len(written)-1]
-	beginning := web.Words{Text: web.Shorten(m.Words, columns), Language: m.Language}
-	return &newestMessage{message: m, From: r.Formatter().PartyName(m.Header.From), Beginning: beginning}
 }

@@ -11,7 +11,11 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-const casesPerView = 30
+const (
+	casesPerView = 30
+	// floodMargin is how many cases beyond a page are searched for those of the page's floods.
+	floodMargin = 256
+)
 
 var casesTemplate = web.NewTemplate[*caseList]("cases")
 
@@ -39,7 +43,7 @@ func casesView(r *web.Request) (*web.Response, error) {
 		Party: hotline.Party(r.FormValue("party")), Status: hotline.StatusByName(r.FormValue("status"))}
 	skip := r.PaginationOffset()
 	for _, i := range r.Sessions() {
-		lines, list := listCases(i, l.Filter, skip+casesPerView)
+		lines, list := listCases(i, l.Filter, skip+casesPerView+floodMargin)
 		l.Cases, l.Total, l.Partial = append(l.Cases, lines...), l.Total+list.Total, l.Partial || !list.Whole
 		l.Unread = l.Unread || i.CurrentStatus().UnreadCases > 0
 		for _, m := range i.Convention().Parties {
@@ -53,8 +57,8 @@ func casesView(r *web.Request) (*web.Response, error) {
 	if skip >= l.Total { // show the last page instead of an empty one
 		skip = max(0, l.Total-1) / casesPerView * casesPerView
 	}
-	l.Cases = addTitlesAndDuties(r, l.Cases[skip:min(skip+casesPerView, len(l.Cases))])
-	l.First, l.Last = skip+1, skip+len(l.Cases)
+	l.Cases, l.Last = pageOfCases(l.Cases, skip)
+	l.Cases, l.First = addTitlesAndDuties(r, l.Cases), skip+1
 	if skip > 0 {
 		l.Newer = caseListURL(r, l.Show, max(0, skip-casesPerView))
 	}
@@ -67,6 +71,38 @@ func casesView(r *web.Request) (*web.Response, error) {
 		{Path: caseListURL(r, "ended", 0), Label: r.Translate("cases-ended"), Current: l.Filter.Ended}}
 	l.Outdated = r.MayBeOutdated()
 	return casesTemplate.Show(r.Translate("cases"), l), nil
+}
+
+// pageOfCases returns a page of entries that begins at a case, and the position of the case after
+// it. A flood is one entry, at the place of its newest case.
+func pageOfCases(all []caseLine, skip int) (page []caseLine, end int) {
+	type flood struct {
+		instrument string
+		issued     hotline.Time
+	}
+	newest := map[flood]*caseLine{}
+	var entries []*caseLine
+	end = len(all)
+	for n := range all {
+		c := &all[n]
+		key := flood{c.Instrument, c.File.Batch(c.in.Party()).Issued}
+		isOfFlood := key.issued != 0 && len(c.Attacks) > 0
+		if first := newest[key]; isOfFlood && first != nil {
+			first.join(c)
+			continue
+		} else if isOfFlood {
+			newest[key] = c
+		}
+		if n >= skip && len(entries) == casesPerView {
+			end = min(end, n)
+		} else if n >= skip {
+			entries = append(entries, c)
+		}
+	}
+	for _, c := range entries {
+		page = append(page, *c)
+	}
+	return page, end
 }
 
 // caseListURL returns the path of another tab or page of the list, with the same filters.

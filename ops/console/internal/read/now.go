@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -26,20 +27,22 @@ type nowPage struct {
 	Colleagues taskList
 	Waits      taskList
 	Later      taskList
-	Business   businessList // what needs nothing of us
-	Marked     taskList     // the cases that are disputed or late
+	Marked     taskList // the cases that are disputed or late
 
-	OurAttacks, AwaitedAttacks []attackRow
-	UnsentLists                []unsentList
-	Hits                       []triageHit
-	MoreHits                   uint64
+	// The situations of the sections Ours, Colleague, Waiting and Later.
+	OurSituations, ForColleagues, Awaited, LaterSituations situationList
+
+	UnsentLists []unsentList
+	Hits        []triageHit
+	MoreHits    uint64
 
 	// These say what the lists may lack.
-	More        uint64             // duties that the groups did not list
-	UnreadCases int                // in which more attacks may go on
-	MarkedCut   bool               // the search for marked cases ended early
-	Unread      []*officer.Failure // why something is missing
-	Unknown     bool               // some group has not answered since the console started or woke
+	More          uint64             // duties that the groups did not list
+	UnreadCases   int                // in which more attacks may go on
+	OlderBusiness []string           // says whose older business was not read
+	MarkedCut     bool               // the search for marked cases ended early
+	Unread        []*officer.Failure // why something is missing
+	Unknown       bool               // some group has not answered since the console started or woke
 
 	IsCalm       bool
 	forColleague bool
@@ -79,7 +82,7 @@ const justDoneFor = time.Minute
 func nowView(r *web.Request) (*web.Response, error) {
 	n := &nowPage{Alarms: taskList{ID: "alarm"}, Tasks: taskList{ID: "task"}, Waits: taskList{ID: "wait"},
 		Colleagues: taskList{ID: "colleague"}, Later: taskList{ID: "later"}, Marked: taskList{ID: "marked"}, IsCalm: true}
-	n.Business.List.ID = "business"
+	n.OurSituations.ID, n.ForColleagues.ID, n.Awaited.ID, n.LaterSituations.ID = "ours", "for-colleagues", "awaited", "for-later"
 	for _, i := range r.Sessions() {
 		p := i.CurrentStatus()
 		n.Unknown = n.Unknown || p.IsUnknown(r.Site.Now())
@@ -94,8 +97,9 @@ func nowView(r *web.Request) (*web.Response, error) {
 	for _, list := range []taskList{n.Tasks, n.Colleagues, n.Waits, n.Later} {
 		slices.SortStableFunc(list.Rows, compareTaskRows)
 	}
-	slices.SortStableFunc(n.OurAttacks, compareAttackRows)
-	slices.SortStableFunc(n.AwaitedAttacks, compareAttackRows)
+	for _, list := range []situationList{n.OurSituations, n.ForColleagues, n.Awaited, n.LaterSituations} {
+		slices.SortStableFunc(list.Rows, func(x, y *situationRow) int { return situation.Compare(x.Situation, y.Situation) })
+	}
 	n.IsCalm = n.IsCalm && !r.MayBeOutdated() // a status may have changed since it was read above
 	return nowTemplate.Show(r.Translate("nav-now"), n), nil
 }
@@ -108,22 +112,21 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 	n.More += l.More
 	n.UnreadCases += l.UnreadCases
 	n.MarkedCut = n.MarkedCut || l.MarkedCut
-	n.Business.Older = append(n.Business.Older, l.SayOlderBusiness(r.Formatter())...)
+	n.OlderBusiness = append(n.OlderBusiness, l.SayOlderBusiness(r.Formatter())...)
 	for _, err := range l.Unread {
 		n.Unread = append(n.Unread, officer.Explain(err))
 	}
-	rows := n.addAttacks(r, i, l)
-	for _, it := range l.Items {
+	board, layout := situation.New(l), newSituationLayout(r, i, l)
+	for _, s := range board.Situations {
+		n.addSituation(layout.row(s))
+	}
+	for _, it := range board.Rest.Items {
 		switch {
-		case it.Rings, it.Kind == worklist.Attack:
+		case it.Rings:
 		case it.Follows: // the page of its case lists all reports
 		case it.Kind == worklist.Amendment, it.IsFinding() && it.Section != worklist.Ours: // addGroup shows them in full
-		case worklist.Rests(it):
-			n.Business.add(r, i, *it.Task)
 		case it.Task != nil:
-			if !slices.ContainsFunc(rows, func(a attackRow) bool { return a.showsWait(it.Task) }) {
-				n.addTask(r, it.Section, newTask(r, i, *it.Task))
-			}
+			n.addTask(r, it.Section, newTask(r, i, *it.Task))
 		case it.Kind == worklist.MarkedCase:
 			n.Marked.Rows = append(n.Marked.Rows, newMarkedRow(r, i, &it))
 		case it.Kind == worklist.UnsentList:
@@ -138,17 +141,18 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 	}
 }
 
-// addAttacks adds the attacks of a list, and returns their rows.
-func (n *nowPage) addAttacks(r *web.Request, i *session.Session, l *worklist.List) []attackRow {
-	rows := queueRows(r, i, l)
-	for _, a := range rows {
-		if a.needsUs() {
-			n.OurAttacks = append(n.OurAttacks, a)
-		} else {
-			n.AwaitedAttacks = append(n.AwaitedAttacks, a)
-		}
+func (n *nowPage) addSituation(row *situationRow) {
+	row.Awaited = "" // each line says whose turn it is
+	switch row.Section {
+	case worklist.Ours:
+		n.OurSituations.add(row)
+	case worklist.Colleague:
+		n.ForColleagues.add(row)
+	case worklist.Later:
+		n.LaterSituations.add(row)
+	default:
+		n.Awaited.add(row)
 	}
-	return rows
 }
 
 func (n *nowPage) listOf(s worklist.Section) *taskList {
@@ -206,11 +210,13 @@ func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
 }
 
 func (n *nowPage) hasTasks() bool {
-	return len(n.Alarms.Rows)+len(n.Tasks.Rows)+len(n.UnsentLists)+len(n.Unread) > 0 || n.More > 0
+	hasTask := func(s *situationRow) bool { return s.Tasks != nil }
+	return slices.ContainsFunc(n.OurSituations.Rows, hasTask) ||
+		len(n.Alarms.Rows)+len(n.Tasks.Rows)+len(n.UnsentLists)+len(n.Unread) > 0 || n.More > 0
 }
 
 // IsOurTurn reports whether this officer has something to do that has no card.
-func (n *nowPage) IsOurTurn() bool { return n.hasTasks() || len(n.OurAttacks) > 0 }
+func (n *nowPage) IsOurTurn() bool { return n.hasTasks() || len(n.OurSituations.Rows) > 0 }
 
 // PointsToColleague reports whether the page must say that something urgent waits for a colleague,
 // because it shows this officer no task that would explain a page.

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -105,7 +106,7 @@ func (c *alarmCard) joinAnswers(r *web.Request) {
 		row := &c.Also.Rows[n]
 		c.TLP = hotline.StrictestTLP(c.TLP, row.TLP)
 		c.Deadline = min(c.Deadline, row.Deadline)
-		count += row.acknowledgements()
+		count += worklist.CountMessages(&row.Task)
 		row.Act, row.Deadline, row.Opened = "", 0, 0
 	}
 	c.Headline = r.Translate("flood-answers", "count", strconv.FormatUint(count, 10))
@@ -120,7 +121,7 @@ func (c *alarmCard) joinAnswers(r *web.Request) {
 // its own button, because the review of the case leaves it out.
 func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 	isJoined := func(t *task) bool { return t.Act != "" && t.Body != nil }
-	count := c.acknowledgements()
+	count := worklist.CountMessages(&c.Task)
 	joined := isJoined(&c.task) && c.foldLists()
 	for n := range c.Also.Rows {
 		row := &c.Also.Rows[n]
@@ -128,7 +129,7 @@ func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 			continue
 		}
 		joined = true
-		count += row.acknowledgements()
+		count += worklist.CountMessages(&row.Task)
 		c.Deadline = min(c.Deadline, row.Deadline)
 		row.Act, row.Deadline = "", 0
 	}
@@ -138,14 +139,6 @@ func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 	if joined && count > 1 {
 		c.Label = r.Translate("acknowledge-all", "count", strconv.FormatUint(count, 10))
 	}
-}
-
-// acknowledgements returns for how many messages a task stands. A correction counts once.
-func (t *task) acknowledgements() uint64 {
-	if t.Correction != nil {
-		return 1
-	}
-	return max(1, t.Count)
 }
 
 // explainDuty says what the officer has to do by the deadline, and what the button means.

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -53,26 +54,16 @@ func addToBoard(b *mobile.Board, l *worklist.List) {
 	b.ForColleague = l.PressesColleague()
 	b.More, b.UnreadCases = l.More, l.UnreadCases
 	b.Incomplete = b.Incomplete || l.Pending || l.Named || len(l.Unread) > 0
+	b.Attacks = situation.New(l).Attacks()
 	for _, it := range l.Items {
 		switch {
-		case it.Kind == worklist.Attack:
-			b.Attacks = append(b.Attacks, goingOn(it.Attack)...)
-		case it.Rings, it.Follows, it.Section == worklist.Colleague, it.Section == worklist.Waiting:
+		case it.Kind == worklist.Attack, it.Rings, it.Follows, it.Section == worklist.Colleague, it.Section == worklist.Waiting:
 		case it.Task != nil:
 			b.Owed = append(b.Owed, *it.Task)
 		case it.Section == worklist.Ours:
 			b.Incomplete = true
 		}
 	}
-}
-
-// goingOn returns the attacks for which a row stands: its own, or those of a flood that have not
-// ended.
-func goingOn(a *view.Attack) []view.Attack {
-	if a.Card == nil {
-		return []view.Attack{*a}
-	}
-	return slices.DeleteFunc(slices.Clone(a.Card.Rows), func(x view.Attack) bool { return !x.First.GoesOn() && x.Untold == nil })
 }
 
 func brokenFindings(findings []web.Finding) (titles []string) {

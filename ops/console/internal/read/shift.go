@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -36,10 +37,13 @@ type shift struct {
 	Posts         []desk.PostView
 	Handovers     signedHandovers
 	Successors    []officer.Choice
-	Attacks       attackList
-	Cases         []caseLine // those of Attacks too
+	Attacks       situationList
+	UnreadCases   int        // in which more attacks may go on
+	OtherCases    []caseLine // that no situation tells
+	Noted         []caseLine // the cases in which our officers have written a note
 	Conversations []partyRow
-	Business      businessList
+	Business      situationList
+	OlderBusiness []string // says whose older business was not read
 	Drafts        []shiftDraft
 	Hits          uint64
 	Pressing      []string         // the items that no other part tells
@@ -110,19 +114,24 @@ func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatu
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
 	l := p.OpenItems(r.Site.Now())
 	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
-		TLP: hotline.TLPAmber, Attacks: attackList{newAttackRows(r, i, l), l.UnreadCases}}
-	s.Business = businessList{List: taskList{ID: "business-" + i.Name}, Older: l.SayOlderBusiness(r.Formatter())}
-	s.addCasesAndConversations(r, i, p.Status)
-	for n := range s.Attacks.Rows {
-		a := &s.Attacks.Rows[n]
-		s.quote(a.TLP)
-		k := slices.IndexFunc(s.Cases, func(c caseLine) bool { return c.ID == a.ID })
-		if k >= 0 && a.Card == nil && !slices.ContainsFunc(s.Attacks.Rows[:n], func(x attackRow) bool { return x.ID == a.ID }) {
-			a.addLine(s.withJoinedDebts(r, s.Cases[k], a.Cases))
-			s.addStepsBesideRow(r, i, a, p.Attacks)
+		TLP: hotline.TLPAmber, UnreadCases: l.UnreadCases, OlderBusiness: l.SayOlderBusiness(r.Formatter())}
+	s.Business.ID = "business-" + i.Name
+	board, layout := situation.New(l), newSituationLayout(r, i, l)
+	layout.writer.AllReports = true
+	for _, x := range board.Situations {
+		row := layout.row(x)
+		s.quote(x.Label)
+		for _, a := range x.Rows {
+			row.Marks = append(row.Marks, r.Formatter().Marks(a.Marks)...)
+		}
+		if row.Marks = slices.Compact(slices.Sorted(slices.Values(row.Marks))); x.IsAttack() {
+			s.Attacks.add(row)
+		} else {
+			s.Business.add(row)
 		}
 	}
-	for _, it := range l.Items {
+	s.addCasesAndConversations(r, i, p.Status)
+	for _, it := range board.Rest.Items {
 		s.addItem(r, i, &it)
 	}
 	s.Omitted += int(l.More)
@@ -149,29 +158,36 @@ func (s *shift) addItem(r *web.Request, i *session.Session, it *worklist.Item) {
 	case t != nil && t.Signer != "":
 		s.addDraft(r, i, t)
 	case isNotHandedOver(*it), s.isToldElsewhere(it):
-	case it.Kind == worklist.Business:
-		s.quote(it.TLP)
-		s.Business.add(r, i, *t)
 	case it.Kind == worklist.Hits:
 		s.Hits = it.Notice.Count
 	case len(s.Pressing) >= maxShiftRows:
 		s.Omitted++
 	case t != nil:
-		s.Pressing = append(s.Pressing, summarizeTask(r, t)+s.quoteSubject(r, i, t))
+		s.Pressing = append(s.Pressing, s.titleOf(r, it.Case)+summarizeTask(r, t)+s.quoteSubject(r, i, t))
 	default:
 		s.Pressing = append(s.Pressing, it.Name(r.Formatter()))
 	}
 }
 
-// isToldElsewhere reports whether the row of an attack, a case or a conversation tells an item. No
-// row tells a reason to telephone, or a statement that has failed.
+// titleOf returns the title of the attack that has a case, followed by a colon, or "".
+func (s *shift) titleOf(r *web.Request, in *hotline.CaseID) string {
+	for _, a := range s.Attacks.Rows {
+		if in != nil && slices.Contains(a.Cases, *in) {
+			return r.Isolate(a.Title) + ": "
+		}
+	}
+	return ""
+}
+
+// isToldElsewhere reports whether a situation, or the row of a case or a conversation, tells an
+// item that stands in no situation. No row tells a reason to telephone, or a statement that has
+// failed.
 func (s *shift) isToldElsewhere(it *worklist.Item) bool {
 	t := it.Task
+	isListed := it.Case != nil && slices.ContainsFunc(s.OtherCases, func(c caseLine) bool { return c.ID == *it.Case })
 	switch it.Kind {
-	case worklist.Attack:
-		return true
 	case worklist.MarkedCase:
-		return slices.ContainsFunc(s.Cases, func(c caseLine) bool { return c.ID == *it.Case })
+		return isListed || s.hasAttack(*it.Case)
 	case worklist.Task:
 	default:
 		return false
@@ -180,10 +196,10 @@ func (s *shift) isToldElsewhere(it *worklist.Item) bool {
 	switch {
 	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "":
 		return false
-	case t.Case != nil && t.Class.AwaitsReport() && s.hasAttack(*t.Case):
-		return false // the row of an attack names nothing that other parties owe
+	case t.Item.Cause == desk.CauseDirector && t.Case != nil:
+		return true
 	case t.Case != nil:
-		return isStep || t.Class != 0 || t.Item.Cause == desk.CauseDirector
+		return (isStep || t.Class != 0) && (isListed || !s.isInSituation(*t.Case))
 	}
 	isText := t.Header != nil && t.Header.Kind == hotline.KindText
 	return isText && t.Class == hotline.DutyAcknowledge && !t.Overdue && !t.Urgency().IsUrgent()
@@ -205,38 +221,6 @@ func (s *shift) addDraft(r *web.Request, i *session.Session, t *view.Task) {
 	}
 }
 
-// withJoinedDebts adds to a case what we owe in the other cases of its row, such as the one in
-// which we have passed a request on. Those cases are not listed separately.
-func (s *shift) withJoinedDebts(r *web.Request, c caseLine, joined []hotline.CaseID) caseLine {
-	if len(joined) == 1 {
-		return c
-	}
-	c.WeOwe = nil
-	for _, x := range s.Cases {
-		if !slices.Contains(joined, x.ID) {
-			continue
-		}
-		for _, d := range x.WeOwe {
-			d.Who = cmp.Or(d.Who, r.Formatter().PartyNames(x.Parties))
-			c.WeOwe = append(c.WeOwe, d)
-		}
-	}
-	slices.SortStableFunc(c.WeOwe, func(a, b debt) int { return cmp.Compare(a.Deadline, b.Deadline) })
-	return c
-}
-
-// addStepsBesideRow lists the steps in an attack's cases that no row shows. They concern single
-// statements, such as a retraction to pass on.
-func (s *shift) addStepsBesideRow(r *web.Request, i *session.Session, a *attackRow, rows []view.Attack) {
-	for _, id := range a.Cases {
-		for _, t := range stepsIn(i, id) {
-			if !t.IsToldBy(rows) {
-				s.Pressing = append(s.Pressing, r.Isolate(a.Title)+": "+r.Formatter().TaskName(&t))
-			}
-		}
-	}
-}
-
 func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, status *desk.StatusView) {
 	lines, list := listCases(i, officer.CaseFilter{Open: true}, hotline.MaxOpenCases)
 	slices.SortStableFunc(lines, func(x, y caseLine) int {
@@ -252,13 +236,23 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 		return !s.hasAttack(c.ID) && s.callIn(c.ID) == nil && stepsIn(i, c.ID) == nil && (c.Marks == nil || r.Now()-c.Changed > recentTalk)
 	})
 	lines = append(lines, ended...)
-	attacksFirst := map[bool]int{false: 1}
-	slices.SortStableFunc(lines, func(x, y caseLine) int { return attacksFirst[s.hasAttack(x.ID)] - attacksFirst[s.hasAttack(y.ID)] })
-	s.Cases = addTitlesAndDuties(r, lines[:min(len(lines), maxShiftRows)])
-	for _, c := range s.Cases {
+	var noted []caseLine
+	for _, c := range lines {
+		if summarizeNotes(r, i, c.ID, c.Status).Newest != nil && len(noted) < maxShiftRows {
+			noted = append(noted, c)
+		}
+	}
+	// A case that a situation only shares, such as one on a trail, keeps its marks and its call.
+	others := slices.DeleteFunc(slices.Clone(lines), func(c caseLine) bool {
+		return s.hasAttack(c.ID) || s.isInSituation(c.ID) && c.Marks == nil && s.callIn(c.ID) == nil
+	})
+	s.Noted = addTitlesAndDuties(r, noted)
+	s.OtherCases = addTitlesAndDuties(r, others[:min(len(others), maxShiftRows)])
+	s.Omitted = list.Total - len(list.Cases) + len(others) - len(s.OtherCases)
+	for _, c := range s.OtherCases {
 		s.quote(c.TLP)
 		for _, a := range c.Attacks {
-			if a.Says != hotline.TrafficContinues || s.hasAttack(c.ID) { // a row has its own label
+			if a.Says != hotline.TrafficContinues {
 				continue
 			}
 			label := hotline.TLPRed // of a word that cannot be fetched
@@ -268,7 +262,6 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 			s.quote(label)
 		}
 	}
-	s.Omitted = list.Total + len(ended) - len(s.Cases)
 	for _, x := range listPartyRows(i, status) {
 		if !x.hasActiveConversation(r.Now()) {
 			continue
@@ -283,26 +276,22 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 	}
 }
 
-// hasAttack reports whether a case has a row among the attacks.
+// hasAttack reports whether a case has a row of its own among the attacks.
 func (s *shift) hasAttack(id hotline.CaseID) bool {
-	return slices.ContainsFunc(s.Attacks.Rows, func(a attackRow) bool { return a.covers(id) })
-}
-
-// OtherCases returns the cases that no row of an attack tells.
-func (s *shift) OtherCases() []caseLine {
-	return slices.DeleteFunc(slices.Clone(s.Cases), func(c caseLine) bool {
-		joined := slices.ContainsFunc(s.Attacks.Rows, func(a attackRow) bool { return slices.Contains(a.Cases, c.ID) })
-		return s.hasAttack(c.ID) || joined && c.Marks == nil && s.callIn(c.ID) == nil
+	return slices.ContainsFunc(s.Attacks.Rows, func(x *situationRow) bool {
+		return slices.ContainsFunc(x.Rows, func(a *view.Attack) bool { return a.ID == id })
 	})
 }
 
-// CasesWithNotes returns the cases in which our officers have written a note.
-func (s *shift) CasesWithNotes() []caseLine {
-	return slices.DeleteFunc(slices.Clone(s.Cases), func(c caseLine) bool { return c.Notes.Newest == nil })
+func (s *shift) isInSituation(id hotline.CaseID) bool {
+	isIn := func(x *situationRow) bool { return slices.Contains(x.Cases, id) }
+	return slices.ContainsFunc(s.Attacks.Rows, isIn) || slices.ContainsFunc(s.Business.Rows, isIn)
 }
 
 // HasDistantForm reports whether the lists push the form of the handover off the first screen.
-func (s *shift) HasDistantForm() bool { return len(s.Successors) > 0 && len(s.Cases) > 4 }
+func (s *shift) HasDistantForm() bool {
+	return len(s.Successors) > 0 && 2*len(s.Attacks.Rows)+len(s.Business.Rows)+len(s.OtherCases) > 4
+}
 
 // quote notes that the proposed text has words of a statement with this label.
 func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
@@ -340,7 +329,9 @@ func (s *shift) callIn(id hotline.CaseID) *desk.Item {
 }
 
 // NothingToHandOver reports whether the next shift inherits no item, case or conversation.
-func (s *shift) NothingToHandOver() bool { return s.isEmpty && len(s.Cases)+len(s.Conversations) == 0 }
+func (s *shift) NothingToHandOver() bool {
+	return s.isEmpty && len(s.OtherCases)+len(s.Conversations) == 0
+}
 
 // NonHandoverDrafts returns the drafts that are not handovers.
 func (s *shift) NonHandoverDrafts() []shiftDraft {
@@ -362,9 +353,16 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		return text
 	}
 	for _, a := range s.Attacks.Rows {
-		attacks = append(attacks, withCall(summarizeAttack(r, &a), a.ID))
+		text := summarizeSituation(r, a, true)
+		if len(text) > maxSummary/2 { // it would leave no room for the others
+			text = summarizeSituation(r, a, false)
+		}
+		for _, row := range a.Rows {
+			text = withCall(text, row.ID)
+		}
+		attacks = append(attacks, text)
 	}
-	for _, c := range s.OtherCases() {
+	for _, c := range s.OtherCases {
 		cases = append(cases, withCall(summarizeCase(r, &c), c.ID))
 	}
 	for _, x := range s.Conversations {
@@ -374,8 +372,8 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		}
 		talks = append(talks, line)
 	}
-	for _, row := range s.Business.List.Rows {
-		business = append(business, summarizeBusiness(r, &row.task))
+	for _, row := range s.Business.Rows {
+		business = append(business, summarizeSituation(r, row, true))
 	}
 	for _, d := range s.NonHandoverDrafts() {
 		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
@@ -396,7 +394,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		}
 	}
 	addSection(r.Translate("attacks"), attacks)
-	if more := omitted + s.Attacks.UnreadCases; more > 0 {
+	if more := omitted + s.UnreadCases; more > 0 {
 		b.WriteString(r.Translate("attacks-unread", "count", strconv.Itoa(more)) + "\n")
 	}
 	omitted = s.Omitted
@@ -404,7 +402,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	addSection(r.Translate("shift-cases"), cases)
 	addSection(r.Translate("shift-talks"), talks)
 	addSection(r.Translate("shift-drafts"), drafts)
-	addSection(r.Translate("business"), append(business, s.Business.Older...))
+	addSection(r.Translate("business"), append(business, s.OlderBusiness...))
 	if s.Hits > 0 {
 		b.WriteString("\n" + r.Translate("shift-hits", "count", strconv.FormatUint(s.Hits, 10)) + "\n")
 	}
@@ -415,31 +413,6 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		b.WriteString("\n" + r.Translate("talk-incomplete"))
 	}
 	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
-}
-
-// summarizeBusiness words a row of open business, with what we must do about it.
-func summarizeBusiness(r *web.Request, t *task) string {
-	quoted := func(words string) string {
-		if words == "" {
-			return ""
-		}
-		return " “" + words + "”"
-	}
-	text := t.Headline
-	if t.Status != hotline.Actual {
-		text = r.Status(t.Status) + " " + text
-	}
-	text += quoted(t.Words)
-	for _, line := range t.Lines {
-		text += "\n  " + line.Text + quoted(line.Words)
-	}
-	if t.Item.Step != desk.StepWait {
-		text += "\n  " + r.Translate("owed-by-us") + ": " + summarizeTask(r, &t.Task)
-	}
-	if t.Case != nil {
-		text += summarizeIDs(r, *t.Case)
-	}
-	return text
 }
 
 // summarizeTask words a task with its urgency, its deadline, and who has telephoned about it.
@@ -470,50 +443,54 @@ func summarizeDeadline(r *web.Request, at hotline.Time) string {
 	return r.FormatDeadline(at)
 }
 
-// summarizeAttack returns the row of an attack as text.
-func summarizeAttack(r *web.Request, a *attackRow) string {
-	due := func(text string, at hotline.Time) string {
-		if at == 0 {
-			return text
+// summarizeSituation returns a situation as text. Unless it is whole, it has only its heading, and
+// says where the rest is.
+func summarizeSituation(r *web.Request, s *situationRow, isWhole bool) string {
+	text := s.Title
+	switch {
+	case s.IsAttack():
+		text += " (" + r.List([]string{r.Status(s.Status), r.Precedence(s.Precedence), s.Route}) + ")"
+	case s.Status != hotline.Actual:
+		text = r.Status(s.Status) + " " + text
+	}
+	if s.Words != "" {
+		text += " “" + s.Words + "”"
+	}
+	for _, line := range append([]string{s.Risk}, s.Marks...) {
+		if line != "" {
+			text += "\n  " + line
 		}
-		return r.List([]string{text, summarizeDeadline(r, at)})
 	}
-	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), a.Route}
-	lines := []string{a.Title + " (" + r.List(about) + ")", a.Risk}
-	for _, l := range a.Lines {
-		line := l.Party + " " + web.UTCTime(l.Word.Time, r.Now()) + " UTC: " + l.Text
-		if l.Words != "" {
-			line += " “" + l.Words + "”"
+	if !isWhole {
+		return text + "\n  " + r.Text("situation.withheld") + summarizeIDs(r, s.Cases[0])
+	}
+	clock := func(t hotline.Time) string { return web.UTCTime(t, r.Now()) + " UTC" }
+	for _, l := range (&situation.Writer{Formatter: r.Formatter()}).Plain(s.Text, clock) {
+		switch {
+		case l.Words != "":
+			text += " “" + l.Words + "”"
+		case l.Due != 0:
+			text += "\n  " + strings.Repeat("  ", l.Depth) + r.List([]string{l.Text, summarizeDeadline(r, l.Due)})
+		default:
+			text += "\n  " + strings.Repeat("  ", l.Depth) + l.Text
 		}
-		lines = append(lines, line)
 	}
-	turn := a.Who
-	if a.What != "" {
-		turn += ": " + due(a.What, a.Due)
-	}
-	lines = slices.Concat(lines, []string{a.Reported}, a.StepTexts, []string{turn}, r.Formatter().Marks(a.Marks))
-	for _, d := range a.Duties {
-		lines = append(lines, due(d.Text, d.Due))
-	}
-	text := strings.Join(slices.DeleteFunc(lines, func(s string) bool { return s == "" }), "\n  ")
-	if a.Line != nil {
-		text += summarizeDebts(r, a.Line)
-	}
-	if a.Card != nil {
-		var cases []hotline.CaseID
-		for _, x := range a.Card.Rows {
-			cases = append(cases, x.ID)
+	if !s.IsFlood {
+		for _, a := range s.Rows[:min(len(s.Rows), maxShiftSources)] {
+			text += summarizeSources(r, a)
 		}
-		return text + summarizeIDs(r, cases...)
 	}
-	return text + summarizeSources(r, &a.Attack) + summarizeIDs(r, a.Cases...)
+	if s.Cases == nil {
+		return text
+	}
+	return text + summarizeIDs(r, s.Cases...)
 }
 
 // summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
 func summarizeSources(r *web.Request, a *view.Attack) string {
-	if size := sizeOfFlood(r, a); size != "" {
-		return "\n  " + size
+	if newest := sources.NewestRound(a.File, a.First.Lists); newest != nil && view.TrafficOf(newest.Body).Omitted > 0 {
+		return "" // some of a sample would pass for all, and the table counts them
 	}
 	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {

@@ -8,7 +8,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/view"
 )
 
 var stateTemplate = web.NewTemplate[*statePage]("state")
@@ -18,7 +21,7 @@ type statePage struct {
 	partyRow
 	Post     string // the address for envelopes, if the state has no line
 	Contacts []hotline.ContactPoint
-	Business businessList
+	Business situationList
 	Cases    []caseLine
 	Total    int // number of all cases with the state
 	Thread   *thread
@@ -61,9 +64,10 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	}
 	lines, list := listCases(i, officer.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
-	p.Business.List.ID = "business"
-	for _, t := range businessWith(i, party) {
-		p.Business.add(r, i, t)
+	p.Business.ID = "business"
+	open := worklist.New(&view.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
+	for _, s := range situation.New(open).Situations {
+		p.Business.add(newSituationLayout(r, i, open).row(s))
 	}
 	p.Thread = newThread(r, i, talk, p.Path, "")
 	p.Thread.ReviewPath = "/review/" + i.Name + "/" + string(party)

@@ -3,6 +3,7 @@ package read
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"sync"
 
 	"example.org/hotline/hotline"
@@ -11,6 +12,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -74,7 +76,22 @@ type caseLine struct {
 	Notes          notesSummary
 	Steps          []string // the next steps without a deadline
 
-	in *session.Session
+	in     *session.Session
+	others []hotline.CaseID // of the flood for which the line stands
+}
+
+// join makes the line stand for another case of its flood too.
+func (c *caseLine) join(other *caseLine) {
+	c.others = append(c.others, other.ID)
+	c.Parties = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Parties, other.Parties))))
+	c.Continues = slices.Compact(slices.Concat(c.Continues, other.Continues))
+	c.Owed, c.Marks = slices.Concat(c.Owed, other.Owed), slices.Concat(c.Marks, other.Marks)
+	c.Precedence = min(c.Precedence, other.Precedence)
+	// The flood is as open as its least settled case.
+	order := []view.CaseState{view.CaseOpen, view.CaseState(casefile.Unconfirmed), view.CaseSettled, view.CaseClosed, view.CaseRetracted}
+	if slices.Index(order, other.State) < slices.Index(order, c.State) {
+		c.State = other.State
+	}
 }
 
 // badgesOf returns the status and the precedence of a case, for the part "urgency".
@@ -151,17 +168,31 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 				}
 				c.Path, c.Title, c.With = c.in.CaseURL(c.ID), r.CaseTitle(c.in, subject),
 					r.Formatter().PartyNames(c.Parties)
+				if subject != nil && c.others != nil {
+					c.Title = situation.TitleOfFlood(r.Formatter(), subject.Body, 1+len(c.others))
+				}
 				c.addNature(r)
 				c.WeOwe, c.TheyOwe = owedStatements(r, &c.CaseSummary)
-				for _, t := range append(stepsIn(c.in, c.ID), openVotesIn(c.in, c.ID)...) {
-					c.Steps = append(c.Steps, r.Formatter().TaskName(&t))
-				}
+				c.addSteps(r)
 				c.Notes = summarizeNotes(r, c.in, c.ID, c.Status)
 			}
 		})
 	}
 	wg.Wait()
 	return lines
+}
+
+// addSteps adds the next steps of the case. A flood names only its first ones.
+func (c *caseLine) addSteps(r *web.Request) {
+	const most = 4
+	for _, id := range append([]hotline.CaseID{c.ID}, c.others...) {
+		for _, t := range append(stepsIn(c.in, id), openVotesIn(c.in, id)...) {
+			c.Steps = append(c.Steps, r.Formatter().TaskName(&t))
+		}
+	}
+	if c.others != nil && len(c.Steps) > most {
+		c.Steps = append(c.Steps[:most], r.Translate("seen-more", "count", strconv.Itoa(len(c.Steps)-most)))
+	}
 }
 
 // addNature sets Nature from the warning that names the case, and its author's newest report with

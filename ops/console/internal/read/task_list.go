@@ -73,16 +73,6 @@ func newTaskRow(t task) taskRow {
 	return row
 }
 
-// businessList is the data of the part "business".
-type businessList struct {
-	List  taskList
-	Older []string // says whose older business was not read
-}
-
-func (b *businessList) add(r *web.Request, i *session.Session, t view.Task) {
-	b.List.Rows = append(b.List.Rows, newTaskRow(newTask(r, i, t)))
-}
-
 // newWaitRow returns the row of something that a colleague or another party has to do.
 func newWaitRow(r *web.Request, t task) taskRow {
 	row := newTaskRow(t)

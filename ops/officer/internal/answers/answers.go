@@ -52,9 +52,11 @@ func In(f *casefile.File, self hotline.Party) []Last {
 }
 
 func isSaid(f *casefile.File, x *casefile.Statement) bool {
-	isList := sources.IsList(&hotline.Header{Re: &x.Re}, x.Body) // it only completes its request
-	return (casefile.Retractable(x.Kind) || hasUrgentWords(x)) && x.Kind.Rules().Class == hotline.ByOfficers && !isList && !f.Retracted(x)
+	return (casefile.Retractable(x.Kind) || hasUrgentWords(x)) && x.Kind.Rules().Class == hotline.ByOfficers && !IsList(x) && !f.Retracted(x)
 }
+
+// IsList reports whether a statement is a list of sources, which only completes its request.
+func IsList(x *casefile.Statement) bool { return sources.IsList(&hotline.Header{Re: &x.Re}, x.Body) }
 
 // hasUrgentWords finds the words in a kind that needs no acknowledgement, such as a ratification.
 // They have woken nobody, so only the row tells of them.

@@ -89,3 +89,47 @@ func addCards(rows []view.Attack, self hotline.Party, incomplete map[hotline.Tim
 		}
 	}
 }
+
+// addFlood gives the row of a case its card, if we have asked other states at the same time.
+func (s *Reader) addFlood(ctx context.Context, index *Index, c *view.Case, past *history.Case, status *desk.StatusView) error {
+	batch := past.File.Batch(s.Party())
+	if batch == (casefile.Batch{}) || c.AttackRows == nil || !index.mayHaveOthers(c.ID, batch.Issued) {
+		return nil
+	}
+	ids, incomplete, err := s.restOfCards(ctx, []*history.Case{past})
+	if err != nil {
+		return err
+	}
+	others, err := s.readUnlessKept(ctx, index, ids)
+	if err != nil {
+		return err
+	}
+	rows := s.rowsOf(append(others, past), status)
+	addCards(rows, s.Party(), incomplete)
+	for n := range c.AttackRows {
+		own := &c.AttackRows[n]
+		isOwn := func(a view.Attack) bool { return a.ID == own.ID && a.First.Victim == own.First.Victim }
+		if k := slices.IndexFunc(rows, isOwn); k >= 0 {
+			own.Card = rows[k].Card
+		}
+	}
+	return nil
+}
+
+// mayHaveOthers reports whether another case of a party may have been opened at the same time as
+// one of its own. It saves most pages a request.
+func (c *Index) mayHaveOthers(id hotline.CaseID, issued hotline.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.begun || c.from != 0 {
+		return true // the log is not indexed to its beginning
+	}
+	for _, f := range c.files {
+		first := f.Entries[0]
+		isAtOnce := first.issued == issued || first.issued == 0
+		if f.ID != id && f.ID.Party == id.Party && first.Kind == hotline.KindInquiry && isAtOnce {
+			return true
+		}
+	}
+	return false
+}

@@ -72,6 +72,9 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	if err := s.addTrail(ctx, c, past, status); err != nil {
 		return nil, err
 	}
+	if err := s.addFlood(ctx, index, c, past, status); err != nil {
+		return nil, err
+	}
 	all := withDecidingEntries(&c.Conversation, past)
 	if status.Drafts > 0 {
 		// Ignore errors: an officer who may not see drafts gets none, and the agenda reports

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -48,10 +49,19 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 			r.Cases[0].Rows = append(r.Cases[0].Rows, a)
 		}
 	}
+	if err := s.addRestOfFlood(ctx, r); err != nil {
+		return nil, err
+	}
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
 		return nil, err
 	}
-	r.Open = view.Overview{Agenda: *s.Now.Agenda(ctx, status, nil), Attacks: listedRows(c.AttackRows)}
+	r.Open = view.Overview{Agenda: *s.Now.Agenda(ctx, status, nil)}
+	for _, a := range c.AttackRows {
+		for _, row := range listedRows(worklist.RowsOf(&a)) {
+			row.Card = a.Card
+			r.Open.Attacks = append(r.Open.Attacks, row)
+		}
+	}
 	if err := s.addBusiness(ctx, r, status); err != nil {
 		return nil, err
 	}
@@ -66,6 +76,29 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 		}
 	}
 	return r, s.finishReport(ctx, r, status)
+}
+
+// addRestOfFlood adds the other cases of its flood to the report of a case.
+func (s *Reporter) addRestOfFlood(ctx context.Context, r *view.Report) error {
+	for _, id := range otherCasesOfFlood(r.Cases[0].Case) {
+		past, err := s.History(ctx, id)
+		if err == nil {
+			err = s.addCaseOfCard(ctx, r, &r.Cases[0], past)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func otherCasesOfFlood(c *view.Case) (ids []hotline.CaseID) {
+	for _, a := range c.AttackRows {
+		for _, x := range cmp.Or(a.Card, new(view.AttackCard)).Rows {
+			ids = append(ids, x.ID)
+		}
+	}
+	return seq.Without(ids, c.ID)
 }
 
 // listedRows returns the rows that are on the list of what is open.
@@ -96,10 +129,10 @@ func tasksOfCase(c *view.Case, tasks []view.Task) (own []view.Task) {
 	return own
 }
 
-// belongsTo reports whether an item is one of a case, or of a request that we have passed on from
-// it.
+// belongsTo reports whether an item is one of a case, of its flood, or of a request that we have
+// passed on from it.
 func belongsTo(c *view.Case, d *desk.DutyView) bool {
-	return d.Case != nil && (*d.Case == c.ID ||
+	return d.Case != nil && (*d.Case == c.ID || slices.Contains(otherCasesOfFlood(c), *d.Case) ||
 		slices.ContainsFunc(c.Linked, func(l view.LinkedCase) bool { return l.How == "passed-on" && l.ID == *d.Case }))
 }
 
@@ -409,7 +442,10 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, status *des
 // addTasksAndLabels sets Ours and Theirs from the list of a report, and makes the report's label as
 // strict as that of each item.
 func (s *Reporter) addTasksAndLabels(ctx context.Context, r *view.Report) error {
-	list := worklist.New(&r.Open, &r.Status, r.Made)
+	list, board := situation.OfReport(r)
+	for _, s := range board.Situations {
+		r.TLP = hotline.StrictestTLP(r.TLP, s.Label)
+	}
 	for _, it := range slices.Concat(list.Items, list.InRows) {
 		r.TLP = hotline.StrictestTLP(r.TLP, it.TLP)
 		if it.Task == nil || worklist.Rests(it) {

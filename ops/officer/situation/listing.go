@@ -1,0 +1,154 @@
+package situation
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/business"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Listing is the situations for a program, through [view.JSONValue]. Its names are promised to
+// scripts, so it is apart from the model, which may change.
+type Listing struct {
+	Open          []listed
+	Complete      bool     // Open lacks nothing that the node has shown
+	Ended         []listed // the attacks that have ended since EndedSince
+	EndedSince    hotline.Time
+	EndedComplete bool
+}
+
+type listed struct {
+	Kind       string // attack, flood, or the kind of the statement of other business
+	Section    worklist.Section
+	Status     hotline.Status
+	Precedence hotline.Precedence `json:",omitempty"`
+	TLP        hotline.TLP
+	Title      string `json:",omitempty"`
+	Cases      []hotline.CaseID
+	ActBy      hotline.Time `json:",omitempty"`
+	LifeAtRisk bool
+	Incomplete bool
+	Lines      []listedLine
+	Matters    []listedMatter
+	Others     []listedSaying
+}
+
+type listedLine struct {
+	State     hotline.Party
+	Role      Role `json:",omitempty"`
+	Case      hotline.CaseID
+	TLP       hotline.TLP
+	Traffic   casefile.Traffic
+	Turn      Turn `json:",omitempty"`
+	Sources   Sources
+	They, We  []listedSaying
+	Deadlines []listedDeadline
+}
+
+type listedDeadline struct {
+	Class    hotline.Duty
+	Deadline hotline.Time
+}
+
+type listedSaying struct {
+	From      hotline.Party
+	Says      string
+	Statement hotline.ID    `json:",omitempty"`
+	Time      hotline.Time  `json:",omitempty"`
+	TLP       hotline.TLP   `json:",omitempty"` // of the statement
+	Further   hotline.Party `json:",omitempty"`
+	Ground    string        `json:",omitempty"`
+	Nature    string        `json:",omitempty"`
+	Actor     string        `json:",omitempty"`
+}
+
+type listedMatter struct {
+	Kind      hotline.Kind
+	Statement hotline.ID
+	From      hotline.Party
+	TLP       hotline.TLP
+	Answers   []listedAnswer
+}
+
+type listedAnswer struct {
+	Party       hotline.Party
+	Statement   hotline.ID          `json:",omitempty"`
+	Disposition hotline.Disposition `json:",omitempty"`
+	Attendance  string              `json:",omitempty"`
+	HasLeft     bool                `json:",omitempty"`
+}
+
+// NewListing lists the situations of what is open, and the attacks that a report has as ended.
+func NewListing(open *worklist.List, period *view.Report) *Listing {
+	l := &Listing{Open: seq.Map(New(open).Situations, listedOf), Complete: open.IsComplete() && len(open.OlderBusiness) == 0,
+		EndedSince: period.Since, EndedComplete: !period.Incomplete && !period.Stale && period.MoreCases == 0}
+	l.Complete = l.Complete && !slices.ContainsFunc(l.Open, func(x listed) bool { return x.Incomplete })
+	_, past := OfReport(period)
+	for _, s := range past.Attacks() {
+		// An attack stays open while we have still to pass its end on.
+		isOpen := func(a *view.Attack) bool { return a.First.GoesOn() || a.Movers != nil }
+		if !s.Incomplete && !slices.ContainsFunc(s.Rows, isOpen) {
+			l.Ended = append(l.Ended, listedOf(s))
+		}
+	}
+	return l
+}
+
+func listedOf(s *Situation) listed {
+	x := listed{Kind: "attack", Section: s.Section, Status: s.Status, Precedence: s.Precedence, TLP: s.Label, Cases: s.Cases,
+		ActBy: s.ActBy, LifeAtRisk: s.LifeAtRisk, Incomplete: s.Incomplete, Lines: seq.Map(s.Lines, listedLineOf),
+		Others: seq.Map(s.Others, listedSayingOf)}
+	switch {
+	case !s.IsAttack():
+		x.Kind = s.Matters[0].Header.Kind.String()
+	case s.IsFlood:
+		x.Kind = "flood"
+	}
+	if s.IsAttack() {
+		x.Title = view.TitleOf(s.Rows[0].Body)
+	}
+	for _, m := range s.Matters {
+		x.Matters = append(x.Matters, listedMatter{m.Header.Kind, m.ID, m.Header.From, m.Label, seq.Map(m.Answers, listedAnswerOf)})
+	}
+	return x
+}
+
+func listedLineOf(l *Line) listedLine {
+	return listedLine{State: l.State, Role: l.Role, Case: l.Row.ID, TLP: l.Label, Traffic: l.Attack.Traffic, Turn: l.Turn,
+		Sources: l.Sources, They: seq.Map(l.They, listedSayingOf), We: seq.Map(l.We, listedSayingOf),
+		Deadlines: seq.Map(l.Deadlines, func(d Deadline) listedDeadline { return listedDeadline{d.Duty, d.Due} })}
+}
+
+func listedSayingOf(x Saying) listedSaying {
+	st := cmp.Or(x.Statement, new(casefile.Statement))
+	says := x.Code
+	if says == codeOther {
+		says = st.Kind.String()
+	}
+	return listedSaying{From: x.From, Says: says, Statement: st.ID, Time: st.Time, TLP: hotline.StrictestTLP(x.Label, st.TLP),
+		Further: x.Further, Ground: codeName("ground", x.Ground), Nature: codeName("nature", x.Claim.Nature),
+		Actor: codeName("actor", x.Claim.Actor)}
+}
+
+var attendances = map[codebook.Key]string{prose.TakesPart: "take-part", prose.DoesNotAttend: "not-take-part", prose.AnotherTime: "another-time"}
+
+func listedAnswerOf(a business.Answer) listedAnswer {
+	phrase, _ := prose.AttendanceIn(a.Body)
+	return listedAnswer{a.Party, a.ID, a.Disposition, attendances[phrase], a.HasLeft}
+}
+
+// codeName returns the name of a code of the facts, or "" for 0 and for one that is not known.
+func codeName(field string, code uint8) string {
+	names := hotline.FactCodes[field]
+	if code == 0 || int(code) > len(names) {
+		return ""
+	}
+	return names[code-1]
+}

@@ -1,0 +1,293 @@
+package situation
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/answers"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Saying is one thing that a state has said. It has only what a code or a fixed phrase says, and
+// the state's own words apart from that.
+type Saying struct {
+	// Code says what was said, such as "declined". The codebook has a text for each.
+	Code      string
+	From      hotline.Party
+	Statement *casefile.Statement // nil if it was not read
+	IsWord    bool                // it is its author's last word on the traffic
+	Tone      Tone
+
+	Further  hotline.Party     // the state that Code speaks of, or ""
+	Ground   uint8             // of a refusal
+	Outcomes []hotline.Outcome // beyond what Code says
+	Claim    Claim             // what its author calls the event
+	Former   *Saying           // what it called the event before, or nil
+
+	// Label is that of all the above. It is 0 for a statement that is only named.
+	Label hotline.TLP
+}
+
+// Quote returns the author's own words, without the phrases that Code tells already.
+func (x *Saying) Quote() Quote {
+	st := x.Statement
+	if st == nil || x.isRemark() {
+		return Quote{}
+	}
+	text := prose.WordsBeyondCodes(st, view.TextOf(st.Body), view.LanguageOf(st.Body))
+	isTold := text == casefile.PhraseStopped && st.SaysStopped() || st.Says() != 0 && text == casefile.Phrase(st.Says())
+	if x.IsWord && isTold {
+		text = ""
+	}
+	return Quote{text, labelOf(st.TLP)}
+}
+
+// Claim is a state's own word on an event. It has the codes of the facts, and each may be 0.
+type Claim struct{ Nature, Actor uint8 }
+
+// Quote is a state's own text.
+type Quote struct {
+	Text  string
+	Label hotline.TLP
+}
+
+// Tone marks what a reader must not miss.
+type Tone string
+
+// The tones.
+const (
+	Grave Tone = "grave" // a refusal, or traffic that its victim still sees
+	Good  Tone = "good"  // the victim has seen the end, and nothing casts doubt on that
+)
+
+// The codes of a saying that is neither a last word nor a remark.
+const (
+	codeClaim    = "claim"
+	codeInterim  = "interim"
+	codeReply    = "reply"
+	codeDenied   = "denied"
+	codeOther    = "other" // a statement that is named by its kind
+	codeWithheld = "withheld"
+)
+
+// At returns when the saying was logged, or 0.
+func (x *Saying) At() hotline.Time { return cmp.Or(x.Statement, new(casefile.Statement)).Time }
+
+// isMessage reports whether the saying only names a statement that passes no turn.
+func (x *Saying) isMessage() bool {
+	return x.Label == 0 && (x.Code == codeOther || x.Code == string(answers.NewerMessage))
+}
+
+// isRemark reports whether the saying tells that an earlier one may no longer hold.
+func (x *Saying) isRemark() bool { return x.Label == 0 && !x.isMessage() }
+
+func newSaying(code string, x *casefile.Statement) Saying {
+	return Saying{Code: code, From: x.From, Statement: x, Label: labelOf(x.TLP)}
+}
+
+func wordOf(w casefile.LastWord, a *casefile.Attack) Saying {
+	sentence, further := prose.MeaningOf(w, a)
+	_, code, _ := strings.Cut(string(sentence), "word-")
+	if code != "warns-incident" && code != "reports-incident" {
+		code = strings.TrimSuffix(code, "-incident") // the others read alike for an attack
+	}
+	x := newSaying(code, w.Statement)
+	x.IsWord, x.Further = true, further
+	x.Ground = hotline.AsReply(w.Body).Ground
+	x.Outcomes = slices.DeleteFunc(slices.Clone(w.Outcomes), func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop })
+	seesTraffic := w.Means == casefile.SeesTraffic || w.Means == casefile.SeesTrafficAndAsks
+	switch isNewer := a.LastWords[0].Statement == w.Statement; {
+	case w.Answer == casefile.Declined, seesTraffic && isNewer && a.GoesOn():
+		x.Tone = Grave
+	case w.Means == casefile.SeesEnd && a.Traffic == casefile.Ended:
+		x.Tone = Good
+	}
+	return x
+}
+
+func answerOf(st *casefile.Statement) Saying {
+	x := newSaying(codeReply, st)
+	x.Ground, x.Outcomes = hotline.AsReply(st.Body).Ground, st.Outcomes
+	switch {
+	case st.Kind != hotline.KindReply:
+		x.Code = codeOther
+	case st.Disposition == hotline.Denied:
+		x.Code, x.Tone = codeDenied, Grave
+	case !st.Disposition.Concludes():
+		x.Code = codeInterim
+	}
+	return x
+}
+
+func messageOf(st *casefile.Statement) Saying {
+	x := Saying{Code: codeOther, From: st.From, Statement: st}
+	if st.Kind == hotline.KindText {
+		x.Code = string(answers.NewerMessage)
+	}
+	return x
+}
+
+// addSayings fills both cells of a line.
+func (s *Situation) addSayings(l *Line) {
+	self, a := s.list.Self(), l.Attack
+	add := func(x Saying) {
+		cell := &l.They
+		if x.From == self {
+			cell = &l.We
+		}
+		isSame := func(y Saying) bool { return y.Statement == x.Statement }
+		switch {
+		case !x.isRemark() && (slices.ContainsFunc(*cell, isSame) || s.isMatter(x.Statement.ID)):
+		case s.allows(x.Label):
+			*cell = append(*cell, x)
+		default:
+			*cell = append(*cell, Saying{Code: codeWithheld, From: x.From})
+		}
+	}
+	for _, w := range a.LastWords {
+		add(wordOf(w, a))
+	}
+	for _, last := range l.Row.Answers {
+		if last.From != l.State && (last.From != self || last.To != l.State) {
+			continue
+		}
+		answer := last.Answer
+		if answer != nil && s.isMatter(answer.ID) && a.Stop != nil && last.From == a.Other {
+			answer = a.Stop.Answer // the later answer about a meeting must not hide this one
+		}
+		if answer != nil {
+			add(answerOf(answer))
+		}
+		if last.Message != nil {
+			add(messageOf(last.Message))
+		}
+	}
+	for _, r := range l.remarks() {
+		x := Saying{Code: string(r.Kind), From: r.Party, Statement: r.About}
+		if r.Kind == answers.NewerMessage {
+			x = messageOf(r.About)
+		}
+		add(x)
+	}
+	l.They = s.completeCell(l.They, l.State, a)
+	l.We = s.completeCell(l.We, self, a)
+}
+
+// remarks returns those remarks on the line's row that belong into one of its cells.
+func (l *Line) remarks() []answers.Remark {
+	of := &l.Row.First
+	if l.Role == Victim && l.State != of.Victim {
+		of = l.Attack
+	}
+	return slices.DeleteFunc(answers.RemarksOn(of), func(r answers.Remark) bool {
+		isOursInFirst := r.Party == l.Attack.Peer(l.State) && l.Attack == of
+		return r.Party != l.State && !isOursInFirst
+	})
+}
+
+// completeCell adds what a side calls the event, and puts its last word before the rest.
+func (s *Situation) completeCell(cell []Saying, side hotline.Party, a *casefile.Attack) []Saying {
+	if claim := claimOf(side, a); claim.Statement != nil && s.allows(claim.Label) {
+		n := slices.IndexFunc(cell, func(x Saying) bool { return x.Statement == claim.Statement && !x.isRemark() })
+		switch {
+		case n < 0:
+			cell = append(cell, claim)
+		case cell[n].isMessage():
+			cell[n] = claim
+		default:
+			cell[n].Claim, cell[n].Former = claim.Claim, claim.Former
+			cell[n].Label = hotline.StrictestTLP(cell[n].Label, claim.Label)
+		}
+	}
+	place := func(x Saying) uint64 {
+		switch {
+		case x.IsWord:
+			return 0
+		case x.Statement == nil:
+			return ^uint64(0)
+		}
+		return 1 + x.Statement.Index
+	}
+	slices.SortStableFunc(cell, func(x, y Saying) int { return cmp.Compare(place(x), place(y)) })
+	return cell
+}
+
+// claimOf returns what one side calls the event, if that is news: that it is or was an accident, or
+// who is behind it. Otherwise the result has no statement.
+func claimOf(side hotline.Party, a *casefile.Attack) (claim Saying) {
+	var said []*casefile.Statement
+	var now Claim
+	var former *Saying
+	if n := slices.IndexFunc(a.Natures, func(n casefile.Nature) bool { return n.From == side }); n >= 0 {
+		nature := a.Natures[n]
+		said, now.Nature = append(said, nature.Statement), nature.NatureCode()
+		if x := nature.Former; x != nil {
+			former = &Saying{Statement: x, Claim: Claim{Nature: x.NatureCode()}, Label: labelOf(x.TLP)}
+		}
+	}
+	if x, actor := assessedActor(side, a); x != nil {
+		said, now = append(said, x), Claim{cmp.Or(now.Nature, x.NatureCode()), actor}
+	}
+	if said == nil {
+		return claim
+	}
+	claim = newSaying(codeClaim, slices.MaxFunc(said, func(x, y *casefile.Statement) int { return cmp.Compare(x.Signed(), y.Signed()) }))
+	claim.Claim, claim.Former = now, former
+	for _, x := range said {
+		claim.Label = hotline.StrictestTLP(claim.Label, labelOf(x.TLP))
+	}
+	if former != nil {
+		claim.Label = hotline.StrictestTLP(claim.Label, former.Label)
+	}
+	return claim
+}
+
+// assessedActor returns whom a side now holds responsible, and its statement that first says so. It
+// returns nil if the side's newest facts assess no actor.
+func assessedActor(side hotline.Party, a *casefile.Attack) (since *casefile.Statement, actor uint8) {
+	for _, x := range a.Lists {
+		if x.From != side {
+			continue
+		}
+		if facts := view.FactsOf(x.Body); facts != nil && facts.Actor != 0 && facts.Actor != actor {
+			since, actor = x, facts.Actor
+		}
+	}
+	if prose.SaysNothing(schema.Actor, actor) {
+		return nil, 0
+	}
+	return since, actor
+}
+
+// addOthers adds the answers and messages of the states that have no line, such as an adviser.
+func (s *Situation) addOthers() {
+	add := func(x Saying) {
+		isSame := func(y Saying) bool { return y.Statement.ID == x.Statement.ID }
+		if !s.isMatter(x.Statement.ID) && !slices.ContainsFunc(s.Others, isSame) && s.allows(x.Label) {
+			s.Others = append(s.Others, x)
+		}
+	}
+	for _, a := range s.Rows {
+		for _, last := range a.Answers {
+			hasLine := slices.ContainsFunc(s.Lines, func(l *Line) bool { return l.Row == a && l.State == last.From })
+			if hasLine || last.From == s.list.Self() {
+				continue
+			}
+			if last.Answer != nil {
+				add(answerOf(last.Answer))
+			}
+			if last.Message != nil {
+				add(messageOf(last.Message))
+			}
+		}
+	}
+}
+
+func (s *Situation) isMatter(id hotline.ID) bool {
+	return slices.ContainsFunc(s.Matters, func(m *Matter) bool { return m.tells(id) })
+}

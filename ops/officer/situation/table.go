@@ -1,0 +1,283 @@
+package situation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Row is one row of the table: a state, or several that stand alike.
+type Row struct {
+	Lines  []*Line
+	States string
+	Count  int // of the states, if they are several; otherwise 0
+	Role   string
+	// Sources is a number, "?" or "". SourcesNote says that it counts pairs, and what the first
+	// round had.
+	Sources, SourcesNote string
+	They, We, Next       []Note
+}
+
+// Turn returns whose turn it is in the row.
+func (r Row) Turn() Turn { return r.Lines[0].Turn }
+
+// maxUnfolded is the most lines that each keep a row of their own.
+const maxUnfolded = 8
+
+// Table words the lines of an attack.
+func (w *Writer) Table(s *Situation) (rows []Row) {
+	mayFold := len(s.Lines) > maxUnfolded && !w.Unfolded
+	keyOf := func(l *Line) string {
+		if mayFold {
+			return l.likeness(s.list.Now())
+		}
+		return fmt.Sprintf("%p", l)
+	}
+	for _, alike := range seq.Group(s.Lines, keyOf) {
+		rows = append(rows, w.row(s, alike))
+	}
+	return rows
+}
+
+// likeness is the same for the lines that can share a row. They differ only in their times, their
+// sources and their own words.
+func (l *Line) likeness(now hotline.Time) string {
+	var b strings.Builder
+	fmt.Fprint(&b, l.Role, l.Turn, l.Attack.Traffic, l.Sources.Pairs, l.newer() == l.newestOf(l.They))
+	if l.Role == Reporter {
+		fmt.Fprint(&b, l.Attack.Origins)
+	}
+	for _, cell := range [][]Saying{l.They, l.We} {
+		b.WriteString("|")
+		for _, x := range cell {
+			st := cmp.Or(x.Statement, new(casefile.Statement))
+			fmt.Fprint(&b, x.Code, x.Tone, x.Further, x.Ground, x.Outcomes, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
+			if x.Code == codeOther {
+				fmt.Fprint(&b, st.Kind, st.Disposition)
+			}
+		}
+	}
+	for _, d := range l.Deadlines {
+		fmt.Fprint(&b, d.Duty, d.Of, d.Due < now)
+	}
+	return b.String()
+}
+
+// newestOf returns the newest saying of a cell that is more than a message or a remark, or nil.
+func (l *Line) newestOf(cell []Saying) (newest *Saying) {
+	for n := range cell {
+		if x := &cell[n]; x.Label != 0 && (newest == nil || x.Statement.Index > newest.Statement.Index) {
+			newest = x
+		}
+	}
+	return newest
+}
+
+// newer returns the newer of the two sides' words, or nil if neither has spoken.
+func (l *Line) newer() *Saying {
+	theirs, ours := l.newestOf(l.They), l.newestOf(l.We)
+	if theirs == nil || ours != nil && ours.Statement.Index > theirs.Statement.Index {
+		return ours
+	}
+	return theirs
+}
+
+func (w *Writer) row(s *Situation, alike []*Line) Row {
+	l := alike[0]
+	r := Row{Lines: alike, States: w.states(sorted(seq.Map(alike, func(l *Line) hotline.Party { return l.State }))),
+		They: w.cell(s, alike, func(l *Line) []Saying { return l.They }),
+		We:   w.cell(s, alike, func(l *Line) []Saying { return l.We }),
+		Next: w.next(alike)}
+	if len(alike) > 1 {
+		r.Count = len(alike)
+	}
+	if l.Role != "" {
+		r.Role = w.Text(codebook.Key("situation.role-"+string(l.Role)), "parties", cmp.Or(w.PartyNames(l.Attack.Origins), "?"))
+	}
+	r.Sources, r.SourcesNote = w.sources(alike)
+	return r
+}
+
+func (w *Writer) sources(alike []*Line) (number, note string) {
+	var sum Sources
+	for _, l := range alike {
+		x := l.Sources
+		if l.Role == Victim { // the victims of one warning share its sources
+			sum.Count, sum.First = max(sum.Count, x.Count), max(sum.First, cmp.Or(x.First, x.Count))
+		} else {
+			sum.Count, sum.First = sum.Count+x.Count, sum.First+cmp.Or(x.First, x.Count)
+		}
+		sum.Pairs, sum.Partial = x.Pairs, sum.Partial || x.Partial
+	}
+	var notes []string
+	if sum.Count > 0 {
+		number = strconv.FormatUint(sum.Count, 10)
+	}
+	if sum.Partial && number != "" {
+		number += " + ?"
+	} else if sum.Partial {
+		number = "?"
+	}
+	if sum.Pairs {
+		notes = append(notes, w.Text("situation.pairs"))
+	}
+	if sum.First != sum.Count {
+		notes = append(notes, w.Text("situation.first-round", "count", strconv.FormatUint(sum.First, 10)))
+	}
+	return number, w.List(notes)
+}
+
+// maxQuoted is how many states a shared row quotes, if the table has more than maxNamed.
+const maxQuoted = 3
+
+// cell words one side's sayings in some lines that stand alike. Each has the newest of their times.
+func (w *Writer) cell(s *Situation, alike []*Line, of func(*Line) []Saying) (notes []Note) {
+	first := of(alike[0])
+	if first == nil {
+		return []Note{{Code: "nothing", Text: w.Text("situation.said-nothing")}}
+	}
+	for n := range first {
+		note := w.saying(s, &first[n])
+		note.IsBold, note.Quotes = alike[0].newer() == &first[n], nil
+		unquoted := 0
+		for _, l := range alike {
+			x := &of(l)[n]
+			note.At = max(note.At, x.At())
+			for _, q := range w.quoteInLine(s, l, x) {
+				switch {
+				case len(s.Lines) > maxNamed && len(note.Quotes) == maxQuoted:
+					unquoted++
+				case x.From != l.State && slices.Contains(note.Quotes, q): // we have told them all the same
+				case x.From == l.State && len(alike) > 1:
+					note.Quotes = append(note.Quotes, Quotation{w.PartyName(l.State), q.Words})
+				default:
+					note.Quotes = append(note.Quotes, q)
+				}
+			}
+		}
+		notes = append(notes, note)
+		if unquoted > 0 {
+			notes = append(notes, Note{Text: w.Text("situation.unquoted", "count", strconv.Itoa(unquoted))})
+		}
+	}
+	return notes
+}
+
+// quoteInLine leaves out the words that the title has already, and ours unless they are an answer
+// that no code tells.
+func (w *Writer) quoteInLine(s *Situation, l *Line, x *Saying) []Quotation {
+	isTitle := x.Statement != nil && x.Statement.ID == l.Row.Subject && view.TitleOf(x.Statement.Body) == ""
+	isOurs := x.From != l.State && (x.IsWord || x.isMessage()) && x.Former == nil
+	if isTitle || isOurs {
+		return nil
+	}
+	return w.quote(s, x.Quote())
+}
+
+// saidByUs holds the codes whose text differs if the word is ours.
+var saidByUs = []string{"declined", "not-ours", "passes-back", "passes-back-of", codeDenied}
+
+func (w *Writer) saying(s *Situation, x *Saying) Note {
+	n := Note{Code: x.Code, At: x.At(), Tone: x.Tone, Quotes: w.quote(s, x.Quote())}
+	key := "situation.said-" + x.Code
+	if x.From == s.list.Self() && slices.Contains(saidByUs, x.Code) {
+		key = "situation.we-" + x.Code
+	}
+	claim := w.claim(x.Claim)
+	switch st := x.Statement; {
+	case x.Code == codeClaim, x.IsWord && claim != "" && (x.Code == "warns" || x.Code == "warns-incident"):
+		n.Text, claim = claim, ""
+	case x.Code == codeOther && st.Disposition != 0:
+		n.Text = codebook.Sentence(w.KindName(st.Kind)) + " (" + w.Disposition(st.Disposition) + ")"
+	case x.Code == codeOther:
+		n.Text = codebook.Sentence(w.KindName(st.Kind))
+	default:
+		n.Text = w.Text(codebook.Key(key), "party", w.PartyName(x.Further))
+	}
+	for _, o := range x.Outcomes {
+		n.Details = append(n.Details, w.outcome(o))
+	}
+	if x.Ground != 0 {
+		n.Details = append(n.Details, w.Fact("ground", int(x.Ground)))
+	}
+	if claim != "" {
+		n.Details = append(n.Details, claim+".")
+	}
+	if x.Former != nil {
+		n.Details = append(n.Details, w.Text("situation.before", "nature", prose.NatureName(w.Book, x.Former.Claim.Nature)))
+	}
+	if n.Quotes != nil && !x.IsWord { // a message of fixed phrases
+		if meaning := prose.Translate(w.Book, x.Quote().Text, view.LanguageOf(x.Statement.Body)); meaning != "" {
+			n.Details = append(n.Details, Shorten(meaning))
+		}
+	}
+	if x.isMessage() && n.Quotes == nil && x.Quote().Text != "" {
+		n.Details = append(n.Details, w.Text("situation.stricter"))
+	}
+	return n
+}
+
+// claim says what a state calls an event, such as "An attack, by a non-State actor".
+func (w *Writer) claim(c Claim) string {
+	nature := w.Text("situation.incident")
+	if !prose.SaysNothing("nature", c.Nature) {
+		nature = prose.NatureName(w.Book, c.Nature)
+	}
+	switch {
+	case c.Actor != 0:
+		nature = w.Text(codebook.Key("situation.by-"+codeName("actor", c.Actor)), "nature", nature)
+	case c.Nature == 0:
+		return ""
+	}
+	return codebook.Sentence(nature)
+}
+
+func (w *Writer) outcome(o hotline.Outcome) string {
+	if o.Result == hotline.ResultDone && o.Request != hotline.RequestStop {
+		return w.Text(codebook.Key("situation.done-" + o.Request.String()))
+	}
+	return prose.OutcomesAsText(w.Book, []hotline.Outcome{o}, 0)
+}
+
+var endings = map[casefile.Traffic]codebook.Key{casefile.Ended: "situation.ended", casefile.ReportedEnded: "situation.reported-ended",
+	casefile.TakenBack: "console.case-retracted", casefile.EndNotConfirmed: "console.case-unconfirmed"}
+
+// next says whose turn it is in some lines that stand alike, and gives their earliest deadlines.
+func (w *Writer) next(alike []*Line) (notes []Note) {
+	l := alike[0]
+	deadlines := slices.Clone(l.Deadlines)
+	for _, x := range alike {
+		for n, d := range x.Deadlines {
+			deadlines[n].Due = min(deadlines[n].Due, d.Due)
+		}
+	}
+	owesAnswer := func(d Deadline) bool { return d.Duty.AwaitsReport() }
+	switch {
+	case l.Turn == Theirs && slices.ContainsFunc(deadlines, owesAnswer): // that deadline says so
+	case l.Turn != "":
+		notes = []Note{{Code: string(l.Turn), Text: w.Text(codebook.Key("situation.turn-" + string(l.Turn))), IsBold: l.Turn == Ours}}
+	case l.Attack.Traffic == casefile.Ended && len(deadlines) > 0: // the victim's cell says so
+	case !l.Attack.GoesOn() && endings[l.Attack.Traffic] != "":
+		notes = []Note{{Code: string(l.Attack.Traffic), Text: w.Text(endings[l.Attack.Traffic])}}
+	}
+	return append(notes, w.deadlines(deadlines)...)
+}
+
+func (w *Writer) deadlines(list []Deadline) (notes []Note) {
+	for _, d := range list {
+		if !d.Follows || w.AllReports {
+			notes = append(notes, Note{Code: d.Duty.String(), Due: d.Due, IsOurs: view.WhoOwes(d.Duty) == view.Ours,
+				Text: w.Text(codebook.Key("situation.due-" + cmp.Or(d.Of, d.Duty.String())))})
+		}
+	}
+	return notes
+}

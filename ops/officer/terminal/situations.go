@@ -1,0 +1,106 @@
+package terminal
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/view"
+)
+
+// This layout is here, and not with the commands, because the released WriteOverview, WriteList and
+// WriteAttacks must print something. A second layout beside theirs would drift apart from it.
+
+// WriteAttacks prints each attack of an overview with the commands of its tasks, and counts the
+// cases that were not read.
+func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command CommandFunc) {
+	p.writeAttacks(situation.New(OpenItems(o, v)), v, command)
+}
+
+func (p *Sheet) writeAttacks(b *situation.Board, v *desk.StatusView, command CommandFunc) {
+	attacks := b.Attacks()
+	if len(attacks) > 0 {
+		p.Line(p.Text("console.attacks"))
+	}
+	p.writeSituations(attacks, v, command)
+	if unread := b.Rest.UnreadCases; unread > 0 {
+		p.Line(p.Text("console.attacks-unread", "count", strconv.Itoa(unread)))
+	}
+}
+
+func (p *Sheet) writeSituations(list []*situation.Situation, v *desk.StatusView, command CommandFunc) {
+	w := &situation.Writer{Formatter: p.Formatter(), Unfolded: p.Verbose, AllReports: p.Verbose}
+	for _, s := range list {
+		t := w.Write(s)
+		p.writeSituationHead(t)
+		for _, l := range w.Plain(t, p.Clock) {
+			margin := indent + strings.Repeat("  ", l.Depth)
+			switch {
+			case l.Words != "":
+				p.writeQuoted(margin, l.Words)
+			case l.Due != 0:
+				due := p.Say("by", "time", p.Clock(l.Due)) + " (" + w.TimeLeft(l.Due, v.Clock) + ")"
+				p.Line(margin + p.List([]string{l.Text, due}))
+			default:
+				p.Line(margin + l.Text)
+			}
+			if l.Todo != nil && l.Todo.Item != nil && command(l.Todo.Item.Task) != "" {
+				p.Line(margin + "  " + p.Isolate(command(l.Todo.Item.Task)))
+			}
+		}
+		p.writeCommands(t, command)
+	}
+}
+
+func (p *Sheet) writeSituationHead(t *situation.Text) {
+	head := []string{"  " + p.Signed(t.Status)}
+	if t.Precedence != 0 && (t.IsAttack() || t.Section != worklist.Waiting) {
+		head[0] += " " + p.Precedence(t.Precedence)
+	}
+	if !t.IsAttack() {
+		p.Line(p.withLabel(head[0]+"  "+t.Title, t.Label))
+		p.Line(indent + p.Isolate(t.Matters[0].ID.Short()))
+		if t.Words != "" {
+			p.writeQuoted(indent, t.Words)
+		}
+		return
+	}
+	head = append(head, p.Isolate(t.Label.String()), t.Route)
+	if t.Risk != "" {
+		head = append(head, t.Risk)
+	}
+	p.Line(head...)
+	p.writeQuoted(indent, t.Title)
+}
+
+// writeCommands prints how to read each row of an attack, and how to take our turn in it. A folded
+// table has only the commands of our turn.
+func (p *Sheet) writeCommands(t *situation.Text, command CommandFunc) {
+	for _, a := range t.Rows {
+		var lines []string
+		if !t.IsFolded {
+			lines = []string{"hotline show " + a.Subject.Short()}
+		}
+		lines = append(lines, a.Commands...)
+		for _, it := range t.InLines {
+			if it.Task.Class != 0 && it.Task.Action != 0 && it.Task.IsToldBy([]view.Attack{*a}) {
+				lines = append(lines, command(it.Task))
+			}
+		}
+		for n, line := range lines {
+			switch {
+			case line == "" || slices.Contains(lines[:n], line):
+			case len(t.Rows) > 1:
+				p.Line(indent+p.Isolate(p.Formatter().PartyNames(t.StatesIn([]*view.Attack{a}))), p.Isolate(line))
+			default:
+				p.Line(indent + p.Isolate(line))
+			}
+		}
+	}
+	if t.IsFolded {
+		p.Line(indent+p.Text("console.attack-card-rows"), p.Isolate("hotline status --verbose"))
+	}
+}
