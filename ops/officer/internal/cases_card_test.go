@@ -36,13 +36,16 @@ func (d *memoryDesk) statusText() string {
 	return codebook.WithoutIsolates(out.String())
 }
 
+// inLineOf returns a pattern for something that the terminal prints below the name of a state.
+func inLineOf(state, pattern string) string { return `\n {6}` + state + `[^\n]*(\n {8}[^\n]*)*` + pattern }
+
 // Promise: requests that we made together are one entry on each list, which names every state with
 // its newest word, also one whose case the node no longer lists. Another request stays apart.
 func TestRequestsOfOneActAreOneCard(t *testing.T) {
 	d := newMemoryDesk(t)
 	other := d.ask("XA", "XB", secondSource)
 	flood := d.askTogether("XB", "XC")
-	d.wantMatch(d.statusText(), `States asked: 2.*XA to XB, XC \(2\) .* Asks to stop`)
+	d.wantMatch(d.statusText(), `States asked: 2.*`+inLineOf("XB", "Please stop it")+`.*`+inLineOf("XC", "Please stop it"))
 
 	d.answer(flood[0], hotline.ResultDone)
 	d.tell(flood[0], hotline.TrafficEnded, withLabel(hotline.TLPRed))
@@ -52,10 +55,9 @@ func TestRequestsOfOneActAreOneCard(t *testing.T) {
 	if card := rows[0].Card; card == nil || len(card.Rows) != 2 || card.Incomplete || rows[0].TLP != hotline.TLPRed || rows[1].Card != nil {
 		t.Fatalf("the rows are %+v", rows)
 	}
-	const entry = `XC [^\n]*Declines.*XA to XB [^\n]*has ended.*Our turn[^\n]*\(XC\)`
-	d.wantMatch(d.statusText(), entry)
+	d.wantMatch(d.statusText(), inLineOf("XC", "Declines")+`.*`+inLineOf("XB", "has ended")+`.*Our turn[^\n]*\(XC\)`)
 	r, err := d.session.Reader().PeriodReport(t.Context(), 1, false)
-	d.wantMatch(d.printed(r, err), `TLP:RED.*States asked: 2.*`+entry)
+	d.wantMatch(d.printed(r, err), `TLP:RED.*refusal \(XC\).*States asked: 2[^\n]*\nXC [^\n]*Declines[^\n]*Our turn *\nXB [^\n]*has ended`)
 	if len(r.Cases) != 2 || r.MoreCases != 0 {
 		t.Errorf("the report has %d cases, without %d", len(r.Cases), r.MoreCases)
 	}
@@ -77,7 +79,8 @@ func TestCardKeepsAnswersAfterTheEnd(t *testing.T) {
 	d.tell(flood[0], hotline.TrafficEnded)
 	d.onlyLive(flood[1])
 	text := d.statusText()
-	for _, want := range []string{`XB [^\n]*Declines`, `XB [^\n]*message.\s+"Good morning`, `XC [^\n]*has stopped`, `XC [^\n]*message`} {
+	for _, want := range []string{inLineOf("XB", "Declines"), inLineOf("XB", `message[^\n]*\s+"Good morning`),
+		inLineOf("XC", "Stopped"), inLineOf("XC", "message")} {
 		d.wantMatch(text, want)
 	}
 	if strings.Contains(text, "your eyes") || strings.Contains(text, "TLP:RED") {
@@ -109,7 +112,7 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	duty := desk.DutyView{Class: hotline.DutyAwait, Subject: request.ID, Case: request.InCase(), Peer: "XB", Status: hotline.Actual}
 	d.status.Duties = []desk.DutyView{duty}
 	_, rows := d.rows(new(officer.Cases))
-	d.wantMatch(d.statusText(), `No acknowledgement yet from XB\.`)
+	d.wantMatch(d.statusText(), inLineOf("XB", inEnglish().Text("situation.due-first")))
 	for step, want := range map[desk.Step]bool{desk.StepWait: true, desk.StepTelephone: false} {
 		if got := rows[0].Card.Holds(&view.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
 			t.Errorf("step %s is held: %t", step, got)

@@ -222,7 +222,7 @@ func TestEndedFloodKeepsItsAnswers(t *testing.T) {
 	d.say("XB", "XA", hotline.KindText, &hotline.Note{Text: "A secret."}, inCaseOf(flood[0]), withLabel(hotline.TLPRed))
 	d.greet("XC", flood[1], "Good night.")
 	brief, record := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
-	d.wantAll("the brief", brief, "TLP:RED", inEnglish().Text("console.word-declined"), inEnglish().Text("console.word-stopped"))
+	d.wantAll("the brief", brief, "TLP:RED", inEnglish().Text("situation.said-declined"), inEnglish().Text("situation.said-stopped"))
 	d.wantAll("the record", record, "The answer of XB", "The answer of XC", "A secret.")
 	if n := strings.Count(record, "Can you stop it?"); n != 1 {
 		t.Errorf("the record has our request %d times:\n%s", n, record)
@@ -241,7 +241,7 @@ func TestAnswerOutlastsACorrectedRequest(t *testing.T) {
 	brief, _ := d.parts(d.session.Reader().CaseReport(t.Context(), *request.InCase(), false))
 	d.wantAll("the brief of the case", brief, "One is innocent.")
 	brief, _ = d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
-	d.wantAll("the brief of the period", brief, inEnglish().Text("console.word-interim"))
+	d.wantAll("the brief of the period", brief, inEnglish().Text("situation.said-interim"))
 }
 
 // Promise: the report counts the sources of a flood, and lists none of them.
@@ -320,8 +320,9 @@ func TestChangedWordHasItsOwnTime(t *testing.T) {
 	d.now += 7 * 60_000
 	d.say("XB", "XA", hotline.KindSupplement, &hotline.Supplement{Facts: facts, Text: reason}, inCaseOf(warning),
 		hotlinetest.Re(warning.ID))
-	want := []string{inEnglish().Text("console.word-warns-incident"), "now says: an attack", reason}
+	want := []string{inEnglish().Text("situation.said-warns-incident"), "An attack", "Before: an accident", reason}
 	d.wantAll("the status", d.statusText(), want...)
+	d.wantMatch(d.statusText(), `incident \(\S+T01:00:.*An attack \(\S+T01:07:`)
 	d.greet("XB", warning, "Good morning.")
 	d.wantAll("the status after a greeting", d.statusText(), want...)
 	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))

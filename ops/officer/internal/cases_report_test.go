@@ -88,7 +88,7 @@ func TestReportKeepsTheTrail(t *testing.T) {
 		d.tell(request, says)
 		ofCase, ofWatch := d.bothReports(request)
 		d.wantMatch(ofCase, `What happened.*trail leads to XC.*said last`)
-		d.wantMatch(ofWatch, `How it stands.*trail leads to XC.*What happened`)
+		d.wantMatch(ofWatch, `They say.*trail leads to XC.*What happened`)
 	}
 	d.say("XA", "XB", hotline.KindInquiry, inquiryAbout(firstSource), toStop, inCaseOf(request))
 	if row := d.expectRows("XA<XB: [XB] stop")[0]; row.TLP != hotline.TLPRed {
@@ -103,5 +103,5 @@ func TestExercisesFollowRealAttacks(t *testing.T) {
 	d.tell(request, hotline.TrafficEnded)
 	d.say("XC", "XA", hotline.KindInquiry, inquiryAbout(secondSource), toStop, hotlinetest.Status(hotline.Exercise))
 	_, page := d.bothReports(request)
-	d.wantMatch(page, `How it stands.*has ended.*EXERCISE.*Who said what`)
+	d.wantMatch(page, `They say.*has ended.*EXERCISE.*Who said what`)
 }

@@ -349,11 +349,11 @@ func TestRefusalIsSeen(t *testing.T) {
 	r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, Cases: []view.ReportCase{closed, a.inReport()}}
 	page := pageOf(t, r)
 	wantMatch(t, textOf(page, "attacks"),
-		`\[1\][^\n]*Hospital[^\n]*XA [\d:]+ Declines to stop the traffic[^\n]*legal assistance[^\n]*Our turn Decide.*\[2\][^\n]*Water[^\n]*has ended`)
+		`\[1\][^\n]*Hospital[^\n]*\nXA +Declines [\d:]+[^\n]*legal assistance[^\n]*Our turn.*\[2\][^\n]*Water[^\n]*\nXA [^\n]*has ended`)
 	wantMatch(t, textOf(page, "decide"), `\[1\] Decide whether to send XA a formal request for legal assistance`)
 	r.Since, r.Cases = 0, r.Cases[1:]
 	page = pageOf(t, r)
-	wantMatch(t, textOf(page, "attacks"), `XA [\d:]+ Declines to stop the traffic.*legal assistance.*Our turn`)
+	wantMatch(t, textOf(page, "attacks"), `XA +Declines [\d:]+.*legal assistance.*Our turn`)
 	wantMatch(t, textOf(page, "decide"), `legal assistance`)
 	a.confirm(hotline.TrafficEnded)
 	r.Cases[0] = a.inReport()

@@ -127,7 +127,7 @@ func (p *page) exchanges() (list []exchange) {
 		if p.report.Since != 0 {
 			x.Lead, x.Title = p.number(&c.ID)+p.statusPrefix(c.Status), view.IsolateAddresses(p.title(c))
 		}
-		list = append(list, x)
+		list = append(list, x, p.forwarded(c))
 	}
 	var talk []act
 	for _, e := range p.report.Talk {
