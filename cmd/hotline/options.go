@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/strict/dayonly"
 )
 
 // normalizeFlagValues normalises the value of every flag that is set. "--text -" is read from
@@ -27,7 +28,7 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 			return
 		}
 		isEnd := f.Name == schema.Closes || f.Name == schema.Until && cmd.Name() == hotline.KindAdvanceNotice.String()
-		if isEnd && strict.DateAlone(f.Value.String()) != "" {
+		if isEnd && dayonly.Date(f.Value.String()) != "" {
 			return // the form must see it as typed, to give its caution
 		}
 		if err := normalizeFlagValue(f, canonicalize, stdin, warnings); err != nil {

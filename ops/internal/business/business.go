@@ -118,6 +118,8 @@ func (r *Row) Lines(p Formatter) (lines []Line) {
 		}
 	case *hotline.Question:
 		return r.voteLines(p)
+	case *hotline.Admission:
+		add(p.Say("selection"))
 	}
 	if r.Header.Kind == hotline.KindSuspension {
 		add(p.Text("console.business-since", "time", Minute(r.Header.Issued)))

@@ -237,9 +237,8 @@ func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.En
 func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded bool) {
 	isConcluded = true
 	for _, q := range c.File.RequestsOf(t.Subject, s.Party()) {
-		a := business.Answer{Party: q.Asked}
+		a := business.AnswerTo(q)
 		if x := q.Answer; x != nil {
-			a = business.Answer{Party: q.Asked, ID: x.ID, Time: x.Time, Disposition: x.Disposition, Body: x.Body}
 			t.Quoted = hotline.StrictestTLP(t.Quoted, x.TLP)
 		}
 		a.HasLeft = c.File.AbsenceOf(profile.Viewpoint(&s.Profile), q.Asked, t.Subject).HasLeft()
