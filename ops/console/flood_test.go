@@ -36,12 +36,7 @@ func (g *caseGame) flood(attacks int) {
 	other := g.further[0]
 	report := other.By(other.Header(hotline.KindThirdPartyReport, g.tick(), hotlinetest.To("XA")),
 		&hotline.ThirdPartyReport{Facts: hotlinetest.Facts(), Concerned: []hotline.Party{"XB"}, Text: "The quiet one"}, "O1")
-	d := hotlinetest.NewJournal(other, hotlinetest.Epoch).Send(report, g.Time())
-	if a := g.Group.node.Deliver(g.Context(), other.Code, "AA-1",
-		&hotline.Delivery{Statement: report.Raw, Sender: d.Sender, Tender: d.Tender}); a.Code != "" {
-		g.Fatal(a.Text)
-	}
-	g.Group.Take(g.XA.Acknowledgement(g.tick(), report))
+	g.Group.Take(report, g.XA.Acknowledgement(g.tick(), report))
 	for n := range attacks {
 		(&playedCase{caseGame: g, name: fmt.Sprint("Flood", n), origin: g.XA, victim: g.XB}).ask()
 	}

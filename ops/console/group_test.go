@@ -31,6 +31,7 @@ type group struct {
 	documents [][]byte
 	keysDir   string               // of the node
 	peer      *hotlinetest.Journal // XB's log
+	further   map[hotline.Party]*hotlinetest.Journal
 	taken     map[hotline.ID]bool
 	*relay    // only in a bed from newFaultyBed; other desks talk to the node itself
 }
@@ -85,7 +86,7 @@ func (b *bed) writeKey(dir, purpose string, key encryptable) {
 func (b *bed) startGroup() *group {
 	socket := b.socket()
 	g := &group{b: b, directory: oneNode(b.XA, socket), peer: hotlinetest.NewJournal(b.XB, hotlinetest.Epoch),
-		taken: map[hotline.ID]bool{}}
+		further: map[hotline.Party]*hotlinetest.Journal{}, taken: map[hotline.ID]bool{}}
 	g.peer.Voters = 1
 	g.documents = [][]byte{b.XA.Convention.Raw, b.XA.SignDirectory(g.directory), b.XB.SignDirectory(oneNode(b.XB, b.socket()))}
 	for _, p := range b.further {
@@ -146,7 +147,20 @@ func (g *group) Ask(r *desk.Request) (list []*desk.Reply) {
 	return list
 }
 
-// Take logs statements: those of XA as a desk submits them, those of XB as its node delivers them.
+// party returns another party of the convention, and its log.
+func (g *group) party(code hotline.Party) (*hotlinetest.Party, *hotlinetest.Journal) {
+	if code == "XB" {
+		return g.b.XB, g.peer
+	}
+	p := g.b.XA.Peer(code)
+	if g.further[code] == nil {
+		g.further[code] = hotlinetest.NewJournal(p, hotlinetest.Epoch)
+		g.further[code].Voters = 1
+	}
+	return p, g.further[code]
+}
+
+// Take logs statements: those of XA as a desk submits them, and others as their node delivers them.
 func (g *group) Take(list ...*hotline.Statement) {
 	g.b.Helper()
 	for _, st := range list {
@@ -155,8 +169,9 @@ func (g *group) Take(list ...*hotline.Statement) {
 			g.Ask(&desk.Request{Submit: &desk.SubmitRequest{Statement: st.Raw}})
 			continue
 		}
-		d := g.peer.Send(st, g.b.Time())
-		a := g.node.Deliver(g.b.Context(), "XB", "XB-1",
+		from, log := g.party(st.Header.From)
+		d := log.Send(st, g.b.Time())
+		a := g.node.Deliver(g.b.Context(), from.Code, from.Name("1"),
 			&hotline.Delivery{Statement: st.Raw, Sender: d.Sender, Tender: d.Tender})
 		if a.Code != "" {
 			g.b.Fatalf("the group does not accept the %s: %s: %s", st.Header.Kind, a.Code, a.Text)
@@ -166,17 +181,21 @@ func (g *group) Take(list ...*hotline.Statement) {
 
 // Receipt lets XB log a statement of XA, and brings its receipt back. It returns the index of the
 // entry in XB's log.
-func (g *group) Receipt(id hotline.ID) uint64 {
+func (g *group) Receipt(id hotline.ID) uint64 { return g.ReceiptOf("XB", id) }
+
+// ReceiptOf is Receipt for any party.
+func (g *group) ReceiptOf(code hotline.Party, id hotline.ID) uint64 {
 	b := g.b
 	b.Helper()
-	out := g.Ask(&desk.Request{Outgoing: &desk.OutgoingRequest{To: "XB", ID: id.String()}})
+	to, log := g.party(code)
+	out := g.Ask(&desk.Request{Outgoing: &desk.OutgoingRequest{To: code, ID: id.String()}})
 	envelope, err := hotline.ParseEnvelope(out[0].Outgoing.Envelope)
 	b.must(err)
-	content, err := envelope.Open(b.XB.Sealing)
+	content, err := envelope.Open(to.Sealing)
 	b.must(err)
 	st, err := hotline.Parse(content.Delivery.Statement)
 	b.must(err)
-	receipt := g.peer.Receive(&hotlinetest.Delivery{Statement: st, Sender: content.Delivery.Sender,
+	receipt := log.Receive(&hotlinetest.Delivery{Statement: st, Sender: content.Delivery.Sender,
 		Tender: content.Delivery.Tender}, b.Time())
 	head := envelope.Head
 	head.From, head.To = head.To, head.From
@@ -185,7 +204,7 @@ func (g *group) Receipt(id hotline.ID) uint64 {
 	if got := g.Ask(&desk.Request{Incoming: &desk.IncomingRequest{Envelope: back}})[0].Incoming.Receipted[0]; got.Code != "" {
 		b.Fatalf("the group refuses the receipt: %s", got.Text)
 	}
-	return uint64(len(g.peer.Entries) - 1)
+	return uint64(len(log.Entries) - 1)
 }
 
 // Report puts hits into triage.

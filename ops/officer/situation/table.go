@@ -42,10 +42,29 @@ func (w *Writer) Table(s *Situation) (rows []Row) {
 		}
 		return fmt.Sprintf("%p", l)
 	}
-	for _, alike := range seq.Group(s.Lines, keyOf) {
+	lines := s.Lines
+	if w.Terse {
+		lines = seq.Map(lines, (*Line).terse)
+	}
+	for _, alike := range seq.Group(lines, keyOf) {
 		rows = append(rows, w.row(s, alike))
 	}
 	return rows
+}
+
+// terse returns a copy of the line without the messages that follow a last word, and without the
+// deadlines of deliveries and acknowledgements.
+func (l *Line) terse() *Line {
+	short := *l
+	for _, cell := range []*[]Saying{&short.They, &short.We} {
+		if len(*cell) > 1 {
+			*cell = slices.DeleteFunc(slices.Clone(*cell), func(x Saying) bool { return x.isMessage() && (*cell)[0].IsWord })
+		}
+	}
+	short.Deadlines = slices.DeleteFunc(slices.Clone(l.Deadlines), func(d Deadline) bool {
+		return d.Duty == hotline.DutyDeliver || d.Duty == hotline.DutyAwait
+	})
+	return &short
 }
 
 // likeness is the same for the lines that can share a row. They differ only in their times, their
@@ -177,7 +196,7 @@ func (w *Writer) cell(s *Situation, alike []*Line, of func(*Line) []Saying) (not
 func (w *Writer) quoteInLine(s *Situation, l *Line, x *Saying) []Quotation {
 	isTitle := x.Statement != nil && x.Statement.ID == l.Row.Subject && view.TitleOf(x.Statement.Body) == ""
 	isOurs := x.From != l.State && (x.IsWord || x.isMessage()) && x.Former == nil
-	if isTitle || isOurs {
+	if isTitle || isOurs || w.Terse {
 		return nil
 	}
 	return w.quote(s, x.Quote())

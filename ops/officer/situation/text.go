@@ -24,6 +24,9 @@ type Writer struct {
 	AllReports bool
 	// Unfolded gives each state a row, however many they are.
 	Unfolded bool
+	// Terse is for a text of limited size. Its table has only the last words, the turn and the
+	// replies that are owed, so that more states share a row. It says that it is a part.
+	Terse bool
 }
 
 // Text is a situation in the reader's words. Every screen shows its parts in this order.
@@ -104,7 +107,7 @@ func (w *Writer) Write(s *Situation) *Text {
 	if s.Incomplete {
 		t.Remarks = append(t.Remarks, w.Text("console.attack-card-incomplete"))
 	}
-	if s.Withheld {
+	if s.Withheld || w.Terse {
 		t.Remarks = append(t.Remarks, w.Text("situation.withheld"))
 	}
 	return t

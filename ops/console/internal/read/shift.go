@@ -353,9 +353,13 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		return text
 	}
 	for _, a := range s.Attacks.Rows {
-		text := summarizeSituation(r, a, true)
-		if len(text) > maxSummary/2 { // it would leave no room for the others
-			text = summarizeSituation(r, a, false)
+		// One attack must leave room for the others.
+		text := summarizeSituation(r, a, a.Text)
+		if len(text) > maxSummary/2 {
+			text = summarizeSituation(r, a, (&situation.Writer{Formatter: p, Terse: true}).Write(a.Situation))
+		}
+		if len(text) > maxSummary/2 {
+			text = summarizeSituation(r, a, nil)
 		}
 		for _, row := range a.Rows {
 			text = withCall(text, row.ID)
@@ -373,7 +377,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		talks = append(talks, line)
 	}
 	for _, row := range s.Business.Rows {
-		business = append(business, summarizeSituation(r, row, true))
+		business = append(business, summarizeSituation(r, row, row.Text))
 	}
 	for _, d := range s.NonHandoverDrafts() {
 		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
@@ -443,9 +447,9 @@ func summarizeDeadline(r *web.Request, at hotline.Time) string {
 	return r.FormatDeadline(at)
 }
 
-// summarizeSituation returns a situation as text. Unless it is whole, it has only its heading, and
+// summarizeSituation returns the heading of a situation, and a wording of the rest. Without one, it
 // says where the rest is.
-func summarizeSituation(r *web.Request, s *situationRow, isWhole bool) string {
+func summarizeSituation(r *web.Request, s *situationRow, rest *situation.Text) string {
 	text := s.Title
 	switch {
 	case s.IsAttack():
@@ -461,11 +465,11 @@ func summarizeSituation(r *web.Request, s *situationRow, isWhole bool) string {
 			text += "\n  " + line
 		}
 	}
-	if !isWhole {
+	if rest == nil {
 		return text + "\n  " + r.Text("situation.withheld") + summarizeIDs(r, s.Cases[0])
 	}
 	clock := func(t hotline.Time) string { return web.UTCTime(t, r.Now()) + " UTC" }
-	for _, l := range (&situation.Writer{Formatter: r.Formatter()}).Plain(s.Text, clock) {
+	for _, l := range (&situation.Writer{Formatter: r.Formatter()}).Plain(rest, clock) {
 		switch {
 		case l.Words != "":
 			text += " “" + l.Words + "”"
@@ -482,6 +486,9 @@ func summarizeSituation(r *web.Request, s *situationRow, isWhole bool) string {
 	}
 	if s.Cases == nil {
 		return text
+	}
+	if s.IsFlood { // each of its cases leads to the same page
+		return text + summarizeIDs(r, s.Cases[0])
 	}
 	return text + summarizeIDs(r, s.Cases...)
 }
