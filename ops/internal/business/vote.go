@@ -27,26 +27,33 @@ func QuoteOption(p Formatter, option string) string {
 	return "«" + p.Isolate(option) + "»"
 }
 
+var verdicts = map[casefile.VoteResult]string{
+	casefile.VoteOpen:      "verdict-open",
+	casefile.VoteAwaited:   "verdict-awaited",
+	casefile.VoteReached:   "verdict-reached",
+	casefile.VoteMissed:    "verdict-missed",
+	casefile.VoteUncertain: "verdict-uncertain",
+}
+
 // Verdict says in one line how a vote stands at the time now.
 func Verdict(p Formatter, votes *hotline.Count, now hotline.Time) string {
 	v := casefile.VoteOn(votes, now)
 	if v.Result == casefile.VoteRetracted { // a count would pass for a result
 		return p.Say("vote-retracted", "party", p.PartyName(votes.From), "time", p.Clock(v.Retracted))
 	}
-	return p.Text(codebook.Key("say.verdict-"+v.Result), "count", Support(p, votes))
+	return p.Say(verdicts[v.Result], "count", Support(p, votes))
 }
 
 // Support says how many parties chose the proposal and how many are needed, or why we cannot tell.
 func Support(p Formatter, votes *hotline.Count) string {
-	proposal := votes.Options[0].Text
-	args := []string{"party", string(votes.From), "option", QuoteOption(p, proposal), "need", strconv.Itoa(votes.Needed)}
+	proposal, need := QuoteOption(p, votes.Options[0].Text), strconv.Itoa(votes.Needed)
 	switch {
 	case votes.Partial && len(votes.Tallies) > 0:
 		return Claim(p, votes, &votes.Tallies[0])
 	case votes.Partial:
-		return p.Say("tally-awaited", args...)
+		return p.Say("tally-awaited", "party", string(votes.From), "option", proposal, "need", need)
 	case votes.Undecided:
-		return p.Say("share-undecided", args...)
+		return p.Say("share-undecided", "option", proposal, "need", need)
 	}
 	return support(p, votes, votes.For)
 }
@@ -83,11 +90,11 @@ func Reservations(p Formatter, votes *hotline.Count, now hotline.Time) (phrases 
 	if v.Result != casefile.VoteAwaited && v.Logs != nil {
 		phrases = append(phrases, p.Say("vote-basis", "party", p.Parties(v.Logs)))
 	}
-	retraction := []string{"party", p.PartyName(votes.From), "time", p.Clock(v.Retracted)}
+	asker, retracted := p.PartyName(votes.From), p.Clock(v.Retracted)
 	if v.Retracted >= votes.Closes {
-		phrases = append(phrases, p.Say("vote-retracted-late", retraction...))
+		phrases = append(phrases, p.Say("vote-retracted-late", "party", asker, "time", retracted))
 	} else if v.Retracted != 0 {
-		phrases = append(phrases, p.Say("vote-retracted-unproven", retraction...))
+		phrases = append(phrases, p.Say("vote-retracted-unproven", "party", asker, "time", retracted))
 	}
 	return phrases
 }

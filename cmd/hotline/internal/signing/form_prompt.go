@@ -245,7 +245,7 @@ func formatInputPrompt(p *terminal.Sheet, q *officer.Question) string {
 // choiceLabel returns the label of a choice, in the reader's language if it is a code.
 func choiceLabel(p *terminal.Sheet, c officer.Choice) string {
 	if c.Text == "" {
-		return p.Isolate(cmp.Or(c.Words, c.Answer))
+		return p.Isolate(view.OneLine(cmp.Or(c.Words, c.Answer))) // a second line would pass for a choice
 	}
 	return p.Text(c.Text)
 }
