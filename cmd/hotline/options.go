@@ -27,8 +27,8 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 			return
 		}
 		isEnd := f.Name == schema.Closes || f.Name == schema.Until && cmd.Name() == hotline.KindAdvanceNotice.String()
-		if isEnd && strict.DateAlone(f.Value.String()) != "" {
-			return // the form must see it as typed, to give its caution
+		if isEnd && !strings.Contains(f.Value.String(), ":") {
+			return // the form must see a date alone as typed, to give its caution
 		}
 		if err := normalizeFlagValue(f, canonicalize, stdin, warnings); err != nil {
 			all = append(all, fmt.Errorf("--%s: %w", f.Name, err))

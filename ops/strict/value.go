@@ -96,16 +96,6 @@ func Time(text string) (t time.Time, zoned bool, err error) {
 		fmt.Errorf("%q is no time: write year, month and day first, like 2026-12-18T14:00:00Z", text)
 }
 
-// DateAlone returns the date of a text that [Time] reads as 00:00 because it names no time of day.
-// For any other text it returns "".
-func DateAlone(text string) string {
-	t, _, err := Time(text)
-	if err != nil || strings.Contains(Bare(text), ":") {
-		return ""
-	}
-	return t.Format(time.DateOnly)
-}
-
 // ID reads 64 hexadecimal digits, in small or capital letters.
 func ID(text string) (id [32]byte, err error) {
 	b, err := hex.DecodeString(strings.ReplaceAll(Bare(text), " ", ""))

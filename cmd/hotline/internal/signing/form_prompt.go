@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // promptForm prompts for the missing answers of a form, shows the whole statement, and signs and
@@ -292,7 +291,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 // isEndDate reports whether an answer ends a vote or a notice with a date alone. The form must see
 // that as typed, to give its caution.
 func isEndDate(q *officer.Question, answer string) bool {
-	return (q.Name == schema.Closes || q.Name == schema.Until) && strict.DateAlone(answer) != ""
+	return (q.Name == schema.Closes || q.Name == schema.Until) && !strings.Contains(answer, ":")
 }
 
 // promptOptions reads the further options of a question, up to an empty line.

@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
@@ -48,7 +48,7 @@ func submitForm(r *request) (*web.Response, error) {
 	}
 	// A date alone would mean 00:00, a day sooner than most people intend.
 	for _, end := range []string{schema.Closes, schema.Until} {
-		if date := strict.DateAlone(u.Answers.Text(end)); date != "" {
+		if date := business.DateAlone(u.Answers.Text(end)); date != "" {
 			return r.renderForm(i, f, u, officer.Explain(officer.SayWrong(end, "time-of-day", "time", date+" 23:59")))
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/ends"
@@ -27,7 +28,6 @@ import (
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // Input is a filled form, parsed. Nothing after [Parse] looks up an answer by its name.
@@ -81,7 +81,7 @@ func ReferencesOf(subjectID string, a Answers) References {
 
 // Parse reads the answers to a form about subjectID, under the convention in force at now.
 func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, now hotline.Time) (*Input, error) {
-	endDate := strict.DateAlone(cmp.Or(a.Text(schema.Closes), a.Text(schema.Until)))
+	endDate := business.DateAlone(cmp.Or(a.Text(schema.Closes), a.Text(schema.Until)))
 	a, err := Normalized(a)
 	if err != nil {
 		return nil, err
