@@ -250,7 +250,7 @@ func (p *page) noteLines() (lines []line) {
 		for _, n := range slices.Backward(c.Notebook.Notes) {
 			if n.At >= p.report.Since {
 				lines = append(lines, line{Time: minute(n.At), Lead: p.number(&c.ID) + p.Isolate(view.OneLine(n.By)),
-					Text: strings.Join(p.NoteRemarks(&n), " "), Words: quote(n.Text)})
+					Text: strings.Join(p.NoteRemarks(&n), " "), Words: quoteLines(n.Text)})
 			}
 		}
 	}

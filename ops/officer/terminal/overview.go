@@ -187,14 +187,14 @@ func (p *Sheet) writeTask(t *view.Task, v *desk.StatusView, command CommandFunc,
 	}
 	for _, line := range slices.Concat(prose.KeyNamed(f.Book, t.Header, t.KeyNamers),
 		prose.Correction(f.Book, t.Correction), prose.Added(f.Book, t.Added)) {
-		p.Line(indent + view.OneLine(line))
+		p.Line(indent + line)
 	}
 	if t.Corrected {
-		p.Line(indent + view.OneLine(strings.Join(prose.Corrected(f.Book, t.Wrong), ". ")))
+		p.Line(indent + strings.Join(prose.Corrected(f.Book, t.Wrong), ". "))
 	}
 	if !t.Corrected {
 		for _, line := range prose.TakenBack(f.Book, t.Wrong) {
-			p.Line(indent + view.OneLine(line))
+			p.Line(indent + line)
 		}
 	}
 	if t.Retracted && t.Count > 1 {
