@@ -75,7 +75,7 @@ func TestBusinessLeavesTheList(t *testing.T) {
 			hasRow := func(want bool) func() (string, bool) {
 				return func() (string, bool) {
 					page := d.now()
-					return page, strings.Contains(page, `id="hotline-`+id) == want
+					return page, strings.Contains(page, `id="business-hotline-`+id) == want
 				}
 			}
 			d.await("the row on Now", hasRow(true))

@@ -202,7 +202,7 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
 	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go",
 		"../../ops/internal/prose/vote.go", "../../ops/internal/business/vote.go",
-		"../../ops/internal/sources/sources.go"}
+		"../../ops/internal/prose/attendance.go", "../../ops/internal/sources/sources.go"}
 	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil {

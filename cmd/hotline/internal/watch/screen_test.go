@@ -195,10 +195,14 @@ func TestWatchListsAttacks(t *testing.T) {
 	a := f.Attacks()[0]
 	row := view.Attack{CaseSummary: view.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
 		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: view.CaseAction{Do: string(a.Move)}}
+	many := slices.Repeat([]view.Attack{row}, 24)
+	for n := range many {
+		many[n].ID.ID[0] = byte(n)
+	}
 	for want, list := range map[string]view.Overview{
 		"from XB against XA":     {Attacks: []view.Attack{row}},
 		"Waiting for XB":         {Attacks: []view.Attack{row}},
-		"…  hotline status":      {Attacks: slices.Repeat([]view.Attack{row}, 24)},
+		"…  hotline status":      {Attacks: many},
 		"More attacks may go on": {UnreadCases: 1},
 		desk.ErrNoAnswer.Error(): {Agenda: view.Agenda{Unread: []error{desk.ErrNoAnswer}}},
 	} {
