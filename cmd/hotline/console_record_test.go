@@ -60,7 +60,7 @@ func TestConsoleAttachesTheRecordOfLapses(t *testing.T) {
 		}
 	}
 	form := url.Values{"to": {"XB"}, "text": {"Did XB keep its terms?"}, "matter": {"repeated-lapses"}, "concerned": {"XB"},
-		"option": {"Yes\nNo"}, "share": {"2/3"}, "closes": {time.Now().UTC().AddDate(0, 0, 7).Format(time.DateOnly)}}
+		"option": {"Yes\nNo"}, "share": {"2/3"}, "closes": {time.Now().UTC().AddDate(0, 0, 7).Format(time.DateOnly) + " 12:00"}}
 	post := func(do string) string {
 		form.Set("do", do)
 		r, err := http.NewRequestWithContext(ctx, http.MethodPost, login.Address+"write/hotline/question", strings.NewReader(form.Encode()))

@@ -69,8 +69,7 @@ var openItems = []openItem{
 		arrange: func(d *openDesk) {
 			request := d.askToStop("XA", "XB")
 			d.acknowledge("XB", d.sign("XA-A1", "send", "consult", "--case", request, "--to", "XB", "--text", "Let us meet."))
-		},
-		omitted: map[string]string{onTelephone: notForTelephone}},
+		}},
 
 	{name: "our vote", kind: "business", section: "ours", officer: "A1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.question() }},

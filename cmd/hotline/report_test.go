@@ -104,7 +104,7 @@ func TestALateAndDisputedCase(t *testing.T) {
 		d.run("XA-L1", "send", "text", "--to", "XB", "--case", alert, "--tlp", "RED", "--text", "<i>Call us.</i>")
 		const marks = "DISPUTED by XA; FLASH deadline missed by XA"
 		d.shows(d.run("XA-L1", "status"), marks, alert)
-		d.shows(d.run("XB-O1", "status"), "Our turn · Follow-up", " days)", marks)
+		d.shows(d.run("XB-O1", "status"), "Our follow-up", " days)", "Our turn: Follow-up", marks)
 		d.shows(d.run("XB-L1", "inbox"), "\u20682001:db8:a::/48\u2069", "\u2068198.51.100[.]45\u2069")
 		d.shows(d.run("XB-L1", "ack", alert, "--case"), "\u20682001:db8:a::/48\u2069", "Call us.", "statements from XA: 2.")
 		d.shows(d.try(nil, "XB-L1", "ack", alert, "--case"), "nothing in this case waits")
@@ -116,8 +116,8 @@ func TestALateAndDisputedCase(t *testing.T) {
 		for _, args := range [][]string{{"show", alert}, {"status"}} {
 			d.shows(d.report("XB-O1", args...), "Owner: XB-L1", "!Our source")
 			d.shows(d.report("XB-O1", append(args, "--with-notes")...), "Internal notes", "Our source")
-			d.shows(d.report("XB-O1", args...), "TLP:RED", "A worm in the port.", "DISPUTED by XA", "FLASH deadline missed by XA",
-				"Send the final report", "&lt;i&gt;Call us.", "!left-out")
+			d.shows(d.report("XB-O1", args...), "TLP:RED", "A worm in the port.", "Our final report", "DISPUTED by XA",
+				"FLASH deadline missed by XA", "&lt;i&gt;Call us.", "!left-out")
 		}
 		d.shows(d.report("XA-O1", "show", alert), "FLASH deadline missed by XA", "acknowledge: due ", ", done ")
 		d.run("XA-L1", "send", "text", "--to", "XB", "--case", alert, "--text", "Good night.")

@@ -114,7 +114,11 @@ func voters(p Formatter, parties []hotline.Party) string {
 	if len(parties) > maxNamed {
 		return strings.Join(hotline.Strings(parties), ", ")
 	}
-	return p.Parties(parties)
+	var names []string
+	for _, party := range parties {
+		names = append(names, p.PartyName(party))
+	}
+	return p.Isolate(p.List(names))
 }
 
 // voteLines returns the verdict, who chose what, who has not voted, and the reservations.

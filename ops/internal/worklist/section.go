@@ -141,8 +141,11 @@ func (l *List) CountOurTurn() (count uint64) {
 	ours := slices.DeleteFunc(slices.Clone(l.Attacks), func(a view.Attack) bool {
 		return !slices.Contains(a.Movers, l.self) || a.First.Move == casefile.MoveReport
 	})
+	// The node may list a step in a row that, as this desk reads it, is not our turn.
+	theirs := slices.DeleteFunc(slices.Clone(l.Attacks), l.needsUs)
+	isTold := func(t *view.Task) bool { return t.IsToldBy(ours) || t.Class == 0 && t.IsToldBy(theirs) }
 	for _, it := range slices.Concat(l.Items, l.InRows) {
-		if it.Section == Ours && it.Task != nil && !it.Follows && !it.Task.IsToldBy(ours) {
+		if it.Section == Ours && it.Task != nil && !it.Follows && !isTold(it.Task) {
 			count++
 		}
 	}

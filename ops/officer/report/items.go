@@ -37,7 +37,7 @@ func (p *page) decideLines() []line {
 			return in != worklist.Later && (p.statusPrefix(t.Status) != "") == isPractice
 		})
 	}
-	lines := slices.Concat(p.itemLines(alarms), p.legalLines(), todo(false), p.itemLines(others),
+	lines := slices.Concat(p.itemLines(alarms), todo(false), p.itemLines(others),
 		p.itemLines(findings), todo(true), p.itemLines(practice))
 	if p.report.Since == 0 {
 		lines = append(lines, p.standingOrders(&p.report.Cases[0])...)
@@ -148,31 +148,21 @@ func (p *page) marksOfOtherCases() (lines []line) {
 	return lines
 }
 
-// legalLines returns a line for each state that will stop an attack on us only on a legal request.
-func (p *page) legalLines() (lines []line) {
-	legal := codeOf("ground", "needs-legal-request")
-	for i := range p.report.Cases {
-		c := &p.report.Cases[i]
-		var attacks []casefile.Attack
-		for _, x := range casesOf(c) {
-			attacks = append(attacks, x.Attacks...)
-		}
-		for _, a := range attacks {
-			w := a.WordOf(a.Other)
-			if a.Victim != p.report.Party || !a.GoesOn() || w.Answer != casefile.Declined || hotline.AsReply(w.Body).Ground != legal {
-				continue
-			}
-			text := p.Text("report.decide-legal", "to", p.PartyName(a.Other))
-			switch isPassedBack := prose.PassesRefusalBack(hotline.AsReply(w.Body)); {
-			case isPassedBack && a.LeadsTo != "":
-				text = p.Text("report.decide-legal", "to", p.PartyName(a.LeadsTo))
-			case isPassedBack || w.OnTrail:
-				text = p.Text("report.decide-legal-on-trail", "party", p.PartyName(a.Other))
-			}
-			lines = append(lines, line{Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + text})
-		}
+// legalDecision says what we must decide if a state will stop an attack on us only on a legal
+// request. Otherwise it returns "".
+func (p *page) legalDecision(a *casefile.Attack) string {
+	w := a.WordOf(a.Other)
+	refuses := a.Victim == p.report.Party && a.GoesOn() && w.Answer == casefile.Declined
+	if !refuses || hotline.AsReply(w.Body).Ground != codeOf("ground", "needs-legal-request") {
+		return ""
 	}
-	return lines
+	switch isPassedBack := prose.PassesRefusalBack(hotline.AsReply(w.Body)); {
+	case isPassedBack && a.LeadsTo != "":
+		return p.Text("report.decide-legal", "to", p.PartyName(a.LeadsTo))
+	case isPassedBack || w.OnTrail:
+		return p.Text("report.decide-legal-on-trail", "party", p.PartyName(a.Other))
+	}
+	return p.Text("report.decide-legal", "to", p.PartyName(a.Other))
 }
 
 // standingOrders returns what we must do in a case although no task says so: defend against an

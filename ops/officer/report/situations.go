@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -163,16 +164,25 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 			}
 			lines = append(lines, l)
 		}
+		for _, l := range t.Lines {
+			if text := p.legalDecision(l.Attack); text != "" && keep(t, worklist.Ours) {
+				add(line{Lead: text})
+			}
+		}
+		isLegal := func(a *view.Attack) bool {
+			return a.Move.Do == string(casefile.MoveDecide) && p.legalDecision(&a.First) != ""
+		}
 		for _, x := range t.Todo {
 			switch {
+			case x.Item == nil && !slices.ContainsFunc(x.Rows, func(a *view.Attack) bool { return !isLegal(a) }):
 			case x.Item != nil && keep(t, x.Item.Section):
 				it := *x.Item
 				it.Status = 0 // add names it
 				add(p.withDeadline(line{Lead: p.itemName(it)}, x.Due))
 			case x.Item == nil && keep(t, worklist.Ours) && len(t.Rows) == 1:
-				add(line{Lead: x.Text, Text: p.PartyNames(t.StatesIn(x.Rows))})
+				add(p.withDeadline(line{Lead: x.Text, Text: p.PartyNames(t.StatesIn(x.Rows))}, t.OursBy(x.Rows)))
 			case x.Item == nil && keep(t, worklist.Ours):
-				add(line{Lead: x.Text})
+				add(p.withDeadline(line{Lead: x.Text}, t.OursBy(x.Rows)))
 			}
 		}
 		// If no reply is owed, the turn is the other state's, but nothing reminds it.

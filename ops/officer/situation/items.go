@@ -25,6 +25,16 @@ func keepsItsEntry(it worklist.Item) bool {
 	return it.Rings || t.Signer != "" || t.ToCarry || isSetback || isCall || isCorrection || spansCases
 }
 
+// isSharedWait reports whether an item is the wait for one of several states about one statement.
+func isSharedWait(l *worklist.List, it worklist.Item) bool {
+	isWait := func(x worklist.Item) bool {
+		return x.Kind == worklist.Task && x.Section == worklist.Waiting && x.Task.Count <= 1 && x.Task.Header != nil
+	}
+	return isWait(it) && !keepsItsEntry(it) && slices.ContainsFunc(l.Items, func(x worklist.Item) bool {
+		return isWait(x) && x.Task.Subject == it.Task.Subject && x.Task.Peer != it.Task.Peer
+	})
+}
+
 // holderOf returns the situation in which an item stands, or nil. onlyAttacks leaves out the other
 // business.
 func (b *Board) holderOf(it worklist.Item, onlyAttacks bool) (holder *Situation) {
@@ -72,6 +82,7 @@ func (s *Situation) addTasks() {
 type Wait struct {
 	Item    worklist.Item // the one that is due first
 	Parties []hotline.Party
+	Seat    hotline.Seats // set if it is the same seat in each of them
 }
 
 // addWaits adds the waits that no line and no matter shows.
@@ -88,9 +99,12 @@ func (s *Situation) addWaits() {
 		n := slices.IndexFunc(s.Waits, isAlike)
 		if n < 0 {
 			n = len(s.Waits)
-			s.Waits = append(s.Waits, Wait{Item: it})
+			s.Waits = append(s.Waits, Wait{Item: it, Seat: t.Seat})
 		}
 		w := &s.Waits[n]
+		if w.Seat != t.Seat {
+			w.Seat = 0
+		}
 		if t.Deadline < w.Item.Task.Deadline {
 			w.Item = it
 		}

@@ -62,6 +62,7 @@ type Sources struct {
 type Deadline struct {
 	Duty hotline.Duty
 	Due  hotline.Time
+	Seat hotline.Seats // set if only one seat of the state owes it
 	// Of says what is not acknowledged, if that matters: the "first" statement, or only a "list".
 	Of string
 	// Follows is set for a report that is due after another of the same side.
@@ -191,7 +192,7 @@ func (s *Situation) addDeadlines(l *Line) {
 		subject := l.Row.File.Find(d.Subject)
 		// No officer waits for the receipt of an acknowledgement.
 		isRoutine := d.Class == hotline.DutyDeliver && subject != nil && !subject.Kind.Rules().OpensAck
-		x := Deadline{Duty: d.Class, Due: d.Deadline}
+		x := Deadline{Duty: d.Class, Due: d.Deadline, Seat: d.Seat}
 		switch {
 		case d.Peer != l.State && d.Peer != "", !slices.Contains(lineDuties, d.Class), isRoutine, s.hasTask(&d):
 			continue
@@ -223,6 +224,9 @@ func firstOfEachKind(all []Deadline) (list []Deadline) {
 	reportsSeen := map[view.Side]bool{}
 	for _, d := range all {
 		n := slices.IndexFunc(list, func(x Deadline) bool { return x.Duty == d.Duty })
+		if n >= 0 && list[n].Seat != d.Seat {
+			list[n].Seat = 0
+		}
 		switch {
 		case n < 0 && slices.Contains(casefile.ReportDuties, d.Duty):
 			d.Follows = reportsSeen[view.WhoOwes(d.Duty)]
@@ -258,4 +262,18 @@ func (l *Line) rank(now hotline.Time) int {
 		a.GoesOn() && l.Turn == Ours,
 		a.GoesOn(),
 		true}, true)
+}
+
+// OursBy returns the first deadline of our turn in some rows, or 0. That is the deadline of the move
+// itself, or else that of our reply.
+func (s *Situation) OursBy(rows []*view.Attack) (first hotline.Time) {
+	for _, l := range s.Lines {
+		move := cmp.Or(l.Row.Move.Duty, &desk.DutyView{Class: hotline.DutyReply})
+		for _, d := range slices.Concat(l.Deadlines, s.Deadlines) {
+			if d.Duty == move.Class && slices.Contains(rows, l.Row) && (first == 0 || d.Due < first) {
+				first = d.Due
+			}
+		}
+	}
+	return first
 }

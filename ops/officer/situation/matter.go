@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -23,7 +24,8 @@ type Matter struct {
 
 func newMatter(it worklist.Item) *Matter {
 	t := it.Task
-	return &Matter{Row: t.Business, ID: t.Subject, At: t.Opened, Label: labelOf(it.TLP), Item: &it}
+	row := cmp.Or(t.Business, &business.Row{Header: t.Header, Body: t.Body})
+	return &Matter{Row: row, ID: t.Subject, At: t.Opened, Label: labelOf(it.TLP), Item: &it}
 }
 
 // addMatters adds the open business in the cases of an attack. It also adds the newest request for

@@ -1,6 +1,7 @@
 // Package situation groups what is open at a desk into situations. A situation is one attack, or
 // one flood with all its cases, and whatever was asked in those cases. A vote, a notice or a call
-// for consultations outside them is a situation too.
+// for consultations outside them is a situation too, and so is any other statement for which we
+// wait on several states.
 //
 // The model is data: codes, times and labels. It decides nothing. Whose turn it is comes from
 // package casefile, and what is open and whether all is calm from package worklist. [Writer] puts a
@@ -95,6 +96,11 @@ func Of(l *worklist.List, rows []view.Attack) *Board {
 	}
 	for _, it := range l.Items {
 		if it.Kind == worklist.Business && b.holderOf(it, true) == nil {
+			b.Situations = append(b.Situations, newBusiness(l, it))
+		}
+	}
+	for _, it := range l.Items {
+		if isSharedWait(l, it) && b.holderOf(it, false) == nil {
 			b.Situations = append(b.Situations, newBusiness(l, it))
 		}
 	}

@@ -86,7 +86,7 @@ func (l *Line) likeness(now hotline.Time) string {
 		}
 	}
 	for _, d := range l.Deadlines {
-		fmt.Fprint(&b, d.Duty, d.Of, d.Due < now)
+		fmt.Fprint(&b, d.Duty, d.Of, d.Seat, d.Due < now)
 	}
 	return b.String()
 }
@@ -295,7 +295,7 @@ func (w *Writer) deadlines(list []Deadline) (notes []Note) {
 	for _, d := range list {
 		if !d.Follows || w.AllReports {
 			notes = append(notes, Note{Code: d.Duty.String(), Due: d.Due, IsOurs: view.WhoOwes(d.Duty) == view.Ours,
-				Text: w.Text(codebook.Key("situation.due-" + cmp.Or(d.Of, d.Duty.String())))})
+				Text: w.Text(codebook.Key("situation.due-"+cmp.Or(d.Of, d.Duty.String()))) + w.DutySeatSuffix(d.Seat)})
 		}
 	}
 	return notes

@@ -91,6 +91,9 @@ func (w *Writer) Write(s *Situation) *Text {
 	} else {
 		m := s.Matters[0]
 		t.Title = m.Name(w.Formatter)
+		if m.Item.Kind != worklist.Business {
+			t.Title = w.Headline(m.Header, m.Body, s.list.Self())
+		}
 		t.Words = shortWords(cmp.Or(view.TitleOf(m.Body), view.TextOf(m.Body)))
 	}
 	for _, m := range s.Matters {
@@ -258,7 +261,9 @@ func (w *Writer) wait(x Wait) Note {
 	t := x.Item.Task
 	n := Note{Due: t.Deadline, Text: w.TaskName(t)}
 	if t.Class != 0 {
-		n.Text = w.Text("situation.owed-by", "what", w.OwedName(&t.DutyView), "parties", w.states(sorted(x.Parties)))
+		duty := t.DutyView
+		duty.Seat = x.Seat
+		n.Text = w.Text("situation.owed-by", "what", w.OwedName(&duty), "parties", w.states(sorted(x.Parties)))
 	}
 	if t.Header != nil && t.Count <= 1 {
 		n.Text += " (" + w.KindName(t.Header.Kind) + ")"
