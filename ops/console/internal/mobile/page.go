@@ -97,7 +97,7 @@ func (s *Site) show(ctx context.Context, c *call, v *visit) (*reply, error) {
 			p.Alike = append(p.Alike, rows.task(ctx, &t))
 		}
 	} else if a, in := c.board.findAttack(x.attack); a != nil {
-		p.Attack = new(rows.attack(in.With(a)))
+		p.Attack = new(rows.attack(ctx, in.With(a)))
 	}
 	var html strings.Builder
 	if err := templatesIn[c.book.Language()]().ExecuteTemplate(&html, "screen", p); err != nil {

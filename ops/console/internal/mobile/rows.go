@@ -64,6 +64,7 @@ type attackRow struct {
 type plainRow struct {
 	situation.PlainLine
 	timeLeft
+	Task *taskRow // that the line tells, for its button; or nil
 }
 
 type stateLink struct{ Key, Name string }
@@ -89,7 +90,7 @@ func (w *rowWriter) lists(ctx context.Context) *lists {
 	l.Rings = rowsOf(b.Rings)
 	owed := slices.Clone(b.Owed)
 	for _, s := range b.Attacks[:min(len(b.Attacks), maxRows)] {
-		row := w.attack(s)
+		row := w.attack(ctx, s)
 		l.Attacks = append(l.Attacks, row)
 		owed = slices.DeleteFunc(owed, row.shows)
 	}
@@ -162,7 +163,7 @@ func (w *rowWriter) withoutContent(t *view.Task, trouble string) Card {
 	return Card{Heading: f.Text("mobile.at-desk")}
 }
 
-func (w *rowWriter) attack(s *situation.Situation) attackRow {
+func (w *rowWriter) attack(ctx context.Context, s *situation.Situation) attackRow {
 	r := attackRow{marks: marks{Status: s.Status, Precedence: s.Precedence}}
 	var withheld []*view.Attack
 	for _, a := range s.Rows {
@@ -181,7 +182,11 @@ func (w *rowWriter) attack(s *situation.Situation) attackRow {
 	writer := &situation.Writer{Formatter: w.format}
 	r.Text, r.Label = writer.Write(part), part.Label
 	for _, l := range writer.Plain(r.Text, business.Minute) {
-		r.Lines = append(r.Lines, plainRow{l, w.timeUntil(l.Due)})
+		line := plainRow{PlainLine: l, timeLeft: w.timeUntil(l.Due)}
+		if l.Todo != nil && l.Todo.Item != nil && w.board.findTask(keyOf(l.Todo.Item.Task)) != nil {
+			line.Task = new(w.task(ctx, l.Todo.Item.Task))
+		}
+		r.Lines = append(r.Lines, line)
 	}
 	return r
 }

@@ -22,7 +22,7 @@ type situationRow struct {
 	Notes                notesSummary
 	Marks                []string // what is disputed or late, on a screen that has no list of that
 	Table                stateTable
-	States               *stateTable // a row for each state, if Table is folded
+	States               stateTable // a row for each state, if Table is folded
 	Todo                 []todoRow
 	Buttons              []button  // those that take no turn
 	Ticks                *tickForm // nil unless it is a flood
@@ -127,11 +127,12 @@ func (x *situationLayout) addAttack(row *situationRow) {
 		row.Notes.Owner, row.Notes.Called = cmp.Or(row.Notes.Owner, notes.Owner), row.Notes.Called || notes.Called
 		if a.First.HasOriginLeft() {
 			row.Buttons = append(row.Buttons, turnButtons(x.r, x.i, a)...)
-		} else if !row.IsFolded {
+		} else if !row.IsFolded || row.IsFlood && x.isOnPage(a) {
 			row.Buttons = append(row.Buttons, absenceButtons(x.r, x.i, &a.First)...)
 		}
 	}
 	if row.IsFlood {
+		row.Path = x.i.CaseURL(row.Lines[0].Row.ID) // the gravest state
 		row.Ticks = x.tickForm(row.ID, row.Text)
 	}
 	if x.offersFreshLog(row.Situation) {
@@ -142,7 +143,7 @@ func (x *situationLayout) addAttack(row *situationRow) {
 	if row.IsFolded && row.IsFlood {
 		each := x.writer
 		each.Unfolded = true
-		row.States = new(x.table(row, each.Table(row.Situation), true))
+		row.States = x.table(row, each.Table(row.Situation), true)
 	}
 }
 
@@ -216,9 +217,12 @@ func (x *situationLayout) table(of *situationRow, rows []situation.Row, hasEachS
 // draft already takes that step.
 func (x *situationLayout) turn(s *situation.Situation, todo situation.Todo) todoRow {
 	row, a := todoRow{Note: todo.Note}, todo.Rows[0]
-	isOnPage := x.onPage != nil && slices.Contains(a.Cases, *x.onPage)
+	own := slices.IndexFunc(todo.Rows, x.isOnPage)
+	isOnPage := own >= 0
 	open := button{Link: web.Link{Path: x.i.CaseURL(cmp.Or(append(slices.Clip(a.Untold), a.ID)...)), Label: x.r.Translate("open-case")}}
 	switch n := slices.IndexFunc(x.drafts, func(t view.Task) bool { return isTurnDraftedIn(a, &t) }); {
+	case isOnPage && s.IsFlood:
+		row.Buttons = refusalButtons(x.r, x.i, todo.Rows[own])
 	case len(todo.Rows) > 1 && s.IsFlood: // the ticks do it
 		return row
 	case len(todo.Rows) > 1:
@@ -241,6 +245,11 @@ func (x *situationLayout) turn(s *situation.Situation, todo situation.Todo) todo
 		row.Buttons = []button{open}
 	}
 	return row
+}
+
+// isOnPage reports whether the page is that of one of a row's cases.
+func (x *situationLayout) isOnPage(a *view.Attack) bool {
+	return x.onPage != nil && slices.Contains(a.Cases, *x.onPage)
 }
 
 // isTurnDraftedIn reports whether t is a draft of the statement that we must send next.
