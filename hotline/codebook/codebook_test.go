@@ -1,6 +1,7 @@
 package codebook
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -16,6 +17,7 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 )
 
 // coded returns the keys that the tables of the protocol and of the desk need, each with its
@@ -85,11 +87,60 @@ func coded(t *testing.T) map[Key]string {
 	}
 	add("a page of the ledger", Offices, offices...)
 	add("hotline.Rung", Offices, "desk", "deputy", "second-site", "director", "voice", "authority")
+	for prefix, codes := range situationCodes(t) {
+		if len(codes) == 0 {
+			t.Errorf("situation.%s: no code was found", prefix)
+		}
+		for _, c := range codes {
+			want[Key("situation."+prefix+"-"+c)] = "package situation"
+		}
+	}
 	return want
 }
 
+// situationCodes returns the codes from which package situation makes keys, by their prefix.
+func situationCodes(t *testing.T) map[string][]string {
+	t.Helper()
+	const dir = "../../ops/officer/situation/"
+	codes := map[string][]string{
+		"role": constants(t, dir+"line.go", "Role"),
+		"turn": constants(t, dir+"line.go", "Turn"),
+		"said": constants(t, "../../ops/officer/internal/answers/remarks.go", "RemarkKind"),
+		"by":   hotline.FactCodes["actor"][1:],       // the first is "not assessed"
+		"done": named(t, hotline.Request.String)[1:], // the last word tells the request to stop
+		"due":  {"first", "list"},
+	}
+	for _, d := range slices.Concat(casefile.ReportDuties,
+		[]hotline.Duty{hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyAwaitReply, hotline.DutyReply}) {
+		codes["due"] = append(codes["due"], d.String())
+	}
+	source(t, "../../ops/internal/prose/victim.go", func(n ast.Node) {
+		if lit, ok := n.(*ast.BasicLit); ok {
+			code, isWord := strings.CutPrefix(literal(lit), "console.word-")
+			if isWord && code != "ground" {
+				codes["said"] = append(codes["said"], strings.TrimSuffix(code, "-incident"))
+			}
+		}
+	})
+	source(t, dir+"saying.go", func(n ast.Node) {
+		v, ok := n.(*ast.ValueSpec)
+		// A claim and another statement are worded by their facts and their kind.
+		if ok && strings.HasPrefix(v.Names[0].Name, "code") && !slices.Contains([]string{"claim", "other"}, literal(v.Values[0])) {
+			codes["said"] = append(codes["said"], literal(v.Values[0]))
+		}
+	})
+	source(t, dir+"table.go", func(n ast.Node) {
+		if v, ok := n.(*ast.ValueSpec); ok && v.Names[0].Name == "saidByUs" {
+			for _, e := range v.Values[0].(*ast.CompositeLit).Elts {
+				codes["we"] = append(codes["we"], cmp.Or(literal(e), "denied")) // which is a constant
+			}
+		}
+	})
+	return codes
+}
+
 // named returns the words of a numbered code, from 1 to the last number with a word.
-func named[T ~uint | ~uint8](t *testing.T, word func(T) string) []string {
+func named[T ~uint | ~uint8 | ~uint64](t *testing.T, word func(T) string) []string {
 	t.Helper()
 	beyond := regexp.MustCompile(`\(\d+\)$|-\d+$|^(duty|end|result)$`)
 	var list []string
@@ -199,7 +250,8 @@ func markNames(t *testing.T) []string {
 
 // free lists the groups whose keys do not come from the protocol. The English book defines them.
 var free = []Group{"label", "fixed", "say", "unit", "audit", "card", "console", "terminal", "write", "failure", "next",
-	"page", "attention", "notes", "mobile", "convention", "finding", "phrase", "report", "timeline", "dossier", "rota"}
+	"page", "attention", "notes", "mobile", "convention", "finding", "phrase", "report", "timeline", "dossier", "rota",
+	"situation"}
 
 // Promise: every code has a text in every language, and every text has a code.
 func TestEveryCodeHasATextInEveryLanguage(t *testing.T) {

@@ -233,12 +233,13 @@ func TestFollowUpSaysContinuesBeforeAReply(t *testing.T) {
 // it, and the row then rests, although the turn stays ours.
 func TestRowRestsAfterWeHaveWritten(t *testing.T) {
 	after(t, (*play).ask, []string{"XA reply=refused", "XB say-continues"}, func(p *play) {
+		isCalm := func(r row) bool { return strings.Contains(r.attr("class"), "calm") }
 		before := p.rowAt("XA", "XB")
-		if main := before.first("class=row-end").first("a"); !strings.Contains(main.attr("href"), "write=text") || before.has("class") {
+		if main := before.first("class=todo").first("a"); !strings.Contains(main.attr("href"), "write=text") || isCalm(before) {
 			p.Errorf("the row is %s", before.text())
 		}
 		p.do("XA message")
-		if rested := p.rowAt("XA", "XB"); rested.turn != "XA" || rested.attr("class") != "calm" {
+		if rested := p.rowAt("XA", "XB"); rested.turn != "XA" || !isCalm(rested) {
 			p.Errorf("after our message, the row is %s", rested.text())
 		}
 	})

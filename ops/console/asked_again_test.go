@@ -37,7 +37,7 @@ func TestAskingAgainKeepsTheCase(t *testing.T) {
 		p.doAll("XA reply=done", "XB ended")
 		p.wantRows("XA", 0)
 		p.wantRows("XB", 1, "Tell XC")
-		p.desks["XB"].shows("/print/hotline", `!<tbody id="live">`)
+		p.desks["XB"].shows("/print/hotline", `!class="situation live"`)
 	})
 }
 
@@ -45,11 +45,14 @@ func TestAskingAgainKeepsTheCase(t *testing.T) {
 // state too knows of the end.
 func TestAskingAnotherStateKeepsTheRow(t *testing.T) {
 	after(t, (*play).ask, []string{"XB add=continues", "XA reply=not-our-network", "XB ask-other"}, func(p *play) {
-		p.cases["XB"] = p.wantRows("XB", 1, playTitle, "Waiting for XC")
+		p.cases["XB"] = p.wantRows("XB", 1, playTitle)
+		if r := p.rowAt("XB", "XB"); r.turn != "XC" {
+			p.Errorf("XB does not wait for XC: %s", r.text())
+		}
 		p.cases["XC"] = p.wantRows("XC", 1)
 		p.doAll("XC reply=done", "XB ended")
 		p.wantRows("XB", 1, playTitle, "Tell XA that it has ended")
-		p.desks["XB"].shows("/print/hotline", playTitle, `!<tbody id="live">`)
+		p.desks["XB"].shows("/print/hotline", playTitle, `!class="situation live"`)
 		p.cases["XB"] = p.cases["XA"]
 		p.do("XB ended")
 		p.wantRows("XB", 0)

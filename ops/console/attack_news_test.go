@@ -47,7 +47,7 @@ func TestAddedSourceIsAnAttack(t *testing.T) {
 		xc.send(hotline.KindSupplement, report, "observation=198.51.100.10 -> 203.0.113.60", "tlp=AMBER")
 		xb.acknowledge(report)
 		xb.hasStep("Ask to stop it")
-		xb.shows("/print/hotline", `<tbody id="live">`)
+		xb.shows("/print/hotline", `class="situation live"`)
 
 		q := xb.send(hotline.KindInquiry, report, "to=XA", "request=stop", "question=Stop this one too.")
 		_, _, body, err := xb.session().Reader().Read(xb.Context(), q.ID.String())
@@ -73,12 +73,12 @@ func TestResumedAttackReturns(t *testing.T) {
 		xa.send(hotline.KindSupplement, alert, "text=Nothing new.")
 		listed("!Attacks that go on")
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "indicator=192.0.2.91", "text=From a new host.")
-		listed("Names a new source")
+		listed(said("source"))
 		xa.send(hotline.KindFinal, alert, "state=ended", "text=Both are off.")
 		xa.send(hotline.KindSupplement, alert, "text=For the record.")
 		listed("!Attacks that go on")
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "text=They are on again.")
-		listed("Reports that the attack goes on again")
+		listed(said("ongoing"))
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
 		listed("!Attacks that go on")
 	})
@@ -102,8 +102,8 @@ func refuseOnTrail(xa, xb, xc *watch) (asked, onward *hotline.Statement) {
 func TestRefusalThatIsPassedBack(t *testing.T) {
 	playAmongThree(t, func(xa, xb, xc *watch) {
 		for _, c := range []struct{ text, want string }{
-			{"text=", "Passes back a refusal from XC"},
-			{"text=We are sorry.", "Reports a refusal, which may be that of the further state"},
+			{"text=", said("passes-back-of", "party", "XC")},
+			{"text=We are sorry.", said("declined-on-trail")},
 		} {
 			asked, _ := refuseOnTrail(xa, xb, xc)
 			xa.send(hotline.KindReply, asked, "outcome=stop=refused", "ground=law-forbids", "disposition=final", c.text)
@@ -120,9 +120,9 @@ func TestRefusalThatIsPassedBack(t *testing.T) {
 func TestRowTellsTheFurtherAnswer(t *testing.T) {
 	playAmongThree(t, func(xa, xb, xc *watch) {
 		refuseOnTrail(xa, xb, xc)
-		xa.hasStep("Declines to stop the traffic")
+		xa.hasStep(said("declined"))
 		xa.hasStep("Pass the news on to XB")
-		xa.shows("/print/hotline", "<b>XC ", "Declines to stop the traffic", "Our law does not")
+		xa.shows("/print/hotline", said("declined"), "Our law does not")
 	})
 }
 
@@ -136,7 +136,7 @@ func TestEndReachesEveryList(t *testing.T) {
 		xa.acknowledge(asked)
 		xa.hasStep("Tell XC that it has ended")
 		xa.shows("status", "A flood of packets.", "--traffic ended")
-		xa.shows("/print/hotline", "Tell XC that it has ended", `!<tbody id="live">`)
+		xa.shows("/print/hotline", "Tell XC that it has ended", `!class="situation live"`)
 		xa.send(hotline.KindInformation, nil, "re="+onward.ID.String(), "traffic=ended")
 
 		report := endReportedAttack(xa, xb, xc)
@@ -253,7 +253,7 @@ func TestWaitingForTheEndIsNotUrgent(t *testing.T) {
 	h.Confirms = hotline.TrafficContinues
 	send(b.XA, h, &hotline.Information{Text: "We have looked."}, "O1")
 	b.catchUp()
-	b.Browser.Get("/").Has("Says that the traffic continues").Lacks(`id="for-colleague"`, `id="calm"`)
+	b.Browser.Get("/").Has(`data-said="continues"`).Lacks(`id="for-colleague"`, `id="calm"`)
 }
 
 // Promise: a slow fetch that began before an attack does not take that attack off the desk again.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -111,10 +112,32 @@ func (b *farBrowser) shows(path string, texts ...string) {
 	}
 }
 
+// said returns what a cell says for a code, for the screens that have no markup.
+func said(code string, values ...string) string {
+	return prose.English(codebook.Key("situation.said-"+code), values...)
+}
+
+// theirTurn marks a line of a table in which the other state must act.
+const theirTurn = `class="theirs"`
+
+// waitsFor checks that Now, Shift, the handover and the status give the turn to a state.
+func (w *watch) waitsFor(state string) {
+	w.Helper()
+	if now := w.open("/", nil); now.first("tr", "class=theirs").first("bdi").text() != state {
+		w.Errorf("Now does not wait for %s: %s", state, now.text())
+	}
+	w.handsOver(prose.English("console.move-theirs", "parties", state))
+}
+
 // hasStep checks that a next step is on Now, on Shift, in the handover and in the status.
 func (w *watch) hasStep(text string) {
 	w.Helper()
 	w.shows("/", text)
+	w.handsOver(text)
+}
+
+func (w *watch) handsOver(text string) {
+	w.Helper()
 	w.shows("status", text)
 	b := w.liaison // who has a successor
 	b.shows("/shift", "!Nothing is open")
@@ -139,15 +162,16 @@ func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
 		xb.hasStep("whether the traffic has ended")
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=continues")
 		xa.acknowledge(q)
-		for side, step := range map[*watch]string{xa: "Our turn", xb: "Waiting for XA"} {
-			side.hasStep(step)
+		xa.hasStep("Our turn")
+		xb.waitsFor("XA")
+		for _, side := range []*watch{xa, xb} {
 			side.shows("/", "!Nothing needs you")
 			side.shows("/cases?show=open", "A flood of packets.", "says that the traffic continues")
 			side.shows("/print/hotline/"+q.InCase().Key(), "XA must act next")
 		}
 		xa.send(hotline.KindText, nil, "re="+q.ID.String(), "to=XB", "text=We have blocked another host.")
 		xb.acknowledge(q)
-		xa.hasStep("There is a newer message from XA")
+		xa.hasStep(said("message"))
 		xa.shows(casePathOf(q), "Our turn", "!Look again")
 
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
@@ -184,7 +208,7 @@ func TestVictimHasTheLastWord(t *testing.T) {
 			if h := press(b, "continues"); h.Confirms != 0 {
 				xb.Errorf("%s has signed a confirmation before any reply", b.session().Self.Name)
 			}
-			xb.hasStep("Waiting for XA")
+			xb.waitsFor("XA")
 			xa.shows(path, "Look again")
 			xa.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XB", "text=We no longer see the harmful traffic.")
 			xb.acknowledge(alert)
@@ -221,16 +245,16 @@ func TestVictimsPhraseKeepsItsLabel(t *testing.T) {
 		xa, xb := openFarConsole(t, w, 0, "O1"), openFarConsole(t, w, 1, "O1")
 		alert := xa.warn([]string{"XB"})[0]
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "tlp=RED", "text=We still see the harmful traffic.")
-		xa.shows("status", "traffic continues")
+		xa.shows("status", said("continues"))
 		technician := openFarConsole(t, w, 0, "T1")
 		for _, path := range []string{"status", "/", "/cases", "/shift"} {
-			technician.shows(path, "!traffic continues")
+			technician.shows(path, "!traffic continues", "!"+said("continues"))
 		}
 		// An auditor's desk is fit for a wall: it has the attack, and none of its words.
 		auditor := openFarConsole(t, w, 0, "U1")
 		time.Sleep(5 * time.Second)
-		auditor.shows("/", "Warns of the attack", "!traffic continues", "!A worm")
-		openFarConsole(t, w, 0, "L1").shows("/shift", "traffic continues", `name="quoted" value="TLP:RED"`)
+		auditor.shows("/", `data-said="warns"`, `!data-said="continues"`, "!A worm")
+		openFarConsole(t, w, 0, "L1").shows("/shift", `data-said="continues"`, `name="quoted" value="TLP:RED"`)
 	})
 }
 
@@ -241,8 +265,8 @@ func TestRequestToStopIsNotDueLater(t *testing.T) {
 	playAttack(t, 2, func(xa, xb *watch) {
 		xa.acknowledge(xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets."))
 		for _, path := range []string{"/", "status"} {
-			xa.shows(path, "Asks to stop the traffic", "Our turn", "!Nothing needs you", "!Due later")
-			xa.liaison.shows(path, "We owe", "!We wait for")
+			xa.shows(path, said("asks"), "Our turn", "!Nothing needs you", "!Due later")
+			xa.liaison.shows(path, prose.English("situation.due-reply"), "!We wait for")
 		}
 		alert := xa.warn([]string{"XB"})[0]
 		g, err := xb.session().Composer().Guide(xb.Context(), officer.FormOf(hotline.KindInquiry), alert.ID.String(), nil)
@@ -265,7 +289,7 @@ func TestRetractedReplyKeepsItsCaseOpen(t *testing.T) {
 		xa.send(hotline.KindRetract, reply, "reason=mistaken", "text=Another host.")
 		xb.acknowledge(q)
 		for _, side := range []*watch{xa, xb} {
-			side.hasStep("nothing stands in its place")
+			side.hasStep(said("stop-retracted"))
 			side.shows("/cases?show=open", "A flood of packets.")
 			side.shows(casePathOf(q), "nothing stands in its place", "!Nothing owed")
 		}
@@ -362,13 +386,13 @@ func TestAttacksThatGoOnAreListed(t *testing.T) {
 		alert := xa.warn([]string{"XB"})[0]
 		xb.acknowledge(alert)
 		for _, path := range []string{"/", "status"} {
-			xb.shows(path, "IMMEDIATE", "A worm in clinics.", "Warns of the attack",
-				"Waiting for XA", "!Nothing needs you", "!ROUTINE", "!We wait for")
+			xb.shows(path, "IMMEDIATE", "A worm in clinics.", said("warns"), "!Nothing needs you", "!ROUTINE", "!We wait for")
 		}
+		xb.waitsFor("XA")
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
 		xa.acknowledge(alert)
 		for _, path := range []string{"/", "status"} {
-			xb.shows(path, "!Warns of the attack", "Nothing needs you")
+			xb.shows(path, "!"+said("warns"), "Nothing needs you")
 		}
 	})
 }
@@ -412,8 +436,7 @@ func TestTrailIsOneAttack(t *testing.T) {
 			xa.shows(path, "XB to XA", "XA to XC", `With the linked case <b class="badge"><bdi>TLP:RED`, "!No one owes", "!Nothing owed")
 		}
 		xa.shows(casePathOf(q), `name="tlp" value="TLP:AMBER"`, "Write to XB")
-		xa.shows("status", "Waiting for XC")
-		if xa.shows("/", "Waiting for XC"); strings.Count(xa.page, `id="attack-`) != 1 {
+		if xa.waitsFor("XC"); strings.Count(xa.page, `id="attack-`) != 1 {
 			xa.Errorf("not one row:\n%s", xa.page)
 		}
 	})
@@ -432,22 +455,21 @@ func TestReportAndRequestAreOneAttack(t *testing.T) {
 		xb.acknowledge(xc.send(hotline.KindThirdPartyReport, nil, "to=XB", "concerned=XA", row, "text=A scan of clinics.",
 			"nature=attack", "category=other", "relation=origin", "state=ongoing"))
 		for _, path := range []string{"/", "status"} {
-			xb.shows(path, "A scan of clinics.", "from XA against XB", "Tells of an attack", "Our turn", "!Nothing needs you")
+			xb.shows(path, "A scan of clinics.", "from XA against XB", said("reports"), "Our turn", "!Nothing needs you")
 		}
 		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", row, "question=Stop the scan.")
 		xa.acknowledge(q)
 		xa.send(hotline.KindReply, q, "outcome=stop=refused", "ground=needs-legal-request")
 		xb.acknowledge(q)
-		for _, side := range []*watch{xa, xb} {
-			side.hasStep("Declines to stop the traffic")
-		}
+		xa.hasStep(prose.English("situation.we-declined"))
+		xb.hasStep(said("declined"))
 		if xb.shows("/", "Reported by XC", "!A scan of clinics.", `!id="tasks"`); strings.Count(xb.page, `id="attack-`) != 1 {
 			xb.Errorf("not one row:\n%s", xb.page)
 		}
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
 		xa.acknowledge(q)
 		xa.shows("status", "Nothing needs you")
-		xb.shows("status", "Says that the traffic has ended", "Tell XC", "!A scan of clinics.")
-		xb.shows("/print/hotline", `<tbody id="ended">`, "XB says that the traffic has ended", `!<tbody id="live">`, "!Nothing owed")
+		xb.shows("status", said("ended"), "Tell XC", "!A scan of clinics.")
+		xb.shows("/print/hotline", `class="situation ended"`, said("ended"), `!class="situation live"`, "!Nothing owed")
 	})
 }

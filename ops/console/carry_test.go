@@ -64,7 +64,7 @@ func TestFileIsOurTaskWithoutNodes(t *testing.T) {
 	signed := b.askToStop("XB").Has(task)
 	file := regexp.MustCompile(task + `: ([^<]+)`).FindStringSubmatch(signed.Text)
 	b.Browser.Get(signed.Link("/statement/")).Has(task)
-	b.Until("/", task, "has not left yet").Lacks(waiting)
+	b.Until("/", task, `data-said="uncarried"`).Lacks(theirTurn)
 	b.must(os.Remove(html.UnescapeString(file[1])))
 	b.Refresh()
 	b.Browser.Get(b.Browser.Get("/").Link("/case/")).Has(waiting)
@@ -78,11 +78,11 @@ func TestFileIsOurTaskTowardsAPartyWithoutNodes(t *testing.T) {
 	b := newParties(t, hotline.Suite3, xd).open("O1", false, "hotline")
 	const command = "hotline envelope write XD DIR"
 	statement := b.askToStop("XD").Has(command).Lacks("under way")
-	b.Until("/", "Write a file, and give it to XD", command, "has not left yet").Lacks("Waiting for XD")
+	b.Until("/", "Write a file, and give it to XD", command, `data-said="uncarried"`).Lacks(theirTurn)
 	id := b.Group.Signed()[0].ID
 	b.Group.Ask(&desk.Request{Outgoing: &desk.OutgoingRequest{To: "XD", ID: id.String(), Left: true}})
 	b.Browser.Get(statement.Path).Lacks(command)
-	b.Until("/", "Waiting for XD")
+	b.Until("/", theirTurn).Lacks(`data-said="uncarried"`)
 }
 
 // Promise: Now lists the business that arrives by file while the console runs.

@@ -160,8 +160,8 @@ func TestNewestRoundComesFirst(t *testing.T) {
 		report(accessLog("100.20.0", 91, 170, 4))
 		correct("100.20.0.95")
 		wantLists("79", 79, 99)
-		if newest := xa.open(casePathOf(request), nil).first("id=newest"); !strings.Contains(newest.text(), "100.20.0.95") {
-			t.Errorf("the newest message is not the correction: %s", newest.text())
+		if newest := xa.open(casePathOf(request), nil).first("id=standing"); !strings.Contains(newest.text(), "100.20.0.95") {
+			t.Errorf("the top of the case does not tell the correction: %s", newest.text())
 		}
 
 		report(accessLog("100.20.0", 96, 96, 4) + accessLog("100.20.0", 201, 207, 4))

@@ -149,8 +149,10 @@ func TestFloodInTheBrowser(t *testing.T) {
 
 		time.Sleep(time.Minute)
 		card := drafter.refreshed().open("/", nil).first("li", "id=flood-")
-		if !strings.Contains(card.text(), prose.English("console.attack-card-sources", "count", "105")) {
-			t.Errorf("the card does not count the sources: %s", card.text())
+		for state, count := range map[string]string{"XA": "100", "XC": "5"} {
+			if got := lineOf(card, state).first("td", "class=number").first("bdi").text(); got != count {
+				t.Errorf("the table counts %q sources in %s: %s", got, state, card.text())
+			}
 		}
 		// The officer gives only the least count and the releaser again.
 		door := drafter.press(card.first("href=/report/"), nil)
@@ -187,7 +189,7 @@ func TestFloodInTheBrowser(t *testing.T) {
 		for _, box := range now.first("li", "id=flood-").all("name=state") {
 			states = append(states, box.attr("value"))
 		}
-		if rows := now.all("li", "id=attack-"); len(now.all("li", "id=flood-")) != 1 || len(rows) != 2 || len(states) != 2 {
+		if rows := now.all("tr", "id=state-"); len(now.all("li", "class=situation")) != 1 || len(rows) != 2 || len(states) != 2 {
 			t.Fatalf("Now has no card with the rows of two states: %s", now.text())
 		}
 		requests := map[*farBrowser]*hotline.Statement{}
@@ -230,13 +232,14 @@ func TestFloodInTheBrowser(t *testing.T) {
 			victim.press(together.signButton(), nil)
 			time.Sleep(10 * time.Second)
 			row := drafter.refreshed().open("/", nil).first("id=flood-")
-			card := row.first("class=last-words").text()
-			silent := prose.English("console.attack-card-unacknowledged", "parties", "XA")
-			if word == "continues" && !strings.Contains(row.text(), silent) {
+			isSilent := func(state string) bool {
+				return strings.Contains(lineOf(row, state).text(), prose.English("situation.due-first"))
+			}
+			if word == "continues" && (!isSilent("XA") || isSilent("XC")) {
 				t.Errorf("XA is not the only state that counts as silent: %s", row.text())
 			}
-			if word == "continues" && !strings.Contains(card, prose.English("console.word-stopped")) {
-				t.Errorf("after our answer, the card hides what the states have said: %s", card)
+			if word == "continues" && len(row.all("data-said=stopped")) != len(states) {
+				t.Errorf("after our answer, the table hides what the states have said: %s", row.text())
 			}
 		}
 		time.Sleep(10 * time.Second)

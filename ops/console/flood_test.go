@@ -69,7 +69,7 @@ func TestFloodHidesNoOtherAttack(t *testing.T) {
 	g.warnAll()
 	g.run(g.operator)
 	page := g.Until("/", "The quiet one", "More attacks").Text
-	now := wordsOf(page, `<ul class="rows attack-rows">.*?<div id="tasks"`) + " " + wordsOf(page, `More attacks.*?</p>`)
+	now := wordsOf(page, `<ul class="situations">.*?<div id="tasks"`) + " " + wordsOf(page, `More attacks.*?</p>`)
 	for _, list := range []string{now, attacksInStatus(g.printStatus(g.operator))} {
 		counted := fmt.Sprint(": ", flood-strings.Count(list, "Flood"))
 		if !strings.Contains(list, "The quiet one") || strings.Count(list, "Everywhere") != 1 || !strings.HasSuffix(list, counted) {

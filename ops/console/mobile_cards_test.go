@@ -112,7 +112,7 @@ func TestAttackKeepsItsNumbersOnTheTelephone(t *testing.T) {
 			list := p.open().Is(http.StatusOK)
 			attack := p.view(list.Lacks(`id="calm"`).attribute(`data-screen="(attack-[^"]+)"`))
 			for _, screen := range []*answered{list, attack} {
-				if strings.Contains(screen.Text, "Warns of the attack") != shown {
+				if strings.Contains(screen.Text, said("warns")) != shown {
 					t.Errorf("the attack:\n%s", screen.Text)
 				}
 			}

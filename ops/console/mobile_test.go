@@ -530,6 +530,7 @@ func TestStrangerAtTheMobilePort(t *testing.T) {
 func TestTelephoneIsNotCalmAtANodeThatIsBehind(t *testing.T) {
 	m := newMobileBed(t)
 	p := m.pair()
+	m.catchUp()
 	p.open().Is(http.StatusOK).Has(`id="calm"`)
 	m.Group.Alter(func(_ *desk.Request, r *desk.Reply) { r.Stale = desk.NewStale("XA-1", 0, 0) })
 	m.Refresh()

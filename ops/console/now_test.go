@@ -178,9 +178,9 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 	b.Group.Take(theirs, b.XA.Acknowledgement(at, theirs))
 	b.catchUp()
 	now := b.Browser.Get("/").Has(`Now</span> <span class="counter">1<`).Lacks("Follow-up:")
-	rows := wordsOf(now.Text, `id="our-turn".*id="their-turn".*?</section>`)
-	if !strings.Contains(rows, "Progress report") || strings.Count(rows, "Our turn") != 1 || !strings.Contains(rows, "Waiting for XB") ||
-		strings.Count(wordsOf(now.Text, `<main.*</main>`), "Final report") != 1 {
+	ours, awaited, _ := strings.Cut(now.Text, `id="their-turn"`)
+	if strings.Count(ours, `<li id="attack-`) != 2 || !strings.Contains(awaited, theirTurn) ||
+		strings.Count(now.Text, `data-said="report-final"`) != 1 || !strings.Contains(ours, `data-said="report-progress"`) {
 		t.Errorf("wrong rows in %s", now.Text)
 	}
 }

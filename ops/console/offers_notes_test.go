@@ -4,11 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"golang.org/x/net/html"
-
-	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/prose"
 )
 
 // attackNotes is what the players know of the attack between two states.
@@ -31,14 +26,8 @@ type attackNotes struct {
 	requests []string
 }
 
-// word is what a state has said, by the name of its text in a row.
+// word is what a state has said, by its code in a cell.
 type word struct{ by, says string }
-
-// text returns the beginning of a line that tells the word.
-func (w word) text() string {
-	text := prose.English(codebook.Key("console.word-"+w.says), "party", "XC")
-	return strings.TrimSuffix(text, ".")
-}
 
 // meaning is what an officer means by a button.
 type meaning struct {
@@ -224,71 +213,95 @@ func (p *play) checkProposedMark(d *deed, proposed string) {
 type row struct {
 	element
 	turn  string   // the state that has it
-	lines []string // each begins with a state
+	lines []saying // those in bold first, and then the newer
+}
+
+// saying is one note in a cell of a table.
+type saying struct {
+	word
+	text, at string
+	isBold   bool
+}
+
+// sayingsIn returns what both sides say in a line of a state's table.
+func sayingsIn(line element, state string) (list []saying) {
+	for _, cell := range []struct{ class, by string }{{"they", line.first("bdi").text()}, {"we", state}} {
+		for _, note := range line.first("td", "class="+cell.class).all("data-said=") {
+			list = append(list, saying{word{cell.by, note.attr("data-said")}, note.first().text(),
+				note.first("time").attr("datetime"), note.first("b").Node != nil})
+		}
+	}
+	return list
 }
 
 // unnamed stands for a victim that no statement names.
 const unnamed = "?"
 
-// rowIn returns the row of the attack on a victim in a state's list.
-func rowIn(page element, state, victim string) (r row) {
-	for _, r.element = range page.all("li", "id=attack-") {
-		route := cmp.Or(r.attr("title"), r.first("class=meta").text())
-		_, victims, isNamed := strings.Cut(route, "against")
+// rowIn returns the attack on a victim in a state's list, without the lines of other victims. Of
+// several, it prefers the one that has a line for each of some states.
+func rowIn(page element, state, victim string, with ...string) (r row) {
+	all := page.all("li", "id=attack-")
+	preferred := slices.DeleteFunc(slices.Clone(all), func(e element) bool {
+		return slices.ContainsFunc(with, func(other string) bool { return lineOf(e, other).Node == nil })
+	})
+	for _, r.element = range append(preferred, all...) {
+		_, victims, isNamed := strings.Cut(r.first("class=route").text(), "against")
 		if isNamed == (victim == unnamed) || isNamed && !strings.Contains(victims, victim) {
 			continue
 		}
-		turn := r.first("class=move").first("b").text()
-		r.turn = strings.TrimPrefix(turn, "Waiting for ")
-		// Under the heading "Our turn", a row names only the move.
-		isUnderHeading := turn == r.turn && slices.ContainsFunc(slices.Collect(r.Ancestors()), func(n *html.Node) bool {
-			return element{n}.attr("id") == "our-turn"
+		for _, line := range r.first("tbody").all("tr") {
+			other := line.first("bdi").text()
+			if other != victim && strings.Contains(victims, other) {
+				continue
+			}
+			r.lines = append(r.lines, sayingsIn(line, state)...)
+			switch line.attr("class") {
+			case "ours":
+				r.turn = state
+			case "theirs":
+				r.turn = cmp.Or(r.turn, other)
+			}
+		}
+		boldFirst := map[bool]int{false: 1}
+		slices.SortStableFunc(r.lines, func(x, y saying) int {
+			return cmp.Or(boldFirst[x.isBold]-boldFirst[y.isBold], cmp.Compare(y.at, x.at))
 		})
-		if turn == prose.English("console.move-ours") || isUnderHeading {
-			r.turn = state
-		}
-		for _, line := range r.first("class=last-words").all("li") {
-			r.lines = append(r.lines, line.text())
-		}
 		return r
 	}
 	return row{}
 }
 
 // rowAt returns the row of an attack on a state's Now. Its other lists must say the same.
-func (p *play) rowAt(state, victim string) row {
+func (p *play) rowAt(state, victim string, with ...string) row {
 	desk := p.desks[state].refreshed()
-	r, shift := rowIn(desk.open("/", nil), state, victim), desk.open("/shift", nil)
-	same := rowIn(shift, state, victim)
-	if r.Node != nil && strings.Contains(r.attr("class"), "short") && r.turn == state {
-		p.Errorf("%s has the turn, and its row is short: %q", state, r.text())
+	now := desk.open("/", nil)
+	r, same := rowIn(now, state, victim, with...), rowIn(desk.open("/shift", nil), state, victim, with...)
+	if r.turn == state && !slices.Contains(now.first("id=our-turn").all("li"), r.element) {
+		p.Errorf("%s has the turn, and its row is under another heading: %q", state, r.text())
 	}
 	if same.turn != r.turn || !slices.Equal(same.lines, r.lines) {
 		p.Errorf("%s: Now says %q, and Shift %q", state, r.text(), same.text())
 	}
-	r.lines = slices.DeleteFunc(same.lines, func(line string) bool { return !tellsWord(line) })
+	if r.Node != nil && !cmp.Or(r.lines...).isBold {
+		p.Errorf("%s: no word is marked as the newer: %v", state, r.lines)
+	}
+	r.lines = slices.DeleteFunc(same.lines, func(x saying) bool { return slices.Contains(noWords, x.says) })
 	return r
 }
 
-// tellsWord reports whether a line tells a word, of which the laws speak. The other lines tell an
-// answer or a message that passes no turn.
-func tellsWord(line string) bool {
-	b := codebook.Open(codebook.English)
-	others := []string{"interim", "reply", "consult", "message", "ground"}
-	return slices.ContainsFunc(b.Keys(), func(k codebook.Key) bool {
-		name, isOfRow := strings.CutPrefix(string(k), "console.word-")
-		if !isOfRow || slices.Contains(others, name) {
-			return false
-		}
-		text, _, _ := strings.Cut(codebook.WithoutIsolates(b.Text(k, "party", "\n")), "\n")
-		return strings.Contains(line, strings.TrimSpace(strings.TrimSuffix(text, ".")))
+// noWords are the codes of the notes that pass no turn. The laws speak of the others.
+var noWords = []string{"nothing", "interim", "reply", "denied", "message", "other", "claim", "warning-retracted",
+	"stop-retracted", "answer-retracted", "request-corrected"}
+
+func (r row) tells(w word) bool {
+	return slices.ContainsFunc(r.lines, func(x saying) bool {
+		return x.word == w || w.says == "continues" && x.word == word{w.by, "continues-asks"}
 	})
 }
 
-func (r row) tells(w word) bool {
-	return slices.ContainsFunc(r.lines, func(line string) bool {
-		return strings.HasPrefix(line, w.by) && strings.Contains(line, w.text())
-	})
+// notes reports whether a cell of the row has a note, even one that passes no turn.
+func (r row) notes(state string, w word) bool {
+	return slices.ContainsFunc(r.all("tr"), func(line element) bool { return row{lines: sayingsIn(line, state)}.tells(w) })
 }
 
 // takesTurn lists the buttons that a row may put first when the turn is ours.
@@ -298,7 +311,7 @@ var takesTurn = []string{"continues", "proposed-reply", "stopped", "ask-origin",
 // those of the package comment of casefile.
 func (p *play) checkLaws() {
 	for _, a := range p.notes {
-		ours, theirs := p.rowAt(a.victim, a.victim), p.rowAt(a.other, a.victim)
+		ours, theirs := p.rowAt(a.victim, a.victim, a.other), p.rowAt(a.other, a.victim)
 		switch {
 		case a.seen && (ours.turn == "" || theirs.turn == ""):
 			p.Errorf("law 4: %s sees an attack that is not listed: turns %q and %q", a.victim, ours.turn, theirs.turn)
@@ -331,7 +344,7 @@ func (p *play) checkRow(state string, r row, a *attackNotes) {
 	words := a.words
 	first := row{lines: r.lines[:min(1, len(r.lines))]}
 	if len(r.lines) != len(words) || !first.tells(words[0]) || !r.tells(words[len(words)-1]) {
-		p.Errorf("law 1: %s reads %q, want %v", state, r.lines, a.words)
+		p.Errorf("law 1: %s reads %v, want %v", state, r.lines, a.words)
 	}
 	_, controls := p.buttons(state)
 	always := []string{"continues", "ended"}
@@ -351,7 +364,7 @@ func (p *play) checkRow(state string, r row, a *attackNotes) {
 	}
 
 	l := p.desks[state].liaison.refreshed()
-	told := []string{words[0].text()}
+	told := []string{cmp.Or(r.lines...).text}
 	if a.declined {
 		told = append(told, "legal")
 	}

@@ -295,7 +295,7 @@ func (p *play) doWith(act string, button element) {
 		}
 		if p.cases[to] == "" && d.button == "onward" {
 			p.notes[0].further = to
-			p.cases[to] = p.desks[to].liaison.refreshed().open("/", nil).first("class=attack-rows").first("href=/case/").attr("href")
+			p.cases[to] = p.desks[to].liaison.refreshed().open("/", nil).first("class=situations").first("href=/case/").attr("href")
 		}
 	}
 }

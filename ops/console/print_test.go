@@ -50,7 +50,7 @@ func TestPageOfADayKeepsWhatMatters(t *testing.T) {
 		ended := ask("IMMEDIATE", "Railway")
 		xa.release(hotline.KindReply, ended, "outcome=stop=done")
 		xb.send(hotline.KindInformation, nil, "status=ACTUAL", "re="+ended.ID.String(), "traffic=ended")
-		xb.shows("/print/hotline", "Declines to stop the traffic", "Decide whether to send XA a formal request",
+		xb.shows("/print/hotline", said("declined"), "Decide whether to send XA a formal request",
 			"Water works", "[11]", "Railway", `!id="left-out"`)
 	})
 }

@@ -31,51 +31,51 @@ func (b *farBrowser) queueRow(section string) element {
 	return rows[0]
 }
 
-// Promise: an attack is under "Our turn" only while we must act. Otherwise it has a short row,
-// which says that an interim reply has come. Life at risk keeps the row whole.
+// Promise: an attack is under "Our turn" only while we must act. A row that waits says that an
+// interim reply has come, and that life is at risk.
 func TestQueueFollowsTheTurn(t *testing.T) {
 	long.Test(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		request := ask(xa, xb)
-		isShort := func(row element) bool { return strings.Contains(row.attr("class"), "short") }
-		if isShort(xa.queueRow("our-turn")) || !isShort(xb.queueRow("their-turn")) {
-			t.Error("the row is short where it is our turn, or whole where it is not")
-		}
-
+		xb.queueRow("their-turn")
 		if xa.queueRow("our-turn"); !strings.Contains(xa.page, `Now</span> <span class="counter">1<`) {
 			t.Error("the counter of Now is not that of the list")
 		}
 
 		xb.acknowledge(xa.send(hotline.KindReply, request, "disposition=interim", "text=We are working on it."))
-		row := xb.queueRow("their-turn")
-		if !isShort(row) || !strings.Contains(row.text(), prose.English("console.word-interim")) {
+		if row := xb.queueRow("their-turn"); row.first("class=they", "td").first("data-said=interim").Node == nil {
 			t.Errorf("after an interim reply, XB reads %q", row.text())
 		}
 		xa.queueRow("our-turn")
 
 		xa.acknowledge(xb.send(hotline.KindText, nil, "case="+request.ID.String(), "to=XA", "text="+prose.English("phrase.lives")))
-		if row := xb.queueRow("their-turn"); isShort(row) {
-			t.Errorf("life is at risk, and the row is short: %q", row.text())
+		if row := xb.queueRow("their-turn"); row.first("class=risk").Node == nil {
+			t.Errorf("life is at risk, and the row reads %q", row.text())
 		}
 	})
 }
 
-// Promise: Now shows each wait once: in the row if that names the very duty, and otherwise in the
-// list. A late duty makes the row whole.
+// Promise: Now shows each kind of wait once, inside its attack, and marks one that is late.
 func TestQueueShowsEachWaitOnce(t *testing.T) {
 	long.Test(t, "a whole case between real groups")
 	playAttack(t, 2, func(_, xb *watch) {
-		request := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.", "precedence=FLASH")
-		waits := func() int { return len(xb.open("/", nil).first("id=waits").all("li")) }
-		if row := xb.queueRow("their-turn"); row.first("data-until=").Node == nil || waits() != 0 {
-			t.Errorf("the acknowledgement is not awaited in the row alone: %q, and %d waits", row.text(), waits())
+		wantWaits := func() element {
+			t.Helper()
+			row := xb.queueRow("their-turn")
+			first, reply := row.all("data-said=await-acknowledgement"), row.all("data-said=await-reply")
+			if len(first) != 1 || len(reply) != 1 || len(row.all("data-until=")) != 2 || strings.Contains(xb.page, `id="waits"`) {
+				t.Fatalf("the acknowledgement and the reply are not awaited in the row alone: %s", xb.page)
+			}
+			return first[0].first("data-until=")
 		}
+		request := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Stop it.", "precedence=FLASH")
+		due := wantWaits().attr("data-until")
 		xb.send(hotline.KindText, nil, "case="+request.ID.String(), "to=XA", "text=And this.", "precedence=PRIORITY")
-		if xb.queueRow("their-turn"); waits() != 1 {
-			t.Errorf("%d waits are listed beside the row, want the one that it does not show", waits())
+		if wantWaits().attr("data-until") != due {
+			t.Error("a later deadline hides the earlier")
 		}
 		time.Sleep(31 * time.Minute)
-		if row := xb.queueRow("their-turn"); row.first("class=late").Node == nil || strings.Contains(row.attr("class"), "short") {
+		if row := xb.queueRow("their-turn"); row.first("class=late").Node == nil {
 			t.Errorf("XA is late, and XB reads %q", row.text())
 		}
 	})

@@ -26,7 +26,7 @@ func TestRetractedReplyIsOwedAgain(t *testing.T) {
 // retraction. The victim is asked what it sees, until it has said so.
 func TestRetractedWarningShowsBesideTheRequest(t *testing.T) {
 	after(t, (*play).warn, []string{"XB stop"}, func(p *play) {
-		const told, prompt = "XA has retracted its warning", "retract our request"
+		told, prompt := said("warning-retracted"), "retract our request"
 		xa, xb := p.desks["XA"], p.desks["XB"]
 		xa.send(hotline.KindRetract, p.newest("XB", hotline.KindAlert).Statement, "text=No attack.", "reason=unfounded")
 		p.acknowledge()

@@ -52,6 +52,9 @@ func (e element) has(name string) bool {
 }
 
 func (e element) attr(name string) string {
+	if e.Node == nil {
+		return ""
+	}
 	for _, a := range e.Attr {
 		if a.Key == name {
 			return a.Val
@@ -147,4 +150,14 @@ var markup = regexp.MustCompile(`<[^>]*>`)
 func wordsOf(page, pattern string) string {
 	part := markup.ReplaceAllString(regexp.MustCompile("(?s)"+pattern).FindString(page), " ")
 	return strings.Join(strings.Fields(codebook.WithoutIsolates(html.UnescapeString(part))), " ")
+}
+
+// lineOf returns the line of a state in the table of a situation.
+func lineOf(situation element, state string) element {
+	for _, line := range situation.first("table", "class=states").all("tr") {
+		if line.first("th").first("bdi").text() == state {
+			return line
+		}
+	}
+	return element{}
 }

@@ -51,8 +51,8 @@ func TestBothOfficersSignTheHandover(t *testing.T) {
 			Closes: hotlinetest.Epoch + 1e9, Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
 	b.Until("/shift", "- XB puts a question to a vote “Do we meet?”")
 	b.Until("/shift", "- XB: How are you? (Not acknowledged)")
-	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, from XB against XA)\n  XB ").
-		Has(" UTC: Warns of the attack.\n  Waiting for XB\n")
+	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, from XB against XA)\n  XB\n").
+		Has("They say: "+said("warns")+" (00:01 UTC)\n", "\n  Waiting for XB\n")
 	sheet := b.Browser.Post(form.Link("/shift/"), "to", "XA-L2", "text",
 		"One text waits.\r\nAll else is quiet.").Has("I, XA-L1, hand over the desk to XA-L2.", "All else is quiet.")
 	draft := b.Browser.Post(sheet.Link("/sheet/")).Has("waits for XA-L2")

@@ -192,6 +192,16 @@ func (p *trailPlay) act(act string) {
 	p.checkEnds(act, said, middle)
 }
 
+// newestMessageIn returns the text of the last message in the conversation of a case.
+func newestMessageIn(page element) (text string) {
+	for _, m := range page.all("li", "id=m-") {
+		if m.attr("class") != "event" {
+			text = m.text()
+		}
+	}
+	return text
+}
+
 // checkEnds checks that each end knows what the other has said last.
 func (p *trailPlay) checkEnds(act string, said word, middle row) {
 	victim, further := p.rowAt("XB", "XB"), p.rowAt("XC", "?")
@@ -212,21 +222,21 @@ func (p *trailPlay) checkEnds(act string, said word, middle row) {
 	}
 	switch {
 	case said.by == "XB" && said.says != "" && !further.tells(word{"XA", said.says}):
-		p.Errorf("law 5: after %s, XC reads %q", act, further.lines)
+		p.Errorf("law 5: after %s, XC reads %v", act, further.lines)
 	case said.by == "XB":
 	case said.says == "declined": // in a reply or in a message, with the state and its ground
-		told := victim.text() + p.desks["XB"].open(p.cases["XB"], nil).first("id=newest").text()
+		told := victim.text() + newestMessageIn(p.desks["XB"].open(p.cases["XB"], nil))
 		p.wantAll("law 5: "+told, told, []string{"legal assistance"})
 		if !strings.Contains(told, "a refusal from XC") && !strings.Contains(told, prose.English("write.passes-back", "party", "XC")) {
 			p.Errorf("law 5: XB is not told who has declined: %s", told)
 		}
 	case said.says == "not-found": // in a reply or in a message, and never as the finding of XA
-		told := p.desks["XB"].open(p.cases["XB"], nil).first("id=newest").text()
+		told := newestMessageIn(p.desks["XB"].open(p.cases["XB"], nil))
 		if !victim.tells(word{"XA", "passes-not-found"}) && !strings.Contains(told, prose.English("result.not-found")) {
-			p.Errorf("law 5: after %s, XB reads %q and %q", act, victim.lines, told)
+			p.Errorf("law 5: after %s, XB reads %v and %q", act, victim.lines, told)
 		}
 	case !victim.tells(word{"XA", said.says}):
-		p.Errorf("law 5: after %s, XB reads %q", act, victim.lines)
+		p.Errorf("law 5: after %s, XB reads %v", act, victim.lines)
 	}
 }
 
@@ -337,8 +347,8 @@ func TestTrailKeepsItsStatesApart(t *testing.T) {
 			p.desks["XC"].send(hotline.KindReply, p.newest("XC", hotline.KindInquiry).Statement, "disposition=interim", "text=Soon.")
 			time.Sleep(time.Second)
 			shift := p.desks["XA"].liaison.refreshed().open("/shift", nil)
-			for _, text := range []string{rowIn(shift, "XA", "XB").text(), shift.first("textarea").text()} {
-				if !regexp.MustCompile(`Acknowledgement\W+XC`).MatchString(text) {
+			for _, text := range []string{shift.first("id=open-").text(), shift.first("textarea").text()} {
+				if !regexp.MustCompile(playTitle + `: Acknowledge\W+XC`).MatchString(text) {
 					p.Errorf("the next shift reads %q", text)
 				}
 			}
@@ -358,7 +368,9 @@ func TestRetractionTravelsAlongATrail(t *testing.T) {
 	}
 	check := func(p *trailPlay) {
 		middle := p.rowAt("XA", "XB")
-		p.wantAll("the row", middle.text(), []string{prose.English("console.attack-stop-retracted", "party", "XC")})
+		if !middle.notes("XA", word{"XC", "stop-retracted"}) {
+			p.Errorf("the cell of XC hides its retraction: %s", middle.text())
+		}
 		if middle.turn != "XA" || middle.first("href=/write/hotline/retract").Node == nil {
 			p.Errorf("no button to retract: %s", middle.text())
 		}
@@ -449,8 +461,11 @@ func TestCorrectedRequestAwaitsANewReply(t *testing.T) {
 		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "wrong="+p.lastHost(),
 			"observation="+p.freshRow())
 		p.acknowledge()
-		remark := prose.English("console.attack-corrected", "party", "XB", "other", "XA")
-		p.wantAll("the row of XB", p.rowAt("XB", "XB").text(), []string{remark})
+		for _, state := range p.states {
+			if r := p.rowAt(state, "XB"); !r.notes(state, word{"XB", "request-corrected"}) {
+				p.Errorf("%s is not told of the correction: %s", state, r.text())
+			}
+		}
 		if row := p.desks["XA"].queueRow("our-turn"); row.first("href=/reply").Node == nil {
 			p.Errorf("XA has no button to reply: %s", row.text())
 		}

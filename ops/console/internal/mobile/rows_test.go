@@ -1,9 +1,11 @@
 package mobile
 
 import (
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
 )
@@ -64,8 +66,10 @@ func TestMarksOfARow(t *testing.T) {
 // Promise: a list counts what it leaves out.
 func TestListsSayWhatTheyOmit(t *testing.T) {
 	b := newBed(t, "L1")
+	file := casefile.New(someCase, []casefile.Statement{{ID: someCase.ID, Kind: hotline.KindAlert, From: "XB", To: []hotline.Party{"XA"}}})
+	attack := view.Attack{CaseSummary: view.CaseSummary{ID: file.ID, File: file}, First: file.Attacks()[0]}
 	b.desk.board = Board{Rings: make([]view.Task, maxRows+1), Owed: make([]view.Task, maxRows+2), More: 4, Calm: true,
-		Attacks: make([]view.Attack, maxRows+1), UnreadCases: 2}
+		Attacks: slices.Repeat(situationsOf(attack), maxRows+1), UnreadCases: 2}
 	if l := b.rows().lists(t.Context()); len(l.Rings) != maxRows || l.More != 7 || l.MoreAttacks != 3 || l.Calm || l.Certificate != "" {
 		t.Errorf("%+v", l)
 	}

@@ -10,6 +10,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -19,6 +21,11 @@ func (b *bed) goTo(from *screen, key string) *screen {
 	c.Screen = key
 	b.must(b.site.view(b.Context(), c, v, nil))
 	return v.screen
+}
+
+// situationsOf returns the situations of XA in some attacks.
+func situationsOf(rows ...view.Attack) []*situation.Situation {
+	return situation.Of(worklist.New(new(view.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
 }
 
 // Promise: the site opens at an alarm that it can answer, unless that would hide a more urgent one.
@@ -115,7 +122,7 @@ func TestScreenOfAnAttack(t *testing.T) {
 			{ID: hotline.ID{2}, Kind: hotline.KindInquiry, From: "XC", To: h.To}})
 		a := view.Attack{CaseSummary: view.CaseSummary{ID: file.ID, File: file}, First: file.Attacks()[0], TLP: label,
 			Header: &h, Body: body}
-		b.desk.board.Attacks = []view.Attack{a}
+		b.desk.board.Attacks = situationsOf(a)
 		x := b.goTo(nil, keyOfAttack(&a))
 		if !slices.Equal(idsOf(x.statements), []hotline.ID{warning.ID}) || x.missing != 0 {
 			t.Errorf("statements %v and %d more, want only the warning", idsOf(x.statements), x.missing)
