@@ -202,7 +202,8 @@ export async function visit(url, options) {
     const first = view.querySelector('[autofocus]');
     (first || byId('main')).focus({ preventScroll: !first });
     // A browser centres what gets the focus, which hides the heading of a very tall form.
-    if (first?.getBoundingClientRect().top < 0) first.scrollIntoView();
+    const belowTopBar = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop);
+    if (first?.getBoundingClientRect().top < belowTopBar) first.scrollIntoView();
     byId(hash.slice(1))?.scrollIntoView();
     announce(true);
     if (changes !== known) renew(); // The answer may be older than the change.

@@ -13,7 +13,10 @@ document.addEventListener('view', (e) => {
   const before = length;
   length = document.querySelectorAll('.thread > li').length;
   const form = document.activeElement.closest('.composer, .report');
-  if (form && (e.detail.moved || length > before)) form.scrollIntoView({ block: 'nearest' });
+  if (!form || !(e.detail.moved || length > before)) return;
+  // A composer that sticks to the window's edge is in sight although the newest message is not.
+  if (form.matches('.composer')) document.querySelector('#thread > .thread > li:last-child')?.scrollIntoView({ block: 'nearest' });
+  form.scrollIntoView({ block: 'nearest' });
 });
 
 // Details with data-wide are folded when a narrow screen first shows them.
