@@ -61,7 +61,7 @@ func newBed(t *testing.T) *bed {
 		Suite: hotline.Suite3})
 }
 
-// newBedOf returns a ready network by options without directory and terms.
+// newBedOf returns a ready network by options without a directory. Their terms default to terms().
 func newBedOf(t testing.TB, o testnet.Options) *bed {
 	t.Helper()
 	b := &bed{TB: t, Browser: start(t), entries: map[string]string{}}
@@ -71,7 +71,10 @@ func newBedOf(t testing.TB, o testnet.Options) *bed {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	var err error
-	o.Dir, o.Terms = filepath.Join(dir, "network"), terms()
+	o.Dir = filepath.Join(dir, "network")
+	if o.Terms.Profile == "" {
+		o.Terms = terms()
+	}
 	b.Network, err = testnet.New(o)
 	if err != nil {
 		t.Fatal(err)

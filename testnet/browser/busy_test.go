@@ -20,7 +20,8 @@ import (
 const belowTheFold = `%s.filter((s) => !(document.querySelector(s)?.getBoundingClientRect().bottom + scrollY <= innerHeight))`
 
 // Promise: in a case of over 20 statements, the next action is on the first screen of a laptop and
-// of a telephone, also in Arabic. The form to correct an address opens in sight.
+// of a telephone, also in Arabic. A form that a button opens has the focus, and is in sight. So is
+// a message that was just sent.
 func (b *bed) busyCase(t *testing.T) {
 	alert := b.warn("XB", "health", "ddos", "Flood on a patient portal", "198.51.100.21", "198.51.100.22")
 	asked := b.send("XB", "XA", "inquire", "--to", "XA", "--case", alert, "--request", "stop", "--question", "When will it stop?")
@@ -31,7 +32,7 @@ func (b *bed) busyCase(t *testing.T) {
 	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "continues"))
 	for _, officer := range []string{"XA-O1", "XB-O1"} {
 		p := b.enter(t, officer, b.console(officer), browser.Look{})
-		const row = `.attack-rows li:has(.continues) a:has-text("Flood on a patient portal")`
+		const row = `.situation:has([data-said=continues]) a:has-text("Flood on a patient portal")`
 		p.see(row)
 		path, err := p.Attribute(row, "href")
 		p.must(err)
@@ -54,37 +55,56 @@ func (b *bed) busyCase(t *testing.T) {
 			}
 		}
 		if officer == "XA-O1" {
-			p.correctionOpensInSight(path)
+			p.formsOpenInSight(path)
+			p.open(path)
+			const words = "We are looking again."
+			p.write("#text", words)
+			p.must(p.Eval(`scrollTo(0, 0)`, nil))
+			p.click("#send")
+			b.acknowledged("XB", p.idOf(bubble(words)))
+			if !p.isInSight("#thread > .thread > li:last-child") {
+				t.Error("the message that was just sent is out of sight")
+			}
 		}
 		p.sound()
 	}
 	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "ended"))
 }
 
-// correctionOpensInSight opens the form to correct an address of the case at path, on a telephone
-// and on a laptop.
-func (p *page) correctionOpensInSight(path string) {
+// isInSight reports whether the top of an element is on the screen, and nothing covers it.
+func (p *page) isInSight(selector string) bool {
+	p.t.Helper()
+	return eval[bool](p, fmt.Sprintf(`{
+		const e = document.querySelector(%q), r = e.getBoundingClientRect();
+		e.contains(document.elementFromPoint(r.x + r.width / 2, r.top + 10)) }`, selector))
+}
+
+// formsOpenInSight opens the forms that stand below the conversation of the case at path, on a
+// telephone and on a laptop.
+func (p *page) formsOpenInSight(path string) {
 	p.t.Helper()
 	for _, width := range []int{390, 1366} {
 		p.must(p.Size(width, 768))
-		p.open(path)
-		p.click("#correct-address")
-		p.see("#report:focus")
-		top := eval[float64](p, `document.getElementById('report').getBoundingClientRect().top`)
-		if top < 0 || top > 700 {
-			p.t.Errorf("at a width of %d, the form to correct begins at %v pixels", width, top)
+		for button, focused := range map[string]string{"#correct-address": "#report", "#do-supplement": "#report #text",
+			"#next .button": ".composer #text", ".bubble .reply": ".composer #text"} {
+			p.open(path)
+			p.click(button)
+			p.see("#view:not([aria-busy]) " + focused + ":focus")
+			if !p.isInSight(focused) {
+				p.t.Errorf("at a width of %d, the form of %s opens out of sight", width, button)
+			}
+			p.picture(fmt.Sprintf("busy-%s-%d", fileName(button), width))
 		}
-		p.picture(fmt.Sprint("busy-correct-", width))
 	}
 }
 
 // leastGapBelowButtons returns the least room between a button of an attack and the end of its row.
-const leastGapBelowButtons = `Math.min(...[...document.querySelectorAll('.attack-rows .button')].map(
+const leastGapBelowButtons = `Math.min(...[...document.querySelectorAll('.situation .button')].map(
 	(e) => e.closest('li').getBoundingClientRect().bottom - e.getBoundingClientRect().bottom))`
 
 // Promise: with nothing ringing, Now sorts three attacks in which we must act from five in which we
-// wait. No button touches the rule below its row, and no row repeats its heading. A telephone's
-// header is small. The brief of the day has the first five attacks on one sheet.
+// wait. No button touches the rule below its row, and only a table repeats the heading. A
+// telephone's header is small. The brief of the day has the first five attacks on one sheet.
 func TestBusyDesk(t *testing.T) {
 	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
 	ask := func(from hotline.Party, to, title string) string {
@@ -101,7 +121,7 @@ func TestBusyDesk(t *testing.T) {
 	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{})
 	for _, l := range codebook.Languages {
 		p.must(p.Goto(p.origin() + "/print/hotline?in=" + string(l)))
-		p.see("#live tr:nth-child(5)")
+		p.see("#attacks .live:nth-of-type(5)")
 		p.briefFitsOneSheet("five-attacks-report-" + string(l))
 	}
 
@@ -118,12 +138,12 @@ func TestBusyDesk(t *testing.T) {
 		for _, width := range []int{390, 1366} {
 			p.must(p.Size(width, 768))
 			p.open("/")
-			p.see(silent + " #our-turn .attack-rows > li:nth-child(3):last-child")
-			p.see("#their-turn .attack-rows > .short:nth-child(5):last-child")
+			p.see(silent + " #our-turn .situations > li:nth-child(3):last-child")
+			p.see("#their-turn .situations > li:nth-child(5):last-child")
 			if gap := eval[float64](p, leastGapBelowButtons); gap < 10 {
 				t.Errorf("in %s and at a width of %d, a button ends %v pixels above the next row", l, width, gap)
 			}
-			p.gone(fmt.Sprintf(`#our-turn .attack-rows:has-text(%q)`, codebook.Open(l).Text("console.move-ours")))
+			p.gone(fmt.Sprintf(`#our-turn .situation > :not(.states):has-text(%q)`, codebook.Open(l).Text("console.move-ours")))
 			if header := eval[float64](p, `document.getElementById('main').offsetTop`); header > 87 {
 				t.Errorf("in %s and at a width of %d, the header takes %v pixels", l, width, header)
 			}
@@ -134,7 +154,7 @@ func TestBusyDesk(t *testing.T) {
 	}
 	p.open("/")
 	p.inspect("busy-desk")
-	p.illustrate("queue", 1080)
+	p.illustrate("queue", p.bottomOf("#their-turn"))
 }
 
 // Promise: after RED words were read, and typed into every field, the browser's profile has none of

@@ -117,7 +117,7 @@ func reportAndClose(a *attempt) {
 	operator := a.desk("XA-O1")
 	operator.open(path)
 	for _, report := range []struct{ kind, text, choice, state string }{
-		{"supplement", "The provider is told.", "", `#standing #move`},
+		{"supplement", "The provider is told.", "", `#standing .states`},
 		{"final", "The server is offline.", `[name=state][value=ended]`, ".standing.closed"},
 		{"retract", "It was a test of the hospital.", `[name=reason][value=mistaken]`, ".standing.retracted"},
 	} {
@@ -168,7 +168,7 @@ func handOver(a *attempt) {
 	a.bed.warnByCommand(title)
 	leaves, comes := a.desk("XB-L1"), a.desk("XB-L2")
 	leaves.activate("#nav-shift")
-	leaves.see(`.attack-rows :text-is("` + title + `")`)
+	leaves.see(`.situations :text-is("` + title + `")`)
 	leaves.activate(`form[action^="/shift/"] button`)
 	leaves.signShown()
 	comes.activate("#nav-shift")

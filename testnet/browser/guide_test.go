@@ -75,7 +75,7 @@ func (b *bed) guide(t *testing.T) {
 
 	liaison := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
 	liaison.see(rings + ` .traffic`)
-	liaison.illustrate("now", 700)
+	liaison.illustrate("alarm", 700)
 	liaison.clickButton("Acknowledge")
 	liaison.clickButton("Sign and send")
 	const reply = "We have blocked the source. Please keep the logs."
@@ -92,11 +92,10 @@ func (b *bed) guide(t *testing.T) {
 	victim.see(word + ` .delivery:has-text("Delivered")`)
 	b.hotline("XA-L1", "ack", victim.idOf(word))
 	victim.see(word + " .delivery.read")
-	victim.see(`.standing.bad #move:has-text("XA")`)
+	victim.see(`.standing.bad tr.theirs:has(th:has-text("XA"))`)
 	victim.illustrate("case", 900)
 	liaison.click("#nav-shift")
-	liaison.see(".view-shift .attack-rows")
-	liaison.illustrate("shift", 860)
+	liaison.see(".view-shift .situation")
 	liaison.open("/search?q=hospital")
 	liaison.see(".matches mark")
 	liaison.inspect("search")
@@ -125,7 +124,7 @@ func (b *bed) illustrateAudit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	(&page{Page: opened, t: t}).saveToGuide("audit", 1000, 700)
+	(&page{Page: opened, t: t}).saveToGuide("audit", image.Rect(0, 0, 1000, 700))
 }
 
 // clickButton clicks the button with this label, and waits for the page that it leads to.
@@ -146,11 +145,21 @@ func (p *page) illustrate(name string, height int) {
 	p.click(".brand") // A click turns the sound on, and takes the focus ring off the controls.
 	p.see("#sound-on")
 	p.must(p.Eval(`scrollTo(0, 0)`, nil))
-	p.saveToGuide(name, width, height)
+	p.saveToGuide(name, image.Rect(0, 0, width, height))
 }
 
-// saveToGuide writes the top of the page to ops/docs/pictures, with few colours.
-func (p *page) saveToGuide(name string, width, height int) {
+// illustratePart is like illustrate, but writes only one element, with a margin.
+func (p *page) illustratePart(name, selector string) {
+	p.t.Helper()
+	if *renewGuide {
+		r := eval[[4]int](p, `((r) => [r.left, r.top, r.right, r.bottom].map(Math.round))(
+			document.querySelector('`+selector+`').getBoundingClientRect())`)
+		p.saveToGuide(name, image.Rect(r[0], r[1], r[2], r[3]).Inset(-8))
+	}
+}
+
+// saveToGuide writes a part of the page to ops/docs/pictures, with few colours.
+func (p *page) saveToGuide(name string, part image.Rectangle) {
 	p.t.Helper()
 	for _, address := range anyIPv4.FindAllString(eval[string](p, "document.body.innerText"), -1) {
 		if !documentationIPv4.MatchString(address) {
@@ -164,8 +173,8 @@ func (p *page) saveToGuide(name string, width, height int) {
 	shot, err := png.Decode(bytes.NewReader(data))
 	p.must(err)
 
-	small := image.NewPaletted(image.Rect(0, 0, width, height), commonColors(shot))
-	draw.Draw(small, small.Rect, shot, image.Point{}, draw.Src)
+	small := image.NewPaletted(part, commonColors(shot))
+	draw.Draw(small, part, shot, part.Min, draw.Src)
 	var out bytes.Buffer
 	p.must((&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, small))
 	if out.Len() > maxGuidePicture {

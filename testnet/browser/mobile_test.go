@@ -3,6 +3,7 @@ package browser_test
 import (
 	"bytes"
 	"errors"
+	"image"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -262,6 +263,6 @@ func (p *page) inspectNarrow(name string) {
 func (p *page) illustrateNarrow(name string) {
 	p.t.Helper()
 	if *renewGuide {
-		p.saveToGuide(name, telephoneWidth, telephoneHeight)
+		p.saveToGuide(name, image.Rect(0, 0, telephoneWidth, telephoneHeight))
 	}
 }

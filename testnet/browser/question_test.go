@@ -167,12 +167,16 @@ func (b *bed) assembly() *hotline.Statement {
 	return question
 }
 
-// holds returns when a party's log holds the statement with this id.
-func (b *bed) holds(p *testnet.Party, id string) {
+// holds waits until a party's log holds the statement with this id, and returns its author.
+func (b *bed) holds(p *testnet.Party, id string) *testnet.Party {
 	b.Helper()
 	for {
-		if _, err := p.Officer("A1").Ask(b.Context(), &desk.Request{Show: &desk.ShowRequest{ID: id}}); err == nil {
-			return
+		if r, err := p.Officer("A1").Ask(b.Context(), &desk.Request{Show: &desk.ShowRequest{ID: id}}); err == nil {
+			st, err := hotline.Parse(r.Show.Raw)
+			if err != nil {
+				b.Fatal(err)
+			}
+			return b.Party(st.Header.From)
 		} else if hotline.CodeOf(err) != hotline.CodeNotFound || !sleep.For(b.Context(), 100*time.Millisecond) {
 			b.Fatalf("statement %s at %s: %v", id, p.Code, err)
 		}

@@ -95,7 +95,7 @@ func TestReport(t *testing.T) {
 		p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{})
 		for _, path := range []string{"/cases", "/shift"} {
 			p.open(path)
-			p.see(`.rows .badge:text-is("DISPUTED by XB")`)
+			p.see(`:is(.rows, .situations) .badge:text-is("DISPUTED by XB")`)
 		}
 		p.see(`textarea:has-text("DISPUTED by XB")`)
 		p.looks([]string{"/case/hotline/XA/" + id})
@@ -149,9 +149,16 @@ func (p *page) checkReport() {
 
 var pdfPage = regexp.MustCompile(`/Type\s*/Page\b`)
 
-// briefFitsOneSheet prints the page with its record and without. With -screens DIR it keeps the
-// whole print and a picture.
 func (p *page) briefFitsOneSheet(name string) {
+	p.t.Helper()
+	if sheets := p.printBrief(name); sheets != 1 {
+		p.t.Errorf("the brief of %s prints on %d sheets", name, sheets)
+	}
+}
+
+// printBrief prints the page with its record and without, and returns the sheets of the brief. With
+// -screens DIR it keeps the whole print and a picture.
+func (p *page) printBrief(name string) int {
 	p.t.Helper()
 	dir := *screens
 	if dir == "" {
@@ -163,9 +170,10 @@ func (p *page) briefFitsOneSheet(name string) {
 	p.must(p.Eval(`document.getElementById('record').hidden = true`, nil))
 	brief := p.printedSheets(filepath.Join(p.t.TempDir(), "brief.pdf"))
 	p.must(p.Eval(`document.getElementById('record').hidden = false`, nil))
-	if brief != 1 || whole < 2 {
+	if whole <= brief {
 		p.t.Errorf("%s prints on %d sheets, and its brief on %d", name, whole, brief)
 	}
+	return brief
 }
 
 func (p *page) printedSheets(path string) int {

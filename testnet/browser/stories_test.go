@@ -23,8 +23,8 @@ func (b *bed) send(from hotline.Party, to string, args ...string) string {
 func (b *bed) acknowledged(to, id string) string {
 	b.Helper()
 	for p := range strings.SplitSeq(to, ",") {
-		b.holds(b.Party(hotline.Party(p)), id)
-		b.holds(b.Party("XA"), b.hotline(p+"-L1", "ack", id))
+		author := b.holds(b.Party(hotline.Party(p)), id)
+		b.holds(author, b.hotline(p+"-L1", "ack", id))
 	}
 	return id
 }

@@ -203,10 +203,20 @@ func (p *page) read(l codebook.Language) {
 	p.see(`html[lang="` + string(l) + `"]`)
 }
 
+// unstick puts the top bar and the box for writing at their own places. Axe would otherwise call a
+// button too small when the page happens to be scrolled so that one of them covers half of it.
+const unstick = `{
+	const sheet = new CSSStyleSheet();
+	sheet.replaceSync('.top { top: auto } .view-case .composer { bottom: auto }');
+	document.adoptedStyleSheets = [sheet];
+	0 }`
+
 // accessible fails the test for each breach of WCAG 2.2 AA that axe finds.
 func (p *page) accessible(path string) {
 	p.t.Helper()
+	p.must(p.Eval(unstick, nil))
 	p.report(path, p.Axe)
+	p.must(p.Eval(`document.adoptedStyleSheets = []`, nil))
 }
 
 // inspect checks the page as it is now against WCAG 2.2 AA, in both themes.
