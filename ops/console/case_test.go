@@ -311,3 +311,24 @@ func TestCutListOfSubjectsOffersTheSearch(t *testing.T) {
 		t.Errorf("want %d subjects:\n%s", maxSubjects, page.Text)
 	}
 }
+
+// Promise: a long case folds its beginning, and never a message that waits for an acknowledgement.
+func TestLongCaseKeepsUnreadMessagesInSight(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	alert := b.alert()
+	b.Group.Take(alert, b.XA.Acknowledgement(b.Time(), alert))
+	for n := range 12 {
+		st := b.XB.Text(b.Time(), "XA", fmt.Sprintf("Wave %d.", n), hotlinetest.In(*alert.InCase()))
+		if b.Group.Take(st); n != 3 {
+			b.Group.Take(b.XA.Acknowledgement(b.Time(), st))
+		}
+	}
+	b.catchUp()
+	page := b.Until("/case/hotline/"+alert.InCase().Key(), "Wave 11.", `id="earlier"`).Text
+	_, thread, _ := strings.Cut(page, `id="earlier"`)
+	folded, inSight, _ := strings.Cut(thread, `aria-live="polite"`)
+	if !strings.Contains(folded, "Wave 2.") || !strings.Contains(inSight, "Wave 3.") || strings.Contains(inSight, "Wave 2.") {
+		t.Errorf("folded:\n%s\nin sight:\n%s", folded, inSight)
+	}
+}

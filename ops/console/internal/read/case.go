@@ -74,6 +74,7 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 		p.Waits = append(p.Waits, r.Formatter().Trouble(&it))
 	}
 	p.Thread.addDrafts(r, i, c)
+	p.Thread.foldEarlier()
 	p.addActions(r, i)
 	p.Received = newReceivedWarning(r, c, i.Party())
 	p.WeOwe, p.TheyOwe = owedStatements(r, &c.CaseSummary)

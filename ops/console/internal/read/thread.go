@@ -29,6 +29,7 @@ type thread struct {
 	Several    bool        // more than one other party takes part
 	Messages   []*message
 	Records    []*message // the detection and assessments among Messages, folded into one line
+	Earlier    []*message // those that a long case folds into one line, after Records
 	// ReviewPath leads to the acknowledgement of all that waits here.
 	ReviewPath string
 	OlderPath  string
@@ -207,6 +208,29 @@ func (t *thread) add(m *message) {
 // Unfolded returns the messages that have a place of their own in the thread.
 func (t *thread) Unfolded() []*message {
 	return slices.DeleteFunc(slices.Clone(t.Messages), func(m *message) bool { return m.Folded })
+}
+
+// A long case keeps its newest messages in sight. Fewer earlier ones are not worth a click.
+const minInSight, minEarlier = 6, 3
+
+// foldEarlier folds the beginning of a long case, up to the first message that needs an officer.
+// The table above says how it stands, and the box for writing stays near it.
+func (t *thread) foldEarlier() {
+	all := t.Unfolded()
+	earlier := all[:max(0, len(all)-minInSight)]
+	needsOfficer := func(m *message) bool {
+		return m.Acknowledge || m.Waits != "" || m.Unproven || m.ForwardRest
+	}
+	if n := slices.IndexFunc(earlier, needsOfficer); n >= 0 {
+		earlier = earlier[:n]
+	}
+	if len(earlier) < minEarlier || t.Newer > 0 {
+		return
+	}
+	t.Earlier = earlier
+	for _, m := range earlier {
+		m.Folded = true
+	}
 }
 
 // showActs shows each act of a case as one message: a correction without its other parts, and as an
