@@ -135,21 +135,16 @@ func TestCallToSeveralStatesIsOneSituation(t *testing.T) {
 	})
 }
 
-// Promise: a task that stands inside its attack keeps its button on the telephone.
+// Promise: on the telephone, a task that stands inside its attack still opens its own screen.
 func TestTaskInAnAttackOpensOnTheTelephone(t *testing.T) {
-	m := newMobileBed(t)
+	t.Parallel()
+	m := newParties(t, hotline.Suite2).withMobile("O1", "")
 	p, alert := m.pair(), m.alert()
-	h := m.XB.Header(hotline.KindText, m.Time(), hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()),
-		hotlinetest.Precedence(hotline.Routine))
-	text := m.XB.By(h, &hotline.Note{Text: "One more thing."}, "L1")
-	m.Group.Take(alert, m.XA.Acknowledgement(m.Time(), alert), text)
+	h := m.XB.Header(hotline.KindConsult, m.Time(), hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()))
+	call := m.XB.By(h, &hotline.Consult{Subject: "Meet."}, "A1")
+	m.Group.Take(alert, m.XA.Acknowledgement(m.Time(), alert), call, m.XA.Acknowledgement(m.Time(), call))
 	m.catchUp()
-	p.open()
-	list := p.view("list").Has(`id="attacks"`).Lacks(`id="owed"`)
-	read := p.view(list.attribute(`class="big" data-screen="([^"]+)"`))
-	read.Has("One more thing.")
-	p.press(read, "acknowledge")
-	if signed := m.Group.Signed(); len(signed) != 1 || *signed[0].Re != text.ID {
-		t.Errorf("signed: %v", signed)
-	}
+	list := p.open()
+	list.Has(`id="attacks"`).Lacks(`id="owed"`, `id="rings"`)
+	p.view(list.attribute(`data-screen="([^"]*`+call.ID.String()+`[^"]*)"`)).Has("Meet.", "0 0100")
 }
