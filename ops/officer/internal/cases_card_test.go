@@ -37,7 +37,9 @@ func (d *memoryDesk) statusText() string {
 }
 
 // inLineOf returns a pattern for something that the terminal prints below the name of a state.
-func inLineOf(state, pattern string) string { return `\n {6}` + state + `[^\n]*(\n {8}[^\n]*)*` + pattern }
+func inLineOf(state, pattern string) string {
+	return `\n {6}` + state + `[^\n]*(\n {8}[^\n]*)*` + pattern
+}
 
 // Promise: requests that we made together are one entry on each list, which names every state with
 // its newest word, also one whose case the node no longer lists. Another request stays apart.
