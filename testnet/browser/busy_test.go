@@ -86,7 +86,7 @@ func (p *page) formsOpenInSight(path string) {
 	for _, width := range []int{390, 1366} {
 		p.must(p.Size(width, 768))
 		for button, focused := range map[string]string{"#correct-address": "#report", "#do-supplement": "#report #text",
-			"#next .button": ".composer #text", ".bubble .reply": ".composer #text"} {
+			"#next .button": ".composer #text", "#thread > .thread .reply": ".composer #text"} {
 			p.open(path)
 			p.click(button)
 			p.see("#view:not([aria-busy]) " + focused + ":focus")
@@ -154,7 +154,6 @@ func TestBusyDesk(t *testing.T) {
 	}
 	p.open("/")
 	p.inspect("busy-desk")
-	p.illustrate("queue", p.bottomOf("#their-turn"))
 }
 
 // Promise: after RED words were read, and typed into every field, the browser's profile has none of

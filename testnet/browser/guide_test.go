@@ -75,7 +75,7 @@ func (b *bed) guide(t *testing.T) {
 
 	liaison := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
 	liaison.see(rings + ` .traffic`)
-	liaison.illustrate("alarm", 700)
+	liaison.illustrate("alarm", liaison.bottomOf(rings)+12)
 	liaison.clickButton("Acknowledge")
 	liaison.clickButton("Sign and send")
 	const reply = "We have blocked the source. Please keep the logs."

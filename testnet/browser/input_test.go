@@ -2,8 +2,6 @@ package browser_test
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -38,34 +36,18 @@ func (b *bed) floodOn() map[string]string {
 	b.Helper()
 	var log strings.Builder
 	log.WriteString("timestamp,protocol,src_ip,src_port,dst_ip,dst_port\n")
-	write := func(name, text string) string {
-		path := filepath.Join(b.TempDir(), name)
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			b.Fatal(err)
-		}
-		return path
-	}
 	for party, network := range map[string]string{"XB": "203.0.113", "XC": "192.0.2"} {
-		b.holds(b.Party("XA"), b.hotline(party+"-O1", "networks", "send", write("networks.txt", network+".0/24\n"), "--to", "XA"))
+		b.holds(b.Party("XA"), b.hotline(party+"-O1", "networks", "send", b.writeFile(network+".0/24\n"), "--to", "XA"))
 		for n := range 20 {
 			fmt.Fprintf(&log, "%s,tcp,%s.7,%d,198.51.100.80,443\n", time.Now().UTC().Format(time.RFC3339), network, 2000+n)
 		}
 	}
 	draft := b.hotline("XA-O1", "inquire", "--by-state", "--victim", "198.51.100.80", "--min-count", "2", "--precedence", "IMMEDIATE",
-		"--request", "stop", "--question", "Please stop it.", "--observations", write("flood.csv", log.String()), "--releaser", "XA-R1")
+		"--request", "stop", "--question", "Please stop it.", "--observations", b.writeFile(log.String()), "--releaser", "XA-R1")
 	b.output("XA-R1", "release", draft, "--yes")
 	requests := map[string]string{}
 	for _, party := range []string{"XB", "XC"} {
-		for requests[party] == "" {
-			v, err := b.officer(party + "-L1").Status(b.Context())
-			if err != nil {
-				b.Fatal(err)
-			}
-			for _, d := range v.Waiting() {
-				requests[party] = b.acknowledged(party, d.Subject.String())
-			}
-			time.Sleep(50 * time.Millisecond)
-		}
+		requests[party] = b.acknowledged(party, b.awaitFirst(party, "inquiry"))
 	}
 	return requests
 }
@@ -78,11 +60,10 @@ func TestFlashAppearsWhileTyping(t *testing.T) {
 	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "192.0.2.1", 2)
 	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{Width: 1280, Height: 500})
 
-	p.click(`#their-turn .flood-states > summary`)
-	p.click(`input[name=state][value^="XB/"]`)
+	p.click(`#their-turn input[name=state][value^="XB/"]`)
 	b.send("XC", "XA", "reply", requests["XC"], "--outcome", "stop=refused", "--ground", "law-forbids")
-	p.see(`#our-turn .flood-states[open] input[value^="XB/"]:checked`)
-	p.see(`#our-turn .flood-states input[value^="XC/"]:not(:checked)`)
+	p.see(`#our-turn .states input[value^="XB/"]:checked`)
+	p.see(`#our-turn .states input[value^="XC/"]:not(:checked)`)
 
 	isForm := func(path string) bool { return strings.HasPrefix(path, "/write/") }
 	paths := p.walk("/", func(path string) bool { return !isForm(path) })

@@ -116,21 +116,14 @@ func (b *bed) floodFromThreeStates() map[string]string {
 		{"XC", "192.0.2.0/24", "192.0.2.%d", 200, true},
 		{"XD", "2001:db8:d::/48", "2001:db8:d:%d::1", 550, true},
 	}
-	write := func(text string) string {
-		path := filepath.Join(b.TempDir(), "table.csv")
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			b.Fatal(err)
-		}
-		return path
-	}
 	var flows strings.Builder
 	for _, s := range states {
-		b.holds(b.Party("XB"), b.hotline(s.party+"-O1", "networks", "send", write(s.network), "--to", "XB"))
+		b.holds(b.Party("XB"), b.hotline(s.party+"-O1", "networks", "send", b.writeFile(s.network), "--to", "XB"))
 		for n := range s.sources {
 			fmt.Fprintf(&flows, "%s,tcp,%s,2000,203.0.113.60,443\n", fromNow(-5*time.Minute), fmt.Sprintf(s.host, n+1))
 		}
 	}
-	log := write("timestamp,protocol,src_ip,src_port,dst_ip,dst_port\n" + strings.Repeat(flows.String(), 12))
+	log := b.writeFile("timestamp,protocol,src_ip,src_port,dst_ip,dst_port\n" + strings.Repeat(flows.String(), 12))
 	drafts := b.output("XB-O1", "inquire", "--by-state", "--observations", log, "--victim", "203.0.113.60", "--min-count", "10",
 		"--precedence", "FLASH", "--title", "City hospital: patient portal flooded", "--releaser", "XB-R1")
 	b.output("XB-R1", "release", firstID("release", drafts), "--yes")
@@ -142,6 +135,16 @@ func (b *bed) floodFromThreeStates() map[string]string {
 		}
 	}
 	return asked
+}
+
+// writeFile returns the path of a new file with a text.
+func (b *bed) writeFile(text string) string {
+	b.Helper()
+	path := filepath.Join(b.TempDir(), "table.csv")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		b.Fatal(err)
+	}
+	return path
 }
 
 // awaitFirst waits until a party has received a statement of some kind, and returns its id.
