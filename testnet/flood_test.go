@@ -217,7 +217,7 @@ func askFortyStates(f *floodTrial) {
 	for _, program := range []string{f.oldDesk, f.newDesk} {
 		status := f.run(program, f.victim.Officer("O1"), "status")
 		_, attacks, _ := strings.Cut(status, "Attacks that go on")
-		if !strings.Contains(attacks, "Warns of the attack.") {
+		if !strings.Contains(attacks, "from XB against XA") {
 			f.Errorf("%s no longer lists the older attack:\n%s", program, status)
 		}
 		if program == f.newDesk && !strings.Contains(attacks, "States asked: 40") {

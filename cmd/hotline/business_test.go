@@ -48,6 +48,14 @@ func TestBusinessLeavesTheList(t *testing.T) {
 		{"a call that we must answer", "XA", func(d *openDesk) string { return call(d) }, retract, 0},
 		{"an answered call", "XA", answered(), nil, 30 * day},
 		{"an answered call with a time", "XA", answered("--proposed", inUTC(2*day)), nil, 2 * day},
+		{"a call for which a state proposes another time", "XA", func(d *openDesk) string {
+			return d.release("XA", "XB", "reply", call(d, "--proposed", inUTC(2*day)), "--disposition", "final",
+				"--attendance", "another-time", "--text", "Later.")
+		}, nil, 9 * day},
+		{"help that we have promised", "XA", func(d *openDesk) string {
+			request := d.acknowledge("XA", d.sign("XB-O1", "send", "assistance-request", "--to", "XA", "--form", "legal", "--text", "Help."))
+			return d.release("XA", "XB", "send", "assistance-response", request, "--disposition", "approved", "--text", "Yes.")
+		}, nil, 7 * day},
 		{"an admission", "XC", admission,
 			func(d *openDesk, id string) { d.flash("XC-A1", "finding", id, "--confidence", "high") }, 30 * day},
 		{"a suspension", "XA", func(d *openDesk) string { return d.acknowledge("XA", d.suspension("suspended")) },

@@ -178,9 +178,7 @@ func (c *crisis) checkReleasedRows(now overview) {
 		if len(holders[0].rows) <= 8 && a.Card != nil && len(a.Card.Rows) <= 8 || a.Card == nil { // a larger card quoted no state
 			want = append(want, old.AskAgain)
 			for _, l := range old.Lines {
-				if l.Word.From != "XA" {
-					want = append(want, l.Words)
-				}
+				want = append(want, l.Words)
 			}
 		}
 		for _, text := range want {

@@ -175,6 +175,13 @@ func (c *crisis) converse(a *notedAttack, l *notedLine, request *hotline.Stateme
 			l.they = "message"
 		}
 	}
+	if c.chance(15) {
+		h := c.header(c.XA, hotline.KindText, a.label, request, l.state)
+		c.say(c.XA, h, &hotline.Note{Text: c.newWords(h.TLP)})
+		if l.we == "nothing" {
+			l.we = "message"
+		}
+	}
 }
 
 // warnVictims has XA warn several states in one case. The first two may ask it to stop the traffic.

@@ -126,7 +126,7 @@ func TestVoteLeadsWithItsVerdict(t *testing.T) {
 	b.Group.Take(b.XB.By(b.headerOfAsker(hotline.KindEvidence), &hotline.Evidence{Obtained: 1, Text: "Our flow records."}, "O1", "R1"))
 	b.askerChooses(1)
 	const count = "1 for “Ask it”, and 2 are needed"
-	b.Until("/", "Open: "+count, "1 for “Ask it”: XB", "Not voted (1): XA")
+	b.Until("/", "Open: "+count, "1 for “Ask it”: XB", "No vote has reached us (1): XA")
 	page := b.Browser.Get(casePathOf(b.question))
 	_, page.Text, _ = strings.Cut(page.Text, `id="counts"`)
 	page.Text, _, _ = strings.Cut(page.Text, longQuestion)

@@ -43,6 +43,12 @@ func (a *Answer) Refuses() bool {
 	return a.Disposition == hotline.Denied || phrase == prose.DoesNotAttend
 }
 
+// ProposesAnotherTime reports whether the party would meet, but not at the time of the call.
+func (a Answer) ProposesAnotherTime() bool {
+	phrase, _ := prose.AttendanceIn(a.Body)
+	return phrase == prose.AnotherTime
+}
+
 // OwnWords returns the text of an answer without the phrase that Says tells.
 func (a *Answer) OwnWords() string {
 	if a.Disposition == hotline.Denied || a.Disposition == hotline.Approved { // Says tells no phrase

@@ -1,6 +1,6 @@
 // Package business words what stands between states without being an attack: advance notices, calls
-// for consultations, questions, admissions at an adviser, and suspensions. Package agenda finds
-// them, and every screen shows them in these words. The package does no I/O.
+// for consultations, requests for help, questions, admissions at an adviser, and suspensions.
+// Package agenda finds them, and every screen shows them in these words. The package does no I/O.
 package business
 
 import (
@@ -15,7 +15,7 @@ type Row struct {
 	Header  *hotline.Header
 	Body    hotline.Body
 	Until   hotline.Time   // when the row leaves the list; 0 if only a statement ends it
-	Answers []Answer       // to a call for consultations, as far as our log can have them
+	Answers []Answer       // to a call or a request for help, as far as our log can have them
 	Count   *hotline.Count // of a question
 	Closed  bool           // the question had closed when it was counted
 }

@@ -111,9 +111,18 @@ func LastSeen(f *casefile.File, x *casefile.Statement) (last hotline.Time) {
 	return last
 }
 
+// Rounds returns the rounds among the statements that stand. A correction of one is a round too,
+// although it may lack the sentence.
+func Rounds(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
+	return slices.DeleteFunc(slices.Clone(all), func(x *casefile.Statement) bool {
+		isOriginal := func(y *casefile.Statement) bool { return f.Current(y) == x && IsRound(y.Body) }
+		return f.Retracted(x) || !IsRound(x.Body) && !slices.ContainsFunc(f.Statements, isOriginal)
+	})
+}
+
 // NewestRound returns the round with the newest traffic among the statements that stand, or nil.
 func NewestRound(f *casefile.File, all []*casefile.Statement) *casefile.Statement {
-	rounds := slices.DeleteFunc(slices.Clone(all), func(x *casefile.Statement) bool { return !IsRound(x.Body) || f.Retracted(x) })
+	rounds := Rounds(f, all)
 	if len(rounds) == 0 {
 		return nil
 	}

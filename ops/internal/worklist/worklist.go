@@ -234,11 +234,12 @@ func (l *List) taskItem(k Kind, t *view.Task, isOwn bool) Item {
 	return it
 }
 
-// isAbout reports whether a task is our one duty to answer the call for consultations of a row.
-// After an interim reply, that is the duty's subject.
+// isAbout reports whether a task is our one duty to answer the call or the request for help of a
+// row. After an interim answer, that is the duty's subject.
 func isAbout(duty, row *view.Task) bool {
 	isReply := func(a business.Answer) bool { return a.ID == duty.Subject }
-	return duty.Class == hotline.DutyConsult && duty.Count <= 1 && duty.Item.Cause == desk.CauseDuty &&
+	isAnswer := duty.Class == hotline.DutyConsult || duty.Class == hotline.DutyAssist
+	return isAnswer && duty.Count <= 1 && duty.Item.Cause == desk.CauseDuty &&
 		(duty.Subject == row.Subject || slices.ContainsFunc(row.Business.Answers, isReply))
 }
 
@@ -253,6 +254,7 @@ func withBusiness(duty view.Task, row *view.Task) *view.Task {
 func ChangesBusiness(k hotline.Kind) bool {
 	return slices.Contains(casefile.KindsFor(hotline.KindAdvanceNotice, hotline.KindConsult, hotline.KindReply,
 		hotline.KindQuestion, hotline.KindPosition, hotline.KindQuietPosition, hotline.KindTally,
+		hotline.KindAssistanceRequest, hotline.KindAssistanceResponse,
 		hotline.KindAdmission, hotline.KindFinding, hotline.KindSuspension), k)
 }
 

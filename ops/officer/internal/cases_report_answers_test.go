@@ -350,3 +350,43 @@ func TestFindingStaysInTheRow(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a greeting hides no urgent message, and the table counts the others that it replaces.
+func TestGreetingHidesNoThreat(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XA", "XB", firstSource)
+	for _, m := range []struct {
+		text    string
+		urgency hotline.Precedence
+	}{{"A threat.", hotline.Flash}, {"Are you there?", hotline.Priority}, {"Good morning.", hotline.Priority}} {
+		d.say("XB", "XA", hotline.KindText, &hotline.Note{Text: m.text}, inCaseOf(request), hotlinetest.Precedence(m.urgency))
+	}
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	for _, screen := range []string{brief, d.statusText()} {
+		d.wantMatch(screen, `FLASH.*A threat.*Earlier messages: 1.*Good morning`)
+	}
+}
+
+// Promise: the table tells the accused state of an adviser's admission until its finding arrives.
+func TestTableNamesAnAdviserBeforeItsFinding(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XB", "XA", firstSource)
+	d.say("XB", "XA", hotline.KindAdmission, &hotline.Admission{Adviser: "XC", Text: "May XA refuse?"}, inCaseOf(request),
+		hotlinetest.To("XA", "XC"))
+	admits := codebook.WithoutIsolates(inEnglish().Text("situation.said-admits", "party", "XC"))
+	d.wantAll("the status", d.statusText(), admits, "May XA refuse?")
+	d.say("XC", "XA", hotline.KindFinding, &hotline.Finding{Confidence: 1, Text: "It may."}, inCaseOf(request))
+	if text := d.statusText(); strings.Contains(text, admits) || !strings.Contains(text, "It may.") {
+		t.Errorf("after the finding:\n%s", text)
+	}
+}
+
+// Promise: the next shift and the minister learn that a notice covers a part of an attack.
+func TestTableNamesAMatchingNotice(t *testing.T) {
+	d := newMemoryDesk(t)
+	d.say("XB", "XA", hotline.KindAdvanceNotice, &hotline.AdvanceNotice{Activity: 1, From: hotlinetest.Epoch,
+		Until: d.now + 3_600_000, Networks: []string{"198.51.100.0/28"}, Text: "A survey."})
+	d.ask("XA", "XB", firstSource, secondSource)
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	d.wantMatch(brief, `They say.*Sources that match: 1 of 2.*What happened`)
+}

@@ -26,7 +26,7 @@ func (p *page) decideLines() []line {
 			practice = append(practice, it)
 		case it.IsFinding():
 			findings = append(findings, it)
-		case it.Rings:
+		case it.Rings && it.Task.Urgency().IsUrgent():
 			alarms = append(alarms, it)
 		default:
 			others = append(others, it)

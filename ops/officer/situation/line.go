@@ -160,7 +160,7 @@ func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c So
 	c.Partial = len(lists) < len(a.Lists)
 	if newest := sources.NewestRound(f, lists); newest != nil {
 		c.Count, c.Pairs = sources.Number(view.TrafficOf(newest.Body))
-		first := slices.MinFunc(slices.DeleteFunc(lists, func(x *casefile.Statement) bool { return !sources.IsRound(x.Body) }),
+		first := slices.MinFunc(sources.Rounds(f, lists),
 			func(x, y *casefile.Statement) int { return cmp.Compare(sources.LastSeen(f, x), sources.LastSeen(f, y)) })
 		if count, _ := sources.Number(view.TrafficOf(first.Body)); count != c.Count {
 			c.First = count

@@ -40,7 +40,7 @@ func (s *Situation) addMatters() {
 			all = append(all, newMatter(it))
 		}
 	}
-	for _, f := range seq.Unique(seq.Map(s.Rows, func(a *view.Attack) *casefile.File { return a.File })) {
+	for _, f := range s.files() {
 		for _, requests := range newestRequests(f, s.list.Self()) {
 			m := matterOf(requests)
 			if n := slices.IndexFunc(all, func(listed *Matter) bool { return listed.ID == m.ID }); n < 0 {

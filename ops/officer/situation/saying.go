@@ -27,6 +27,7 @@ type Saying struct {
 	Ground   uint8             // of a refusal
 	Outcomes []hotline.Outcome // beyond what Code says
 	Claim    Claim             // what its author calls the event
+	Earlier  int               // counts the messages that this one has replaced
 	Former   *Saying           // what it called the event before, or nil
 
 	// Label is that of all the above. It is 0 for a statement that is only named.
@@ -67,12 +68,14 @@ const (
 
 // The codes of a saying that is neither a last word nor a remark.
 const (
-	codeClaim    = "claim"
-	codeInterim  = "interim"
-	codeReply    = "reply"
-	codeDenied   = "denied"
-	codeOther    = "other" // a statement that is named by its kind
-	codeWithheld = "withheld"
+	codeClaim      = "claim"
+	codeInterim    = "interim"
+	codeReply      = "reply"
+	codeDenied     = "denied"
+	codeOther      = "other" // a statement that is named by its kind
+	codeCorrection = "correction"
+	codeWithheld   = "withheld"
+	codeAdmits     = "admits" // an adviser, whose finding we do not have
 )
 
 // At returns when the saying was logged, or 0.
@@ -80,7 +83,11 @@ func (x *Saying) At() hotline.Time { return cmp.Or(x.Statement, new(casefile.Sta
 
 // isMessage reports whether the saying only names a statement that passes no turn.
 func (x *Saying) isMessage() bool {
-	return x.Label == 0 && (x.Code == codeOther || x.Code == string(answers.NewerMessage))
+	return x.Label == 0 && slices.Contains([]string{codeOther, codeCorrection, string(answers.NewerMessage)}, x.Code)
+}
+
+func (x *Saying) isUrgentMessage() bool {
+	return x.Code == string(answers.NewerMessage) && x.Statement.Precedence <= hotline.Immediate
 }
 
 // isRemark reports whether the saying tells that an earlier one may no longer hold.
@@ -124,12 +131,29 @@ func answerOf(st *casefile.Statement) Saying {
 	return x
 }
 
-func messageOf(st *casefile.Statement) Saying {
+func messageOf(f *casefile.File, st *casefile.Statement) Saying {
 	x := Saying{Code: codeOther, From: st.From, Statement: st}
-	if st.Kind == hotline.KindText {
+	isIn := func(c *casefile.Correction) bool { return c.Main == st || slices.Contains(c.Restatements, st) }
+	switch {
+	case st.Kind == hotline.KindText:
 		x.Code = string(answers.NewerMessage)
+	case slices.ContainsFunc(f.Corrections(), isIn):
+		x.Code = codeCorrection
 	}
 	return x
+}
+
+// messagesOf returns a state's newest message, after an urgent one that it would otherwise hide.
+func messagesOf(f *casefile.File, last *answers.Last, self hotline.Party) (list []Saying) {
+	urgent, earlier := answers.Displaced(f, last)
+	if urgent != nil && last.From != self {
+		list = append(list, messageOf(f, urgent))
+	}
+	if last.Message != nil {
+		list = append(list, messageOf(f, last.Message))
+		list[len(list)-1].Earlier = earlier
+	}
+	return list
 }
 
 // addSayings fills both cells of a line.
@@ -142,7 +166,7 @@ func (s *Situation) addSayings(l *Line) {
 		}
 		isSame := func(y Saying) bool { return y.Statement == x.Statement }
 		switch {
-		case !x.isRemark() && (slices.ContainsFunc(*cell, isSame) || s.isMatter(x.Statement.ID)):
+		case !x.isRemark() && (slices.ContainsFunc(*cell, isSame) || s.isBelowTable(x.Statement.ID)):
 		case s.allows(x.Label):
 			*cell = append(*cell, x)
 		default:
@@ -163,14 +187,14 @@ func (s *Situation) addSayings(l *Line) {
 		if answer != nil {
 			add(answerOf(answer))
 		}
-		if last.Message != nil {
-			add(messageOf(last.Message))
+		for _, x := range messagesOf(l.Row.File, &last, self) {
+			add(x)
 		}
 	}
 	for _, r := range l.remarks() {
 		x := Saying{Code: string(r.Kind), From: r.Party, Statement: r.About}
 		if r.Kind == answers.NewerMessage {
-			x = messageOf(r.About)
+			x = messageOf(l.Row.File, r.About)
 		}
 		add(x)
 	}
@@ -267,8 +291,7 @@ func assessedActor(side hotline.Party, a *casefile.Attack) (since *casefile.Stat
 // addOthers adds the answers and messages of the states that have no line, such as an adviser.
 func (s *Situation) addOthers() {
 	add := func(x Saying) {
-		isSame := func(y Saying) bool { return y.Statement.ID == x.Statement.ID }
-		if !s.isMatter(x.Statement.ID) && !slices.ContainsFunc(s.Others, isSame) && s.allows(x.Label) {
+		if !s.isBelowTable(x.Statement.ID) && s.allows(x.Label) {
 			s.Others = append(s.Others, x)
 		}
 	}
@@ -281,11 +304,36 @@ func (s *Situation) addOthers() {
 			if last.Answer != nil {
 				add(answerOf(last.Answer))
 			}
-			if last.Message != nil {
-				add(messageOf(last.Message))
+			for _, x := range messagesOf(a.File, &last, s.list.Self()) {
+				add(x)
 			}
 		}
 	}
+}
+
+// addAdmissions adds each newest admission of an adviser that no finding has followed. The other
+// side can then show the adviser its own evidence in time.
+func (s *Situation) addAdmissions() {
+	for _, f := range s.files() {
+		settled := map[hotline.Party]bool{}
+		for _, st := range slices.Backward(f.Statements) {
+			a, isAdmission := st.Body.(*hotline.Admission)
+			switch {
+			case f.Retracted(st):
+			case st.Kind == hotline.KindFinding:
+				settled[st.From] = true
+			case isAdmission && !settled[a.Adviser] && s.allows(labelOf(st.TLP)):
+				settled[a.Adviser] = true
+				x := newSaying(codeAdmits, st)
+				x.Further = a.Adviser
+				s.Others = append(s.Others, x)
+			}
+		}
+	}
+}
+
+func (s *Situation) isBelowTable(id hotline.ID) bool {
+	return s.isMatter(id) || slices.ContainsFunc(s.Others, func(x Saying) bool { return x.Statement.ID == id })
 }
 
 func (s *Situation) isMatter(id hotline.ID) bool {

@@ -21,6 +21,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/internal/answers"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -197,6 +198,11 @@ func newBusiness(l *worklist.List, it worklist.Item) *Situation {
 	return s
 }
 
+// files returns the case of each row, once.
+func (s *Situation) files() []*casefile.File {
+	return seq.Unique(seq.Map(s.Rows, func(a *view.Attack) *casefile.File { return a.File }))
+}
+
 // IsAttack reports whether the situation is an attack, and not other business.
 func (s *Situation) IsAttack() bool { return s.Rows != nil }
 
@@ -218,7 +224,7 @@ func (s *Situation) Business() worklist.Item { return *s.Matters[0].Item }
 func (s *Situation) Tells(id hotline.ID) bool {
 	isIt := func(x Saying) bool { return x.Statement != nil && x.Statement.ID == id }
 	isInLine := func(l *Line) bool { return slices.ContainsFunc(l.They, isIt) || slices.ContainsFunc(l.We, isIt) }
-	return slices.ContainsFunc(s.Lines, isInLine) || slices.ContainsFunc(s.Others, isIt) || s.isMatter(id)
+	return slices.ContainsFunc(s.Lines, isInLine) || s.isBelowTable(id)
 }
 
 // fill works out all that follows from the rows and the items.
@@ -228,6 +234,7 @@ func (s *Situation) fill() {
 		s.Section = s.Business().Section
 	}
 	s.addMatters()
+	s.addAdmissions()
 	s.addTasks()
 	s.addLines()
 	s.addWaits()

@@ -58,7 +58,7 @@ func (l *Line) terse() *Line {
 	short := *l
 	for _, cell := range []*[]Saying{&short.They, &short.We} {
 		if len(*cell) > 1 {
-			*cell = slices.DeleteFunc(slices.Clone(*cell), func(x Saying) bool { return x.isMessage() && (*cell)[0].IsWord })
+			*cell = slices.DeleteFunc(slices.Clone(*cell), func(x Saying) bool { return x.isMessage() && !x.isUrgentMessage() && (*cell)[0].IsWord })
 		}
 	}
 	short.Deadlines = slices.DeleteFunc(slices.Clone(l.Deadlines), func(d Deadline) bool {
@@ -80,6 +80,7 @@ func (l *Line) likeness(now hotline.Time) string {
 		for _, x := range cell {
 			st := cmp.Or(x.Statement, new(casefile.Statement))
 			fmt.Fprint(&b, x.Code, x.Tone, x.Further, x.Ground, x.Outcomes, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
+			fmt.Fprint(&b, x.Earlier, x.isUrgentMessage())
 			if x.Code == codeOther {
 				fmt.Fprint(&b, st.Kind, st.Disposition)
 			}
@@ -191,11 +192,10 @@ func (w *Writer) cell(s *Situation, alike []*Line, of func(*Line) []Saying) (not
 	return notes
 }
 
-// quoteInLine leaves out the words that the title has already, and ours unless they are an answer
-// that no code tells.
+// quoteInLine leaves out the words that the title has already, and ours where a code tells them.
 func (w *Writer) quoteInLine(s *Situation, l *Line, x *Saying) []Quotation {
 	isTitle := x.Statement != nil && x.Statement.ID == l.Row.Subject && view.TitleOf(x.Statement.Body) == ""
-	isOurs := x.From != l.State && (x.IsWord || x.isMessage()) && x.Former == nil
+	isOurs := x.From != l.State && x.IsWord && x.Former == nil
 	if isTitle || isOurs || w.Terse {
 		return nil
 	}
@@ -221,6 +221,12 @@ func (w *Writer) saying(s *Situation, x *Saying) Note {
 		n.Text = codebook.Sentence(w.KindName(st.Kind))
 	default:
 		n.Text = w.Text(codebook.Key(key), "party", w.PartyName(x.Further))
+	}
+	if x.isUrgentMessage() {
+		n.Details = append(n.Details, w.Precedence(x.Statement.Precedence))
+	}
+	if x.Earlier > 0 {
+		n.Details = append(n.Details, w.Text("console.talk-earlier", "count", strconv.Itoa(x.Earlier)))
 	}
 	for _, o := range x.Outcomes {
 		n.Details = append(n.Details, w.outcome(o))

@@ -88,6 +88,7 @@ func (w *Writer) Write(s *Situation) *Text {
 		t.Table = w.Table(s)
 		t.IsFolded = len(t.Table) < len(s.Lines)
 		w.addTurns(t)
+		t.Remarks = append(t.Remarks, w.announcements(s)...)
 	} else {
 		m := s.Matters[0]
 		t.Title = m.Name(w.Formatter)
@@ -200,6 +201,7 @@ var headings = map[hotline.Kind]codebook.Key{
 	hotline.KindAssistanceRequest: "situation.help",
 	hotline.KindConsult:           "situation.consultations",
 	hotline.KindQuestion:          "situation.vote",
+	hotline.KindAdmission:         "situation.adviser",
 	hotline.KindFinding:           "situation.adviser",
 }
 

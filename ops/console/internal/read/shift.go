@@ -487,7 +487,7 @@ func summarizeSituation(r *web.Request, s *situationRow, rest *situation.Text) s
 	if s.Cases == nil {
 		return text
 	}
-	if s.IsFlood { // each of its cases leads to the same page
+	if s.IsFlood && s.IsFolded { // each of its cases leads to the same page
 		return text + summarizeIDs(r, s.Cases[0])
 	}
 	return text + summarizeIDs(r, s.Cases...)

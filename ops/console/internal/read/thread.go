@@ -546,7 +546,7 @@ func stageTick(r *web.Request, stage desk.Stage) deliveryTick {
 }
 
 func readTick(r *web.Request, officers string, at hotline.Time) deliveryTick {
-	return deliveryTick{"✓✓", r.Translate("mark-read-by", "officer", officers, "time", web.LocalTime(at, r.Now())), "read"}
+	return deliveryTick{"✓✓", r.Translate("mark-read-by", "officer", officers, "time", web.UTCTime(at, r.Now())+" UTC"), "read"}
 }
 
 // addDrafts appends the drafts that wait for a second signature, a correction as one.

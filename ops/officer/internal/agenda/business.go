@@ -18,6 +18,7 @@ import (
 // How long business stays on the list if no statement ends it.
 const (
 	listedAfterVote      = 7 * oneDay
+	listedAfterAnswer    = 7 * oneDay // about help, or one that proposes another time for a meeting
 	listedAfterReply     = 30 * oneDay
 	listedAfterAdmission = 30 * oneDay
 )
@@ -32,6 +33,7 @@ var businessKinds = []struct {
 	{hotline.KindAdmission, (*businessReader).admissions},
 	{hotline.KindQuestion, (*businessReader).questions},
 	{hotline.KindConsult, (*businessReader).consultations},
+	{hotline.KindAssistanceRequest, (*businessReader).requestsForHelp},
 	{hotline.KindAdvanceNotice, (*businessReader).notices},
 }
 
@@ -190,12 +192,10 @@ func (s *businessReader) consultations(ctx context.Context, entries []history.En
 		if !ok {
 			continue
 		}
-		hasDuty := slices.ContainsFunc(s.status.Duties, func(d desk.DutyView) bool {
-			return (d.Class == hotline.DutyConsult || d.Class.Awaits() == hotline.DutyConsult) && d.Case != nil && *d.Case == *e.Case
-		})
+		hasDuty := s.hasDuty(hotline.DutyConsult, &e)
 		isRecent := replied[e.ID] || e.Time+listedAfterReply > s.Time()
-		isAhead := call.Proposed == 0 || call.Proposed > s.Time()
-		if !hasDuty && !(isRecent && isAhead) {
+		mayBeAhead := call.Proposed == 0 || call.Proposed+listedAfterAnswer > s.Time()
+		if !hasDuty && !(isRecent && mayBeAhead) {
 			continue
 		}
 		c, err := s.History(ctx, *e.Case)
@@ -209,7 +209,39 @@ func (s *businessReader) consultations(ctx context.Context, entries []history.En
 		if isConcluded := s.addAnswers(&t, c); isConcluded || !hasDuty {
 			t.Business.Until = endOfConsultations(&t, call.Proposed)
 		}
-		rows = append(rows, t)
+		if !t.Business.HasEnded(s.Time()) {
+			rows = append(rows, t)
+		}
+	}
+	return rows, nil
+}
+
+// hasDuty reports whether either side owes an answer of a class in the case of an entry.
+func (s *businessReader) hasDuty(class hotline.Duty, e *history.Entry) bool {
+	return slices.ContainsFunc(s.status.Duties, func(d desk.DutyView) bool {
+		return (d.Class == class || d.Class.Awaits() == class) && d.Case != nil && *d.Case == *e.Case
+	})
+}
+
+// requestsForHelp returns a row for each request to which an answer is owed, or was given lately.
+// The next shift must know who has promised help.
+func (s *businessReader) requestsForHelp(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
+	for _, e := range entries {
+		hasDuty := s.hasDuty(hotline.DutyAssist, &e)
+		if !hasDuty && e.Time+listedAfterReply <= s.Time() {
+			continue
+		}
+		c, err := s.History(ctx, *e.Case)
+		if err != nil {
+			return nil, err
+		}
+		t := newBusiness(&e, 0)
+		if isConcluded := s.addAnswers(&t, c); isConcluded || !hasDuty {
+			t.Business.Until = lastAnswered(&t) + listedAfterAnswer
+		}
+		if !c.Retracted(&e) && !t.Business.HasEnded(s.Time()) {
+			rows = append(rows, t)
+		}
 	}
 	return rows, nil
 }
@@ -232,7 +264,7 @@ func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.En
 	return replied, err
 }
 
-// addAnswers adds each party's answer to the task of a call, and reports whether no further one
+// addAnswers adds each party's answer to the task of a request, and reports whether no further one
 // is awaited.
 func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded bool) {
 	isConcluded = true
@@ -248,12 +280,21 @@ func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded 
 	return isConcluded
 }
 
-// endOfConsultations returns when a call leaves the list once no reply is owed.
+// endOfConsultations returns when a call leaves the list once no reply is owed. If a state has
+// proposed another time, nobody has met at the first one.
 func endOfConsultations(t *view.Task, proposed hotline.Time) hotline.Time {
+	latest := lastAnswered(t) + listedAfterReply
+	if proposed != 0 && slices.ContainsFunc(t.Business.Answers, business.Answer.ProposesAnotherTime) {
+		proposed += listedAfterAnswer
+	}
+	return min(cmp.Or(proposed, latest), latest)
+}
+
+// lastAnswered returns the time of the newest answer to a request, or else its own.
+func lastAnswered(t *view.Task) hotline.Time {
 	last := t.Opened
 	for _, a := range t.Business.Answers {
 		last = max(last, a.Time)
 	}
-	latest := last + listedAfterReply
-	return min(cmp.Or(proposed, latest), latest)
+	return last
 }

@@ -82,3 +82,24 @@ func (l *Last) add(f *casefile.File, x *casefile.Statement) {
 		l.Message = x
 	}
 }
+
+// Displaced returns the free messages that Answer and Message have replaced. urgent is the newest
+// FLASH or IMMEDIATE one that nothing as urgent has followed, or nil: a greeting must not hide a
+// threat. earlier counts the others since Answer.
+func Displaced(f *casefile.File, l *Last) (urgent *casefile.Statement, earlier int) {
+	highest := hotline.Priority // of the later statements
+	for _, x := range slices.Backward(f.Statements) {
+		if x.From != l.From || !slices.Contains(x.To, l.To) || !isSaid(f, x) {
+			continue
+		}
+		switch isFree := x.Kind == hotline.KindText && x.Says() == 0 && !x.SaysStopped(); {
+		case !isFree, x == l.Message:
+		case urgent == nil && x.Precedence < highest:
+			urgent = x
+		case l.Answer == nil || x.Signed() > l.Answer.Signed():
+			earlier++
+		}
+		highest = min(highest, x.Precedence)
+	}
+	return urgent, earlier
+}
