@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/query"
@@ -65,7 +66,8 @@ type earlierCase struct {
 	*history.Case
 	request *history.Entry
 	// needsRequest is set if no request to stop is open: we have made none, it has had its last
-	// reply, or we have since said that the traffic has ended. Only a request starts a deadline.
+	// reply, even one that was retracted, or we have since said that the traffic has ended. Only a
+	// request starts a deadline.
 	needsRequest bool
 	// since is the time of the state's last answer, or of our last word if that came later. Traffic
 	// before it is no news, and must not pass for traffic that goes on.
@@ -133,7 +135,7 @@ func newEarlierCase(c *history.Case, request *history.Entry, suite uint64) *earl
 	state := request.To[0]
 	attack := c.File.Between(c.Self, state)
 	x := &earlierCase{Case: c, request: request}
-	x.needsRequest = attack.Says == hotline.TrafficEnded || suite >= hotline.Suite3 && !attack.OwesReply()
+	x.needsRequest = attack.Says == hotline.TrafficEnded || suite >= hotline.Suite3 && !sources.HasReplyDeadline(attack)
 	for _, e := range c.Entries {
 		said := c.File.Find(e.ID)
 		if said == nil || !c.File.Stands(said) {
