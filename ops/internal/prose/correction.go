@@ -27,7 +27,9 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 		added := c.Added()
 		rest := slices.DeleteFunc(casefile.Listed(c.Main.Body), func(v string) bool { return slices.Contains(added, v) })
 		if hotline.TrafficOf(c.Main.Body).Omitted > 0 {
-			rest = nil // A count of the sample would pass for all that holds.
+			// A count of the sample would pass for all that holds, and what has moved up from the
+			// list would pass for new.
+			rest, added = nil, nil
 		}
 		holds := b.Text("attention.corrected-stands")
 		if len(rest) > 0 {

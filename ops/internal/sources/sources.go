@@ -178,3 +178,16 @@ func PartOf(f *casefile.File, x *casefile.Statement) *casefile.Statement {
 	}
 	return retraction
 }
+
+// Added is [casefile.File.Added], but returns nil if x or an earlier statement between its parties
+// has only a sample. What that leaves out may have been told before, or may be new too.
+func Added(f *casefile.File, x *casefile.Statement) []string {
+	isAddressee := func(p hotline.Party) bool { return slices.Contains(x.To, p) }
+	for _, y := range f.Statements {
+		hasSameParties := isAddressee(y.From) || y.From == x.From && slices.ContainsFunc(y.To, isAddressee)
+		if hasSameParties && y.Issued <= x.Issued && hotline.TrafficOf(y.Body).Omitted > 0 {
+			return nil
+		}
+	}
+	return f.Added(x)
+}

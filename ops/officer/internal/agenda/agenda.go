@@ -173,7 +173,7 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 		}
 		for i := range a.Alarms {
 			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge && a.Alarms[i].Correction == nil {
-				a.Alarms[i].Added, a.Alarms[i].Quoted = f.Added(x), x.TLP
+				a.Alarms[i].Added, a.Alarms[i].Quoted = sources.Added(f, x), x.TLP
 			}
 		}
 	}
