@@ -27,6 +27,9 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 	switch b := m.Body.(type) {
 	case *hotline.Inquiry:
 		b.PassOn = b.PassOn || in.PassOn
+		if s.From.Onward != nil && in.Refers.Onward == "" {
+			return s.fillRepeatedInquiry(m, b, in)
+		}
 		return s.fillOnwardInquiry(m, b, in)
 	case *hotline.Information:
 		if s.From.Onward != nil && m.Confirms != hotline.TrafficEnded {
@@ -291,6 +294,20 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 	return s.passRowsOn(m, 0)
 }
 
+// fillRepeatedInquiry adds to q, our next request to a further state, that the victim has asked
+// again, and the rows with which it did. With the old rows alone, that state would answer that it
+// has stopped them already.
+func (s *Composer) fillRepeatedInquiry(m *Message, q *hotline.Inquiry, in *form.Input) error {
+	const maxQuestions = 16 // of an inquiry
+	if in.TLP == 0 {
+		m.setDefaultTLP(hotline.StrictestTLP(m.TLP, s.From.Onward.Label()))
+	}
+	if n := len(q.Questions); n > 0 && n < maxQuestions {
+		q.Questions = append(q.Questions, form.CodebookFor(q.Language).Text("write.onward-goes-on"))
+	}
+	return s.passRowsOn(m, m.known.Case.File.Opening().Index)
+}
+
 // remarkOnSecondCase warns if we have forwarded an earlier request of the same victim and case to
 // the same state. That state cannot tell that both concern one attack.
 func remarkOnSecondCase(s *Composer, m *Message) {
@@ -337,6 +354,11 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 		})
 		all = plan.Merge(all, theirs)
 		history.ReadUndated(&m.undated, e.Body)
+	}
+	if since > 0 { // If not all rounds fit, the oldest rows are cut.
+		all.Rows = slices.SortedStableFunc(slices.Values(all.Rows), func(a, b hotline.TrafficRow) int {
+			return cmp.Compare(max(b.First, b.Last), max(a.First, a.Last))
+		})
 	}
 	m.addListRemark("onward-wrong", wrong)
 	if omitted > 0 {

@@ -49,6 +49,8 @@ func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.M
 		if err = s.addOnward(ctx, &from, in.Refers.Onward); err == nil && in.Kind == hotline.KindInquiry {
 			from.Further, _ = furtherFiles(ctx, s.Log, from.Earlier) // only a caution needs them
 		}
+	case asksFurtherAgain(in, from.Case):
+		err = s.addRepeatedRequest(ctx, &from, in.To[0])
 	case form.HasOutcomeWithResult(in.Outcomes, hotline.ResultRefused), form.HasOutcomeWithResult(in.Outcomes, hotline.ResultNotFound):
 		from.PassBack, _, err = s.resultToPassBack(ctx, from.Subject.ID)
 	case in.Kind == hotline.KindTally:
@@ -260,6 +262,33 @@ func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id str
 		from.Onward, err = s.readInquiryToForward(ctx, current.ID.String())
 	}
 	return err
+}
+
+// asksFurtherAgain reports whether a form is a request to stop in a case that forwards one, and
+// leaves its observations to the desk.
+func asksFurtherAgain(in *form.Input, c *history.Case) bool {
+	hasOwnRows := in.Rows+len(in.Observations) > 0 || in.WholeBody || in.ReplaceObservations
+	return slices.Contains(in.Requests, hotline.RequestStop) && len(in.To) == 1 && !hasOwnRows && c.Origin() != nil
+}
+
+// addRepeatedRequest fetches the victim's newest request to stop, if it came after our last one to
+// a further state, and may be passed on.
+func (s *Gatherer) addRepeatedRequest(ctx context.Context, from *history.Material, further hotline.Party) error {
+	first, err := s.ReadInquiry(ctx, *from.Case.Origin())
+	if failure.IsSingleStatementError(err) || failure.IsNotFound(err) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	attack := first.Case.File.Between(first.Header.From, s.Party())
+	theirs, ours := attack.Stop, from.Case.File.Between(s.Party(), further).Stop
+	if !attack.GoesOn() || theirs == nil || ours == nil || theirs.Versions()[0].Index < ours.Versions()[0].Index {
+		return nil
+	}
+	if q, ok := theirs.Body.(*hotline.Inquiry); ok && (q.PassOn || theirs.TLP.MayPassOn()) {
+		from.Onward, from.Earlier = first.Case.Find(theirs.ID), first.Case
+	}
+	return nil
 }
 
 // resultToPassBack returns the reply to a received inquiry that passes a further party's result
