@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/answers"
 )
 
@@ -118,7 +119,7 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	if x := &a.First; x.GoesOn() && x.Absence.IsAbsent() {
 		t.AskAgain = p.absenceText(x.Absence, x.Victim == self)
 		t.StepTexts = append(t.StepTexts, t.AskAgain)
-	} else if x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !x.OwesReply() {
+	} else if x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !sources.HasReplyDeadline(x) {
 		t.AskAgain = p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other))
 		t.StepTexts = append(t.StepTexts, t.AskAgain)
 	}

@@ -253,7 +253,7 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		}
 		if a.Stands {
 			wrong := f.WrongIn(a.Statement)
-			m.markValues(a.Statement, wrong, f.Added(a.Statement))
+			m.markValues(a.Statement, wrong, sources.Added(f, a.Statement))
 			if !m.Corrected {
 				m.Corrects = prose.TakenBack(r.Book, wrong)
 			}

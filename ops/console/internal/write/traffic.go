@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
 )
 
@@ -83,7 +84,7 @@ func (r *request) prepareGoesOn(i *session.Session, kind hotline.Kind, a, where 
 	if err != nil {
 		return nil, err
 	}
-	if attack := f.Between(i.Party(), m.To[0]); attack.Stop != nil && !attack.OwesReply() && a[schema.Onward] == nil {
+	if attack := f.Between(i.Party(), m.To[0]); attack.Stop != nil && !sources.HasReplyDeadline(attack) && a[schema.Onward] == nil {
 		return r.addRequestUnlessDrafted(i, s, where)
 	}
 	return s, nil
