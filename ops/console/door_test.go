@@ -385,3 +385,18 @@ func TestNamesAreShownAndNotSigned(t *testing.T) {
 		t.Errorf("the proposed handover is %s", signed)
 	}
 }
+
+// Promise: the form of each act reads a pasted text as the door has shown it.
+func TestCorrectionsOutliveTheDoor(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, true)
+	alert := b.advisingAlert(b.XA, "XB")
+	b.Group.Take(alert)
+	for _, button := range [][]string{{"begin", hotline.KindAlert.String()}, {"begin", hotline.KindInquiry.String()},
+		{"begin", hotline.KindThirdPartyReport.String()}, {"add", alert.ID.String()}} {
+		door := b.Browser.submit(b.Browser.Get("/report"), "observation",
+			"2020-01-31 12:00:00 SRC="+hosts["XA"]+" DST="+hosts["XB"]+" PROTO=TCP SPT=51877 DPT=502")
+		door = b.Browser.submit(door, "rows-zone", "+05:00").Has("2020-01-31 07:00:00")
+		b.Browser.submit(door, button...).Has("2020-01-31 07:00:00").Lacks(`id="way"`)
+	}
+}

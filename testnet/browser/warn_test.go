@@ -31,6 +31,7 @@ func (b *bed) warningTasks(t *testing.T) {
 	t.Run("ControlServer", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 5}, askAboutControlServer) })
 	t.Run("Pasted", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 3}, correctPastedCells) })
 	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 9, screens: 3}, assignPastedFields) })
+	t.Run("Zone", b.keepChosenZone)
 	t.Run("Laptop", b.warnOnLaptop)
 	t.Run("Triage", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 2}, dismissScans) })
 	t.Run("Form", func(t *testing.T) { b.task(t, effort{actions: 8, screens: 5}, signGenericForm) })
@@ -156,6 +157,25 @@ func correctPastedCells(a *attempt) {
 	}
 	operator.activate(`[name=do][value=clear]`)
 	operator.gone("#pasted")
+}
+
+// Promise: the next form has the zone that was chosen for a pasted text, even if the cursor was in
+// that text when the table changed.
+func (b *bed) keepChosenZone(t *testing.T) {
+	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{Width: 1280, Height: 800})
+	p.open("/report")
+	p.write("#f-observation", "2026-01-31 12:00:00 SRC=198.51.100.9 DST=100.30.0.7 PROTO=TCP SPT=51877 DPT=502")
+	p.see("#rows-zone")
+	eval[bool](p, `(document.getElementById('rows-zone').value = '+05:00',
+		document.getElementById('rows-zone').dispatchEvent(new Event('input', { bubbles: true })))`)
+	p.see(`#pasted tr:has-text("07:00:00")`)
+	p.click("#begin-alert")
+	p.see("#f-text")
+	if text := eval[string](p, `document.getElementById('f-observation').value`); !strings.HasSuffix(text, "\n#! zone +05:00") {
+		t.Errorf("the warning has the text %q", text)
+	}
+	p.click(`[name=do][value=clear]`)
+	p.gone("#pasted")
 }
 
 // Promise: the officer points at the values of an unknown format, and sees the row that they give.

@@ -5,6 +5,7 @@ import { patch, view } from './console.js';
 const typingPause = 500; // ms after the last key
 const progressPause = 500; // ms between two questions about a long read
 let timer, changes = 0, saving = Promise.resolve();
+let corrects = false; // An answer about a pasted text is not yet part of that text.
 
 function countWords(area) {
   const line = area.parentElement.querySelector('.count');
@@ -27,6 +28,21 @@ function showAnswers(form) {
   form.querySelectorAll('textarea').forEach(countWords);
 }
 
+// showCorrection puts the console's text into the field that has the cursor, too. A correction such
+// as a zone is a line of that text: without it, the next post would undo what the table shows.
+function showCorrection(form) {
+  const e = document.activeElement, shown = changes;
+  if (e.form !== form) return;
+  if (e.matches('textarea') && e.value.trim() !== e.defaultValue) {
+    const { selectionStart, selectionEnd } = e;
+    e.value = e.defaultValue;
+    e.setSelectionRange(selectionStart, selectionEnd);
+  }
+  // The menu keeps its choice for the arrow keys, but must not send it again with a later text.
+  const forget = () => { if (shown === changes) e.selectedIndex = 0; };
+  if (e.id === 'rows-zone') e.addEventListener('blur', forget, { once: true });
+}
+
 // save sends the answers to the console, which stores them and returns the form that fits them.
 async function save(form, change) {
   if (change !== changes || !form.isConnected) return;
@@ -42,6 +58,8 @@ async function save(form, change) {
   for (const { id } of fresh.querySelectorAll('details[open][id]')) document.getElementById(id)?.setAttribute('open', '');
   patch(form, fresh);
   showAnswers(form);
+  if (corrects) showCorrection(form);
+  corrects = false;
 }
 
 document.addEventListener('input', ({ target }) => {
@@ -49,6 +67,7 @@ document.addEventListener('input', ({ target }) => {
   if (!form) return;
   const change = ++changes, typing = target.matches('textarea, input:not([type])');
   if (target.matches('textarea')) countWords(target);
+  if (target.closest('#pasted')) corrects = true;
   clearTimeout(timer);
   // One request at a time, so that an older one cannot overwrite a newer. console.js reports a lost console.
   timer = setTimeout(() => { saving = saving.then(() => save(form, change)).catch(() => {}); }, typing ? typingPause : 100);
