@@ -79,21 +79,44 @@ func shiftView(r *web.Request) (*web.Response, error) {
 		if p.Status == nil {
 			continue
 		}
-		if p.Lost == nil {
-			p.Lost = readLaggingParts(r, i, &p)
-		}
-		s := newShift(r, i, p)
-		// The summary is signed, so it has the codes of states alone.
-		plain, quoted := *r, s
-		plain.Book = codebook.Open(r.Language())
-		if plain.Book != r.Book {
-			quoted = newShift(&plain, i, p)
-		}
-		s.Summary, s.TLP = quoted.draftHandoverText(&plain), quoted.TLP
+		s := readShift(r, i, p)
 		s.Handovers = newSignedHandovers(r, i, p.Status.Posts)
 		list = append(list, s)
 	}
 	return shiftTemplate.Show(r.Translate("shift"), &shiftPage{list, r.MobileStatuses()}), nil
+}
+
+// readShift returns what is open now, with the proposed text. p has a status.
+func readShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
+	if p.Lost == nil {
+		p.Lost = readLaggingParts(r, i, &p)
+	}
+	s := newShift(r, i, p)
+	// The summary is signed, so it has the codes of states alone.
+	plain, quoted := *r, s
+	plain.Book = codebook.Open(r.Language())
+	if plain.Book != r.Book {
+		quoted = newShift(&plain, i, p)
+	}
+	s.Summary, s.TLP = quoted.draftHandoverText(&plain), quoted.TLP
+	return s
+}
+
+// HandoverProposal is the text that Shift proposes for a handover.
+type HandoverProposal struct {
+	Text string
+	ID   string // as the form of a handover posts it
+	TLP  hotline.TLP
+}
+
+// ProposeHandover returns what Shift would propose now, or nil if our group has not answered yet.
+func ProposeHandover(r *web.Request, i *session.Session) *HandoverProposal {
+	p := i.CurrentStatus()
+	if p.Status == nil {
+		return nil
+	}
+	s := readShift(r, i, p)
+	return &HandoverProposal{Text: s.Summary, ID: s.SummaryID(), TLP: s.TLP}
 }
 
 // readLaggingParts reads now what the background may not have yet, since a handover must lack

@@ -105,23 +105,6 @@ func (r *request) leaveCaseOfOthers(i *session.Session, m *officer.Message) {
 	}
 }
 
-// handleHandover prepares the handover of the desk. The other officer signs the same text.
-func handleHandover(r *request, i *session.Session) (*web.Response, error) {
-	to := r.PostFormValue(schema.To)
-	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
-		officer.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
-			schema.TLP: {r.TLPFromForm(schema.TLP).String()}, schema.Quoted: {r.TLPFromForm(schema.Quoted).String()}})
-	if err != nil {
-		return nil, err
-	}
-	s, err := r.prepareStatement(i, m)
-	if err != nil {
-		return nil, err
-	}
-	s.says = r.Translate("sign-handover", "officer", i.Self.Name, "successor", to)
-	return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
-}
-
 // handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.
 func handleSendWeeklyCounts(r *request, i *session.Session) (*web.Response, error) {
 	week, err := officer.WeekOf(r.PostFormValue("week"), i.Time())

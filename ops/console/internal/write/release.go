@@ -19,6 +19,7 @@ type release struct {
 
 func (a *release) show(r *request, c *confirmation, frame signingPage) *web.Response {
 	page := a.drafts[0].layOut(r, c.in, frame)
+	page.Handover = r.newsForSuccessor(c.in, a.drafts[0].draft)
 	for _, d := range a.drafts[1:] {
 		page.addFurther(d.layOut(r, c.in, frame))
 	}

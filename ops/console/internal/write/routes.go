@@ -26,6 +26,7 @@
 //
 //	statements.go    new statements; form.go adds the final report that the desk proposes
 //	release.go       a colleague's draft; it shares its review, sheet.go, with new statements
+//	handover.go      the handover of the desk, and what both officers are told of later news
 //	acknowledge*.go  one acknowledgement, and many together
 //	warn_*.go        a warning
 //	flood_review.go  a flood

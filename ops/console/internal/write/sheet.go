@@ -28,9 +28,23 @@ type confirmationPage struct {
 	AsksWords bool // the page has a field whose words replace the proposed text
 
 	TakesBack *retractedStatement // nil unless a retraction is signed
+	Handover  *handoverNews       // nil unless the desk is handed over
 
 	Withdrawal *web.Withdrawal        // of the draft to release, or nil
 	Parts      []*web.StatementLayout // the other statements of a drafted correction, or a second new one
+}
+
+// handoverNews keeps the text of a handover from passing for the present.
+type handoverNews struct {
+	Signed  hotline.Time   // when its author signed; 0 before that
+	Caution string         // why the text may be out of date, or ""
+	Lines   []proposedLine // of the text that Shift proposes now, shown with a caution
+	TLP     hotline.TLP    // of Lines
+}
+
+type proposedLine struct {
+	Text      string
+	IsLacking bool // in the handover
 }
 
 // retractedStatement names the subject of a retraction.
