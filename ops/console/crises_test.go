@@ -54,7 +54,8 @@ func (c *crisis) overviews(ceiling hotline.TLP) map[string]overview {
 	page := func(path string) string { // without the second table, which the officer may unfold
 		return regexp.MustCompile(`(?s)<details class="each-state".*?</details>`).ReplaceAllString(m.Browser.Get(path).Text, "")
 	}
-	const item, tableRow = `(?s)<li id="[^"]*" class="situation.*?</li>`, `(?s)<tr[^>]*>\s*<th scope="row">.*?</tr>`
+	const item = `(?s)<li id="[^"]*" class="situation.*?</li>`
+	const tableRow = `(?s)(<tr class="names">.*?</tr>\s*)?<tr[^>]*>\s*<th scope="row">.*?</tr>`
 	plainRow := func(margin string) string {
 		return `(?m)^` + margin + someStates + `( \(\d+\))?( · .*)?\n(` + margin + `  .*\n)+`
 	}

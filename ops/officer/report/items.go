@@ -7,9 +7,11 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
@@ -148,21 +150,37 @@ func (p *page) marksOfOtherCases() (lines []line) {
 	return lines
 }
 
-// legalDecision says what we must decide if a state will stop an attack on us only on a legal
-// request. Otherwise it returns "".
-func (p *page) legalDecision(a *casefile.Attack) string {
+// legalDecision is what we must decide if a state will stop an attack on us only on a legal request.
+type legalDecision struct {
+	text  codebook.Key // "" if there is nothing to decide
+	party hotline.Party
+}
+
+func (p *page) legalDecisionIn(a *casefile.Attack) legalDecision {
 	w := a.WordOf(a.Other)
 	refuses := a.Victim == p.report.Party && a.GoesOn() && w.Answer == casefile.Declined
 	if !refuses || hotline.AsReply(w.Body).Ground != codeOf("ground", "needs-legal-request") {
-		return ""
+		return legalDecision{}
 	}
 	switch isPassedBack := prose.PassesRefusalBack(hotline.AsReply(w.Body)); {
 	case isPassedBack && a.LeadsTo != "":
-		return p.Text("report.decide-legal", "to", p.PartyName(a.LeadsTo))
+		return legalDecision{"report.decide-legal", a.LeadsTo}
 	case isPassedBack || w.OnTrail:
-		return p.Text("report.decide-legal-on-trail", "party", p.PartyName(a.Other))
+		return legalDecision{"report.decide-legal-on-trail", a.Other}
 	}
-	return p.Text("report.decide-legal", "to", p.PartyName(a.Other))
+	return legalDecision{"report.decide-legal", a.Other}
+}
+
+// legalDecisions words those of a situation. States for which the same is to decide share a text.
+func (p *page) legalDecisions(s *situation.Situation) (texts []string) {
+	all := seq.Map(s.Lines, func(l *situation.Line) legalDecision { return p.legalDecisionIn(l.Attack) })
+	for _, same := range seq.Group(all, func(d legalDecision) codebook.Key { return d.text }) {
+		if same[0].text != "" {
+			states := p.List(seq.Unique(seq.Map(same, func(d legalDecision) string { return p.PartyName(d.party) })))
+			texts = append(texts, p.Text(same[0].text, "to", states, "party", states))
+		}
+	}
+	return texts
 }
 
 // standingOrders returns what we must do in a case although no task says so: defend against an

@@ -164,13 +164,13 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 			}
 			lines = append(lines, l)
 		}
-		for _, l := range t.Lines {
-			if text := p.legalDecision(l.Attack); text != "" && keep(t, worklist.Ours) {
+		for _, text := range p.legalDecisions(t.Situation) {
+			if keep(t, worklist.Ours) {
 				add(line{Lead: text})
 			}
 		}
 		isLegal := func(a *view.Attack) bool {
-			return a.Move.Do == string(casefile.MoveDecide) && p.legalDecision(&a.First) != ""
+			return a.Move.Do == string(casefile.MoveDecide) && p.legalDecisionIn(&a.First).text != ""
 		}
 		for _, x := range t.Todo {
 			switch {

@@ -30,6 +30,9 @@ type Row struct {
 // Turn returns whose turn it is in the row.
 func (r Row) Turn() Turn { return r.Lines[0].Turn }
 
+// IsLarge reports whether the states of the row are too many for a column.
+func (r Row) IsLarge() bool { return r.Count > maxUnfolded }
+
 // maxUnfolded is the most lines that each keep a row of their own.
 const maxUnfolded = 8
 
@@ -79,8 +82,10 @@ func (l *Line) likeness(now hotline.Time) string {
 		b.WriteString("|")
 		for _, x := range cell {
 			st := cmp.Or(x.Statement, new(casefile.Statement))
-			fmt.Fprint(&b, x.Code, x.Tone, x.Further, x.Ground, x.Outcomes, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
-			fmt.Fprint(&b, x.Earlier, x.isUrgentMessage())
+			fmt.Fprint(&b, x.Code, x.Tone, x.Further, x.Ground, x.Outcomes, x.Earlier, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
+			if x.isUrgentMessage() {
+				fmt.Fprint(&b, st.Precedence)
+			}
 			if x.Code == codeOther {
 				fmt.Fprint(&b, st.Kind, st.Disposition)
 			}
