@@ -148,3 +148,17 @@ func TestTaskInAnAttackOpensOnTheTelephone(t *testing.T) {
 	list.Has(`id="attacks"`).Lacks(`id="owed"`, `id="rings"`)
 	p.view(list.attribute(`data-screen="([^"]*`+call.ID.String()+`[^"]*)"`)).Has("Meet.", "0 0100")
 }
+
+// Promise: an attack in whose case we owe an answer is our turn, however far away its deadline is.
+func TestAnswerOwedInAnAttackIsOurTurn(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	alert := b.alert()
+	b.Group.Take(alert, b.XA.Acknowledgement(b.Time(), alert))
+	b.Until("/", `id="attack-`, `id="their-turn"`)
+	call := b.XB.By(b.XB.Header(hotline.KindConsult, b.Time(), hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()),
+		hotlinetest.Precedence(hotline.Routine)), &hotline.Consult{Subject: "Meet."}, "A1")
+	b.Group.Take(call, b.XA.Acknowledgement(b.Time(), call))
+	b.catchUp()
+	b.Until("/", `id="attack-`, "/write/hotline/reply").Lacks(`id="their-turn"`)
+}

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
@@ -231,4 +232,15 @@ func TestWarningGoesToThoseWhoStillTakePart(t *testing.T) {
 	if len(parts) != 1 || !slices.Equal(parts[0].To, []hotline.Party{"XB"}) || holds(parts[0], ofXC) {
 		t.Errorf("%d warnings, the first %+v", len(parts), parts[0])
 	}
+}
+
+// Promise: the review of a statement to every party names those that cannot get it.
+func TestEverybodyNamesWhoIsLeftOut(t *testing.T) {
+	d := newMemoryDesk(t)
+	documents := new(ceremony.Documents)
+	d.must(errors.Join(documents.Add(d.session.Convention().Raw), documents.Add(d.parties["XA"].Directory(1).Raw),
+		documents.Add(d.parties["XB"].Directory(1).Raw)))
+	d.session.Documents = documents
+	m := d.fillForm(hotline.KindText, nil, officer.Answers{"to": {officer.Everybody}, "text": {"Good morning."}})
+	d.wantAll("the cautions", strings.Join(m.ObservationCautions(inEnglish().Book), " "), "XC")
 }

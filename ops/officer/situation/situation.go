@@ -241,7 +241,9 @@ func (s *Situation) fill() {
 	s.Label = s.strictestLabel()
 	s.ActBy = s.firstDeadline()
 	hasTurn := slices.ContainsFunc(s.Lines, func(l *Line) bool { return l.Turn == Ours })
-	if hasTurn || slices.ContainsFunc(s.Tasks, func(it worklist.Item) bool { return it.Section == worklist.Ours }) {
+	// We do not wait in an attack in which we owe an answer, even if that can take days.
+	owes := func(it worklist.Item) bool { return it.Section == worklist.Ours || s.IsAttack() }
+	if hasTurn || slices.ContainsFunc(s.Tasks, owes) {
 		s.Section = worklist.Ours
 	}
 }

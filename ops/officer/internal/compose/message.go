@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"iter"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading"
@@ -208,13 +209,18 @@ func (s *Composer) ExpandEverybodyToParties(m *Message) {
 		return
 	}
 	*list, m.toAll = nil, true
+	var skipped []string
 	for _, c := range profile.AddresseeChoices(&s.Profile, m.Kind, m.Status) {
 		p := hotline.Party(c.Answer)
 		if s.Documents.Directory(p) != nil {
 			*list = append(*list, p)
 		} else {
 			s.Warn(failure.Say(hotline.CodeWrongAddressee, "hotline documents import FILE adds it", "no-directory", "party", p))
+			skipped = append(skipped, c.Answer)
 		}
+	}
+	if skipped != nil { // a browser shows no warning
+		m.addRemark("all-but", "parties", strings.Join(skipped, ", "))
 	}
 }
 

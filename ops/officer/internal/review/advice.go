@@ -443,7 +443,7 @@ var remarkCodes = map[string]Code{
 	"adopted-status": Marking, "rows-keep-label": Marking,
 	"stricter-left-out": LeftOut, "removal-unseen": LeftOut, "rows-all-removed": LeftOut, "rows-cut": LeftOut,
 	"onward-wrong": LeftOut, "onward-sample": LeftOut, "rows-stricter": LeftOut, "onward-again": AskedTwice,
-	"retraction-waits": Retracts,
+	"retraction-waits": Retracts, "all-but": LeftOut,
 }
 
 // endsHints holds, for each remark that doubts a row, the options that settle it.
