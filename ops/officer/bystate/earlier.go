@@ -61,6 +61,24 @@ func (m matter) isDrafted(drafts []view.Draft, p hotline.Party) bool {
 	})
 }
 
+// countUndrafted counts the sources of some rows that no draft to a state about the matter names.
+// The list of a draft is sealed, so a source that is only there counts too.
+func (m matter) countUndrafted(drafts []view.Draft, p hotline.Party, rows []hotline.TrafficRow) int {
+	lacking := map[string]bool{}
+	for _, row := range rows {
+		lacking[row.Source] = true
+	}
+	for n, d := range drafts {
+		if !m.isDrafted(drafts[n:n+1], p) {
+			continue
+		}
+		for _, row := range view.TrafficOf(d.Body).Rows {
+			delete(lacking, row.Source)
+		}
+	}
+	return len(lacking)
+}
+
 // earlierCase is a case in which we have asked a state about the same matter.
 type earlierCase struct {
 	*history.Case

@@ -93,6 +93,10 @@ func (d *divider) cautionOfChoices() {
 			"count", strconv.Itoa(count), "least", decimal(d.Least))
 		d.caution(review.Caution{Code: review.LeftOut, Text: text, Next: "without --" + FieldLeast + ", the command shows the counts"})
 	}
+	if count, states := d.heldBack(); count > 0 {
+		text := d.format.Text("write.flood-held", "parties", d.format.List(hotline.Strings(states)), "count", strconv.Itoa(count))
+		d.caution(review.Caution{Code: review.LeftOut, Text: text, Next: "hotline release lists the drafts"})
+	}
 	var unasked []hotline.Party
 	var requests []string
 	for _, l := range d.Ticked() {
@@ -252,6 +256,9 @@ func (d *divider) divide(ctx context.Context) error {
 		j.Answers, j.List = d.answersFor(j, c, rows), string(flood.FormatList(rows))
 		x := &item{Line: &Line{Party: j.Party, Step: j.Step, Later: later[j.Party]}, job: j}
 		x.setRows(rows)
+		if j.Step == Drafted {
+			x.undrafted = m.countUndrafted(d.drafts, j.Party, rows)
+		}
 		d.add(x)
 	}
 	d.noteWhatIsNotSent(later != nil)
@@ -347,6 +354,16 @@ func (t *Table) stillSeen() (count int, states []hotline.Party) {
 	for _, l := range t.Lines {
 		if l.Later != nil && l.Later.StillSeen > 0 {
 			count, states = count+l.Later.StillSeen, append(states, l.Party)
+		}
+	}
+	return count, history.SortedParties(states)
+}
+
+// heldBack counts the sources that waiting requests hold back, and returns their states.
+func (t *Table) heldBack() (count int, states []hotline.Party) {
+	for _, l := range t.Lines {
+		if l.undrafted > 0 {
+			count, states = count+l.undrafted, append(states, l.Party)
 		}
 	}
 	return count, history.SortedParties(states)

@@ -94,6 +94,7 @@ func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 		case x.unsigned == nil:
 		case m.isDrafted(drafts, x.Party):
 			x.Step, x.Ticked = Drafted, false
+			x.undrafted = m.countUndrafted(drafts, x.Party, x.Rows)
 		case x.Step == Ask && earlier[x.Party] != nil:
 			x.Step, x.Ticked = Asked, false
 		}

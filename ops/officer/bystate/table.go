@@ -83,6 +83,8 @@ type Line struct {
 	Err            error
 
 	reviews []*officer.SigningReview
+	// undrafted counts the sources that are held back by a waiting request which does not name them.
+	undrafted int
 }
 
 // Later is what a later log shows of a state beside the sources that are sent. Soon after an
@@ -167,6 +169,8 @@ func (l *Line) Says(b *codebook.Book) string {
 		return b.Text("write.flood-step-unticked")
 	case l.RequestWaits:
 		return b.Text("write.flood-step-later")
+	case l.undrafted > 0:
+		return b.Text("write.flood-step-held")
 	case l.Step == NothingNew && l.Later.LogIsOlder:
 		return b.Text("write.flood-step-old-log")
 	case l.Step == NothingNew && l.Later.StillSeen > 0:
