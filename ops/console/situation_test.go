@@ -162,3 +162,41 @@ func TestAnswerOwedInAnAttackIsOurTurn(t *testing.T) {
 	b.catchUp()
 	b.Until("/", `id="attack-`, "/write/hotline/reply").Lacks(`id="their-turn"`)
 }
+
+// Promise: a state that first appears in a later round adds neither a table nor an entry in Cases,
+// also for a desk that starts after the flood has ended.
+func TestLaterRoundIsTheSameSituation(t *testing.T) {
+	long.Test(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
+		xa, xc := openFarConsole(t, w, 0, "O1"), openFarConsole(t, w, 2, "O1")
+		xa.claim("100.20.0")
+		xc.claim("100.30.0")
+		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
+		ask := func(state, network string) {
+			drafter.signTable(drafter.reviewLog(accessLog(network, 1, 5, 4)), state)
+			releaser.signTable(releaser.press(releaser.refreshed().open("/", nil).first("href=/release/"), nil), state)
+			time.Sleep(time.Minute)
+		}
+		ask("XA", "100.20.0")
+		ask("XC", "100.30.0")
+		for _, path := range []string{"/", "/shift", casePathOf(requestTo(xa)), casePathOf(requestTo(xc))} {
+			floods := drafter.refreshed().open(path, nil).all("class=situation", "id=flood-")
+			if len(floods) != 1 || lineOf(floods[0], "XA").Node == nil || lineOf(floods[0], "XC").Node == nil {
+				t.Errorf("%s has no single flood with both states: %s", path, wordsOf(drafter.page, `<main.*</main>`))
+			}
+		}
+		wantOneEntry := func(b *farBrowser) {
+			if entries := b.refreshed().open("/cases", nil).all("class=row-title", "href=/case/"); len(entries) != 1 {
+				t.Errorf("Cases has %d entries: %s", len(entries), wordsOf(b.page, `<main.*</main>`))
+			}
+		}
+		wantOneEntry(drafter)
+		for state, asked := range map[string]*farBrowser{"XA": xa, "XC": xc} {
+			request := requestTo(asked)
+			asked.send(hotline.KindReply, request, "outcome=stop=done")
+			drafter.send(hotline.KindText, nil, "re="+request.ID.String(), "to="+state, "text="+prose.English("phrase.stopped"))
+		}
+		wantOneEntry(openFarConsole(t, w, 1, "L1"))
+	})
+}

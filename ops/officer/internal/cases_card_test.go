@@ -163,3 +163,61 @@ func TestListIsNoNewerMessage(t *testing.T) {
 		}
 	}
 }
+
+// askInRound is askTogether for the requests that the desk makes from the log of a flood.
+func (d *memoryDesk) askInRound(target string, states ...hotline.Party) (requests []*hotline.Statement) {
+	issued := d.now + 1
+	for _, to := range states {
+		body := inquiryAbout(firstSource)
+		body.Questions = append(body.Questions, inEnglish().Text("write.flood-forged"))
+		body.Traffic.Rows[0].Target = target
+		requests = append(requests, d.say("XA", to, hotline.KindInquiry, body, toStop, func(h *hotline.Header) { h.Issued = issued }))
+	}
+	return requests
+}
+
+// Promise: a state that first appears in a later round is on the card of its flood, on the list and
+// on the page of either case, also once the other case has ended. Another attack stays apart.
+func TestLaterRoundJoinsItsFlood(t *testing.T) {
+	for name, c := range map[string]struct {
+		target      string
+		states      []hotline.Party
+		endedBefore bool
+		joins       bool
+	}{
+		"a further state":        {target: attacked, states: []hotline.Party{"XC"}, joins: true},
+		"another target":         {target: "203.0.113.45", states: []hotline.Party{"XC"}},
+		"a new case with XB too": {target: attacked, states: []hotline.Party{"XC", "XB"}},
+		"after the end":          {target: attacked, states: []hotline.Party{"XC"}, endedBefore: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newMemoryDesk(t)
+			first := d.askInRound(attacked, "XB")[0]
+			if c.endedBefore {
+				d.tell(first, hotline.TrafficEnded)
+			}
+			d.now += 3_600_000
+			later := d.askInRound(c.target, c.states...)
+			if !c.endedBefore {
+				d.tell(first, hotline.TrafficEnded)
+			}
+			d.onlyLive(later...)
+			hasBoth := func(a view.Attack) bool {
+				holds := func(st *hotline.Statement) bool {
+					return slices.ContainsFunc(a.Card.Rows, func(x view.Attack) bool { return x.ID == *st.InCase() })
+				}
+				return a.Card != nil && holds(first) && holds(later[0]) && !a.Card.Incomplete
+			}
+			if _, rows := d.rows(new(officer.Cases)); slices.ContainsFunc(rows, hasBoth) != c.joins {
+				t.Errorf("the list joins them: %t", !c.joins)
+			}
+			for _, st := range []*hotline.Statement{first, later[0]} {
+				page, err := d.session.Reader().Case(t.Context(), new(officer.Cases), *st.InCase(), 0)
+				d.must(err)
+				if slices.ContainsFunc(page.AttackRows, hasBoth) != c.joins {
+					t.Errorf("the page of %s joins them: %t", st.Header.To, !c.joins)
+				}
+			}
+		})
+	}
+}

@@ -2,13 +2,16 @@ package read
 
 import (
 	"cmp"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 const (
@@ -57,8 +60,14 @@ func casesView(r *web.Request) (*web.Response, error) {
 	if skip >= l.Total { // show the last page instead of an empty one
 		skip = max(0, l.Total-1) / casesPerView * casesPerView
 	}
-	l.Cases, l.Last = pageOfCases(l.Cases, skip)
+	all := l.Cases
+	l.Cases, l.Last = pageOfCases(all, skip, nil)
 	l.Cases, l.First = addTitlesAndDuties(r, l.Cases), skip+1
+	// Only the requests show which acts are rounds of one flood, and the titles have fetched those.
+	if began := floodsOf(r, all, l.Cases); len(began) > 0 {
+		l.Cases, l.Last = pageOfCases(all, skip, began)
+		l.Cases = addTitlesAndDuties(r, l.Cases)
+	}
 	if skip > 0 {
 		l.Newer = caseListURL(r, l.Show, max(0, skip-casesPerView))
 	}
@@ -73,19 +82,43 @@ func casesView(r *web.Request) (*web.Response, error) {
 	return casesTemplate.Show(r.Translate("cases"), l), nil
 }
 
+// floodsOf is [sources.Floods] for all conventions. It knows the requests of the attacks that go
+// on, and those that have given the entries of a page their titles.
+func floodsOf(r *web.Request, all, page []caseLine) map[hotline.CaseID]hotline.Time {
+	began := map[hotline.CaseID]hotline.Time{}
+	for _, i := range r.Sessions() {
+		var opened []sources.Opened
+		for _, c := range all {
+			if c.in != i || c.File.Batch(i.Party()).Issued == 0 {
+				continue
+			}
+			body := c.File.Opening().Body
+			isOnPage := slices.ContainsFunc(page, func(x caseLine) bool { return x.ID == c.ID })
+			if body == nil && isOnPage {
+				if request := i.CachedStatement(r.Context(), c.Subject); request != nil {
+					body = request.Body
+				}
+			}
+			opened = append(opened, sources.Opened{File: c.File, Body: body, Title: view.TitleOf(body)})
+		}
+		maps.Copy(began, sources.Floods(opened, i.Party()))
+	}
+	return began
+}
+
 // pageOfCases returns a page of entries that begins at a case, and the position of the case after
-// it. A flood is one entry, at the place of its newest case.
-func pageOfCases(all []caseLine, skip int) (page []caseLine, end int) {
+// it. A flood is one entry, at the place of its newest case. began comes from floodsOf.
+func pageOfCases(all []caseLine, skip int, began map[hotline.CaseID]hotline.Time) (page []caseLine, end int) {
 	type flood struct {
 		instrument string
 		issued     hotline.Time
 	}
 	newest := map[flood]*caseLine{}
 	var entries []*caseLine
-	end = len(all)
+	all, end = slices.Clone(all), len(all)
 	for n := range all {
 		c := &all[n]
-		key := flood{c.Instrument, c.File.Batch(c.in.Party()).Issued}
+		key := flood{c.Instrument, cmp.Or(began[c.ID], c.File.Batch(c.in.Party()).Issued)}
 		isOfFlood := key.issued != 0 && len(c.Attacks) > 0
 		if first := newest[key]; isOfFlood && first != nil {
 			first.join(c)

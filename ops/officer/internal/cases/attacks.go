@@ -67,20 +67,22 @@ func (s *Reader) readRows(ctx context.Context, index *Index, status *desk.Status
 	if err != nil {
 		return nil, nil, err
 	}
-	ofCards, incomplete, err := s.restOfCards(ctx, read)
+	ofCards, ofRounds, incomplete, err := s.restOfCards(ctx, read)
 	if err != nil {
 		return nil, nil, err
 	}
-	further, err := s.readUnlessKept(ctx, index, seq.Without(seq.Union(relatives, ofCards), ids...))
+	needed := seq.Without(seq.Union(relatives, ofCards), ids...)
+	further, err := s.readUnlessKept(ctx, index, slices.Concat(needed, seq.Without(ofRounds, needed...)))
 	if err != nil {
 		return nil, nil, err
 	}
-	read = append(read, further...)
+	kept := slices.Concat(read, further)
+	read, began := joinRounds(append(read, further[:len(needed)]...), further[len(needed):], s.Party())
 	rows = s.rowsOf(read, status)
-	addCards(rows, s.Party(), incomplete)
+	addCards(rows, s.Party(), began, incomplete)
 	index.mu.Lock()
 	defer index.mu.Unlock()
-	index.live = read
+	index.live = kept
 	return read, rows, nil
 }
 
