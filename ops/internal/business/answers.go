@@ -1,19 +1,26 @@
 package business
 
 import (
+	"cmp"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 )
 
-// AnswerTo returns the answer that counts to a request.
-func AnswerTo(q *casefile.Request) Answer {
+// AnswerTo returns the answer that counts to a request in a case, or the retraction of the newest
+// one. A state that backs out must not look silent.
+func AnswerTo(f *casefile.File, q *casefile.Request) Answer {
 	x := q.Answer
+	if n := len(q.Answers); n > 0 && !q.Concluded() && f.Retracted(q.Answers[n-1]) {
+		x = f.Retraction(q.Asked, q.Answers[n-1].ID)
+	}
 	if x == nil {
 		return Answer{Party: q.Asked}
 	}
-	return Answer{Party: q.Asked, ID: x.ID, Time: x.Time, Disposition: x.Disposition, Body: x.Body}
+	return Answer{Party: q.Asked, ID: x.ID, Time: x.Time, Disposition: x.Disposition, Body: x.Body,
+		Label: cmp.Or(x.TLP, hotline.TLPRed), IsRetraction: x.Kind == hotline.KindRetract}
 }
 
 var attendanceTexts = map[codebook.Key]codebook.Key{prose.TakesPart: "situation.take-part",
@@ -25,6 +32,8 @@ func (a *Answer) Says(p Formatter) string {
 	phrase, _ := prose.AttendanceIn(a.Body)
 	key := codebook.Key("situation.writes")
 	switch {
+	case a.IsRetraction:
+		key = "situation.retracts"
 	case a.Disposition == hotline.Denied:
 		key = "situation.declines"
 	case a.Disposition == hotline.Approved:
@@ -37,10 +46,10 @@ func (a *Answer) Says(p Formatter) string {
 	return p.Text(key, "party", p.PartyName(a.Party))
 }
 
-// Refuses reports whether the party will not help, or will not meet.
+// Refuses reports whether the party will not help, will not meet, or has taken its answer back.
 func (a *Answer) Refuses() bool {
 	phrase, _ := prose.AttendanceIn(a.Body)
-	return a.Disposition == hotline.Denied || phrase == prose.DoesNotAttend
+	return a.IsRetraction || a.Disposition == hotline.Denied || phrase == prose.DoesNotAttend
 }
 
 // ProposesAnotherTime reports whether the party would meet, but not at the time of the call.
@@ -51,7 +60,7 @@ func (a Answer) ProposesAnotherTime() bool {
 
 // OwnWords returns the text of an answer without the phrase that Says tells.
 func (a *Answer) OwnWords() string {
-	if a.Disposition == hotline.Denied || a.Disposition == hotline.Approved { // Says tells no phrase
+	if a.IsRetraction || a.Disposition == hotline.Denied || a.Disposition == hotline.Approved { // Says tells no phrase
 		return hotline.AsReply(a.Body).Text
 	}
 	_, rest := prose.AttendanceIn(a.Body)

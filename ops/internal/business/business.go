@@ -26,12 +26,14 @@ func (r *Row) HasEnded(now hotline.Time) bool { return r.Until != 0 && r.Until <
 // Answer is the reply of one party that counts. It has only Party and HasLeft if there is
 // none.
 type Answer struct {
-	Party       hotline.Party
-	ID          hotline.ID
-	Time        hotline.Time
-	Disposition hotline.Disposition
-	Body        hotline.Body
-	HasLeft     bool // the party no longer takes part in the convention, so no reply is awaited
+	Party        hotline.Party
+	ID           hotline.ID
+	Time         hotline.Time
+	Disposition  hotline.Disposition
+	Body         hotline.Body
+	Label        hotline.TLP
+	IsRetraction bool // the statement takes the party's newest answer back
+	HasLeft      bool // the party no longer takes part in the convention, so no reply is awaited
 }
 
 // Line is one line of a row.

@@ -145,6 +145,9 @@ func (r *Row) voteLines(p Formatter) []Line {
 	uncounted, silent := withoutVote(votes)
 	add("votes-uncounted", uncounted)
 	add("votes-missing", silent)
+	if unasked := votes.Parties - (1 + len(votes.Asked) - len(votes.Basis.Voteless)); unasked > 0 && !votes.Partial {
+		lines = append(lines, Line{Text: p.Say("votes-unasked", "count", strconv.Itoa(unasked))})
+	}
 	for _, phrase := range Reservations(p, votes, now) {
 		lines = append(lines, Line{Text: codebook.Sentence(phrase), IsDeadline: now < votes.Closes})
 	}

@@ -390,3 +390,33 @@ func TestTableNamesAMatchingNotice(t *testing.T) {
 	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
 	d.wantMatch(brief, `They say.*Sources that match: 1 of 2.*What happened`)
 }
+
+// Promise: a state that takes an answer back does not look silent, nor as if an older answer stood.
+// A reply to a retracted call leaves with it.
+func TestRetractedAnswersStayInTheTable(t *testing.T) {
+	d := newMemoryDesk(t)
+	flood := d.askTogether("XB", "XC")
+	retract := func(st *hotline.Statement, words string) {
+		d.say(st.Header.From, st.Header.To[0], hotline.KindRetract, &hotline.Words{Text: words}, inCaseOf(st), hotlinetest.Re(st.ID),
+			hotlinetest.Reason("mistaken"))
+	}
+	callAndReply := func(words string) (call, reply *hotline.Statement) {
+		call = d.say("XA", "XB", hotline.KindConsult, &hotline.Consult{Subject: "Let us meet."}, inCaseOf(flood[0]))
+		return call, d.say("XB", "XA", hotline.KindReply, &hotline.Words{Text: words}, inCaseOf(call), hotlinetest.Re(call.ID),
+			hotlinetest.Disposes(hotline.Conclusive))
+	}
+	first, _ := callAndReply("On Monday.")
+	retract(first, "Another day.")
+	_, promise := callAndReply("On Friday.")
+	retract(promise, "We will not come.")
+	stopped := d.answer(flood[1], hotline.ResultDone)
+	d.tell(flood[1], hotline.TrafficEnded)
+	retract(stopped, "The court forbade it.")
+
+	text := d.statusText()
+	d.wantMatch(text, inLineOf("XC", `retracted[^\n]*\s+"The court forbade it`))
+	d.wantMatch(text, `XB has retracted its answer[^\n]*\s+"We will not come`)
+	if strings.Contains(text, "Monday") || strings.Contains(text, "Friday") {
+		t.Errorf("an answer that no longer stands:\n%s", text)
+	}
+}

@@ -82,6 +82,7 @@ type listedAnswer struct {
 	Statement   hotline.ID          `json:",omitempty"`
 	Disposition hotline.Disposition `json:",omitempty"`
 	Attendance  string              `json:",omitempty"`
+	Retracted   bool                `json:",omitempty"` // Statement is the retraction
 	HasLeft     bool                `json:",omitempty"`
 }
 
@@ -141,7 +142,7 @@ var attendances = map[codebook.Key]string{prose.TakesPart: "take-part", prose.Do
 
 func listedAnswerOf(a business.Answer) listedAnswer {
 	phrase, _ := prose.AttendanceIn(a.Body)
-	return listedAnswer{a.Party, a.ID, a.Disposition, attendances[phrase], a.HasLeft}
+	return listedAnswer{a.Party, a.ID, a.Disposition, attendances[phrase], a.IsRetraction, a.HasLeft}
 }
 
 // codeName returns the name of a code of the facts, or "" for 0 and for one that is not known.

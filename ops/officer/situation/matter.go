@@ -42,7 +42,7 @@ func (s *Situation) addMatters() {
 	}
 	for _, f := range s.files() {
 		for _, requests := range newestRequests(f, s.list.Self()) {
-			m := matterOf(requests)
+			m := matterOf(f, requests)
 			if n := slices.IndexFunc(all, func(listed *Matter) bool { return listed.ID == m.ID }); n < 0 {
 				all = append(all, m)
 			} else if m.hasNewerAnswer(all[n]) { // the business is read apart from the attacks
@@ -69,15 +69,13 @@ func newestRequests(f *casefile.File, self hotline.Party) [][]*casefile.Request 
 	return seq.Group(newest, func(q *casefile.Request) hotline.ID { return q.ID })
 }
 
-func matterOf(requests []*casefile.Request) *Matter {
+func matterOf(f *casefile.File, requests []*casefile.Request) *Matter {
 	x := requests[0].Statement
 	m := &Matter{ID: x.ID, At: x.Time, Label: labelOf(x.TLP),
 		Row: &business.Row{Header: &hotline.Header{Kind: x.Kind, From: x.From, To: x.To}, Body: x.Body}}
 	for _, q := range requests {
-		m.Answers = append(m.Answers, business.AnswerTo(q))
-		if q.Answer != nil {
-			m.Label = hotline.StrictestTLP(m.Label, labelOf(q.Answer.TLP))
-		}
+		a := business.AnswerTo(f, q)
+		m.Answers, m.Label = append(m.Answers, a), hotline.StrictestTLP(m.Label, a.Label)
 	}
 	return m
 }

@@ -37,7 +37,7 @@ type Saying struct {
 // Quote returns the author's own words, without the phrases that Code tells already.
 func (x *Saying) Quote() Quote {
 	st := x.Statement
-	if st == nil || x.isRemark() {
+	if st == nil || x.isRemark() && st.Kind != hotline.KindRetract {
 		return Quote{}
 	}
 	text := prose.WordsBeyondCodes(st, view.TextOf(st.Body), view.LanguageOf(st.Body))
@@ -156,6 +156,13 @@ func messagesOf(f *casefile.File, last *answers.Last, self hotline.Party) (list 
 	return list
 }
 
+// answersMatter reports whether a state's newest answer is about consultations or help. It stands
+// only with its request, or it would pass for the answer to a later one.
+func answersMatter(last *answers.Last) bool {
+	return last.Answer != nil && last.Request != nil &&
+		(last.Request.Kind == hotline.KindConsult || last.Request.Kind == hotline.KindAssistanceRequest)
+}
+
 // addSayings fills both cells of a line.
 func (s *Situation) addSayings(l *Line) {
 	self, a := s.list.Self(), l.Attack
@@ -181,8 +188,11 @@ func (s *Situation) addSayings(l *Line) {
 			continue
 		}
 		answer := last.Answer
-		if answer != nil && s.isMatter(answer.ID) && a.Stop != nil && last.From == a.Other {
-			answer = a.Stop.Answer // the later answer about a meeting must not hide this one
+		if answersMatter(&last) {
+			answer = nil
+			if a.Stop != nil && last.From == a.Other {
+				answer = a.Stop.Answer // the later answer about a meeting must not hide this one
+			}
 		}
 		if answer != nil {
 			add(answerOf(answer))
@@ -208,7 +218,11 @@ func (l *Line) remarks() []answers.Remark {
 	if l.Role == Victim && l.State != of.Victim {
 		of = l.Attack
 	}
-	return slices.DeleteFunc(answers.RemarksOn(of), func(r answers.Remark) bool {
+	all := answers.RemarksOn(of)
+	if !of.GoesOn() { // the end may rest on the answer that was retracted
+		all = append(all, answers.RetractedAnswers(of)...)
+	}
+	return slices.DeleteFunc(all, func(r answers.Remark) bool {
 		isOursInFirst := r.Party == l.Attack.Peer(l.State) && l.Attack == of
 		return r.Party != l.State && !isOursInFirst
 	})
@@ -301,7 +315,7 @@ func (s *Situation) addOthers() {
 			if hasLine || last.From == s.list.Self() {
 				continue
 			}
-			if last.Answer != nil {
+			if last.Answer != nil && !answersMatter(&last) {
 				add(answerOf(last.Answer))
 			}
 			for _, x := range messagesOf(a.File, &last, s.list.Self()) {

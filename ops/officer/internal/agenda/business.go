@@ -269,10 +269,8 @@ func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.En
 func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded bool) {
 	isConcluded = true
 	for _, q := range c.File.RequestsOf(t.Subject, s.Party()) {
-		a := business.AnswerTo(q)
-		if x := q.Answer; x != nil {
-			t.Quoted = hotline.StrictestTLP(t.Quoted, x.TLP)
-		}
+		a := business.AnswerTo(c.File, q)
+		t.Quoted = hotline.StrictestTLP(t.Quoted, a.Label)
 		a.HasLeft = c.File.AbsenceOf(profile.Viewpoint(&s.Profile), q.Asked, t.Subject).HasLeft()
 		t.Business.Answers = append(t.Business.Answers, a)
 		isConcluded = isConcluded && (q.Concluded() || a.HasLeft)

@@ -32,14 +32,8 @@ func RemarksOn(a *casefile.Attack) (remarks []Remark) {
 	if a.GoesOn() && a.Retraction != nil {
 		remarks = append(remarks, Remark{WarningRetracted, a.Other, a.Retraction})
 	}
-	for _, x := range append([]casefile.Attack{*a}, a.Further...) {
-		switch by, saidStopped := x.RetractedAnswer(); {
-		case by == nil || !a.GoesOn():
-		case saidStopped:
-			remarks = append(remarks, Remark{StopRetracted, x.Other, by})
-		default:
-			remarks = append(remarks, Remark{AnswerRetracted, x.Other, by})
-		}
+	if a.GoesOn() {
+		remarks = append(remarks, RetractedAnswers(a)...)
 	}
 	isCorrected := a.GoesOn() && a.OwesReply() && a.Reply != nil && len(a.Stop.Versions()) > 1 && a.Reply.Index < a.Stop.Index
 	if isCorrected && !a.Absence.IsAbsent() {
@@ -50,6 +44,20 @@ func RemarksOn(a *casefile.Attack) (remarks []Remark) {
 	}
 	if x := newerMessage(a); x != nil {
 		remarks = append(remarks, Remark{NewerMessage, x.From, x})
+	}
+	return remarks
+}
+
+// RetractedAnswers returns the remarks on retracted answers, also after the end of an attack.
+func RetractedAnswers(a *casefile.Attack) (remarks []Remark) {
+	for _, x := range append([]casefile.Attack{*a}, a.Further...) {
+		switch by, saidStopped := x.RetractedAnswer(); {
+		case by == nil:
+		case saidStopped:
+			remarks = append(remarks, Remark{StopRetracted, x.Other, by})
+		default:
+			remarks = append(remarks, Remark{AnswerRetracted, x.Other, by})
+		}
 	}
 	return remarks
 }
