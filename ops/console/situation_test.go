@@ -195,7 +195,10 @@ func TestLaterRoundIsTheSameSituation(t *testing.T) {
 		for state, asked := range map[string]*farBrowser{"XA": xa, "XC": xc} {
 			request := requestTo(asked)
 			asked.send(hotline.KindReply, request, "outcome=stop=done")
-			drafter.send(hotline.KindText, nil, "re="+request.ID.String(), "to="+state, "text="+prose.English("phrase.stopped"))
+			drafter.send(hotline.KindInformation, request, "to="+state, "traffic=ended", "text=Quiet now.")
+		}
+		if drafter.refreshed().open("/", nil).first("class=situation", "id=flood-").Node != nil {
+			t.Fatalf("the flood has not ended: %s", wordsOf(drafter.page, `<main.*</main>`))
 		}
 		wantOneEntry(openFarConsole(t, w, 1, "L1"))
 	})

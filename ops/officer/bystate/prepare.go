@@ -94,7 +94,7 @@ func (d *divider) cautionOfChoices() {
 		d.caution(review.Caution{Code: review.LeftOut, Text: text, Next: "without --" + FieldLeast + ", the command shows the counts"})
 	}
 	if count, states := d.heldBack(); count > 0 {
-		text := d.format.Text("write.flood-held", "parties", d.format.List(hotline.Strings(states)), "count", strconv.Itoa(count))
+		text := d.format.Text("write.flood-undrafted", "parties", d.format.List(hotline.Strings(states)), "count", strconv.Itoa(count))
 		d.caution(review.Caution{Code: review.LeftOut, Text: text, Next: "hotline release lists the drafts"})
 	}
 	var unasked []hotline.Party
