@@ -48,7 +48,7 @@ func TestSignedHandoverStaysOnShift(t *testing.T) {
 // came after its proposal, even before the first signature, and see the attacks as they are now.
 func TestOutdatedHandoverCautionsBothOfficers(t *testing.T) {
 	t.Parallel()
-	const caution, attack = `data-code="handover-outdated"`, "from XB against XA"
+	const caution, attack = `id="handover-outdated"`, "from XB against XA"
 	for _, hasNews := range []bool{false, true} {
 		author := newBed(t, "L1")
 		successor := author.Colleague("L2")
