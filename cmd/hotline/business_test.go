@@ -54,7 +54,7 @@ func TestBusinessLeavesTheList(t *testing.T) {
 		}, nil, 9 * day},
 		{"help that we have promised", "XA", func(d *openDesk) string {
 			request := d.acknowledge("XA", d.sign("XB-O1", "send", "assistance-request", "--to", "XA", "--form", "legal", "--text", "Help."))
-			return d.release("XA", "XB", "send", "assistance-response", request, "--disposition", "approved", "--text", "Yes.")
+			return d.acknowledge("XB", d.sign("XA-A1", "send", "assistance-response", request, "--disposition", "approved", "--text", "Yes."))
 		}, nil, 7 * day},
 		{"an admission", "XC", admission,
 			func(d *openDesk, id string) { d.flash("XC-A1", "finding", id, "--confidence", "high") }, 30 * day},

@@ -78,11 +78,11 @@ var sentKinds = []sentKind{
 		send: func(d *openDesk) { d.flashByTwo("reply", d.inquiry(), "--disposition", "final") }},
 	{kind: hotline.KindDispute, pages: true, shows: []string{"marked case", "task"},
 		send: func(d *openDesk) { d.flash("XB-A1", "send", "dispute", d.inquiry()) }},
-	{kind: hotline.KindAssistanceRequest, pages: true, shows: aTask,
+	{kind: hotline.KindAssistanceRequest, pages: true, shows: someBusiness,
 		send: func(d *openDesk) { d.flash("XB-O1", "send", "assistance-request", "--to", "XA", "--form", "legal") }},
-	{kind: hotline.KindAssistanceResponse, pages: true,
+	{kind: hotline.KindAssistanceResponse, pages: true, shows: someBusiness,
 		send: func(d *openDesk) { d.approve(d.askForHelp()) }},
-	{kind: hotline.KindAssistanceDelivered, pages: true, send: func(d *openDesk) {
+	{kind: hotline.KindAssistanceDelivered, pages: true, shows: someBusiness, send: func(d *openDesk) {
 		request := d.askForHelp()
 		d.acknowledge("XA", d.approve(request))
 		d.flash("XB-O1", "send", "assistance-delivered", request)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -83,6 +84,20 @@ func TestFileIsOurTaskTowardsAPartyWithoutNodes(t *testing.T) {
 	b.Group.Ask(&desk.Request{Outgoing: &desk.OutgoingRequest{To: "XD", ID: id.String(), Left: true}})
 	b.Browser.Get(statement.Path).Lacks(command)
 	b.Until("/", theirTurn).Lacks(`data-said="uncarried"`)
+}
+
+// Promise: the next shift hears of a file to carry, also if its case has a row of its own.
+func TestShiftKeepsTheFileOfAListedCase(t *testing.T) {
+	t.Parallel()
+	xd := hotlinetest.NewParty("XD", "console")
+	xd.OfficersOnly = true
+	b := newParties(t, hotline.Suite3, xd).open("O1", false, "hotline")
+	h := b.XA.Header(hotline.KindInquiry, b.Time(), hotlinetest.To("XD"))
+	b.Group.Take(b.XA.By(h, &hotline.Inquiry{Questions: []string{"Whose is it?"}}, "O1", "R1"))
+	b.catchUp()
+	if page := b.Until("/shift", "Whose is it?").Text; !strings.Contains(page, "Write a file, and give it to XD") {
+		t.Error(page)
+	}
 }
 
 // Promise: Now lists the business that arrives by file while the console runs.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/testnet/far"
@@ -202,4 +203,17 @@ func TestLaterRoundIsTheSameSituation(t *testing.T) {
 		}
 		wantOneEntry(openFarConsole(t, w, 1, "L1"))
 	})
+}
+
+// Promise: the handover says that an attack has ended while its case stays open, under the label of
+// that word.
+func TestHandoverTellsTheEndOfAnOpenCase(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	alert := b.alert()
+	h := b.XA.Header(hotline.KindText, b.Time()+1, hotlinetest.To("XB"), hotlinetest.In(*alert.InCase()))
+	h.TLP = hotline.TLPRed
+	b.Group.Take(alert, b.XA.Acknowledgement(b.Time(), alert), b.XA.By(h, &hotline.Note{Text: casefile.Phrase(hotline.TrafficEnded)}, "O1"))
+	b.catchUp()
+	b.Until("/shift", "XA: It has ended (", `name="quoted" value="TLP:RED"`)
 }

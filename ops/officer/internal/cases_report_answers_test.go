@@ -351,33 +351,46 @@ func TestFindingStaysInTheRow(t *testing.T) {
 	}
 }
 
-// Promise: a greeting hides no urgent message, and the table counts the others that it replaces.
+// Promise: on either side, neither a greeting nor a reply hides the most urgent message, and the
+// table counts the others.
 func TestGreetingHidesNoThreat(t *testing.T) {
-	d := newMemoryDesk(t)
-	request := d.ask("XA", "XB", firstSource)
-	for _, m := range []struct {
-		text    string
-		urgency hotline.Precedence
-	}{{"A threat.", hotline.Flash}, {"Are you there?", hotline.Priority}, {"Good morning.", hotline.Priority}} {
-		d.say("XB", "XA", hotline.KindText, &hotline.Note{Text: m.text}, inCaseOf(request), hotlinetest.Precedence(m.urgency))
-	}
-	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
-	for _, screen := range []string{brief, d.statusText()} {
-		d.wantMatch(screen, `FLASH.*A threat.*Earlier messages: 1.*Good morning`)
+	for _, sides := range [][2]hotline.Party{{"XA", "XB"}, {"XB", "XA"}} {
+		d := newMemoryDesk(t)
+		request := d.ask(sides[0], sides[1], firstSource)
+		write := func(text string, urgency hotline.Precedence) {
+			d.say(sides[1], sides[0], hotline.KindText, &hotline.Note{Text: text}, inCaseOf(request), hotlinetest.Precedence(urgency))
+		}
+		write("A threat.", hotline.Flash)
+		write("Are you there?", hotline.Immediate)
+		write("Good morning.", hotline.Priority)
+		brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+		for _, screen := range []string{brief, d.statusText()} {
+			d.wantMatch(screen, `FLASH.*A threat.*Good morning`)
+			d.wantMatch(screen, `Further messages: 1`)
+		}
+		d.answer(request, hotline.ResultDone)
+		d.wantMatch(d.statusText(), `FLASH.*Further messages: 2.*A threat`)
 	}
 }
 
 // Promise: the table tells the accused state of an adviser's admission until its finding arrives.
+// The finding for one state does not replace that for the other.
 func TestTableNamesAnAdviserBeforeItsFinding(t *testing.T) {
 	d := newMemoryDesk(t)
 	request := d.ask("XB", "XA", firstSource)
-	d.say("XB", "XA", hotline.KindAdmission, &hotline.Admission{Adviser: "XC", Text: "May XA refuse?"}, inCaseOf(request),
+	theirs := d.say("XB", "XA", hotline.KindAdmission, &hotline.Admission{Adviser: "XC", Text: "May XA refuse?"}, inCaseOf(request),
 		hotlinetest.To("XA", "XC"))
 	admits := codebook.WithoutIsolates(inEnglish().Text("situation.said-admits", "party", "XC"))
 	d.wantAll("the status", d.statusText(), admits, "May XA refuse?")
-	d.say("XC", "XA", hotline.KindFinding, &hotline.Finding{Confidence: 1, Text: "It may."}, inCaseOf(request))
-	if text := d.statusText(); strings.Contains(text, admits) || !strings.Contains(text, "It may.") {
-		t.Errorf("after the finding:\n%s", text)
+	ours := d.say("XA", "XB", hotline.KindAdmission, &hotline.Admission{Adviser: "XC", Text: "Must we act?"}, inCaseOf(request),
+		hotlinetest.To("XB", "XC"))
+	for text, admission := range map[string]*hotline.Statement{"It may.": theirs, "You need not.": ours} {
+		d.say("XC", "XA", hotline.KindFinding, &hotline.Finding{Confidence: 1, Text: text}, inCaseOf(request), hotlinetest.Re(admission.ID))
+	}
+	text := d.statusText()
+	d.wantMatch(text, `May XA refuse\?"\s+XC[^\n]*\s+"It may.*Must we act\?"\s+XC[^\n]*\s+"You need not`)
+	if strings.Contains(text, admits) {
+		t.Errorf("after the findings:\n%s", text)
 	}
 }
 
@@ -416,7 +429,8 @@ func TestRetractedAnswersStayInTheTable(t *testing.T) {
 	text := d.statusText()
 	d.wantMatch(text, inLineOf("XC", `retracted[^\n]*\s+"The court forbade it`))
 	d.wantMatch(text, `XB has retracted its answer[^\n]*\s+"We will not come`)
-	if strings.Contains(text, "Monday") || strings.Contains(text, "Friday") {
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	if text += brief; strings.Contains(text, "Monday") || strings.Contains(text, "Friday") {
 		t.Errorf("an answer that no longer stands:\n%s", text)
 	}
 }

@@ -48,6 +48,9 @@ func (p *page) brief() []*section {
 	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)), Lines: p.decideLines()}
 	attacks := &section{ID: "attacks", Heading: p.Text("report.attacks"), Blocks: p.attackBlocks()}
 	last := &section{ID: "last", Heading: p.Text("report.last")}
+	if attacks.Blocks != nil {
+		last.Heading = p.Text("report.last-beside")
+	}
 	cases := &section{ID: "cases", Heading: p.Text("report.cases")}
 	marked := &section{ID: "marked", Heading: p.Say("marked")}
 	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"),
@@ -138,7 +141,7 @@ func (p *page) lastLines(c *view.ReportCase) []line {
 		from := a.Header.From
 		isBrief := p.report.Since != 0 || p.flood() != nil
 		isQuoted := p.isInTable(a.ID) && (isBrief || from != p.report.Party && !isFolded)
-		if !isLast(c, a.ID) || isQuoted || isBrief && !mayRefuse(a) {
+		if !isLast(c, a.ID) || isQuoted || answersRetractedCall(c, a) || isBrief && !mayRefuse(a) {
 			continue
 		}
 		if said[from] == nil {
@@ -159,6 +162,12 @@ func (p *page) lastLines(c *view.ReportCase) []line {
 		}
 	}
 	return slices.Concat(refusing, others, ours)
+}
+
+// answersRetractedCall finds a reply that would pass for the answer to a later call. The record
+// has it.
+func answersRetractedCall(c *view.ReportCase, a act) bool {
+	return a.answers == hotline.KindConsult && c.File.Retracted(c.File.Find(*a.Header.Re))
 }
 
 // lastLine names the addressees of a statement of ours that only some states of the case have got.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/answers"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -27,7 +28,7 @@ type Saying struct {
 	Ground   uint8             // of a refusal
 	Outcomes []hotline.Outcome // beyond what Code says
 	Claim    Claim             // what its author calls the event
-	Earlier  int               // counts the messages that this one has replaced
+	Others   int               // counts its author's messages that the table lacks
 	Former   *Saying           // what it called the event before, or nil
 
 	// Label is that of all the above. It is 0 for a statement that is only named.
@@ -75,7 +76,8 @@ const (
 	codeOther      = "other" // a statement that is named by its kind
 	codeCorrection = "correction"
 	codeWithheld   = "withheld"
-	codeAdmits     = "admits" // an adviser, whose finding we do not have
+	codeAdmitted   = "admitted" // an adviser, whose finding follows
+	codeAdmits     = "admits"   // an adviser, whose finding we do not have
 )
 
 // At returns when the saying was logged, or 0.
@@ -143,19 +145,6 @@ func messageOf(f *casefile.File, st *casefile.Statement) Saying {
 	return x
 }
 
-// messagesOf returns a state's newest message, after an urgent one that it would otherwise hide.
-func messagesOf(f *casefile.File, last *answers.Last, self hotline.Party) (list []Saying) {
-	urgent, earlier := answers.Displaced(f, last)
-	if urgent != nil && last.From != self {
-		list = append(list, messageOf(f, urgent))
-	}
-	if last.Message != nil {
-		list = append(list, messageOf(f, last.Message))
-		list[len(list)-1].Earlier = earlier
-	}
-	return list
-}
-
 // answersMatter reports whether a state's newest answer is about consultations or help. It stands
 // only with its request, or it would pass for the answer to a later one.
 func answersMatter(last *answers.Last) bool {
@@ -197,8 +186,8 @@ func (s *Situation) addSayings(l *Line) {
 		if answer != nil {
 			add(answerOf(answer))
 		}
-		for _, x := range messagesOf(l.Row.File, &last, self) {
-			add(x)
+		if last.Message != nil {
+			add(messageOf(l.Row.File, last.Message))
 		}
 	}
 	for _, r := range l.remarks() {
@@ -208,8 +197,29 @@ func (s *Situation) addSayings(l *Line) {
 		}
 		add(x)
 	}
+	// A greeting must not hide a threat.
+	for cell, pair := range map[*[]Saying][2]hotline.Party{&l.They: {l.State, self}, &l.We: {self, l.State}} {
+		urgent, count := answers.FreeMessages(l.Row.File, a, pair[0], pair[1])
+		if urgent != nil {
+			add(messageOf(l.Row.File, urgent))
+		}
+		countOtherMessages(*cell, count)
+	}
 	l.They = s.completeCell(l.They, l.State, a)
 	l.We = s.completeCell(l.We, self, a)
+}
+
+// countOtherMessages lets one message of a cell say how many of count the cell lacks.
+func countOtherMessages(cell []Saying, count int) {
+	var last *Saying
+	for n := range cell {
+		if x := &cell[n]; x.Code == string(answers.NewerMessage) {
+			last, count = x, count-1
+		}
+	}
+	if last != nil {
+		last.Others = max(0, count)
+	}
 }
 
 // remarks returns those remarks on the line's row that belong into one of its cells.
@@ -318,29 +328,43 @@ func (s *Situation) addOthers() {
 			if last.Answer != nil && !answersMatter(&last) {
 				add(answerOf(last.Answer))
 			}
-			for _, x := range messagesOf(a.File, &last, s.list.Self()) {
-				add(x)
+			if last.Message != nil {
+				add(messageOf(a.File, last.Message))
 			}
 		}
 	}
 }
 
-// addAdmissions adds each newest admission of an adviser that no finding has followed. The other
-// side can then show the adviser its own evidence in time.
+// addAdmissions adds each state's newest admission of each adviser, and the newest finding on it.
+// Until that comes, the other side can still show the adviser its own evidence.
 func (s *Situation) addAdmissions() {
+	type pair struct{ asker, adviser hotline.Party }
 	for _, f := range s.files() {
-		settled := map[hotline.Party]bool{}
-		for _, st := range slices.Backward(f.Statements) {
-			a, isAdmission := st.Body.(*hotline.Admission)
-			switch {
-			case f.Retracted(st):
-			case st.Kind == hotline.KindFinding:
-				settled[st.From] = true
-			case isAdmission && !settled[a.Adviser] && s.allows(labelOf(st.TLP)):
-				settled[a.Adviser] = true
-				x := newSaying(codeAdmits, st)
-				x.Further = a.Adviser
+		pairOf := func(st *casefile.Statement) pair {
+			if a, ok := st.Body.(*hotline.Admission); ok {
+				return pair{st.From, a.Adviser}
+			}
+			return pair{cmp.Or(f.Find(st.Re), st).From, st.From}
+		}
+		for _, all := range seq.Group(f.Standing(hotline.KindAdmission, hotline.KindFinding), pairOf) {
+			var admission, finding *casefile.Statement
+			for _, st := range all {
+				if st.Kind == hotline.KindFinding {
+					finding = st
+				} else if st.Body != nil {
+					admission = st
+				}
+			}
+			if admission != nil && s.allows(labelOf(admission.TLP)) {
+				x := newSaying(codeAdmits, admission)
+				x.Further = pairOf(admission).adviser
+				if finding != nil && finding.Index > admission.Index {
+					x.Code = codeAdmitted
+				}
 				s.Others = append(s.Others, x)
+			}
+			if finding != nil && s.allows(labelOf(finding.TLP)) {
+				s.Others = append(s.Others, answerOf(finding))
 			}
 		}
 	}

@@ -82,7 +82,7 @@ func (l *Line) likeness(now hotline.Time) string {
 		b.WriteString("|")
 		for _, x := range cell {
 			st := cmp.Or(x.Statement, new(casefile.Statement))
-			fmt.Fprint(&b, x.Code, x.Tone, x.Further, x.Ground, x.Outcomes, x.Earlier, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
+			fmt.Fprint(&b, x.Code, x.Tone, x.Further, x.Ground, x.Outcomes, x.Others, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
 			if x.isUrgentMessage() {
 				fmt.Fprint(&b, st.Precedence)
 			}
@@ -230,8 +230,8 @@ func (w *Writer) saying(s *Situation, x *Saying) Note {
 	if x.isUrgentMessage() {
 		n.Details = append(n.Details, w.Precedence(x.Statement.Precedence))
 	}
-	if x.Earlier > 0 {
-		n.Details = append(n.Details, w.Text("console.talk-earlier", "count", strconv.Itoa(x.Earlier)))
+	if x.Others > 0 {
+		n.Details = append(n.Details, w.Text("situation.other-messages", "count", strconv.Itoa(x.Others)))
 	}
 	for _, o := range x.Outcomes {
 		n.Details = append(n.Details, w.outcome(o))

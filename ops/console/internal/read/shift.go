@@ -203,8 +203,8 @@ func (s *shift) titleOf(r *web.Request, in *hotline.CaseID) string {
 }
 
 // isToldElsewhere reports whether a situation, or the row of a case or a conversation, tells an
-// item that stands in no situation. No row tells a reason to telephone, or a statement that has
-// failed.
+// item that stands in no situation. No row tells a reason to telephone, a file to carry, or a
+// statement that has failed.
 func (s *shift) isToldElsewhere(it *worklist.Item) bool {
 	t := it.Task
 	isListed := it.Case != nil && slices.ContainsFunc(s.OtherCases, func(c caseLine) bool { return c.ID == *it.Case })
@@ -217,7 +217,7 @@ func (s *shift) isToldElsewhere(it *worklist.Item) bool {
 	}
 	_, isStep := casefile.Action(t.Item.Cause).Form()
 	switch {
-	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "":
+	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "" || t.ToCarry:
 		return false
 	case t.Item.Cause == desk.CauseDirector && t.Case != nil:
 		return true
@@ -275,7 +275,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 	for _, c := range s.OtherCases {
 		s.quote(c.TLP)
 		for _, a := range c.Attacks {
-			if a.Says != hotline.TrafficContinues {
+			if a.Says == 0 {
 				continue
 			}
 			label := hotline.TLPRed // of a word that cannot be fetched
@@ -578,6 +578,12 @@ func summarizeCase(r *web.Request, c *caseLine) string {
 	for _, victim := range c.Continues {
 		if c.Steps == nil { // the status has folded them with those of other cases
 			text += "\n  " + r.Text("attention.continues", "party", r.Formatter().PartyName(victim))
+		}
+	}
+	for _, a := range c.Attacks {
+		if a.Traffic == casefile.Ended && a.Says == hotline.TrafficEnded {
+			text += "\n  " + r.Formatter().PartyName(a.Victim) + ": " + r.Text("situation.said-ended") +
+				" (" + web.UTCTime(a.Word.Time, r.Now()) + " UTC)"
 		}
 	}
 	return text + summarizeDebts(r, c) + summarizeIDs(r, c.ID)

@@ -83,23 +83,18 @@ func (l *Last) add(f *casefile.File, x *casefile.Statement) {
 	}
 }
 
-// Displaced returns the free messages that Answer and Message have replaced. urgent is the newest
-// FLASH or IMMEDIATE one that nothing as urgent has followed, or nil: a greeting must not hide a
-// threat. earlier counts the others since Answer.
-func Displaced(f *casefile.File, l *Last) (urgent *casefile.Statement, earlier int) {
-	highest := hotline.Priority // of the later statements
-	for _, x := range slices.Backward(f.Statements) {
-		if x.From != l.From || !slices.Contains(x.To, l.To) || !isSaid(f, x) {
+// FreeMessages counts the messages in its own words that one state has sent another in an attack.
+// It also returns the newest of the most urgent ones, unless none is a FLASH or an IMMEDIATE.
+func FreeMessages(f *casefile.File, a *casefile.Attack, from, to hotline.Party) (urgent *casefile.Statement, count int) {
+	for _, x := range f.Statements {
+		isFree := x.Kind == hotline.KindText && x.Says() == 0 && !x.SaysStopped()
+		if !isFree || x.From != from || !slices.Contains(x.To, to) || f.Retracted(x) || !a.Holds(x) {
 			continue
 		}
-		switch isFree := x.Kind == hotline.KindText && x.Says() == 0 && !x.SaysStopped(); {
-		case !isFree, x == l.Message:
-		case urgent == nil && x.Precedence < highest:
+		count++
+		if x.Precedence <= hotline.Immediate && (urgent == nil || x.Precedence <= urgent.Precedence) {
 			urgent = x
-		case l.Answer == nil || x.Signed() > l.Answer.Signed():
-			earlier++
 		}
-		highest = min(highest, x.Precedence)
 	}
-	return urgent, earlier
+	return urgent, count
 }
