@@ -217,3 +217,19 @@ func TestHandoverTellsTheEndOfAnOpenCase(t *testing.T) {
 	b.catchUp()
 	b.Until("/shift", "XA: It has ended (", `name="quoted" value="TLP:RED"`)
 }
+
+// Promise: a correction is one entry of its cell, and does not quote the words that it corrects.
+func TestCorrectionStandsOnceInItsCell(t *testing.T) {
+	t.Parallel()
+	g := gameAmong(t, 0)
+	c := &playedCase{caseGame: g, name: "Worm", origin: g.XB, victim: g.XA, detection: g.XB.Detection(g.tick())}
+	c.id = *c.detection.InCase()
+	c.warn()
+	listed := c.listed()
+	c.correctInOneAct(listed[0], listed[1:])
+	attack := attacksInStatus(g.printStatus(g.operator))
+	_, cell, _ := strings.Cut(attack, "A correction")
+	if cell == "" || strings.Contains(cell, "A correction") || strings.Contains(cell, "Worm") {
+		t.Error(attack)
+	}
+}

@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	// quotationColumns is the length at which a list or a brief cuts a quotation: about two printed lines.
+	// quotationColumns is the length at which a list or a brief cuts a quotation: about two
+	// printed lines.
 	quotationColumns = 200
 	// longestAddress is the length of an IPv6 network, written out and defanged.
 	longestAddress = 60

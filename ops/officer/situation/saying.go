@@ -133,16 +133,18 @@ func answerOf(st *casefile.Statement) Saying {
 	return x
 }
 
+// messageOf names a statement that passes no turn. A correction speaks through its main statement,
+// because its other parts repeat the words that it corrects.
 func messageOf(f *casefile.File, st *casefile.Statement) Saying {
-	x := Saying{Code: codeOther, From: st.From, Statement: st}
-	isIn := func(c *casefile.Correction) bool { return c.Main == st || slices.Contains(c.Restatements, st) }
-	switch {
-	case st.Kind == hotline.KindText:
-		x.Code = string(answers.NewerMessage)
-	case slices.ContainsFunc(f.Corrections(), isIn):
-		x.Code = codeCorrection
+	for _, c := range f.Corrections() {
+		if c.Main == st || slices.Contains(c.Restatements, st) {
+			return Saying{Code: codeCorrection, From: st.From, Statement: c.Main}
+		}
 	}
-	return x
+	if st.Kind == hotline.KindText {
+		return Saying{Code: string(answers.NewerMessage), From: st.From, Statement: st}
+	}
+	return Saying{Code: codeOther, From: st.From, Statement: st}
 }
 
 // answersMatter reports whether a state's newest answer is about consultations or help. It stands
@@ -197,14 +199,15 @@ func (s *Situation) addSayings(l *Line) {
 		}
 		add(x)
 	}
-	// A greeting must not hide a threat.
-	for cell, pair := range map[*[]Saying][2]hotline.Party{&l.They: {l.State, self}, &l.We: {self, l.State}} {
-		urgent, count := answers.FreeMessages(l.Row.File, a, pair[0], pair[1])
+	keepUrgent := func(cell *[]Saying, from, to hotline.Party) { // a greeting must not hide a threat
+		urgent, count := answers.FreeMessages(l.Row.File, a, from, to)
 		if urgent != nil {
 			add(messageOf(l.Row.File, urgent))
 		}
 		countOtherMessages(*cell, count)
 	}
+	keepUrgent(&l.They, l.State, self)
+	keepUrgent(&l.We, self, l.State)
 	l.They = s.completeCell(l.They, l.State, a)
 	l.We = s.completeCell(l.We, self, a)
 }
