@@ -290,8 +290,8 @@ func (p *play) rowAt(state, victim string, with ...string) row {
 }
 
 // noWords are the codes of the notes that pass no turn. The laws speak of the others.
-var noWords = []string{"nothing", "interim", "reply", "denied", "message", "other", "claim", "warning-retracted",
-	"stop-retracted", "answer-retracted", "request-corrected"}
+var noWords = []string{"nothing", "interim", "reply", "denied", "message", "other", "correction", "claim",
+	"warning-retracted", "stop-retracted", "answer-retracted", "request-corrected"}
 
 func (r row) tells(w word) bool {
 	return slices.ContainsFunc(r.lines, func(x saying) bool {
