@@ -12,7 +12,8 @@ import (
 )
 
 // Promise: a signed handover stays on Shift until the next one, with all its words and its label.
-// The first and last lines of a long one are not folded, and the next handover takes nothing from it.
+// The first and last lines of a long one are not folded, and the next handover takes nothing from
+// it.
 func TestSignedHandoverStaysOnShift(t *testing.T) {
 	t.Parallel()
 	first := newBed(t, "L1")

@@ -69,7 +69,7 @@ func TestFloodIsOneSituation(t *testing.T) {
 	})
 }
 
-// Promise: whom a state holds responsible stands in its cell, and in the handover.
+// Promise: whom a state holds responsible is named in its cell, and in the handover.
 func TestAssessedActorStandsInTheCell(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")

@@ -67,7 +67,8 @@ func (a *Answer) OwnWords() string {
 	return rest
 }
 
-// answerLines returns a line for each answer, the refusals first, and then names who has given none.
+// answerLines returns a line for each answer, the refusals first, and then names who has given
+// none.
 func (r *Row) answerLines(p Formatter) []Line {
 	var refusals, others []Line
 	var silent, absent []string

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/internal/prose"
 )
 
-// QuoteOption returns an option of a question in quotation marks, to stand in a sentence of ours.
+// QuoteOption returns an option of a question in quotation marks, for use in a sentence of ours.
 // The asker wrote it, so it can neither begin a line nor end the quotation.
 func QuoteOption(p Formatter, option string) string {
 	option = strings.Map(func(r rune) rune {

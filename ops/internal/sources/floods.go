@@ -20,7 +20,8 @@ type Topic struct {
 // Opened is a case that we have opened with a request.
 type Opened struct {
 	File *casefile.File
-	// Body and Title are those of that request. If Body is nil, the other requests of its act decide.
+	// Body and Title are those of that request. If Body is nil, the other requests of its act
+	// decide.
 	Body  hotline.Body
 	Title string
 }

@@ -83,7 +83,8 @@ type Line struct {
 	Err            error
 
 	reviews []*officer.SigningReview
-	// undrafted counts the sources that are held back by a waiting request which does not name them.
+	// undrafted counts the sources that are held back by a waiting request which does not name
+	// them.
 	undrafted int
 }
 

@@ -150,7 +150,8 @@ func (p *page) marksOfOtherCases() (lines []line) {
 	return lines
 }
 
-// legalDecision is what we must decide if a state will stop an attack on us only on a legal request.
+// legalDecision is what we must decide if a state will stop an attack on us only on a legal
+// request.
 type legalDecision struct {
 	text  codebook.Key // "" if there is nothing to decide
 	party hotline.Party

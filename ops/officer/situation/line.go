@@ -126,8 +126,8 @@ func (s *Situation) linesOf(a *view.Attack) (lines []*Line) {
 	return lines
 }
 
-// turnIn returns the turn in one of the lines of a row. On a trail, our turn stands in the line of
-// the state to which we must write.
+// turnIn returns the turn in one of the lines of a row. On a trail, our turn is shown in the line
+// of the state to which we must write.
 func turnIn(l *Line, all []*Line, self hotline.Party) Turn {
 	a := l.Row
 	isOurs := slices.Contains(a.Movers, self)
@@ -264,8 +264,8 @@ func (l *Line) rank(now hotline.Time) int {
 		true}, true)
 }
 
-// OursBy returns the first deadline of our turn in some rows, or 0. That is the deadline of the move
-// itself, or else that of our reply.
+// OursBy returns the first deadline of our turn in some rows, or 0. That is the deadline of the
+// move itself, or else that of our reply.
 func (s *Situation) OursBy(rows []*view.Attack) (first hotline.Time) {
 	for _, l := range s.Lines {
 		move := cmp.Or(l.Row.Move.Duty, &desk.DutyView{Class: hotline.DutyReply})

@@ -20,8 +20,8 @@ type PlainLine struct {
 }
 
 // Plain lays out all below the heading of a situation, for a terminal, a telephone and the text
-// of a handover. Plain text has no bold, so the side with the newer word comes first. clock words the
-// time at which something was said.
+// of a handover. Plain text has no bold, so the side with the newer word comes first. clock formats
+// the time at which something was said.
 func (w *Writer) Plain(t *Text, clock func(hotline.Time) string) []PlainLine {
 	p := &plainText{Writer: w, clock: clock}
 	for _, r := range t.Table {

@@ -7,7 +7,7 @@
 // package casefile, and what is open and whether all is calm from package worklist. [Writer] puts a
 // situation into the reader's words, and every screen only lays those out.
 //
-// Each open item stands in one place. A wait or a task in a case of a situation stands inside it.
+// Each open item appears once. A wait or a task in a case of a situation is shown inside it.
 // What rings, and what a person must not overlook in a table, keeps an entry of its own: see
 // keepsItsEntry.
 //
@@ -31,7 +31,7 @@ import (
 // Board is all that is open under one convention.
 type Board struct {
 	Situations []*Situation // the gravest first
-	// Rest has the items that stand in no situation. It says nothing of calm; ask the whole list.
+	// Rest has the items that belong to no situation. It says nothing of calm; ask the whole list.
 	Rest *worklist.List
 }
 

@@ -247,7 +247,8 @@ func (w *Writer) answer(s *Situation, m *Matter, line business.Line) Note {
 	return n
 }
 
-// addOther adds what a state without a line has said. Findings share one part, and so does the rest.
+// addOther adds what a state without a line has said. Findings share one part, and so does the
+// rest.
 func (w *Writer) addOther(t *Text, x Saying) {
 	heading := w.Text(cmp.Or(headings[x.Statement.Kind], "situation.other"))
 	note := w.saying(t.Situation, &x)

@@ -203,7 +203,7 @@ func (s *shift) titleOf(r *web.Request, in *hotline.CaseID) string {
 }
 
 // isToldElsewhere reports whether a situation, or the row of a case or a conversation, tells an
-// item that stands in no situation. No row tells a reason to telephone, a file to carry, or a
+// item that belongs to no situation. No row tells a reason to telephone, a file to carry, or a
 // statement that has failed.
 func (s *shift) isToldElsewhere(it *worklist.Item) bool {
 	t := it.Task

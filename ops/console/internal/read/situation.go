@@ -300,7 +300,8 @@ type situationList struct {
 
 func (l *situationList) add(row *situationRow) { l.Rows = append(l.Rows, row) }
 
-// Shown returns the rows that are always in sight: each attack, and the first of the other business.
+// Shown returns the rows that are always in sight: each attack, and the first of the other
+// business.
 func (l situationList) Shown() (rows []*situationRow) {
 	business := 0
 	for _, row := range l.Rows {

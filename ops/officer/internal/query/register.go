@@ -22,8 +22,8 @@ const MostPerParty = 20
 var registeredKinds = []hotline.Kind{hotline.KindSuspension, hotline.KindAdmission, hotline.KindQuestion,
 	hotline.KindConsult, hotline.KindAssistanceRequest, hotline.KindAdvanceNotice}
 
-// Register remembers each party's newest notices, calls, requests for help, questions, admissions and
-// suspensions, so that a desk pages through the log only once. It is safe for concurrent use.
+// Register remembers each party's newest notices, calls, requests for help, questions, admissions
+// and suspensions, so that a desk pages through the log only once. It is safe for concurrent use.
 type Register struct {
 	inUse  chan struct{} // a lock for which a form can stop waiting
 	isRead atomic.Bool   // a pass has reached the beginning of the log

@@ -102,8 +102,9 @@ function reveal() {
   unseen = '';
 }
 
-// speak tells a screen reader of new alarms, wherever the focus is. The live region lies outside the
-// view, so it lasts when the alarm opens Now. Each alarm has an element, since two may read alike.
+// speak tells a screen reader of new alarms, wherever the focus is. The live region lies outside
+// the view, so it lasts when the alarm opens Now. Each alarm has an element, since two may read
+// alike.
 function speak(news) {
   const region = byId('spoken'), sentenceOf = (cause) => byId('spoken-' + cause)?.dataset.sentence;
   const fresh = news.filter(sentenceOf).map((cause) => {
