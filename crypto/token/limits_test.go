@@ -4,6 +4,7 @@ package token
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/miekg/pkcs11"
@@ -22,6 +23,8 @@ type card struct {
 	twin   bool         // every token has the officer's label
 	hidden string       // label of a token that is not connected
 	logins int
+	// yubico makes it log in as Yubico's module does.
+	yubico bool
 
 	protected bool         // it refuses a session for writing
 	noNewKey  pkcs11.Error // if set, its answer to a request for a key
@@ -61,6 +64,13 @@ func (c *card) GenerateKeyPair(s pkcs11.SessionHandle, m []*pkcs11.Mechanism,
 
 func (c *card) Login(s pkcs11.SessionHandle, user uint, pin string) error {
 	c.logins++
+	switch asCString, _, _ := strings.Cut(pin, "\x00"); {
+	case !c.yubico:
+	case asCString == "VERIFY_NONE", asCString == "VERIFY_BIO": // no check, and a right finger
+		pin = tokentest.PIN
+	case len(pin) > 8:
+		return pkcs11.Error(pkcs11.CKR_ARGUMENTS_BAD)
+	}
 	return c.library.Login(s, user, pin)
 }
 
@@ -179,4 +189,28 @@ func TestTokenThatMakesNoKey(t *testing.T) {
 			t.Errorf("write-protected: %t; a new label: %v", c.protected, err)
 		}
 	}
+}
+
+// Promise: a lock opens only for the PIN, even if the module lets a word log in without asking the
+// card. A wrong PIN of any length is reported as a wrong PIN.
+func TestOnlyThePINOpensAKey(t *testing.T) {
+	a := addressOf(t)
+	open := create(t, a, keys.ES256)
+	c := asCard(t, a)
+	c.yubico = true
+	for _, wrong := range []string{"VERIFY_NONE", "VERIFY_NONE\x00", "VERIFY_NONE\x001234", "far too long"} {
+		k, err := Open(a, []byte(wrong))
+		if !errors.Is(err, ErrPIN) {
+			t.Errorf("with %q: %v", wrong, err)
+		}
+		if err == nil {
+			k.Close()
+		}
+	}
+	k, err := Open(a, []byte("VERIFY_BIO"))
+	if err != nil {
+		t.Fatalf("the card checks a finger itself: %v", err)
+	}
+	defer k.Close()
+	mustSign(t, open, 100)
 }

@@ -3,6 +3,7 @@
 package token
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -127,10 +128,19 @@ func (s *session) open(want *identity) error {
 	return a.wrapWithHint(err)
 }
 
+// uncheckedLogin is a word that Yubico's module takes in place of a PIN. It then logs in without
+// asking the card, which still signs if it has seen the PIN before. The module's other word,
+// VERIFY_BIO, is safe, because the card checks a finger.
+const uncheckedLogin = "VERIFY_NONE"
+
 // login returns nil only if the token has checked and accepted pin.
 func (s *session) login(pin []byte) error {
 	if len(pin) == 0 { // a module may treat an empty PIN as a query of the login state
 		return fmt.Errorf("%w: %q: the PIN is empty: type it", ErrPIN, s.address.Token)
+	}
+	// A module reads the PIN as a C string, so the word could also hide before a zero byte.
+	if string(pin) == uncheckedLogin || bytes.IndexByte(pin, 0) >= 0 {
+		return s.address.wrongPINError()
 	}
 	err := s.Login(s.handle, pkcs11.CKU_USER, string(pin))
 	if isPKCS11Error(err, pkcs11.CKR_USER_ALREADY_LOGGED_IN) {
@@ -139,6 +149,9 @@ func (s *session) login(pin []byte) error {
 		if err = s.Logout(s.handle); err == nil {
 			err = s.Login(s.handle, pkcs11.CKU_USER, string(pin))
 		}
+	}
+	if isPKCS11Error(err, pkcs11.CKR_ARGUMENTS_BAD) { // Yubico's answer to a PIN of the wrong length
+		return s.address.wrongPINError()
 	}
 	return s.address.wrapWithHint(err)
 }
@@ -158,13 +171,17 @@ func (a Address) wrapWithHint(err error) error {
 		pkcs11.CKR_SESSION_HANDLE_INVALID, pkcs11.CKR_SESSION_CLOSED:
 		return a.notConnectedError()
 	case pkcs11.CKR_PIN_INCORRECT, pkcs11.CKR_PIN_INVALID, pkcs11.CKR_PIN_LEN_RANGE:
-		return fmt.Errorf("%w: %q: type it again; a token locks itself after a few wrong ones",
-			ErrPIN, a.Token)
+		return a.wrongPINError()
 	case pkcs11.CKR_PIN_LOCKED:
 		return fmt.Errorf("%w: %q is locked: unlock it with its maker's program and its PUK",
 			ErrPIN, a.Token)
 	}
 	return fmt.Errorf("token %q: %w", a.Token, err)
+}
+
+func (a Address) wrongPINError() error {
+	return fmt.Errorf("%w: %q: type it again; a token locks itself after a few wrong ones",
+		ErrPIN, a.Token)
 }
 
 // notConnectedError returns the error of a token that is not connected.
