@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // Promise: a further call to a control server of which we have warned leads to its attack, and the
@@ -81,5 +82,49 @@ func TestVictimAddsInboundRows(t *testing.T) {
 		if table := form.first("id=pasted"); table.Node == nil || table.first("mark").Node != nil {
 			xa.Errorf("the row is in doubt: %s", form.text())
 		}
+	})
+}
+
+// Promise: if the traffic of an ended attack comes back, Report an attack names that attack and its
+// end. Adding to it brings it back for both states, also after the final report.
+func TestDoorLeadsBackToAnEndedAttack(t *testing.T) {
+	row := func() string { return time.Now().UTC().Format(time.RFC3339) + " " + rowFrom(firstHost) }
+	comesBack := func(reporter, other *watch, ending string, answers url.Values) {
+		reporter.Helper()
+		time.Sleep(2 * time.Minute)
+		if list := other.refreshed().session().CurrentStatus().Attacks; len(list) != 0 {
+			reporter.Fatalf("the attack has not ended: %+v", list[0].First)
+		}
+		unrelated := url.Values{"observation": {"EXERCISE\n" + rowFrom(secondHost)}}
+		if door := reporter.refreshed().open("/report/hotline", unrelated); door.first("id=over").Node != nil {
+			reporter.Errorf("an attack with other addresses is named: %s", door.text())
+		}
+		door := reporter.open("/report/hotline", url.Values{"observation": {"EXERCISE\n" + row()}})
+		over := door.first("id=over")
+		if over.Node == nil || !strings.Contains(over.text(), ending) || door.first("id=same").Node != nil {
+			reporter.Fatalf("want an attack of which %q in: %s", ending, door.text())
+		}
+		form := reporter.press(over.first("button", "name=add"), nil)
+		reporter.press(reporter.press(form.reviewButton(), answers).signButton(), nil)
+		time.Sleep(5 * time.Second)
+		for _, w := range []*watch{reporter, other} {
+			if list := w.refreshed().session().CurrentStatus().Attacks; len(list) != 1 || !list[0].First.GoesOn() {
+				w.Errorf("want one attack that goes on, got %+v", list)
+			}
+		}
+	}
+	t.Run("warner", func(t *testing.T) {
+		playAttack(t, 2, func(xa, xb *watch) {
+			alert := xa.warn([]string{"XB"}, "observation="+row())[0]
+			xa.send(hotline.KindFinal, alert, "state=ended", "text=Over.")
+			comesBack(xa, xb, prose.English("console.stands-final", "party", "XA", "parties", "XB"), url.Values{"text": {"Again."}})
+		})
+	})
+	t.Run("victim", func(t *testing.T) {
+		playAttack(t, 2, func(xa, xb *watch) {
+			q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood.", "observation="+row())
+			xb.send(hotline.KindSupplement, q, "traffic=ended")
+			comesBack(xb, xa, prose.English("attention.ended", "party", "XB"), url.Values{"traffic": {"continues"}})
+		})
 	})
 }

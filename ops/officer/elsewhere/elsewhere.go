@@ -1,5 +1,6 @@
 // Package elsewhere finds the other open attacks that list an address, so that nobody is advised to
-// unblock it while there is one.
+// unblock it while there is one. It also finds the ended ones, so that an attack which comes back
+// keeps its case.
 //
 // That is for the screen only. A report, a feed or a statement would take it to readers who may not
 // know of the other case.
@@ -8,25 +9,29 @@
 package elsewhere
 
 import (
+	"context"
 	"net/netip"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/officer/internal/cases"
+	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
-// Result holds the other open attacks that list a value of a case. The zero value has none.
+// Result holds the other attacks that list a value of a case. The zero value has none.
 type Result struct {
 	Attacks []Attack
-	// Incomplete is set if some open attacks were not compared.
+	// Incomplete is set if some attacks were not compared.
 	Incomplete bool
 }
 
-// Attack is an open attack with the values that were looked for and that it lists.
+// Attack is an attack with the values that were looked for and that it lists.
 type Attack struct {
 	*view.Attack
 	Values []string
@@ -37,11 +42,33 @@ type Attack struct {
 
 // AttacksListing returns those of the open attacks that list some of the values, each case once.
 // Where a network holds an address or a smaller network, the two share the smaller.
-func AttacksListing(open []view.Attack, values []string) (list []Attack) {
+func AttacksListing(open []view.Attack, values []string) []Attack {
+	return listing(open, values, true)
+}
+
+// Ended finds the attacks that have ended in the last week. Its zero value is ready for use, and
+// keeps the cases that it has read.
+type Ended struct{ cases cases.Ended }
+
+// AttacksListing returns those of the ended attacks that list some of the values. open holds the
+// open attacks. It gives up soon, since a slow node must not hold up a warning. The result is then
+// incomplete.
+func (e *Ended) AttacksListing(ctx context.Context, log *query.Log, all cases.Lister, open []view.Attack,
+	status *desk.StatusView, values []string) Result {
+	if len(values) == 0 {
+		return Result{}
+	}
+	ctx, cancel := context.WithTimeout(ctx, query.AdvisoryTimeout)
+	defer cancel()
+	ended, complete := (&cases.Reader{Log: log}).EndedAttacks(ctx, &e.cases, all, open, status)
+	return Result{listing(ended, values, false), !complete}
+}
+
+func listing(attacks []view.Attack, values []string, goesOn bool) (list []Attack) {
 	wanted, compared := blocksOf(values...), map[hotline.CaseID]bool{}
-	for n := range open {
-		a := &open[n]
-		if len(wanted) == 0 || compared[a.ID] || !a.First.GoesOn() || a.Listings == nil {
+	for n := range attacks {
+		a := &attacks[n]
+		if len(wanted) == 0 || compared[a.ID] || a.First.GoesOn() != goesOn || a.Listings == nil {
 			continue
 		}
 		compared[a.ID] = true
@@ -57,6 +84,11 @@ func AttacksListing(open []view.Attack, values []string) (list []Attack) {
 		}
 	}
 	return list
+}
+
+// Lists reports whether the attack lists one of some values.
+func (a Attack) Lists(values []string) bool {
+	return listing([]view.Attack{*a.Attack}, values, a.First.GoesOn()) != nil
 }
 
 // sharedBy returns what some blocks have in common with a listing that stands.

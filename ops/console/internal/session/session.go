@@ -32,6 +32,7 @@ import (
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -67,6 +68,7 @@ type state struct {
 
 	ShownHits RecentHits
 	Cases     officer.Cases // the index of the cases
+	Ended     elsewhere.Ended
 	Searcher  officer.Searcher
 	LastNote  atomic.Pointer[[32]byte] // digest of the form that last posted a note
 	Refused   atomic.Bool              // the group refuses the officer's key

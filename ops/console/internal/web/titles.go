@@ -54,12 +54,15 @@ func (r *Request) DescribeCorrection(i *session.Session, c *casefile.Correction)
 	return heading, prose.Correction(r.Book, c)
 }
 
-// SharedAttack is the data of the template "shared-attack": an open attack, and the addresses that
+// SharedAttack is the data of the template "shared-attack": an attack, and the addresses that
 // it has in common with what the page shows.
 type SharedAttack struct {
 	Path, Title, Values string
 	Status              hotline.Status
 	TLP                 hotline.TLP // of the attack, which may be stricter than that of the page
+	// Ending says who has reported the end, at EndedAt. It is "" while the attack goes on.
+	Ending  string
+	EndedAt hotline.Time
 }
 
 // NewSharedAttack lays out an attack with its first values.
@@ -72,6 +75,10 @@ func (r *Request) NewSharedAttack(i *session.Session, a elsewhere.Attack) Shared
 	}
 	if a.Header != nil {
 		x.Title = r.Formatter().CaseTitle(a.Header, a.Body, i.Party())
+	}
+	if !a.First.GoesOn() {
+		x.Ending = r.Formatter().AttackText(a.Attack, i.Party()).Sentence
+		x.EndedAt = a.First.Last.Time
 	}
 	return x
 }

@@ -35,6 +35,7 @@ type doorPage struct {
 	Notices cautions   // the advance notices that match what was seen
 	Log     *logPicker // nil if this officer cannot ask states about a flood
 	Same    []sameAttack
+	Over    []sameAttack // those that have ended
 
 	Proposed  *web.Option  // the act that the addresses call for, or nil
 	Acts      []web.Option // the other acts
@@ -50,7 +51,7 @@ type logPicker struct {
 	IsBegun  bool   // the console holds a log
 }
 
-// sameAttack is an open attack that blames an end of what the officer reports.
+// sameAttack is an attack that blames an end of what the officer reports.
 type sameAttack struct {
 	web.SharedAttack
 	AddTo string // id of the statement that an addition follows; "" if this officer can make none
@@ -152,35 +153,63 @@ func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack)
 	}
 }
 
-// addSameAttacks names the open attacks that blame one of the ends, so that one attack gets one
-// case. Real traffic never joins an exercise, where nobody would act on it.
+// addSameAttacks names the open and the recently ended attacks that blame one of the ends, so that
+// one attack gets one case. Real traffic never joins an exercise, where nobody would act on it.
 func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Attack) {
-	attacks := slices.DeleteFunc(slices.Clone(i.CurrentStatus().Attacks), func(x view.Attack) bool { return x.Status != a.Status })
-	if a.Named == nil && elsewhere.AttacksListing(attacks, a.Targets.Addresses) != nil {
+	ends := slices.Concat(a.Sources.Addresses, a.Targets.Addresses)
+	listed := i.CurrentStatus().Attacks
+	open := elsewhere.AttacksListing(listed, ends)
+	ended := i.Ended.AttacksListing(r.Context(), i.Log(), &i.Cases, listed, i.KnownStatus(), ends)
+	if ended.Incomplete {
+		d.Notes = append(d.Notes, r.TranslateFormText("attack-over-unread"))
+	}
+	var named []hotline.CaseID
+	var doubt string
+	for _, same := range slices.Concat(open, ended.Attacks) {
+		if same.Status != a.Status || slices.Contains(named, same.ID) {
+			continue
+		}
+		blamesTarget := same.Lists(a.Targets.Addresses)
+		list, note := &d.Same, "attack-target-is-source"
+		if !same.First.GoesOn() {
+			list, note = &d.Over, "attack-target-was-source"
+		}
+		if blamesTarget {
+			doubt = cmp.Or(doubt, note)
+		}
+		cannotReturn := !same.First.GoesOn() && same.First.Absence.IsAbsent()
+		if cannotReturn || same.First.MustAskAnew(i.Party()) {
+			continue
+		}
+		x := newSameAttack(r, i, a, same)
+		if a.Asks() && !blamesTarget { // only a case that blames the called end settles the question
+			x.AddTo = ""
+		}
+		*list = append(*list, x)
+		named = append(named, same.Cases...)
+	}
+	if a.Named == nil && doubt != "" {
 		// This may be a further call to a known control server, whose caller is a victim.
 		a.Act = 0
-		d.Notes = append(d.Notes, r.TranslateFormText("attack-target-is-source"))
+		d.Notes = append(d.Notes, r.TranslateFormText(doubt))
 	}
-	ends := slices.Concat(a.Sources.Addresses, a.Targets.Addresses)
-	attacks = slices.DeleteFunc(attacks, func(x view.Attack) bool { return x.First.MustAskAnew(i.Party()) })
-	for _, open := range elsewhere.AttacksListing(attacks, ends) {
-		x := sameAttack{SharedAttack: r.NewSharedAttack(i, open)}
-		subjects := subjectsOfAddition(open.File, i.Party())
-		isForOthers := func(s *casefile.Statement) bool {
-			return casefile.IsAlert(s.Kind) && s.From == i.Party() && !slices.ContainsFunc(s.To, func(p hotline.Party) bool {
-				return slices.Contains(a.Targets.Parties, p) || slices.Contains(a.Sources.Parties, p)
-			})
-		}
-		if fitting := slices.DeleteFunc(slices.Clone(subjects), isForOthers); len(fitting) > 0 {
-			subjects = fitting
-		}
-		// The case settles a question about the ends if it blames the called one.
-		isSettled := !a.Asks() || slices.ContainsFunc(open.Values, func(v string) bool { return slices.Contains(a.Targets.Addresses, v) })
-		if n := len(subjects); n > 0 && isSettled && i.MaySignKind(hotline.KindSupplement) {
-			x.AddTo = subjects[n-1].ID.String()
-		}
-		d.Same = append(d.Same, x)
+}
+
+func newSameAttack(r *request, i *session.Session, a *officer.Attack, same elsewhere.Attack) sameAttack {
+	x := sameAttack{SharedAttack: r.NewSharedAttack(i, same)}
+	subjects := subjectsOfAddition(same.File, i.Party())
+	isForOthers := func(s *casefile.Statement) bool {
+		return casefile.IsAlert(s.Kind) && s.From == i.Party() && !slices.ContainsFunc(s.To, func(p hotline.Party) bool {
+			return slices.Contains(a.Targets.Parties, p) || slices.Contains(a.Sources.Parties, p)
+		})
 	}
+	if fitting := slices.DeleteFunc(slices.Clone(subjects), isForOthers); len(fitting) > 0 {
+		subjects = fitting
+	}
+	if n := len(subjects); n > 0 && i.MaySignKind(hotline.KindSupplement) {
+		x.AddTo = subjects[n-1].ID.String()
+	}
+	return x
 }
 
 // addActs offers what the officer's roles allow, and names who can do the rest.

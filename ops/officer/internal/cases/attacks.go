@@ -31,6 +31,10 @@ const (
 	maxOwnRequests = 8
 )
 
+// beginningKinds lists the kinds of statement that can begin an attack.
+var beginningKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindInquiry,
+	hotline.KindThirdPartyReport}
+
 // Attacks returns the rows of the attacks that go on, the gravest first, then of those whose end we
 // must pass on, and the number of live cases that it did not read. status comes from
 // StatusWithAllDuties. An index that has read the log keeps the cases from one call to the next; an
@@ -149,8 +153,7 @@ func (s *Reader) guessLiveCases(ctx context.Context, index *Index, status *desk.
 	for _, d := range status.Duties {
 		add(d.Case, d.Status)
 	}
-	r := desk.InboxRequest{Since: max(1, s.Time()-casefile.Silence), Kinds: []hotline.Kind{hotline.KindAlert,
-		hotline.KindAutomaticAlert, hotline.KindInquiry, hotline.KindThirdPartyReport}}
+	r := desk.InboxRequest{Since: max(1, s.Time()-casefile.Silence), Kinds: beginningKinds}
 	listed := 0
 	err = s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		listed++
