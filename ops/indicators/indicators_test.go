@@ -203,7 +203,7 @@ func TestReportsAreReadInEachLayout(t *testing.T) {
 // Promise: a file that holds no report is refused with its cause.
 func TestOtherFilesAreRefused(t *testing.T) {
 	for _, format := range []string{STIX, MISP} {
-		for _, text := range []string{"", "{}", "[]", "no JSON", `{"a":`, `"x"`, `{"event_type":"alert"}`} {
+		for _, text := range []string{"", "[{}]", "[]", "no JSON", `{"a":`, `"x"`, `{"event_type":"alert"}`} {
 			if c, err := Read(format, strings.NewReader(text)); err == nil {
 				t.Errorf("%s reads %q as %+v", format, text, c)
 			}

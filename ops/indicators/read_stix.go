@@ -184,6 +184,8 @@ func (r *stixReader) collectFromJSON(raw rawJSON, depth int) (formatMatches bool
 	switch {
 	case o == nil:
 		return false
+	case depth == 0 && emptyEnvelope().Match(raw):
+		return true
 	case o.Type == "bundle", o.Type == "" && (o.Objects != nil || o.More != ""):
 		var objects oneOrMany[rawJSON]
 		if o.Objects != nil && json.Unmarshal(o.Objects, &objects) != nil {
@@ -208,6 +210,9 @@ func (r *stixReader) collectFromJSON(raw rawJSON, depth int) (formatMatches bool
 	}
 	return true
 }
+
+// emptyEnvelope matches the answer of a TAXII server that has nothing new.
+var emptyEnvelope = lazy.Regexp(`^\{\s*\}\s*$`)
 
 // colourProperty matches where a marking definition gives its TLP colour.
 var colourProperty = lazy.Regexp(`"tlp(?:_2_0)?"\s*:`)

@@ -23,6 +23,9 @@ func Look(feed FeedConfig) (feedSummary string, err error) {
 	if err != nil {
 		return "", err
 	}
+	if newest == "" && feed.Source == SourceZeek && zeekAwaitsNotice(feed.Path, false, time.Now()) {
+		return "Zeek runs, and has written no notice since its last rotation", nil
+	}
 	if newest == "" {
 		return "", fmt.Errorf("no file is there: start the sensor, or correct file = %q", feed.Path)
 	}

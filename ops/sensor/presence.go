@@ -25,7 +25,8 @@ type presence struct {
 // notePresence looks for the feed's file after a read.
 func (f *Feed) notePresence(now time.Time) {
 	p := &f.presence
-	if f.tail.hasCurrentFile() || p.seen && f.cfg.Source == SourceZeek && zeekWritesOtherLogs(f.cfg.Path, now) {
+	wasThere := p.seen || f.saved.Position.Offset > 0
+	if f.tail.hasCurrentFile() || f.cfg.Source == SourceZeek && zeekAwaitsNotice(f.cfg.Path, wasThere, now) {
 		*p = presence{seen: true}
 		return
 	}
@@ -35,12 +36,25 @@ func (f *Feed) notePresence(now time.Time) {
 	p.gone = !p.seen || now.Sub(p.missingSince) >= rotationGrace
 }
 
-// zeekWritesOtherLogs reports whether a log beside path has changed lately. After a rotation, Zeek
-// creates notice.log only with its next notice.
-func zeekWritesOtherLogs(path string, now time.Time) bool {
-	files, _ := os.ReadDir(filepath.Dir(path)) // an unreadable directory shows no life
-	return slices.ContainsFunc(files, func(f os.DirEntry) bool {
-		info, err := f.Info()
-		return err == nil && filepath.Ext(f.Name()) == filepath.Ext(path) && now.Sub(info.ModTime()).Abs() < zeekQuiet
+// zeekLogs names logs that only Zeek has, and that it writes often.
+var zeekLogs = []string{"conn", "capture_loss", "loaded_scripts", "stats", "telemetry", "weird"}
+
+// zeekAwaitsNotice reports whether Zeek runs although its log of notices is missing. After a
+// rotation, Zeek creates each log only with its next line. Unless the file was there before, its
+// path may be mistyped, so only Zeek's own names count.
+func zeekAwaitsNotice(path string, wasThere bool, now time.Time) bool {
+	dir, ext := filepath.Dir(path), filepath.Ext(path)
+	isFresh := func(name string) bool {
+		info, err := os.Stat(name)
+		return err == nil && now.Sub(info.ModTime()).Abs() < zeekQuiet
+	}
+	if !wasThere {
+		isWritten := func(log string) bool { return isFresh(filepath.Join(dir, log+ext)) }
+		return filepath.Base(path) == "notice"+ext && slices.ContainsFunc(zeekLogs, isWritten)
+	}
+	// A rotation changes the directory, and may leave it empty.
+	files, _ := os.ReadDir(dir) // an unreadable directory shows no life
+	return isFresh(dir) || slices.ContainsFunc(files, func(f os.DirEntry) bool {
+		return filepath.Ext(f.Name()) == ext && isFresh(filepath.Join(dir, f.Name()))
 	})
 }

@@ -36,8 +36,8 @@
 //
 // If eve.json is missing, a feed follows the files of Suricata's threads, such as eve.1.json. One
 // of several files counts as missing only until another changes. After a rotation Zeek has no
-// notice.log until its next notice. That raises no alarm in a running node while another log in the
-// directory is less than an hour old. A new file without a header keeps the header, label and zone
+// notice.log until its next notice. That raises no alarm while the rotation, or another log in the
+// directory, is less than an hour old. A new file without a header keeps the header, label and zone
 // of the rotated one.
 //
 // # Formats

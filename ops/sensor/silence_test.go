@@ -2,6 +2,7 @@ package sensor
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -142,6 +143,53 @@ func TestZeekMayHaveNoNotices(t *testing.T) {
 		s.tick(step.after)
 		if s.settle(); s.feed.Living() != step.living {
 			t.Errorf("%v later: living is %t", step.after, !step.living)
+		}
+	}
+}
+
+// Promise: a Zeek without notices is not called dead after a rotation that leaves no log, or when
+// the node starts. A mistyped path is.
+func TestQuietZeekIsNotDead(t *testing.T) {
+	for name, c := range map[string]struct {
+		path, other string
+		wasThere    bool
+		living      bool
+	}{
+		"a rotation leaves no log": {"notice.log", "", true, true},
+		"the node starts":          {"notice.log", "conn.log", false, true},
+		"a mistyped name":          {"notices.log", "conn.log", false, false},
+		"another directory":        {"notice.log", "auth.log", false, false},
+	} {
+		s := newRotation(t)
+		path := filepath.Join(s.dir, c.path)
+		if c.other != "" {
+			s.append(filepath.Join(s.dir, c.other), "\n")
+		}
+		if c.wasThere {
+			s.append(path, "\n")
+		}
+		var err error
+		if s.feed, err = OpenFeed(FeedConfig{Source: SourceZeek, Path: path, State: s.state}); err != nil {
+			t.Fatal(err)
+		}
+		s.settle()
+		if err := errors.Join(os.RemoveAll(path), os.Chtimes(s.dir, s.now, s.now)); err != nil {
+			t.Fatal(err)
+		}
+		s.settle()
+		s.tick(10 * time.Minute)
+		if s.settle(); s.feed.Living() != c.living {
+			t.Errorf("%s: living is %t", name, !c.living)
+		}
+	}
+}
+
+// Promise: the answer of a TAXII server that has nothing new is a valid report.
+func TestEmptyTAXIIAnswerIsNoError(t *testing.T) {
+	for text, isValid := range map[string]bool{"{}": true, "{ }\r\n": true, `{"title":"Not found"}`: false} {
+		r, err := Read(SourceSTIX, strings.NewReader(text), territoryXA(t), Options{})
+		if (err == nil && r.Lines == 0) != isValid {
+			t.Errorf("%s: got %+v, %v", text, r, err)
 		}
 	}
 }
