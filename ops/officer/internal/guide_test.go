@@ -4,9 +4,19 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 )
+
+// Promise: no tool blocks the name of a sensor's rule, however it is spelled.
+func TestRuleIsNoValueToBlock(t *testing.T) {
+	a := form.Answers{}
+	guide.AddHitDefaults(a, &hotline.Hit{Signatures: []string{"ET SCAN", "Backdoor.Agent.ru", "192.0.2.7"}})
+	if onlyText := indicators.FilterUnrecognised(a["indicator"]); len(onlyText) != 3 {
+		t.Errorf("of %q, only %q stay text", a["indicator"], onlyText)
+	}
+}
 
 // Promise: a sensor's hit proposes only facts that it supports.
 func TestHitProposesFacts(t *testing.T) {

@@ -12,21 +12,35 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/sensor"
 )
 
 // hiddenTarget replaces the address of a target in a text that others than its victim read.
 const hiddenTarget = "[target]"
 
+// rulePrefix begins the name of a rule that would otherwise be read as a value.
+const rulePrefix = "sensor rule: "
+
 // RuleTexts returns the texts of the sensor rules that matched a hit, with target addresses hidden.
 // A rule may quote a target, which only its own party may see.
 func RuleTexts(h *hotline.Hit) []string {
-	if h.Nature == hotline.HitInfected {
-		// The target of an infected host is its controller, which is no victim and need not be
-		// hidden.
-		return slices.Clone(h.Signatures)
+	texts := slices.Clone(h.Signatures)
+	// The target of an infected host is its controller, which is no victim and need not be hidden.
+	if h.Nature != hotline.HitInfected {
+		x := &redactor{hide: history.Targets(h, h.Traffic().Rows)}
+		texts = seq.Map(texts, x.redactText)
 	}
-	x := &redactor{hide: history.Targets(h, h.Traffic().Rows)}
-	return seq.Map(h.Signatures, x.redactText)
+	if h.Source == sensor.SourceInquiry {
+		return texts // They are the indicators of the party that asked.
+	}
+	// A name such as Backdoor.Agent.ru is no domain, but the victim's tools would block it as one.
+	onlyText := indicators.FilterUnrecognised(texts)
+	for i, text := range texts {
+		if !slices.Contains(onlyText, text) {
+			texts[i] = rulePrefix + text
+		}
+	}
+	return texts
 }
 
 // withheld replaces another party's restricted value in a text.
