@@ -3,6 +3,9 @@ package console
 import (
 	"regexp"
 	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
 )
 
 // Promise: every view of a hit names all its rules, and a hit with a further rule is not folded
@@ -35,6 +38,19 @@ func TestGrownHitIsNotDismissedUnseen(t *testing.T) {
 	b.Group.Report(rule, victim, same)
 	list = b.confirmDismissal(list).Has("Dismiss the selected hits (2)?", "a further rule or victim", "Modbus write")
 	b.confirmDismissal(list).Has("Dismissed for all officers: 2")
+}
+
+// Promise: a hit that returns after we have adopted it stays in the list, and leads to its case.
+func TestReturnedHitNamesItsCase(t *testing.T) {
+	t.Parallel()
+	b, returned, fresh := newBed(t, "O1"), outboundHit(1), outboundHit(2)
+	detection := b.XA.By(b.XA.Detection(hotlinetest.Epoch).Header, &hotline.Detection{Hit: &returned}, "O1")
+	b.Group.Take(detection)
+	b.Group.Report(fresh)
+	b.Browser.Get("/hits").Lacks(detection.ID.String())
+	b.Group.Report(returned)
+	b.Browser.Get("/hits").Has(`id="hit-`+returned.Key, `id="hit-`+fresh.Key, detection.ID.String())
+	b.Browser.Get("/report/hotline?about=" + returned.Key).Has(detection.ID.String())
 }
 
 // confirmDismissal submits the form of a list of hits to dismiss.

@@ -245,6 +245,7 @@ func importSensorFile(ctx context.Context, s *cli.Session, path string, flags *s
 	for i := range receipts {
 		queued = append(queued, receipts[i].Keys...)
 	}
+	sendErr = explainFullQueue(s, sendErr, len(list)-len(queued), len(list))
 	settled, err := findSettledHits(ctx, s, queued)
 	if err != nil {
 		s.PrintWarning(fmt.Errorf("cannot tell whether any of these hits was adopted or dismissed before: %w", err))
@@ -266,6 +267,28 @@ func importSensorFile(ctx context.Context, s *cli.Session, path string, flags *s
 		return checkSensorFileReadable(&report, flags.from)
 	}
 	return errors.Join(sendErr, err)
+}
+
+// explainFullQueue adds to the refusal of a busy group how many hits are left, and how to reach
+// them. It returns any other error as it is.
+func explainFullQueue(s *cli.Session, err error, left, total int) error {
+	if err == nil {
+		return nil
+	}
+	f := *officer.Explain(err)
+	if f.Code != string(hotline.CodeBusy) {
+		return err
+	}
+	room := hotline.MaxTriageOfOne
+	if s.Self.Has(hotline.Operator, hotline.Technician) {
+		room = hotline.MaxTriage
+	}
+	f.Next = fmt.Sprintf("%d of %d hits are not queued. If the queue is full, have it sorted and repeat this; "+
+		"but that reaches no more than the first %d hits of a file, because the group remembers only %d sorted hits. "+
+		"So keep only the records that need an officer, such as those of one network or one kind of attack, "+
+		"and leave out --all. Or hand in the file in parts of at most %d hits",
+		left, total, room+hotline.MaxSettledHits, hotline.MaxSettledHits, room)
+	return &f
 }
 
 // checkSensorFileReadable returns an error if a file has no events and more invalid lines than

@@ -30,9 +30,15 @@ func newPictureCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return s.PrintJSONOrSheet(map[string]any{"picture": view.BodyJSONValue(of)},
-			func(p *terminal.Sheet) { p.WriteBody(of) })
+			func(p *terminal.Sheet) { writeOurCounts(p, of) })
 	})
 	return cmd
+}
+
+// writeOurCounts shows our counts, and says what they count.
+func writeOurCounts(p *terminal.Sheet, of *hotline.Picture) {
+	p.WriteBody(of)
+	cli.WriteWrappedText(p, p.Text("console.picture-counts"))
 }
 
 func newPictureSendCmd(a *cli.App, week *string) *cobra.Command {
@@ -50,7 +56,7 @@ func newPictureSendCmd(a *cli.App, week *string) *cobra.Command {
 			return err
 		}
 		p := s.NewPrinter(s.Err)
-		p.WriteBody(of)
+		writeOurCounts(p, of)
 		m := s.Composer().Share(of, cli.PartyCodes(*to)...)
 		r, err := review(ctx, s, m)
 		if err == nil {

@@ -35,11 +35,17 @@ func newTriageCmd(a *cli.App) *cobra.Command {
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
 			}
-			return s.PrintJSONOrSheet(map[string]any{"hits": view.JSONValue(hits), "lost": lost, "asked": drafts},
+			adopted := s.Log().AdoptedHits(ctx, hits)
+			result := map[string]any{"hits": view.JSONValue(hits), "lost": lost, "asked": drafts,
+				"adopted": view.JSONValue(adopted)}
+			return s.PrintJSONOrSheet(result,
 				func(p *terminal.Sheet) {
 					for i := range hits {
-						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(view.Clock(hotline.Time(hits[i].Last))),
-							p.Formatter().TriageLine(s.Documents, &hits[i], asked[hits[i].Key]))
+						line := p.Formatter().TriageLine(s.Documents, &hits[i], asked[hits[i].Key])
+						if id, ok := adopted[hits[i].Key]; ok {
+							line += "; " + p.Say("hit-adopted", "id", id.Short())
+						}
+						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(view.Clock(hotline.Time(hits[i].Last))), line)
 					}
 					p.Line(p.Say("hits", "count", strconv.Itoa(len(hits)), "lost", strconv.FormatUint(lost, 10)))
 					p.WriteNotice()

@@ -148,6 +148,7 @@ func (d *hitsPage) addTabs(r *web.Request, hits []hotline.Hit) {
 // addHitGroups adds the table. If folded is set, a large group shows only its newest hits.
 func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotline.Hit, folded bool) {
 	asked := i.Reader().FindDraftInquiries(r.Context(), hits)
+	adopted := i.Log().AdoptedHits(r.Context(), hits)
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
 		g := hitGroup{Rule: hitrules.Text(first), Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
@@ -163,8 +164,9 @@ func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotli
 		}
 		for n := range list {
 			row := r.NewHitRow(&list[n])
+			row.Adopted = r.NewAdoptionLink(i, adopted[row.Key])
 			if d.Confirm == nil {
-				row.Steps = actionsForHit(r, i, &list[n], asked[list[n].Key], n == 0)
+				row.Steps = actionsForHit(r, i, &list[n], asked[list[n].Key], n == 0 && row.Adopted == nil)
 			}
 			g.Rows = append(g.Rows, row)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/internal/hitrules"
 )
 
@@ -19,6 +20,7 @@ type HitRow struct {
 	Origin         string   // the sensor or the reporter
 	Notes          []string // caveats: weak evidence, or limits on who may learn of the hit
 	Steps          []HitStep
+	Adopted        *HitStep // leads to the case that has adopted the hit before, or is nil
 }
 
 // RuleText names the rules that the hit has matched.
@@ -28,6 +30,16 @@ func (x *HitRow) RuleText() string { return hitrules.Text(x.Hit) }
 type HitStep struct {
 	Label, Path string
 	Main        bool
+}
+
+// NewAdoptionLink leads to the case of a detection that has adopted a hit. It returns nil if the id
+// is zero.
+func (r *Request) NewAdoptionLink(i *session.Session, detection hotline.ID) *HitStep {
+	if detection.IsZero() {
+		return nil
+	}
+	return &HitStep{Label: codebook.Sentence(r.Say("hit-adopted", "id", detection.Short())),
+		Path: "/statement/" + i.Name + "/" + detection.String()}
 }
 
 // NewHitRow lays out a hit. The caller adds the steps.

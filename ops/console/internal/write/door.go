@@ -101,6 +101,8 @@ func doorView(r *request) (*web.Response, error) {
 		Ends: r.newEndsPart(i, a), Kept: map[string]string{}}
 	if a.Hit != nil {
 		d.Hit, d.Traffic = r.NewHitRow(a.Hit), view.NewTrafficTable(a.Hit.Traffic(), maxFormRows, r.Now())
+		adopted := i.Log().AdoptedHits(r.Context(), []hotline.Hit{*a.Hit})
+		d.Hit.Adopted = r.NewAdoptionLink(i, adopted[a.Hit.Key])
 	} else {
 		d.addPaste(r, i, a)
 	}

@@ -49,7 +49,7 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 		return nil, err
 	}
 	if lost > 0 {
-		s.Warn(fmt.Errorf("the counts may be too low: %d hits did not fit into triage", lost))
+		s.Warn(fmt.Errorf("the counts may be too low: times that a full triage queue turned hits away: %d", lost))
 	}
 	list, asked, err := s.readLoggedHitSummaries(ctx, week)
 	if err != nil {

@@ -71,6 +71,30 @@ func (s *Gatherer) recentDetections(ctx context.Context) []*history.Entry {
 	return list
 }
 
+// AdoptedHits returns the cases that have adopted one of these hits before, by the hit's key. The
+// ledger forgets old keys, so a file that is handed in again brings such a hit back. Only our
+// newest detections are searched, and a failure leaves the hits unmarked.
+func (s *Log) AdoptedHits(ctx context.Context, hits []hotline.Hit) map[string]hotline.ID {
+	cases := map[string]hotline.ID{}
+	if len(hits) == 0 {
+		return cases
+	}
+	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
+	defer cancel()
+	detections, err := OpenNewest(ctx, s, needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan))
+	s.Warn(err)
+	for _, e := range detections {
+		d, ok := e.Body.(*hotline.Detection)
+		if !ok || e.Status != hotline.Actual || d.Hit == nil {
+			continue
+		}
+		if slices.ContainsFunc(hits, func(h hotline.Hit) bool { return h.Key == d.Hit.Key }) {
+			cases[d.Hit.Key] = e.ID // The oldest comes last.
+		}
+	}
+	return cases
+}
+
 func (s *Gatherer) fallbackHitHasPrefix(hitKeyPrefix string) bool {
 	return s.FallbackHit != nil && strings.HasPrefix(s.FallbackHit.Key, hitKeyPrefix)
 }
