@@ -378,6 +378,38 @@ func TestFieldsAreAssignedAtATerminal(t *testing.T) {
 	s.start("lock")()
 }
 
+// Promise: at a terminal, the officer decides about each address of a mail, and chooses its links.
+func TestPhishingMailAtATerminal(t *testing.T) {
+	quick.Omit(t, "runs commands as processes at a terminal")
+	t.Parallel()
+	const mail = "Received: from mx.example ([203.0.113.25]) by relay.example; Sat, 14 Mar 2020 09:26:53 +0000\n" +
+		"From: bank@bank.example\n\nWe have seen a login from 203.0.113.44 at 2020-03-14 08:00 UTC.\n" +
+		"Confirm at https://shared.example/bank\n"
+	xa := startParties(t, 2).Party("XA")
+	program := filepath.Join(t.TempDir(), "hotline")
+	must(t, os.Symlink(os.Args[0], program))
+	s := newTerminalSession(t, program, xa.Officer("O1"))
+	end := s.start("inquire", "--to", "XB", "--question", "Yours?", "--releaser", "XA-R1", "--observation", mail)
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.see("1  Source (attacker): 203.0.113.25")
+	s.press("3  Drop", "1\n")
+	s.see("1  Source (attacker): 203.0.113.44")
+	s.press("3  Drop", "3\n")
+	s.press("3  shared.example", "2\n")
+	s.press("2  shared.example", "1\n")
+	end()
+	s.start("lock")()
+	drafts, err := openSession(t, xa.Officer("R1")).Reader().Drafts(t.Context())
+	if err != nil || len(drafts) != 1 {
+		t.Fatalf("drafts: %v, %v", drafts, err)
+	}
+	asked := drafts[0].Body.(*hotline.Inquiry)
+	rows := hotline.TrafficOf(asked).Rows
+	if len(rows) != 1 || rows[0].Source != "203.0.113.25" || asked.Indicators[0] != "https://shared.example/bank" {
+		t.Errorf("the request has %v and %q", rows, asked.Indicators)
+	}
+}
+
 // Promise: at a terminal, nothing is disclosed before the officer has seen the author and the
 // label.
 func TestDisclosureAsksAtATerminal(t *testing.T) {

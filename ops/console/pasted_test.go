@@ -211,3 +211,26 @@ func TestWarningShowsRowsOnce(t *testing.T) {
 	}
 	post("2025-12-31 23:00:00" + ends).Has(`<details id="paste" open>`)
 }
+
+// Promise: the desk accuses no address of a mail before the officer has kept it, also if the officer
+// goes on without an answer. The link behind the mail's button is offered.
+func TestPhishingMailIsQuestioned(t *testing.T) {
+	t.Parallel()
+	const mail = "Received: from mx.example (mx.example [198.51.100.25]) by relay.example; Sat, 14 Mar 2020 09:26:53 +0000\n" +
+		"From: bank@bank.example\nContent-Type: text/html\n\n" +
+		`<p>We have seen a login from 198.51.100.44 at 2020-03-14 08:00 UTC.</p><a href="https://shared.example/bank">Confirm</a>`
+	b := newBed(t, "O1")
+	door := b.Browser.submit(b.Browser.Get("/report"), "observation", mail)
+	door.Has(`id="rows-question"`, `value="https://shared.example/bank">`).Lacks("An attack from", "(attacker)", "data-proposed")
+
+	b.Browser.Post("/warn/hotline", "observation", mail).Has(`id="rows-question"`).Lacks("An attack from")
+
+	review := func(text, correction string) *shown {
+		return b.Browser.Post("/write/hotline/detection", "do", "review", "observation", text, "rows-correction", correction)
+	}
+	page := review(mail, "").Has(`id="rows-question"`)
+	page = review(page.pasted(), page.correction("Drop", 2)).Has(`id="rows-question"`)
+	review(page.pasted(), page.correction("Keep", 1)).Has("198.51.100.25").Lacks(`id="f-observation"`, "198.51.100.44")
+
+	b.Browser.submit(door, "observation", "https://shared.example/bank").Has(`value="https://shared.example/bank">`)
+}

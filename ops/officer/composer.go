@@ -341,7 +341,8 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 }
 
 // SettleObservations asks about each pasted row that could be read in two ways, and adds the
-// decisions to the answers. ask returns one of the choices, or any text if there are none.
+// decisions to the answers. For a first report with indicators it also offers the text's links. ask
+// returns one of the choices, or any text if there are none.
 func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answers,
 	ask func(question string, choices []Choice) (string, error)) error {
 	for i := range a[schema.Observation] {
@@ -349,6 +350,17 @@ func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answer
 			Memory: reading.Memory(s.Settings.Home), Ask: ask}
 		if err := d.Settle(&a[schema.Observation][i]); err != nil {
 			return err
+		}
+		// In a later report, a chosen link would take the place of the indicators that it inherits.
+		if k != hotline.KindAssessment && k != hotline.KindInquiry && k != hotline.KindThirdPartyReport {
+			continue
+		}
+		links, err := d.ChooseLinks(&a[schema.Observation][i])
+		if err != nil {
+			return err
+		}
+		if len(links) > 0 {
+			a[schema.Indicator] = seq.Unique(slices.Concat(a[schema.Indicator], links))
 		}
 	}
 	return nil

@@ -60,6 +60,40 @@ func TestForwardedAddressIsAskedAbout(t *testing.T) {
 	}
 }
 
+// Promise: behind two proxies of ours the client is counted, and neither the outer proxy nor an
+// address that the client has made up.
+func TestTwoProxiesAreSkipped(t *testing.T) {
+	const inner, outer, forged, client = "203.0.113.2", "192.0.2.80", "192.0.2.9", "198.51.100.7"
+	for name, format := range behindProxy {
+		log := format[0] + linesOf(format[1], 1, inner, client) + linesOf(format[1], 3, inner, client+", "+outer) +
+			linesOf(format[1], 2, inner, forged+", "+client+", "+outer+", 10.0.0.3")
+		answer := way(t, read(t, log, options("zone UTC")), reading.DoubtRoles, reading.UseSecondLast, client)
+		expect(t, name, sent(splitOf(t, read(t, log, options("zone UTC", answer)), 1, owners())), "XA: 198.51.100.7*6")
+	}
+
+	// The question about an unknown format does not call the outer proxy the source.
+	log := linesOf(`2026-03-20T10:00:00Z "GET / HTTP/1.1" 503 "curl" "$CHAIN"`, 2, "", client+", "+outer)
+	field := read(t, log, options()).Doubts[0].Ways[0]
+	expect(t, "chain", strings.Join(field.Chain, " "), client+" "+outer)
+	answer := way(t, read(t, log, options(field.Answer)), reading.DoubtRoles, reading.UseSecondLast, client)
+	expect(t, "unknown", sent(splitOf(t, read(t, log, options(field.Answer, answer)), 1, owners())), "XA: 198.51.100.7*2")
+}
+
+// Promise: an attacker cannot stop a script with an address as Referer or User-Agent, and hides no
+// forwarded address with one.
+func TestRefererIsNoForwardedAddress(t *testing.T) {
+	const start = `$PEER - - [20/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 503 190 `
+	for _, fields := range []string{`"192.0.2.9" "curl"`, `"-" "192.0.2.9"`, `"192.0.2.9" "192.0.2.8, 192.0.2.7"`} {
+		l := read(t, linesOf(start+fields, 4, "198.51.100.7", ""), options())
+		expect(t, fields, len(l.Doubts), 0)
+		expect(t, fields, sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.7*4")
+
+		log := linesOf(start+fields+` "$CHAIN"`, 4, "192.0.2.80", "198.51.100.7")
+		answer := way(t, read(t, log, options()), reading.DoubtRoles, reading.UseLast, "198.51.100.7")
+		expect(t, fields, sent(splitOf(t, read(t, log, options(answer)), 1, owners())), "XA: 198.51.100.7*4")
+	}
+}
+
 // Promise: one forged header stops no script, and blames nobody else.
 func TestRareForwardedAddressMayBeAssumed(t *testing.T) {
 	for name, format := range behindProxy {

@@ -2,12 +2,9 @@ package reading
 
 import (
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/assign"
-	"example.org/hotline/ops/internal/reading/internal/correction"
 )
 
 // Box is what a desk shows of a pasted text, so that a person sees how it was read and can change it.
@@ -16,7 +13,8 @@ type Box struct {
 	Samples []Sample
 	// Likely settles the samples that are not certain, or is nil.
 	Likely *Offer
-	// Names has the words that look like a domain or a hash, outside headers and whois answers.
+	// Names has the links, and the words that look like a domain or a hash, outside headers and
+	// whois answers.
 	Names []string
 }
 
@@ -32,8 +30,12 @@ func NewBox(read *Result, text string) *Box {
 		return new(Box)
 	}
 	t := read.texts[0]
-	b := &Box{Names: namesIn(t.doc)}
+	b := &Box{Names: namesIn(t.doc).all}
 	for _, q := range read.questions() {
+		isClaim := func(row Row) bool { return row.Line == q.Line && row.Open != nil && row.Open.Cause == InMail }
+		if slices.ContainsFunc(read.Rows, isClaim) {
+			continue // Its sample would call the address the attacker.
+		}
 		if len(b.Samples) < maxSamples || q.Line == lineOf(read.Unassigned) {
 			row, _ := read.rowIn(q.Line)
 			b.Samples = append(b.Samples, t.doc.Sample(q, row, t.nextRecord(q.Line)))
@@ -87,27 +89,4 @@ func (t judged) nextRecord(line int) int {
 		return t.verdict.Records[i].Line
 	}
 	return len(t.doc.Lines) + 1
-}
-
-// nameLike matches a hash, or a domain with the character before and after it.
-var nameLike = lazy.Regexp(`(?i)(//|^|[^\w.@/\\-])((?:[a-z\d][a-z\d-]*\.)+[a-z][a-z\d-]+|[\da-f]{32,128})\b("? ?[:=][^\d]|[@(\[]|)`)
-
-// namesIn returns the words that may be indicators. The desk knows better which of them are.
-func namesIn(doc *assign.Document) (list []string) {
-	const mostBytes = 256 << 10
-	seen, size := map[string]bool{}, 0
-	for i, line := range doc.Lines {
-		if size += len(line); size > mostBytes || len(list) >= maxNames {
-			break
-		} else if doc.Asides[i+1] || strings.HasPrefix(line, correction.Prefix) {
-			continue
-		}
-		for _, m := range nameLike().FindAllStringSubmatch(line, maxNames) {
-			_, isField := doc.Names[m[2]]
-			if name := strings.ToLower(m[2]); !seen[name] && !isField && (m[3] == "" || m[3][0] == ':' && m[3][1] == ' ') {
-				list, seen[name] = append(list, name), true
-			}
-		}
-	}
-	return list
 }

@@ -39,6 +39,8 @@ type Way struct {
 	Answer string // one line, for [StreamOptions]
 	// Source and Target are the addresses that the doubt's first line would give, for DoubtRoles.
 	Source, Target string
+	// Chain has the forwarded addresses among which a further doubt chooses the source, if any.
+	Chain []string
 }
 
 // Action is what an answer does with the lines in doubt.
@@ -52,10 +54,14 @@ const (
 	UseRoles      Action = "roles"
 	UseFirst      Action = "first" // the first forwarded address is the source
 	UseLast       Action = "last"
+	UseSecondLast Action = "second-last" // behind two proxies, the last one is the outer proxy
 	UseUTC        Action = "utc"
 	UseDayFirst   Action = "day-first"
 	UseMonthFirst Action = "month-first"
 )
+
+// decisions has the actions that an answer applies to all lines of a doubt.
+var decisions = []Action{CountThem, Swap, LeaveOut, UseFirst, UseLast, UseSecondLast}
 
 // maxRoleDoubts limits the layouts that one reading asks about. The lines of any others are unread
 // until some of these are answered.
@@ -66,7 +72,7 @@ func parseAnswers(answers []string) (decided map[string]Action, corrections []st
 	decided = map[string]Action{}
 	for line := range strings.Lines(strings.Join(answers, "\n")) {
 		words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(line), correction.Prefix))
-		if len(words) == 2 && slices.Contains([]Action{CountThem, Swap, LeaveOut, UseFirst, UseLast}, Action(words[0])) {
+		if len(words) == 2 && slices.Contains(decisions, Action(words[0])) {
 			decided[words[1]] = Action(words[0])
 		} else if len(words) > 0 {
 			corrections = append(corrections, correction.Prefix+" "+strings.Join(words, " "))
@@ -85,7 +91,7 @@ func (d *Doubt) offer() {
 	switch d.Kind {
 	case DoubtRoles:
 		for _, r := range d.Question.Readings() {
-			d.Ways = append(d.Ways, Way{UseRoles, r.Answer, r.Source, r.Target})
+			d.Ways = append(d.Ways, Way{UseRoles, r.Answer, r.Source, r.Target, r.Chain})
 		}
 	case DoubtDirection, DoubtOutgoing:
 		d.Ways = []Way{d.decision(CountThem), d.decision(Swap)}

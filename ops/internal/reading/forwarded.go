@@ -14,8 +14,8 @@ const forwardedKey = "forwarded"
 
 // forwarding is what a stream knows about those lines.
 type forwarding struct {
-	showsChain bool // the doubt's line has several forwarded addresses
-	isForeign  bool // one of the addresses is outside our networks
+	shown     int  // how many forwarded addresses the doubt's line has, up to three
+	isForeign bool // one of the addresses is outside our networks
 }
 
 // settleForwarded gives a record with a forwarded address the source that a person has chosen. It
@@ -39,6 +39,8 @@ func (s *stream) settleForwarded(r *assign.Record) bool {
 		r.Sources, r.SourcePort = chain[:1], 0 // The port is the proxy's.
 	case UseLast:
 		r.Sources, r.SourcePort = chain[len(chain)-1:], 0
+	case UseSecondLast:
+		r.Sources, r.SourcePort = []values.End{secondLast(chain)}, 0
 	case LeaveOut:
 		s.LeftOut++
 		return false
@@ -49,8 +51,12 @@ func (s *stream) settleForwarded(r *assign.Record) bool {
 	return true
 }
 
-// holdForwarded counts a record for the doubt. Its example is a chain if the log has one, because
-// only that shows how the first and the last address differ.
+// secondLast returns the client of the outer of two proxies. A request that went straight to the
+// inner one has only its client in the chain.
+func secondLast(chain []values.End) values.End { return chain[max(len(chain)-2, 0)] }
+
+// holdForwarded counts a record for the doubt. Its example is a long chain if the log has one,
+// because only that shows how the answers differ.
 func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 	first, last := chain[0], chain[len(chain)-1]
 	d := s.doubtOf(forwardedKey)
@@ -58,7 +64,11 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 		d = &Doubt{Kind: DoubtRoles, key: forwardedKey}
 		s.Doubts = append(s.Doubts, d)
 	}
-	if isChain := first.Addr != last.Addr; d.Lines == 0 || isChain && !s.showsChain {
+	length := 1
+	if slices.ContainsFunc(chain, func(e values.End) bool { return e.Addr != last.Addr }) {
+		length = min(len(chain), 3)
+	}
+	if length > s.shown {
 		way := func(a Action, source values.End) Way {
 			w := d.decision(a)
 			w.Source = source.Address()
@@ -69,11 +79,11 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 			d.Ways = append(d.Ways, way(CountThem, r.Sources[0]))
 		}
 		d.Ways = append(d.Ways, way(UseLast, last))
-		if isChain {
-			d.Ways = append(d.Ways, way(UseFirst, first))
+		if length > 1 {
+			d.Ways = append(d.Ways, way(UseSecondLast, secondLast(chain)), way(UseFirst, first))
 		}
 		d.Ways = append(d.Ways, d.decision(LeaveOut))
-		s.showsChain = isChain
+		s.shown = length
 	}
 	s.isForeign = s.isForeign || s.context.Territory().Side(last.Addr) >= 0
 	d.Lines++

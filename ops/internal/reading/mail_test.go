@@ -64,3 +64,74 @@ func TestSavedMails(t *testing.T) {
 		t.Errorf("an attachment that is not text is not named: %+v, %v", read, err)
 	}
 }
+
+const phishingHead = "Received: from relay.example (relay.example [10.0.0.3]) by inbox.example; Sat, 14 Mar 2026 09:26:55 +0000\n" +
+	"Received: from mx.example ([$A])\n\tby relay.example ($D) id 14.3.123.4\n\tfor <clerk@ministry.example>; " +
+	"Sat, 14 Mar 2026 12:26:53 +0300 (MSK)\nFrom: bank@bank.example\nSubject: Your account\n"
+
+// answerAll gives one answer to each open row of a text, and returns the rows that were asked about.
+func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []string) {
+	t.Helper()
+	for range 8 {
+		*text = ForPerson(*text)
+		read, err := Read(desk, *text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		row := read.FirstOpen()
+		if row == nil {
+			break
+		}
+		if row.Open.Cause != InMail || row.Guessed&GuessedRoles == 0 {
+			t.Fatalf("asked about %+v", row)
+		}
+		asked = append(asked, contract.Replace(row.Source+row.Target))
+		*text = Correct(*text, answer(row))
+	}
+	return asked
+}
+
+// Promise: at a desk, an address in a mail's sentence or in a header Received is signed only if a
+// person keeps it. A script gets the sentence's row, and none of a header.
+func TestMailsAreQuestioned(t *testing.T) {
+	keepSender := func(row *Row) string {
+		if row.Source == expand.Replace("$A") {
+			return row.Confirm()
+		}
+		return row.Drop()
+	}
+	for _, head := range []string{phishingHead, phishingHead + "MIME-Version: 1.0\n"} {
+		for body, want := range map[string]string{
+			"Please confirm your account.":                                       "A",
+			"We have seen a login from $C at 2026-03-14 08:00 UTC.":              "A C",
+			"Login from $C at 2026-03-14 08:00 UTC":                              "A C",
+			"New sign-in\nIP address: $C\nTime: 2026-03-14 08:00:00 UTC":         "A C",
+			"Please confirm your account at http://$C/login as soon as you can.": "A C",
+		} {
+			text := expand.Replace(head + "\n" + body)
+			if script := summary(desk, text); strings.Contains(script, "A>") || strings.Contains(script, "asked") {
+				t.Errorf("%s: a script gets %s", body, script)
+			}
+			if got := strings.Join(answerAll(t, &text, keepSender), " "); got != want {
+				t.Errorf("%s: asked about %s, want %s", body, got, want)
+			}
+			check(t, desk, [][2]string{{text, "03-14T09:26:53 A>*"}})
+		}
+	}
+}
+
+// Promise: a mail that brings a log or a list is read without a question about who has sent it.
+func TestReportsByMailNeedNoAnswer(t *testing.T) {
+	for _, body := range []string{sshLine, at + "gw sshd[7]: Failed password for root from $C port 40112 ssh2",
+		"time,src_ip\n" + strings.Repeat(at+",$C\n", 20)} {
+		text := expand.Replace(phishingHead + "\nDear colleagues, we have seen this from your network:\n\n" + body)
+		if got, want := summary(desk, ForPerson(text)), summary(desk, text); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	for _, text := range []string{sshLine, "X-Request-Id: 7\nWe have seen a scan from $A."} {
+		if ForPerson(text) != text {
+			t.Errorf("taken for a mail: %s", text)
+		}
+	}
+}

@@ -67,6 +67,7 @@ const (
 	TimeElsewhere  = values.TimeElsewhere
 	WrongMapping   = values.WrongMapping
 	PortSide       = values.PortSide
+	InMail         = values.InMail
 )
 
 // DoubtKind says why [Stream] holds lines back.
@@ -102,6 +103,7 @@ const (
 	PortOfTarget = correction.PortOfTarget
 	WithoutPort  = correction.WithoutPort
 	WithoutTime  = correction.WithoutTime
+	LinksOffered = correction.LinksOffered
 )
 
 func Correct(text, added string) string { return correction.Correct(text, added) }

@@ -50,6 +50,8 @@ func waysOn(read *Result, err error) (line int, corrections []string) {
 		return 0, nil
 	case row.Open.Cause == Direction:
 		return row.Line, []string{row.Confirm(), row.Swap()}
+	case row.Open.Cause == InMail:
+		return row.Line, []string{row.Confirm(), row.Drop()}
 	case row.Open.Cause == DayOrMonth:
 		return row.Line, []string{DayFirst, MonthFirst}
 	case row.Open.Cause == TimeElsewhere:

@@ -268,7 +268,7 @@ func TestBox(t *testing.T) {
 	const hash = "0123456789abcdef0123456789abcdef"
 	text = expand.Replace("From: desk@cert.example\n\nWe run shop.example. It got hxxp://bad[.]example/a.bin, " + hash + ".\n" +
 		`{"source.ip":"$A","user.name":"x"}`)
-	if got := boxOf(t, text).Names; !slices.Equal(got, []string{"shop.example", "bad.example", hash}) {
+	if got := boxOf(t, text).Names; !slices.Equal(got, []string{"http://bad.example/a.bin", "bad.example", "shop.example", hash}) {
 		t.Errorf("names: %q", got)
 	}
 }

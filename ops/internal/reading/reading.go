@@ -17,7 +17,8 @@
 //	a day, a zone or a direction is filled in wrongly       judge
 //
 // A person settles questions and problems with corrections, which are lines of the text.
-// [Offers] finds those that fit, and [NewBox] shows at a desk what was read.
+// [Offers] finds those that fit, and [NewBox] shows at a desk what was read. A desk first
+// passes a text through [ForPerson], because it asks more than a script can be asked.
 //
 // [Stream] takes a long log through the same steps in batches. It works out the roles once for all
 // lines that differ only in their numbers and addresses (assign/layout.go). If such a log is read
@@ -29,10 +30,12 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading/internal/assign"
+	"example.org/hotline/ops/internal/reading/internal/correction"
 	"example.org/hotline/ops/internal/reading/internal/judge"
 	"example.org/hotline/ops/internal/reading/internal/split"
 	"example.org/hotline/ops/internal/reading/internal/values"
@@ -58,6 +61,7 @@ type Result struct {
 
 // judged is one text after the second step, and after the third.
 type judged struct {
+	pasted  string
 	context Context
 	doc     *assign.Document
 	verdict *judge.Verdict
@@ -121,7 +125,7 @@ func readTexts(c Context, texts []string, mappingsFirst bool) (_ *Result, unmatc
 		if wrong != nil {
 			return nil, "", wrong
 		}
-		r.add(judged{c, doc, verdict})
+		r.add(judged{text.Pasted, c, doc, verdict})
 		for key, found := range doc.Matched {
 			matched[key] = matched[key] || found
 		}
@@ -145,6 +149,39 @@ func (r *Result) add(t judged) {
 	if t.doc.Assigned != nil {
 		r.Assigned = t.doc.Ask(t.doc.Assigned, t.context.Territory())
 	}
+}
+
+// ForPerson returns a text with the line that makes the reader ask about a mail's addresses, and
+// about forwarded ones, if the text has any. As a part of the text, that line also holds when the
+// statement is composed.
+func ForPerson(text string) string {
+	decoded, err := split.Decode(text)
+	if err != nil || decoded.Asks {
+		return text
+	}
+	if doc, wrong := assign.Read(decoded, assign.Options{Room: split.MaxRows}); wrong != nil || !doc.MayAsk {
+		return text
+	}
+	return Correct(decoded.Pasted, correction.Ask)
+}
+
+// Addresses returns the first addresses that texts have anywhere, to say why they gave no row.
+// senders has those in a mail's headers Received about which nobody was asked.
+func Addresses(r *Result) (all, senders []string) {
+	found := values.Remarks{Unused: slices.Clone(r.Unused)}
+	for _, t := range r.texts {
+		for _, line := range slices.Concat(t.doc.Lines, strings.Split(t.pasted, "\n")) {
+			if !strings.HasPrefix(line, correction.Prefix) {
+				found.NoteUnusedAddresses(line)
+			}
+		}
+		for _, sender := range t.doc.Mail.Senders {
+			if !t.doc.Asks {
+				values.AddName(&senders, sender.Sources[0].Address())
+			}
+		}
+	}
+	return found.Unused, senders
 }
 
 // Unread returns the first problem of each cause for which rows lack a value.

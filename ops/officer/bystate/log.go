@@ -241,9 +241,14 @@ func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
 	case reading.UseUTC:
 		return "UTC"
 	case reading.UseRoles:
+		if len(way.Chain) > 1 {
+			return f.Text("write.flood-count-chain", "list", strings.Join(way.Chain, ", "))
+		}
 		source = way.Source
 	case reading.UseLast:
 		return f.Text("write.flood-count-last", "source", way.Source)
+	case reading.UseSecondLast:
+		return f.Text("write.flood-count-second-last", "source", way.Source)
 	case reading.UseFirst:
 		return f.Text("write.flood-count-first", "source", way.Source)
 	case reading.Swap:

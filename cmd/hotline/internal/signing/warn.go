@@ -132,7 +132,7 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 		}
 	}
 	for resumed, fromUs := false, false; ; {
-		if err := settleObservations(s, hotline.KindDetection, answers); err != nil {
+		if err := settleObservations(s, hotline.KindAssessment, answers); err != nil {
 			return nil, err
 		}
 		w, err := s.Composer().PlanWarning(ctx, subjectID, answers)

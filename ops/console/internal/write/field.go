@@ -289,7 +289,7 @@ func (r *request) postedAnswers(i *session.Session, fields []officer.Field) offi
 				text = memory.Correct(c, text, correction)
 			}
 		}
-		a[schema.Observation][n] = memory.Complete(c, text)
+		a[schema.Observation][n] = memory.Complete(c, reading.ForPerson(text))
 	}
 	return a
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"example.org/hotline/hotline"
@@ -91,7 +92,8 @@ type pastedRow struct {
 	Time, Source, Target pastedCell
 	Protocol             string
 	Count                uint64
-	Open                 bool // the row cannot be signed without a correction
+	Open                 bool   // the row cannot be signed without a correction
+	Claim                string // the line of a mail that the officer must judge, or ""
 	Corrections          []web.Option
 }
 
@@ -115,13 +117,16 @@ func pastedText(value string) string {
 }
 
 // newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
-// fields than "observation", and for a text that cannot be read, which the form reports itself.
+// fields than "observation". A text that cannot be read has no rows: the form reports it itself.
 func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string, typed officer.Answers) *pastedTable {
 	if name != schema.Observation {
 		return nil
 	}
 	read, err := i.Composer().ReadObservations(k, typed)
-	if err != nil || len(read.Rows) == 0 && read.Unassigned == nil {
+	if err != nil {
+		return r.newTableOfNames(strings.Join(typed[name], "\n"))
+	}
+	if len(read.Rows) == 0 && read.Unassigned == nil {
 		return nil
 	}
 	t := &pastedTable{Corrected: read.Corrected}
@@ -136,6 +141,9 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 		t.Zones = zoneOffsets
 	}
 	open := read.FirstOpen()
+	if t.Question == "" && open != nil && open.Open.Cause == reading.InMail {
+		t.Question = r.TranslateFormText("rows-mail")
+	}
 	for n := range read.Rows {
 		// The row that keeps the form from being signed is shown wherever it is.
 		if row := &read.Rows[n]; n < hotline.MaxTrafficRows || row == open {
@@ -143,6 +151,17 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 		}
 	}
 	t.More = len(read.Rows) - len(t.Rows)
+	return t
+}
+
+// newTableOfNames offers the links and names of a text that has no row yet, or returns nil.
+func (r *request) newTableOfNames(text string) *pastedTable {
+	read, err := reading.Read(reading.Context{Now: time.UnixMilli(int64(r.Now()))}, text)
+	if err != nil || len(read.Rows) > 0 || reading.Links(read) == nil {
+		return nil
+	}
+	t := &pastedTable{Corrected: read.Corrected}
+	r.addPastedBox(t, read, text)
 	return t
 }
 
@@ -198,8 +217,8 @@ func (r *request) newPastedQuestion(p *reading.Problem) pastedQuestion {
 	return q
 }
 
-// offerIndicators offers the domains and hashes of the text in a form that takes indicators. None
-// is ticked at first, because every complaint has the victim's own. t may be nil.
+// offerIndicators offers the links, domains and hashes of the text in a form that takes indicators.
+// None is ticked at first, because every complaint has the victim's own. t may be nil.
 func (t *pastedTable) offerIndicators(a officer.Answers) {
 	const most = 16
 	if t == nil {
@@ -274,6 +293,9 @@ func (r *request) newPastedRow(row *reading.Row) pastedRow {
 		x.Time.Guessed = true
 		offer(row.Open.UseTime(), "write.row-use-time")
 		offer(row.Open.IgnoreTime(), "write.row-ignore-time")
+	}
+	if row.Open != nil && row.Open.Cause == reading.InMail {
+		x.Claim = view.OneLine(row.Open.Text)
 	}
 	if has(ofRoles) || row.Open != nil && row.Open.Cause == reading.Direction {
 		offer(row.Confirm(), "write.row-confirm")

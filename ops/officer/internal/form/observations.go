@@ -105,6 +105,8 @@ func PasteFailure(p *reading.Problem) error {
 		return failure.SayWrong(schema.Observation, "row-mail-parts", args...)
 	case reading.TimeElsewhere:
 		return failure.SayWrong(schema.Observation, "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
+	case reading.InMail:
+		return failure.SayWrong(schema.Observation, "row-in-mail", args...)
 	case reading.WrongMapping:
 		return failure.SayWrong(schema.Observation, "rows-map", "text", view.OneLine(p.Text))
 	case reading.TooManyRows:
@@ -123,14 +125,29 @@ func ReadObservations(given []string, c reading.Context) (*reading.Result, error
 		return nil, PasteFailure(wrong)
 	} else if err != nil {
 		return nil, failure.SayWrong(schema.Observation, "rows-encoding")
-	} else if read.Unassigned != nil {
-		return read, nil
-	} else if len(read.Rows) == 0 && read.Omitted == 0 && len(read.Attached) > 0 {
-		return nil, failure.SayWrong(schema.Observation, "rows-only-attached", "list", view.OneLine(strings.Join(read.Attached, ", ")))
-	} else if len(read.Rows) == 0 && read.Omitted == 0 {
-		return nil, failure.SayWrong(schema.Observation, "no-rows")
+	} else if read.Unassigned == nil && len(read.Rows) == 0 && read.Omitted == 0 {
+		return nil, explainNoRows(read)
 	}
 	return read, nil
+}
+
+// explainNoRows returns the refusal of texts that gave no row.
+func explainNoRows(read *reading.Result) error {
+	naming := func(key string, list []string) error {
+		return failure.SayWrong(schema.Observation, key, "list", view.OneLine(strings.Join(list, ", ")))
+	}
+	addresses, senders := reading.Addresses(read)
+	switch {
+	case len(read.Attached) > 0:
+		return naming("rows-only-attached", read.Attached)
+	case senders != nil:
+		return naming("no-rows-headers", senders)
+	case len(addresses) > 0:
+		return naming("no-rows-unused", addresses)
+	case reading.Links(read) != nil:
+		return failure.SayWrong(schema.Observation, "no-rows-links")
+	}
+	return failure.SayWrong(schema.Observation, "no-rows")
 }
 
 // ReadCertainObservations is ReadObservations, but refuses what a person would be asked about.

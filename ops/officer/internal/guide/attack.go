@@ -100,7 +100,8 @@ func (s *Asker) readForAct(k hotline.Kind, answers form.Answers) (_ *reading.Res
 	if err != nil {
 		return new(reading.Result), as, false
 	}
-	unsure = read.Unassigned != nil
+	isClaim := func(row reading.Row) bool { return row.Open != nil && row.Open.Cause == reading.InMail }
+	unsure = read.Unassigned != nil || slices.ContainsFunc(read.Rows, isClaim)
 	if k != 0 {
 		return read, as, unsure
 	}

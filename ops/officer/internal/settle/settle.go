@@ -8,9 +8,12 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // Dialogue is a conversation with one officer.
@@ -26,9 +29,12 @@ type Dialogue struct {
 // as it is, for the form to refuse.
 func (d *Dialogue) Settle(text *string) (err error) {
 	for err == nil {
+		*text = reading.ForPerson(*text)
 		switch read, unread := reading.Read(d.Context, *text); {
 		case unread == nil && read.Unassigned != nil:
 			err = d.assign(text, read.Unassigned)
+		case unread == nil && read.FirstOpen() != nil && read.FirstOpen().Open.Cause == reading.InMail:
+			err = d.confirmClaim(text, read.FirstOpen())
 		case unread == nil && read.FirstOpen() != nil:
 			err = d.correct(text, read.FirstOpen())
 		case unread == nil && reading.Unread(read) != nil:
@@ -139,6 +145,59 @@ func (d *Dialogue) correct(text *string, row *reading.Row) error {
 		*text = reading.Correct(*text, reading.SetZone(answer))
 	}
 	return err
+}
+
+// confirmClaim asks what an address in a mail is.
+func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
+	b := d.Book
+	words := func(source, target string) string {
+		switch {
+		case target == "":
+			return b.Text("write.role-source") + ": " + source
+		case source == "":
+			return b.Text("write.role-target") + ": " + target
+		}
+		return source + " -> " + target
+	}
+	line := b.Text("write.flood-line", "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text))
+	answer, err := d.Ask(b.Text("write.rows-mail")+"\n"+line, []form.Choice{
+		option(row.Confirm(), words(row.Source, row.Target)), option(row.Swap(), words(row.Target, row.Source)),
+		option(row.Drop(), b.Text("write.row-drop"))})
+	if err == nil {
+		*text = reading.Correct(*text, answer)
+	}
+	return err
+}
+
+// ChooseLinks offers the links of a text and their hosts once, and returns those that the officer
+// wants to send as indicators.
+func (d *Dialogue) ChooseLinks(text *string) (chosen []string, _ error) {
+	plain, err := strict.Text([]byte(*text))
+	if err != nil || strings.Contains(string(plain), "\n"+reading.LinksOffered) {
+		return nil, nil
+	}
+	read, err := reading.Read(d.Context, *text)
+	if err != nil || len(read.Rows) == 0 {
+		return nil, nil // The form says why.
+	}
+	left := reading.Links(read)
+	left = seq.Without(left, indicators.FilterUnrecognised(left)...)
+	if len(left) > 0 {
+		*text = reading.Correct(string(plain), reading.LinksOffered)
+	}
+	for len(left) > 0 {
+		options := []form.Choice{option("", d.Book.Text("write.rows-links-done"))}
+		for _, link := range left {
+			options = append(options, option(link, link))
+		}
+		answer, err := d.Ask(d.Book.Text("write.rows-links"), options)
+		if err != nil || answer == "" {
+			return chosen, err
+		}
+		chosen = append(chosen, answer)
+		left = seq.Without(left, answer)
+	}
+	return chosen, nil
 }
 
 // option returns an answer with the words in which the officer sees it.

@@ -34,6 +34,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/reading/internal/correction"
 	"example.org/hotline/ops/internal/reading/internal/feed"
 	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/scan"
@@ -95,7 +96,8 @@ func Read(text *split.Text, o Options) (*Document, *values.Problem) {
 
 func newReader(text *split.Text, o Options) (*reader, *values.Problem) {
 	d := &reader{Options: o, file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
-		Lines: text.Lines, Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
+		Lines: text.Lines, Links: text.Links, Asks: text.Asks,
+		Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
 	d.splitter = &split.Splitter{Names: d.Names, WithoutXML: o.MappingsFirst}
 	for _, m := range text.Mappings {
 		if wrong := d.readMapping(m.Text); wrong != nil {
@@ -127,7 +129,7 @@ func (d *reader) read(p split.Part) *values.Problem {
 	case split.Aside, split.MailHeader:
 		d.readAside(p)
 	case split.Correction:
-		d.Corrected = true
+		d.Corrected = d.Corrected || p.Text != correction.Ask
 		return d.Corrections.Read(p.Text)
 	case split.UndatedNote:
 		d.Undated = append(d.Undated, p.Text)

@@ -25,11 +25,24 @@ type Document struct {
 	Assigned *Record         // the newest record that a person's mapping has read
 	Matched  map[string]bool // for each field in a script's mapping, whether a record has it
 
+	Asks bool // see correction.Ask
+	// MayAsk is set if the text has something that is asked about only with Asks.
+	MayAsk bool
+	Mail   Mail
+
 	Lines  []string
+	Links  []string     // as in split.Text
 	Asides map[int]bool // the numbers of the lines that can hold no record, such as a mail's head
 	Names  field.Names  // the words that were taken for names of fields
 
 	hasLogLayouts bool // see log.go
+}
+
+// Mail is what the headers of a mail say.
+type Mail struct {
+	Line int // of its first header, or 0 if the text has no mail
+	// Senders has a record for each public address from which a server says that it got the mail.
+	Senders []*Record
 }
 
 // Prose is what the text around the records says about their zone, their day or their time.
@@ -98,6 +111,9 @@ type Record struct {
 	fields *split.Record
 	layout *layout // of an unassigned record in a stream, if it is known
 }
+
+// IsFormatted reports whether a record is in a known format, or in Hotline's own form.
+func (r *Record) IsFormatted() bool { return r.formatted || r.ByFormat || r.Exact != nil }
 
 // Territory says on which side of the border an address is. Its fields are those of the judge's
 // Context.

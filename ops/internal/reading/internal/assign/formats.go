@@ -292,6 +292,9 @@ func splitFormat(line string) (*split.Record, *lineFormat) {
 		if m == nil || !split.IsHeader(line[:m[0]]+" ") {
 			continue
 		}
+		if f.name == forwardedRequest && m[1] <= endOfUserAgent(line) {
+			continue
+		}
 		v := &split.Record{Text: line, Around: line[:m[0]]}
 		for n, name := range f.pattern().SubexpNames() {
 			if name != "" && m[2*n] >= 0 {

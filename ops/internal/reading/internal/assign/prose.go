@@ -2,9 +2,11 @@ package assign
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 	"example.org/hotline/ops/internal/reading/internal/split"
@@ -67,6 +69,7 @@ func (d *reader) addStamp(s LineStamp) {
 func (d *reader) readAside(p split.Part) {
 	if p.Shape == split.MailHeader {
 		d.readTimeOfSending(p.Text)
+		d.readSenders(p)
 	}
 	for line := p.Line; line <= p.Last; line++ {
 		d.NoteUnusedAddresses(d.textOf(line))
@@ -83,5 +86,32 @@ func (d *reader) readTimeOfSending(header string) {
 	if stamps, _, _ := values.FindStamps(rest); len(stamps) > 0 && stamps[0].Year != 0 && !stamps[0].Either &&
 		!scan.HasPrefixFold(header, "subject") {
 		d.Prose.Sent = stamps[0]
+	}
+}
+
+// maxSenders limits the questions about the headers of one text. The first are the receiver's own,
+// so an attacker cannot push them out.
+const maxSenders = 16
+
+// readSenders notes where a mail begins, and the addresses in a header Received.
+func (d *reader) readSenders(header split.Part) {
+	if !split.IsOnlyInMails(header.Text) {
+		return
+	}
+	d.Mail.Line, d.MayAsk = cmp.Or(d.Mail.Line, header.Line), true
+	from := split.ReceivedFrom(header.Text)
+	found, _ := values.FindAddresses(from)
+	for _, m := range found {
+		isKnown := slices.ContainsFunc(d.Mail.Senders, func(r *Record) bool { return r.Sources[0].Addr == m.Addr })
+		if m.Broken || !ipscope.IsPublic(m.Addr) || isKnown || len(d.Mail.Senders) == maxSenders {
+			continue
+		}
+		r := &Record{Line: header.Line, Text: from}
+		r.Sources = []values.End{m.End}
+		if i := strings.LastIndexByte(header.Text, ';'); i >= 0 {
+			stamps, _, _ := values.FindStamps(header.Text[i:])
+			r.AddStamps(header.Text[i:], stamps)
+		}
+		d.Mail.Senders = append(d.Mail.Senders, r)
 	}
 }

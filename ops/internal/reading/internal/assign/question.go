@@ -374,7 +374,11 @@ func (q *Question) IsAnswer(text string) (fits, byNames bool) {
 }
 
 // Reading is one way to read a record, with the addresses that its row would have.
-type Reading struct{ Answer, Source, Target string }
+type Reading struct {
+	Answer, Source, Target string
+	// Chain has all addresses in the source's field if there are several. Source is the last.
+	Chain []string
+}
 
 // Readings returns the ways to read a record of a log, the likely one first. Beside
 // [Question.Answers], each address may be the source, as in a request that has passed a proxy.
@@ -384,7 +388,12 @@ func (q *Question) Readings() (list []Reading) {
 		if source.end.Addr == target.end.Addr {
 			target = Field{}
 		}
-		r := Reading{q.Answer(q.withEnds(source, target)), source.end.Address(), target.end.Address()}
+		r := Reading{Answer: q.Answer(q.withEnds(source, target)), Source: source.end.Address(), Target: target.end.Address()}
+		if r.Source != "" && q.all.IsLog && len(q.all.Fields[source.index].Found) > 1 {
+			for _, m := range q.all.Fields[source.index].Found {
+				values.AddName(&r.Chain, m.Address())
+			}
+		}
 		isKnown := slices.ContainsFunc(list, func(o Reading) bool { return o.Source == r.Source && o.Target == r.Target })
 		if r.Source != "" && !isKnown && len(list) < most {
 			list = append(list, r)

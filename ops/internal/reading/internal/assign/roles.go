@@ -42,6 +42,12 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 	if d.hasLogLayouts || d.isStream() && n >= 0 {
 		markForwarded(roles)
 	}
+	asks := false
+	if !d.isStream() {
+		all := &split.Record{Fields: slices.Clone(roles.Fields)}
+		markForwarded(all)
+		asks = d.asksAboutForwarded(all)
+	}
 	r.readAlert(v, within)
 	certain, wrong := d.fill(r, roles)
 	if wrong != nil {
@@ -50,7 +56,7 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 	switch {
 	case !r.HasAddress() && (!slices.ContainsFunc(v.Fields, split.Field.HasAddress) || hasEmptyEnds(v)):
 		d.Skip(d.line)
-	case !certain, doubtedFormat(v, n, within) != nil, n < 0 && !r.ByFormat && (!r.settleEnds(roles) || rivalTime(roles) != ""),
+	case !certain, asks, doubtedFormat(v, n, within) != nil, n < 0 && !r.ByFormat && (!r.settleEnds(roles) || rivalTime(roles) != ""),
 		!r.settleTime(roles, n >= 0), r.hasRivalAround(v.Around):
 		d.add(&Record{Named: true, fields: v, Unassigned: true}, v.Text)
 		return nil
@@ -196,9 +202,17 @@ func (d *reader) readFormatted(v *split.Record, f *lineFormat) *values.Problem {
 	if f.mayForward && (d.hasLogLayouts || d.isStream() && f.name != forwardedRequest) {
 		addForwarded(v)
 	}
+	asks := false
+	if f.mayForward && !d.isStream() && f.name != forwardedRequest {
+		all := &split.Record{Text: v.Text, Around: v.Around, Fields: slices.Clone(v.Fields)}
+		addForwarded(all)
+		if asks = d.asksAboutForwarded(all); asks {
+			v = all
+		}
+	}
 	if certain, wrong := d.fill(r, v); wrong != nil {
 		return wrong
-	} else if !certain {
+	} else if !certain || asks {
 		// The groups have the same numbers in each line. Its words do not, since a client adds
 		// some.
 		numbered := &split.Record{Text: v.Text, OwnText: r.ownText}

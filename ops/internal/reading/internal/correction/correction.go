@@ -33,6 +33,13 @@ const (
 // WithoutTime is the correction that leaves out each time that is in doubt.
 const WithoutTime = Prefix + " no time"
 
+// Ask is the line by which a desk says that a person is there. The reader then also asks about what
+// scripts have always been given unasked, such as an address in a mail's sentence.
+const Ask = Prefix + " ask"
+
+// LinksOffered is the line by which a terminal remembers that it has offered the text's links.
+const LinksOffered = Prefix + " links offered"
+
 // SkipPrefix begins the correction that leaves out the line with some number.
 const SkipPrefix = Prefix + " skip "
 
@@ -96,6 +103,7 @@ func (c *Set) Read(line string) *values.Problem {
 	}
 	words := strings.Fields(strings.TrimPrefix(line, Prefix))
 	switch plain := Prefix + " " + strings.Join(words, " "); {
+	case plain == Ask, plain == LinksOffered: // They say nothing about a row.
 	case plain == DayFirst:
 		c.Order = values.DayFirst
 	case plain == MonthFirst:

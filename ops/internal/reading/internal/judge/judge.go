@@ -3,7 +3,7 @@
 // What a record lacks, it supplies from the other lines, the territory and the clock, and marks as
 // a guess. What is there and was not understood, it leaves out (unread.go). Where two readings
 // remain, the row has a problem for a person to settle. Prose around records gives no row
-// (prose.go).
+// (prose.go). At a desk, what a mail only claims is a question (mail.go).
 //
 // If the record does not state a value and the row has a wrong one, fix it here: time.go for a day,
 // a year or a zone, ends.go for a direction or the side of a port, replies.go for a victim's
@@ -163,6 +163,7 @@ func (j *judge) rowsOfRecords() (rows []Row, wrong *values.Problem) {
 		return nil, j.doc.Prose.Unreadable
 	}
 	var mentions []Row
+	hasEvidence := false
 	for _, r := range j.Records {
 		if has.isAround(r) {
 			j.Around[r] = true
@@ -170,7 +171,10 @@ func (j *judge) rowsOfRecords() (rows []Row, wrong *values.Problem) {
 			j.Remarks.Skip(r.Line)
 			j.Remarks.NoteUnusedAddresses(r.Text)
 			continue
-		} else if r.Unassigned {
+		}
+		isClaim := j.isClaimOfMail(r)
+		hasEvidence = hasEvidence || !isClaim
+		if r.Unassigned {
 			if j.Unassigned == nil {
 				j.Unassigned = j.doc.Ask(r, j.Territory())
 			}
@@ -181,13 +185,16 @@ func (j *judge) rowsOfRecords() (rows []Row, wrong *values.Problem) {
 			wrong.Line = cmp.Or(wrong.Line, r.Line)
 			return nil, wrong
 		}
+		if isClaim {
+			j.doubtClaims(list, r)
+		}
 		if has.mayRepeat(r) {
 			mentions = append(mentions, list...)
 		} else {
 			rows = append(rows, list...)
 		}
 	}
-	return j.withMentions(rows, mentions), nil
+	return j.withMentions(append(rows, j.rowsOfSenders(hasEvidence)...), mentions), nil
 }
 
 func (j *judge) readUndatedNotes() {

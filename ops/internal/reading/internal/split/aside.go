@@ -97,6 +97,24 @@ func isMailHeader(lines []string, i int) bool {
 	return is(i) || scan.HasPrefixFold(strings.TrimSpace(lines[i]), "date:") && (is(i-1) || is(i+1))
 }
 
+// receivedFrom matches the part of a header Received that names the machine which sent the mail.
+var receivedFrom = lazy.Regexp(`(?i)^(?:x-)?(received: from .*?)(?: by |;|$)`)
+
+// ReceivedFrom returns the start of a header Received, up to the name of the receiver. It returns
+// "" for any other header.
+func ReceivedFrom(header string) string {
+	if m := receivedFrom().FindStringSubmatch(header); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// IsOnlyInMails reports whether a header shows that a mail follows. A web request also has headers
+// that begin with "X-", and decoding puts that before most names.
+func IsOnlyInMails(header string) bool {
+	return ReceivedFrom(header) != "" || mailHeader().MatchString(strings.TrimPrefix(header, "X-"))
+}
+
 // proseWords are common in letters and rare in logs.
 const proseWords = "the your our we you has have been please this that was were which its my " +
 	"ihr ihre ihrem wir unser unsere unseren der die das wurde nous votre vos notre nos le les nuestro nuestra el los su"

@@ -1,6 +1,7 @@
 package split
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,8 +17,9 @@ var (
 )
 
 // textOfHTML returns the text that a browser shows, with tabs between the cells of a table.
-// An address or a number that its author has struck out is left out.
-func textOfHTML(source string) string {
+// An address or a number that its author has struck out is left out. links has the targets of the
+// links, which may differ from what they show.
+func textOfHTML(source string) (_ string, links []string) {
 	var out strings.Builder
 	var hidden, pre, struck bool
 	row := htmlRow{out: &out, room: len(source)}
@@ -27,7 +29,7 @@ func textOfHTML(source string) string {
 	for z := html.NewTokenizer(strings.NewReader(source)); ; {
 		kind := z.Next()
 		if kind == html.ErrorToken {
-			return out.String()
+			return out.String(), links
 		}
 		opens := kind != html.EndTagToken
 		switch t := z.Token(); {
@@ -61,6 +63,10 @@ func textOfHTML(source string) string {
 			}
 		case t.Data == "dd":
 			out.WriteByte(' ')
+		case t.Data == "a":
+			if i := slices.IndexFunc(t.Attr, func(a html.Attribute) bool { return a.Key == "href" }); i >= 0 {
+				links = append(links, t.Attr[i].Val)
+			}
 		}
 	}
 }

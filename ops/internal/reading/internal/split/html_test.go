@@ -11,7 +11,7 @@ func TestHTMLReadsAsItLooks(t *testing.T) {
 		`<table><tr><td colspan=2>a<td>b</table>`:                                                 "a\t\tb\n",
 		`<p>From <s>198.51.100.14</s>198.51.100.15`:                                               "From 198.51.100.15",
 	} {
-		if got := textOfHTML(source); got != want {
+		if got, _ := textOfHTML(source); got != want {
 			t.Errorf("%s reads %q, want %q", source, got, want)
 		}
 	}

@@ -50,11 +50,12 @@ var (
 
 type mailDecoder struct {
 	*values.Remarks
+	links []string
 	parts int
 }
 
 // decodeMail returns text with its mails and its HTML decoded.
-func decodeMail(text string, into *values.Remarks) (string, *values.Problem) {
+func decodeMail(text string, into *Text) (string, *values.Problem) {
 	// Corrections follow the mail, and are not in its encoding.
 	end := len(text)
 	for end > 0 {
@@ -64,10 +65,12 @@ func decodeMail(text string, into *values.Remarks) (string, *values.Problem) {
 		}
 		end = start
 	}
-	decoded, wrong := (&mailDecoder{Remarks: into}).text(text[:end], 0)
+	m := &mailDecoder{Remarks: &into.Remarks}
+	decoded, wrong := m.text(text[:end], 0)
 	if wrong != nil {
 		return "", wrong
 	}
+	into.Links = m.links
 	var at []int
 	if strings.Contains(decoded, "=\n") {
 		at = softBreak().FindStringIndex(decoded)
@@ -342,7 +345,8 @@ func (m *mailDecoder) fullest(versions []string) (best string) {
 }
 
 func (m *mailDecoder) html(source string) string {
-	text := textOfHTML(source)
+	text, links := textOfHTML(source)
+	m.links = append(m.links, links...)
 	m.Label = hotline.StrictestTLP(m.Label, values.Label(normalize(text))) // Its words may be in two paragraphs.
 	return text
 }

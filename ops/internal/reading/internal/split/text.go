@@ -69,11 +69,14 @@ func DecodeLine(line string) string {
 
 // Text is a pasted text as a mail program would show it, without the lines that a person left out.
 type Text struct {
+	Pasted  string // as it was given, but in UTF-8
 	Lines   []string
 	Remarks values.Remarks // from decoding
+	Links   []string       // the targets of the links in HTML, which Lines do not show
 	// The corrections that count for the whole text, wherever they stand.
 	File     string // the name of the file from which the text comes
 	Mappings []MappingLine
+	Asks     bool // see correction.Ask
 }
 
 // MappingLine is a correction that gives fields their roles, without its prefix.
@@ -92,8 +95,8 @@ func Decode(pasted string) (*Text, error) {
 	if bytes.Count(plain, []byte("\n")) > maxLines {
 		return nil, &values.Problem{Line: maxLines, Cause: values.TooManyRows}
 	}
-	t := new(Text)
-	text, wrong := decodeMail(string(plain), &t.Remarks)
+	t := &Text{Pasted: string(plain)}
+	text, wrong := decodeMail(string(plain), t)
 	if wrong != nil {
 		return nil, wrong
 	}
@@ -121,6 +124,8 @@ func Decode(pasted string) (*Text, error) {
 			lines[scan.Number(n)-1] = ""
 		} else if text, ok := strings.CutPrefix(strings.TrimSpace(line), correction.MapPrefix); ok {
 			t.Mappings = append(t.Mappings, MappingLine{i + 1, text})
+		} else if strings.TrimSpace(line) == correction.Ask {
+			t.Asks = true
 		}
 	}
 	t.Lines = lines

@@ -42,6 +42,7 @@ const (
 	TimeElsewhere // the row lacks a day or a time, and another line has one
 	WrongMapping  // a mapping is malformed, or does not fit the records
 	PortSide      // nothing says whose a port is
+	InMail        // the sender of a mail may have made up the address
 )
 
 // Problem names the part of a line that cannot be read without guessing.
@@ -67,6 +68,7 @@ func (p *Problem) Error() string {
 		TimeElsewhere:  "the time %q is in another line than the row",
 		WrongMapping:   "the mapping does not fit at %q",
 		PortSide:       "nothing says whose the port %s is",
+		InMail:         "the sender of the mail may have made up %q",
 	}[p.Cause], p.Text)
 }
 

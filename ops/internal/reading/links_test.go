@@ -1,0 +1,56 @@
+package reading
+
+import (
+	"encoding/base64"
+	"strings"
+	"testing"
+)
+
+// Promise: a link is offered whole, and its host apart. Of a link that a mail filter has rewritten,
+// only the inner one is offered, or nothing.
+func TestLinksAreOfferedWhole(t *testing.T) {
+	const (
+		link    = "https://forms.shared.example/Bank-Login?id=7"
+		escaped = "https%3A%2F%2Fforms.shared.example%2FBank-Login%3Fid%3D7"
+		both    = link + " forms.shared.example"
+		safe    = "https://eur03.safelinks.protection.outlook.com/?url="
+		clerk   = "&data=05%7C02%7Cclerk%40ministry.example%7C0123456789abcdef0123456789abcdef&reserved=0"
+	)
+	for text, want := range map[string]string{
+		"Open " + link + ".":                                      both,
+		"(see <" + link + ">)":                                    both,
+		"hxxps://forms.shared[.]example/Bank-Login?id=7":          both,
+		"Open forms.shared.example/a.b.example now":               "forms.shared.example/a.b.example forms.shared.example",
+		"https://bank.example@Bad.example:8443/":                  "https://bank.example@Bad.example:8443/ bad.example",
+		"https://bad.example/?to=" + escaped:                      "https://bad.example/?to=" + escaped + " bad.example",
+		"https://bad.example/" + strings.Repeat("x", maxLink):     "bad.example",
+		"time,url,ip\n" + at + "," + link + ",$A":                 both,
+		"mx.example/$A":                                           "mx.example",
+		`<p><a href="` + link + `&amp;x=1">Your bank</a></p>`:     link + "&x=1 forms.shared.example",
+		`<p><a href="mailto:clerk@ministry.example">Mail</a></p>`: "",
+
+		safe + escaped + clerk: both,
+		safe + "https%3A%2F%2Furldefense.com%2Fv3%2F__" + escaped + "__%3B!!Ab" + clerk:                          both,
+		"https://urldefense.proofpoint.com/v2/url?u=https-3A__forms.shared.example_Bank-2DLogin-3Fid-3D7&d=Dw":   both,
+		"https://secure-web.cisco.com/1AbC/" + escaped:                                                           both,
+		"https://www.google.com/url?q=" + escaped + "&source=gmail":                                              both,
+		"https://eu.protection.sophos.com?d=shared.example&u=" + base64.URLEncoding.EncodeToString([]byte(link)): both,
+		"https://urldefense.com/v3/__https://bad.example/*a__;Iw!!Ab$":                                           "",
+		"https://protect-eu.mimecast.com/s/AbC?domain=bad.example":                                               "",
+		safe + "%ZZ" + clerk:          "",
+		safe + "\n" + escaped + clerk: "",
+	} {
+		if got := strings.Join(boxOf(t, expand.Replace(text)).Names, " "); got != want {
+			t.Errorf("%s\n got %s\nwant %s", text, got, want)
+		}
+	}
+}
+
+// Promise: a terminal does not ask about the links in a web server's log.
+func TestLinksInALogAreNoQuestion(t *testing.T) {
+	const line = `$A - - [14/Mar/2026:09:26:53 +0000] "GET / HTTP/1.1" 200 5 "https://shop.example/" "curl"`
+	read, err := Read(desk, expand.Replace(line+"\nIt came by https://bad.example/a"))
+	if err != nil || strings.Join(Links(read), " ") != "https://bad.example/a bad.example" {
+		t.Errorf("got %q, %v", Links(read), err)
+	}
+}
