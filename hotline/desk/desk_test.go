@@ -217,7 +217,7 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 		"note": "A1 L1 O1 R1", "notes": "A1 L1 O1 R1",
 		"hits": "C1 O1 T1", "triage": "A1 O1 R1", "dismiss": "O1 R1", "export": "A1 T1 U1", "forks": "A1 T1 U1", "backup": "A1 T1",
 		"outgoing": "A1 L1 O1 R1 T1", "incoming": "A1 L1 O1 R1 T1",
-		"keep": "A1 L1 O1 R1", "piece": "A1 L1 O1 R1", "files": "A1 L1 O1 R1",
+		"keep": "A1 L1 O1 R1", "piece": "A1 L1 O1 P1 R1", "files": "A1 L1 O1 P1 R1",
 	}
 	p := hotlinetest.NewParty("XA", "desk")
 	host := new(fakeHost)

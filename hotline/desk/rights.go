@@ -83,6 +83,12 @@ var everybody = slices.DeleteFunc(slices.Clone(reading), func(r hotline.Role) bo
 // drafting lists the roles that may sign as one of two authors.
 var drafting = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority}
 
+// saving lists the roles that may fetch files: all that read bodies. The node applies a reader's
+// ceiling.
+var saving = slices.DeleteFunc(slices.Clone(reading), func(r hotline.Role) bool {
+	return !slices.Contains(drafting, r) && r.Ceiling() == 0
+})
+
 // carrying lists the roles that may export and import envelopes. Handling an envelope does not
 // reveal any body.
 var carrying = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority,
@@ -123,10 +129,10 @@ var rights = []accessRule{
 	{"outgoing", carrying, streams},
 	{"incoming", carrying, writes},
 	{"keep", drafting, writes},
-	{"piece", drafting, reads},
+	{"piece", saving, reads},
 	{"bodies", drafting, reads},
 	{"cachekey", drafting, reads},
-	{"files", drafting, streams},
+	{"files", saving, streams},
 	{"backup", []hotline.Role{hotline.Authority, hotline.Technician}, streams},
 }
 

@@ -83,6 +83,7 @@ func Run(t *testing.T, bin string) {
 		c.play(s, writingFiles)
 		c.desk("XB-L1").acknowledge(s["ALERT"])
 	}
+	c.checkFiles(all)
 	for _, party := range [][]string{{"XB-L1", "XB-O1", "XB-A1"}, {"XA-O1"}} {
 		seen := map[string]bool{}
 		for _, name := range party {

@@ -225,9 +225,9 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Keep != nil:
 		return d.Files.Upload(ctx, r.Keep, send)
 	case r.Piece != nil:
-		return d.Files.SendPiece(ctx, r.Piece, send)
+		return d.sendPiece(ctx, who, r.Piece, send)
 	case r.Files != nil:
-		return d.Files.SendFileList(send)
+		return d.listFiles(ctx, who, send)
 	case r.Outgoing != nil:
 		return d.Envelopes.Outgoing(ctx, who, r.Outgoing, send)
 	case r.Incoming != nil:

@@ -47,19 +47,22 @@ type Store struct {
 	Config
 	folder          *files.Folder
 	index           fileRefIndex
+	mentions        mentionIndex
 	inRate, outRate *rate.Limiter
 
-	// Only Run uses these fields.
-	started bool
-	scanned uint64 // log entries below this index have been searched for attached files
-	swept   time.Time
+	scanning sync.Mutex // guards started and scanned
+	started  bool
+	scanned  uint64 // log entries below this index have been searched for attached files
+
+	swept time.Time // only Run uses it
 }
 
 // New returns the store for the directory c.Dir.
 func New(c Config) *Store {
 	limit := func() *rate.Limiter { return rate.NewLimiter(rate.Limit(c.Rate), max(c.Rate, hotline.MaxPiece)) }
 	return &Store{Config: c, folder: files.Open(c.Dir), inRate: limit(), outRate: limit(),
-		index: fileRefIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}}}
+		mentions: mentionIndex{byFile: map[hotline.ID][]mention{}},
+		index:    fileRefIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}}}
 }
 
 // ServePieceToPeer returns part of a file to a peer that is entitled to it.

@@ -45,3 +45,28 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a statement that cannot be remembered closes files to all readers below RED, for as long
+// as it would have counted.
+func TestForgottenStatementCountsAsRed(t *testing.T) {
+	s := New(Config{Dir: t.TempDir()})
+	often, once := hotline.ID{1}, hotline.ID{2}
+	expect := func(when string, file hotline.ID, want hotline.TLP) {
+		t.Helper()
+		if entries, label := s.Mentions(file); label != want || len(entries) > maxMentionsOfFile {
+			t.Errorf("%s: %d statements and %s, want %s", when, len(entries), label, want)
+		}
+	}
+	for range maxMentionsOfFile + 1 {
+		s.mentions.add(often, mention{recordedAt: 1, label: hotline.TLPClear})
+	}
+	s.mentions.add(once, mention{recordedAt: 3, label: hotline.TLPClear})
+	expect("named too often", often, hotline.TLPRed)
+	expect("beside that", once, hotline.TLPClear)
+	s.mentions.count = maxMentions
+	s.mentions.add(hotline.ID{3}, mention{recordedAt: 2, label: hotline.TLPClear})
+	expect("in a full index", once, hotline.TLPRed)
+	s.mentions.dropBefore(3)
+	expect("later", once, hotline.TLPClear)
+	expect("forgotten", often, 0)
+}

@@ -26,10 +26,6 @@ func (s *Store) refreshFileIndex(ctx context.Context) (upToDate bool) {
 	// neither.
 	var size uint64
 	s.Ledger.View(func(st *ledger.State) { drafts, size = st.Drafts(), st.Size() })
-	oldest := s.Now() - group.Millis(hotline.FileMemory)
-	if !s.started {
-		s.scanned, s.started = logscan.FirstIndexSince(s.Ledger, oldest), true
-	}
 	if !s.indexFilesInLog(ctx, size) {
 		return false
 	}
@@ -40,18 +36,27 @@ func (s *Store) refreshFileIndex(ctx context.Context) (upToDate bool) {
 			refs = append(refs, t)
 		}
 	}
-	s.index.replaceDraftsDropOldRefs(refs, oldest)
+	s.index.replaceDraftsDropOldRefs(refs, s.oldestKept())
 	if time.Since(s.swept) >= sweepInterval {
 		s.index.dropRemovedFiles(s.folder.Removed)
+		s.mentions.dropBefore(s.oldestKept())
 		s.removeOrphans()
 		s.swept = time.Now()
 	}
 	return true
 }
 
+// oldestKept returns the time of the oldest statement whose file is still kept.
+func (s *Store) oldestKept() hotline.Time { return s.Now() - group.Millis(hotline.FileMemory) }
+
 // indexFilesInLog indexes the files of the entries below size that it has not seen yet. It reports
 // whether it finished.
 func (s *Store) indexFilesInLog(ctx context.Context, size uint64) bool {
+	s.scanning.Lock()
+	defer s.scanning.Unlock()
+	if !s.started {
+		s.scanned, s.started = logscan.FirstIndexSince(s.Ledger, s.oldestKept()), true
+	}
 	var found []uint64
 	for rest := size; rest > s.scanned; {
 		list, below, err := s.Ledger.NewestOfKinds([]hotline.Kind{hotline.KindEvidence}, false, rest)
@@ -69,6 +74,7 @@ func (s *Store) indexFilesInLog(ctx context.Context, size uint64) bool {
 			return false
 		}
 		if t := s.fileRefInEntry(raw); t != nil {
+			s.mentions.add(t.fileHash(), mention{i, t.recordedAt, t.file.TLP})
 			s.index.add(t)
 		}
 		s.scanned = i + 1

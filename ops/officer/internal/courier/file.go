@@ -115,6 +115,11 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	if err != nil {
 		return nil, err
 	}
+	if s.Self.IsReader() { // to whom a forbidden file would look like one that has not arrived
+		if _, err := s.hasArrived(ctx, st, f); err != nil {
+			return nil, err
+		}
+	}
 	if about, err := os.Stat(path); path == "" || err == nil && about.IsDir() {
 		path = filepath.Join(path, SafeName(st, f))
 	}
@@ -200,24 +205,53 @@ func (s *Courier) AttachmentDownloadProgress(ctx context.Context, body hotline.B
 	if !ok || e.File == nil || e.File.Sealed == nil {
 		return nil
 	}
-	return s.fileDownloadProgress(ctx, e.File)
+	// a node of an earlier version knows no files, and the statement is shown without them
+	if v, _ := s.findListedFile(ctx, e.File); v != nil {
+		return v
+	}
+	return &desk.FileView{Name: e.File.Name, Size: e.File.Size, Total: e.File.Sealed.Size}
 }
 
-func (s *Courier) fileDownloadProgress(ctx context.Context, f *hotline.File) *desk.FileView {
-	// a node of an earlier version knows no files, and the statement is shown without them
-	list, _ := s.Conn.Files(ctx)
+// findListedFile returns a file as our group lists it, or nil.
+func (s *Courier) findListedFile(ctx context.Context, f *hotline.File) (*desk.FileView, error) {
+	list, err := s.Conn.Files(ctx)
 	for i := range list {
 		if list[i].Sealed == f.Sealed.Hash {
-			return &list[i]
+			return &list[i], nil
 		}
 	}
-	return &desk.FileView{Name: f.Name, Size: f.Size, Total: f.Sealed.Size}
+	return nil, err
 }
 
-// AwaitFile waits until the file of a statement has arrived.
+// hasArrived reports whether our group holds all of a statement's file. It returns an error only
+// for a refusal, which no waiting would cure.
+func (s *Courier) hasArrived(ctx context.Context, st *hotline.Statement, f *hotline.File) (bool, error) {
+	ctx = desk.TrackStale(ctx)
+	v, err := s.findListedFile(ctx, f)
+	switch code := hotline.CodeOf(err); {
+	case v != nil:
+		return v.Whole, nil
+	case code == hotline.CodeDenied && s.Self.IsReader() && !errors.Is(err, desk.ErrKeyRefused):
+		// Only a node of 0.12 or earlier refuses a reader the list.
+		return false, failure.WithHint(err, "update hotlined on the nodes of your group")
+	case code == hotline.CodeDenied, code == hotline.CodeMalformed:
+		return false, group.ExplainUnsupportedRequest(err)
+	case err == nil && s.Self.IsReader() && desk.StaleAnswer(ctx) == nil:
+		// A current node lists a file for a reader as soon as its statement is logged.
+		return false, failure.Say(hotline.CodeDenied, "ask an officer, who can run hotline file save "+st.ID.Short(),
+			"file-withheld", "id", st.ID.Short(), "tlp", s.Self.Roles[0].Ceiling().String())
+	}
+	return false, nil
+}
+
+// AwaitFile waits until the file of a statement has arrived, or our group refuses it.
 func (s *Courier) AwaitFile(ctx context.Context, id string) error {
-	_, f, err := s.findAttachedFile(ctx, id)
-	for err == nil && !s.fileDownloadProgress(ctx, f).Whole && sleep.For(ctx, time.Second) {
+	st, f, err := s.findAttachedFile(ctx, id)
+	for whole := false; err == nil; {
+		whole, err = s.hasArrived(ctx, st, f)
+		if whole || err != nil || !sleep.For(ctx, time.Second) {
+			break
+		}
 	}
 	return errors.Join(err, ctx.Err())
 }
