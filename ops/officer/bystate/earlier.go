@@ -97,6 +97,20 @@ func findEarlierCases(ctx context.Context, log *query.Log, m matter) (map[hotlin
 	return findCases(ctx, log, m.isIn)
 }
 
+// label returns the strictest label of our earlier requests about the matter, also of drafted ones,
+// or 0 if there are none.
+func (m matter) label(earlier map[hotline.Party]*earlierCase, drafts []view.Draft) (label hotline.TLP) {
+	for _, c := range earlier {
+		label = hotline.StrictestTLP(label, c.request.Label())
+	}
+	for _, d := range drafts {
+		if h := &d.Statement.Header; m.isIn(h, d.Body) {
+			label = hotline.StrictestTLP(label, h.TLP)
+		}
+	}
+	return label
+}
+
 // timesOf returns the time after which each state's traffic counts.
 func timesOf(earlier map[hotline.Party]*earlierCase) map[hotline.Party]hotline.Time {
 	since := map[hotline.Party]hotline.Time{}

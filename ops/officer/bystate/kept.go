@@ -57,6 +57,8 @@ type job struct {
 	Answers   officer.Answers `json:"answers"`
 	List      string          `json:"list"`                 // all rows, as CSV
 	NeedsList bool            `json:"needs_list,omitempty"` // the request holds only a sample of them
+	// FloodLabel is the widest label that a request in a new case may get by default, or 0.
+	FloodLabel hotline.TLP `json:"flood_label,omitempty"`
 
 	// Request and ListID are set before the statement is submitted. Submitted says that the group
 	// has taken the request, and Done that nothing is left to sign.

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/internal/flood"
 	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
@@ -212,6 +213,7 @@ func (p *Plan) build(ctx context.Context, c *officer.Composer, x *item) error {
 	if err != nil {
 		return err
 	}
+	compose.KeepFloodLabel(m, x.job.FloodLabel)
 	r, err := c.ReviewMessage(query.WithWholeList(ctx, x.Rows), p.format, m)
 	if err != nil {
 		return err

@@ -250,6 +250,9 @@ func (d *divider) divide(ctx context.Context) error {
 		if m.isDrafted(d.drafts, j.Party) {
 			j.Step = Drafted
 		}
+		if c == nil && d.Answers.Text(schema.TLP) == "" {
+			j.FloodLabel = m.label(earlier, d.drafts)
+		}
 		if j.Step == GoesOn {
 			d.unasked[j.Party] = slices.DeleteFunc(slices.Clone(requests), c.hasRequested)
 		}

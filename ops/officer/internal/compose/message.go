@@ -66,6 +66,7 @@ type Message struct {
 
 	known      *history.Known // the message's case, and what else the check has fetched
 	defaultTLP hotline.TLP    // equals TLP unless the officer has chosen the label
+	raise      *Raise         // why other cases have made the default stricter, or nil
 	told       *history.Told  // what the addressees of a follow-up have been told, or nil
 	correction correction
 	// retractsWith releases the retractions of a correction whose own kind has one author.
@@ -165,8 +166,42 @@ func Bodies(m *Message) (list []hotline.Body) {
 // NarrowLabel narrows a label that the officer has not chosen to that of the strictest value in the
 // message.
 func NarrowLabel(m *Message) {
-	if m.TLP == m.defaultTLP {
-		m.setDefaultTLP(m.known.Label(m.TLP, Bodies(m)...))
+	if m.TLP != m.defaultTLP {
+		return
+	}
+	bodies := Bodies(m)
+	label := m.known.Label(m.TLP, bodies...)
+	if label < m.known.Label(m.TLP) {
+		m.raise = nil
+		if values, cases := m.known.OnlyElsewhere(label, bodies...); len(values) > 0 {
+			m.raise = &Raise{Label: label, Values: values, Cases: cases}
+		}
+	}
+	m.setDefaultTLP(label)
+}
+
+// Raise says why other cases have made a default label stricter. The officer does not see them, and
+// would not expect it.
+type Raise struct {
+	Label hotline.TLP
+	// Values are what Cases have under the label. Both are nil if the label is that of a flood.
+	Values []string
+	Cases  []hotline.CaseID
+}
+
+// RaiseOf returns why other cases have given a message its label, or nil if they have not.
+func RaiseOf(m *Message) *Raise {
+	if m.raise == nil || m.raise.Label != m.TLP {
+		return nil
+	}
+	return m.raise
+}
+
+// KeepFloodLabel narrows the label of a request to that of the earlier ones about the same flood.
+func KeepFloodLabel(m *Message, label hotline.TLP) {
+	if label != 0 && label < m.TLP {
+		m.setDefaultTLP(label)
+		m.raise = &Raise{Label: label}
 	}
 }
 

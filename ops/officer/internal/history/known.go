@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -137,7 +138,13 @@ type Known struct {
 
 	trail   []*Case
 	victims [][]netip.Addr // of each of cases(), as far as they have been worked out
-	labels  map[string]hotline.TLP
+	labels  map[string]labelled
+}
+
+// labelled is the strictest label of a value, and the first of the known cases that gives it.
+type labelled struct {
+	label hotline.TLP
+	in    *Case
 }
 
 func (k *Known) cases() []*Case { return append([]*Case{k.Case}, k.Linked...) }
@@ -165,19 +172,41 @@ func (k *Known) Label(floor hotline.TLP, bodies ...hotline.Body) hotline.TLP {
 }
 
 // LabelOf returns the strictest label under which a word of [Words] is known, or zero.
-func (k *Known) LabelOf(word string) hotline.TLP {
-	if k.labels == nil {
-		k.labels = map[string]hotline.TLP{}
-		for _, c := range k.cases() {
-			for value, label := range c.Labels() {
-				// Another case shares sentences by chance, but no addresses or host names.
-				if c == k.Case || slices.Contains(k.trail, c) || Addr(value).IsValid() || isName(value) {
-					k.labels[value] = hotline.StrictestTLP(k.labels[value], label)
-				}
+func (k *Known) LabelOf(word string) hotline.TLP { return k.allLabels()[word].label }
+
+func (k *Known) allLabels() map[string]labelled {
+	if k.labels != nil {
+		return k.labels
+	}
+	k.labels = map[string]labelled{}
+	for _, c := range k.cases() {
+		for value, label := range c.Labels() {
+			// Another case shares sentences by chance, but no addresses or host names.
+			counts := c == k.Case || slices.Contains(k.trail, c) || Addr(value).IsValid() || isName(value)
+			if had := k.labels[value].label; counts && hotline.StrictestTLP(had, label) != had {
+				k.labels[value] = labelled{label, c}
 			}
 		}
 	}
-	return k.labels[word]
+	return k.labels
+}
+
+// OnlyElsewhere returns the values of some bodies that other cases have under a label, and those
+// cases. It returns nil if the statement's own case has one of the values under that label.
+func (k *Known) OnlyElsewhere(label hotline.TLP, bodies ...hotline.Body) (values []string, cases []hotline.CaseID) {
+	for _, b := range bodies {
+		for _, word := range Words(b) {
+			switch x := k.allLabels()[word]; {
+			case x.label != label:
+			case x.in == k.Case:
+				return nil, nil
+			default:
+				values = append(values, word)
+				cases = append(cases, x.in.ID)
+			}
+		}
+	}
+	return seq.Unique(values), seq.Unique(cases)
 }
 
 // Link adds cases to compare with.

@@ -453,6 +453,21 @@ var endsHints = map[string]string{
 	"ends-harmless": "--bystander ADDRESS takes it out of the rows; --victim ADDRESS keeps them; see hotline warn --help",
 }
 
+// addRaise tells the author that other cases have made the default label stricter.
+func (x *adviser) addRaise() {
+	r := compose.RaiseOf(x.Message)
+	if r == nil {
+		return
+	}
+	text := x.Text("write.check-raised-flood", "tlp", r.Label.String())
+	if r.Values != nil {
+		cases := seq.Map(r.Cases, func(c hotline.CaseID) string { return c.ID.Short() })
+		text = x.Text("write.check-raised", "tlp", r.Label.String(), "cases", quoteSome(cases), "list", quoteSome(r.Values))
+	}
+	x.list = append(x.list, Caution{Code: RaisedLabel, Text: text,
+		Next: "--tlp chooses another label, as in hotline inquire --help"})
+}
+
 // addRemarks tells the author what became of their input. A draft has lost that.
 func (x *adviser) addRemarks() {
 	for name, args := range compose.EachRemark(x.Message) {

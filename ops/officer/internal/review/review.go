@@ -79,12 +79,13 @@ const (
 	Announced      Code = "announced"
 	WakesNobody    Code = "wakes-nobody"
 	NoFacts        Code = "no-facts"
+	RaisedLabel    Code = "raised-label"
 )
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
 	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen, OtherSources,
-	Announced, WakesNobody, NoFacts}
+	Announced, WakesNobody, NoFacts, RaisedLabel}
 
 // Caution is one thing that a signer must read.
 type Caution struct {
@@ -140,6 +141,7 @@ func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
 		x.Check.addTo(all)
 		x.advise()
 		r.Sources = append(r.Sources, x.missingSources()...)
+		x.addRaise()
 		x.addRemarks()
 		if x.ListFile != nil {
 			r.Listed = x.ListFile.Rows
