@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -275,8 +276,16 @@ func (d *Documents) Store(dir string) error {
 // WriteDocument writes and syncs a signed document with mode 0644. It is idempotent, but never
 // replaces a file with different content: that error satisfies errors.Is(err, fs.ErrExist).
 func WriteDocument(path string, raw []byte) error {
-	if old, err := ReadFile(path, hotline.MaxDocument); err == nil && bytes.Equal(old, raw) {
+	isStored := func() bool {
+		old, err := ReadFile(path, hotline.MaxDocument)
+		return err == nil && bytes.Equal(old, raw)
+	}
+	if isStored() {
 		return nil
 	}
-	return keys.Create(path, raw, 0o644)
+	err := keys.Create(path, raw, 0o644)
+	if errors.Is(err, fs.ErrExist) && isStored() { // by another session, concurrently
+		return nil
+	}
+	return err
 }

@@ -32,6 +32,9 @@ type FeedOptions struct {
 	// Earlier holds files of the event that MISP may have fetched. The new version withdraws what
 	// only they have, and keeps their label if that is stricter. The newest stands for all before.
 	Earlier [][]byte
+	// EndConfirmed adds a tag which says that the victims have confirmed the end of the attack. It
+	// changes nothing that the authors of the reports have said.
+	EndConfirmed bool
 }
 
 // CaseUUID returns the UUID of a case's event in a MISP feed. id is the case's full name.
@@ -61,6 +64,9 @@ func (o FeedOptions) MergeCase(id string, reports []Report, modified time.Time) 
 		e = mergeReports(id, reports, at)
 	} else {
 		e = withdrawnEvent(id, &earlier[0], at)
+	}
+	if o.EndConfirmed {
+		e.Tags = append(e.Tags, mispTag{Name: `hotline:end="confirmed-by-victim"`})
 	}
 	for i := range earlier {
 		e.supersede(&earlier[i])

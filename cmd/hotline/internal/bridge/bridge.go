@@ -20,7 +20,6 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
 )
@@ -30,6 +29,9 @@ const stateDir = "bridge"
 
 // Bridge is the set of targets in one home directory.
 type Bridge struct {
+	// Ceiling is the strictest label that the key could read when the bridge was opened.
+	Ceiling hotline.TLP
+
 	dir     string
 	party   hotline.Party
 	targets []*target
@@ -46,23 +48,15 @@ func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error
 	if err != nil {
 		return nil, err
 	}
-	who := desk.Officer{Roles: s.Self.Roles}
-	if !who.MayRead() {
-		return nil, officer.Refuse(hotline.CodeDenied, "give the bridge a key with a role such as reader-amber",
-			"%s may not read the content of statements", s.Self.Name)
-	}
 	b, c := &Bridge{dir: filepath.Join(home, stateDir), party: s.Party()}, client.New(s)
-	find := func(ctx context.Context, id hotline.ID) (*hotline.Statement, error) {
-		_, st, err := s.Connection().Find(ctx, id.String())
-		return st, err
-	}
+	b.Ceiling = ceilingOf(s.Self)
 	for _, cfg := range configs {
-		if cfg.TLP.TLP < who.Ceiling() {
-			return nil, officer.Refuse(hotline.CodeDenied, "lower the target's tlp, or give the key another role",
-				"target %s is to get %s, but %s reads only up to %s", cfg.Name, cfg.TLP, s.Self.Name, who.Ceiling())
+		if err := checkRole(s.Self, &cfg, hotline.CodeDenied); err != nil {
+			return nil, err
 		}
-		t := &target{targetConfig: cfg, client: c, find: find, dir: filepath.Join(b.dir, cfg.Name),
-			log: log.With("target", cfg.Name)}
+		t := &target{targetConfig: cfg, client: c, session: s, keyCeiling: b.Ceiling,
+			dir: filepath.Join(b.dir, cfg.Name), log: log.With("target", cfg.Name)}
+		t.find = t.findInLog
 		if cfg.Kind == kindFeed {
 			t.list = openList(cmp.Or(cfg.Spared, s.Settings.Spared))
 		}
@@ -153,6 +147,11 @@ type Status struct {
 	Error   string       `json:"error,omitempty"`   // why the last attempt failed
 	Refused string       `json:"refused,omitempty"` // which addresses the last mail has missed
 
+	TLP string `json:"tlp"` // the target's ceiling
+	// Withheld counts the statements above TLP that the key may read. A count of stricter ones
+	// would tell when each of them was logged.
+	Withheld int `json:"withheld"`
+
 	// Spared is the file of a feed's spared values, and SparedError says why it cannot be used.
 	Spared      string `json:"spared,omitempty"`
 	SparedError string `json:"spared_error,omitempty"`
@@ -170,7 +169,8 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 		if err != nil {
 			return nil, err
 		}
-		s := Status{Target: t.Name, Cursor: p.Cursor, Error: p.Error, Refused: p.Refused}
+		s := Status{Target: t.Name, Cursor: p.Cursor, Error: p.Error, Refused: p.Refused, TLP: t.TLP.String(),
+			Withheld: p.Withheld}
 		// The running bridge may lack a permission that this process has, so its word counts too.
 		s.SparedError = cmp.Or(t.list.fault(), p.SparedError)
 		s.Spared, s.Skipped = t.list.latest.Path(), t.list.latest.Skipped()
@@ -178,10 +178,14 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 			if err != nil {
 				return nil, fmt.Errorf("target %s: %w", t.Name, err)
 			}
-			if t.wantsEvent(&e) && t.TLP.allows(e.TLP) {
+			switch {
+			case !t.wantsEvent(&e):
+			case t.TLP.allows(e.TLP):
 				if s.Waiting++; s.Waiting == 1 {
 					s.Oldest = e.Time
 				}
+			case e.TLP >= b.Ceiling:
+				s.Withheld++
 			}
 		}
 		list = append(list, s)

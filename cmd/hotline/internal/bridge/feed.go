@@ -29,6 +29,8 @@ type feed struct {
 	ceiling tlpCeiling
 	publish bool
 	list    *sparedList
+	// confirmationsOfEnd is the target's method of that name.
+	confirmationsOfEnd func(context.Context, hotline.CaseID) ([]string, error)
 
 	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
 	hashes   map[string][]byte          // its lines of hashes.csv, by event UUID
@@ -128,22 +130,34 @@ func (f *feed) caughtUp() error {
 	return f.writeManifest()
 }
 
-func (f *feed) deliver(_ context.Context, it *outgoingStatement) error {
-	return f.changeCase(it.event.Case, func(r *caseRecord) bool { return r.addStatement(it) })
+func (f *feed) deliver(ctx context.Context, it *outgoingStatement) error {
+	return f.changeCase(it.event.Case, func(r *caseRecord) (bool, error) {
+		changed := r.addStatement(it)
+		if !r.mentionsEnd() {
+			return changed, nil
+		}
+		ids, err := f.confirmationsOfEnd(ctx, *it.event.Case)
+		changed = changed || !slices.Equal(ids, r.EndConfirmedIn)
+		r.EndConfirmedIn = ids
+		return changed, err
+	})
 }
 
 // retractWithdrawn applies the retraction of a statement that the feed has had, although both are
 // above its ceiling by now.
 func (f *feed) retractWithdrawn(e *client.Event) error {
-	return f.changeCase(e.Case, func(r *caseRecord) bool {
-		return slices.Contains(r.Withdrawn, e.Re.String()) && r.addRetraction(e, time.UnixMilli(int64(e.Time)))
+	return f.changeCase(e.Case, func(r *caseRecord) (bool, error) {
+		return slices.Contains(r.Withdrawn, e.Re.String()) && r.addRetraction(e, time.UnixMilli(int64(e.Time))), nil
 	})
 }
 
-func (f *feed) changeCase(c *hotline.CaseID, change func(*caseRecord) (changed bool)) error {
+func (f *feed) changeCase(c *hotline.CaseID, change func(*caseRecord) (changed bool, _ error)) error {
 	path := filepath.Join(f.cases, caseFileName(c))
 	r := caseRecord{Case: c.Key()}
-	if err := readJSON(path, &r); err != nil || !change(&r) {
+	if err := readJSON(path, &r); err != nil {
+		return err
+	}
+	if changed, err := change(&r); err != nil || !changed {
 		return err
 	}
 	// Write the manifest last, so that it never announces an event version whose file is missing.
@@ -199,6 +213,7 @@ func (f *feed) nextVersion(r *caseRecord) (*indicators.FeedEvent, error) {
 		options.Earlier = append(options.Earlier, []byte(r.Event))
 	}
 	reports := r.currentReports()
+	options.EndConfirmed = r.isEndConfirmed(reports)
 	for i := range reports {
 		reports[i].Spared = f.list.good
 	}

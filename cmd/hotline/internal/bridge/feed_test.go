@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"context"
 	"crypto/md5"
 	"encoding/json"
 	"fmt"
@@ -362,4 +363,31 @@ func TestEventThatAnOlderVersionDropped(t *testing.T) {
 		x.restart(hotline.TLPGreen, false)
 		x.expect("tlp:amber")
 	})
+}
+
+// Promise: the tag of a confirmed end does not betray a confirmation that the feed may no longer
+// show.
+func TestEndTagFollowsTheCeiling(t *testing.T) {
+	f, event := feedOf(t, hotline.TLPRed)
+	word := statementItem(3, hotline.KindInformation, "XB", hotline.TLPRed, 0, "")
+	word.statement.Header.Confirms = hotline.TrafficEnded
+	f.confirmationsOfEnd = func(context.Context, hotline.CaseID) ([]string, error) {
+		return []string{word.event.ID.String()}, nil
+	}
+	alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPAmber, 0, "one.example.com")
+	for _, it := range []*outgoingStatement{alert, word} {
+		if err := f.deliver(t.Context(), it); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, ceiling := range []hotline.TLP{hotline.TLPRed, hotline.TLPAmber} {
+		f.ceiling.TLP = ceiling
+		if err := f.initStorage(); err != nil {
+			t.Fatal(err)
+		}
+		manifest, _ := os.ReadFile(filepath.Join(f.dir, manifestFile))
+		if tagged := strings.Contains(string(manifest), "confirmed-by-victim"); tagged != (ceiling == hotline.TLPRed) {
+			t.Errorf("up to %s: tagged %t\n%s", ceiling, tagged, event())
+		}
+	}
 }

@@ -17,7 +17,7 @@ import (
 func newSink(t *target, language string) (sink, error) {
 	if t.Kind == kindFeed {
 		return &feed{dir: t.Dir, cases: filepath.Join(t.dir, "cases"), ceiling: t.TLP, publish: t.Publish,
-			list: &t.list}, nil
+			list: &t.list, confirmationsOfEnd: t.confirmationsOfEnd}, nil
 	}
 	send, err := page.NewForwarder(&t.Page)
 	if t.Kind == kindWebhook {

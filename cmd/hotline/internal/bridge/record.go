@@ -25,6 +25,8 @@ type caseRecord struct {
 	Truncated   bool         `json:"truncated,omitempty"`
 	// Withdrawn has the ids of the entries in Reports that were once above a lowered ceiling.
 	Withdrawn []string `json:"withdrawn,omitempty"`
+	// EndConfirmedIn has the ids of the statements in which the victims have confirmed the end.
+	EndConfirmedIn []string `json:"end_confirmed_in,omitempty"`
 	// Event is the file that was published with the timestamp Modified. Older records lack it.
 	Event string `json:"event,omitempty"`
 }

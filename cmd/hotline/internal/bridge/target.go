@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/client"
+	"example.org/hotline/ops/officer"
 )
 
 // The pause after a failure doubles from minPause to maxPause.
@@ -50,6 +52,10 @@ type outgoingStatement struct {
 type target struct {
 	targetConfig
 	client *client.Client
+	// session has the directory under which the events of this round are listed.
+	session *officer.Session
+	// keyCeiling is the strictest label that the key may read under that directory.
+	keyCeiling hotline.TLP
 	// find looks up a statement in the log by its id.
 	find func(context.Context, hotline.ID) (*hotline.Statement, error)
 	sink sink
@@ -57,8 +63,9 @@ type target struct {
 	dir  string     // directory of the target's stored state
 	log  *slog.Logger
 
-	pause   time.Duration // delay before the next attempt; 0 while the target works
-	refused string        // see progress
+	pause    time.Duration // delay before the next attempt; 0 while the target works
+	refused  string        // see progress
+	withheld int           // see progress
 }
 
 // progress is the stored state of a target.
@@ -69,6 +76,8 @@ type progress struct {
 	Refused string `json:"refused,omitempty"`
 	// SparedError says why the feed keeps an earlier list of spared values.
 	SparedError string `json:"spared_error,omitempty"`
+	// Withheld is Status.Withheld up to the cursor.
+	Withheld int `json:"withheld,omitempty"`
 }
 
 const progressFile = "cursor.json"
@@ -117,6 +126,21 @@ func (t *target) deliverAndRetry(ctx context.Context) error {
 // deliverAll delivers the statements after the stored cursor, until the events end or one fails.
 func (t *target) deliverAll(ctx context.Context,
 	events func(context.Context, string) iter.Seq2[client.Event, error]) error {
+	for {
+		err := t.deliverRound(ctx, events)
+		if err != nil && isAboveKey(err) {
+			err = cmp.Or(t.confirmRole(ctx), err)
+		}
+		// The pause lets the nodes close the connections that still have the former role.
+		if !errors.Is(err, errNewDirectory) || !sleep.For(ctx, minPause) {
+			return err
+		}
+	}
+}
+
+// deliverRound is deliverAll under one directory of our party.
+func (t *target) deliverRound(ctx context.Context,
+	events func(context.Context, string) iter.Seq2[client.Event, error]) error {
 	if err := makeDir(t.dir, 0o700); err != nil {
 		return err
 	}
@@ -124,12 +148,17 @@ func (t *target) deliverAll(ctx context.Context,
 	if err != nil {
 		return err
 	}
-	t.refused = p.Refused
+	t.refused, t.withheld = p.Refused, p.Withheld
 	if err := t.sink.initStorage(); err != nil {
 		return err
 	}
 	handle := func(events iter.Seq2[client.Event, error]) error {
 		for e, err := range events {
+			// Without the check at a new document, a lowered role would only look like a quiet log.
+			movesCursor := t.wantsEvent(&e) || e.Type == desk.EventRecovered
+			if err == nil && (movesCursor || e.Type == desk.EventPublished) {
+				err = t.confirmRole(ctx)
+			}
 			if err == nil {
 				err = t.handleEvent(ctx, &e)
 			}
@@ -142,6 +171,9 @@ func (t *target) deliverAll(ctx context.Context,
 	}
 	// Catch up first, so that an old failure is cleared even if no statement waits.
 	if err := handle(t.client.Events(ctx, p.Cursor)); err != nil {
+		return err
+	}
+	if err := t.confirmRole(ctx); err != nil {
 		return err
 	}
 	if err := t.sink.caughtUp(); err != nil {
@@ -173,6 +205,9 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 			e.ID.Short(), "tlp", e.TLP)
 		if err := t.announceRetraction(ctx, e); err != nil {
 			return err
+		}
+		if e.TLP >= t.keyCeiling { // events also list a retraction that the key may not read
+			t.withheld++
 		}
 		return t.recordSuccess(e.Cursor)
 	}
@@ -252,7 +287,7 @@ func (t *target) loadProgress() (p progress, err error) {
 }
 
 func (t *target) recordSuccess(cursor string) error {
-	p := progress{Cursor: cursor, Refused: t.refused, SparedError: t.list.fault()}
+	p := progress{Cursor: cursor, Refused: t.refused, SparedError: t.list.fault(), Withheld: t.withheld}
 	if err := writeJSON(filepath.Join(t.dir, progressFile), p); err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/bridge"
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/internal/tty"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/ops/officer/view"
 )
@@ -19,6 +20,7 @@ import (
 const bridgeHelp = `Copies statements to the targets in bridge.toml, in the home directory of a reader's key. Each target
 has its own cursor: one that is down delays no other, and gets everything once it is back. After a
 crash a statement may arrive twice, with the same id. The bridge never acknowledges.
+--status also counts the statements that the key may read and a target's tlp withholds.
 
 Add a feed to MISP by importing bridge/NAME/misp-feed.json, which each start writes. MISP's form
 "Add Feed" proposes a distribution under which every organisation reads it.
@@ -92,11 +94,14 @@ func showBridgeStatus(ctx context.Context, s *cli.Session, b *bridge.Bridge) err
 	if err != nil {
 		return err
 	}
-	err = s.PrintJSONOrText(map[string]any{"targets": list}, func(w io.Writer) {
+	err = s.PrintJSONOrText(map[string]any{"targets": list, "ceiling": b.Ceiling.String()}, func(w io.Writer) {
 		for _, t := range list {
 			fmt.Fprintf(w, "%s: statements waiting: %d", t.Target, t.Waiting)
 			if t.Waiting > 0 {
 				fmt.Fprintf(w, ", since %s", view.Clock(t.Oldest))
+			}
+			if t.Withheld > 0 {
+				fmt.Fprintf(w, "; withheld as stricter than %s: %d", t.TLP, t.Withheld)
 			}
 			if t.Error != "" {
 				fmt.Fprintf(w, "; FAILS: %s", view.OneLine(t.Error))
@@ -113,6 +118,10 @@ func showBridgeStatus(ctx context.Context, s *cli.Session, b *bridge.Bridge) err
 				fmt.Fprintf(w, "; spares %s", view.OneLine(t.Spared))
 			}
 			fmt.Fprintln(w)
+		}
+		if b.Ceiling != hotline.TLPRed {
+			fmt.Fprintf(w, "%s reads up to %s. Stricter statements are not delivered, and not counted.\n",
+				s.Self.Name, b.Ceiling)
 		}
 	})
 	for _, t := range list {
