@@ -94,12 +94,21 @@ func newPictureShowCmd(a *cli.App, week *string) *cobra.Command {
 		}
 		receives := s.Profile().Exchanges(hotline.KindPicture, hotline.Actual)
 		result := map[string]any{"week": int64(of), "parties": parties, "receives": receives}
+		// A reader is not shown stricter pictures, so it cannot know that a party has sent none.
+		ceiling := s.Self.Roles[0].Ceiling()
+		if ceiling != 0 {
+			result["ceiling"] = ceiling.String()
+		}
 		return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 			if !receives {
 				p.Line(p.Say("seen-barred"))
 			}
-			for i := range list {
-				p.Line(p.PictureLine(&list[i]))
+			for _, x := range list {
+				if x.Picture == nil && x.Unreadable == "" && ceiling > hotline.TLPRed {
+					p.Line(p.Isolate(p.Named(string(x.Party))) + "  " + p.Say("seen-unshown", "tlp", ceiling.String()))
+				} else {
+					p.Line(p.PictureLine(&x))
+				}
 			}
 			p.WriteNotice()
 		})

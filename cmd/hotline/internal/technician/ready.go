@@ -2,6 +2,7 @@ package technician
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
 )
@@ -25,8 +27,13 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var report *ready.Report
+			var program *hotline.Officer // set if the role of the key may not ask
 			err := a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) (err error) {
 				if report, err = s.Client.Ready(ctx); err != nil {
+					isProgram := s.Self.IsReader() || s.Self.Has(hotline.Reporter)
+					if isProgram && hotline.CodeOf(err) == hotline.CodeDenied && !errors.Is(err, desk.ErrKeyRefused) {
+						program = s.Self
+					}
 					return err
 				}
 				if keys.IsCheap(s.Settings.Key) {
@@ -51,6 +58,9 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 					return err
 				}
 			}
+			if program != nil {
+				return reportNotChecked(a, report, program)
+			}
 			if err := a.PrintJSONOrText(report, func(w io.Writer) { fmt.Fprint(w, report) }); err != nil || report.Ready {
 				return err
 			}
@@ -58,6 +68,19 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 				"findings: %d", len(report.Findings))
 		},
 	}
+}
+
+// reportNotChecked says that the key of a program may not ask, and so gives people no verdict.
+// Scripts get the report of a refused key and the code not-ready, since nothing shows readiness.
+func reportNotChecked(a *cli.App, report *ready.Report, program *hotline.Officer) error {
+	f := &report.Findings[0]
+	f.Text = fmt.Sprintf("%s has the role %s, which may not ask about readiness", program.Name, program.Roles[0])
+	f.Fix = "run hotline ready with an officer's key, or hotlined ready on a node's machine"
+	err := a.PrintJSONOrText(report, func(w io.Writer) { fmt.Fprintf(w, "%s was not checked: %s.\n", report.Party, f.Text) })
+	if err != nil {
+		return err
+	}
+	return officer.Refuse("not-ready", f.Fix, "nothing was checked")
 }
 
 // CheckAmendments adds a finding unless the group is seen to have every version of the convention

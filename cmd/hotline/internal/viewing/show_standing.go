@@ -188,11 +188,14 @@ type victimsWord struct {
 	Says      string        `json:"says"` // continues, ended or unknown
 	Statement string        `json:"statement,omitempty"`
 	TLP       string        `json:"tlp,omitempty"` // of that statement
+	// Attack is the state of the attack, if one has begun. It can go on after the victim's "ended",
+	// because the other party has named a new source.
+	Attack casefile.Traffic `json:"attack,omitempty"`
 }
 
 func wordsJSON(words []casefile.Attack) (list []victimsWord) {
 	for _, w := range words {
-		x := victimsWord{Victim: w.Victim, To: w.Other, Says: "unknown"}
+		x := victimsWord{Victim: w.Victim, To: w.Other, Says: "unknown", Attack: w.Traffic}
 		if w.Known() {
 			x.Says, x.Statement, x.TLP = w.Says.String(), w.Word.ID.String(), w.Word.TLP.String()
 		}
