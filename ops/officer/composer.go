@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
@@ -273,7 +272,7 @@ func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, subjectID s
 // traffic continues.
 func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, f *Form, inquiryOrReplyID string,
 	a Answers) (Answers, error) {
-	_, st, err := s.query.Conn.Find(ctx, needs.StripPartyPrefix(inquiryOrReplyID))
+	_, st, err := s.query.FindNamed(ctx, inquiryOrReplyID)
 	if err != nil {
 		return nil, err
 	}

@@ -130,7 +130,7 @@ func formatAcknowledgedCount(s *cli.Session, r *officer.Review, ids []hotline.ID
 // was. If confirmFirst is set, it first shows the statement and asks the officer to confirm.
 func acknowledge(ctx context.Context, s *cli.Session, id string, note *hotline.Note, seats hotline.Seats,
 	confirmFirst bool) error {
-	v, st, body, err := s.Reader().Read(ctx, id)
+	v, st, body, err := s.Log().ReadNamed(ctx, id)
 	if err != nil && (confirmFirst || st == nil) {
 		// A statement whose body cannot be read can still be acknowledged.
 		return err

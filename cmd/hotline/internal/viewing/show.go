@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-const showHelp = "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n\n" +
+const showHelp = "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n" +
+	"The id of a case in which another party warns us stands for its warning.\n\n" +
 	"--report writes a report about the statement's case for a director: what happened, who said what, what is disputed or\n" +
 	"late, and what must be decided. Each sheet bears the strictest label of the case.\n\n" +
 	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
@@ -61,9 +62,12 @@ func newShowCmd(a *cli.App) *cobra.Command {
 		if printed.file != "" {
 			return writeCaseReport(ctx, s, args[0], &printed)
 		}
-		v, st, err := s.Connection().Find(ctx, args[0])
+		v, st, err := s.Log().FindNamed(ctx, args[0])
 		if err != nil {
 			return err
+		}
+		if !view.HasID(st, args[0]) { // the officer has named its case
+			args = []string{st.ID.String()}
 		}
 		if disclose != "" {
 			return writeDisclosure(s, v, st, disclose, yes, &withhold)

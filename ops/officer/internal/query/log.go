@@ -3,6 +3,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -40,6 +41,11 @@ func (s *Log) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.Sta
 	if err != nil {
 		return nil, nil, nil, err
 	}
+	body, err := s.openBody(ctx, v, st)
+	return v, st, body, err
+}
+
+func (s *Log) openBody(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (hotline.Body, error) {
 	body, err := view.OpenBody(st, v.Body, v.Blind)
 	options.CacheVotingOptions(st, body)
 	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.CachedVotingOptions(st.Header.Re) == nil {
@@ -50,6 +56,36 @@ func (s *Log) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.Sta
 			options.CacheVotingOptions(asked, asks)
 		}
 	}
+	return body, err
+}
+
+// FindNamed finds a statement by an id that an officer has typed. That may be the id of a case
+// whose first statement we do not hold, such as the detection behind another state's warning. It
+// then finds the statement that names the case.
+func (s *Log) FindNamed(ctx context.Context, name string) (*desk.ShowView, *hotline.Statement, error) {
+	id := needs.StripPartyPrefix(name)
+	v, st, err := s.Conn.Find(ctx, id)
+	if hotline.CodeOf(err) != hotline.CodeNotFound {
+		return v, st, err
+	}
+	newest, failed := s.newestInCase(ctx, id)
+	if newest == nil {
+		return nil, nil, cmp.Or(failed, err)
+	}
+	c, err := s.History(ctx, *newest.InCase())
+	if err != nil {
+		return nil, nil, err
+	}
+	return s.Conn.Find(ctx, cmp.Or(c.File.Subject(), &casefile.Statement{ID: newest.ID}).ID.String())
+}
+
+// ReadNamed is like Read, but finds the statement as FindNamed does.
+func (s *Log) ReadNamed(ctx context.Context, name string) (*desk.ShowView, *hotline.Statement, hotline.Body, error) {
+	v, st, err := s.FindNamed(ctx, name)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	body, err := s.openBody(ctx, v, st)
 	return v, st, body, err
 }
 

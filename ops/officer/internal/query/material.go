@@ -83,9 +83,11 @@ func mayNeedOwners(in *form.Input, from *history.Material) bool {
 func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.References) (from history.Material, err error) {
 	id, err := s.addSubject(ctx, &from, f, r)
 	if err == nil && f.About == "" && from.Hit == nil && from.Report == nil && r.Subject != "" {
-		if from.Subject, err = s.Entry(ctx, needs.StripPartyPrefix(r.Subject)); err == nil {
-			id = from.Subject.Statement.InCase()
+		v, st, body, failed := s.ReadNamed(ctx, r.Subject)
+		if st == nil {
+			return from, failed
 		}
+		from.Subject, id = newEntry(v, st, body), st.InCase()
 	}
 	if err == nil && f.Kind == hotline.KindInquiry {
 		if err = s.addOnward(ctx, &from, r.Onward); from.Onward != nil {
@@ -189,7 +191,11 @@ func Disowns(h *hotline.Header) bool {
 
 // readSubject reads the statement that one of kind k refers to, if the officer has given name.
 func (s *Gatherer) readSubject(ctx context.Context, k hotline.Kind, name string) (*history.Entry, error) {
-	v, st, body, err := s.Read(ctx, needs.StripPartyPrefix(name))
+	read := s.ReadNamed
+	if k == hotline.KindRetract {
+		read = s.Read // never guess which statement of a case is to be taken back
+	}
+	v, st, body, err := read(ctx, needs.StripPartyPrefix(name))
 	if st != nil && st.Header.From == s.Party() {
 		if request := policy.ToAnswer(k, st.ID, &st.Header); request != st.ID {
 			v, st, body, err = s.Read(ctx, request.String())
