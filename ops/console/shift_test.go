@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // Promise: a draft that does not verify hides no other draft. The board names it with the cause, no
@@ -105,8 +106,8 @@ func TestHandoverLeavesOutGoodLineTests(t *testing.T) {
 	b.Until("/shift", "- XB: How are you?").Lacks("Test of the line.")
 }
 
-// Promise: a handover gives the case and the newest sources of an attack. It names no target and
-// nothing that was taken back, and only counts a source with a stricter label than its own.
+// Promise: a handover gives the case and the newest sources of an attack. They include no target
+// and nothing that was taken back, and it only counts a source with a stricter label than its own.
 func TestHandoverNamesCaseAndSources(t *testing.T) {
 	after(t, func(*play) {}, nil, func(p *play) {
 		xa := p.desks["XA"]
@@ -119,7 +120,11 @@ func TestHandoverNamesCaseAndSources(t *testing.T) {
 		p.acknowledge()
 		box := p.desks["XB"].liaison.refreshed().open("/shift", nil).first("textarea")
 		p.wantAll(box.text(), box.text(), []string{alert.InCase().ID.Short(), p.lastHost(), "More: 2"})
-		for _, hidden := range []string{secondHost, thirdHost, "203.0.113.60"} {
+		attacks, _, _ := strings.Cut(box.text(), prose.English("console.shift-withdrawn"))
+		if strings.Contains(attacks, secondHost) {
+			p.Errorf("%s is still a source in %s", secondHost, attacks)
+		}
+		for _, hidden := range []string{thirdHost, "203.0.113.60"} {
 			if strings.Contains(box.text(), hidden) {
 				p.Errorf("%s is in %s", hidden, box.text())
 			}
@@ -133,4 +138,106 @@ func TestHandoverMayListAnExercise(t *testing.T) {
 	b := newBed(t, "L1")
 	b.Browser.Post("/shift/hotline", "to", "XA-L2", "text", "Open cases:\nEXERCISE FLASH: XB warns").
 		Has("/sheet/").Lacks(`data-code="marking"`)
+}
+
+// handover returns the text that Shift proposes, after checking that its list has some texts too.
+func (w *watch) handover(texts ...string) string {
+	w.Helper()
+	page := w.liaison.refreshed().open("/shift", nil)
+	proposed := page.first("textarea").text()
+	for _, part := range []string{page.first("id=open-hotline").text(), proposed} {
+		for _, text := range texts {
+			if words, absent := strings.CutPrefix(text, "!"); strings.Contains(part, words) == absent {
+				w.Errorf("want %q in\n%s", text, part)
+			}
+		}
+	}
+	return proposed
+}
+
+// Promise: what an officer has acknowledged at night reaches the next shift, even if nothing of it
+// is open: an attack that is reported as ended, a correction, and a retraction.
+func TestHandoverTellsWhatEndedOrWasTakenBack(t *testing.T) {
+	unblock := prose.English("write.listing-advice-retracted")
+	wrong := func(values string) string { return prose.English("attention.corrected-wrong", "values", values) }
+	night := func(name string, play func(xa, xb *watch, alert *hotline.Statement)) {
+		t.Run(name, func(t *testing.T) {
+			playAttack(t, 2, func(xa, xb *watch) {
+				play(xa, xb, xa.warn([]string{"XB"}, "title=Water works", "observation="+rowFrom(firstHost),
+					"observation="+rowFrom(secondHost))[0])
+			})
+		})
+	}
+	night("ended", func(xa, xb *watch, alert *hotline.Statement) {
+		xa.send(hotline.KindSupplement, alert, "state=ended", "text=Over.")
+		xb.acknowledge(alert)
+		xb.handover(prose.English("console.stands-reported-ended", "party", "XA"), firstHost, secondHost, "!"+unblock)
+	})
+	night("corrected", func(xa, xb *watch, alert *hotline.Statement) {
+		xa.send(hotline.KindSupplement, alert, "wrong="+secondHost, "text=A typo.")
+		xb.acknowledge(alert)
+		xb.handover(wrong(secondHost), "!"+wrong(firstHost), unblock)
+	})
+	night("retracted", func(xa, xb *watch, alert *hotline.Statement) {
+		xa.send(hotline.KindRetract, alert, "text=No attack.", "reason=unfounded")
+		xb.acknowledge(alert)
+		xb.handover("Water works", "No attack.", wrong(firstHost+", "+secondHost), unblock)
+		xa.handover("!" + unblock)
+	})
+	night("another attack lists an address", func(xa, xb *watch, alert *hotline.Statement) {
+		xa.warn([]string{"XB"}, "title=Railway", "observation="+rowFrom(firstHost))
+		xa.send(hotline.KindRetract, alert, "text=No attack.", "reason=unfounded")
+		xb.handover(prose.English("write.listing-advice-elsewhere", "list", firstHost),
+			prose.English("write.listing-advice-only", "list", secondHost), "!"+unblock)
+	})
+	night("a stricter address", func(xa, xb *watch, alert *hotline.Statement) {
+		added := xa.send(hotline.KindSupplement, alert, "observation="+rowFrom(thirdHost), "tlp=RED", "text=One more.")
+		xa.send(hotline.KindRetract, added, "text=Our own agent.", "reason=mistaken")
+		xb.acknowledge(alert)
+		proposed := xb.handover()
+		page := xb.liaison.open("/shift", nil)
+		part := page.first("id=withdrawn-hotline").text()
+		if !strings.Contains(part, wrong(thirdHost)) || !strings.Contains(part, "TLP:RED") || strings.Contains(part, firstHost) {
+			xb.Errorf("Shift lacks the RED address with its label: %s", part)
+		}
+		isRed := page.first("name=quoted").attr("value") == "TLP:RED"
+		if !isRed && (strings.Contains(proposed, thirdHost) || strings.Contains(proposed, "Our own agent")) {
+			xb.Errorf("a handover that is not RED says: %s", proposed)
+		}
+	})
+}
+
+// Promise: if "stopped" is retracted after the end, Now and the handover have the title of the
+// attack and the words of the retraction.
+func TestStopRetractedAfterTheEndKeepsItsWords(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		const words = "We blocked the wrong host."
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "title=Water works", "question=A flood.")
+		reply := xa.send(hotline.KindReply, q, "outcome=stop=done")
+		xb.send(hotline.KindSupplement, q, "traffic=ended")
+		xa.send(hotline.KindRetract, reply, "text="+words, "reason=mistaken")
+		xb.acknowledge(q)
+		xb.handover("Water works", words, prose.English("console.attack-stop-retracted", "party", "XA"))
+		xb.liaison.shows("/", "Water works", words)
+	})
+}
+
+// Promise: each line of Shift has its own label, and not that of the whole handover.
+func TestShiftLabelsEachTask(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	write := func(precedence hotline.Precedence, label hotline.TLP, text string) {
+		h := b.XB.Header(hotline.KindText, b.Time(), hotlinetest.To("XA"))
+		h.Precedence, h.TLP = precedence, label
+		b.Group.Take(b.XB.By(h, &hotline.Note{Text: text}, "O1"))
+	}
+	write(hotline.Flash, hotline.TLPAmber, "Please call.")
+	write(hotline.Immediate, hotline.TLPRed, "Between us.")
+	page := b.Until("/shift", "“Please call.”</a>", "“Between us.”</a>", `name="quoted" value="TLP:RED"`)
+	for words, label := range map[string]string{"Please call.": "TLP:AMBER", "Between us.": "TLP:RED"} {
+		_, rest, _ := strings.Cut(page.Text, words+"”</a>")
+		if rest, _, _ = strings.Cut(rest, "</p>"); !strings.Contains(rest, label) {
+			t.Errorf("%q lacks %s: %s", words, label, rest)
+		}
+	}
 }

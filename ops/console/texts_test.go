@@ -17,7 +17,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 	for _, pattern := range []string{"*.go", "internal/read/*.go", "internal/write/*.go", "internal/web/*.go",
 		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../officer/view/*.go",
 		"../officer/terminal/*.go", "../officer/situation/*.go", "../officer/report/*.go", "../officer/unwarned/*.go", "../internal/worklist/*.go",
-		"../internal/prose/*.go", "../internal/business/*.go",
+		"../internal/prose/*.go", "../internal/business/*.go", "../officer/withdrawn/*.go",
 		"../../cmd/hotline/internal/watch/*.go", "../../cmd/hotline/internal/viewing/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {

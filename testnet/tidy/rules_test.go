@@ -263,6 +263,8 @@ var layers = []layer{
 		"crypto/keys", "ops/"}},
 	{"ops/officer/elsewhere", []string{"hotline", "hotline/desk", "ops/indicators", "ops/internal/ipvalue", "ops/officer/view",
 		"ops/officer/internal/cases", "ops/officer/internal/query", "ops/officer/internal/seq"}},
+	{"ops/officer/withdrawn", []string{"hotline", "hotline/casefile", "hotline/desk", "ops/indicators", "ops/internal/prose",
+		"ops/officer/"}},
 	{"ops/officer/situation", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "hotline/schema",
 		"ops/officer/view", "ops/officer/internal/answers", "ops/officer/internal/history", "ops/officer/internal/seq",
 		"ops/internal/business", "ops/internal/prose", "ops/internal/sources", "ops/internal/worklist"}},

@@ -2,8 +2,8 @@
 // unblock it while there is one. It also finds the ended ones, so that an attack which comes back
 // keeps its case.
 //
-// That is for the screen only. A report, a feed or a statement would take it to readers who may not
-// know of the other case.
+// That is for the screen, and for our own handover under the labels of both cases. A report, a feed
+// or another statement would take it to readers who may not know of the other case.
 //
 // Public only for this module.
 package elsewhere
@@ -48,7 +48,7 @@ func AttacksListing(open []view.Attack, values []string) []Attack {
 
 // Ended finds the attacks that have ended in the last week. Its zero value is ready for use, and
 // keeps the cases that it has read.
-type Ended struct{ cases cases.Ended }
+type Ended struct{ recent cases.Recent }
 
 // AttacksListing returns those of the ended attacks that list some of the values. open holds the
 // open attacks. It gives up soon, since a slow node must not hold up a warning. The result is then
@@ -60,7 +60,7 @@ func (e *Ended) AttacksListing(ctx context.Context, log *query.Log, all cases.Li
 	}
 	ctx, cancel := context.WithTimeout(ctx, query.AdvisoryTimeout)
 	defer cancel()
-	ended, complete := (&cases.Reader{Log: log}).EndedAttacks(ctx, &e.cases, all, open, status)
+	ended, complete := (&cases.Reader{Log: log}).EndedAttacks(ctx, &e.recent, all, open, status)
 	return Result{listing(ended, values, false), !complete}
 }
 
@@ -145,6 +145,24 @@ func isRetracted(l indicators.Listing) bool { return l.State == indicators.Retra
 
 func standingIn(list []indicators.Listing) []block {
 	return blocksOf(seq.Map(slices.DeleteFunc(slices.Clone(list), isRetracted), blamedBy)...)
+}
+
+// Retracted takes the chosen listings that their owner has retracted. It returns those of their
+// values that nothing in the list still blames. concerned holds the listings that [Result.Advice]
+// needs to advise on them, and on nothing else.
+func Retracted(list []indicators.Listing, isChosen func(indicators.Listing) bool) (values []string, concerned []indicators.Listing) {
+	isTakenBack := func(l indicators.Listing) bool { return (isRetracted(l) || l.RetractedBy != "") && isChosen(l) }
+	takenBack := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool { return !isTakenBack(l) })
+	blocks := blocksOf(seq.Map(takenBack, blamedBy)...)
+	for _, l := range list {
+		if isTakenBack(l) || seq.Overlap(standingIn([]indicators.Listing{l}), blocks) {
+			concerned = append(concerned, l)
+		}
+	}
+	for _, b := range seq.Without(blocks, standingIn(concerned)...) {
+		values = append(values, b.text)
+	}
+	return values, concerned
 }
 
 // Advice is [view.Formatter.ListingAdvice] that advises nobody to unblock what another open attack

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/withdrawn"
 	"example.org/hotline/ops/strict"
 )
 
@@ -136,8 +137,8 @@ func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *view
 	return o
 }
 
-// WriteMarksAtHandover shows both officers of a handover all that is open, whatever its text says.
-// It leaves out the handover's own draft.
+// WriteMarksAtHandover shows both officers of a handover all that is open, whatever its text says,
+// and what was lately taken back. It leaves out the handover's own draft.
 func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet, k hotline.Kind) {
 	if k != hotline.KindHandover {
 		return
@@ -150,6 +151,34 @@ func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet
 	l := terminal.OpenItems(readOverview(ctx, s, v), v)
 	writeWarningIfStale(ctx, p)
 	p.WriteList(l.ForHandover(), v, CommandFor)
+	writeWithdrawn(p, new(withdrawn.Reader).Read(ctx, s.Log(), nil, l.Overview, v, p.Formatter()))
+}
+
+func writeWithdrawn(p *terminal.Sheet, l withdrawn.List) {
+	if l.Cases != nil {
+		p.Line(p.Text("console.shift-withdrawn"))
+	}
+	for _, c := range l.Cases {
+		p.Line("  "+p.Signed(c.Status), p.Isolate(c.Label.String()), c.Route)
+		p.Line(`    "` + p.Isolate(c.Title) + `"`)
+		for _, part := range c.Parts {
+			text := part.Text
+			if part.At != 0 {
+				text += " (" + p.Clock(part.At) + ")"
+			}
+			if part.Label != c.Label {
+				text = p.Isolate(part.Label.String()) + "  " + text
+			}
+			p.Line("    " + text)
+			if part.Words != "" {
+				p.Line(`      "` + p.Isolate(part.Words) + `"`)
+			}
+		}
+		p.Line("    " + p.Isolate("hotline show "+c.ID.ID.Short()))
+	}
+	if l.Incomplete {
+		p.Line(p.Text("console.shift-withdrawn-unread"))
+	}
 }
 
 // CommandFor returns the command with which this officer does a task, or "".

@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/withdrawn"
 )
 
 var shiftTemplate = web.NewTemplate[*shiftPage]("shift")
@@ -38,7 +39,8 @@ type shift struct {
 	Handovers     signedHandovers
 	Successors    []officer.Choice
 	Attacks       situationList
-	UnreadCases   int        // in which more attacks may go on
+	UnreadCases   int // in which more attacks may go on
+	Withdrawn     withdrawn.List
 	OtherCases    []caseLine // that no situation tells
 	Noted         []caseLine // the cases in which our officers have written a note
 	Conversations []partyRow
@@ -46,15 +48,22 @@ type shift struct {
 	OlderBusiness []string // says whose older business was not read
 	Drafts        []shiftDraft
 	Hits          uint64
-	Pressing      []string         // the items that no other part tells
+	Pressing      []pressingItem   // the items that no other part tells
 	Omitted       int              // open cases and conversations beyond the limits
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
 	// the open cases, conversations and business as text, proposed for the handover
 	Summary string
 	TLP     hotline.TLP // the strictest label of what Summary draws on, and at least AMBER
 
+	in      *session.Session
 	calls   []desk.Item // the open calls for the duty director
 	isEmpty bool        // the list is complete, and has nothing to hand over
+}
+
+// pressingItem is an open item in one line.
+type pressingItem struct {
+	Text string
+	TLP  hotline.TLP // of what Text draws on, or 0
 }
 
 // shiftDraft is a draft that waits for a second signature.
@@ -136,7 +145,7 @@ func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatu
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
 	l := p.OpenItems(r.Site.Now())
-	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
+	s := &shift{in: i, Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
 		TLP: hotline.TLPAmber, UnreadCases: l.UnreadCases, OlderBusiness: l.SayOlderBusiness(r.Formatter())}
 	s.Business.ID = "business-" + i.Name
 	board, layout := situation.New(l), newSituationLayout(r, i, l)
@@ -153,6 +162,10 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 			s.Business.add(row)
 		}
 	}
+	s.Withdrawn = readWithdrawn(r, i, l.Overview, p.Status)
+	for _, c := range s.Withdrawn.Cases {
+		s.quote(c.Label)
+	}
 	s.addCasesAndConversations(r, i, p.Status)
 	for _, it := range board.Rest.Items {
 		s.addItem(r, i, &it)
@@ -164,6 +177,13 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 		s.Failure = officer.Explain(err)
 	}
 	return s
+}
+
+func readWithdrawn(r *web.Request, i *session.Session, open *view.Overview, status *desk.StatusView) withdrawn.List {
+	if !i.FindCases(officer.CaseFilter{}, 0).Whole { // as just after the desk has started
+		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, status, r.Formatter())
+	}
+	return i.Withdrawn.Read(r.Context(), i.Log(), &i.Cases, open, status, r.Formatter())
 }
 
 // isNotHandedOver reports whether the next shift need not hear of an item. Beside what no handover
@@ -186,20 +206,25 @@ func (s *shift) addItem(r *web.Request, i *session.Session, it *worklist.Item) {
 	case len(s.Pressing) >= maxShiftRows:
 		s.Omitted++
 	case t != nil:
-		s.Pressing = append(s.Pressing, s.titleOf(r, it.Case)+summarizeTask(r, t)+s.quoteSubject(r, i, t))
+		title, ofTitle := s.titleOf(r, it.Case)
+		words, ofWords := quoteSubject(r, i, t)
+		s.quote(ofWords)
+		label := hotline.StrictestTLP(it.TLP, ofTitle, ofWords)
+		s.Pressing = append(s.Pressing, pressingItem{title + summarizeTask(r, t) + words, label})
 	default:
-		s.Pressing = append(s.Pressing, it.Name(r.Formatter()))
+		s.Pressing = append(s.Pressing, pressingItem{it.Name(r.Formatter()), it.TLP})
 	}
 }
 
-// titleOf returns the title of the attack that has a case, followed by a colon, or "".
-func (s *shift) titleOf(r *web.Request, in *hotline.CaseID) string {
+// titleOf returns the title of the attack that has a case, followed by a colon, and its label. It
+// returns "" if there is none.
+func (s *shift) titleOf(r *web.Request, in *hotline.CaseID) (string, hotline.TLP) {
 	for _, a := range s.Attacks.Rows {
 		if in != nil && slices.Contains(a.Cases, *in) {
-			return r.Isolate(a.Title) + ": "
+			return r.Isolate(a.Title) + ": ", a.Rows[0].TLP
 		}
 	}
-	return ""
+	return "", 0
 }
 
 // isToldElsewhere reports whether a situation, or the row of a case or a conversation, tells an
@@ -320,17 +345,17 @@ func (s *shift) HasDistantForm() bool {
 func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
 
 // quoteSubject returns the first words of the one statement that a duty outside any case is about,
-// after a space, or "". It has no title by which the next shift could know it.
-func (s *shift) quoteSubject(r *web.Request, i *session.Session, t *view.Task) string {
+// after a space, and their label. It has no title by which the next shift could know it. For other
+// tasks the words are "".
+func quoteSubject(r *web.Request, i *session.Session, t *view.Task) (string, hotline.TLP) {
 	if t.Class == 0 || t.Case != nil || t.Count > 1 || t.Subject.IsZero() {
-		return ""
+		return "", 0
 	}
 	o := i.CachedStatement(r.Context(), t.Subject)
 	if o == nil || view.TextOf(o.Body) == "" {
-		return ""
+		return "", 0
 	}
-	s.quote(o.Label())
-	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”"
+	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”", o.Label()
 }
 
 // SummaryID changes with the proposed text. An edited text keeps the id of its proposal, so the
@@ -339,6 +364,9 @@ func (s *shift) SummaryID() string {
 	sum := sha256.Sum256([]byte(s.Summary))
 	return hex.EncodeToString(sum[:8])
 }
+
+// CaseURL returns the path of a case.
+func (s *shift) CaseURL(id hotline.CaseID) string { return s.in.CaseURL(id) }
 
 // Labels returns the labels that a handover can have.
 func (*shift) Labels() []hotline.TLP { return web.NarrowLabels }
@@ -351,9 +379,10 @@ func (s *shift) callIn(id hotline.CaseID) *desk.Item {
 	return nil
 }
 
-// NothingToHandOver reports whether the next shift inherits no item, case or conversation.
+// NothingToHandOver reports whether the next shift inherits no item, case or conversation, and
+// need not hear that something was taken back.
 func (s *shift) NothingToHandOver() bool {
-	return s.isEmpty && len(s.OtherCases)+len(s.Conversations) == 0
+	return s.isEmpty && !s.Withdrawn.Incomplete && len(s.Withdrawn.Cases)+len(s.OtherCases)+len(s.Conversations) == 0
 }
 
 // NonHandoverDrafts returns the drafts that are not handovers.
@@ -367,7 +396,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	if s.NothingToHandOver() {
 		return r.Translate("shift-quiet")
 	}
-	var attacks, cases, talks, business, drafts []string
+	var attacks, takenBack, pressing, cases, talks, business, drafts []string
 	p := r.Formatter()
 	withCall := func(text string, in hotline.CaseID) string {
 		if call := s.callIn(in); call != nil {
@@ -388,6 +417,15 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 			text = withCall(text, row.ID)
 		}
 		attacks = append(attacks, text)
+	}
+	for _, c := range s.Withdrawn.Cases {
+		takenBack = append(takenBack, summarizeWithdrawn(r, &c, s.TLP))
+	}
+	if s.Withdrawn.Incomplete {
+		takenBack = append(takenBack, r.Translate("shift-withdrawn-unread"))
+	}
+	for _, it := range s.Pressing {
+		pressing = append(pressing, it.Text)
 	}
 	for _, c := range s.OtherCases {
 		cases = append(cases, withCall(summarizeCase(r, &c), c.ID))
@@ -425,7 +463,8 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		b.WriteString(r.Translate("attacks-unread", "count", strconv.Itoa(more)) + "\n")
 	}
 	omitted = s.Omitted
-	addSection(r.Translate("step-next"), s.Pressing)
+	addSection(r.Translate("step-next"), pressing)
+	addSection(r.Translate("shift-withdrawn"), takenBack)
 	addSection(r.Translate("shift-cases"), cases)
 	addSection(r.Translate("shift-talks"), talks)
 	addSection(r.Translate("shift-drafts"), drafts)
@@ -554,6 +593,27 @@ func summarizeSources(r *web.Request, a *view.Attack) string {
 		named = append(named, r.Translate("seen-more", "count", strconv.Itoa(more)))
 	}
 	return "\n  " + r.Translate("seen-sources") + ": " + r.List(named)
+}
+
+// summarizeWithdrawn words what has ended or was taken back in a case. It only points to the parts
+// that are stricter than the handover, so that they do not narrow the readers of all of it.
+func summarizeWithdrawn(r *web.Request, c *withdrawn.Case, handover hotline.TLP) string {
+	text := c.Title + " (" + r.List([]string{r.Status(c.Status), c.Route}) + ")"
+	var withheld string
+	for _, part := range c.Parts {
+		if part.Label < handover {
+			withheld = "\n  " + r.Text("situation.withheld")
+			continue
+		}
+		text += "\n  " + part.Text
+		if part.At != 0 {
+			text += " (" + web.UTCTime(part.At, r.Now()) + " UTC)"
+		}
+		if part.Words != "" {
+			text += " “" + part.Words + "”"
+		}
+	}
+	return text + withheld + summarizeIDs(r, c.ID)
 }
 
 // summarizeIDs returns a line with the ids by which the successor finds some cases.

@@ -27,6 +27,7 @@ type task struct {
 	Outcomes   []bulletPoint   // what a reply or a confirmation that waits for a signature says in codes
 	Lines      []business.Line // what a row of open business says beyond Words
 	Words      string          // the first words of the subject
+	Retraction string          // its words, if the task is to fill the gap that it has left
 	Link       string          // path of the subject's case, or of the subject
 	Act, Label string          // path and text of the button; "" if it is someone else's turn
 	Report     string          // what the officer has to report; "" for other tasks
@@ -96,6 +97,7 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	addCarrying(r, &t)
 	addButton(r, i, &t)
 	addChanges(r, i, &t)
+	addRetraction(r, i, &t)
 	t.Corrects = append(prose.KeyNamed(r.Book, t.Header, t.KeyNamers), t.Corrects...)
 	return t
 }
@@ -162,6 +164,23 @@ func addChanges(r *web.Request, i *session.Session, t *task) {
 		t.Corrects = prose.TakenBack(r.Book, t.Wrong)
 	case t.Signer != "" && t.Parts != nil:
 		t.Headline = prose.OurCorrection(r.Book, r.Formatter().PartyNames(t.Header.To))
+	}
+}
+
+// addRetraction quotes the retraction of another state's answer or report. Its attack may have
+// ended, and then no table has these words.
+func addRetraction(r *web.Request, i *session.Session, t *task) {
+	if casefile.Action(t.Item.Cause) != casefile.Replace || t.Case == nil || t.Count > 1 {
+		return
+	}
+	for _, gap := range new(i.Cases.File(*t.Case)).Read().Gaps() {
+		if gap.Subject.ID != t.Subject || gap.Retraction.From != t.Peer {
+			continue
+		}
+		if o := i.CachedStatement(r.Context(), gap.Retraction.ID); o != nil {
+			t.Retraction = r.Formatter().FirstWords(o.Body)
+			t.TLP = hotline.StrictestTLP(t.TLP, o.Label())
+		}
 	}
 }
 

@@ -34,6 +34,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/withdrawn"
 )
 
 const (
@@ -69,6 +70,7 @@ type state struct {
 	ShownHits RecentHits
 	Cases     officer.Cases // the index of the cases
 	Ended     elsewhere.Ended
+	Withdrawn withdrawn.Reader
 	Searcher  officer.Searcher
 	LastNote  atomic.Pointer[[32]byte] // digest of the form that last posted a note
 	Refused   atomic.Bool              // the group refuses the officer's key

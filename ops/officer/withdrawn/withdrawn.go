@@ -1,0 +1,222 @@
+// Package withdrawn tells the next shift what other states have lately taken back or reported as
+// ended, and what to unblock.
+//
+// No list of what is open has that. An officer may have acknowledged it at night on a telephone,
+// and the firewall still holds the addresses.
+//
+// Public only for this module.
+package withdrawn
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/internal/cases"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	oneDay      = hotline.Time(24 * time.Hour / time.Millisecond)
+	readTimeout = 20 * time.Second
+	maxNamed    = 3  // retractions and corrections of one case
+	maxValues   = 10 // in one part
+)
+
+// List is what has ended or was taken back, in the reader's words.
+type List struct {
+	Cases      []Case // the one that has changed last first
+	Incomplete bool   // some cases were not read
+}
+
+// Case is the news of one case.
+type Case struct {
+	ID           hotline.CaseID
+	Status       hotline.Status
+	Title, Route string
+	Label        hotline.TLP // of the title and the route
+	Parts        []Part
+}
+
+// Part is one line about a case.
+type Part struct {
+	Text  string
+	At    hotline.Time // when it was said, or 0
+	Words string       // another state's own, which a screen must mark as a quotation
+	Label hotline.TLP  // of all that the part draws on; never less strict than that of its case
+}
+
+// Reader keeps the cases that it has read. Its zero value is ready for use.
+type Reader struct{ recent cases.Recent }
+
+// Read returns the news since the oldest handover that is in force, of at least a day and at most a
+// week. open has the open attacks. If all is nil, Read lists the cases itself.
+func (r *Reader) Read(ctx context.Context, log *query.Log, all cases.Lister, open *view.Overview, status *desk.StatusView,
+	f *view.Formatter) List {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	since := log.Time() - oneDay
+	for _, post := range status.Posts {
+		since = max(min(since, post.Since), log.Time()-cases.Lately)
+	}
+	reader, isListed := &cases.Reader{Log: log}, true
+	if all == nil {
+		all, isListed = reader.IndexSince(ctx, since)
+	}
+	byCase, isRead := reader.WithdrawnAttacks(ctx, &r.recent, all, since, open.Attacks, status)
+	l := List{Incomplete: !isListed || !isRead}
+	w := &writer{Formatter: f, self: log.Party(), since: since, open: open}
+	for _, rows := range byCase {
+		if c := w.write(rows); c.Parts != nil {
+			l.Cases = append(l.Cases, c)
+		}
+	}
+	return l
+}
+
+type writer struct {
+	*view.Formatter
+	self  hotline.Party
+	since hotline.Time
+	open  *view.Overview
+}
+
+func (w *writer) isNews(x *casefile.Statement) bool { return x.From != w.self && x.Time >= w.since }
+
+// write words the rows of one case.
+func (w *writer) write(rows []view.Attack) Case {
+	a := &rows[0]
+	text := w.AttackText(a, w.self)
+	c := Case{ID: a.ID, Status: a.Status, Title: text.Title, Route: text.Route, Label: labelOf(a.TLP)}
+	listings := a.Listings.Addresses()
+	if acts := w.retractions(rows); acts != nil {
+		// The table of an attack that goes on has the retractions, but none of their addresses.
+		if values := w.takenBack(a, listings); values != nil || !a.First.GoesOn() {
+			c.Parts = append(acts, values...)
+		}
+	}
+	c.Parts = append(c.Parts, w.reportedEnds(rows, listings)...)
+	for n := range c.Parts {
+		c.Parts[n].Label = hotline.StrictestTLP(c.Parts[n].Label, c.Label)
+	}
+	return c
+}
+
+// retractions returns the newest retractions and corrections by other states, in their order.
+func (w *writer) retractions(rows []view.Attack) (parts []Part) {
+	f := rows[0].File
+	var corrected []*casefile.Statement
+	for _, c := range f.Corrections() {
+		corrected = append(corrected, c.Retractions...)
+		if w.isNews(c.Main) {
+			parts = append(parts, Part{Text: prose.CorrectionFrom(w.Book, w.PartyName(c.Main.From)), At: c.Main.Time,
+				Label: labelOf(c.Label())})
+		}
+	}
+	for _, x := range f.Statements {
+		of := f.Find(x.Re)
+		if of == nil || f.Retraction(of.From, of.ID) != x || !w.isNews(x) || slices.Contains(corrected, x) {
+			continue
+		}
+		party := w.PartyName(x.From)
+		p := Part{Text: w.Text("console.shift-retracted", "party", party, "kind", w.KindName(of.Kind)), At: x.Time,
+			Words: situation.Shorten(view.OneLine(view.TextOf(x.Body))), Label: hotline.StrictestTLP(labelOf(x.TLP), labelOf(of.TLP))}
+		for _, a := range rows {
+			if by, saidStopped := a.First.RetractedAnswer(); by == x && saidStopped {
+				p.Text = w.Text("console.attack-stop-retracted", "party", party)
+			}
+		}
+		parts = append(parts, p)
+	}
+	slices.SortStableFunc(parts, func(x, y Part) int { return cmp.Compare(x.At, y.At) })
+	if older := len(parts) - maxNamed; older > 0 {
+		return append([]Part{{Text: w.Text("situation.withheld")}}, parts[older:]...)
+	}
+	return parts
+}
+
+// takenBack names the values that no longer stand in a case, with the advice that its page gives.
+// Those of each label have their own parts, so that a strict one does not hide the others.
+func (w *writer) takenBack(a *view.Attack, listings []indicators.Listing) (parts []Part) {
+	listings = slices.Concat(listings, takenOffLists(a.File, listings))
+	for _, label := range []hotline.TLP{hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPRed} {
+		values, concerned := elsewhere.Retracted(listings, func(l indicators.Listing) bool {
+			return hotline.StrictestTLP(labelOf(l.TLP), hotline.TLPAmber) == label
+		})
+		if concerned == nil {
+			continue
+		}
+		others := elsewhere.Of(a.ID, a.Status, concerned, w.open.Attacks, w.open.UnreadCases)
+		others.Incomplete = others.Incomplete || len(w.open.Unread) > 0
+		drawsOn := strictestOf(concerned)
+		if values != nil {
+			parts = append(parts, Part{Text: w.Text("attention.corrected-wrong", "values", abridge(values)), Label: drawsOn})
+		}
+		for _, other := range others.Attacks {
+			drawsOn = hotline.StrictestTLP(drawsOn, labelOf(other.TLP))
+		}
+		for _, advice := range others.Advice(w.Formatter, concerned) {
+			parts = append(parts, Part{Text: advice, Label: drawsOn})
+		}
+	}
+	return parts
+}
+
+// takenOffLists returns the sources that corrections have taken off the lists of a flood. Those are
+// files, so the listings of the case lack them.
+func takenOffLists(f *casefile.File, listings []indicators.Listing) (more []indicators.Listing) {
+	listed := seq.Map(listings, valueOf)
+	for _, c := range f.Corrections() {
+		for _, source := range seq.Without(prose.AllWrong(c), listed...) {
+			more = append(more, indicators.Listing{Indicator: source, State: indicators.Retracted, TLP: c.Label()})
+		}
+	}
+	return more
+}
+
+// reportedEnds tells the attacks that have left the lists only because another state reports their
+// end. Nobody here may have seen their sources yet.
+func (w *writer) reportedEnds(rows []view.Attack, listings []indicators.Listing) (parts []Part) {
+	for _, a := range rows {
+		if a.First.Traffic != casefile.ReportedEnded || !w.isNews(a.First.Last) {
+			continue
+		}
+		parts = append(parts, Part{Text: w.AttackText(&a, w.self).Sentence, At: a.First.Last.Time, Label: labelOf(a.TLP)})
+		sources := a.First.Sources()
+		standing := slices.DeleteFunc(slices.Clone(listings), func(l indicators.Listing) bool {
+			return l.State == indicators.Retracted || !slices.Contains(sources, valueOf(l))
+		})
+		for _, same := range seq.Group(standing, func(l indicators.Listing) hotline.TLP { return l.TLP }) {
+			parts = append(parts, Part{Text: w.Text("console.seen-sources") + ": " + abridge(seq.Map(same, valueOf)),
+				Label: strictestOf(same)})
+		}
+	}
+	return parts
+}
+
+func valueOf(l indicators.Listing) string { return cmp.Or(l.Row.Source, l.Network, l.Indicator) }
+
+func abridge(values []string) string {
+	return view.OneLine(strings.Join(seq.Abridge(seq.Unique(values), maxValues), ", "))
+}
+
+func strictestOf(listings []indicators.Listing) (label hotline.TLP) {
+	for _, l := range listings {
+		label = hotline.StrictestTLP(label, labelOf(l.TLP))
+	}
+	return label
+}
+
+// labelOf takes a label that is not known for the strictest.
+func labelOf(known hotline.TLP) hotline.TLP { return cmp.Or(known, hotline.TLPRed) }
