@@ -6,6 +6,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -76,14 +77,19 @@ func (d farDesks) report(name string, args ...string) string {
 	return string(page)
 }
 
+// startSignals comes before virtual time. The first use of signals starts goroutines that must not
+// belong to a bubble.
+func startSignals() {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt)
+	signal.Stop(signals)
+}
+
 // Promise: after a FLASH was acknowledged late and disputed, both sides read that in the status, at
 // the handover and in the reports, in the desk's words.
 func TestALateAndDisputedCase(t *testing.T) {
 	quick.Omit(t, "a whole case between real groups")
-	// The first use of signals starts goroutines that must not belong to a bubble.
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, os.Interrupt)
-	signal.Stop(signals)
+	startSignals()
 	far.Test(t, func(t *testing.T, w *far.Network) {
 		d := farDesks{t, w}
 		out := d.run("XB-O1", append(strings.Fields("warn --to XA --json --yes --precedence FLASH --answer yes,yes,yes,yes "+
@@ -127,5 +133,47 @@ func TestALateAndDisputedCase(t *testing.T) {
 			"separately": {"show", alert, "--report", "x", "--format", "csv"}, "takes the ID": {"ack", "--case"}} {
 			d.shows(d.try(nil, "XA-O1", args...), "usage", refusal)
 		}
+	})
+}
+
+// Promise: the report up to a label has nothing stricter, and says that it is a part. No stricter
+// message, attack or call changes a letter of it. An attack whose last word is stricter is left
+// out, so that no outdated table is shown.
+func TestReportUpToALabel(t *testing.T) {
+	quick.Omit(t, "several cases between real groups")
+	startSignals()
+	far.Test(t, func(t *testing.T, w *far.Network) {
+		d := farDesks{t, w}
+		send := func(name, command string, args ...string) string {
+			args = slices.Concat(strings.Fields(command), args, []string{"--status", "EXERCISE", "--json"})
+			return regexp.MustCompile(`"(?:id|statement)": "([0-9a-f]{64})`).FindStringSubmatch(d.run(name, args...))[1]
+		}
+		made := regexp.MustCompile(`(?s)<header>.*?<p class="small">`)
+		amber := func() string {
+			time.Sleep(5 * time.Second) // for the receipts
+			return made.ReplaceAllString(d.report("XA-O1", "status", "--up-to", "amber"), "")
+		}
+		request := send("XB-O1", "inquire --to XA --request stop --precedence PRIORITY --question", "Water works")
+		d.shows(amber(), "TLP:AMBER", "Water works", `id="record"`, "!only a part")
+
+		send("XB-O1", "send text --to XA --tlp RED --text", "Secret one")
+		before := amber()
+		d.shows(before, `id="label" dir="ltr">TLP:AMBER<`, "only a part", "Water works", "Please stop it", `!id="record"`)
+		send("XB-O1", "send text --to XA --tlp RED --precedence FLASH --case "+request+" --text", "Secret two")
+		send("XA-O1", "send text --to XB --tlp AMBER+STRICT --case "+request+" --text", "Secret three")
+		send("XB-O1", "inquire --to XA --request stop --precedence FLASH --tlp RED --question", "Secret four")
+		send("XB-A1", "send consult --to XA --tlp RED --case "+request+" --text", "Secret five")
+		send("XB-A1", "send consult --to XA --tlp RED --text", "Secret six")
+		d.shows(d.report("XA-O1", "status"), "TLP:RED", "Secret four")
+		if after := amber(); after != before {
+			t.Errorf("stricter statements have changed the report from\n%s\nto\n%s", before, after)
+		}
+		d.shows(before, "!Secret", "!TLP:RED")
+		d.shows(d.report("XA-O1", "status", "--up-to", "AMBER+STRICT"), "TLP:AMBER&#43;STRICT", "!Secret two", "!Secret four")
+
+		d.run("XA-O1", "reply", request, "--outcome", "stop=done", "--tlp", "RED", "--text", "Secret seven")
+		d.shows(amber(), "only a part", "!Water works", "!Secret")
+		d.shows(d.try(nil, "XA-O1", "status", "--up-to", "AMBER"), "usage", "only to --report")
+		d.shows(d.try(nil, "XA-O1", "status", "--report", "x", "--up-to", "GREEN"), "usage", "AMBER+STRICT")
 	})
 }

@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,5 +53,20 @@ func TestPageOfADayKeepsWhatMatters(t *testing.T) {
 		xb.send(hotline.KindInformation, nil, "status=ACTUAL", "re="+ended.ID.String(), "traffic=ended")
 		xb.shows("/print/hotline", said("declined"), "Decide whether to send XA a formal request",
 			"Water works", "[11]", "Railway", `!id="left-out"`)
+	})
+}
+
+// Promise: a RED page of the day offers one up to AMBER, and its summary does not come along.
+func TestPageOfADayUpToAmber(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=Water works")
+		xa.shows("/print/hotline", "!up-to")
+		xb.send(hotline.KindText, nil, "to=XA", "case="+q.ID.String(), "tlp=RED", "text=Between us.")
+		whole := xa.do("summary", anyTrips, "/print/hotline", "summary", "They say: between us.").do("page", anyTrips, xa.next).page
+		if !strings.Contains(whole, "They say: between us.") || !strings.Contains(whole, `<a href="?in=en&amp;up-to=TLP%3AAMBER"`) {
+			xa.Errorf("no plain link to the AMBER page: %s", whole)
+		}
+		xa.shows("/print/hotline?in=en&up-to=TLP%3AAMBER", "Water works", "only a part", "!etween us", "!TLP:RED",
+			"?in=fr&up-to=TLP%3AAMBER")
 	})
 }

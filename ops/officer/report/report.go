@@ -6,7 +6,8 @@
 //
 // Nothing is left out to fit a sheet: the browser breaks the pages. So the order of the brief
 // decides what is on the first sheet, and refusals come before other answers. A report lacks only
-// what the desk did not read, and the head of the brief says so.
+// what the desk did not read, and the head of the brief says so. The exception is a report up to a
+// label: see [WriteUpTo].
 //
 // The page has no script, so that it can be kept as a file.
 //
@@ -56,6 +57,8 @@ func Policy() string {
 type Link struct {
 	URL, Text string
 	Language  codebook.Language // of Text
+	// IsWider is set if that version has more readers. The summary must not follow there.
+	IsWider bool
 }
 
 // page is the data of report.html.
@@ -91,8 +94,8 @@ func (*page) MaxSummary() int { return maxSummary }
 
 // Write writes the page in the language of b.
 func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
-	if n := len([]rune(strings.Join(strings.Fields(r.Summary), " "))); n > maxSummary {
-		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
+	if err := checkSummary(r); err != nil {
+		return err
 	}
 	p, err := newPage(withOpenCasesFirst(r), b)
 	if err != nil {
@@ -100,6 +103,13 @@ func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
 	}
 	p.Links = links
 	return pageTemplate().Execute(w, p)
+}
+
+func checkSummary(r *view.Report) error {
+	if n := len([]rune(strings.Join(strings.Fields(r.Summary), " "))); n > maxSummary {
+		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
+	}
+	return nil
 }
 
 // withOpenCasesFirst returns a copy of a report. To its reader a case is open while somebody must
@@ -121,16 +131,25 @@ func withOpenCasesFirst(r *view.Report) *view.Report {
 	return &own
 }
 
-func newPage(r *view.Report, b *codebook.Book) (*page, error) {
+// newHead returns a page with only its label, its author, the summary and the title of a period.
+func newHead(r *view.Report, b *codebook.Book) *page {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
 		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
+	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
+	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
+	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)
+	if r.Since != 0 {
+		p.Kind, p.Title = p.Text("report.night"), p.Text("report.period", "from", minute(r.Since), "to", minute(r.Made))
+	}
+	return p
+}
+
+func newPage(r *view.Report, b *codebook.Book) (*page, error) {
+	p := newHead(r, b)
 	r.Status.Party = cmp.Or(r.Status.Party, r.Party)
 	p.list, p.board = situation.OfReport(r)
 	p.writeSituations()
 	p.orderCases()
-	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
-	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
-	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)
 	if r.Since == 0 {
 		c := &r.Cases[0]
 		p.Kind, p.Title = p.Text("report.case"), view.IsolateAddresses(p.title(c))
@@ -142,8 +161,6 @@ func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 		if c.Status != hotline.Actual {
 			p.Exercise = p.Status(c.Status)
 		}
-	} else {
-		p.Kind, p.Title = p.Text("report.night"), p.Text("report.period", "from", minute(r.Since), "to", minute(r.Made))
 	}
 	p.Warnings = p.warnings()
 	p.Brief = p.brief()

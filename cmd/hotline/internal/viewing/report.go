@@ -3,6 +3,8 @@ package viewing
 import (
 	"bytes"
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,6 +20,7 @@ import (
 type reportFlags struct {
 	file, summary string
 	notes         bool
+	upTo          hotline.TLP // 0 for the whole report
 }
 
 func (f *reportFlags) register(cmd *cobra.Command, about string) {
@@ -39,6 +42,20 @@ func (f *reportFlags) check(cmd *cobra.Command, otherOutput bool) error {
 	case f.file == "" && f.notes:
 		return cli.NewUsageError("--with-notes applies only to --report FILE: leave it out")
 	}
+	return nil
+}
+
+// setCeiling reads the value of --up-to.
+func (f *reportFlags) setCeiling(word string) error {
+	name := "TLP:" + strings.TrimPrefix(strings.ToUpper(word), "TLP:")
+	n := slices.IndexFunc(report.Ceilings, func(label hotline.TLP) bool { return label.String() == name })
+	switch {
+	case f.file == "":
+		return cli.NewUsageError("--up-to applies only to --report FILE: leave it out")
+	case n < 0:
+		return cli.NewUsageError("--up-to: write AMBER or AMBER+STRICT")
+	}
+	f.upTo = report.Ceilings[n]
 	return nil
 }
 
@@ -70,12 +87,13 @@ func writePeriodReport(ctx context.Context, s *cli.Session, since hotline.Time, 
 func saveReport(s *cli.Session, r *view.Report, f *reportFlags) error {
 	r.Summary = f.summary
 	var page bytes.Buffer
-	if err := report.Write(&page, r, s.ReaderCodebook()); err != nil {
+	if err := report.WriteUpTo(&page, r, f.upTo, s.ReaderCodebook()); err != nil {
 		return err
 	}
 	if err := keys.Write(f.file, page.Bytes()); err != nil {
 		return err
 	}
-	return s.PrintJSONOrTextf(map[string]string{"file": f.file, "tlp": r.TLP.String()},
-		"%s holds the report, under %s; print it from a browser\n", view.OneLine(f.file), r.TLP)
+	label := max(r.TLP, f.upTo)
+	return s.PrintJSONOrTextf(map[string]string{"file": f.file, "tlp": label.String()},
+		"%s holds the report, under %s; print it from a browser\n", view.OneLine(f.file), label)
 }

@@ -20,7 +20,7 @@ import (
 )
 
 func newStatusCmd(a *cli.App) *cobra.Command {
-	var telephoned, since string
+	var telephoned, since, upTo string
 	var printed reportFlags
 	var begin hotline.Time
 	var withSituations bool
@@ -32,7 +32,8 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 			"witnesses and each duty with its ladder.\n\n" +
 			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
 			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.\n\n" +
-			"--report writes a report about the last 24 hours for a director, with the strictest label of what it shows.\n\n" +
+			"--report writes a report about the last 24 hours for a director, with the strictest label of what it shows.\n" +
+			"With --up-to, a stricter report is cut down to the tables that its readers may get, and says that it is a part.\n\n" +
 			"--situations adds to the JSON each attack and each piece of open business as a table, and the attacks that have\n" +
 			"ended since --since. If one is missing, that never means that it has ended.",
 		Args: cobra.NoArgs,
@@ -40,6 +41,7 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about what is late, or else about all that we wait for")
 	printed.register(cmd, "the night")
 	cmd.Flags().StringVar(&since, "since", "24h", "with --report or --situations: since a time, as 2026-01-31T18:00:00Z, or the last hours or days, as 12h or 2d")
+	cmd.Flags().StringVar(&upTo, "up-to", "", "with --report: leave out all that is stricter than this label, AMBER or AMBER+STRICT")
 	cmd.Flags().BoolVar(&withSituations, "situations", false, "with --json: add the situations, and the attacks that have ended lately")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) (err error) {
 		if cmd.Flags().Changed("since") && printed.file == "" && !withSituations {
@@ -50,6 +52,11 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 		}
 		if telephoned = strict.Party(telephoned); cmd.Flags().Changed("telephoned") && !hotline.Party(telephoned).Valid() {
 			return cli.NewUsageError("--telephoned: %q is no party code", telephoned)
+		}
+		if cmd.Flags().Changed("up-to") {
+			if err := printed.setCeiling(upTo); err != nil {
+				return err
+			}
 		}
 		if begin, err = parseSince(since, a.Clock()); begin > a.NowMillis() {
 			return cli.NewUsageError("--since: %s is still to come", since)

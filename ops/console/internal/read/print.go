@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -51,31 +52,58 @@ func pageToPrint(r *web.Request, made *view.Report) (*web.Response, error) {
 	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
 		book = r.Site.Book(l)
 	}
-	version := func(l codebook.Language, notes bool) string {
+	var ceiling hotline.TLP
+	if asked := r.FormValue("up-to"); asked != "" {
+		n := slices.IndexFunc(report.Ceilings, func(label hotline.TLP) bool { return label.String() == asked })
+		if n < 0 || made.Since == 0 {
+			return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		}
+		ceiling = report.Ceilings[n]
+	}
+	links := otherVersions(made, book, ceiling)
+	var page bytes.Buffer
+	err := report.WriteUpTo(&page, made, ceiling, book, links...)
+	return &web.Response{Download: func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.Header().Set("Content-Security-Policy", report.Policy()+"; frame-ancestors 'none'")
+		_, _ = io.WriteString(w, web.WithoutFormMemory(page.String())) // an error means that the browser has left
+	}}, err
+}
+
+// otherVersions links a report to those in other languages, with or without notes, and up to
+// another label. ceiling is 0 for the whole report.
+func otherVersions(made *view.Report, book *codebook.Book, ceiling hotline.TLP) (links []report.Link) {
+	version := func(l codebook.Language, notes bool, ceiling hotline.TLP) string {
 		q := url.Values{"in": {string(l)}}
 		if notes {
 			q.Set("notes", "yes")
 		}
+		if ceiling != 0 {
+			q.Set("up-to", ceiling.String())
+		}
 		return "?" + q.Encode()
 	}
-	var links []report.Link
 	for _, l := range codebook.Languages {
-		links = append(links, report.Link{URL: version(l, made.Notes), Text: web.LanguageNames[l], Language: l})
+		links = append(links, report.Link{URL: version(l, made.Notes, ceiling), Text: web.LanguageNames[l], Language: l})
 	}
-	other := report.Link{URL: version(book.Language(), !made.Notes), Text: book.Text("report.with-notes"), Language: book.Language()}
+	own := book.Language()
+	if ceiling != 0 {
+		return append(links, report.Link{URL: version(own, false, 0), Text: book.Text("report.whole"), Language: own})
+	}
+	other := report.Link{URL: version(own, !made.Notes, 0), Text: book.Text("report.with-notes"), Language: own}
 	if made.Notes {
 		other.Text = book.Text("report.without-notes")
 	}
 	if made.KeepsNotes {
 		links = append(links, other)
 	}
-	var page bytes.Buffer
-	err := report.Write(&page, made, book, links...)
-	return &web.Response{Download: func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "text/html; charset=utf-8")
-		w.Header().Set("Content-Security-Policy", report.Policy()+"; frame-ancestors 'none'")
-		_, _ = io.WriteString(w, web.WithoutFormMemory(page.String())) // an error means that the browser has left
-	}}, err
+	for _, label := range report.Ceilings {
+		if made.Since != 0 && made.TLP < label {
+			links = append(links, report.Link{URL: version(own, false, label), Language: own, IsWider: true,
+				Text: book.Text("report.up-to", "label", book.Isolate(label.String()))})
+		}
+	}
+	return links
 }
 
 func handleSummary(r *web.Request) (*web.Response, error) {
