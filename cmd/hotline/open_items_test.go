@@ -41,10 +41,7 @@ type openItem struct {
 	isCalm  bool              // the officer may read that nothing needs them
 }
 
-const (
-	notForTelephone = "a telephone shows only what this officer must do, and the attacks"
-	onlyAtDesk      = `id="incomplete"` // the telephone says that more waits at the desk
-)
+const notForTelephone = "a telephone shows only the attacks, what this officer must do, and what may have paged them"
 
 var openItems = []openItem{
 	{name: "a FLASH to acknowledge", kind: "task", section: "alarm", officer: "L1", shown: "Zebra crossing",
@@ -125,11 +122,10 @@ var openItems = []openItem{
 			dir := filepath.Join(d.home("XA-O1"), "floods")
 			d.must(os.MkdirAll(dir, 0o700))
 			d.must(os.WriteFile(filepath.Join(dir, strings.Repeat("0", 64)+".unsent"), []byte("damaged"), 0o600))
-		},
-		shownAs: map[string]string{onTelephone: onlyAtDesk}},
+		}},
 
 	{name: "a sensor hit", kind: "hits", section: "ours", officer: "O1", shown: "Sensor hits that wait: 1",
-		arrange: (*openDesk).reportHit, shownAs: map[string]string{onNow: "Zebra crossing", onTelephone: onlyAtDesk}},
+		arrange: (*openDesk).reportHit, shownAs: map[string]string{onNow: "Zebra crossing"}},
 	{name: "a sensor hit for a colleague", kind: "hits", section: "colleague", officer: "L2",
 		shown:   "Sensor hits that wait: 1",
 		arrange: (*openDesk).reportHit, omitted: map[string]string{onTelephone: notForTelephone}, isCalm: true},
@@ -145,8 +141,7 @@ var openItems = []openItem{
 		omitted: map[string]string{onTelephone: "it can wait for the desk"}, isCalm: true},
 
 	{name: "a suspended key", kind: "notice", section: "ours", officer: "A1", shown: "A key is suspended",
-		arrange: func(d *openDesk) { d.run("XA-A1", "officer", "suspend", "XA-L2", "--yes") },
-		shownAs: map[string]string{onTelephone: onlyAtDesk}},
+		arrange: func(d *openDesk) { d.run("XA-A1", "officer", "suspend", "XA-L2", "--yes") }},
 }
 
 // Promise: every screen shows each kind of open item, or leaves it out for a reason that is written

@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
 	_ "example.org/hotline/testnet/quick"
 )
@@ -35,10 +36,12 @@ type bed struct {
 	Second  *group // group under a second convention; nil means there is none
 	Console *Console
 	Browser *browser
-	closed  []error      // errors of conventions that failed to open
-	clock   *stillClock  // of the groups
-	profile string       // further lines of each officer's settings
-	wrongBy atomic.Int64 // how far the console's clock is ahead, in nanoseconds
+	closed  []error     // errors of conventions that failed to open
+	clock   *stillClock // of the groups
+	profile string      // further lines of each officer's settings
+	// configure changes the configuration of each group that is started. It may be nil.
+	configure func(*config.Config)
+	wrongBy   atomic.Int64 // how far the console's clock is ahead, in nanoseconds
 	// viewsAhead is added to the time of the views, but not to that of the sessions.
 	viewsAhead atomic.Int64
 }

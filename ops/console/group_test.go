@@ -102,6 +102,9 @@ func (b *bed) startGroup() *group {
 		"sealing": b.XA.Sealing} {
 		b.writeKey(c.Keys.Dir, purpose, key)
 	}
+	if b.configure != nil {
+		b.configure(c)
+	}
 	log := slog.DiscardHandler
 	if os.Getenv("HOTLINE_TEST_LOG") != "" {
 		log = slog.NewTextHandler(b.Output(), nil)

@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/console/internal/write"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -70,12 +72,24 @@ func (d mobileDesk) LayOut(b *codebook.Book, st *hotline.Statement, body hotline
 	return reading
 }
 
+func (d mobileDesk) Addresses(b *codebook.Book, listings []indicators.Listing) []mobile.AddressList {
+	return read.MobileAddresses(d.request(context.Background(), b), d.current.Load(), listings)
+}
+
+func (d mobileDesk) ReviewFlood(b *codebook.Book, t *bystate.Table) *mobile.DraftReview {
+	return write.MobileFloodReview(d.request(context.Background(), b), d.current.Load(), t)
+}
+
 func (d mobileDesk) Review(ctx context.Context, b *codebook.Book, draft *view.Draft) *mobile.DraftReview {
 	return write.MobileReview(d.request(ctx, b), d.current.Load(), draft)
 }
 
 func (d mobileDesk) Formatter(l codebook.Language) *view.Formatter {
 	return (&web.Request{Book: d.console.site.Book(l)}).Formatter()
+}
+
+func (d mobileDesk) ShortenTimes(b *codebook.Book, text string) string {
+	return d.request(context.Background(), b).ShortenTimes(text)
 }
 
 func (d mobileDesk) Lockings() uint64 { return d.console.site.Lock.Lockings() }

@@ -18,6 +18,9 @@ import (
 
 // catchUp has the console fetch all that its pages show.
 func (b *bed) catchUp() {
+	if b.Console == nil { // the bed has only a group so far
+		return
+	}
 	for _, i := range b.Console.site.Sessions.Current() {
 		i.Refresh(b.Context())
 		i.RefreshBackgroundData(b.Context())
@@ -90,7 +93,9 @@ func TestCorrectionIsOneCardOnTheTelephone(t *testing.T) {
 		strings.Contains(card, "Retraction") || strings.Count(folded, "<article") != 3 {
 		t.Errorf("the correction:\n%s", read.Text)
 	}
-	p.press(read, "acknowledge").Is(http.StatusOK).Lacks(`id="rings"`)
+	p.press(read, "acknowledge").Is(http.StatusOK).Lacks(`id="also-rings"`).Has(`id="taken-back"`)
+	again := p.view("again").Has("Correction from XB").Lacks("Retraction")
+	p.view(again.attribute(`data-screen="(again-[^"]+)"`)).part("taken-back").Has(listed[0], "Unblock")
 	if signed := m.Group.Signed(); len(signed) != 4 {
 		t.Errorf("signed: %v", signed)
 	}
@@ -119,7 +124,7 @@ func TestAttackKeepsItsNumbersOnTheTelephone(t *testing.T) {
 			if strings.Contains(attack.Text, "<blockquote") != shown {
 				t.Errorf("the warning:\n%s", attack.Text)
 			}
-			attack.Has("0 0100", "0200 ext. 5")
+			attack.Has("0 0100")
 			p.press(attack, "director").Is(http.StatusOK).Has(`id="notice"`, "XA-A1")
 			p.view("numbers").Has("0 0100", "0200 ext. 5")
 		})

@@ -123,7 +123,7 @@ func TestReleaseNeedsBothPermissions(t *testing.T) {
 	author.allowRelease(passphrase).Has(`class="trouble"`)
 	author.catchUp()
 	author.open().Is(http.StatusOK).Lacks("data-challenge")
-	author.view(p.view("list").attribute(`data-screen="(` + id.String() + `[^"]+)"`)).Lacks("data-challenge")
+	author.view(p.view("list").attribute(`data-screen="(` + id.String() + `[^"]+)"`)).Lacks(`id="release"`)
 	author.post("/act", author.Assert(key)).Is(http.StatusConflict)
 
 	read := p.openTask(id)

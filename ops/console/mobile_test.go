@@ -57,7 +57,7 @@ func TestTelephoneAcknowledgesAtALockedDesk(t *testing.T) {
 	read.Has("XB warns", "FLASH", "ACTUAL", "Use of ICTs against a control network", "TLP:AMBER", `class="left"`)
 	m.signedNothing()
 	done := p.press(read, "acknowledge").Is(http.StatusOK)
-	done.Has(`id="notice"`, `href="tel:&#43;0000100"`, "&lt;b&gt;desk", "0200 ext. 5").Lacks(`id="rings"`, "tel:0200")
+	done.Has(`id="notice"`, `href="tel:&#43;0000100"`, "&lt;b&gt;desk").Lacks(`id="also-rings"`, "0200")
 	done.Lacks("· Acknowledgement")
 	signed := m.Group.Signed()
 	if len(signed) != 1 || *signed[0].Re != alert.ID {
@@ -68,7 +68,7 @@ func TestTelephoneAcknowledgesAtALockedDesk(t *testing.T) {
 	if ack.Header.Authors[0] != m.XA.Officer("L1").Public().ID() || !m.Console.site.Lock.IsLocked() {
 		t.Errorf("signed by %s; the desk is locked: %v", ack.Header.Authors[0], m.Console.site.Lock.IsLocked())
 	}
-	p.press(done, "director").Is(http.StatusOK).Has(`id="notice"`, "XA-A1")
+	p.press(done, "director").Is(http.StatusOK).Has(`id="notice"`, "XA-A1", "0200 ext. 5").Lacks("tel:0200")
 	m.Browser.Get("/mobile").Has("&lt;i&gt;Mine", alert.ID.String()+`">Acknowledge`, ">Call the duty director")
 }
 
@@ -92,7 +92,7 @@ func TestTelephoneSignsOnlyWhatItShowed(t *testing.T) {
 	add("Too late.", hotline.TLPAmber)
 	m.Until("/", "in all: 15")
 	p.view("").Lacks("Too late.").Has(read.challengeOf("acknowledge"))
-	p.press(read, "acknowledge").Is(http.StatusOK).Has(`id="rings"`)
+	p.press(read, "acknowledge").Is(http.StatusOK).Has(`id="also-rings"`)
 	signed := m.Group.Signed()
 	if shown := strings.Count(read.Text, "<blockquote"); len(signed) != shown || shown < 2 {
 		t.Errorf("%d statements were shown, and %d acknowledged", shown, len(signed))
@@ -221,6 +221,7 @@ func (act signingAct) refusesOtherAnswers(t *testing.T) {
 	late := p.Assert(p.post("/challenge", nil).Challenge)
 	m.Pass(5 * time.Minute)
 	p.view("list").Is(http.StatusUnauthorized)
+	m.Pass(time.Minute)
 	p.post("/open", late).Is(http.StatusForbidden)
 	if signed := m.Group.Signed(); len(signed) != 1 {
 		t.Errorf("signed: %v", signed)
@@ -237,7 +238,7 @@ func TestPairingCodeWorksOnce(t *testing.T) {
 			first := m.newTelephone()
 			first.post("/pair", object{"code": code, "answer": first.Create(challenge)}).Is(http.StatusOK)
 		},
-		"late":     func(*telephone, string, string) { m.Pass(5 * time.Minute) },
+		"late":     func(*telephone, string, string) { m.Pass(6 * time.Minute) },
 		"replaced": func(*telephone, string, string) { m.newCode() },
 		"locked":   func(*telephone, string, string) { m.Browser.Post("/lock") },
 		"locked by itself": func(p *telephone, _, _ string) {
@@ -393,6 +394,7 @@ func TestTrialFindsWhatWouldFailAtNight(t *testing.T) {
 	token := new(absentKey)
 	m := newParties(t, hotline.Suite2).withMobile("L1", "", func(s *officer.Session) { token.Signer, s.Key = s.Key, token })
 	p := m.pair()
+	m.catchUp()
 	p.open().Is(http.StatusOK).Has(`id="calm"`).Lacks("No lawyer")
 	m.fetch(http.MethodGet, "/", "", nil).Lacks("No lawyer")
 	p.view("trial").Has("No lawyer")

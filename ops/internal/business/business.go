@@ -16,7 +16,8 @@ type Row struct {
 	Body    hotline.Body
 	Until   hotline.Time   // when the row leaves the list; 0 if only a statement ends it
 	Answers []Answer       // to a call or a request for help, as far as our log can have them
-	Count   *hotline.Count // of a question
+	Count   *hotline.Count // of a question; nil on a screen that may not show all positions
+	Owed    hotline.Kind   // what our party must send without a duty, such as a position; or 0
 	Closed  bool           // the question had closed when it was counted
 }
 
@@ -119,7 +120,9 @@ func (r *Row) Lines(p Formatter) (lines []Line) {
 			add(p.Text("console.business-proposed", "time", Minute(b.Proposed)))
 		}
 	case *hotline.Question:
-		return r.voteLines(p)
+		if r.Count != nil {
+			return r.voteLines(p)
+		}
 	case *hotline.Admission:
 		add(p.Say("selection"))
 	}

@@ -124,14 +124,30 @@ func (l *List) IsComplete() bool {
 // PressesColleague reports whether something urgent of ours waits that this officer cannot do. A
 // ladder may page anybody for it.
 func (l *List) PressesColleague() bool {
-	return l.ForColleague || slices.ContainsFunc(l.Items, func(it Item) bool {
-		if it.Kind != Business || it.Section != Colleague {
-			return false
-		}
-		actBy := l.ActBy(it.Task)
-		meetsSoon := actBy != it.Task.Deadline && actBy <= l.now+soon
-		return meetsSoon || it.Task.Urgency().IsUrgent()
-	})
+	return l.ForColleague || slices.ContainsFunc(l.Items, l.isPressingBusiness)
+}
+
+// Presses reports whether an item that does not ring is a reason for PressesColleague.
+func (l *List) Presses(it Item) bool {
+	return l.isPressingBusiness(it) || it.Task != nil && it.Section == Colleague && NeedsColleague(*it.Task)
+}
+
+func (l *List) isPressingBusiness(it Item) bool {
+	if it.Kind != Business || it.Section != Colleague {
+		return false
+	}
+	actBy := l.ActBy(it.Task)
+	meetsSoon := actBy != it.Task.Deadline && actBy <= l.now+soon
+	return meetsSoon || it.Task.Urgency().IsUrgent()
+}
+
+// NeedsColleague reports whether a task is ours and presses, but this officer cannot do it.
+func NeedsColleague(t view.Task) bool {
+	ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
+	if step := casefile.Action(t.Item.Cause); step == casefile.Confirm || step == casefile.ConfirmEnd {
+		return false // We watch the traffic, and that can take days.
+	}
+	return ours && t.Action == 0 && (t.Overdue || t.Stop || t.Urgency().IsUrgent())
 }
 
 // CountOurTurn returns how many attacks, tasks and rows of business need this officer soon, without

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/view"
 )
@@ -41,5 +42,31 @@ func TestAnswersToAFloodPushNoFlashDown(t *testing.T) {
 	}
 	if !slices.Equal(own, []hotline.Party{"XG", "XB"}) {
 		t.Errorf("alarms of their own: %v", own)
+	}
+}
+
+// Promise: a task has the strictest label of all that it may quote. Below that label only business
+// remains, and without what depends on the stricter statements.
+func TestTaskUpToALabel(t *testing.T) {
+	const red, amber, green = hotline.TLPRed, hotline.TLPAmber, hotline.TLPGreen
+	labelled := func(label hotline.TLP) view.Task { return view.Task{Header: &hotline.Header{TLP: label}} }
+	correction, flood, carrier := labelled(green), labelled(green), labelled(green)
+	correction.Parts = []view.Task{labelled(red)}
+	flood.Together = []view.Task{labelled(red)}
+	carrier.Quoted = red
+	for name, task := range map[string]view.Task{"correction": correction, "flood": flood, "automatic alert": carrier} {
+		if part, _ := worklist.TaskUpTo(&task, amber); part != nil {
+			t.Errorf("a %s with a stricter part remains", name)
+		}
+	}
+	asked := carrier
+	asked.Business = &business.Row{Count: new(hotline.Count),
+		Answers: []business.Answer{{Party: "XB", Label: red}, {Party: "XC", Label: amber}}}
+	part, isWhole := worklist.TaskUpTo(&asked, amber)
+	if isWhole || part.TLP() != amber || part.Business.Count != nil || len(part.Business.Answers) != 1 {
+		t.Errorf("up to AMBER: %+v, whole: %t", part.Business, isWhole)
+	}
+	if asked.Business.Count == nil || len(asked.Business.Answers) != 2 {
+		t.Error("the task itself was changed")
 	}
 }

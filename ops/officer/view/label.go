@@ -1,6 +1,10 @@
 package view
 
-import "example.org/hotline/hotline"
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+)
 
 // A screen's label covers all that it shows. A row of a list therefore names its label, and a
 // screen about one statement marks what it takes from a stricter one.
@@ -20,6 +24,9 @@ func (t *Task) TLP() (label hotline.TLP) {
 	}
 	if t.Correction != nil {
 		label = hotline.StrictestTLP(label, t.Correction.Label())
+	}
+	for _, part := range slices.Concat(t.Parts, t.Together) {
+		label = hotline.StrictestTLP(label, part.TLP())
 	}
 	return label
 }

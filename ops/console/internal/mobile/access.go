@@ -14,11 +14,14 @@ import (
 )
 
 const (
-	codeLifetime      = 5 * time.Minute
-	challengeLifetime = 2 * time.Minute // of a challenge that opens the site
-	visitLifetime     = 5 * time.Minute // of reading, from the last use of the passkey
-	maxVisits         = 8               // a new one ends the oldest
-	maxSpent          = 256             // challenges that opened the site within their lifetime
+	// passkeyTimeout is how long the page waits for a passkey, as WebAuthn recommends. A first
+	// passkey may need a screen lock or an account to be set up. mobile.js has the same value.
+	passkeyTimeout    = 5 * time.Minute
+	codeLifetime      = 5 * time.Minute                 // until a telephone begins to pair
+	challengeLifetime = passkeyTimeout + 30*time.Second // of a challenge that opens the site
+	visitLifetime     = 5 * time.Minute                 // of reading, from the last use of the passkey
+	maxVisits         = 8                               // a new one ends the oldest
+	maxSpent          = 256                             // challenges that opened the site within their lifetime
 )
 
 // access holds the secrets that let a telephone in.
@@ -40,6 +43,7 @@ type pairingCode struct {
 	code, challenge string
 	name            string // that the officer gave the telephone
 	until           time.Time
+	isProlonged     bool
 	lockings        uint64 // The next one ends the code, which a passer-by could scan.
 }
 
@@ -87,11 +91,22 @@ func (a *access) findCode(code string) *pairingCode {
 	return nil
 }
 
+// prolongCode gives the telephone that first uses a code the whole time to make its passkey.
+func (a *access) prolongCode(c *pairingCode) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.code == c && !c.isProlonged {
+		longer := *c // other requests read c without the lock
+		longer.until, longer.isProlonged = a.now().Add(challengeLifetime), true
+		a.code = &longer
+	}
+}
+
 // spendCode ends a code, and reports whether this call did so.
 func (a *access) spendCode(c *pairingCode) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.code != c {
+	if a.code == nil || a.code.code != c.code {
 		return false
 	}
 	a.code = nil

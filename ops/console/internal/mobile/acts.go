@@ -1,6 +1,7 @@
 package mobile
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -9,8 +10,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -19,8 +18,8 @@ import (
 type offer struct {
 	kind       ActKind
 	peer       hotline.Party
-	statements []statement // to acknowledge
-	draft      *view.Draft // to release
+	statements []statement   // to acknowledge
+	drafts     []*view.Draft // to release: one, or those of a flood
 	// These name the draft, or the statement and the case to which the director is called.
 	subject   hotline.ID
 	in        *hotline.CaseID
@@ -35,6 +34,9 @@ func newOffer(state *State, o offer) *offer {
 		o.seen, o.subject)
 	for _, st := range o.statements {
 		bound = fmt.Appendf(bound, " %s", st.id)
+	}
+	for _, d := range o.drafts {
+		bound = fmt.Appendf(bound, " %s", d.Statement.ID)
 	}
 	sum := sha256.Sum256(bound)
 	o.challenge = encode(sum[:])
@@ -57,7 +59,7 @@ func (s *Site) act(ctx context.Context, c *call, v *visit, l *List) error {
 	var err error
 	switch o.kind {
 	case acknowledge:
-		v.screen, err = d.acknowledge(ctx)
+		v.screen, err = d.acknowledge(ctx, v.screen.task)
 	case release:
 		v.screen, err = s.release(ctx, c, v.screen, d)
 	case telephoned:
@@ -73,6 +75,7 @@ func (s *Site) act(ctx context.Context, c *call, v *visit, l *List) error {
 	if d.done != nil {
 		if err := s.telephones.update(func(l *List) error {
 			l.record(v.telephone, d.done)
+			c.telephone = cmp.Or(l.findPaired(v.telephone), c.telephone)
 			return nil
 		}); err != nil {
 			s.warn(fmt.Errorf("mobile desk: what a telephone has done is missing in %s: %w", listFile, err))
@@ -80,6 +83,9 @@ func (s *Site) act(ctx context.Context, c *call, v *visit, l *List) error {
 	}
 	s.desk.Acted(ctx, d.sent...)
 	s.look(c)
+	if x := v.screen; x.done != nil {
+		x.addresses = s.readAddresses(ctx, &c.state, caseOfAll(x.statements))
+	}
 	return nil
 }
 
@@ -93,18 +99,18 @@ type deed struct {
 }
 
 // note adds an act for the desk's list, unless err says that it has not taken place.
-func (d *deed) note(subject string, err error) {
+func (d *deed) note(peer hotline.Party, subject string, err error) {
 	if err == nil || officer.Explain(err).Code == string(hotline.CodeUnknown) {
-		d.done = append(d.done, Act{Kind: d.kind, At: d.at, Peer: d.peer, Subject: subject, Unsure: err != nil})
+		d.done = append(d.done, Act{Kind: d.kind, At: d.at, Peer: peer, Subject: subject, Unsure: err != nil})
 	}
 }
 
-func (d *deed) acknowledge(ctx context.Context) (*screen, error) {
-	next := &screen{notice: say("mobile.acknowledged"), call: []hotline.Party{d.peer}}
+func (d *deed) acknowledge(ctx context.Context, t *view.Task) (*screen, error) {
+	next := &screen{notice: say("mobile.acknowledged"), done: t, statements: d.statements, call: []hotline.Party{d.peer}}
 	var overtaken error
 	for _, st := range d.statements {
 		sent, err := d.state.Signer().Deliver(ctx, st.ack)
-		d.note(st.id.String(), err)
+		d.note(d.peer, st.id.String(), err)
 		switch {
 		case isNotOwed(err):
 			overtaken = err
@@ -113,10 +119,6 @@ func (d *deed) acknowledge(ctx context.Context) (*screen, error) {
 			return nil, err
 		}
 		d.sent = append(d.sent, sent)
-		if casefile.IsAlert(st.Header.Kind) && st.Header.Status == hotline.Actual &&
-			!d.state.Standing(st.InCase(), st.id).Retracted {
-			next.share = hotline.StrictestTLP(next.share, st.label)
-		}
 	}
 	if d.sent == nil {
 		next.notice = explain(overtaken)
@@ -128,55 +130,17 @@ func (d *deed) acknowledge(ctx context.Context) (*screen, error) {
 
 func (d *deed) sayTelephoned(ctx context.Context) (*screen, error) {
 	_, err := d.state.Connection().Take(ctx, d.peer, d.seen)
-	d.note("", err)
+	d.note(d.peer, "", err)
 	return &screen{notice: say("attention.take-means")}, err
 }
 
 func (d *deed) callDirector(ctx context.Context) (*screen, error) {
 	b, err := d.state.Signer().Note(ctx, officer.NewNote{Case: *d.in, Status: d.status, Act: hotline.NoteCalls})
-	d.note(d.subject.String(), err)
+	d.note(d.peer, d.subject.String(), err)
 	next := &screen{notice: say("notes.called"), call: []hotline.Party{d.state.Party()}}
 	if b != nil && b.Call != nil {
 		// These lines also say whom no page reaches.
 		next.notice = func(f *view.Formatter) string { return strings.Join(f.CallLines(b.Call), "\n") }
 	}
 	return next, err
-}
-
-// try goes the way of an acknowledgement without a statement: the group gives a current answer,
-// and the officer's key signs the time of the trial into the list of telephones.
-func (s *Site) try(ctx context.Context, c *call) (*screen, error) {
-	state := &c.state
-	ctx = desk.TrackStale(ctx)
-	if _, err := state.Connection().Status(ctx); err != nil {
-		return nil, err
-	}
-	if err := officer.CheckCurrent(ctx); err != nil {
-		return nil, err
-	}
-	// The officer goes to bed on this answer, so the desk's last look at readiness is too old.
-	state.Refresh(ctx)
-	state.RefreshBackgroundData(ctx)
-	s.look(c)
-	lines := []string{c.book.Text("mobile.trial-passed")}
-	if c.board.Broken != nil { // The page names the faults.
-		lines[0] = c.book.Text("mobile.trial-not-ready")
-	}
-	if !state.Profile().MayAcknowledge(0) {
-		lines = append(lines, c.book.Text("mobile.trial-no-liaison"))
-	}
-	if s.offersRelease(state) && c.telephone.Releases {
-		lines = append(lines, c.book.Text("mobile.releases"))
-	} else if state.Self.Has(hotline.Releaser) {
-		lines = append(lines, c.book.Text("mobile.releases-not"))
-	}
-	next := &screen{notice: func(*view.Formatter) string { return strings.Join(lines, "\n") }}
-	return next, s.telephones.update(func(l *List) error {
-		t := l.findPaired(c.telephone.ID)
-		if t == nil {
-			return errNotOurList()
-		}
-		t.Tried = s.time()
-		return nil
-	})
 }

@@ -16,7 +16,10 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/desktest"
 )
@@ -158,6 +161,21 @@ func alarm(subject hotline.ID) view.Task {
 		Subject: subject, Peer: "XB", Status: hotline.Actual, Precedence: hotline.Immediate}}
 }
 
+// about returns a task with the header of its subject, as a desk has it once it has read that.
+func about(st *hotline.Statement, task func(hotline.ID) view.Task) view.Task {
+	t := task(st.ID)
+	t.Header = &st.Header
+	return t
+}
+
+// owedEntries returns an entry that this officer owes for each task.
+func owedEntries(tasks ...view.Task) (entries []entry) {
+	for _, t := range tasks {
+		entries = append(entries, entry{Item: worklist.Item{Task: &t}, heading: owed})
+	}
+	return entries
+}
+
 // unanswered returns the task to telephone XB, which has not acknowledged a statement in time.
 func unanswered(subject hotline.ID) view.Task {
 	t := alarm(subject)
@@ -178,10 +196,6 @@ func says(s sentence, key codebook.Key) bool {
 		return s == nil && key == ""
 	}
 	return slices.Contains(strings.Split(s(english()), "\n"), english().Text(key))
-}
-
-func offers(x *screen, kind ActKind) bool {
-	return slices.ContainsFunc(x.offers, func(o *offer) bool { return o.kind == kind })
 }
 
 func idsOf(list []statement) (ids []hotline.ID) {
@@ -216,8 +230,16 @@ func (*fakeDesk) LayOut(_ *codebook.Book, _ *hotline.Statement, body hotline.Bod
 }
 
 func (d *fakeDesk) Review(_ context.Context, b *codebook.Book, draft *view.Draft) *DraftReview {
-	return &DraftReview{Reading: d.LayOut(b, draft.Statement, draft.Body), SigningReview: new(d.review)}
+	return &DraftReview{Readings: []Reading{d.LayOut(b, draft.Statement, draft.Body)}, SigningReview: new(d.review)}
 }
+
+func (d *fakeDesk) ReviewFlood(*codebook.Book, *bystate.Table) *DraftReview {
+	return &DraftReview{SigningReview: new(d.review)}
+}
+
+func (*fakeDesk) Addresses(*codebook.Book, []indicators.Listing) []AddressList { return nil }
+
+func (*fakeDesk) ShortenTimes(_ *codebook.Book, text string) string { return text }
 
 // fakeNode shows statements and drafts, and takes whatever is signed.
 type fakeNode struct {

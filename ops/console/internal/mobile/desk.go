@@ -6,8 +6,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -24,8 +26,14 @@ type Desk interface {
 	LayOut(*codebook.Book, *hotline.Statement, hotline.Body) Reading
 	// Review arranges a draft as the desk does before its release.
 	Review(context.Context, *codebook.Book, *view.Draft) *DraftReview
+	// ReviewFlood is Review for all drafts of a flood. It leaves out the table itself.
+	ReviewFlood(*codebook.Book, *bystate.Table) *DraftReview
+	// Addresses returns the lists that the page of a case has for some listings.
+	Addresses(*codebook.Book, []indicators.Listing) []AddressList
 	// Formatter returns the desk's formatter for a language, with its names of states.
 	Formatter(codebook.Language) *view.Formatter
+	// ShortenTimes writes the times in a text of ours as the desk does.
+	ShortenTimes(*codebook.Book, string) string
 	// Escape makes finished HTML safe against text that would hide or reorder its surroundings.
 	Escape(html string, l codebook.Language) string
 	// Lockings returns how often the desk has been locked, by the officer or by itself.
@@ -46,19 +54,6 @@ type State struct {
 // hasGroup reports whether a new alarm would arrive.
 func (s *State) hasGroup() bool { return s.Status != nil && s.Lost == nil }
 
-// Board is what Now lists under one convention, in its order.
-type Board struct {
-	Rings, Owed  []view.Task
-	Attacks      []*situation.Situation
-	More         uint64   // duties that the group did not list
-	UnreadCases  int      // in which more attacks may go on
-	Broken       []string // the titles of the findings that keep a FLASH from working
-	Incomplete   bool     // something may wait that the lists do not show
-	ForColleague bool     // see [view.Agenda]
-	Elsewhere    bool     // something rings under another convention
-	Calm         bool     // nothing needs the officer under any convention, as of this minute
-}
-
 // Card is a task in the words of Now. All but Trouble may quote a statement.
 type Card struct {
 	Trouble  string // what has gone wrong, or ""
@@ -66,6 +61,7 @@ type Card struct {
 	Headline string // of the statement, if Heading says something else
 	Words    string // the first words of the statement
 	Lines    []string
+	Business []business.Line // such as the count of a vote
 	Advice   string
 
 	Retracted, Corrected bool
@@ -87,9 +83,20 @@ type Reading struct {
 
 // DraftReview is all that the desk shows to the officer who releases a draft.
 type DraftReview struct {
-	Reading
+	Readings []Reading // of the draft, or of each different request of a flood
 	*officer.SigningReview
 	Says        string            // one sentence that says what the officer signs
 	Readers     []string          // who may come to read the content
 	List, Grave []officer.Caution // the cautions above the draft, and those at the button
 }
+
+// AddressList holds the sources, the indicators or the targets of a case.
+type AddressList struct {
+	Heading    string
+	Values     []Address
+	More       int // that are left out
+	AreTargets bool
+}
+
+// Address is an address or an indicator. Mark says why it no longer holds, or is "".
+type Address struct{ Text, Mark string }

@@ -171,7 +171,7 @@ func TestVisitEndsWithItsPermission(t *testing.T) {
 // Promise: a pairing code does not outlast the locking of the desk.
 func TestLockingEndsThePairingCode(t *testing.T) {
 	b := newBed(t, "L1")
-	b.must(b.site.BeginPairing("second"))
+	b.must(b.site.BeginPairing("second", nil))
 	before := b.site.Status().Pairing
 	b.desk.lockings++
 	if after := b.site.Status().Pairing; before == nil || after != nil {
@@ -190,5 +190,25 @@ func TestGateForgetsIdleAddresses(t *testing.T) {
 	}
 	if len(g.callers) > maxAddresses {
 		t.Errorf("%d addresses are in memory", len(g.callers))
+	}
+}
+
+// Promise: a telephone that begins to pair just before the code ends still has the whole time to
+// make its passkey, but only once.
+func TestPairingHasTimeForThePasskey(t *testing.T) {
+	b := newBed(t, "L1")
+	now := time.Now()
+	b.site.access.now = func() time.Time { return now }
+	b.must(b.site.BeginPairing("new", nil))
+	c := b.call()
+	c.Code = b.site.access.pendingCode().code
+	for _, passes := range []time.Duration{codeLifetime - time.Second, 300 * time.Second} {
+		now = now.Add(passes)
+		_, err := b.site.offerPairing(t.Context(), c)
+		b.must(err)
+	}
+	now = now.Add(time.Minute)
+	if b.site.access.pendingCode() != nil {
+		t.Error("the code was prolonged twice")
 	}
 }

@@ -1,7 +1,6 @@
 package mobile
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -12,8 +11,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// mayShow reports whether the ministry lets content with this label onto a telephone. Statements,
-// drafts, cards and attacks all pass it.
+// mayShow reports whether the ministry lets content with this label onto a telephone. The labels
+// come from the desk's models, which know all that a task or an attack quotes.
 func (s *Site) mayShow(label hotline.TLP) bool { return label >= s.config.label }
 
 // statement is one of the log that a screen is about.
@@ -35,7 +34,7 @@ type background struct {
 
 // backgroundOf returns the background of a statement or draft. It leaves out what cannot be read.
 func (s *Site) backgroundOf(ctx context.Context, state *State, h *hotline.Header) (b background) {
-	if source := state.ReadCaseTitleSource(ctx, h); source != nil && s.mayShow(state.labelOfLogged(ctx, source.ID)) {
+	if source := state.ReadCaseTitleSource(ctx, h); source != nil && s.mayShow(source.Label()) {
 		b.names = source
 	}
 	if h.Kind == hotline.KindRetract && h.Re != nil {
@@ -83,42 +82,4 @@ func (s *Site) read(ctx context.Context, state *State, id hotline.ID) (statement
 		x.withheld = say("mobile.unreadable")
 	}
 	return x, v, nil
-}
-
-// labelOf returns the strictest label that the card of a task draws on. It is RED if one of those
-// statements cannot be read in time.
-func (s *State) labelOf(ctx context.Context, t *view.Task) hotline.TLP {
-	var label hotline.TLP
-	if t.Signer == "" {
-		label = s.labelOfLogged(ctx, t.Subject)
-	} else {
-		label = cmp.Or(t.Header.TLP, hotline.TLPRed)
-		for _, part := range t.Parts {
-			label = hotline.StrictestTLP(label, part.Header.TLP)
-		}
-	}
-	if c := t.Correction; c != nil {
-		for _, part := range c.Parts() {
-			label = hotline.StrictestTLP(label, part.TLP)
-		}
-		for _, part := range c.Retractions { // The card names what was wrong in their subjects.
-			label = hotline.StrictestTLP(label, s.labelOfLogged(ctx, part.Re))
-		}
-	}
-	return label
-}
-
-func (s *State) labelOfLogged(ctx context.Context, id hotline.ID) hotline.TLP {
-	find := func(id hotline.ID) (*hotline.Statement, error) {
-		if known := s.CachedStatement(ctx, id); known != nil {
-			return known.Statement, nil
-		}
-		return nil, nil
-	}
-	st, _ := find(id)
-	if st == nil {
-		return hotline.TLPRed
-	}
-	label, _ := desk.LabelOf(st, find) // find returns no error
-	return label
 }

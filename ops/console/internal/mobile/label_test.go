@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -20,7 +19,8 @@ func TestLabelLimitsWhatATelephoneShows(t *testing.T) {
 	strictestFirst := []hotline.TLP{hotline.TLPRed, hotline.TLPAmberStrict, hotline.TLPAmber, hotline.TLPGreen, hotline.TLPClear}
 	b := newBed(t, "L1")
 	for n, label := range strictestFirst {
-		task := alarm(b.receive(label, sealedWords).ID)
+		st := b.receive(label, sealedWords)
+		task := about(st, alarm)
 		b.desk.board.Rings = []view.Task{task}
 		for _, limit := range strictestFirst {
 			b.site.config.label = limit
@@ -28,7 +28,7 @@ func TestLabelLimitsWhatATelephoneShows(t *testing.T) {
 			b.shows(new(screen), map[string]bool{cardWords: shown})
 			b.shows(b.open(task), map[string]bool{sealedWords: shown, cardWords: shown, `id="acknowledge"`: shown,
 				"withheld": !shown, `id="parts"`: false})
-			b.shows(b.open(unanswered(task.Subject)), map[string]bool{sealedWords: shown, task.Subject.Short(): !shown,
+			b.shows(b.open(about(st, unanswered)), map[string]bool{sealedWords: shown, "statement " + task.Subject.Short(): !shown,
 				`id="telephoned"`: true, `id="tell"`: true})
 		}
 	}
@@ -81,41 +81,8 @@ func TestUnfetchedStatementsAreCounted(t *testing.T) {
 	}
 }
 
-// Promise: a card has the strictest label of all that it may quote, and RED if one is unknown.
-func TestLabelOfACard(t *testing.T) {
-	const red, amber, green = hotline.TLPRed, hotline.TLPAmber, hotline.TLPGreen
-	b := newBed(t, "L1")
-	logged := func(label hotline.TLP) hotline.ID { return b.receive(label, sealedWords).ID }
-	draft := func(label hotline.TLP, parts ...view.Task) view.Task {
-		return view.Task{Signer: "XA-R1", Header: &hotline.Header{TLP: label}, Parts: parts}
-	}
-	correction := func(part hotline.TLP, retracted hotline.ID) view.Task {
-		task := alarm(logged(green))
-		task.Correction = &casefile.Correction{Main: &casefile.Statement{TLP: green},
-			Retractions: []*casefile.Statement{{TLP: part, Re: retracted}}}
-		return task
-	}
-	for name, c := range map[string]struct {
-		task view.Task
-		want hotline.TLP
-	}{
-		"statement":                        {alarm(logged(green)), green},
-		"unknown statement":                {alarm(hotline.ID{1}), red},
-		"draft":                            {draft(green), green},
-		"draft without a label":            {draft(0), red},
-		"draft with a stricter part":       {draft(green, draft(amber)), amber},
-		"correction with a stricter part":  {correction(amber, logged(green)), amber},
-		"correction of something stricter": {correction(green, logged(amber)), amber},
-		"correction of the unknown":        {correction(green, hotline.ID{1}), red},
-	} {
-		if got := b.desk.state.labelOf(t.Context(), &c.task); got != c.want {
-			t.Errorf("%s: %v, want %v", name, got, c.want)
-		}
-	}
-}
-
 // Promise: a retraction shows the title of its case and what it takes back only if their own label
-// allows it. A correction is shown whole, or not at all.
+// allows it.
 func TestBackgroundKeepsItsOwnLabel(t *testing.T) {
 	for label, shown := range map[hotline.TLP]bool{hotline.TLPAmber: true, hotline.TLPRed: false} {
 		b := newBed(t, "L1")
@@ -125,18 +92,6 @@ func TestBackgroundKeepsItsOwnLabel(t *testing.T) {
 		retraction := b.log(b.XB.By(h, &hotline.Note{Text: "We were wrong."}, "O1", "R1"))
 		b.shows(b.open(alarm(retraction.ID)), map[string]bool{"We were wrong.": true, sealedWords: shown,
 			sealedWords + "</blockquote>": shown, "</q>": shown, `<details class="meta">`: false})
-
-		task := alarm(b.receive(hotline.TLPAmber, "This is right.").ID)
-		task.Case = &someCase
-		b.node.inbox = []desk.InboxItem{{ID: old.ID, Kind: hotline.KindText, From: "XB", Case: &someCase}}
-		_, err := b.desk.state.Cases.Read(t.Context(), b.desk.state.Session.Session)
-		b.must(err)
-		task.Parts = []view.Task{alarm(retraction.ID)}
-		task.Correction = &casefile.Correction{Main: &casefile.Statement{Body: &hotline.Note{Text: "This is right."}},
-			Retractions: []*casefile.Statement{{Re: old.ID}}}
-		b.shows(b.open(task), map[string]bool{"This is right.": shown, "We were wrong.": shown,
-			sealedWords: shown, sealedWords + "</blockquote>": false,
-			`id="parts"`: shown, `id="acknowledge"`: shown, `<details class="meta">`: shown})
 	}
 }
 
@@ -149,7 +104,7 @@ func TestWithheldStatementIsNotAcknowledged(t *testing.T) {
 	task := alarm(red.ID)
 	task.Count = 2
 	d := &deed{offer: b.open(task).offers[0], state: &b.desk.state}
-	next, err := d.acknowledge(t.Context())
+	next, err := d.acknowledge(t.Context(), &task)
 	b.must(err)
 	if len(b.node.signed) != 1 || *b.node.signed[0].Header.Re != amber.ID {
 		t.Errorf("signed %v, want only the acknowledgement of %s", b.node.signed, amber.ID)

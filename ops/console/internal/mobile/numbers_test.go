@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/ops/card"
 )
 
-// Promise: a screen has the numbers of its states and then ours. Without a group it has all.
+// Promise: a screen has the numbers of its states, and without a group all. Ours ring in offices
+// that may be empty, so they come last and folded, and only where they are asked for.
 func TestWhichNumbersAreShown(t *testing.T) {
 	b := newBed(t, "L1")
 	b.site.numbers.contacts = []card.Contact{{Party: "XA"}, {Party: "XB"}, {Party: "XB"}, {Party: "XC"}, {Party: "XD"}}
@@ -20,7 +21,7 @@ func TestWhichNumbersAreShown(t *testing.T) {
 		var got []string
 		for n, p := range b.site.numbersFor(english(), &b.desk.state, x) {
 			got = append(got, fmt.Sprint(p.Party, " has ", len(p.Contacts)))
-			if p.Open != (n < 3) {
+			if p.Open != (n < 3 && p.Party != "XA") {
 				t.Errorf("row %d is open: %v", n, p.Open)
 			}
 		}
@@ -30,7 +31,8 @@ func TestWhichNumbersAreShown(t *testing.T) {
 	}
 	check(&screen{})
 	check(&screen{call: []hotline.Party{"XA", "", "XB", "XE", "XB"}}, "XB has 2", "XE has 0", "XA has 1")
-	check(&screen{isNumbers: true}, "XA has 1", "XB has 2", "XC has 1", "XD has 1")
+	check(&screen{call: []hotline.Party{"XB"}}, "XB has 2")
+	check(&screen{isNumbers: true}, "XB has 2", "XC has 1", "XD has 1", "XA has 1")
 	b.desk.state.Lost = desk.ErrUnreachable
 	b.site.numbers.contacts = []card.Contact{{Party: "XC"}}
 	check(&screen{}, "XC has 1")

@@ -58,22 +58,15 @@ func (p *Pairing) QR(l codebook.Language) (*QR, error) {
 	return &QR{code.Size() + 2*margin, path.String()}, nil
 }
 
-// BeginPairing makes the code that [Site.Status] shows, and resumes a stopped site. The caller has
-// checked the officer's passphrase.
-func (s *Site) BeginPairing(name string) error {
+// BeginPairing makes the code that [Site.Status] shows. It resumes a stopped site, and then keeps
+// only the telephones with these ids. The caller has checked the officer's passphrase.
+func (s *Site) BeginPairing(name string, keep []string) error {
 	defer s.desk.Changed()
 	if err := s.telephones.update(func(l *List) error {
-		if l.inherited {
-			// The key may have been replaced because one of these telephones was lost. Pairing its
-			// successor must not let it in again.
-			for _, t := range l.Paired() {
-				l.remove(t.ID, s.time())
-			}
-		}
+		l.resume(keep, s.time())
 		if len(l.Paired()) >= maxPaired {
 			return errTooMany()
 		}
-		l.Stopped = false
 		return nil
 	}); err != nil {
 		return err
@@ -108,6 +101,7 @@ func (s *Site) offerPairing(_ context.Context, c *call) (*reply, error) {
 	if err != nil {
 		return nil, errCode
 	}
+	s.access.prolongCode(code)
 	return &reply{Challenge: code.challenge, Create: newCreation(c.state.Session.Session, &l)}, nil
 }
 

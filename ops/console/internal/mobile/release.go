@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -43,7 +44,7 @@ func (s *Site) ForbidRelease(id string) error {
 // a desk. No other function decides whether a telephone may release.
 func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *screen {
 	atDesk := func(why sentence) *screen {
-		return &screen{task: t, needsDesk: why, call: []hotline.Party{c.state.Party()}}
+		return &screen{task: t, needsDesk: why}
 	}
 	switch {
 	case !s.offersRelease(&c.state) || t.Header.Kind == hotline.KindHandover:
@@ -51,59 +52,106 @@ func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *scree
 	case !c.telephone.Releases:
 		return atDesk(say("mobile.release-not-allowed"))
 	}
-	d, err := c.state.Reader().Draft(ctx, t.Subject.String())
+	f := s.desk.Formatter(c.book.Language())
+	flood, err := bystate.FindRelease(ctx, c.state.Session.Session, f, t.Subject.String())
+	var drafts []*view.Draft
+	if flood != nil {
+		for _, l := range flood.Lines {
+			drafts = append(drafts, flood.Drafts(l)...)
+		}
+	} else if err == nil {
+		drafts = make([]*view.Draft, 1)
+		drafts[0], err = c.state.Reader().Draft(ctx, t.Subject.String())
+	}
 	if err != nil {
 		if code := hotline.Code(officer.Explain(err).Code); code == hotline.CodeNotFound || code == hotline.CodeDuplicate {
 			return &screen{notice: say("mobile.draft-gone")}
 		}
-		return &screen{failure: err, call: []hotline.Party{c.state.Party()}}
+		return &screen{failure: err}
 	}
-	review := s.desk.Review(ctx, c.book, d)
+	d := drafts[0]
+	var review *DraftReview
+	if flood != nil {
+		review = s.desk.ReviewFlood(c.book, &flood.Table)
+		review.Says = f.Text("mobile.flood-signs", "officer", c.state.Self.Name)
+	} else {
+		review = s.desk.Review(ctx, c.book, d)
+	}
 	evidence, _ := d.Body.(*hotline.Evidence)
 	refusal := review.Texts("not-releasable")
 	switch {
-	case !s.mayShow(hotline.StrictestTLP(review.Label, c.state.labelOf(ctx, t))):
+	case !s.mayShow(hotline.StrictestTLP(review.Label, t.TLP())):
 		return atDesk(say("mobile.draft-above-label"))
 	case refusal != nil:
 		return atDesk(func(f *view.Formatter) string { return refusal[0] + "\n" + f.Text("mobile.needs-desk") })
-	case d.Further != nil:
+	case flood == nil && (d.Further != nil || t.Together != nil):
 		return atDesk(say("mobile.draft-in-parts"))
-	case evidence != nil && evidence.File != nil:
+	case flood == nil && evidence != nil && evidence.File != nil:
 		return atDesk(say("mobile.draft-has-file"))
 	case review.Consent != nil:
 		return atDesk(say("mobile.draft-needs-consent"))
 	}
 	h := &d.Statement.Header
-	o := offer{kind: release, subject: d.Statement.ID, draft: d, in: d.Statement.InCase(), status: h.Status}
+	o := offer{kind: release, subject: d.Statement.ID, drafts: drafts, in: d.Statement.InCase(), status: h.Status}
 	if len(h.To) > 0 {
 		o.peer = h.To[0]
 	}
-	return &screen{task: t, draft: review, background: s.backgroundOf(ctx, &c.state, h),
+	return &screen{task: t, draft: review, flood: flood, background: s.backgroundOf(ctx, &c.state, h),
 		offers: []*offer{newOffer(&c.state, o)}}
 }
 
-// release signs the draft on a screen. Minutes may have passed, so it builds that screen again, and
-// shows the new one instead if that has no button, a new caution, or more news from a victim.
+// release signs the drafts on a screen. Minutes may have passed, so it builds that screen again,
+// and shows the new one instead if that has no button, other drafts, a new caution, or more news
+// from a victim.
 func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*screen, error) {
 	reviewing, act := desk.BeginAct(ctx)
 	again := s.newDraftScreen(reviewing, c, shown.task)
-	news := c.state.Composer().ReviewAgain(reviewing, shown.draft.SigningReview)
+	hasNews := shown.flood == nil && c.state.Composer().ReviewAgain(reviewing, shown.draft.SigningReview) != nil
 	act.End()
 	if again.draft == nil {
 		return again, nil
 	}
 	isNew := func(caution officer.Caution) bool { return shown.draft.Texts(caution.Code) == nil }
-	if news != nil || slices.ContainsFunc(again.draft.Cautions, isNew) {
+	isSame := func(a, b *view.Draft) bool { return a.Statement.ID == b.Statement.ID }
+	if hasNews || slices.ContainsFunc(again.draft.Cautions, isNew) || !slices.EqualFunc(again.offers[0].drafts, d.drafts, isSame) {
 		again.notice = say("mobile.old-page")
 		return again, nil
 	}
-	sent, err := c.state.Signer().Release(ctx, d.draft)
-	d.note(d.subject.String(), err)
+	if shown.flood != nil {
+		return d.releaseFlood(ctx, shown.flood), nil
+	}
+	sent, err := c.state.Signer().Release(ctx, d.drafts[0])
+	d.note(d.peer, d.subject.String(), err)
 	if err != nil {
 		return nil, err
 	}
 	d.sent = append(d.sent, sent)
-	next := &screen{notice: say("mobile.released"), call: slices.Clone(d.draft.Statement.Header.To)}
+	next := &screen{notice: say("mobile.released"), call: slices.Clone(d.drafts[0].Statement.Header.To)}
 	next.offerDirector(d.state, *d.offer)
 	return next, nil
+}
+
+// releaseFlood releases the drafts of each state. If some fail, the next screen names the states
+// that were released, and still lists the other drafts.
+func (d *deed) releaseFlood(ctx context.Context, flood *bystate.Release) *screen {
+	flood.Send(ctx, d.state.Session.Session)
+	var released []hotline.Party
+	for _, l := range flood.Lines {
+		d.note(l.Party, flood.Drafts(l)[0].Statement.ID.String(), l.Err)
+		for _, sent := range []*view.Sent{l.Sent, l.ListSent} {
+			if sent != nil {
+				d.sent = append(d.sent, sent)
+			}
+		}
+		if l.Err == nil {
+			released = append(released, l.Party)
+		}
+	}
+	next := &screen{failure: flood.Err()}
+	if released != nil {
+		next.notice = func(f *view.Formatter) string {
+			return f.Text("mobile.flood-released", "parties", f.PartyNames(released))
+		}
+	}
+	return next
 }

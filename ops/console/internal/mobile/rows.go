@@ -1,9 +1,11 @@
 package mobile
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -16,17 +18,21 @@ import (
 // maxRows limits each list on a telephone.
 const maxRows = 8
 
+// pageShownFor is how long the list says that the last page needs nobody any more.
+const pageShownFor = time.Hour
+
 // lists is the screen with all that waits.
 type lists struct {
-	Rings, Owed  []taskRow
-	Attacks      []attackRow
-	More         uint64 // tasks that are left out
-	MoreAttacks  int    // cases that are left out
-	Calm         bool
-	ForColleague bool
-	Broken       []string // see Board
-	Incomplete   bool     // something may wait that the rows do not show
-	Certificate  string   // warns of its end
+	Rings, Why, ForColleague, Owed, ForOthers []taskRow
+
+	Attacks        []attackRow
+	More           uint64 // tasks that are left out
+	MoreAttacks    int    // cases that are left out
+	Calm           bool
+	PageIsOver     []string // says so, and who has acknowledged
+	Broken, Faults []string // see Board
+	Incomplete     bool     // something may wait that the rows do not show
+	Certificate    string   // warns of its end
 }
 
 // marks is the first line of a row.
@@ -47,10 +53,16 @@ type timeLeft struct {
 type taskRow struct {
 	marks
 	Card
-	IsDraft bool   // it waits for this officer's signature
-	Button  bool   // its screen can end it
-	Case    string // its short id, which tells like rows apart
-	Folded  string
+	IsDraft  bool   // it waits for this officer's signature
+	Button   bool   // its screen has more than the card
+	Case     string // its short id, which tells like rows apart
+	Title    string // of the case to which the director is called
+	Folded   string
+	Withheld bool   // a part is above the label
+	Step     string // says what is to be done by a colleague or at a desk, or is ""
+	When     string // says when it paged this officer or was acknowledged, or is ""
+
+	name string // what is to be done; "" above the label
 }
 
 type attackRow struct {
@@ -79,26 +91,55 @@ type rowWriter struct {
 func (w *rowWriter) lists(ctx context.Context) *lists {
 	b := &w.board
 	l := &lists{More: b.More, MoreAttacks: b.UnreadCases + max(0, len(b.Attacks)-maxRows),
-		Calm: b.Calm && b.Owed == nil, Incomplete: b.Incomplete, ForColleague: b.ForColleague, Broken: b.Broken}
-	rowsOf := func(tasks []view.Task) (rows []taskRow) {
-		for _, t := range tasks[:min(len(tasks), maxRows)] {
-			rows = append(rows, w.task(ctx, &t))
-		}
-		l.More += uint64(len(tasks) - len(rows))
-		return rows
+		Incomplete: b.Incomplete, Broken: b.Broken, Faults: b.Faults, PageIsOver: w.pageIsOver()}
+	for _, t := range b.Rings[:min(len(b.Rings), maxRows)] {
+		l.Rings = append(l.Rings, w.task(ctx, &t))
 	}
-	l.Rings = rowsOf(b.Rings)
-	owed := slices.Clone(b.Owed)
+	l.More += uint64(len(b.Rings) - len(l.Rings))
+	owedEntries, othersEntries := b.under(owed), b.under(forOthers)
 	for _, s := range b.Attacks[:min(len(b.Attacks), maxRows)] {
 		row := w.attack(ctx, s)
 		l.Attacks = append(l.Attacks, row)
-		owed = slices.DeleteFunc(owed, row.shows)
+		owedEntries = slices.DeleteFunc(owedEntries, row.shows)
+		othersEntries = slices.DeleteFunc(othersEntries, row.shows)
 	}
-	l.Owed = rowsOf(owed)
+	count := 0
+	rowsOf := func(entries []entry) (rows []taskRow) {
+		for _, e := range entries[:min(len(entries), maxRows)] {
+			rows = append(rows, w.entry(ctx, &e))
+		}
+		l.More += uint64(len(entries) - len(rows))
+		count += len(entries)
+		return rows
+	}
+	// The newest page comes first, since it is the one that has just woken the officer.
+	why := slices.SortedStableFunc(slices.Values(b.under(whyPaged)), func(x, y entry) int { return cmp.Compare(y.pagedAt, x.pagedAt) })
+	l.Why, l.ForColleague = rowsOf(why), rowsOf(b.under(forColleague))
+	l.Owed, l.ForOthers = rowsOf(owedEntries), rowsOf(othersEntries)
+	l.Calm = b.Calm && count == 0 && !b.IsPagedForFindings
 	if ends := w.port.health().CertificateEnds; ends != 0 {
 		l.Certificate = CertificateNotice(w.format, ends)
 	}
 	return l
+}
+
+// pageIsOver tells an officer who was just woken, and finds nothing, what has become of the page.
+func (w *rowWriter) pageIsOver() []string {
+	f, page := w.format, w.state.LastPage
+	isRecent := page != nil && w.state.Time()+w.state.Drift-page.Time < hotline.Time(pageShownFor.Milliseconds())
+	if !isRecent || !w.state.hasGroup() || !w.state.IsOver(page) {
+		return nil
+	}
+	if acts := w.telephone.Acts; len(acts) > 0 && acts[0].At+w.state.Drift >= page.Time {
+		return nil // The officer has been awake since.
+	}
+	lines := []string{f.Text("mobile.page-over", "time", business.Minute(page.Time))}
+	for _, a := range w.state.Answers {
+		if a.Subject == page.ID {
+			lines = append(lines, f.Text("console.answered-by", "officer", a.By, "party", f.PartyName(a.From)))
+		}
+	}
+	return lines
 }
 
 // alsoRings returns the first alarm that a screen lacks, or nil. On the screen of a task, it must
@@ -107,7 +148,7 @@ func (w *rowWriter) alsoRings(x *screen) *taskRow {
 	for _, t := range w.board.Rings {
 		isShown := func(shown view.Task) bool { return keyOf(&shown) == keyOf(&t) }
 		if x.task == nil || !isShown(*x.task) && !slices.ContainsFunc(x.alike, isShown) && view.CompareUrgency(&t, x.task) <= 0 {
-			return &taskRow{marks: marks{Status: t.Status, Precedence: t.Precedence}}
+			return &taskRow{marks: marks{Key: keyOf(&t), Status: t.Status, Precedence: t.Precedence}, Button: isForReading(&t)}
 		}
 	}
 	return nil
@@ -121,9 +162,22 @@ func (w *rowWriter) timeUntil(due hotline.Time) timeLeft {
 	return timeLeft{Left: w.format.TimeLeft(due, now), Late: due < now}
 }
 
+func (w *rowWriter) entry(ctx context.Context, e *entry) taskRow {
+	if e.Task == nil { // Its name quotes no statement.
+		return taskRow{marks: marks{Status: e.Status, Precedence: e.Precedence}, Card: Card{Heading: e.Name(w.format)},
+			Step: w.format.Text("mobile.only-named")}
+	}
+	r := w.task(ctx, e.Task)
+	if e.pagedAt != 0 {
+		r.When = w.format.Text("mobile.paged-at", "time", business.Minute(e.pagedAt))
+	}
+	return r
+}
+
 func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
 	f := w.format
-	r := taskRow{Card: w.desk.Card(w.book, t), IsDraft: t.Action == view.Release, Button: hasButton(t),
+	part, isWhole := worklist.TaskUpTo(t, w.config.label)
+	r := taskRow{Card: w.desk.Card(w.book, cmp.Or(part, t)), IsDraft: t.Action == view.Release, Button: isForReading(t),
 		marks: marks{Key: keyOf(t), Status: t.Status, Precedence: t.Precedence, timeLeft: w.timeUntil(t.Deadline)}}
 	if r.Unhurried {
 		r.Precedence = 0
@@ -133,25 +187,58 @@ func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
 	} else if t.Case != nil {
 		r.Case = t.Case.ID.Short()
 	}
-	if !t.Subject.IsZero() {
-		if label := w.state.labelOf(ctx, t); w.mayShow(label) {
-			r.Label = label
-		} else {
-			r.Card = w.withoutContent(t, r.Trouble)
-		}
+	if part != nil {
+		r.Label, r.Withheld = part.TLP(), !isWhole
+		r.name = f.TaskName(t)
+	} else {
+		r.Card = w.withoutContent(t, r.Card)
 	}
-	if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
-		r.Advice = f.Text("console.not-yours")
+	switch whom := w.state.WhoCanDo(t); {
+	case t.Item.Cause == desk.CauseDirector:
+		w.addTitle(ctx, &r, t)
+	case whom != nil && !t.Stalled:
+		r.Step = f.Text("mobile.task-for", "officers", f.List(whom), "task", cmp.Or(r.name, r.Heading))
+	case t.Class == hotline.DutyAcknowledge && t.Action == 0:
+		r.Step = f.Text("console.not-yours")
+	case t.Action == view.FillForm && part != nil:
+		r.Step = f.Text("mobile.task-at-desk", "task", r.name)
+	case awaitsPeer(t) && r.Trouble == "":
+		r.Step = r.name
+	}
+	return r
+}
+
+// addTitle adds the title of the case to which the duty director is called.
+func (w *rowWriter) addTitle(ctx context.Context, r *taskRow, t *view.Task) {
+	switch source := w.state.ReadCaseTitleSource(ctx, &hotline.Header{Kind: hotline.KindText, Case: t.Case}); {
+	case source == nil:
+	case w.mayShow(source.Label()):
+		r.Title = w.format.CaseTitle(&source.Header, source.Body, w.state.Party())
+		r.Label = hotline.StrictestTLP(r.Label, source.Label())
+	default:
+		r.Withheld = true
+	}
+}
+
+// acknowledged returns the row of something that can be read again.
+func (w *rowWriter) acknowledged(ctx context.Context, t *view.Task) taskRow {
+	r := w.task(ctx, t)
+	r.Key, r.Button, r.Step = keyOfAcknowledged(t), true, ""
+	r.When = w.format.Text("mobile.again-at", "time", business.Minute(t.Opened))
+	if !w.mayShow(t.TLP()) {
+		r.Card = Card{Heading: w.format.Text("mobile.at-desk-with", "party", w.format.PartyName(t.Peer))}
 	}
 	return r
 }
 
 // withoutContent returns the card of a task that is above the label.
-func (w *rowWriter) withoutContent(t *view.Task, trouble string) Card {
-	f := w.format
+func (w *rowWriter) withoutContent(t *view.Task, whole Card) Card {
+	f, trouble := w.format, whole.Trouble
 	switch {
-	case t.Action == view.Telephone || t.Item.Cause == desk.CauseDirector:
-		// Whom to telephone and why is about the line, and tells nothing of the content.
+	case t.Item.Cause == desk.CauseDirector:
+		return Card{Heading: trouble, Advice: whole.Advice} // It only says who calls whom.
+	case trouble != "" && (asksForCall(t) || t.Item.Step == desk.StepLook):
+		// What has gone wrong is about the line or our own party, and tells nothing of the content.
 		return Card{Heading: trouble, Advice: f.Advice(&t.Item)}
 	case t.Class == hotline.DutyAcknowledge:
 		return Card{Heading: f.Text("mobile.waits", "party", f.PartyName(t.Peer)), Advice: f.Advice(&t.Item)}
@@ -191,9 +278,10 @@ func (w *rowWriter) attack(ctx context.Context, s *situation.Situation) attackRo
 	return r
 }
 
-// shows reports whether a task stands inside the attack.
-func (r attackRow) shows(t view.Task) bool {
-	return r.Text != nil && slices.ContainsFunc(r.Text.Tasks, func(it worklist.Item) bool { return keyOf(it.Task) == keyOf(&t) })
+// shows reports whether the card of an attack has a line for an entry.
+func (r attackRow) shows(e entry) bool {
+	isIt := func(it worklist.Item) bool { return e.Task != nil && keyOf(it.Task) == keyOf(e.Task) }
+	return r.Text != nil && (slices.ContainsFunc(r.Text.Tasks, isIt) || slices.ContainsFunc(r.Text.InLines, isIt))
 }
 
 // otherParty returns the state with which a party deals in an attack.

@@ -14,20 +14,21 @@ import (
 func TestRowAboveTheLabel(t *testing.T) {
 	b := newBed(t, "L1")
 	f := english()
-	red := b.receive(hotline.TLPRed, sealedWords).ID
+	st := b.receive(hotline.TLPRed, sealedWords)
+	red := st.ID
 	for _, c := range []struct {
 		task view.Task
 		want string
 	}{
 		{unanswered(red), "the trouble"},
-		{view.Task{Item: desk.Item{Cause: desk.CauseDirector}}, "the trouble"},
+		{view.Task{Item: desk.Item{Cause: desk.CauseDirector, Step: desk.StepLook}}, "the trouble"},
 		{alarm(red), f.Text("mobile.waits", "party", "XB")},
 		{view.Task{Action: view.Release, DutyView: desk.DutyView{Precedence: hotline.Flash}},
 			f.Text("console.draft-for-you", "precedence", f.Precedence(hotline.Flash))},
 		{view.Task{DutyView: desk.DutyView{Peer: "XB"}}, f.Text("mobile.at-desk-with", "party", "XB")},
 		{view.Task{}, f.Text("mobile.at-desk")},
 	} {
-		c.task.Subject = red
+		c.task.Subject, c.task.Header = red, &st.Header
 		if r := b.rows().task(t.Context(), &c.task); r.Heading != c.want || r.Label != 0 {
 			t.Errorf("heading %q with label %v, want %q without one", r.Heading, r.Label, c.want)
 		}
@@ -44,13 +45,13 @@ func TestMarksOfARow(t *testing.T) {
 		return rows.task(t.Context(), &task)
 	}
 	if r := row(func(*view.Task) {}); r.Precedence != hotline.Immediate || r.Case != someCase.ID.Short() || !r.Button ||
-		r.Folded+r.Advice+r.Left != "" {
+		r.Folded+r.Step+r.Left != "" {
 		t.Errorf("one alarm: %+v", r)
 	}
 	if r := row(func(x *view.Task) { x.Count = 2 }); r.Folded == "" || r.Case != "" {
 		t.Errorf("two alarms: %+v", r)
 	}
-	if r := row(func(x *view.Task) { x.Action = 0 }); r.Button || r.Advice == "" {
+	if r := row(func(x *view.Task) { x.Action = 0 }); r.Button || r.Step == "" {
 		t.Errorf("a colleague's alarm: %+v", r)
 	}
 	if r := row(func(x *view.Task) { x.Class = hotline.DutyFinal }); r.Precedence != 0 {
@@ -68,7 +69,7 @@ func TestListsSayWhatTheyOmit(t *testing.T) {
 	b := newBed(t, "L1")
 	file := casefile.New(someCase, []casefile.Statement{{ID: someCase.ID, Kind: hotline.KindAlert, From: "XB", To: []hotline.Party{"XA"}}})
 	attack := view.Attack{CaseSummary: view.CaseSummary{ID: file.ID, File: file}, First: file.Attacks()[0]}
-	b.desk.board = Board{Rings: make([]view.Task, maxRows+1), Owed: make([]view.Task, maxRows+2), More: 4, Calm: true,
+	b.desk.board = Board{Rings: make([]view.Task, maxRows+1), entries: owedEntries(make([]view.Task, maxRows+2)...), More: 4, Calm: true,
 		Attacks: slices.Repeat(situationsOf(attack), maxRows+1), UnreadCases: 2}
 	if l := b.rows().lists(t.Context()); len(l.Rings) != maxRows || l.More != 7 || l.MoreAttacks != 3 || l.Calm || l.Certificate != "" {
 		t.Errorf("%+v", l)

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -22,32 +22,41 @@ const (
 	listScreen    = "list"
 	trialScreen   = "trial"
 	numbersScreen = "numbers"
+	againScreen   = "again"
 )
 
 // screen is what a visit shows. It never changes: another screen replaces it. The zero value is the
 // list of all that waits.
 type screen struct {
 	notice  sentence // what has just happened, or nil
-	failure error    // why it has not, or nil
+	isBad   bool     // the notice is bad news
+	failure error    // why it has not happened, or nil
 
 	// At most one of these says what the screen is about.
 	task      *view.Task
 	attack    string // its key; the screen shows it as it stands now
 	isTrial   bool
 	isNumbers bool
+	done      *view.Task // that the officer has just acknowledged
+
+	// again is set on the list of what can be read again, and with a task from that list.
+	again *acknowledged
 
 	alike      []view.Task // that the button for task ends too
 	statements []statement
 	missing    int // statements that belong on the screen, and are not
+	addresses  *caseAddresses
 	draft      *DraftReview
-	background          // of the draft or the correction
-	needsDesk  sentence // why the task cannot be done here, or nil
+	flood      *bystate.Release // set if draft stands for all drafts of a flood
+	background                  // of the draft or the correction
+	needsDesk  sentence         // why the task cannot be done here, or nil
 	offers     []*offer
-	call       []hotline.Party // whose numbers are shown, besides ours
-	share      hotline.TLP     // of the warning that was just acknowledged, or 0
+	call       []hotline.Party // whose numbers are shown
 }
 
-func (x *screen) isList() bool { return x.task == nil && x.attack == "" && !x.isTrial && !x.isNumbers }
+func (x *screen) isList() bool {
+	return x.task == nil && x.attack == "" && !x.isTrial && !x.isNumbers && x.done == nil && x.again == nil
+}
 
 // sentence is a text that waits for its reader's language.
 type sentence func(*view.Formatter) string
@@ -71,41 +80,20 @@ func keyOfAttack(a *view.Attack) string {
 	return fmt.Sprintf("attack-%s-%s-%s", a.ID.ID, a.First.Victim, a.First.Other)
 }
 
-// findTask returns the task with a key, or nil.
-func (b *Board) findTask(key string) *view.Task {
-	for _, t := range slices.Concat(b.Rings, b.Owed) {
-		if keyOf(&t) == key {
-			return &t
-		}
-	}
-	return nil
-}
-
-// findAttack returns the row with a key and its situation, or nil.
-func (b *Board) findAttack(key string) (*view.Attack, *situation.Situation) {
-	for _, s := range b.Attacks {
-		for _, a := range s.Rows {
-			if keyOfAttack(a) == key {
-				return a, s
-			}
-		}
-	}
-	return nil, nil
-}
-
 // isAcknowledgement reports whether this officer can acknowledge what a task is about.
 func isAcknowledgement(t *view.Task) bool { return t.Class == hotline.DutyAcknowledge && t.Action != 0 }
 
-// hasButton reports whether the screen of a task can end it.
-func hasButton(t *view.Task) bool {
-	return isAcknowledgement(t) || t.Action == view.Telephone || t.Action == view.Release
+// isForReading reports whether the screen of a task has more than its card: the button that ends
+// it, or the attack to which the director is called.
+func isForReading(t *view.Task) bool {
+	return isAcknowledgement(t) || t.Action == view.Telephone || t.Action == view.Release || t.Item.Cause == desk.CauseDirector
 }
 
 // firstScreen saves the officer a tap: it is that of an alarm which a telephone can answer, if none
 // is more urgent.
 func (s *Site) firstScreen(ctx context.Context, c *call) *screen {
 	for _, t := range c.board.Rings {
-		if hasButton(&t) && view.CompareUrgency(&t, &c.board.Rings[0]) <= 0 {
+		if isForReading(&t) && view.CompareUrgency(&t, &c.board.Rings[0]) <= 0 {
 			return s.newTaskScreen(ctx, c, &t)
 		}
 	}
@@ -125,15 +113,28 @@ func (s *Site) view(ctx context.Context, c *call, v *visit, _ *List) error {
 		v.screen = newTrialScreen(&c.state)
 	case numbersScreen:
 		v.screen = &screen{isNumbers: true}
+	case againScreen:
+		v.screen = newAgainScreen(ctx, &c.state)
 	default:
-		v.screen = &screen{notice: say("mobile.ended")}
-		if t := c.board.findTask(c.Screen); t != nil {
-			v.screen = s.newTaskScreen(ctx, c, t)
-		} else if a, _ := c.board.findAttack(c.Screen); a != nil {
-			v.screen = s.newAttackScreen(ctx, &c.state, a)
-		}
+		v.screen = s.findScreen(ctx, c, v.screen)
 	}
 	return nil
+}
+
+// findScreen returns the screen of the card that the officer has chosen on another screen.
+func (s *Site) findScreen(ctx context.Context, c *call, from *screen) *screen {
+	if t := c.board.findTask(c.Screen); t != nil {
+		return s.newTaskScreen(ctx, c, t)
+	}
+	if a, _ := c.board.findAttack(c.Screen); a != nil {
+		return s.newAttackScreen(ctx, &c.state, a)
+	}
+	if t := from.again.find(c.Screen); t != nil {
+		x := s.newStatementScreen(ctx, &c.state, t)
+		x.again = from.again
+		return x
+	}
+	return &screen{notice: say("mobile.ended")}
 }
 
 // stillWaits reports whether what a screen is about still needs an officer. In a flood the row of
@@ -145,7 +146,7 @@ func (x *screen) stillWaits(c *call) bool {
 	case x.attack != "":
 		a, _ := c.board.findAttack(x.attack)
 		return a != nil
-	case x.task == nil || c.board.findTask(keyOf(x.task)) != nil:
+	case x.task == nil || x.again != nil || c.board.findTask(keyOf(x.task)) != nil:
 		return true
 	}
 	return isAcknowledgement(x.task) && slices.ContainsFunc(x.statements, func(st statement) bool {
@@ -171,10 +172,6 @@ func newEndedScreen(ctx context.Context, state *State, t *view.Task) *screen {
 	return &screen{notice: say("mobile.ended")}
 }
 
-func newTrialScreen(state *State) *screen {
-	return &screen{isTrial: true, offers: []*offer{newOffer(state, offer{kind: trial})}}
-}
-
 // attackKinds lists the statements that say what was seen of an attack.
 var attackKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindSupplement, hotline.KindFinal,
 	hotline.KindThirdPartyReport, hotline.KindInquiry, hotline.KindInformation}
@@ -182,7 +179,7 @@ var attackKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, 
 // newAttackScreen has the numbers of the states in an attack, the call for the director, and the
 // statements that give its addresses, the newest first.
 func (s *Site) newAttackScreen(ctx context.Context, state *State, a *view.Attack) *screen {
-	x := &screen{attack: keyOfAttack(a), call: slices.Concat([]hotline.Party{a.First.Other}, a.Victims, a.Movers, a.Reporters)}
+	x := &screen{attack: keyOfAttack(a), call: otherParties(a, state.Party())}
 	other := otherParty(a, state.Party())
 	x.offerDirector(state, offer{peer: other, subject: a.First.Last.ID, in: &a.ID, status: a.Status})
 	if !state.hasGroup() {
@@ -198,7 +195,16 @@ func (s *Site) newAttackScreen(ctx context.Context, state *State, a *view.Attack
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	x.statements, x.missing = s.readSome(ctx, state, ids)
+	if len(a.File.Retractions()) > 0 {
+		x.addresses = s.readAddresses(ctx, state, &a.ID)
+	}
 	return x
+}
+
+// otherParties returns the states that take part in an attack, without ours.
+func otherParties(a *view.Attack, self hotline.Party) []hotline.Party {
+	all := slices.Concat([]hotline.Party{a.First.Other}, a.Victims, a.Movers, a.Reporters)
+	return slices.DeleteFunc(all, func(p hotline.Party) bool { return p == self })
 }
 
 // offerDirector adds the button that calls the duty director to the case of o, if there is one.
@@ -218,18 +224,33 @@ func (s *Site) newTaskScreen(ctx context.Context, c *call, t *view.Task) *screen
 	defer act.End()
 	switch {
 	case isAcknowledgement(t):
-		return s.newAcknowledgementScreen(ctx, state, t)
+		return s.newStatementScreen(ctx, state, t)
 	case t.Action == view.Release:
 		return s.newDraftScreen(ctx, c, t)
-	case t.Action == view.Telephone:
+	case asksForCall(t):
 		return s.newCallScreen(ctx, c, t)
+	case t.Item.Cause == desk.CauseDirector:
+		return newDirectorScreen(c, t)
 	}
 	x := &screen{task: t, call: []hotline.Party{t.Peer}}
-	if t.Class != hotline.DutyAcknowledge {
-		x.needsDesk = say("mobile.needs-desk")
+	isForColleague := state.WhoCanDo(t) != nil
+	if isForColleague {
+		x.call = []hotline.Party{state.Party()}
 	}
-	if t.Count <= 1 && t.Item.Cause != desk.CauseDirector {
+	if !isForColleague && !awaitsPeer(t) || t.Stalled {
+		x.needsDesk = say("mobile.cannot-write")
+	}
+	if t.Count <= 1 {
 		x.offerDirector(state, offer{peer: t.Peer, subject: t.Subject, in: t.Case, status: t.Status})
+	}
+	return x
+}
+
+// newDirectorScreen has the attack to which the director is called, with the numbers of its states.
+func newDirectorScreen(c *call, t *view.Task) *screen {
+	x := &screen{task: t, needsDesk: say("mobile.director-at-desk")}
+	if s := c.board.attackIn(t.Case); s != nil {
+		x.call = otherParties(s.Rows[0], c.state.Party())
 	}
 	return x
 }
@@ -238,8 +259,8 @@ func (s *Site) newTaskScreen(ctx context.Context, c *call, t *view.Task) *screen
 // ends the reminders for all of it.
 func (s *Site) newCallScreen(ctx context.Context, c *call, t *view.Task) *screen {
 	x := &screen{task: t, call: []hotline.Party{t.Peer}}
-	for _, other := range slices.Concat(c.board.Rings, c.board.Owed) {
-		if other.Action == view.Telephone && other.Peer == t.Peer && keyOf(&other) != keyOf(t) {
+	for _, other := range c.board.tasks() {
+		if asksForCall(&other) && other.Item.TakenBy == "" && other.Peer == t.Peer && keyOf(&other) != keyOf(t) {
 			x.alike = append(x.alike, other)
 		}
 	}
@@ -254,7 +275,9 @@ func (s *Site) newCallScreen(ctx context.Context, c *call, t *view.Task) *screen
 		}
 	}
 	x.statements, x.missing = s.readSome(ctx, &c.state, ids)
-	x.offers = []*offer{newOffer(&c.state, offer{kind: telephoned, peer: t.Peer, seen: c.state.Status.Clock})}
+	if t.Item.TakenBy == "" && c.state.Profile().MayTake() {
+		x.offers = []*offer{newOffer(&c.state, offer{kind: telephoned, peer: t.Peer, seen: c.state.Status.Clock})}
+	}
 	return x
 }
 
@@ -265,17 +288,19 @@ func appendNew(ids []hotline.ID, id hotline.ID) []hotline.ID {
 	return append(ids, id)
 }
 
-func (s *Site) newAcknowledgementScreen(ctx context.Context, state *State, t *view.Task) *screen {
+// newStatementScreen has the statements of a task to acknowledge, and the button if they wait for
+// this officer.
+func (s *Site) newStatementScreen(ctx context.Context, state *State, t *view.Task) *screen {
 	x := &screen{task: t}
 	// One part of a correction would mislead without the others.
-	isWithheld := t.Correction != nil && !s.mayShow(state.labelOf(ctx, t))
+	isWithheld := t.Correction != nil && !s.mayShow(t.TLP())
 	if t.Correction != nil && !isWithheld {
 		x.background = s.backgroundOf(ctx, state, &hotline.Header{Kind: hotline.KindSupplement, Case: t.Case})
 	}
 	var shown []statement
 	for _, id := range state.subjectsOf(t) {
 		st, v, err := s.read(ctx, state, id)
-		if err == nil {
+		if err == nil && isAcknowledgement(t) {
 			st.ack, err = state.Composer().Acknowledge(v, st.Statement, new(hotline.Note))
 		}
 		switch {
@@ -301,10 +326,31 @@ func (s *Site) newAcknowledgementScreen(ctx context.Context, state *State, t *vi
 		return newEndedScreen(ctx, state, t)
 	case isWithheld:
 		x.statements = x.statements[:1]
-	case shown != nil:
+	case shown == nil:
+	case !isAcknowledgement(t):
+		x.call = []hotline.Party{t.Peer}
+		x.addresses = s.readAddresses(ctx, state, caseOfAll(shown))
+	default:
 		x.offers = []*offer{newOffer(state, offer{kind: acknowledge, peer: t.Peer, statements: shown})}
+		takesBack := func(st statement) bool {
+			return st.Header.Kind == hotline.KindRetract || state.Standing(st.InCase(), st.id).Retracted
+		}
+		if slices.ContainsFunc(shown, takesBack) {
+			x.addresses = s.readAddresses(ctx, state, caseOfAll(shown))
+		}
 	}
 	return x
+}
+
+// caseOfAll returns the case of some statements, or nil unless they are all in the same one.
+func caseOfAll(list []statement) *hotline.CaseID {
+	in := list[0].InCase()
+	for _, st := range list {
+		if other := st.InCase(); in == nil || other == nil || *other != *in {
+			return nil
+		}
+	}
+	return in
 }
 
 func isNotOwed(err error) bool {

@@ -45,7 +45,7 @@ func TestScreenEndsWithItsTask(t *testing.T) {
 	b := newBed(t, "L1")
 	task, other := alarm(b.receive(hotline.TLPAmber, sealedWords).ID), alarm(hotline.ID{1})
 	b.desk.board.Rings = []view.Task{other, task}
-	x := b.goTo(nil, keyOf(&task))
+	x := b.goTo(new(screen), keyOf(&task))
 	if html := b.html(x); strings.Count(html, "TLP:AMBER") != 1 {
 		t.Errorf("want the statement, with its label once:\n%s", html)
 	}
@@ -82,7 +82,7 @@ func TestScreenOfATaskForTheDesk(t *testing.T) {
 		"the director is called":             {view.Task{DutyView: reply, Item: desk.Item{Cause: desk.CauseDirector}}, true, false},
 		"a colleague's alarm without a case": {view.Task{DutyView: desk.DutyView{Class: hotline.DutyAcknowledge}}, false, false},
 	} {
-		if x := b.open(c.task); (x.needsDesk != nil) != c.needsDesk || offers(x, callDirector) != c.director {
+		if x := b.open(c.task); (x.needsDesk != nil) != c.needsDesk || x.has(callDirector) != c.director {
 			t.Errorf("%s:\n%s", name, b.html(x))
 		}
 	}
@@ -95,7 +95,7 @@ func TestCallScreenHasAllForOneState(t *testing.T) {
 	first, second, folded, inTime, elsewhere := late(), late(), late(), late(), late()
 	inTime.Overdue = false
 	elsewhere.Peer = "XC"
-	b.desk.board = Board{Rings: []view.Task{first, elsewhere}, Owed: []view.Task{second}}
+	b.desk.board = Board{Rings: []view.Task{first, elsewhere}, entries: owedEntries(second)}
 	b.desk.state.Status.Duties = []desk.DutyView{first.DutyView, folded.DutyView, inTime.DutyView, elsewhere.DutyView}
 	for count, want := range map[uint64][]hotline.ID{
 		1: {first.Subject, second.Subject},
@@ -136,28 +136,26 @@ func TestScreenOfAnAttack(t *testing.T) {
 	}
 }
 
-// Promise: a trial says what would fail at night, and whether the telephone releases.
+// Promise: a trial says what would fail at night, and whether the telephone releases. It does not
+// pass at a node that cannot say whether a page reaches the officer.
 func TestTrialSaysWhatTheTelephoneCanDo(t *testing.T) {
+	unproven := []codebook.Key{"mobile.trial-not-ready", "mobile.trial-unknown"}
 	for _, c := range []struct {
 		post    string
 		offered bool
-		broken  []string
-		want    []codebook.Key
+		more    []codebook.Key
 	}{
-		{"L1", true, nil, []codebook.Key{"mobile.trial-passed"}},
-		{"L1", true, []string{"no pages"}, []codebook.Key{"mobile.trial-not-ready"}},
-		{"R1", true, nil, []codebook.Key{"mobile.trial-passed", "mobile.trial-no-liaison", "mobile.releases"}},
-		{"R1", false, nil, []codebook.Key{"mobile.trial-passed", "mobile.trial-no-liaison", "mobile.releases-not"}},
+		{"L1", true, nil},
+		{"R1", true, []codebook.Key{"mobile.trial-no-liaison", "mobile.releases"}},
+		{"R1", false, []codebook.Key{"mobile.trial-no-liaison", "mobile.releases-not"}},
 	} {
 		b := newBed(t, c.post)
 		b.site.config.release = c.offered
-		before := b.call()
-		b.desk.board.Broken = c.broken
-		x, err := b.site.try(t.Context(), before)
+		x, err := b.site.try(t.Context(), b.call())
 		b.must(err)
-		lines := strings.Split(x.notice(english()), "\n")
-		if !slices.EqualFunc(lines, c.want, func(line string, k codebook.Key) bool { return line == english().Text(k) }) {
-			t.Errorf("%q, want %q", lines, c.want)
+		lines, want := strings.Split(x.notice(english()), "\n"), slices.Concat(unproven, c.more)
+		if !slices.EqualFunc(lines, want, func(line string, k codebook.Key) bool { return line == english().Text(k) }) {
+			t.Errorf("%q, want %q", lines, want)
 		}
 		if known := b.desk.state.CurrentStatus(); known.Status == nil || !known.AttacksRead {
 			t.Error("the desk has not asked the node again")

@@ -17,9 +17,11 @@
 //	telephones.go   the list of paired telephones, which the officer's key signs
 //	access.go       pairing codes, challenges and visits, all in memory
 //	pairing.go      from the desk's QR code to a new passkey
-//	screen.go       what a visit shows, as far as label.go allows
-//	acts.go         what its buttons do; release.go has all about drafts
+//	board.go        which open items the telephone lists, and under which heading
+//	screen.go       what a visit shows, as far as label.go allows; also again.go and addresses.go
+//	acts.go         what its buttons do; release.go has all about drafts, and trial.go the trial
 //	page.go         lays a screen out in the reader's language, with rows.go and numbers.go
+//	step.go         says what to do now
 //	files.go        templates, script and icon
 //
 // # Design
@@ -46,6 +48,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
 )
 
 // Site is the mobile desk of one officer under one convention.
@@ -134,11 +137,21 @@ func (s *Site) Stop() error {
 	return s.telephones.restrict(func(l *List) { l.Stopped = true })
 }
 
-// Resume undoes [Site.Stop]. The caller has checked the officer's passphrase.
-func (s *Site) Resume() error {
+// Resume undoes [Site.Stop] for the telephones with these ids, and removes the others. nil keeps
+// all, for programs that post no choice. The caller has checked the officer's passphrase.
+func (s *Site) Resume(keep []string) error {
 	defer s.desk.Changed()
 	return s.telephones.update(func(l *List) error {
-		l.Stopped = false
+		if keep == nil {
+			l.Stopped = false
+			return nil
+		}
+		isKept := func(t Telephone) bool { return slices.Contains(keep, t.ID) }
+		if paired := l.Paired(); len(paired) > 0 && !slices.ContainsFunc(paired, isKept) {
+			// An officer who has overlooked the boxes must not go home with a removed telephone.
+			return officer.Say(hotline.CodeMalformed, "tick a telephone", "mobile-none-kept")
+		}
+		l.resume(keep, s.time())
 		return nil
 	})
 }

@@ -53,9 +53,9 @@ func TestTelephonesOfThePreviousKey(t *testing.T) {
 			t.Errorf("the list of the previous key: %+v", s.List)
 		}
 		if resumes {
-			b.must(b.site.Resume())
+			b.must(b.site.Resume([]string{phoneID}))
 		} else {
-			b.must(b.site.BeginPairing("new"))
+			b.must(b.site.BeginPairing("new", nil))
 		}
 		file.previous = nil
 		if l, err := file.read(); err != nil || l.InUse() != resumes {

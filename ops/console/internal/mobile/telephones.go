@@ -30,8 +30,6 @@ const (
 type List struct {
 	Stopped    bool        `json:"stopped,omitempty"`
 	Telephones []Telephone `json:"telephones"` // the newest first
-
-	inherited bool // only the officer's previous key has signed it
 }
 
 // Telephone is a passkey that the officer has paired.
@@ -111,6 +109,17 @@ func (l *List) remove(id string, now hotline.Time) {
 	})
 }
 
+// resume ends a stop, and removes each telephone whose id is not among keep. Telephones are stopped
+// when one is missing, so none comes back unless the officer has it.
+func (l *List) resume(keep []string, now hotline.Time) {
+	for _, t := range l.Paired() {
+		if l.Stopped && !slices.Contains(keep, t.ID) {
+			l.remove(t.ID, now)
+		}
+	}
+	l.Stopped = false
+}
+
 // record adds acts to a telephone, even if it was removed while they were under way.
 func (l *List) record(id string, acts []Act) {
 	n := slices.IndexFunc(l.Telephones, func(t Telephone) bool { return t.ID == id })
@@ -182,7 +191,6 @@ func (f *telephoneFile) read() (List, error) {
 		return List{}, errNotOurList()
 	}
 	l.Stopped = true
-	l.inherited = true
 	return l, nil
 }
 

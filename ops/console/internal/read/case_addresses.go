@@ -129,14 +129,10 @@ func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.
 	}
 }
 
-// addAddresses adds the listings of the case, and their text for the clipboard.
-func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *view.Case) {
+// addLists adds the sources, the targets and the indicators among some listings.
+func (s *trafficSummary) addLists(r *web.Request, i *session.Session, listings []indicators.Listing) {
 	var sources, targets, signs []listedValue
-	var standing hotline.Traffic
-	var lines, others []string
-	var first, last hotline.Time
-	label := hotline.TLPClear
-	for _, l := range c.Addresses {
+	for _, l := range listings {
 		value := func(text string) listedValue {
 			v := listedValue{Text: text, State: l.State, Path: "/statement/" + i.Name + "/" + l.Report.ID}
 			if l.State != indicators.Added {
@@ -144,27 +140,40 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 			}
 			return v
 		}
-		text := l.Indicator + l.Network
-		if text != "" {
+		if text := l.Indicator + l.Network; text != "" {
 			signs = append(signs, value(text))
-		} else {
-			cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{l.Row}}, 1, r.Now()).Rows[0]
-			sources, targets = append(sources, value(l.Row.Source)), append(targets, value(cells.Target))
+			continue
+		}
+		cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{l.Row}}, 1, r.Now()).Rows[0]
+		sources, targets = append(sources, value(l.Row.Source)), append(targets, value(cells.Target))
+	}
+	s.Sources = newTruncatedList(r.Translate("seen-sources"), sources)
+	s.Targets = newTruncatedList(r.Translate("seen-targets"), targets)
+	s.Indicators = newTruncatedList(r.Label("indicators"), signs)
+}
+
+// addAddresses adds the listings of the case, and their text for the clipboard.
+func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *view.Case) {
+	var standing hotline.Traffic
+	var lines, others []string
+	var first, last hotline.Time
+	label := hotline.TLPClear
+	for _, l := range c.Addresses {
+		text := l.Indicator + l.Network
+		if text == "" {
 			first, last = min(cmp.Or(first, l.Row.First), l.Row.First), max(last, l.Row.First, l.Row.Last)
 		}
 		switch label = hotline.StrictestTLP(label, l.TLP); {
 		case l.State != indicators.Added:
-			others = append(others, value("").Mark+": "+view.ListingText(&l))
+			others = append(others, r.Formatter().ListingMark(&l)+": "+view.ListingText(&l))
 		case text != "":
 			lines = append(lines, text)
 		default:
 			standing.Rows = append(standing.Rows, l.Row)
 		}
 	}
-	s.Newest = newestSources(r, c.File, sources)
-	s.Sources = newTruncatedList(r.Translate("seen-sources"), sources)
-	s.Targets = newTruncatedList(r.Translate("seen-targets"), targets)
-	s.Indicators = newTruncatedList(r.Label("indicators"), signs)
+	s.addLists(r, i, c.Addresses)
+	s.Newest = newestSources(r, c.File, slices.Concat(s.Sources.First, s.Sources.Rest))
 	if first != 0 {
 		s.Period = formatPeriod(first, last, r.Site.GroupTime())
 	}

@@ -71,9 +71,9 @@ func handleMobile(r *web.Request, i *session.Session) (*web.Response, error) {
 	switch {
 	case err != nil:
 	case do == "pair":
-		err = site.BeginPairing(cmp.Or(strings.TrimSpace(r.PostFormValue("name")), r.Text("mobile.unnamed")))
+		err = site.BeginPairing(cmp.Or(strings.TrimSpace(r.PostFormValue("name")), r.Text("mobile.unnamed")), r.PostForm["keep"])
 	case do == "resume":
-		err = site.Resume()
+		err = site.Resume(r.PostForm["keep"])
 	case do == "allow-release":
 		err = site.AllowRelease(r.PostFormValue("telephone"))
 	case do == "forbid-release":

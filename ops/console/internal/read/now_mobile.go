@@ -6,13 +6,15 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/worklist"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -35,61 +37,72 @@ func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Bo
 			b.Incomplete = b.Incomplete || !calm && sound.Ring == ""
 			continue
 		}
-		b.Incomplete = b.Incomplete || p.IsUnknown(r.Site.Now()) || sound.Call != nil
+		b.Incomplete = b.Incomplete || p.IsUnknown(r.Site.Now())
 		for _, a := range session.SortByDeadline(one.Alarms()) {
 			b.Rings = append(b.Rings, a.Task)
 		}
 		if l != nil {
-			addToBoard(&b, l)
-			b.Broken = brokenFindings(newGroupStatus(r, current.Load(), &p).Findings)
+			b.AddItems(l, &p)
+			addFindings(&b, current.Load(), newGroupStatus(r, current.Load(), &p).Findings)
 		}
 	}
 	return b
 }
 
-// addToBoard adds the attacks and this officer's own tasks. A telephone is for what cannot wait
-// until the officer is at a desk, so it omits the sections Colleague and Waiting. Of an item that
-// only a desk can show, it says that more may wait.
-func addToBoard(b *mobile.Board, l *worklist.List) {
-	b.ForColleague = l.PressesColleague()
-	b.More, b.UnreadCases = l.More, l.UnreadCases
-	b.Incomplete = b.Incomplete || l.Pending || l.Named || len(l.Unread) > 0
-	b.Attacks = situation.New(l).Attacks()
-	for _, it := range l.Items {
-		switch {
-		case it.Kind == worklist.Attack, it.Rings, it.Follows, it.Section == worklist.Colleague, it.Section == worklist.Waiting:
-		case it.Task != nil:
-			b.Owed = append(b.Owed, *it.Task)
-		case it.Section == worklist.Ours:
-			b.Incomplete = true
-		}
-	}
-}
-
-func brokenFindings(findings []web.Finding) (titles []string) {
+// addFindings adds those that keep a FLASH from working. All findings page the technicians, or the
+// authorities of a party that has none, so these officers get the others too.
+func addFindings(b *mobile.Board, i *session.Session, findings []web.Finding) {
+	isSubstitute := i.Self.Has(hotline.Authority) && i.OfficersWith(hotline.Technician) == nil
+	b.IsPagedForFindings = findings != nil && (i.Self.Has(hotline.Technician) || isSubstitute)
 	for _, f := range findings {
-		if f.Severity == ready.Broken && !slices.Contains(titles, f.Title) {
-			titles = append(titles, f.Title)
+		switch {
+		case slices.Contains(b.Broken, f.Title) || slices.Contains(b.Faults, f.Title):
+		case f.Severity == ready.Broken:
+			b.Broken = append(b.Broken, f.Title)
+		case b.IsPagedForFindings:
+			b.Faults = append(b.Faults, f.Title)
 		}
 	}
-	return titles
 }
 
 // MobileCard returns the words that Now has for a task.
 func MobileCard(r *web.Request, i *session.Session, of *view.Task) mobile.Card {
 	t := newTask(r, i, *of)
 	c := mobile.Card{Trouble: t.Trouble, Heading: cmp.Or(t.Trouble, t.Report, t.Headline), Words: t.Words,
-		Advice: strings.TrimSpace(t.Who + " " + t.Remedy), Retracted: t.Retracted, Corrected: t.Corrected,
+		Advice: t.Remedy, Retracted: t.Retracted, Corrected: t.Corrected,
 		Unhurried: !t.ShowsPrecedence() && !t.Item.Rings}
 	if c.Heading != t.Headline {
 		c.Headline = t.Headline
 	}
+	if of.Action != 0 { // Otherwise the telephone names the colleague, also above its label.
+		c.Advice = strings.TrimSpace(t.Who + " " + t.Remedy)
+	}
+	if call := new(i.CurrentStatus()).DirectorCall(of); call != nil {
+		c.Advice = strings.Join(r.Formatter().CallLines(call), " ")
+	}
+	c.Advice = r.ShortenTimes(c.Advice)
 	for _, o := range t.Outcomes {
 		c.Lines = append(c.Lines, strings.TrimSpace(o.Text+" "+codebook.Sentence(o.Result)))
 	}
-	for _, line := range t.Lines {
-		c.Lines = append(c.Lines, line.Text)
-	}
 	c.Lines = append(c.Lines, t.Corrects...)
+	for _, line := range t.Lines {
+		if !line.IsDeadline { // the card shows that
+			c.Business = append(c.Business, business.Line{Text: r.ShortenTimes(line.Text), Words: line.Words})
+		}
+	}
 	return c
+}
+
+// MobileAddresses returns the lists of addresses that the page of a case has.
+func MobileAddresses(r *web.Request, i *session.Session, listings []indicators.Listing) (lists []mobile.AddressList) {
+	s := new(trafficSummary)
+	s.addLists(r, i, listings)
+	for _, list := range []*truncatedList{&s.Sources, &s.Indicators, &s.Targets} {
+		shown := mobile.AddressList{Heading: list.Heading, AreTargets: list == &s.Targets}
+		for _, v := range slices.Concat(list.First, list.Rest) {
+			shown.Values = append(shown.Values, mobile.Address{Text: v.Text, Mark: v.Mark})
+		}
+		lists = append(lists, shown)
+	}
+	return lists
 }

@@ -31,7 +31,7 @@ type task struct {
 	Link       string          // path of the subject's case, or of the subject
 	Act, Label string          // path and text of the button; "" if it is someone else's turn
 	Report     string          // what the officer has to report; "" for other tasks
-	Who        string          // says who must write the report instead, or is ""
+	Who        string          // says who must write the report or the answer instead, or is ""
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned
@@ -93,6 +93,11 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 	}
 	if of.Stalled || of.BlockedBy != "" {
 		t.Remedy = p.TaskName(&of) + "."
+	}
+	if of.Business != nil {
+		if whom := i.WhoCanDo(&of); whom != nil { // Nobody is paged for it, so somebody must tell them.
+			t.Who = r.Translate("step-role", "role", r.List(whom))
+		}
 	}
 	addCarrying(r, &t)
 	addButton(r, i, &t)

@@ -96,9 +96,12 @@ func (i *Session) OnEvent(e *desk.Event) {
 		e.Text == string(desk.CauseDirector) {
 		i.notesRead.Store(false)
 	}
-	if e.Type == desk.EventPage && e.Duty != hotline.DutyAcknowledge && slices.Contains(e.Targets, i.Self.Name) {
+	if e.Type == desk.EventPage && slices.Contains(e.Targets, i.Self.Name) {
 		i.mu.Lock()
-		i.cached.Calls = append(slices.Clone(i.cached.Calls[max(0, len(i.cached.Calls)+1-maxRecentEvents):]), *e)
+		i.cached.LastPage = new(*e)
+		if e.Duty != hotline.DutyAcknowledge {
+			i.cached.Calls = append(slices.Clone(i.cached.Calls[max(0, len(i.cached.Calls)+1-maxRecentEvents):]), *e)
+		}
 		i.mu.Unlock()
 	}
 	i.ScheduleRefresh()
@@ -143,6 +146,7 @@ func (i *Session) Refresh(ctx context.Context) {
 	}
 	// Keep the calls and the background data, which other goroutines may have updated meanwhile.
 	next.Calls, next.backgroundData = i.cached.Calls, i.cached.backgroundData
+	next.LastPage = i.cached.LastPage
 	next.number = number
 	i.cached = next
 	i.acks = slices.DeleteFunc(i.acks, func(id hotline.ID) bool { return slices.Contains(acks, id) })

@@ -9,6 +9,7 @@
 //	alarms.go           what rings, how loudly, and in which order
 //	subscribers.go      tells the browsers of each change
 //	ladders.go          fetches what the rota's pages need
+//	colleagues.go       who can do what this officer cannot
 //	urls.go             the paths of a convention's pages
 //	statement_cache.go, recent_hits.go, form_act.go  what one request keeps for the next
 package session
@@ -126,8 +127,9 @@ type CachedStatus struct {
 	Agenda  *view.Agenda            // set whenever Status is
 	Answers []RecentAcknowledgement // the last of each officer to each party, the newest first
 	// the newest pages that call this officer for a duty other than an acknowledgement
-	Calls []desk.Event
-	Lost  error // why no node gives a current answer; nil while one does
+	Calls    []desk.Event
+	LastPage *desk.Event // the newest page to this officer, also for an acknowledgement; or nil
+	Lost     error       // why no node gives a current answer; nil while one does
 	backgroundData
 
 	number uint64 // of the refresh that fetched Status
@@ -276,13 +278,36 @@ func (p *CachedStatus) stillCalls(e *desk.Event) bool {
 	}
 	if p.Status != nil {
 		for _, it := range p.Status.Attention.Items {
-			same := it.Duty.Subject == e.ID || it.Count > 1 && it.Duty.Peer == e.Peer
-			if same && it.Duty.Class == e.Duty && it.Cause != desk.CauseFinding {
+			if isAbout(e, &it.DutyRow) && it.Cause != desk.CauseFinding {
 				return it.TakenBy == "" && !(it.Rings && it.Step == desk.StepTelephone)
 			}
 		}
 	}
 	return e.Duty == 0
+}
+
+// isAbout reports whether a page is about a row, or about one of those that the row stands for.
+func isAbout(page *desk.Event, row *desk.DutyRow) bool {
+	same := row.Duty.Subject == page.ID || row.Count > 1 && row.Duty.Peer == page.Peer
+	return same && row.Duty.Class == page.Duty
+}
+
+// PagedAt returns when this officer was last paged about a row, or 0 if the console has not heard
+// of such a page.
+func (p *CachedStatus) PagedAt(row *desk.DutyRow) hotline.Time {
+	for _, e := range slices.Backward(p.Calls) {
+		if isAbout(&e, row) && e.Peer == row.Duty.Peer {
+			return e.Time
+		}
+	}
+	return 0
+}
+
+// IsOver reports whether the group has proved that nothing is open about which it sent a page.
+func (p *CachedStatus) IsOver(page *desk.Event) bool {
+	a := view.AttentionFromStatus(p.Status)
+	isOpen := slices.ContainsFunc(a.Items, func(it desk.Item) bool { return isAbout(page, &it.DutyRow) })
+	return !isOpen && a.More == 0 && p.Status.Size > page.Index && p.Status.Clock >= page.Time
 }
 
 // calmFor is how long a status proves that nothing rings. A console renews it several times as

@@ -74,11 +74,7 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation, p *plannedFlood
 			row.Cells[len(row.Cells)-1].Path = s.path() + "/line/" + strconv.Itoa(n)
 		}
 	}
-	for _, l := range p.Representatives() {
-		letter := r.newFloodLetter(s.in, l, l.WithoutRows())
-		letter.Headline = codebook.Sentence(r.KindName(l.Request.Header.Kind))
-		d.Wordings = append(d.Wordings, letter)
-	}
+	d.Wordings = r.floodWordings(s.in, p.Table)
 	d.Button.Status = p.Status
 	d.Says = r.TranslateFormText("flood-signs", "officer", s.in.Self.Name)
 	switch {
@@ -144,6 +140,16 @@ func (r *request) whereIs(i *session.Session, l *bystate.Line) web.Link {
 		cell.Label = r.TranslateFormText("flood-list-is-draft")
 	}
 	return cell
+}
+
+// floodWordings lays out each different request of a table once, without its rows.
+func (r *request) floodWordings(i *session.Session, t *bystate.Table) (letters []*web.StatementLayout) {
+	for _, l := range t.Representatives() {
+		letter := r.newFloodLetter(i, l, l.WithoutRows())
+		letter.Headline = codebook.Sentence(r.KindName(l.Request.Header.Kind))
+		letters = append(letters, letter)
+	}
+	return letters
 }
 
 func (r *request) newFloodLetter(i *session.Session, l *bystate.Line, body hotline.Body) *web.StatementLayout {

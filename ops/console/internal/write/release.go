@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -90,6 +91,18 @@ func (r *request) releaseSummary(i *session.Session, d *view.Draft) string {
 func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.DraftReview {
 	x := &draftToRelease{draft: d}
 	page := x.layOut(&request{Request: in}, i, signingPage{})
-	return &mobile.DraftReview{Reading: page.Letter.ForTelephone(), SigningReview: x.shown.Load(), Says: page.Says,
+	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, SigningReview: x.shown.Load(), Says: page.Says,
 		Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
+}
+
+// MobileFloodReview is MobileReview for all drafts of a flood.
+func MobileFloodReview(in *web.Request, i *session.Session, t *bystate.Table) *mobile.DraftReview {
+	r := &request{Request: in}
+	cautions := r.newCautions(t.Review)
+	review := &mobile.DraftReview{SigningReview: t.Review, Readers: r.CapitalizeAndShortenTimes(t.Review.Readers),
+		List: cautions.List, Grave: cautions.Grave}
+	for _, letter := range r.floodWordings(i, t) {
+		review.Readings = append(review.Readings, letter.ForTelephone())
+	}
+	return review
 }

@@ -110,18 +110,9 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		}
 	}
 	slices.SortStableFunc(a.Tasks, func(x, y view.Task) int { return x.Rank - y.Rank })
-	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), needsColleague)
+	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), worklist.NeedsColleague)
 	a.Stale = desk.StaleAnswer(ctx) != nil
 	return a
-}
-
-// needsColleague reports whether a task is ours and presses, but this officer cannot do it.
-func needsColleague(t view.Task) bool {
-	ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
-	if step := casefile.Action(t.Item.Cause); step == casefile.Confirm || step == casefile.ConfirmEnd {
-		return false // We watch the traffic, and that can take days.
-	}
-	return ours && t.Action == 0 && (t.Overdue || t.Stop || t.Urgency().IsUrgent())
 }
 
 // waitingByCase returns the duties to acknowledge.
@@ -173,7 +164,8 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 		}
 		for i := range a.Alarms {
 			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge && a.Alarms[i].Correction == nil {
-				a.Alarms[i].Added, a.Alarms[i].Quoted = sources.Added(f, x), x.TLP
+				a.Alarms[i].Added = sources.Added(f, x)
+				a.Alarms[i].Quoted = hotline.StrictestTLP(a.Alarms[i].Quoted, x.TLP)
 			}
 		}
 	}
@@ -395,11 +387,12 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.A
 				continue
 			}
 			if old, ok := known[t.Subject]; ok {
-				t.Header, t.Body = old.Header, old.Body
+				t.Header, t.Body, t.Quoted = old.Header, old.Body, old.Quoted
 			} else if reads++; reads <= maxAgendaReads {
 				_, st, body, err := s.Read(ctx, t.Subject.String())
 				if st != nil {
 					t.Header, t.Body = &st.Header, body
+					t.Quoted = st.Label() // an automatic alert may carry a stricter assessment
 					known[t.Subject] = *t
 				} else if !failure.IsSingleStatementError(err) {
 					// Stop fetching: each further request would wait for the same unresponsive

@@ -84,6 +84,7 @@ func newBusiness(e *history.Entry, until hotline.Time) view.Task {
 
 // makeOurTurn gives a task a form, or leaves it to the colleagues who can sign that.
 func (s *businessReader) makeOurTurn(t *view.Task, k hotline.Kind) {
+	t.Business.Owed = k
 	if s.MaySign(form.Of(k)) {
 		t.Action, t.Form = view.FillForm, k
 		t.Item.Step = "" // the form is the step

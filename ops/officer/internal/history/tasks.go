@@ -165,6 +165,6 @@ func MarkTask(t *view.Task, f *casefile.File) {
 	if x := f.Find(t.Subject); x != nil && t.Correction == nil {
 		t.Retracted = f.Retracted(x) && !f.Stands(x)
 		t.Corrected = f.CorrectedBy(x.ID) != nil
-		t.Wrong, t.Quoted = prose.AllWrongIn(f, x), x.TLP
+		t.Wrong, t.Quoted = prose.AllWrongIn(f, x), hotline.StrictestTLP(t.Quoted, x.TLP)
 	}
 }

@@ -3,7 +3,7 @@
 
 const RENEW_EVERY = 3000; // ms
 const PATIENCE = 40000; // ms; longer than the console waits for its group
-const PASSKEY_PATIENCE = 60000; // ms
+const PASSKEY_PATIENCE = 300000; // ms; passkeyTimeout in access.go
 const DOUBLE_TAP = 2000; // ms; a second tap within this time does not end the passkey's call
 
 const byId = (id) => document.getElementById(id);
@@ -65,6 +65,7 @@ function cureFor(e) {
 async function ask(verb, publicKey, fields) {
   if (!window.PublicKeyCredential) throw new Refusal(trouble.dataset.unsupported);
   const limit = new AbortController();
+  publicKey.timeout = PASSKEY_PATIENCE;
   asking = { since: Date.now(), limit };
   const made = await within(PASSKEY_PATIENCE, limit, (signal) => navigator.credentials[verb]({ publicKey, signal }))
     .catch((e) => {

@@ -1,0 +1,99 @@
+package mobile
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// maxListed limits each list of addresses on a screen.
+	maxListed = 20
+	// addressTimeout limits the wait for a case. A slow node then costs its addresses, and not the
+	// button.
+	addressTimeout = 8 * time.Second
+)
+
+// caseAddresses is how the addresses of a case stand, as far as the label allows.
+type caseAddresses struct {
+	listings []indicators.Listing
+	others   elsewhere.Result // the other attacks that list them
+	withheld bool             // some are above the label
+	unread   bool             // some or all could not be read
+}
+
+// readAddresses returns those of a case, or nil outside a case.
+func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.CaseID) *caseAddresses {
+	if in == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, addressTimeout)
+	defer cancel()
+	c, err := state.Reader().Case(ctx, &state.Cases, *in, 0)
+	if err != nil {
+		return &caseAddresses{unread: true}
+	}
+	isAbove := func(l indicators.Listing) bool { return !s.mayShow(l.TLP) }
+	a := &caseAddresses{listings: slices.DeleteFunc(slices.Clone(c.Addresses), isAbove), unread: c.AddressesCut}
+	a.withheld = len(a.listings) < len(c.Addresses)
+
+	// Advice to keep an address blocked would tell that a stricter attack lists it. So such attacks
+	// are not compared, and the advice says that some were not.
+	others := slices.DeleteFunc(slices.Clone(state.Attacks), func(x view.Attack) bool {
+		return x.ID == c.ID || x.Status != c.Status
+	})
+	compared := slices.DeleteFunc(slices.Clone(others), func(x view.Attack) bool {
+		return !s.mayShow(x.TLP) || x.Listings != nil && slices.ContainsFunc(x.Listings.Addresses(), isAbove)
+	})
+	a.others = elsewhere.Of(c.ID, c.Status, a.listings, compared, state.UnreadCases)
+	a.others.Incomplete = a.others.Incomplete || len(compared) < len(others) || a.withheld || !state.AttacksRead
+	return a
+}
+
+// shownAddresses is the data of the template "addresses".
+type shownAddresses struct {
+	Label            hotline.TLP
+	TakenBack        AddressList
+	Advice           []string
+	Listed           []AddressList
+	Withheld, Unread bool
+}
+
+// layOutAddresses puts what no longer holds apart from the rest, because somebody must act on it.
+func (s *Site) layOutAddresses(f *view.Formatter, a *caseAddresses) *shownAddresses {
+	if a == nil {
+		return nil
+	}
+	shown := &shownAddresses{Withheld: a.withheld, Unread: a.unread, Advice: a.others.Advice(f, a.listings)}
+	for _, l := range a.listings {
+		shown.Label = hotline.StrictestTLP(shown.Label, l.TLP)
+	}
+	for _, list := range s.desk.Addresses(f.Book, a.listings) {
+		holding := AddressList{Heading: list.Heading}
+		for _, v := range list.Values {
+			switch {
+			case v.Mark == "":
+				holding.add(v)
+			case !list.AreTargets: // nobody has blocked a target
+				shown.TakenBack.add(v)
+			}
+		}
+		if holding.Values != nil {
+			shown.Listed = append(shown.Listed, holding)
+		}
+	}
+	return shown
+}
+
+func (l *AddressList) add(v Address) {
+	if len(l.Values) == maxListed {
+		l.More++
+		return
+	}
+	l.Values = append(l.Values, v)
+}
