@@ -65,6 +65,7 @@ func Run(t *testing.T, bin string) {
 	c.must(os.WriteFile(filepath.Join(c.home("XA-L1"), "contacts.toml"),
 		[]byte("[[contact]]\nparty = 'XA'\noffice = 'marked3desk'\nnumber = '+00 0 0100'\n"), 0o600))
 	c.play(script{}, "XA-L1 contacts send --to XB")
+	liaison, director := c.newTelephone("XB-L1"), c.newTelephone("XB-A1")
 	stopWatching := c.watch("XB-L1")
 	var all []script
 	for _, label := range labels {
@@ -79,11 +80,16 @@ func Run(t *testing.T, bin string) {
 	c.play(strictest, quoting)
 	stopWatching()
 	c.play(strictest, showing)
+	for _, p := range []*telephone{liaison, director} {
+		p.pair()
+		p.crawl(false)
+	}
 	for _, s := range all {
 		c.play(s, writingFiles)
 		c.desk("XB-L1").acknowledge(s["ALERT"])
 	}
 	c.checkFiles(all)
+	liaison.crawl(false)
 	for _, party := range [][]string{{"XB-L1", "XB-O1", "XB-A1"}, {"XA-O1"}} {
 		seen := map[string]bool{}
 		for _, name := range party {
@@ -92,6 +98,11 @@ func Run(t *testing.T, bin string) {
 	}
 	red := script{"TLP": "RED", "N": "1", "AGAIN": "2"} // a fresh case, since the desks have ended the others
 	c.play(red, planting+writingStatements)
+	c.play(script{}, retracting)
+	liaison.crawl(true)
+	director.crawl(false)
+	liaison.checkHadParts("rings", "still", "again", "listed", "taken-back", "for-colleague")
+	director.checkHadParts("alarm", "attack", "owed")
 	c.checkLogs()
 	c.checkReaders(red)
 	c.checkNoWayIsUnknown()

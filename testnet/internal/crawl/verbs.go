@@ -53,6 +53,18 @@ XA-O1 send supplement $WIDE --tlp RED --title marked1later --text Noted --observ
 FIXED=XA-O1 send supplement $WIDE --wrong 198.51.100.114 --wrong 198.51.100.144 --text Noted --releaser XA-R1
 `
 
+// retracting leaves FLASH messages for the telephones: a retraction in a case with a stricter
+// follow-up, and a question with a stricter position.
+const retracting = `
+LATE=XA-O1 warn --yes --json --to XB --precedence FLASH --tlp AMBER --answer yes,yes,yes,yes --releaser XA-R1 ` +
+	`--text marked3late --observation 198.51.100.137->203.0.113.9:80` + facts + `
+XA-O1 send supplement $LATE --tlp RED --text marked1late --observation 198.51.100.117->203.0.113.9:80 --releaser XA-R1
+XA-O1 retract $LATE --precedence FLASH --tlp AMBER --reason mistaken --text marked3wrong --releaser XA-R1
+VOTE=XA-A1 question ask --to XB --precedence FLASH --tlp GREEN --matter joint-assessment --text marked4vote ` +
+	`--option marked4yes --option no --share 2/3 --closes 2090-01-01
+XA-A1 position $VOTE --tlp RED --choice no --confidence high --text marked1vote
+`
+
 // showing has the screens of the terminal. It follows quoting, while all still waits.
 const showing = `
 XB-L1 show $MIXED
