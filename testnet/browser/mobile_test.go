@@ -74,6 +74,11 @@ func TestMobileDesk(t *testing.T) {
 	phone.see(`#director ~ article:has-text("198.51.100.77")`)
 	phone.inspectNarrow("mobile-attack")
 	phone.tap(`[data-screen="list"]`)
+	phone.tap(`[data-screen="again"]`)
+	phone.inspectNarrow("mobile-again")
+	phone.tap(`#again button`)
+	phone.see(`#listed:has-text("198.51.100.77")`)
+	phone.inspectNarrow("mobile-reread")
 	phone.survivesFaults(site.Address)
 
 	b.flash(t, "A colleague is faster.")

@@ -15,9 +15,11 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/cases"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -258,4 +260,16 @@ func (a Attack) valuesIn(l indicators.Listing) (values []string) {
 func quote(values []string) string {
 	const maxQuoted = 10
 	return view.OneLine(strings.Join(seq.Abridge(seq.Unique(values), maxQuoted), ", "))
+}
+
+// WithLists adds to the listings of a case the sources that corrections have taken off the lists of
+// a flood. Those lists are files, so the listings lack them. The added ones have no Report.
+func WithLists(f *casefile.File, listings []indicators.Listing) []indicators.Listing {
+	all, listed := slices.Clone(listings), seq.Map(listings, blamedBy)
+	for _, c := range f.Corrections() {
+		for _, source := range seq.Without(prose.AllWrong(c), listed...) {
+			all = append(all, indicators.Listing{Indicator: source, State: indicators.Retracted, TLP: c.Label()})
+		}
+	}
+	return all
 }

@@ -149,7 +149,7 @@ func (w *writer) retractions(rows []view.Attack) (parts []Part) {
 // takenBack names the values that no longer stand in a case, with the advice that its page gives.
 // Those of each label have their own parts, so that a strict one does not hide the others.
 func (w *writer) takenBack(a *view.Attack, listings []indicators.Listing) (parts []Part) {
-	listings = slices.Concat(listings, takenOffLists(a.File, listings))
+	listings = elsewhere.WithLists(a.File, listings)
 	for _, label := range []hotline.TLP{hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPRed} {
 		values, concerned := elsewhere.Retracted(listings, func(l indicators.Listing) bool {
 			return hotline.StrictestTLP(labelOf(l.TLP), hotline.TLPAmber) == label
@@ -171,18 +171,6 @@ func (w *writer) takenBack(a *view.Attack, listings []indicators.Listing) (parts
 		}
 	}
 	return parts
-}
-
-// takenOffLists returns the sources that corrections have taken off the lists of a flood. Those are
-// files, so the listings of the case lack them.
-func takenOffLists(f *casefile.File, listings []indicators.Listing) (more []indicators.Listing) {
-	listed := seq.Map(listings, valueOf)
-	for _, c := range f.Corrections() {
-		for _, source := range seq.Without(prose.AllWrong(c), listed...) {
-			more = append(more, indicators.Listing{Indicator: source, State: indicators.Retracted, TLP: c.Label()})
-		}
-	}
-	return more
 }
 
 // reportedEnds tells the attacks that have left the lists only because another state reports their

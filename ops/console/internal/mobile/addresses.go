@@ -39,8 +39,9 @@ func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.Case
 		return &caseAddresses{unread: true}
 	}
 	isAbove := func(l indicators.Listing) bool { return !s.mayShow(l.TLP) }
-	a := &caseAddresses{listings: slices.DeleteFunc(slices.Clone(c.Addresses), isAbove), unread: c.AddressesCut}
-	a.withheld = len(a.listings) < len(c.Addresses)
+	all := elsewhere.WithLists(c.File, c.Addresses)
+	a := &caseAddresses{listings: slices.DeleteFunc(slices.Clone(all), isAbove), unread: c.AddressesCut}
+	a.withheld = len(a.listings) < len(all)
 
 	// Advice to keep an address blocked would tell that a stricter attack lists it. So such attacks
 	// are not compared, and the advice says that some were not.

@@ -134,7 +134,10 @@ func (s *trafficSummary) addLists(r *web.Request, i *session.Session, listings [
 	var sources, targets, signs []listedValue
 	for _, l := range listings {
 		value := func(text string) listedValue {
-			v := listedValue{Text: text, State: l.State, Path: "/statement/" + i.Name + "/" + l.Report.ID}
+			v := listedValue{Text: text, State: l.State}
+			if l.Report != nil {
+				v.Path = "/statement/" + i.Name + "/" + l.Report.ID
+			}
 			if l.State != indicators.Added {
 				v.Mark = r.Formatter().ListingMark(&l)
 			}
