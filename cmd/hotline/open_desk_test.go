@@ -296,8 +296,9 @@ func (d *openDesk) handoverText() string {
 	return between(d.browse("shift", nil), "<textarea", "</textarea>")
 }
 
+// telephone leaves out the line which says who is on call.
 func (d *openDesk) telephone() string {
-	return plainText(d.call("/view", desktest.Object{"screen": "list"}).HTML)
+	return between(plainText(d.call("/view", desktest.Object{"screen": "list"}).HTML), "</header>", `id="on-call"`)
 }
 
 func (d *openDesk) status() string { return d.run(d.officer, "status") }
