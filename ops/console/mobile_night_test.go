@@ -130,7 +130,7 @@ func (b *bed) followUp(alert *hotline.Statement, sources ...string) *hotline.Sta
 func (b *bed) retractionOf(st *hotline.Statement) *hotline.Statement {
 	b.Pass(time.Second)
 	h := b.XB.Header(hotline.KindRetract, b.Time(), hotlinetest.To("XA"), hotlinetest.In(*st.InCase()), hotlinetest.Re(st.ID),
-		hotlinetest.Reason("mistaken"))
+		hotlinetest.Reason("mistaken"), hotlinetest.Status(st.Header.Status))
 	retraction := b.XB.By(h, &hotline.Words{Text: "That was wrong."}, "O1", "R1")
 	b.Group.Take(retraction)
 	return retraction
@@ -294,4 +294,79 @@ func TestTelephoneReleasesAFlood(t *testing.T) {
 	if left := p.Group.Drafts(); len(left) != 0 || len(signed) != 2 {
 		t.Errorf("%d drafts wait, and %d statements are signed", len(left), len(signed))
 	}
+}
+
+// Promise: an exercise is marked on each screen that follows its acknowledgement, and its
+// retraction unblocks no address that a real attack lists.
+func TestTelephoneKeepsAnExerciseApart(t *testing.T) {
+	const source = "198.51.100.77"
+	p := newMobileBed(t).pair()
+	actual := p.receiveFlashOf(p.XB.Detection(p.Time()), source)
+	p.Pass(time.Second)
+	exercise := hotlinetest.Status(hotline.Exercise)
+	h := p.XB.FlashAlert(p.Time(), p.XB.Detection(p.Time(), exercise), []hotline.Party{"XA"}, exercise).Header
+	rows := []hotline.TrafficRow{{First: start, Source: source, Target: "203.0.113.44"}}
+	drill := p.XB.By(h, &hotline.Alert{Facts: hotlinetest.Facts(), Text: "A drill.", Traffic: &hotline.Traffic{Rows: rows}}, "R1")
+	p.Group.Take(p.XA.Acknowledgement(p.Time(), actual), drill)
+	done := p.press(p.until("", "A drill.", `id="acknowledge"`), "acknowledge")
+	done.Lacks("responders").Has("This is an exercise.", "A drill.")
+	done.part("listed").Has("EXERCISE")
+
+	p.retractionOf(drill)
+	done = p.press(p.until("", "That was wrong.", `id="acknowledge"`), "acknowledge")
+	done.part("taken-back").Has("EXERCISE", "Keep "+source).Lacks("Unblock")
+	p.Browser.Get("/shift").Has("Keep").Lacks("Unblock")
+}
+
+// Promise: the handover marks each message and each draft of an exercise.
+func TestHandoverMarksAnExercise(t *testing.T) {
+	m := newMobileBed(t)
+	exercise := hotlinetest.Status(hotline.Exercise)
+	text := m.XB.Text(m.Time(), "XA", "Shut it down.", exercise)
+	m.Group.Take(text, m.XA.Acknowledgement(m.Time(), text))
+	h := m.XA.Header(hotline.KindInquiry, m.Time(), hotlinetest.To("XB"), exercise)
+	m.submitDraft(h, &hotline.Inquiry{Questions: []string{"Is it yours?"}})
+	_, proposed, _ := strings.Cut(m.Until("/shift", "Shut it down.", "XA-R1").plain().Text, "<textarea")
+	for line := range strings.Lines(proposed) {
+		isOfExercise := strings.Contains(line, "Shut it down.") || strings.Contains(line, "XA-R1)")
+		if isOfExercise && !strings.Contains(line, "EXERCISE") {
+			t.Errorf("an unmarked line: %s", line)
+		}
+	}
+	m.Until("/states", "Shut it down.").Has("EXERCISE")
+}
+
+// Promise: after a follow-up with a new address, the officer is told to have it acted on. An older
+// retraction in the case does not come first.
+func TestTelephoneNamesANewAddressAfterwards(t *testing.T) {
+	p := newMobileBed(t).pair()
+	alert := p.receiveFlashOf(p.XB.Detection(p.Time()), "198.51.100.3")
+	wrong := p.followUp(alert, "198.51.100.3", "198.51.100.5")
+	for _, st := range []*hotline.Statement{alert, wrong, p.retractionOf(wrong)} {
+		p.Group.Take(p.XA.Acknowledgement(p.Time(), st))
+	}
+	p.followUp(alert, "198.51.100.3", "198.51.100.91")
+	done := p.press(p.until("", "New in this report", `id="acknowledge"`), "acknowledge")
+	done.part("still").Has("responders")
+	done.inOrder(`id="notice"`, "New in this report", `id="taken-back"`)
+}
+
+// Promise: the officer who must answer an urgent request finds it before a colleague's vote, and a
+// suspended officer is not named as on call.
+func TestTelephonePutsOurOwnTaskFirst(t *testing.T) {
+	t.Parallel()
+	p := newParties(t, hotline.Suite3, hotlinetest.NewParty("XC", "console")).withMobile("O1", "").pair()
+	h := p.XB.Header(hotline.KindInquiry, p.Time(), hotlinetest.To("XA"), hotlinetest.Precedence(hotline.Immediate))
+	h.Requests = []hotline.Request{hotline.RequestStop}
+	rows := []hotline.TrafficRow{{First: start, Source: "203.0.113.44", Target: "198.51.100.3"}}
+	request := p.XB.By(h, &hotline.Inquiry{Questions: []string{secret}, Traffic: &hotline.Traffic{Rows: rows}}, "O1", "R1")
+	p.Group.Take(request, p.XA.Acknowledgement(p.Time(), request), p.XA.Acknowledgement(p.Time(), p.receiveQuestion()))
+	list := p.until("list", `id="for-colleague"`, `id="attacks"`)
+	list.inOrder("At a desk", "asks us to stop", `id="for-colleague"`)
+	list.part("on-call").Has("XA-L2")
+	p.suspend("XA-L2")
+	p.Group.Await("a list without XA-L2", func() bool {
+		p.catchUp()
+		return !strings.Contains(p.view("list").part("on-call").Text, "XA-L2")
+	})
 }

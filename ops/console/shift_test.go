@@ -101,7 +101,7 @@ func TestHandoverLeavesOutGoodLineTests(t *testing.T) {
 	test := b.XB.By(b.XB.Header(hotline.KindText, start, hotlinetest.To("XA"), hotlinetest.Status(hotline.Test)),
 		&hotline.Note{Text: "Test of the line."}, "L1")
 	b.Group.Take(b.XB.Text(start-1, "XA", "How are you?"), test)
-	b.Until("/shift", "- XB: Test of the line.")
+	b.Until("/shift", "- TEST XB: Test of the line.")
 	b.Group.Take(b.XA.Acknowledgement(start, test))
 	b.Until("/shift", "- XB: How are you?").Lacks("Test of the line.")
 }

@@ -107,12 +107,17 @@ func sharedBy(blocks []block, l indicators.Listing) (shared []string) {
 	return shared
 }
 
-// Of compares the listings of a case with the open attacks of its status. unread counts
-// the attacks that open lacks.
+// Of compares the listings of a case with [Others]. unread counts the attacks that open lacks.
 func Of(in hotline.CaseID, status hotline.Status, list []indicators.Listing, open []view.Attack, unread int) Result {
-	others := slices.DeleteFunc(slices.Clone(open), func(a view.Attack) bool { return a.Status != status })
-	others = slices.DeleteFunc(others, func(a view.Attack) bool { return a.ID == in })
-	return Result{AttacksListing(others, seq.Map(list, blamedBy)), unread > 0}
+	return Result{AttacksListing(Others(in, status, open), seq.Map(list, blamedBy)), unread > 0}
+}
+
+// Others returns the open attacks that bear on the blocks of a case: the others of its status, and
+// all real ones. An exercise may use a real address, and its retraction must not unblock that.
+func Others(in hotline.CaseID, status hotline.Status, open []view.Attack) []view.Attack {
+	return slices.DeleteFunc(slices.Clone(open), func(a view.Attack) bool {
+		return a.ID == in || a.Status != status && a.Status != hotline.Actual
+	})
 }
 
 // blamedBy returns the value of a listing that a reader would block, or "".

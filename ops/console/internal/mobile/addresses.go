@@ -21,6 +21,7 @@ const (
 
 // caseAddresses is how the addresses of a case stand, as far as the label allows.
 type caseAddresses struct {
+	status   hotline.Status
 	listings []indicators.Listing
 	others   elsewhere.Result // the other attacks that list them
 	withheld bool             // some are above the label
@@ -40,14 +41,12 @@ func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.Case
 	}
 	isAbove := func(l indicators.Listing) bool { return !s.mayShow(l.TLP) }
 	all := elsewhere.WithLists(c.File, c.Addresses)
-	a := &caseAddresses{listings: slices.DeleteFunc(slices.Clone(all), isAbove), unread: c.AddressesCut}
+	a := &caseAddresses{status: c.Status, listings: slices.DeleteFunc(slices.Clone(all), isAbove), unread: c.AddressesCut}
 	a.withheld = len(a.listings) < len(all)
 
 	// Advice to keep an address blocked would tell that a stricter attack lists it. So such attacks
 	// are not compared, and the advice says that some were not.
-	others := slices.DeleteFunc(slices.Clone(state.Attacks), func(x view.Attack) bool {
-		return x.ID == c.ID || x.Status != c.Status
-	})
+	others := elsewhere.Others(c.ID, c.Status, state.Attacks)
 	compared := slices.DeleteFunc(slices.Clone(others), func(x view.Attack) bool {
 		return !s.mayShow(x.TLP) || x.Listings != nil && slices.ContainsFunc(x.Listings.Addresses(), isAbove)
 	})
@@ -58,6 +57,7 @@ func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.Case
 
 // shownAddresses is the data of the template "addresses".
 type shownAddresses struct {
+	Status           hotline.Status
 	Label            hotline.TLP
 	TakenBack        AddressList
 	Advice           []string
@@ -70,7 +70,7 @@ func (s *Site) layOutAddresses(f *view.Formatter, a *caseAddresses) *shownAddres
 	if a == nil {
 		return nil
 	}
-	shown := &shownAddresses{Withheld: a.withheld, Unread: a.unread, Advice: a.others.Advice(f, a.listings)}
+	shown := &shownAddresses{Status: a.status, Withheld: a.withheld, Unread: a.unread, Advice: a.others.Advice(f, a.listings)}
 	for _, l := range a.listings {
 		shown.Label = hotline.StrictestTLP(shown.Label, l.TLP)
 	}

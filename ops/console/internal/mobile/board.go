@@ -41,6 +41,7 @@ type heading uint8
 const (
 	unlisted heading = iota // it can wait for a desk
 	whyPaged
+	ourTurn      // it is urgent, and this officer must do it at a desk
 	forColleague // it is urgent, and this officer cannot do it
 	owed         // this officer must do it
 	forOthers    // it is not urgent, but may have paged this officer
@@ -57,7 +58,7 @@ func (b *Board) AddItems(l *worklist.List, status *session.CachedStatus) {
 		}
 		e := entry{Item: it}
 		if t := it.Task; t != nil {
-			e.pagedAt = status.PagedAt(&desk.DutyRow{Duty: t.DutyView, Count: t.Count})
+			e.pagedAt = status.PagedAt(t)
 		}
 		e.heading = headingOf(&e, l, status.Ladder)
 		b.entries = append(b.entries, e)
@@ -86,7 +87,7 @@ func headingOf(e *entry, l *worklist.List, ladder *hotline.Ladder) heading {
 	isNamed := slices.Contains(t.Item.Who, l.Officer)
 	isOwn := e.Section == worklist.Ours || e.Section == worklist.Later
 	isSetback := isNamed && (t.Item.Step == desk.StepLook || t.Item.Step == desk.StepTelephone)
-	isPressing := t.Urgency().IsUrgent() && (t.Overdue || isSetback || isOwn && e.Kind == worklist.Business)
+	isUrgent := t.Urgency().IsUrgent()
 	switch {
 	case t.Item.TakenBy == l.Officer:
 		return forOthers
@@ -94,8 +95,10 @@ func headingOf(e *entry, l *worklist.List, ladder *hotline.Ladder) heading {
 		return whyPaged
 	case l.Presses(e.Item):
 		return forColleague
-	case isPressing:
+	case isUrgent && (t.Overdue || isSetback):
 		return whyPaged
+	case isOwn && (isUrgent || t.Stop) && (t.Class != 0 || e.Kind == worklist.Business):
+		return ourTurn
 	case e.Follows:
 		return unlisted
 	case isOwn:

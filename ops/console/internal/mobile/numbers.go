@@ -66,6 +66,7 @@ func onCall(f *view.Formatter, state *State) (list []watch) {
 	officers := map[string][]string{}
 	for _, r := range slices.Concat(l.Receiving, l.Owing) {
 		names := rota.Without(l.OnCall(r.Targets, state.Time()+state.Drift), seen...)
+		names = slices.DeleteFunc(names, state.Suspended().Has)
 		if len(names) > 0 && officers[r.Office] == nil {
 			offices = append(offices, r.Office)
 		}

@@ -31,6 +31,7 @@ type page struct {
 	Attack  *attackRow
 	IsTrial bool
 	Again   []taskRow
+	Done    *taskRow // that the officer has just acknowledged
 
 	MoreAgain  string
 	IsReread   bool // Task was acknowledged earlier
@@ -40,13 +41,15 @@ type page struct {
 	Missing    int
 	Correction *shownStatement // has the words of a correction, whose Statements are folded away
 	Addresses  *shownAddresses
-	TellThem   bool // Statements are ours, and the state to telephone has not answered them
-	Draft      *DraftReview
-	Flood      *floodTable
-	NeedsDesk  string
-	Buttons    []button
-	Numbers    []partyNumbers
-	OnCall     []watch
+	// UnblocksFirst is set after the acknowledgement of a retraction that has taken addresses back.
+	UnblocksFirst bool
+	TellThem      bool // Statements are ours, and the state to telephone has not answered them
+	Draft         *DraftReview
+	Flood         *floodTable
+	NeedsDesk     string
+	Buttons       []button
+	Numbers       []partyNumbers
+	OnCall        []watch
 }
 
 // floodTable is the table of a flood's review.
@@ -122,10 +125,16 @@ func (w *rowWriter) addRows(ctx context.Context, p *page, x *screen) {
 	p.AlsoRings = w.alsoRings(x)
 	switch {
 	case x.done != nil:
-		p.Still = w.stillToDo(ctx, x.statements)
+		p.Still = w.stillToDo(ctx, x.done, x.statements)
+		done := *x.done
+		done.Deadline, done.Count = 0, 1
+		if len(x.statements) == 1 || done.Correction != nil { // else the card would name only one
+			p.Done = new(w.task(ctx, &done))
+		}
+		p.UnblocksFirst = p.Addresses != nil && p.Addresses.TakenBack.Values != nil && w.state.takesBack(x.statements)
 	case x.again != nil && x.task != nil:
 		p.Task, p.IsReread = new(w.acknowledged(ctx, x.task)), true
-		p.Still = w.stillToDo(ctx, x.statements)
+		p.Still = w.stillToDo(ctx, x.task, x.statements)
 	case x.again != nil:
 		p.MoreAgain = x.again.more
 		for _, t := range x.again.tasks {

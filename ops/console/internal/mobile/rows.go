@@ -23,7 +23,7 @@ const pageShownFor = time.Hour
 
 // lists is the screen with all that waits.
 type lists struct {
-	Rings, Why, ForColleague, Owed, ForOthers []taskRow
+	Rings, Why, OurTurn, ForColleague, Owed, ForOthers []taskRow
 
 	Attacks        []attackRow
 	More           uint64 // tasks that are left out
@@ -53,7 +53,6 @@ type timeLeft struct {
 type taskRow struct {
 	marks
 	Card
-	IsDraft  bool   // it waits for this officer's signature
 	Button   bool   // its screen has more than the card
 	Case     string // its short id, which tells like rows apart
 	Title    string // of the case to which the director is called
@@ -106,7 +105,12 @@ func (w *rowWriter) lists(ctx context.Context) *lists {
 	count := 0
 	rowsOf := func(entries []entry) (rows []taskRow) {
 		for _, e := range entries[:min(len(entries), maxRows)] {
-			rows = append(rows, w.entry(ctx, &e))
+			row := w.entry(ctx, &e)
+			isTold := slices.ContainsFunc(l.Attacks, func(a attackRow) bool { return a.hasCase(e.Case) })
+			if isTold && row.Step != "" && row.Trouble == "" { // The card of the attack has the words.
+				row.Card, row.Step = Card{Heading: row.Step}, ""
+			}
+			rows = append(rows, row)
 		}
 		l.More += uint64(len(entries) - len(rows))
 		count += len(entries)
@@ -114,7 +118,7 @@ func (w *rowWriter) lists(ctx context.Context) *lists {
 	}
 	// The newest page comes first, since it is the one that has just woken the officer.
 	why := slices.SortedStableFunc(slices.Values(b.under(whyPaged)), func(x, y entry) int { return cmp.Compare(y.pagedAt, x.pagedAt) })
-	l.Why, l.ForColleague = rowsOf(why), rowsOf(b.under(forColleague))
+	l.Why, l.OurTurn, l.ForColleague = rowsOf(why), rowsOf(b.under(ourTurn)), rowsOf(b.under(forColleague))
 	l.Owed, l.ForOthers = rowsOf(owedEntries), rowsOf(othersEntries)
 	l.Calm = b.Calm && count == 0 && !b.IsPagedForFindings
 	if ends := w.port.health().CertificateEnds; ends != 0 {
@@ -177,7 +181,7 @@ func (w *rowWriter) entry(ctx context.Context, e *entry) taskRow {
 func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
 	f := w.format
 	part, isWhole := worklist.TaskUpTo(t, w.config.label)
-	r := taskRow{Card: w.desk.Card(w.book, cmp.Or(part, t)), IsDraft: t.Action == view.Release, Button: isForReading(t),
+	r := taskRow{Card: w.desk.Card(w.book, cmp.Or(part, t)), Button: isForReading(t),
 		marks: marks{Key: keyOf(t), Status: t.Status, Precedence: t.Precedence, timeLeft: w.timeUntil(t.Deadline)}}
 	if r.Unhurried {
 		r.Precedence = 0
@@ -276,6 +280,11 @@ func (w *rowWriter) attack(ctx context.Context, s *situation.Situation) attackRo
 		r.Lines = append(r.Lines, line)
 	}
 	return r
+}
+
+// hasCase reports whether the card of an attack tells a case. in may be nil.
+func (r attackRow) hasCase(in *hotline.CaseID) bool {
+	return r.Text != nil && in != nil && slices.Contains(r.Text.Cases, *in)
 }
 
 // shows reports whether the card of an attack has a line for an entry.

@@ -332,14 +332,18 @@ func (s *Site) newStatementScreen(ctx context.Context, state *State, t *view.Tas
 		x.addresses = s.readAddresses(ctx, state, caseOfAll(shown))
 	default:
 		x.offers = []*offer{newOffer(state, offer{kind: acknowledge, peer: t.Peer, statements: shown})}
-		takesBack := func(st statement) bool {
-			return st.Header.Kind == hotline.KindRetract || state.Standing(st.InCase(), st.id).Retracted
-		}
-		if slices.ContainsFunc(shown, takesBack) {
+		if state.takesBack(shown) {
 			x.addresses = s.readAddresses(ctx, state, caseOfAll(shown))
 		}
 	}
 	return x
+}
+
+// takesBack reports whether some statements have a retraction among them, or one that is retracted.
+func (s *State) takesBack(list []statement) bool {
+	return slices.ContainsFunc(list, func(st statement) bool {
+		return st.Header.Kind == hotline.KindRetract || s.Standing(st.InCase(), st.id).Retracted
+	})
 }
 
 // caseOfAll returns the case of some statements, or nil unless they are all in the same one.

@@ -38,7 +38,9 @@ func (w *rowWriter) whatToDo(x *screen, p *page) string {
 			return f.Text("mobile.do-desk")
 		}
 		return f.Text("mobile.do-attack")
-	case p.Still != nil || p.Addresses != nil && p.Addresses.TakenBack.Values != nil:
+	case x.done.Status != hotline.Actual:
+		return f.Word("fixed", x.done.Status.String())
+	case p.Still != nil || p.UnblocksFirst:
 		return ""
 	case w.board.isComplete():
 		return f.Text("mobile.do-nothing")
@@ -68,7 +70,7 @@ func (w *rowWriter) whatToDoAbout(x *screen) string {
 
 func (l *lists) whatToDo(f *view.Formatter, isComplete bool) string {
 	switch {
-	case l.Rings != nil || l.Why != nil || l.ForColleague != nil:
+	case l.Rings != nil || l.Why != nil || l.OurTurn != nil || l.ForColleague != nil:
 		return f.Text("mobile.do-first")
 	case l.Calm || l.Broken != nil || !isComplete:
 		return ""
@@ -108,11 +110,12 @@ type shownWarning struct {
 // maxStill keeps the notice that the acknowledgement has worked on the first screen.
 const maxStill = 3
 
-// stillToDo returns what is left of the matter of some statements, or nil.
-func (w *rowWriter) stillToDo(ctx context.Context, statements []statement) *stillToDo {
+// stillToDo returns what is left to do about the statements of a task, or nil.
+func (w *rowWriter) stillToDo(ctx context.Context, t *view.Task, statements []statement) *stillToDo {
 	still := new(stillToDo)
 	for _, st := range statements {
-		isRealWarning := st.withheld == nil && casefile.IsAlert(st.Header.Kind) && st.Header.Status == hotline.Actual
+		warns := casefile.IsAlert(st.Header.Kind) || st.id == t.Subject && t.Added != nil
+		isRealWarning := st.withheld == nil && warns && st.Header.Status == hotline.Actual
 		if isRealWarning && !w.state.Standing(st.InCase(), st.id).Retracted {
 			title := w.format.CaseTitle(&st.Header, st.body, w.state.Party())
 			still.Warnings = append(still.Warnings, shownWarning{title, st.label})

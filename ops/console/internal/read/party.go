@@ -15,9 +15,10 @@ type partyRow struct {
 	view.Peer
 	Instrument  string
 	Path        string
-	Words       string      // first words of the newest text
-	TLP         hotline.TLP // of Words
-	Suspensions []string    // who has suspended its dealings with whom
+	Words       string         // first words of the newest text
+	TLP         hotline.TLP    // of Words
+	Status      hotline.Status // likewise
+	Suspensions []string       // who has suspended its dealings with whom
 }
 
 // LinkCSSClass returns the CSS class of the dot that shows whether the line to the party works.
@@ -74,6 +75,7 @@ func (s *partyRow) addLatestMessagePreview(r *web.Request, i *session.Session) {
 	}
 	if o := i.CachedStatement(r.Context(), s.LastText); o != nil {
 		s.Words, s.TLP = r.Formatter().FirstWords(o.Body), o.Label()
+		s.Status = o.Header.Status
 	}
 }
 

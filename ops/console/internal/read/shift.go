@@ -69,6 +69,7 @@ type pressingItem struct {
 // shiftDraft is a draft that waits for a second signature.
 type shiftDraft struct {
 	ID                hotline.ID
+	Status            hotline.Status
 	Heading, WaitsFor string
 	Handover, Mine    bool
 }
@@ -264,7 +265,7 @@ func (s *shift) addDraft(r *web.Request, i *session.Session, t *view.Task) {
 		if !isHandover {
 			s.quote(d.TLP())
 		}
-		s.Drafts = append(s.Drafts, shiftDraft{d.Subject, r.Formatter().Headline(d.Header, d.Body, i.Party()), d.Signer,
+		s.Drafts = append(s.Drafts, shiftDraft{d.Subject, d.Status, r.Formatter().Headline(d.Header, d.Body, i.Party()), d.Signer,
 			isHandover, d.Action == view.Release})
 	}
 }
@@ -431,7 +432,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		cases = append(cases, withCall(summarizeCase(r, &c), c.ID))
 	}
 	for _, x := range s.Conversations {
-		line := p.PartyName(x.Party) + ": " + x.Words
+		line := markUnlessActual(r, x.Status, p.PartyName(x.Party)+": "+x.Words)
 		if x.Unread {
 			line += " (" + r.Translate("talk-unread") + ")"
 		}
@@ -441,7 +442,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		business = append(business, summarizeSituation(r, row, row.Text))
 	}
 	for _, d := range s.NonHandoverDrafts() {
-		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
+		drafts = append(drafts, markUnlessActual(r, d.Status, d.Heading)+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
 	}
 	var b strings.Builder
 	omitted := 0
@@ -481,6 +482,14 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
 }
 
+// markUnlessActual puts EXERCISE or TEST before a line, so that it cannot pass for real.
+func markUnlessActual(r *web.Request, status hotline.Status, line string) string {
+	if status == 0 || status == hotline.Actual {
+		return line
+	}
+	return r.Status(status) + " " + line
+}
+
 // summarizeTask words a task with its urgency, its deadline, and who has telephoned about it.
 func summarizeTask(r *web.Request, t *view.Task) string {
 	p := r.Formatter()
@@ -512,12 +521,9 @@ func summarizeDeadline(r *web.Request, at hotline.Time) string {
 // summarizeSituation returns the heading of a situation, and a wording of the rest. Without one, it
 // says where the rest is.
 func summarizeSituation(r *web.Request, s *situationRow, rest *situation.Text) string {
-	text := s.Title
-	switch {
-	case s.IsAttack():
-		text += " (" + r.List([]string{r.Status(s.Status), r.Precedence(s.Precedence), s.Route}) + ")"
-	case s.Status != hotline.Actual:
-		text = r.Status(s.Status) + " " + text
+	text := markUnlessActual(r, s.Status, s.Title)
+	if s.IsAttack() {
+		text = s.Title + " (" + r.List([]string{r.Status(s.Status), r.Precedence(s.Precedence), s.Route}) + ")"
 	}
 	if s.Words != "" {
 		text += " “" + s.Words + "”"

@@ -292,11 +292,14 @@ func isAbout(page *desk.Event, row *desk.DutyRow) bool {
 	return same && row.Duty.Class == page.Duty
 }
 
-// PagedAt returns when this officer was last paged about a row, or 0 if the console has not heard
-// of such a page.
-func (p *CachedStatus) PagedAt(row *desk.DutyRow) hotline.Time {
+// PagedAt returns when this officer was last paged about a task, or 0 if the console has not heard
+// of such a page. The task of a draft also stands for the duty that its release would end.
+func (p *CachedStatus) PagedAt(t *view.Task) hotline.Time {
 	for _, e := range slices.Backward(p.Calls) {
-		if isAbout(&e, row) && e.Peer == row.Duty.Peer {
+		isOwn := isAbout(&e, &desk.DutyRow{Duty: t.DutyView, Count: t.Count}) && e.Peer == t.Peer
+		h := t.Header
+		isDrafted := t.Signer != "" && e.Duty != 0 && e.Duty.FulfilledBy() == h.Kind && h.Re != nil && *h.Re == e.ID
+		if isOwn || isDrafted {
 			return e.Time
 		}
 	}
