@@ -313,7 +313,7 @@ func (c *Index) Newest(skip, limit int) (list []CaseFile, total int) {
 	all := slices.SortedFunc(maps.Values(c.files), compareNewestFirst)
 	for _, f := range all[min(skip, len(all)):min(skip+limit, len(all))] {
 		copied := *f
-		copied.Entries = slices.Clone(f.Entries)
+		copied.Entries, copied.Complete = slices.Clone(f.Entries), f.Complete || c.from == 0
 		list = append(list, copied)
 	}
 	return list, len(all)

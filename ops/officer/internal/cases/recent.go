@@ -11,17 +11,20 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/view"
 )
 
 const (
 	// Lately is how long after its last statement a case counts as recent.
 	Lately = hotline.Time(7 * 24 * time.Hour / time.Millisecond)
-	// maxRecentCases limits the recent cases that are read at once. An officer who wants to warn
-	// may wait for them on a thin line.
+	// maxRecentCases limits the recent cases that one call fetches. An officer who wants to warn may
+	// wait for them on a thin line.
 	maxRecentCases = 32
-	// maxRecentCandidates limits the newest cases among which they are sought.
-	maxRecentCandidates = 2 * maxAttackCases
+	// maxKeptCases limits those that several calls gather.
+	maxKeptCases = 2 * maxAttackCases
+	// maxRecentCandidates limits the newest cases among which they are sought, in the index alone.
+	maxRecentCandidates = 4096
 )
 
 // Lister lists the cases of our log, as [Index.Newest] does.
@@ -52,8 +55,10 @@ func (s *Reader) IndexSince(ctx context.Context, since hotline.Time) (index *Ind
 func (s *Reader) EndedAttacks(ctx context.Context, r *Recent, all Lister, open []view.Attack,
 	status *desk.StatusView) (rows []view.Attack, complete bool) {
 	mayBegin := func(e CaseEntry) bool { return slices.Contains(beginningKinds, e.Kind) }
+	v := profile.Viewpoint(&s.Profile)
 	read, complete := s.readRecent(ctx, r, all, s.Time()-Lately, func(f *CaseFile) bool {
-		return slices.ContainsFunc(f.Entries, mayBegin) && !goesOnIn(open, f.ID)
+		// The list of open attacks has a limit, so a case that it lacks need not have ended.
+		return slices.ContainsFunc(f.Entries, mayBegin) && !goesOnIn(open, f.ID) && f.mayHaveEnded(v)
 	})
 	return slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return a.First.GoesOn() }), complete
 }
@@ -77,6 +82,15 @@ func (s *Reader) WithdrawnAttacks(ctx context.Context, r *Recent, all Lister, si
 	return byCase, complete
 }
 
+// mayHaveEnded reports false if the index alone proves that no attack of the case has ended.
+func (f *CaseFile) mayHaveEnded(v casefile.Viewpoint) bool {
+	isUnknown := func(e CaseEntry) bool { return casefile.MayHoldPhrase(e.Kind) && !e.opened }
+	if !f.Complete || slices.ContainsFunc(f.Entries, isUnknown) {
+		return true
+	}
+	return slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return !a.GoesOn() })
+}
+
 func goesOnIn(open []view.Attack, id hotline.CaseID) bool {
 	return slices.ContainsFunc(open, func(a view.Attack) bool { return a.First.GoesOn() && slices.Contains(a.Cases, id) })
 }
@@ -98,7 +112,18 @@ func (s *Reader) readRecent(ctx context.Context, r *Recent, all Lister, since ho
 	r.mu.Lock()
 	index.live = r.kept
 	r.mu.Unlock()
-	read, _ = s.readUnlessKept(ctx, index, ids[:min(len(ids), maxRecentCases)])
+	var chosen []hotline.CaseID
+	fetches := 0
+	for _, id := range ids[:min(len(ids), maxKeptCases)] {
+		if index.kept(id) == nil {
+			if fetches == maxRecentCases {
+				continue
+			}
+			fetches++
+		}
+		chosen = append(chosen, id)
+	}
+	read, _ = s.readUnlessKept(ctx, index, chosen)
 	// A case that has failed is nil. Keep the others, so that the next call gets further.
 	read = slices.DeleteFunc(read, func(c *history.Case) bool { return c == nil })
 	r.mu.Lock()
