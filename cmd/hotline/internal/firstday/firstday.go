@@ -185,7 +185,7 @@ func (d *Day) retryTypos(ask func() error) error {
 func (d *Day) Finish(ctx context.Context, open []*officer.Session, flags []string) {
 	unfinished := filepath.Join(d.home, unfinishedFile)
 	i := slices.IndexFunc(open, func(s *officer.Session) bool { return s.Key.Public() == d.source.public })
-	if _, err := os.Stat(unfinished); err != nil || i < 0 || ctx.Err() != nil || !d.app.IsInteractive() {
+	if i < 0 || ctx.Err() != nil || !d.app.IsInteractive() {
 		return
 	}
 	finished := true
@@ -195,9 +195,13 @@ func (d *Day) Finish(ctx context.Context, open []*officer.Session, flags []strin
 			finished = false
 		}
 	}
+	if _, err := os.Stat(unfinished); err != nil {
+		check(d.offerLogin(flags, false))
+		return
+	}
 	check(d.offerToDeleteKey(open[i].Settings.Key))
 	check(d.offerToDeleteSealingKeys(open[i].Settings.Home))
-	check(d.offerLogin(flags))
+	check(d.offerLogin(flags, true))
 	check(d.offerToAnnounce(ctx, open[i]))
 	if finished {
 		check(os.Remove(unfinished))

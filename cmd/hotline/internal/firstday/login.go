@@ -13,18 +13,22 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-func (d *Day) offerLogin(flags []string) error {
+// offerLogin asks whether to open the desk at each login. After the first day it asks only if the
+// officer's entry opens a sibling folder and leaves this one out.
+func (d *Day) offerLogin(flags []string, isFirstDay bool) error {
 	program, programErr := os.Executable()
 	dir, dirErr := loginDir()
 	if err := errors.Join(programErr, dirErr); err != nil {
 		return err
 	}
-	home := d.home
-	if isHome(filepath.Dir(home)) { // the console of that home serves this convention too
-		home = filepath.Dir(home)
+	login := Login{System: runtime.GOOS, Dir: dir, Officer: d.source.Officer}
+	if !isFirstDay && !slices.Contains(login.LeftOut(filepath.Dir(d.home)), d.home) {
+		return nil
 	}
-	files := LoginFiles(runtime.GOOS, dir, "hotline-"+d.source.Officer,
-		append([]string{program, "console", "--home", home, "--lang", d.app.Lang}, flags...))
+	files, err := login.Add(program, d.home, append([]string{"--lang", d.app.Lang}, flags...))
+	if err != nil {
+		return err
+	}
 	if !slices.ContainsFunc(files, LoginFile.differs) {
 		return nil
 	}
@@ -103,16 +107,39 @@ func LoginFiles(system, dir, name string, command []string) []LoginFile {
 		"[Desktop Entry]\nType=Application\nName=Hotline\nTerminal=true" + execInTerminal(dir) + line + "\n", 0o600}}
 }
 
-// quoteAll puts each word in double quotes, and escapes it for the system's autostart file.
-func quoteAll(system string, words ...string) string {
-	// A desktop entry is unescaped twice: as a string, and then as a command line.
-	escaper := strings.NewReplacer(`\`, `\\\\`, `"`, `\\"`, "`", "\\\\`", "$", `\\$`, "%", "%%", "\n", `\n`)
+// escapes returns pairs of a character and its form in a quoted word of a system's autostart file.
+func escapes(system string) []string {
 	switch system {
 	case "windows":
-		escaper = strings.NewReplacer("%", "%%")
+		return []string{"%", "%%"}
 	case "darwin":
-		escaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "`", "\\`", "$", `\$`)
+		return []string{`\`, `\\`, `"`, `\"`, "`", "\\`", "$", `\$`}
 	}
+	// A desktop entry is unescaped twice: as a string, and then as a command line.
+	return []string{`\`, `\\\\`, `"`, `\\"`, "`", "\\\\`", "$", `\\$`, "%", "%%", "\n", `\n`}
+}
+
+// homeIn returns the home that an autostart file opens, or "" if people have rewritten its command.
+func homeIn(system, text string) string {
+	_, rest, _ := strings.Cut(text, quoteAll(system, "console", "--home")+` "`)
+	pairs := escapes(system)
+	slices.Reverse(pairs)
+	unescaper := strings.NewReplacer(pairs...)
+	for n, c := range rest {
+		if c != '"' {
+			continue
+		}
+		// Up to an escaped quote, the word does not survive the round trip.
+		if home := unescaper.Replace(rest[:n]); quoteAll(system, home) == `"`+rest[:n+1] {
+			return home
+		}
+	}
+	return ""
+}
+
+// quoteAll puts each word in double quotes, and escapes it for the system's autostart file.
+func quoteAll(system string, words ...string) string {
+	escaper := strings.NewReplacer(escapes(system)...)
 	var quoted []string
 	for _, word := range words {
 		quoted = append(quoted, `"`+escaper.Replace(word)+`"`)
@@ -130,20 +157,25 @@ func UpdateLogin(officer, home string) error {
 	if errors.Join(programErr, dirErr, homeErr) != nil {
 		return nil // without these paths, no autostart file can have been written
 	}
-	files := LoginFiles(runtime.GOOS, dir, "hotline-"+officer, nil)
-	f := files[0]
-	isDesktopEntry := f == terminalScript(dir)
-	if isDesktopEntry {
-		f = files[1]
+	return Login{System: runtime.GOOS, Dir: dir, Officer: officer}.Update(program, home)
+}
+
+// Update is [UpdateLogin] for any system and program.
+func (l Login) Update(program, home string) (err error) {
+	for _, e := range l.entries() {
+		if slices.ContainsFunc(homesIn(home), e.opens) {
+			e.command.Text = WithProgram(l.System, e.command.Text, program, e.home)
+		}
+		err = errors.Join(err, l.repair(e.command, program))
 	}
-	old, err := os.ReadFile(f.Path)
-	if err != nil {
-		return nil
-	}
-	f.Text = WithProgram(runtime.GOOS, string(old), program, home)
-	if isDesktopEntry {
-		f.Text = withTerminalScript(f.Text, dir, program)
-		err = restoreTerminalScript(f.Text, dir)
+	return err
+}
+
+// repair writes the file of an entry, with what an entry of an earlier release lacks.
+func (l Login) repair(f LoginFile, program string) (err error) {
+	if l.hasDesktopEntries() {
+		f.Text = withTerminalScript(f.Text, l.Dir, program)
+		err = restoreTerminalScript(f.Text, l.Dir)
 	}
 	if err == nil && f.differs() {
 		err = f.write()

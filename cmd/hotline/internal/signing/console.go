@@ -66,6 +66,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 				warn(err)
 			}
 		}
+		failed = append(failed, firstday.ClosedAtLogin(open[0].Settings.Officer, a.Home)...)
 		for _, err := range failed {
 			fmt.Fprint(a.Err, hotline.ErrorLine("hotline", err.Error()))
 		}
