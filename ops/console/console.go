@@ -55,7 +55,7 @@ func (o *Options) openBooks() map[codebook.Language]func() *codebook.Book {
 	books := map[codebook.Language]func() *codebook.Book{}
 	for _, l := range codebook.Languages {
 		books[l] = sync.OnceValue(func() *codebook.Book {
-			b, err := card.NamedBook(o.Home, l)
+			b, err := o.namedBook(l)
 			if err != nil && o.Warn != nil {
 				o.Warn(err)
 			}
@@ -63,6 +63,18 @@ func (o *Options) openBooks() map[codebook.Language]func() *codebook.Book {
 		})
 	}
 	return books
+}
+
+// namedBook returns the texts with the names in the home. If that has none, as the parent of several
+// folders, it takes those of the first convention that has some.
+func (o *Options) namedBook(l codebook.Language) (*codebook.Book, error) {
+	b, err := card.NamedBook(o.Home, l)
+	for _, s := range o.Sessions {
+		if err == nil && b == codebook.Open(l) {
+			b, err = card.NamedBook(s.Settings.Home, l)
+		}
+	}
+	return b, err
 }
 
 // Entry returns the path of the file that leads a browser into the console, or "" with

@@ -35,7 +35,7 @@ func Open(o Options) (*Console, error) {
 	}
 	c := &Console{Options: o, signing: write.NewSigning(o.Now)}
 	c.site = &web.Site{Now: o.Now, Warn: c.warn, Books: o.openBooks(), Lock: auth.NewIdleLock(o.Lock, o.Now),
-		Unsent: unsent.NewStore(o.Home)}
+		Unsent: unsent.NewStore(o.Home), Closed: web.NewClosedConventions(o.Closed)}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()
@@ -150,7 +150,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show web.View)
 		return
 	}
 	v.About = cmp.Or(c.signing.SubjectOf(in), v.About)
-	page, err := in.Render(v, c.Closed)
+	page, err := in.Render(v)
 	if err != nil {
 		c.Warn(err)
 		c.auth.WriteRefusal(w, r, http.StatusInternalServerError, "broken-view")

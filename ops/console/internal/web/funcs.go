@@ -66,7 +66,8 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		// What depends on the desk.
 		"clock":              func(t hotline.Time) clockTime { return newClockTime(t, s.GroupTime()) },
 		"countdown":          func(t hotline.Time) countdown { return newCountdown(format, t, s.GroupTime()) },
-		"severalConventions": func() bool { return len(s.Sessions) > 1 },
+		"severalConventions": s.HasSeveralConventions,
+		"closedConventions":  s.ClosedNames,
 		"assets":             assetPaths,
 	}
 	for name, table := range textTables {

@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"errors"
 	"html/template"
 	"net/http"
 	"slices"
@@ -37,7 +36,7 @@ type layout struct {
 	Convention string
 	Sections   []section
 	Lost       []unreachableGroup
-	Closed     []closedConvention
+	Closed     []ClosedConvention
 	session.AlarmSoundState
 	Readiness ready.Severity // severity of the worst readiness finding; "" means ready
 	Locked    bool
@@ -111,28 +110,17 @@ func (r *Request) unreachableGroups() []unreachableGroup {
 	return r.lost
 }
 
-// MayBeOutdated reports whether some group gives no current answer, so that an empty list proves
-// nothing. Call it after all that the view reads.
-func (r *Request) MayBeOutdated() bool { return r.unreachableGroups() != nil }
+// MayBeOutdated reports whether some group gives no current answer, or a convention stayed closed,
+// so that an empty list proves nothing. Call it after all that the view reads.
+func (r *Request) MayBeOutdated() bool { return r.unreachableGroups() != nil || r.Site.Closed != nil }
 
-// closedConvention is a convention whose session failed to open.
-type closedConvention struct{ Name, Error string }
-
-// newLayout returns the layout around a response. closed holds the errors of the conventions
-// that failed to open.
-func (r *Request) newLayout(v *Response, closed []error) *layout {
+// newLayout returns the layout around a response.
+func (r *Request) newLayout(v *Response) *layout {
 	f := &layout{Response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
 		Locked: r.Site.Lock.IsLocked(),
 		Now:    r.Site.GroupTime(), Forgotten: r.Forgotten}
 	if drift := time.Duration(r.Site.drift()) * time.Millisecond; drift != 0 {
 		f.Drift = view.FormatDuration(drift.Abs())
-	}
-	for _, err := range closed {
-		x := closedConvention{Error: err.Error()}
-		if named, ok := errors.AsType[*officer.Closed](err); ok {
-			x.Name = named.Name
-		}
-		f.Closed = append(f.Closed, x)
 	}
 	for _, l := range codebook.Languages {
 		f.Languages = append(f.Languages, languageOption{l, LanguageNames[l]})
@@ -163,8 +151,8 @@ func (r *Request) newLayout(v *Response, closed []error) *layout {
 			f.Readiness = cmp.Or(f.Readiness, ready.Degraded)
 		}
 	}
-	f.Lost = r.unreachableGroups()
-	if f.Lost != nil {
+	f.Lost, f.Closed = r.unreachableGroups(), r.Site.Closed
+	if r.MayBeOutdated() {
 		f.Readiness = ready.Broken
 	}
 	f.AlarmSoundState = r.Site.Sessions.CurrentAlarmSoundState(r.Book)

@@ -9,15 +9,14 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Render returns the finished page of a response. closed holds the errors of the conventions that
-// failed to open.
-func (r *Request) Render(v *Response, closed []error) (string, error) {
+// Render returns the finished page of a response.
+func (r *Request) Render(v *Response) (string, error) {
 	set := r.Site.templatesIn(r.Book)
 	main, err := execute(set, "views/"+v.Name+".html", v.data)
 	if err != nil {
 		return "", err
 	}
-	frame := r.newLayout(v, closed)
+	frame := r.newLayout(v)
 	frame.Main = main
 	page, err := execute(set, "layout.html", frame)
 	if err != nil {

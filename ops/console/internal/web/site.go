@@ -1,6 +1,7 @@
 package web
 
 import (
+	"errors"
 	"sync"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/officer"
 )
 
 // Site is what all requests to a console share.
@@ -17,6 +19,7 @@ type Site struct {
 	Now      func() time.Time
 	Warn     func(error) // receives non-fatal errors
 	Sessions session.Set
+	Closed   []ClosedConvention
 	Lock     *auth.IdleLock
 	Unsent   *unsent.Store
 	Kept     unsent.Texts                                // what was searched for; see kept.go
@@ -25,6 +28,32 @@ type Site struct {
 
 	templates sync.Map // for each language, a function that returns the parsed templates
 }
+
+// ClosedConvention is a convention of the officer that this console has not opened.
+type ClosedConvention struct{ Name, Error string }
+
+// NewClosedConventions takes the errors of the conventions that stayed closed.
+func NewClosedConventions(failed []error) (list []ClosedConvention) {
+	for _, err := range failed {
+		x := ClosedConvention{Error: err.Error()}
+		if named, ok := errors.AsType[*officer.Closed](err); ok {
+			x.Name = named.Name
+		}
+		list = append(list, x)
+	}
+	return list
+}
+
+// ClosedNames returns the names of the conventions that stayed closed.
+func (s *Site) ClosedNames() (names []string) {
+	for _, x := range s.Closed {
+		names = append(names, x.Name)
+	}
+	return names
+}
+
+// HasSeveralConventions reports whether the officer has more than one convention, open or not.
+func (s *Site) HasSeveralConventions() bool { return len(s.Sessions)+len(s.Closed) > 1 }
 
 // GroupTime returns the current time by the clock of our groups, which sets the deadlines. This
 // machine's clock may be wrong.

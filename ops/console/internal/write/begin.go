@@ -30,6 +30,9 @@ func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response
 	if act == hotline.KindAlert {
 		to.Kind = unsent.WarningForm
 	}
+	if r.wouldTickWrongState(i, a, act) {
+		answers[schema.To] = []string{} // as if the officer had taken the tick away
+	}
 	to.Answers = answers
 	// Without news, the door leads back to the words that the officer has already written.
 	if left := r.Site.Unsent.FindSavedVersion(to); left == nil || from.Kind != unsent.DoorForm || hasOtherRows(to, left) {

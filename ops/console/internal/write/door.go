@@ -37,6 +37,8 @@ type doorPage struct {
 	Same    []sameAttack
 	Over    []sameAttack // those that have ended
 
+	Conventions []otherConvention
+
 	Proposed  *web.Option  // the act that the addresses call for, or nil
 	Acts      []web.Option // the other acts
 	Operators []string     // who can do the acts that this officer cannot
@@ -123,6 +125,7 @@ func doorView(r *request) (*web.Response, error) {
 		d.Log = &logPicker{Path: floodPath(i), MaxBytes: bystate.MaxBytes, IsBegun: r.signing.floods.find(i) != nil,
 			Flood: r.FormValue("flood"), TooLarge: codebook.Sentence(r.Text("failure.flood-too-long"))}
 	}
+	d.addOtherConventions(r, i, a)
 	d.addNotices(r, i, a)
 	d.addSameAttacks(r, i, a)
 	d.addActs(r, i, a)
@@ -162,19 +165,16 @@ func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Att
 	listed := i.CurrentStatus().Attacks
 	open := elsewhere.AttacksListing(listed, ends)
 	ended := i.Ended.AttacksListing(r.Context(), i.Log(), &i.Cases, listed, i.KnownStatus(), ends)
-	if ended.Incomplete {
-		d.Notes = append(d.Notes, r.TranslateFormText("attack-over-unread"))
-	}
 	var named []hotline.CaseID
-	var doubt string
+	var doubt codebook.Key
 	for _, same := range slices.Concat(open, ended.Attacks) {
 		if same.Status != a.Status || slices.Contains(named, same.ID) {
 			continue
 		}
 		blamesTarget := same.Lists(a.Targets.Addresses)
-		list, note := &d.Same, "attack-target-is-source"
+		list, note := &d.Same, codebook.Key("write.attack-target-is-source")
 		if !same.First.GoesOn() {
-			list, note = &d.Over, "attack-target-was-source"
+			list, note = &d.Over, "write.attack-target-was-source"
 		}
 		if blamesTarget {
 			doubt = cmp.Or(doubt, note)
@@ -190,10 +190,13 @@ func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Att
 		*list = append(*list, x)
 		named = append(named, same.Cases...)
 	}
+	if ended.Incomplete && d.Same == nil { // otherwise the attack has its case already
+		d.Notes = append(d.Notes, r.TranslateFormText("attack-over-unread"))
+	}
 	if a.Named == nil && doubt != "" {
 		// This may be a further call to a known control server, whose caller is a victim.
 		a.Act = 0
-		d.Notes = append(d.Notes, r.TranslateFormText(doubt))
+		d.Notes = append(d.Notes, r.Text(doubt))
 	}
 }
 

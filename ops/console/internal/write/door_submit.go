@@ -24,6 +24,8 @@ func submitDoor(r *request) (*web.Response, error) {
 		return nil, err
 	}
 	switch err := r.forgetStaleEnds(i, u); {
+	case err == nil && r.PostForm.Has(conventionButton):
+		return r.changeConvention(u)
 	case err == nil && r.PostForm.Has(addButton):
 		return r.addToAttack(i, u)
 	case err == nil && r.PostForm.Has(beginButton):
