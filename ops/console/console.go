@@ -65,8 +65,8 @@ func (o *Options) openBooks() map[codebook.Language]func() *codebook.Book {
 	return books
 }
 
-// namedBook returns the texts with the names in the home. If that has none, as the parent of several
-// folders, it takes those of the first convention that has some.
+// namedBook returns the texts with the names in the home. If that has none, as the parent of
+// several folders, it takes those of the first convention that has some.
 func (o *Options) namedBook(l codebook.Language) (*codebook.Book, error) {
 	b, err := card.NamedBook(o.Home, l)
 	for _, s := range o.Sessions {

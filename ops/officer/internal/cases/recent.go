@@ -18,8 +18,8 @@ import (
 const (
 	// Lately is how long after its last statement a case counts as recent.
 	Lately = hotline.Time(7 * 24 * time.Hour / time.Millisecond)
-	// maxRecentCases limits the recent cases that one call fetches. An officer who wants to warn may
-	// wait for them on a thin line.
+	// maxRecentCases limits the recent cases that one call fetches. An officer who wants to warn
+	// may wait for them on a thin line.
 	maxRecentCases = 32
 	// maxKeptCases limits those that several calls gather.
 	maxKeptCases = 2 * maxAttackCases
