@@ -99,19 +99,50 @@ func mergeReports(id string, reports []Report, at string) mispEvent {
 			}
 		}
 	}
-	current.Labels = mergeLabels(reports, current.Retracted.IsZero())
-	e, first := current.mispEvent(at, ""), &reports[0]
-	titled := first // the case is retracted only if no alert stands
-	if i := slices.IndexFunc(reports, func(r Report) bool { return casefile.IsAlert(r.Kind) && r.Retracted.IsZero() }); i >= 0 &&
-		!first.Retracted.IsZero() {
-		titled = &reports[i]
+	first, titled := &reports[0], *titleReport(reports)
+	if titled.Retracted.IsZero() && !current.Retracted.IsZero() {
+		// A request has no facts, but its case must not get the tags of a retracted report.
+		current = &titled
+		current.ID = id
 	}
+	current.Labels = mergeLabels(reports, current.Retracted.IsZero())
+	e := current.mispEvent(at, "")
 	e.Info = mispText(titled.title())
 	e.Date, e.Author = first.Time.UTC().Format(time.DateOnly), mispTeamForParty(first.Party)
 	e.Tags = append([]mispTag{{Name: mispTLPTag(label)}, mispCaseTag(id)}, e.Tags[1:]...)
 	e.Attributes = lastPerKey(attributes, func(a mispAttribute) string { return a.UUID })
 	e.Objects = lastPerKey(objects, func(o mispObject) string { return o.UUID })
 	return e
+}
+
+// titleReport returns the report that gives a case its title: the first, or one that stands in its
+// place. So the title says "retracted" only if none does. In a case with alerts, only an alert can.
+func titleReport(reports []Report) *Report {
+	first := &reports[0]
+	if first.Retracted.IsZero() {
+		return first
+	}
+	hasAlerts := slices.ContainsFunc(reports, func(r Report) bool { return casefile.IsAlert(r.Kind) })
+	replacesFirst := func(r *Report) bool {
+		switch {
+		case hasAlerts:
+			return casefile.IsAlert(r.Kind)
+		case r.Party != first.Party:
+			return false
+		case r.Kind == hotline.KindInformation:
+			// Other news is no correction: that is signed at the same time as its retractions.
+			return first.Kind == r.Kind && slices.ContainsFunc(reports, func(old Report) bool {
+				return old.Party == r.Party && old.Retracted.Equal(r.Time)
+			})
+		}
+		return slices.Contains(casefile.SaidAnew, r.Kind)
+	}
+	for i := range reports {
+		if r := &reports[i]; r.Retracted.IsZero() && replacesFirst(r) {
+			return r
+		}
+	}
+	return first
 }
 
 // feedFiles returns what a feed has of the event.
