@@ -3,6 +3,7 @@ package form
 import (
 	"bytes"
 	"cmp"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -18,6 +19,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -305,6 +307,11 @@ func bodyFromJSON(text []byte, b hotline.Body) error {
 	if err := replaceWordsWithCodes(loose); err != nil {
 		return failure.Refuse(hotline.CodeMalformed, "correct the word: hotline codebook lists the codes", "%v", err)
 	}
+	if file, ok := loose["file"].(map[string]any); ok {
+		if err := decodePrintedFile(file); err != nil {
+			return failure.Refuse(hotline.CodeMalformed, "hotline show ID --json prints a body of this kind", "%v", err)
+		}
+	}
 	strict, err := json.Marshal(loose)
 	if err != nil {
 		return err
@@ -313,6 +320,29 @@ func bodyFromJSON(text []byte, b hotline.Body) error {
 	d.DisallowUnknownFields()
 	if err := d.Decode(b); err != nil {
 		return failure.Refuse(hotline.CodeMalformed, "hotline show ID --json prints a body of this kind", "%v", err)
+	}
+	return nil
+}
+
+// decodePrintedFile replaces the hashes and the label of a file, as show prints them, by their
+// values.
+func decodePrintedFile(file map[string]any) error {
+	sealed, _ := file["sealed"].(map[string]any)
+	for _, object := range []map[string]any{file, sealed} {
+		if text, ok := object["hash"].(string); ok {
+			hash, err := hex.DecodeString(text)
+			if err != nil || len(hash) != len(hotline.ID{}) {
+				return fmt.Errorf("file.hash: %q is no SHA-256: write its 64 hexadecimal digits", text)
+			}
+			object["hash"] = hotline.ID(hash)
+		}
+	}
+	if word, ok := file["tlp"].(string); ok {
+		var label hotline.TLP
+		if err := ParseTLPInto(Answers{schema.TLP: {word}}, &label); err != nil {
+			return fmt.Errorf("file.tlp: %q is not one of %s", word, strings.Join(policy.TLPWords, ", "))
+		}
+		file["tlp"] = label
 	}
 	return nil
 }
