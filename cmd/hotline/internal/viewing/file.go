@@ -1,6 +1,7 @@
 package viewing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -8,6 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -24,14 +29,52 @@ func newFileListCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.PrintJSONOrSheet(map[string]any{"files": view.JSONValue(files)}, func(p *terminal.Sheet) {
-			for i := range files {
-				fmt.Fprintln(p, p.FileLine(&files[i]))
+		retracted := fetchRetractedFiles(ctx, s, files)
+		objects := view.JSONValue(files).([]any)
+		for i, f := range files {
+			if is, known := retracted[f.Statement]; known {
+				objects[i].(map[string]any)["retracted"] = is
+			}
+		}
+		return s.PrintJSONOrSheet(map[string]any{"files": objects}, func(p *terminal.Sheet) {
+			for i, f := range files {
+				line := p.FileLine(&files[i])
+				if retracted[f.Statement] {
+					// The mark comes first, because the line ends with a name that the author chose.
+					line = p.Word(codebook.Stages, "retracted") + "  " + line
+				}
+				fmt.Fprintln(p, line)
 			}
 			p.WriteNotice()
 		})
 	})
 	return list
+}
+
+// fetchRetractedFiles says for the statement of each file whether it is retracted. It leaves out
+// those whose lookup fails, and warns of the first.
+func fetchRetractedFiles(ctx context.Context, s *cli.Session, files []desk.FileView) map[hotline.ID]bool {
+	retracted := map[hotline.ID]bool{}
+	var failed error
+	for _, f := range files {
+		if f.Draft {
+			retracted[f.Statement] = false
+			continue
+		}
+		is := false
+		_, st, err := s.Connection().Find(ctx, f.Statement.String())
+		if err == nil {
+			is, err = s.Log().IsFileRetracted(ctx, st)
+		}
+		if err == nil {
+			retracted[f.Statement] = is
+		}
+		failed = cmp.Or(failed, err)
+	}
+	if failed != nil {
+		fmt.Fprintf(s.Err, "hotline: a retraction may not be shown: %s\n", officer.Explain(failed).Text)
+	}
+	return retracted
 }
 
 func newFileSaveCmd(a *cli.App) *cobra.Command {

@@ -174,6 +174,9 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 	if len(stands.words) > 0 {
 		result["traffic"] = wordsJSON(stands.words)
 	}
+	if attacks := stands.attacksJSON(s.Party()); attacks != nil {
+		result["attacks"] = attacks
+	}
 	if c := stands.correction; c != nil {
 		result["corrected_by"] = c.Main.ID.String()
 	}

@@ -188,18 +188,37 @@ type victimsWord struct {
 	Says      string        `json:"says"` // continues, ended or unknown
 	Statement string        `json:"statement,omitempty"`
 	TLP       string        `json:"tlp,omitempty"` // of that statement
-	// Attack is the state of the attack, if one has begun. It can go on after the victim's "ended",
-	// because the other party has named a new source.
-	Attack casefile.Traffic `json:"attack,omitempty"`
 }
 
 func wordsJSON(words []casefile.Attack) (list []victimsWord) {
 	for _, w := range words {
-		x := victimsWord{Victim: w.Victim, To: w.Other, Says: "unknown", Attack: w.Traffic}
+		x := victimsWord{Victim: w.Victim, To: w.Other, Says: "unknown"}
 		if w.Known() {
 			x.Says, x.Statement, x.TLP = w.Says.String(), w.Word.ID.String(), w.Word.TLP.String()
 		}
 		list = append(list, x)
+	}
+	return list
+}
+
+// attackState is an element of the JSON field "attacks". Unlike a victim's word, it is also there
+// after a retraction, and for a third state's report.
+type attackState struct {
+	Victim hotline.Party `json:"victim"`
+	Other  hotline.Party `json:"other"`
+	// State can go on after the victim's "ended", because the other party has named a new source.
+	State casefile.Traffic `json:"state"`
+}
+
+// attacksJSON returns the attacks of the case in which self is one of the two parties.
+func (x *Standing) attacksJSON(self hotline.Party) (list []attackState) {
+	if x.file == nil {
+		return nil
+	}
+	for _, a := range x.file.Attacks() {
+		if a.Victim == self || a.Other == self {
+			list = append(list, attackState{Victim: a.Victim, Other: a.Other, State: a.Traffic})
+		}
 	}
 	return list
 }

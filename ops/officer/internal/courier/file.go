@@ -135,26 +135,14 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	if err := s.Conn.DownloadFile(ctx, sealed, f.Sealed); err != nil {
 		return nil, err
 	}
-	saved := &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path, Retracted: s.isRetracted(ctx, st)}
+	saved := &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path}
+	if saved.Retracted, err = s.IsFileRetracted(ctx, st); err != nil {
+		s.Warn(err)
+	}
 	if saved.Retracted {
 		s.Warn(failure.Say(hotline.CodeStale, "hotline show "+st.ID.Short()+" says why", "file-retracted", "party", saved.From))
 	}
 	return saved, decryptSealedFile(sealed, f, path)
-}
-
-// isRetracted reports whether its author has retracted a statement, or the one whose sample it
-// completes. An older desk retracts a request without its list.
-func (s *Courier) isRetracted(ctx context.Context, st *hotline.Statement) bool {
-	c, err := s.History(ctx, *st.InCase())
-	if err != nil {
-		s.Warn(err)
-		return false
-	}
-	h, e := &st.Header, c.Find(st.ID)
-	if e != nil && sources.IsList(h, e.Body) && c.File.Retraction(h.From, *h.Re) != nil {
-		return true
-	}
-	return c.File.Retraction(h.From, st.ID) != nil
 }
 
 // checkPathFree returns an error unless a new file can be created at path.
