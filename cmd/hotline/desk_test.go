@@ -44,6 +44,8 @@ type scene struct {
 	watches map[string]*testnet.Watch
 	ctx     context.Context // ends with the script
 	log     stream          // of all nodes
+
+	instrument string // of all nodes
 }
 
 // TestDesk runs the scripts in testdata/desk against two parties of one node each: the
@@ -127,6 +129,7 @@ func (s *scene) start(t *testing.T, options testnet.Options) (err error) {
 		if err != nil {
 			return err
 		}
+		c.Instrument = s.instrument
 		n, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
 			Logger: slog.New(slog.NewTextHandler(&s.log, nil)), Fatal: func(err error) { t.Error(err) }})
 		if err != nil {

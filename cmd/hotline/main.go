@@ -39,6 +39,7 @@ import (
 	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/instrument"
 )
 
 func main() {
@@ -58,6 +59,7 @@ func execute(a *cli.App, root *cobra.Command, args []string) int {
 	if question := help.DidYouMean(cmd, args); question != "" && code == exitUsage {
 		f.Next = question
 	}
+	f.Next = instrument.InCommands(f.Next, a.Instrument)
 	f.Write(a.Err, asJSON && flagErr == nil)
 	return code
 }
@@ -75,12 +77,15 @@ func newRootCmdOf(a *cli.App) *cobra.Command {
 	flags.StringVar(&a.Home, "home", defaultHome(), "directory of this officer's settings and documents")
 	// keep the help text the same on every machine
 	flags.Lookup("home").DefValue = "$HOTLINE_HOME, or hotline in the user's configuration directory"
+	flags.StringVar(&a.Instrument, "instrument", "", "short name of a convention, if the home has several")
 	flags.StringVar(&a.Lang, "lang", cmp.Or(os.Getenv(cli.LanguageVariable), string(codebook.English)),
 		"language in which codes are shown: "+cli.LanguageList()+
 			"; hotline codebook says whether a native legal reader has confirmed it")
 	// the help names the environment variable instead of its value
 	flags.Lookup("lang").DefValue = "$" + cli.LanguageVariable + ", or en"
-	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.CheckLanguage() }
+	root.PersistentPreRunE = func(*cobra.Command, []string) error {
+		return cmp.Or(a.CheckLanguage(), a.ChooseConvention())
+	}
 	flags.StringVar(&a.Passphrase, "passphrase", "prompt",
 		"where the passphrase comes from: prompt, file:PATH or credential:NAME")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.NewUsageError("%v", err) })

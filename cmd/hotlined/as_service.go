@@ -57,7 +57,8 @@ func (l systemdLayout) runAsService(c *cobra.Command, cfg *config.Config, path s
 		fmt.Fprintf(out, "note: %v. The results hold for this shell only\n", err)
 		for _, n := range credentialNeeds(secretsOf(cfg), folder) {
 			if name := filepath.Base(n.Path); name != "passphrase" { // which the packaged unit loads
-				fmt.Fprintf(out, "the service needs LoadCredential=%s:%s (systemctl edit hotlined@%s)\n", name, n.Path, cfg.Node)
+				fmt.Fprintf(out, "the service needs LoadCredential=%s:%s (systemctl edit hotlined@%s)\n", name, n.Path,
+					filepath.Base(folder))
 			}
 		}
 		return false, nil

@@ -27,8 +27,9 @@ const backupHelp = `backup fetches the log and its state from the node that runs
 as a test, and removes the oldest backups. It needs no key. hotlined-backup.timer runs it daily.
 Without --config it backs up every packaged node that runs.
 
-Each backup is a directory DIR/NODE/TIME. Copy DIR to another machine: on the node's disk it is
-lost with the node. Once a node has had a good backup, three days without one are a finding.
+Each backup is a directory DIR/NODE/TIME, or DIR/NODE_INSTRUMENT/TIME for a second convention.
+Copy DIR to another machine: on the node's disk it is lost with the node. Once a node has had a
+good backup, three days without one are a finding.
 
 Exit codes: 0 the backup is good; 1 it failed; 2 an error in the options or the configuration.`
 
@@ -124,7 +125,7 @@ func (r *backupRun) backUpAndRecord(ctx context.Context, cfg *config.Config) (*n
 func (r *backupRun) backUp(ctx context.Context, cfg *config.Config) (_ *node.BackupInfo, err error) {
 	ctx, cancel := context.WithTimeout(ctx, backupTimeout)
 	defer cancel()
-	folder := filepath.Join(r.to, cfg.Node)
+	folder := filepath.Join(r.to, serviceOf(cfg))
 	if err := keys.MkdirAll(folder, 0o700); err != nil {
 		return nil, fmt.Errorf("%w: name another directory with --to", err)
 	}

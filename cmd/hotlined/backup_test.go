@@ -166,3 +166,29 @@ func TestRestoreWithoutAddressesNamesTheirFile(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the backups of two conventions never mix. A node with an instrument has a folder of its
+// own, and one without is told whose folder it has met.
+func TestBackupsOfTwoConventions(t *testing.T) {
+	top := t.TempDir()
+	const config = "XA/XA-1/hotlined.toml"
+	var stop func()
+	for _, convention := range []string{"cyber", "nuclear"} {
+		dir := filepath.Join(top, convention)
+		if err := os.Mkdir(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		t.Chdir(dir)
+		setUpParties(t)
+		stop = runUntilBackedUp(t, config)
+	}
+	const backup = "backup --config " + config + " --to ../cyber/backups"
+	wantOutput(t, backup, exitStopped, "another convention", "--to")
+	stop()
+	writeFile(t, config, "instrument = 'nuclear'\n"+readFile(t, config))
+	runUntilBackedUp(t, config)
+	wantOutput(t, backup, exitOK, "cyber/backups/XA-1_nuclear/")
+	wantOutput(t, "--instrument cyber "+backup, exitUsage, "--instrument")
+	t.Chdir("../cyber")
+	wantBackups(t, 1)
+}

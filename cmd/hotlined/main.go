@@ -92,6 +92,14 @@ func newRootCmd() *cobra.Command {
 	var path string
 	root.PersistentFlags().StringVar(&path, "config", defaultConfig,
 		"configuration file; without it, every command but run uses this machine's only packaged node")
+	name := root.PersistentFlags().String("instrument", "",
+		"short name of a convention: use this machine's packaged node that has it")
+	root.PersistentPreRunE = func(*cobra.Command, []string) (err error) {
+		if *name != "" {
+			path, err = packaged.chooseConfig(path, *name)
+		}
+		return err
+	}
 	root.AddCommand(
 		&cobra.Command{Use: "run", Short: "run the node until it is told to stop", Args: cobra.NoArgs,
 			RunE: func(*cobra.Command, []string) error { return run(path) }},

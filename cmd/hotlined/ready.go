@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/strict"
 )
@@ -37,6 +38,7 @@ func newReadyCmd(path *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		instrument.InReport(report, cfg.Instrument)
 		rotatedKey := ""
 		if report.OldestRelease != "" { // only a running node names one
 			rotatedKey = rotatedTLSKeyFile(cfg)
@@ -54,8 +56,8 @@ func newReadyCmd(path *string) *cobra.Command {
 		if err != nil || report.Ready {
 			return err
 		}
-		return runFailure{fmt.Errorf("not-ready: findings: %d; fix the first, then run hotlined ready again",
-			len(report.Findings))}
+		return runFailure{fmt.Errorf("not-ready: findings: %d; fix the first, then run %s again",
+			len(report.Findings), instrument.InCommands("hotlined ready", cfg.Instrument))}
 	}
 	return cmd
 }

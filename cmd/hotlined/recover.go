@@ -224,7 +224,7 @@ func (j *recoverJob) writeRecoveryRecordCopy(r *recoverResult) error {
 
 func (j *recoverJob) commandToStopNode() string {
 	if _, ok := packaged.serviceUser(j.cfg); ok {
-		return "systemctl stop hotlined@" + j.cfg.Node
+		return "systemctl stop hotlined@" + serviceOf(j.cfg)
 	}
 	return "kill $(cat " + strict.Shell(filepath.Join(filepath.Dir(j.path), "hotlined.pid")) + ")"
 }
@@ -235,7 +235,7 @@ func (j *recoverJob) installedConfigPath() string {
 	if isFileMissing("/run/systemd/system") {
 		return j.path
 	}
-	return filepath.Join(filepath.Dir(packaged.config), j.cfg.Node, filepath.Base(packaged.config))
+	return packaged.configOfService(j.cfg)
 }
 
 func (j *recoverJob) nextSteps(r *recoverResult) []step {

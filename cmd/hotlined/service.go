@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/strict"
 )
 
@@ -80,16 +81,53 @@ func (l systemdLayout) loadConfigAt(path string) (*config.Config, error) {
 	return cfg, err
 }
 
+// chooseConfig returns the configuration, among those at path, of the convention with a short name.
+func (l systemdLayout) chooseConfig(path, name string) (string, error) {
+	var named []string
+	for _, file := range l.configsAt(path) {
+		cfg, _, err := l.findAndLoadConfig(file)
+		if errors.Is(err, fs.ErrPermission) || err != nil && file == path {
+			return "", err
+		}
+		if err == nil && cfg.Instrument == name {
+			named = append(named, file)
+		}
+	}
+	switch len(named) {
+	case 0:
+		return "", fmt.Errorf("--instrument: no valid configuration has instrument = %q: leave out the option, "+
+			"and add --config with one of %s", name, strings.Join(l.configsAt(path), ", "))
+	case 1:
+		return named[0], nil
+	}
+	return "", fmt.Errorf("this machine has several nodes: add --config with one of %s", strings.Join(named, ", "))
+}
+
+// serviceOf returns the name of a node's systemd unit and of its folders.
+func serviceOf(cfg *config.Config) string {
+	return instrument.InstalledService(cfg.Node, cfg.Instrument, cfg.Data)
+}
+
+// configOfService returns the path that a node's configuration has as a service.
+func (l systemdLayout) configOfService(cfg *config.Config) string {
+	return filepath.Join(filepath.Dir(l.config), serviceOf(cfg), filepath.Base(l.config))
+}
+
 // warningsOfCopy returns a warning if the node of the configuration at path is installed as a
 // service with another one, as when the folder that it was started from is still there.
 func (l systemdLayout) warningsOfCopy(cfg *config.Config, path string) []string {
-	installed := filepath.Join(filepath.Dir(l.config), cfg.Node, filepath.Base(l.config))
+	installed := l.configOfService(cfg)
 	theirs, err := os.Stat(installed)
 	if ours, _ := os.Stat(path); err != nil || os.SameFile(ours, theirs) {
 		return nil
 	}
+	other, err := config.Load(installed)
+	if err == nil && other.Convention != "" && cfg.Convention != "" && other.Convention != cfg.Convention {
+		return []string{fmt.Sprintf("the service hotlined@%s belongs to another convention: see INSTALL.md, "+
+			"A second convention", serviceOf(cfg))}
+	}
 	return []string{fmt.Sprintf("the service hotlined@%s uses %s, not %s: name that file, and do not run this copy",
-		cfg.Node, installed, path)}
+		serviceOf(cfg), installed, path)}
 }
 
 func isFileMissing(path string) bool {

@@ -87,9 +87,13 @@ func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
 func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string) error {
 	client := backups.Ask(j.Ask).Client()
 	defer client.Close()
-	own, documents, err := j.fetchDocuments(ctx, client)
+	docs, documents, err := j.fetchDocuments(ctx, client)
 	if err != nil {
 		return err
+	}
+	own := docs.Directory(hotline.Party(j.Config.Party))
+	if own == nil || own.Node(j.Config.Node) == nil {
+		return fmt.Errorf("the group's log has no directory that lists %s: run hotlined ready", j.Config.Node)
 	}
 	kept, err := folder.List()
 	if err != nil {
@@ -100,6 +104,10 @@ func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string)
 		if k.Generation == own.Generation {
 			previous = k.Dir
 		}
+	}
+	if previous != "" && backups.IsOfAnotherConvention(previous, docs.Convention().ID) {
+		return fmt.Errorf("%s holds the backups of another convention: name another directory with --to, "+
+			"or move that folder away if it is left from a practice run", folder)
 	}
 	if err := folder.CheckRoom(filepath.Join(j.Config.Data, "ledger"), previous); err != nil {
 		return err
@@ -117,9 +125,9 @@ func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string)
 	return err
 }
 
-// fetchDocuments returns our directory, and the group's documents by file name. Those in the node's
+// fetchDocuments returns the group's documents, verified and by file name. Those in the node's
 // folder may be years older.
-func (j *BackupJob) fetchDocuments(ctx context.Context, client *desk.Client) (*hotline.SignedDirectory,
+func (j *BackupJob) fetchDocuments(ctx context.Context, client *desk.Client) (*ceremony.Documents,
 	map[string][]byte, error) {
 	docs, byName := new(ceremony.Documents), map[string][]byte{}
 	err := client.Stream(ctx, &desk.Request{Documents: &desk.DocumentsRequest{}}, func(r *desk.Reply) error {
@@ -135,14 +143,7 @@ func (j *BackupJob) fetchDocuments(ctx context.Context, client *desk.Client) (*h
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, nil, err
-	}
-	own := docs.Directory(hotline.Party(j.Config.Party))
-	if own == nil || own.Node(j.Config.Node) == nil {
-		return nil, nil, fmt.Errorf("the group's log has no directory that lists %s: run hotlined ready", j.Config.Node)
-	}
-	return own, byName, nil
+	return docs, byName, err
 }
 
 // testRestore makes a data directory from nothing but the backup. Without keys it cannot open the

@@ -10,20 +10,24 @@ import (
 // String returns the report for a terminal: the verdict, then each finding with its fix.
 func (r Report) String() string {
 	var b strings.Builder
+	in := ""
+	if r.Instrument != "" {
+		in = " in " + r.Instrument
+	}
 	switch unseen := r.unseenDesks(); {
 	case r.Ready && len(unseen) > 0:
 		// Scripts wait for the words "is ready", so the condition comes after them.
-		fmt.Fprintf(&b, "%s is ready ONLY IF the officers who send and acknowledge have working desks.\n"+
+		fmt.Fprintf(&b, "%s is ready%s ONLY IF the officers who send and acknowledge have working desks.\n"+
 			"No desk is known to have connected with the present key of %s.\n"+
-			"No officer's key ends in the next %d days.\n", r.Party, printableSingleLine(joinNames(unseen)), horizon/day)
+			"No officer's key ends in the next %d days.\n", r.Party, in, printableSingleLine(joinNames(unseen)), horizon/day)
 	case r.Ready:
-		fmt.Fprintf(&b, "%s is ready, and no officer's key ends in the next %d days.\n", r.Party, horizon/day)
+		fmt.Fprintf(&b, "%s is ready%s, and no officer's key ends in the next %d days.\n", r.Party, in, horizon/day)
 	case len(r.Findings) > 0 && r.Findings[0].Severity == Broken:
-		fmt.Fprintf(&b, "%s is NOT READY.\n", r.Party)
+		fmt.Fprintf(&b, "%s is NOT READY%s.\n", r.Party, in)
 	case r.doubtsClock():
-		fmt.Fprintf(&b, "%s may have the wrong time: check the clocks now.\n", r.Party)
+		fmt.Fprintf(&b, "%s may have the wrong time%s: check the clocks now.\n", r.Party, in)
 	default:
-		fmt.Fprintf(&b, "%s works now, but needs attention.\n", r.Party)
+		fmt.Fprintf(&b, "%s works now, but needs attention%s.\n", r.Party, in)
 	}
 	for _, f := range r.Findings {
 		// Findings quote untrusted text, such as file names, mail subjects and server replies, so

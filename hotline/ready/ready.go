@@ -67,6 +67,9 @@ type Report struct {
 	// OldestRelease names the oldest release that is known to read the node's data. Desks do not
 	// get it, because released ones refuse a field that they do not know.
 	OldestRelease string `cbor:"-" json:"oldest_release,omitempty"`
+	// Instrument is the short name of the convention, if the party has given it one. For the same
+	// reason, desks get it only in the texts of the findings.
+	Instrument string `cbor:"-" json:"instrument,omitempty"`
 	// Desks says when each officer's desk last connected. A desk gets it only on request, for the
 	// same reason.
 	Desks []visits.Desk `cbor:"7,keyasint,omitempty" json:"desks,omitempty"`

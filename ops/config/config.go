@@ -40,6 +40,8 @@ type Config struct {
 	ListenTCP  string `toml:"listen_tcp,omitempty"`
 	Documents  string `toml:"documents"`
 	Convention string `toml:"convention"`
+	// Instrument is the short name of the convention, for a party that has several.
+	Instrument string `toml:"instrument,omitempty"`
 	// MustSend names the lists, "contacts" and "networks", without which the party is not ready.
 	MustSend []string `toml:"must_send,omitempty"`
 

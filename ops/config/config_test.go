@@ -140,6 +140,7 @@ func TestEveryRuleHasItsMessage(t *testing.T) {
 		{func(c *Config) { c.Convention = "12ab" }, "convention: \"12ab\" is not the id of a convention"},
 		// zeros would pin no convention
 		{func(c *Config) { c.Convention = strings.Repeat("0", 64) }, "is not the id of a convention"},
+		{func(c *Config) { c.Instrument = "Nuclear Safety" }, `instrument: "Nuclear Safety" is no short name`},
 		{func(c *Config) { c.MustSend = []string{"numbers"} }, `must_send: "numbers" is not a list`},
 		{func(c *Config) { c.Keys.Dir = "" }, "keys.dir: missing"},
 		{func(c *Config) { c.Keys.Dir = "pkcs11:token=XA;object=log?module-path=/x" }, "keys.dir: the keys of a group must be in files"},

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/instrument"
 )
 
 // Limits of durations and numbers in the configuration.
@@ -55,6 +56,12 @@ var rules = []rule{
 		if c.Convention != "" && c.Pin().IsZero() {
 			// An id of all zeros is refused, because zero means that no convention is pinned.
 			return fmt.Sprintf("%q is not the id of a convention: write its 64 hexadecimal digits", c.Convention)
+		}
+		return ""
+	}},
+	{"instrument", func(c *Config) string {
+		if err := instrument.Check(c.Instrument); err != nil {
+			return err.Error()
 		}
 		return ""
 	}},

@@ -7,11 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"example.org/hotline/crypto/token"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/unlock"
 )
 
@@ -36,17 +35,6 @@ func Homes(rootDir string) ([]string, error) {
 		list = append(list, rootDir) // so that Load reports the missing settings
 	}
 	return list, nil
-}
-
-// conventionNameFromDir derives the short name of a convention from its directory.
-func conventionNameFromDir(dir string) string {
-	name := strings.Map(func(r rune) rune {
-		if strings.ContainsRune(profile.InstrumentLetters, r) {
-			return r
-		}
-		return '-'
-	}, strings.ToLower(filepath.Base(dir)))
-	return name[:min(len(name), profile.MaxInstrument)]
 }
 
 // Closed is the error for one of an officer's several conventions for which no [Session] could be
@@ -93,7 +81,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 			continue
 		}
 		if s.Settings.Name == "" && home != o.Home {
-			s.Settings.Name = conventionNameFromDir(home)
+			s.Settings.Name = instrument.OfFolder(home)
 		}
 		open = append(open, s)
 	}

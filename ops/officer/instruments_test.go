@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"example.org/hotline/ops/instrument"
 )
 
 // TestEachConventionHasAHome: an officer's home directory holds the settings of one convention, and
@@ -28,7 +30,7 @@ func TestEachConventionHasAHome(t *testing.T) {
 	if got, err := Homes(home); err != nil || !slices.Equal(got, want) {
 		t.Errorf("%v, %v", got, err)
 	}
-	if got := conventionNameFromDir(want[0]); got != "nuclear-safety" {
+	if got := instrument.OfFolder(want[0]); got != "nuclear-safety" {
 		t.Errorf("%q", got)
 	}
 }

@@ -172,7 +172,7 @@ func alertForNotice(n *Notice) alert {
 		switch f.name {
 		case "key", "status", "precedence", "party", "duty", "peer", "office", "channel":
 			x.Labels[f.name] = f.value
-		case "sign", "colour", "due", "case", "statement", "targets", "waiting":
+		case "sign", "colour", "due", "case", "statement", "targets", "waiting", "instrument":
 			x.Annotations[f.name] = f.value
 		}
 	}

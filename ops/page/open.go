@@ -42,7 +42,7 @@ func OpenForNode(cfg *config.Config) (*Pager, error) {
 	if err := errors.Join(all...); err != nil {
 		return nil, err
 	}
-	return &Pager{channels: lanes}, nil
+	return &Pager{channels: lanes, instrument: cfg.Instrument}, nil
 }
 
 // Unseen returns a warning, with a hint, for each channel that depends on settings outside this

@@ -30,6 +30,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/instrument"
 )
 
 // Event is the reason for a notice. A page about an item that is no duty has the item's cause as
@@ -95,6 +96,7 @@ type Notice struct {
 
 	At time.Time // time of this attempt; the pager sets it
 
+	instrument string      // short name of the convention, or ""; the pager sets it
 	recipients []recipient // who gets this attempt; the pager sets them
 	fired      Event       // for Over: the event of the page, if known
 	posted     uint64      // the repetition that Alertmanager got before this notice, if known
@@ -121,29 +123,39 @@ func (n *Notice) Line() string {
 	if id := n.shortID(); id != "" {
 		line += " (id " + id + ")"
 	}
+	line = instrument.InCommands(line, n.instrument)
 	return toPrintableASCII(n.withRemarks(codebook.Open(codebook.English), line))
+}
+
+// withInstrument adds the name of the convention to that of a party or of officers.
+func (n *Notice) withInstrument(who string) string {
+	if n.instrument == "" {
+		return who
+	}
+	return who + " (" + n.instrument + ")"
 }
 
 // describeEvent returns the notice's one-line message without the leading status, such as EXERCISE.
 func (n *Notice) describeEvent() string {
 	var b strings.Builder
+	party := n.withInstrument(string(n.Party))
 	switch n.Event {
 	case Test:
-		return fmt.Sprintf("hotline %s tests this channel; nothing is to be done", n.Party)
+		return fmt.Sprintf("hotline %s tests this channel; nothing is to be done", party)
 	case Fault:
-		return fmt.Sprintf("hotline %s: page channel %s of node %s fails its test", n.Party, n.Channel, n.Node)
+		return fmt.Sprintf("hotline %s: page channel %s of node %s fails its test", party, n.Channel, n.Node)
 	case NotReady:
-		return fmt.Sprintf("hotline %s needs a technician (%s): run hotline ready", n.Party, n.Duty)
+		return fmt.Sprintf("hotline %s needs a technician (%s): run hotline ready", party, n.Duty)
 	case Suspended:
-		return fmt.Sprintf("hotline %s: an authority has suspended a key: run hotline ready", n.Party)
+		return fmt.Sprintf("hotline %s: an authority has suspended a key: run hotline ready", party)
 	case Over:
 		b.WriteString("OVER ")
 	case Due, "":
 		b.WriteString(n.Precedence.String() + " ")
 	default:
-		return fmt.Sprintf("%s hotline %s: %s", n.Precedence, n.Party, n.actionText(codebook.Open(codebook.English)))
+		return fmt.Sprintf("%s hotline %s: %s", n.Precedence, party, n.actionText(codebook.Open(codebook.English)))
 	}
-	fmt.Fprintf(&b, "hotline %s: %s", n.Party, n.Duty)
+	fmt.Fprintf(&b, "hotline %s: %s", party, n.Duty)
 	if n.Seat != 0 {
 		fmt.Fprintf(&b, " (%s seat)", n.Seat)
 	}
@@ -187,7 +199,8 @@ func (n *Notice) displayFields() []field {
 	}
 	list = append(list, field{"office", n.Office}, field{"targets", strings.Join(n.Targets, " ")},
 		field{"case", n.Case},
-		field{"statement", n.Statement}, field{"channel", n.Channel}, field{"key", n.Key}, field{"id", n.ID()})
+		field{"statement", n.Statement}, field{"channel", n.Channel}, field{"key", n.Key}, field{"id", n.ID()},
+		field{"instrument", n.instrument})
 	var filled []field
 	for _, f := range list {
 		if f.value != "" {
@@ -225,6 +238,7 @@ type noticeJSON struct {
 	Waiting    int           `json:"waiting,omitempty"`
 	Channel    string        `json:"channel,omitempty"`
 	At         string        `json:"at"`
+	Instrument string        `json:"instrument,omitempty"`
 
 	Recipients []recipientJSON `json:"recipients,omitempty"`
 }
@@ -252,7 +266,7 @@ func (n *Notice) JSON() []byte {
 		Status: n.Status.String(), Sign: mark.Sign, Colour: mark.Colour, Precedence: n.Precedence.String(),
 		Duty: n.Duty, Seat: n.Seat, Peer: n.Peer, Case: n.Case, Statement: n.Statement,
 		Office: n.Office, Targets: targets, Due: formatUTC(n.Due), Overdue: n.Overdue, Waiting: n.Waiting,
-		Channel: n.Channel, At: formatUTC(n.At), Recipients: recipients})
+		Channel: n.Channel, At: formatUTC(n.At), Instrument: n.instrument, Recipients: recipients})
 	if err != nil {
 		panic("page: a notice of plain text cannot be encoded: " + err.Error())
 	}

@@ -28,8 +28,9 @@ const (
 // Pager holds the channels of one node. It is safe for concurrent use. A channel that hangs delays
 // only its own attempts.
 type Pager struct {
-	dial dialFunc // see DialWith
-	wg   sync.WaitGroup
+	dial       dialFunc // see DialWith
+	instrument string   // see config.Config
+	wg         sync.WaitGroup
 
 	mu       sync.Mutex
 	channels []*channelState // never changed in place
@@ -221,6 +222,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 	default:
 		a.At = time.Now()
 		n.At = a.At
+		n.instrument = p.instrument
 		n.Overdue = n.Overdue || (n.Event == Due || n.Event == Telephone) && !n.Due.IsZero() && !n.Due.After(n.At)
 		a.Err = p.send(ctx, l, &n, releaseSlot)
 		a.Result = resultFromError(ctx, a.Err)

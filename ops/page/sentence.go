@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/internal/prose"
 )
 
@@ -23,7 +24,8 @@ func (n *Notice) formatSentence(r recipient) string {
 	if len(r.officers) > 0 {
 		who = b.List(r.officers)
 	}
-	what := n.actionText(b)
+	who = n.withInstrument(who)
+	what := instrument.InCommands(n.actionText(b), n.instrument)
 	if id := n.shortID(); id != "" {
 		what = b.Text("page.statement", "what", what, "id", id)
 	}

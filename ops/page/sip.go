@@ -230,6 +230,7 @@ func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 	if n.Event == Test {
 		name = n.Status.String() + " Hotline"
 	}
+	name = n.withInstrument(name)
 	dial := func() error {
 		if err := t.exchange.AwaitTurn(ctx, n.isActualFlash()); err != nil {
 			return err

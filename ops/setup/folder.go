@@ -23,6 +23,7 @@ type folder struct {
 	directoryFile *ceremony.Page
 	docs          *ceremony.Documents
 	notes         notes
+	instrument    string          // short name of the convention, or ""
 	away          map[string]bool // nodes and officers whose folders were moved off this machine
 	locked        bool            // this run holds the folder's lock
 	warnedOfStick bool
@@ -53,7 +54,7 @@ func (f *folder) openPartyFolder() error {
 			"%s has no signed directory yet", f.party)
 	}
 	f.useCopiedGroupKeys()
-	return nil
+	return f.loadInstrument()
 }
 
 func (f *folder) pathInFolder(names ...string) string {

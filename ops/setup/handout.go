@@ -37,6 +37,7 @@ type nodeConfigTOML struct {
 	ListenTCP  string         `toml:"listen_tcp" comment:"For callers whose network blocks UDP."`
 	Documents  string         `toml:"documents"`
 	Convention string         `toml:"convention"`
+	Instrument string         `toml:"instrument,omitempty"`
 	MustSend   []string       `toml:"must_send,omitempty" comment:"The party is not ready until it has sent these lists to others."`
 	Keys       config.Keys    `toml:"keys"`
 	Group      *groupText     `toml:"group,omitempty" comment:"The node was added to a group that exists."`
@@ -165,7 +166,7 @@ func readNodeConfig(path string) (*config.Config, []byte, error) {
 
 func (h *handout) newNodeConfig(name string, addr netip.AddrPort) nodeConfigTOML {
 	return nodeConfigTOML{Party: string(h.party), Node: name, Data: folderData, Listen: listenAddress(addr),
-		ListenTCP: listenAddress(addr), Documents: documentsDir,
+		ListenTCP: listenAddress(addr), Documents: documentsDir, Instrument: h.instrument,
 		Convention: h.docs.Convention().ID.String(), Keys: config.Keys{Dir: keysDir, Passphrase: folderPassphrase},
 		Metrics: config.Metrics{Listen: fmt.Sprintf("127.0.0.1:%d", metricsPort(addr.Port()))}}
 }
@@ -203,6 +204,7 @@ type profileText struct {
 	Passphrase string `toml:"passphrase"`
 	Documents  string `toml:"documents"`
 	Convention string `toml:"convention"`
+	Instrument string `toml:"instrument,omitempty"`
 
 	Prefixes []string `toml:"prefixes" comment:"The party's own networks."`
 
@@ -217,7 +219,7 @@ func (h *handout) writeOfficerHome(publicKeyPath string) error {
 	name := roleNameFromPath(publicKeyPath)
 	dir := h.pathInFolder(name)
 	settings := profileText{Party: string(h.party), Officer: name, Passphrase: cmp.Or(h.Given.Source, "prompt"),
-		Documents: documentsDir, Convention: h.docs.Convention().ID.String()}
+		Documents: documentsDir, Convention: h.docs.Convention().ID.String(), Instrument: h.instrument}
 	var err error
 	if settings.Key, err = keyFileOrTokenAddress(publicKeyPath); err != nil {
 		return err

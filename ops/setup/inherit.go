@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
@@ -145,8 +146,11 @@ func (j *nodeJobs) inheritConfig(m *nodeTemplate, dir, name string, addr netip.A
 	if m.cfg.ListenTCP != "" { // a party that has opened no TCP port keeps that choice
 		t["listen_tcp"] = own.ListenTCP
 	}
+	if own.Instrument != "" {
+		t["instrument"] = own.Instrument
+	}
 	ensureSubtable(t, "group")["join"] = true
-	if err := m.copyFiles(dir, name); err != nil {
+	if err := m.copyFiles(dir, instrument.Service(name, cmp.Or(own.Instrument, m.cfg.Instrument))); err != nil {
 		return err
 	}
 	body, err := toml.Marshal(t)
@@ -206,7 +210,7 @@ func ensureSubtable(t table, key string) table {
 
 // copyFiles copies the secrets, certificates and tables in the template's folder to destDir, and
 // points the settings at the copies. Files elsewhere on the template's machine keep their paths.
-func (m *nodeTemplate) copyFiles(destDir, newNodeName string) error {
+func (m *nodeTemplate) copyFiles(destDir, newService string) error {
 	var errs []error
 	carry := func(t table, key, prefix string) {
 		value, _ := t[key].(string)
@@ -248,16 +252,20 @@ func (m *nodeTemplate) copyFiles(destDir, newNodeName string) error {
 		carry(t, "parties", "")
 	}
 	// A service can write only below its own data directory.
-	if below, ok := strings.CutPrefix(m.cfg.Envelopes.Dir, path.Join(packaged.data, m.cfg.Node)+"/"); ok {
-		ensureSubtable(m.tree, "envelopes")["dir"] = path.Join(packaged.data, newNodeName, below)
+	if below, ok := strings.CutPrefix(m.cfg.Envelopes.Dir, path.Join(packaged.data, m.service())+"/"); ok {
+		ensureSubtable(m.tree, "envelopes")["dir"] = path.Join(packaged.data, newService, below)
 	}
 	return errors.Join(errs...)
+}
+
+func (m *nodeTemplate) service() string {
+	return instrument.InstalledService(m.cfg.Node, m.cfg.Instrument, m.cfg.Data)
 }
 
 // relativePathIfShareable returns a file's path relative to the template's folder. ok is false if
 // the file is outside that folder, or is one that nodes must not share.
 func (m *nodeTemplate) relativePathIfShareable(file string) (name string, ok bool) {
-	name = strings.TrimPrefix(path.Clean(file), path.Join(packaged.folders, m.cfg.Node)+"/")
+	name = strings.TrimPrefix(path.Clean(file), path.Join(packaged.folders, m.service())+"/")
 	if dir, err := filepath.Abs(filepath.Dir(m.file)); err == nil {
 		name = strings.TrimPrefix(name, filepath.ToSlash(dir)+"/")
 	}
@@ -292,12 +300,13 @@ func instructionsForMissingFiles(dir string) (steps []Step, err error) {
 	if err != nil {
 		return nil, err
 	}
+	service := instrument.Service(cfg.Node, cfg.Instrument)
 	need := func(file, what string) {
 		if credential, ok := strings.CutPrefix(file, "credential:"); ok {
 			steps = append(steps, Step{Text: fmt.Sprintf("Put %s/%s there, with mode 600: %s. Add the line "+
-				"LoadCredential=%[2]s:%[4]s/%[1]s/%[2]s under [Service]:", cfg.Node, credential, what,
+				"LoadCredential=%[2]s:%[4]s/%[1]s/%[2]s under [Service]:", service, credential, what,
 				packaged.folders),
-				Command: "systemctl edit hotlined@" + cfg.Node})
+				Command: "systemctl edit hotlined@" + service})
 			return
 		}
 		if file = strings.TrimPrefix(file, "file:"); file == "" {

@@ -37,7 +37,7 @@ const kitRecovery = `
 When the disks of all nodes are lost, copy this folder and the backups to a node's machine. Run as
 root in the copy, and follow the steps that the command prints:
 
-    hotlined recover --config %[1]s/hotlined.toml --documents public --from BACKUPS/%[1]s
+    hotlined recover --config %[1]s/hotlined.toml --documents public --from BACKUPS/%[2]s
 
 If entries are lost, one step needs the root key. Take the kit to the key, not the key to the node.
 `
@@ -52,7 +52,7 @@ func (h *handout) writeKit() error {
 	d := h.ourDirectory()
 	readme := fmt.Appendf(nil, kitReadme, h.party, d.Number)
 	if len(d.Nodes) > 0 {
-		readme = fmt.Appendf(readme, kitRecovery, d.Nodes[0].Name)
+		readme = fmt.Appendf(readme, kitRecovery, d.Nodes[0].Name, h.serviceOf(d.Nodes[0].Name))
 	}
 	if err := replaceIfChanged(filepath.Join(kit, "README.txt"), readme); err != nil {
 		return err
@@ -82,7 +82,8 @@ func (h *handout) writeKit() error {
 
 func (h *handout) fillKit(kit string) error {
 	isOfJobs := func(e fs.DirEntry) bool {
-		return slices.Contains([]string{PageFile, notesFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir}, e.Name())
+		return slices.Contains([]string{PageFile, notesFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir,
+			instrumentFile}, e.Name())
 	}
 	isSetting := func(e fs.DirEntry) bool {
 		return strings.HasPrefix(e.Name(), "page-") && !e.IsDir() || e.Name() == NetworksFile || e.Name() == pagingFile
@@ -178,7 +179,7 @@ func (h *handout) writeKitNode(dir, name string, settings *kitSettings) error {
 	}
 	if kept, err := exists(filepath.Join(dir, ConfigFile)); err != nil || !kept {
 		h.People.Tell("    WARNING: the recovery kit lacks node %s. Copy its folder (%s on its machine) to %s.",
-			name, packaged.folders+"/"+name, dir)
+			name, packaged.folders+"/"+h.serviceOf(name), dir)
 		return err
 	}
 	if err := h.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {

@@ -206,7 +206,7 @@ func (j *nodeJobs) moveInstructions(path string) []Step {
 		moving = append(moving, n)
 		restarts = append(restarts, Step{Text: fmt.Sprintf("Give the machine of %s its new address. In its %s, listen "+
 			"and listen_tcp must fit that, as %q does. Then run there as root:", n.Name, ConfigFile, listenAddress(addr)),
-			Command: "systemctl restart hotlined@" + n.Name})
+			Command: "systemctl restart hotlined@" + j.serviceOf(n.Name)})
 	}
 	steps := []Step{firewallStep(moving...)}
 	check := Step{Text: "On a node, check until no finding names a node or a line:", Command: "sudo hotlined ready"}
@@ -220,7 +220,7 @@ func (j *nodeJobs) moveInstructions(path string) []Step {
 		filepath.Join(filepath.Dir(path), "*.cbor"), documentsDir)})
 	for _, name := range staying {
 		restarts = append(restarts, Step{Text: "Restart " + name + " too. Run there as root:",
-			Command: "systemctl restart hotlined@" + name})
+			Command: "systemctl restart hotlined@" + j.serviceOf(name)})
 	}
 	return slices.Concat(steps, restarts, []Step{check, {Text: "Your nodes bring the directory to the parties that they can " +
 		"dial. Send " + path + " to any whose line stays down, for hotlined import."}})

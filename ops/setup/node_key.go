@@ -105,7 +105,7 @@ func (j *keyJobs) stepsForNodeKey(directoryFile string) []Step {
 		{Text: "No warning passes from the import until the restart. As soon as node-key-replaced no longer says " +
 			"to wait, go on:", Command: "sudo hotlined ready"},
 		{Text: "Restart the node, which takes its new key:",
-			Command: "sudo systemctl restart hotlined@" + j.ourDirectory().Nodes[0].Name},
+			Command: "sudo systemctl restart hotlined@" + j.serviceOf(j.ourDirectory().Nodes[0].Name)},
 		{Text: "Each party that line-down names after a minute lacks the directory. Send it " + name +
 			", for hotlined import:", Command: "sudo hotlined ready"},
 		{Text: "Bring " + name + " to each desk that no longer reaches the node. Run there:",

@@ -10,8 +10,8 @@ import (
 
 // This file has the steps on the machines that the jobs for nodes share.
 
-func packagedConfigOf(node string) string {
-	return filepath.ToSlash(filepath.Join(packaged.folders, node, ConfigFile))
+func (j *nodeJobs) packagedConfigOf(node string) string {
+	return filepath.ToSlash(filepath.Join(packaged.folders, j.serviceOf(node), ConfigFile))
 }
 
 func firewallStep(nodes ...hotline.Node) Step {
@@ -24,10 +24,10 @@ func firewallStep(nodes ...hotline.Node) Step {
 }
 
 // importOnNodeStep says how to import the directory at path on a node that the directory lists.
-func importOnNodeStep(path, node string) Step {
+func (j *nodeJobs) importOnNodeStep(path, node string) Step {
 	return Step{Text: fmt.Sprintf("Carry %s to the machine of %s, or of another node that stays. "+
 		"The group passes it on to the other parties and to the desks. Run there as root:", path, node),
-		Command: "hotlined import " + filepath.Base(path) + " --config " + packagedConfigOf(node)}
+		Command: "hotlined import " + filepath.Base(path) + " --config " + j.packagedConfigOf(node)}
 }
 
 func (j *nodeJobs) stepsToStartNewNode(n *hotline.Node) ([]Step, error) {
@@ -45,9 +45,9 @@ func (j *nodeJobs) stepsToStartNewNode(n *hotline.Node) ([]Step, error) {
 	return append(steps, start), nil
 }
 
-func stopNodeStep(node string) Step {
+func (j *nodeJobs) stopNodeStep(node string) Step {
 	return Step{Text: "If the machine of " + node + " still works, stop that node for good. Run there:",
-		Command: "systemctl disable --now hotlined@" + node}
+		Command: "systemctl disable --now hotlined@" + j.serviceOf(node)}
 }
 
 var connectDesksStep = Step{Text: "A desk learns of a new node only from a node that it knows. " +

@@ -71,7 +71,7 @@ func (n *Node) closeSecrets(dir string, cfg *config.Config) error {
 
 // closeSecretsOfRunningNode closes the secrets in the folder from which a node runs.
 func (n *Node) closeSecretsOfRunningNode(cfg *config.Config) error {
-	dir := filepath.Join(packaged.folders, cfg.Node)
+	dir := filepath.Join(packaged.folders, n.service)
 	if managed, _ := exists(packaged.systemd); !managed {
 		return n.closeSecrets(n.Dir, cfg)
 	}
@@ -83,7 +83,7 @@ func (n *Node) closeSecretsOfRunningNode(cfg *config.Config) error {
 		return err
 	}
 	// The service may have read a file only because everybody could.
-	for _, owned := range []string{dir, filepath.Join(packaged.data, cfg.Node)} {
+	for _, owned := range []string{dir, filepath.Join(packaged.data, n.service)} {
 		if err := chownTree(owned, packaged.user); err != nil {
 			return fmt.Errorf("secrets in %s are open to other users: %w: run this command with sudo", dir, err)
 		}

@@ -194,9 +194,9 @@ func (j *nodeJobs) replacementInstructions(name string) ([]Step, error) {
 	if old.Addr != next.Addr {
 		steps = append(steps, firewallStep(*next))
 	}
-	steps = append(steps, importOnNodeStep(j.pathOfDirectory(d), survivor))
+	steps = append(steps, j.importOnNodeStep(j.pathOfDirectory(d), survivor))
 	if old.Addr == next.Addr {
-		steps = append(steps, stopNodeStep(name))
+		steps = append(steps, j.stopNodeStep(name))
 	}
 	start, err := j.stepsToStartNewNode(next)
 	if err != nil {
@@ -204,10 +204,10 @@ func (j *nodeJobs) replacementInstructions(name string) ([]Step, error) {
 	}
 	steps = append(steps, start...)
 	steps = append(steps, Step{Text: "Check until no finding names " + name + " or " + next.Name + ":",
-		Command: "hotlined ready --config " + packagedConfigOf(next.Name)}, connectDesksStep)
+		Command: "hotlined ready --config " + j.packagedConfigOf(next.Name)}, connectDesksStep)
 	if old.Addr != next.Addr {
 		// Stop the old node last: the group may need its vote until the new node can vote.
-		steps = append(steps, stopNodeStep(name))
+		steps = append(steps, j.stopNodeStep(name))
 	}
 	return append(steps, wipeDiskStep), nil
 }

@@ -162,7 +162,7 @@ func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort) ([]Step, err
 	if len(added) == 0 || len(earlier) == 0 {
 		return []Step{check}, nil
 	}
-	steps := []Step{firewallStep(added...), importOnNodeStep(j.pathOfDirectory(d), earlier[0].Name)}
+	steps := []Step{firewallStep(added...), j.importOnNodeStep(j.pathOfDirectory(d), earlier[0].Name)}
 	for _, n := range added {
 		start, err := j.stepsToStartNewNode(&n)
 		if err != nil {
@@ -232,9 +232,9 @@ func (j *nodeJobs) stepsToFinishAddition(leaving, removalPath string) []Step {
 				n.Name, j.pathOfDirectory(both), leaving), Command: "hotline node list"},
 			connectDesksStep,
 			{Text: "The other parties must have connected too. On " + n.Name + ", wait until this names no line-down:",
-				Command: "hotlined ready --config " + packagedConfigOf(n.Name)},
+				Command: "hotlined ready --config " + j.packagedConfigOf(n.Name)},
 			{Text: "Carry " + removalPath + " there. Go on only when this prints no WARNING:",
-				Command: importOnNodeStep(removalPath, n.Name).Command + " --dry-run"}}
+				Command: j.importOnNodeStep(removalPath, n.Name).Command + " --dry-run"}}
 	}
 	return nil
 }
@@ -250,9 +250,9 @@ func (j *nodeJobs) removalInstructions(name, path string) []Step {
 	steps = append(j.stepsToFinishAddition(name, path), steps...)
 	return append(steps,
 		Step{Text: "If " + name + " has [[sensor]] or [envelopes] in its " + ConfigFile + ", set them up on a node that stays."},
-		importOnNodeStep(path, staying[0]),
+		j.importOnNodeStep(path, staying[0]),
 		Step{Text: "Keep " + name + " running, and remove no other node, until this no longer shows it as a voter:",
 			Command: "hotline node list"},
-		stopNodeStep(name),
+		j.stopNodeStep(name),
 		wipeDiskStep)
 }

@@ -35,11 +35,11 @@ var packaged = servicePaths{systemd: "/run/systemd/system", folders: "/etc/hotli
 
 // startService installs the node's folder as a systemd service and starts hotlined@NAME.
 func (n *Node) startService(ctx context.Context, cfg *config.Config, places servicePaths) error {
-	unit := "hotlined@" + cfg.Node
+	unit := "hotlined@" + n.service
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("only root starts the service %s: run this command with sudo", unit)
 	}
-	dir, data := filepath.Join(places.folders, cfg.Node), filepath.Join(places.data, cfg.Node)
+	dir, data := filepath.Join(places.folders, n.service), filepath.Join(places.data, n.service)
 	// Without the Debian package these may be missing, and the service's user must pass through
 	// them.
 	for _, parent := range []string{places.folders, places.data} {
@@ -47,8 +47,8 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 			return err
 		}
 	}
-	first := hasNeverRun(cfg)
-	joins := isAboutToJoin(cfg)
+	first := n.hasNeverRun(cfg)
+	joins := n.isAboutToJoin(cfg)
 	there, err := exists(filepath.Join(dir, ConfigFile))
 	if err == nil && there && recovery.IsRecoveredOrRestored(cfg.Data) {
 		err = addDocumentsOfRecovery(cfg, dir)

@@ -57,7 +57,7 @@ func TestNodeBecomesAService(t *testing.T) {
 		t.Fatal(err)
 	}
 	places := servicePaths{folders: filepath.Join(dir, "etc"), data: filepath.Join(dir, "var"), user: self.Username}
-	n := Node{Dir: from, Program: filepath.Join(dir, "hotlined"), Tell: t.Logf}
+	n := Node{Dir: from, Program: filepath.Join(dir, "hotlined"), Tell: t.Logf, service: cfg.Node}
 	if err := errors.Join(os.MkdirAll(filepath.Join(cfg.Data, "raft"), 0o700), os.Mkdir(cfg.Data+".before-1", 0o700),
 		os.WriteFile(filepath.Join(cfg.Data, "restored"), nil, 0o600)); err != nil {
 		t.Fatal(err)
@@ -83,7 +83,7 @@ func TestNodeBecomesAService(t *testing.T) {
 	if err := os.Remove(inKeys); err != nil {
 		t.Fatal(err)
 	}
-	failsCleanly(Node{Dir: from, Program: filepath.Join(dir, "missing"), Tell: t.Logf}, "XA-1")
+	failsCleanly(Node{Dir: from, Program: filepath.Join(dir, "missing"), Tell: t.Logf, service: cfg.Node}, "XA-1")
 	// A run that was killed has left a part of its copy, and the next must finish that.
 	if err := errors.Join(os.CopyFS(filepath.Join(places.folders, "XA-1", documentsDir), os.DirFS(cfg.Documents)),
 		n.startService(t.Context(), cfg, places)); err != nil {

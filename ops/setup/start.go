@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/strict"
@@ -31,7 +32,8 @@ type Node struct {
 	NewGroup bool   // set for the first start of a group of several nodes
 	Tell     func(format string, args ...any)
 
-	runs bool // the node answered before this start, so it has founded its group or needs none
+	runs    bool   // the node answered before this start, so it has founded its group or needs none
+	service string // name of its systemd unit and of that unit's folders
 }
 
 // Files of a node that runs in its folder, without systemd.
@@ -56,9 +58,24 @@ func (n *Node) Start(ctx context.Context) error {
 		return err
 	}
 	defer unlock()
+	managed, err := exists(packaged.systemd)
+	if err != nil {
+		return err
+	}
+	n.service = instrument.Service(cfg.Node, cfg.Instrument)
+	if managed {
+		if n.service, err = n.chooseService(cfg, packaged); err != nil {
+			return err
+		}
+	}
 	answer := checkHealth(ctx, cfg)
 	waits := errors.As(answer, new(unhealthy))
-	if (answer == nil || waits) && hasNeverRun(cfg) {
+	if (answer == nil || waits) && managed {
+		if err := refuseSharedPort(ctx, cfg, n.service); err != nil {
+			return err
+		}
+	}
+	if (answer == nil || waits) && n.hasNeverRun(cfg) {
 		return fmt.Errorf("another node answers on %s: stop the node that %s replaces, or change [metrics] listen",
 			cfg.Metrics.Listen, cfg.Node)
 	}
@@ -73,11 +90,11 @@ func (n *Node) Start(ctx context.Context) error {
 			return err
 		}
 	}
-	if managed, err := exists(packaged.systemd); err != nil || managed {
-		return errors.Join(err, n.startService(ctx, cfg, packaged))
+	if managed {
+		return n.startService(ctx, cfg, packaged)
 	}
-	first := hasNeverRun(cfg)
-	joins := isAboutToJoin(cfg)
+	first := n.hasNeverRun(cfg)
+	joins := n.isAboutToJoin(cfg)
 	if err = n.closeSecrets(n.Dir, cfg); err != nil && first {
 		return err
 	}
@@ -116,8 +133,8 @@ func (n *Node) Start(ctx context.Context) error {
 }
 
 // hasNeverRun reports whether a node certainly has no log yet, in its folder or as a service.
-func hasNeverRun(cfg *config.Config) bool {
-	return !slices.ContainsFunc([]string{cfg.Data, filepath.Join(packaged.data, cfg.Node)}, func(data string) bool {
+func (n *Node) hasNeverRun(cfg *config.Config) bool {
+	return !slices.ContainsFunc([]string{cfg.Data, filepath.Join(packaged.data, n.service)}, func(data string) bool {
 		there, err := exists(filepath.Join(data, "raft"))
 		return there || err != nil
 	})
@@ -125,8 +142,8 @@ func hasNeverRun(cfg *config.Config) bool {
 
 // isAboutToJoin reports whether this is the first start of a node that was added to a running
 // group.
-func isAboutToJoin(cfg *config.Config) bool {
-	return cfg.Group.Join && hasNeverRun(cfg) && !recovery.IsRecoveredOrRestored(cfg.Data)
+func (n *Node) isAboutToJoin(cfg *config.Config) bool {
+	return cfg.Group.Join && n.hasNeverRun(cfg) && !recovery.IsRecoveredOrRestored(cfg.Data)
 }
 
 // findDaemon returns the path of hotlined: beside this program, or on the search path.

@@ -113,6 +113,9 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 	}{
 		{"Keys of the party", w.maker.makeRootAndGroupKeys},
 		{"Officers and nodes", func() error {
+			if err := w.settleInstrument(); err != nil {
+				return err
+			}
 			if err := w.maker.makeOfficersAndNodes(); err != nil {
 				return err
 			}

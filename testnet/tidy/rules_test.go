@@ -247,7 +247,7 @@ var layers = []layer{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "hotline/lineage", "crypto/",
 		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/packed", "hotline/rota", "hotline/internal/",
-		"ops/ceremony", "ops/chain", "ops/config", "ops/enclosed", "ops/page", "ops/recovery", "ops/sensor",
+		"ops/ceremony", "ops/chain", "ops/config", "ops/enclosed", "ops/instrument", "ops/page", "ops/recovery", "ops/sensor",
 	}},
 	{"hotline/node/internal/nodetest", []string{"hotline", "hotline/", "crypto/", "ops/ceremony", "testnet/"}},
 	{"ops/chain", []string{"hotline", "crypto/keys"}},

@@ -33,6 +33,7 @@ type App struct {
 	JSON       bool
 	Verbose    bool
 	Home       string
+	Instrument string // see [App.ChooseConvention]
 	Lang       string
 	Passphrase string
 	Allowed    addressList // see AllowFlag

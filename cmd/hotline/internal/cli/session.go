@@ -58,6 +58,7 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 		}
 		s := a.Opened
 		if s == nil {
+			a.nameOtherConventions(cmd)
 			var err error
 			if s, err = officer.Open(ctx, o); err != nil {
 				return officer.Explain(err)

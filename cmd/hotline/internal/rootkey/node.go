@@ -135,6 +135,7 @@ func newNodeStartCmd(a *cli.App) *cobra.Command {
 		Short: "Check the folder of a node on its machine, and start the node",
 		Long: "DIR is the folder of a node that hotline setup has filled. Where systemd runs, the folder becomes /etc/hotline/NAME and the node the\n" +
 			"service hotlined@NAME; this needs root. Elsewhere the node runs in the folder, as a process of this user that outlives the terminal.\n" +
+			"If its hotlined.toml sets instrument, NAME is like XA-1_nuclear. The service of another convention is never taken over.\n" +
 			"Secrets that are open to other users are closed. A node that runs already goes on running.",
 		Args: cobra.ExactArgs(1),
 	}

@@ -65,6 +65,8 @@ func newSetupCmd(a *cli.App) *cobra.Command {
 	flags.StringArrayVar(&given.Admit, "admit", nil, "CODE: draft the amendment that admits this party (repeat)")
 	flags.StringVar(&given.ValidFrom, "valid-from", "", "first day of an admitted party; without it, in 14 days")
 	flags.StringVar(&given.Name, "name", "", "name of a new convention")
+	flags.StringVar(&given.Instrument, "instrument", "",
+		"for a second convention: its short name in your own pages and commands, like nuclear")
 	flags.StringVar(&given.Profile, "profile", "",
 		"deadlines of a new convention: crisis (minutes) or standard (hours)")
 	flags.Uint64Var(&given.Suite, "suite", 0,

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 )
 
@@ -61,7 +62,11 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 			if program != nil {
 				return reportNotChecked(a, report, program)
 			}
-			if err := a.PrintJSONOrText(report, func(w io.Writer) { fmt.Fprint(w, report) }); err != nil || report.Ready {
+			err = a.PrintJSONOrText(report, func(w io.Writer) {
+				report.Instrument = a.ConventionName()
+				fmt.Fprint(w, report)
+			})
+			if err != nil || report.Ready {
 				return err
 			}
 			return officer.Refuse("not-ready", "fix the first, then run hotline ready again",
@@ -105,6 +110,7 @@ func CheckAmendments(ctx context.Context, report *ready.Report, s *cli.Session, 
 			"once it is in force, they refuse every statement of this desk", lost.Version)
 		f.Fix = "have a technician or an authority run hotline documents import with this desk's folder of documents"
 	}
+	f.Fix = instrument.InCommands(f.Fix, s.App.Instrument)
 	report.Ready = false
 	report.Findings = slices.Insert(report.Findings, 0, f)
 	worstFirst := []ready.Severity{ready.Broken, ready.Degraded, ready.Soon}
@@ -150,7 +156,7 @@ func reportForUnreachableGroup(a *cli.App, err error) *ready.Report {
 	default:
 		return nil
 	}
-	f.Fix = "run hotlined ready on a node's machine"
+	f.Fix = instrument.InCommands("run hotlined ready on a node's machine", a.Instrument)
 	report := new(ready.Report)
 	if settings, documents, err := officer.Load(a.Home); err == nil {
 		report.Party = hotline.Party(settings.Party)

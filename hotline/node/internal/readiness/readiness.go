@@ -33,6 +33,7 @@ import (
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/instrument"
 )
 
 // Checker decides whether the party can warn and be warned.
@@ -52,8 +53,9 @@ type Checker struct {
 	// RefusingNodes counts the nodes of our group that run, and refuse this node's key.
 	RefusingNodes func() int
 	// Obstacles says, by node, why this node cannot talk to others of its group.
-	Obstacles func() map[string]string
-	DiskWait  time.Duration // see config.Group
+	Obstacles  func() map[string]string
+	DiskWait   time.Duration // see config.Group
+	Instrument string        // see config.Config
 
 	Technicians reminder.Technicians
 
@@ -84,6 +86,7 @@ func (ch *Checker) Check() ready.Report {
 			`set disk_wait = "1m" under [group] in hotlined.toml, and restart it`, ch.Node, ch.DiskWait))
 	}
 	r.Party = ch.Docs.Party
+	instrument.InReport(&r, ch.Instrument)
 	return r
 }
 

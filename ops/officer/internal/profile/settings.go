@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/ops/spared"
@@ -156,9 +157,9 @@ func parseSettings(text []byte) (*Settings, error) {
 		return nil, errors.New("key is missing: the path of your private key file")
 	case s.Documents == "":
 		return nil, errors.New("documents is empty: the directory of signed documents")
-	case strings.Trim(s.Name, InstrumentLetters) != "" || len(s.Name) > MaxInstrument:
-		return nil, fmt.Errorf("instrument %q is no short name: at most %d small letters, digits and hyphens",
-			s.Name, MaxInstrument)
+	}
+	if err := instrument.Check(s.Name); err != nil {
+		return nil, fmt.Errorf("instrument %w", err)
 	}
 	pin, err := strict.ID(s.Convention)
 	if err != nil {
@@ -182,11 +183,6 @@ func parseSettings(text []byte) (*Settings, error) {
 	}
 	return s, nil
 }
-
-const (
-	InstrumentLetters = "abcdefghijklmnopqrstuvwxyz0123456789-"
-	MaxInstrument     = 24
-)
 
 // Instrument returns the short name that these settings give the convention, by default "hotline".
 func (s *Settings) Instrument() string { return cmp.Or(s.Name, "hotline") }

@@ -1,0 +1,166 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
+	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/quick"
+)
+
+// twoConventions starts the networks "first" and "second" in a new working directory. The second
+// has the short name nuclear. XA's authority serves both from the default home.
+func twoConventions(t *testing.T) (home string) {
+	quick.Omit(t, "two networks of real groups")
+	top := t.TempDir()
+	t.Chdir(top)
+	start := func(dir, instrument string) string {
+		s := &scene{instrument: instrument}
+		t.Cleanup(func() { must(t, s.close()) })
+		must(t, s.start(t, testnet.Options{Dir: filepath.Join(top, dir), Parties: 3, Nodes: 1, Terms: patientTerms(),
+			Suite: hotline.Suite2}))
+		return s.net.Parties[0].Officer("A1").Home
+	}
+	home = start("first", "")
+	must(t, os.Symlink(start("second", "nuclear"), filepath.Join(home, "nuclear")))
+	t.Setenv("HOTLINE_HOME", home)
+	t.Setenv(cli.LanguageVariable, "")
+	return home
+}
+
+// typeLine runs a command line that begins with "hotline".
+func typeLine(line string) (stdout, stderr string, exitCode int) {
+	var out, complaints stream
+	a := cli.NewApp(strings.NewReader(""), &out, &complaints)
+	exitCode = execute(a, newRootCmdOf(a), strings.Fields(line)[1:])
+	return out.String(), complaints.String(), exitCode
+}
+
+// textsOfPage returns what a node of the convention nuclear sends for an event: the summary, and
+// the sentence in each language.
+func textsOfPage(t *testing.T, event page.Event) []string {
+	file := filepath.Join(t.TempDir(), "page")
+	cfg := &config.Config{Instrument: "nuclear",
+		Pages: []config.Page{{Name: "sms", Kind: "command", Argv: []string{"/bin/sh", "-c", `cat >"$0"`, file}}}}
+	n := page.Notice{Key: "key", Event: event, Party: "XA", Status: hotline.Actual, Precedence: hotline.Routine}
+	for _, l := range codebook.Languages {
+		name := "XA-" + strings.ToUpper(string(l))
+		n.Targets = append(n.Targets, name)
+		cfg.Officers = append(cfg.Officers,
+			config.Officer{Name: name, Language: string(l), Addresses: map[string]string{"sms": name}})
+	}
+	pager, err := page.OpenForNode(cfg)
+	must(t, err)
+	defer pager.Close()
+	must(t, pager.Try(t.Context(), n, "sms").Err)
+	var sent struct {
+		Summary    string
+		Recipients []struct{ Text string }
+	}
+	raw, err := os.ReadFile(file)
+	must(t, err)
+	must(t, json.Unmarshal(raw, &sent))
+	texts := []string{sent.Summary}
+	for _, r := range sent.Recipients {
+		texts = append(texts, r.Text)
+	}
+	if len(texts) != 1+len(codebook.Languages) {
+		t.Fatalf("the page lacks a language: %s", raw)
+	}
+	return texts
+}
+
+// Promise: with two conventions, the command in each kind of page leads to the page's cause, in
+// every language. The same command without the name says which convention it has left out.
+func TestCommandOfAPageLeadsToItsCause(t *testing.T) {
+	twoConventions(t)
+	const sign = "hotline convention sign draft.toml --before second/XA/public --passphrase file:second/passphrase --key "
+	for _, line := range []string{
+		"hotline --instrument nuclear officer suspend XA-L2 --yes",
+		"hotline party init XA --dir new --kdf testnet --passphrase file:second/passphrase",
+		"hotline convention new --amends second/XA/public --party XA=new/root.pub --signers XB,XC --overlap 0s " +
+			"--valid-from " + time.Now().UTC().Format(time.RFC3339) + " -o draft.toml",
+		sign + "new/root.key", sign + "second/XB/root.key", sign + "second/XC/root.key",
+		"hotline --instrument nuclear documents import convention-2.cbor",
+	} {
+		if out, complaints, code := typeLine(line); code != exitOK {
+			t.Fatalf("%s: exit code %d\n%s%s", line, code, out, complaints)
+		}
+	}
+	causes := map[page.Event]string{page.NotReady: "(key-suspended): nuclear", page.Suspended: "the key of XA-L2",
+		"amendment": "version 2", "root-key-replaced": "(root-key-replaced)"}
+
+	command := regexp.MustCompile(`\bhotline (--instrument \S+ )?[a-z]+`)
+	english := codebook.Open(codebook.English)
+	for _, key := range english.Keys() {
+		name, isPage := strings.CutPrefix(string(key), "page.")
+		if !isPage || !command.MatchString(english.Text(key)) {
+			continue
+		}
+		cause, known := causes[page.Event(name)]
+		if !known {
+			t.Fatalf("the page %s names a command: give it a cause in this test", name)
+		}
+		delete(causes, page.Event(name))
+		var lines []string
+		for _, text := range textsOfPage(t, page.Event(name)) {
+			lines = append(lines, command.FindString(text))
+		}
+		if lines = slices.Compact(lines); len(lines) != 1 || lines[0] == "" {
+			t.Fatalf("the page %s names the commands %q", name, lines)
+		}
+		if out, complaints, _ := typeLine(lines[0]); !strings.Contains(out, cause) {
+			t.Errorf("%s does not show %q:\n%s%s", lines[0], cause, out, complaints)
+		}
+		unnamed := strings.Replace(lines[0], "--instrument nuclear ", "", 1)
+		if out, complaints, _ := typeLine(unnamed); strings.Contains(out, cause) || !strings.Contains(out+complaints, "nuclear") {
+			t.Errorf("%s shows %q, or does not name the other convention:\n%s%s", unnamed, cause, out, complaints)
+		}
+	}
+	if len(causes) > 0 {
+		t.Errorf("no page names a command for %v", causes)
+	}
+}
+
+// Promise: in a home with two conventions, an overview first says which one it covers, and how to
+// see the other. JSON has no such text, and a name that no folder has chooses none.
+func TestOverviewNamesTheOtherConvention(t *testing.T) {
+	home := twoConventions(t)
+	nuclear := filepath.Join(home, "nuclear")
+	for line, other := range map[string]string{"hotline status": nuclear, "hotline ready": nuclear,
+		"hotline --home " + nuclear + " status": home, "hotline --instrument nuclear ready": home} {
+		out, _, code := typeLine(line)
+		if lines := strings.Split(out, "\n"); len(lines) < 3 || !strings.HasSuffix(lines[1], "--home "+other) {
+			t.Errorf("%s does not begin with the way to the other convention:\n%s", line, out)
+		}
+		out, complaints, codeOfJSON := typeLine(line + " --json")
+		if !json.Valid([]byte(out)) || strings.Contains(out+complaints, "--home") || code != codeOfJSON {
+			t.Errorf("%s --json: exit code %d, and %d without --json:\n%s%s", line, codeOfJSON, code, out, complaints)
+		}
+	}
+	out, _, _ := typeLine("hotline --instrument nuclear ready")
+	if !regexp.MustCompile(`(?m)^XA .* in nuclear`).MatchString(out) {
+		t.Errorf("the verdict names no convention:\n%s", out)
+	}
+	ours, theirs := "run hotline --instrument nuclear contacts send", "run hotline contacts send"
+	if strings.Count(out, ours) != 1 || strings.Count(out, theirs) != 1 {
+		t.Errorf("our own command must have the name, and that for other parties must not:\n%s", out)
+	}
+	if out, _, code := typeLine("hotline --instrument space ready"); code != exitUsage || out != "" {
+		t.Errorf("an unknown name: exit code %d\n%s", code, out)
+	}
+	if out, _, _ := typeLine("hotline --home first/XA/XA-T1 status"); out == "" || strings.Contains(out, "--home") {
+		t.Errorf("the folders of colleagues count as other conventions:\n%s", out)
+	}
+}
