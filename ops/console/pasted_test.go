@@ -234,3 +234,22 @@ func TestPhishingMailIsQuestioned(t *testing.T) {
 
 	b.Browser.submit(door, "observation", "https://shared.example/bank").Has(`value="https://shared.example/bank">`)
 }
+
+// Promise: the officer sees what was not read of a text before choosing an act.
+func TestDoorNamesUnreadParts(t *testing.T) {
+	t.Parallel()
+	const mail = "From: cert@bank.example\nContent-Type: multipart/mixed; boundary=b\n\n--b\n\nSee the log.\n" +
+		"Time,Source,Target,Rack\n2020-03-14 08:00Z,198.51.100.44,203.0.113.60,left\n" +
+		"--b\nContent-Type: application/gzip; name=access.log.gz\nContent-Transfer-Encoding: base64\n\nH4sIAAAAAAAAAwMAAAAAAAAAAAA=\n--b--"
+	b := newBed(t, "O1")
+	door := b.Browser.submit(b.Browser.Get("/report"), "observation", mail)
+	door.Has(`id="rows-attached"`, ": access.log.gz", `id="rows-columns"`, ": Rack", `id="rows-skipped"`, `id="rows-change" open`)
+}
+
+// Promise: the question about a forwarded address says what the officer must know to answer it.
+func TestDoorExplainsForwardedAddress(t *testing.T) {
+	t.Parallel()
+	const line = `10.0.0.2 - - [14/Mar/2020:09:26:53 +0000] "GET / HTTP/1.1" 401 5 "-" "curl/8.5" "203.0.113.40"`
+	b := newBed(t, "O1")
+	b.Browser.submit(b.Browser.Get("/report"), "observation", line).Has("proxy", "203.0.113.40 -&gt; *")
+}

@@ -1,6 +1,11 @@
 package reading
 
-import "testing"
+import (
+	"net/netip"
+	"strconv"
+	"strings"
+	"testing"
+)
 
 const accessLine = `$A - - [14/Mar/2026:09:26:53 +0000] "GET / HTTP/1.1" 200 5 `
 
@@ -41,4 +46,82 @@ func TestPastedChainIsAskedAbout(t *testing.T) {
 			t.Errorf("%s: the source can be %v", line, sources)
 		}
 	}
+}
+
+// Promise: no offered reading of a web request turns it round, or makes a forwarded address the
+// target, whichever form is filled in. There is only one if the layout and our networks settle it.
+func TestOffersForWebRequests(t *testing.T) {
+	const (
+		request = ` - - [14/Mar/2026:09:26:53 +0000] "GET / HTTP/1.1" 401 5 "-" "curl/8.5"`
+		iis     = "#Fields: date time s-ip cs-method s-port c-ip c-port X-Forwarded-For\n2026-03-14 09:26:53 $C GET 443 "
+		json    = `{"time":"2026-03-14T09:26:53Z","request":"GET /","remote_addr":`
+	)
+	inquiry := Context{Now: desk.Now, Inbound: true, IsSource: func(a netip.Addr) bool { return !isOurs(a) }}
+	for _, x := range [][2]string{
+		{`$A` + request + ` "$B"`, "B>"},
+		{`10.0.0.2` + request + ` "$B"`, "B>"},
+		{`$D` + request + ` "$B"`, "B> D>"},
+		{`$D` + request + ` "$A"`, "A> D>"},
+		{`$A` + request + ` "$B, $D"`, "D> B> A>"},
+		{`$A` + request + ` xff=$B`, "B>"},
+		{`$A:443 $B` + request, "B>A"},
+		{`$B:443 $A` + request, "A>B"},
+		{`$A $B` + request, "B>A"},
+		{`$B $A` + request, "A>B B>"},
+		{`$B, $A` + request, "B>"},
+		{`$C:443 $A` + request + ` "$B"`, "B>C"},
+		{iis + "$A 40112 $B", "B>C"},
+		{iis + "$D 40112 $B", "B>C D:40112>C"},
+		{json + `"$A","http_x_forwarded_for":"$B"}`, "B>"},
+		{json + `"$A","http_x_forwarded_for":"$B, $D"}`, "D> B> A>"},
+	} {
+		text := ForPerson(expand.Replace(x[0]))
+		for _, c := range []Context{desk, inquiry} {
+			var got []string
+			for _, offer := range Offers(c, text) {
+				row := offer.Rows[0]
+				if row.SourcePort != 0 {
+					row.Source += ":" + strconv.Itoa(int(row.SourcePort))
+				}
+				got = append(got, contract.Replace(row.Source+">"+row.Target))
+			}
+			if strings.Join(got, " ") != x[1] {
+				t.Errorf("%s\ninbound %v: got %v, want %s", x[0], c.Inbound, got, x[1])
+			}
+		}
+	}
+}
+
+// Promise: no series of clicks makes a forwarded address the target.
+func TestNoClickMakesForwardedTheTarget(t *testing.T) {
+	texts := []string{expand.Replace(accessLine + `"-" "curl" "$B"`)}
+	for range 3 {
+		var next []string
+		for _, text := range texts {
+			read, err := Read(desk, text)
+			if err != nil {
+				t.Fatal(text, err)
+			}
+			if len(read.Rows) > 0 && read.Rows[0].Target == expand.Replace("$B") {
+				t.Fatal(text)
+			}
+			for _, piece := range NewBox(read, text).Samples[0].Pieces {
+				for _, c := range piece.Choices {
+					next = append(next, Correct(text, c.Correction))
+				}
+			}
+		}
+		texts = next
+	}
+}
+
+// Promise: a client cannot mark a log as an exercise, and so stop the script that reports it.
+func TestClientCannotMarkExercise(t *testing.T) {
+	check(t, desk, [][2]string{
+		{strings.Replace(accessLine, "GET /", "GET /EXERCISE/", 1) + `"-" "curl"`, "03-14T09:26:53 A>*"},
+		{accessLine + `"-" "this is a test"`, "03-14T09:26:53 A>*"},
+		{`{"time":"2026-03-14T09:26:53Z","src_ip":"$A","request":"GET /EXERCISE"}`, "03-14T09:26:53 A>*"},
+		{"EXERCISE\n" + accessLine + `"-" "curl"`, "03-14T09:26:53 A>* | EXERCISE"},
+		{accessLine + `"-" "curl" EXERCISE`, "03-14T09:26:53 A>* | EXERCISE"},
+	})
 }

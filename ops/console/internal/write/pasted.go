@@ -43,6 +43,9 @@ type pastedTable struct {
 	Samples   []pastedSample
 	Unread    []pastedQuestion
 	Unused    string // names what the text has and no row
+	Attached  string // names the parts of a mail that were not read
+	Columns   string // names the columns that are not sent
+	Skipped   string // names the lines that gave no row
 
 	Indicators     []web.Option
 	MoreIndicators bool
@@ -62,7 +65,8 @@ func (t *pastedTable) IsSettled() bool {
 		return false
 	}
 	isDoubtful := func(s pastedSample) bool { return !s.Certain }
-	return t.Question == "" && t.Unused == "" && t.Unread == nil && t.Zones == nil && !slices.ContainsFunc(t.Samples, isDoubtful)
+	isAllRead := t.Unused == "" && t.Attached == "" && t.Unread == nil
+	return t.Question == "" && isAllRead && t.Zones == nil && !slices.ContainsFunc(t.Samples, isDoubtful)
 }
 
 // pastedSample is one line of the text, in pieces.
@@ -134,9 +138,7 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 	for _, p := range reading.Unread(read) {
 		t.Unread = append(t.Unread, r.newPastedQuestion(p))
 	}
-	if len(read.Unused) > 0 && read.Unassigned == nil {
-		t.Unused = codebook.Sentence(r.Say("rows-unused", "list", view.OneLine(strings.Join(read.Unused, ", "))))
-	}
+	r.addUnreadParts(t, read)
 	if read.Unzoned {
 		t.Zones = zoneOffsets
 	}
@@ -152,6 +154,33 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 	}
 	t.More = len(read.Rows) - len(t.Rows)
 	return t
+}
+
+// addUnreadParts names what is in no row. The review does so too, but the officer chooses the act
+// and the addressees before it.
+func (r *request) addUnreadParts(t *pastedTable, read *reading.Result) {
+	const mostLines = 24
+	naming := func(key string, list []string) string {
+		if len(list) == 0 {
+			return ""
+		}
+		return codebook.Sentence(r.Say(key, "list", view.OneLine(strings.Join(list, ", "))))
+	}
+	t.Attached = naming("rows-attached", read.Attached)
+	if read.Unassigned != nil {
+		return // The answer changes the rest.
+	}
+	var lines []string
+	for _, line := range slices.Compact(slices.Clone(read.Skipped)) {
+		if len(lines) == mostLines {
+			lines = append(lines, "…")
+			break
+		}
+		lines = append(lines, strconv.Itoa(line))
+	}
+	t.Unused = naming("rows-unused", read.Unused)
+	t.Columns = naming("rows-columns", read.Fields)
+	t.Skipped = naming("rows-skipped", lines)
 }
 
 // newTableOfNames offers the links and names of a text that has no row yet, or returns nil.
@@ -175,9 +204,12 @@ func (r *request) addPastedBox(t *pastedTable, read *reading.Result, text string
 	for n, sample := range box.Samples {
 		t.Samples = append(t.Samples, r.newPastedSample(sample, fmt.Sprintf("sample-%d-%d", n, version)))
 	}
+	t.Likely = box.Likely
 	switch q := read.Unassigned; {
+	case q != nil && q.MayBeProxied():
+		t.Question = r.TranslateFormText("rows-forwarded", "line", strconv.Itoa(q.Line))
 	case box.Likely != nil:
-		t.Question, t.Likely = r.TranslateFormText("rows-likely", "line", strconv.Itoa(q.Line)), box.Likely
+		t.Question = r.TranslateFormText("rows-likely", "line", strconv.Itoa(q.Line))
 	case q != nil:
 		t.Question = r.TranslateFormText("rows-assign", "line", strconv.Itoa(q.Line))
 	}

@@ -10,6 +10,8 @@
 // If the text says which field is the source, whose a port is or which time is the event's, and the
 // row has another, fix it here.
 //
+// The ends that are proposed for a web request follow its layout (request.go).
+//
 // A single address is the source, unless its name says otherwise. A further one, such as sensor_ip,
 // is used only if its name gives it a role. Quoted text, such as a request or a user agent, gives
 // no count, protocol or port, because a client can forge it. The port 22,443 may be a list, so it

@@ -39,7 +39,7 @@ func (a Assignment) dropFurther(name string) {
 // have several, or the rows would claim that each source has attacked each target.
 func (q *Question) furtherChoices(a Assignment, x Field) (list []Choice) {
 	for n, end := range endRoles {
-		if x.end.Address() != "" && a[end] != "" && len(a.further(endRoles[1-n])) == 0 {
+		if x.end.Address() != "" && x.suits(end) && a[end] != "" && len(a.further(endRoles[1-n])) == 0 {
 			b := maps.Clone(a)
 			b.setEnd(end, slices.Concat([]string{a[end]}, a.further(end), []string{x.Name}))
 			list = append(list, Choice{furtherPrefix + end, q.Answer(b)})

@@ -24,13 +24,23 @@ type Field struct {
 	label        string     // see labelOf
 	index        int        // among all fields of the record
 	end          values.End // the value of an address or a port
+	isForwarded  bool       // a proxy has passed the address on, so it is never the target
 }
 
-func (x Field) String() string { return x.Name + " = " + strings.Join(strings.Fields(x.Sample), " ") }
+func (x Field) String() string {
+	text := x.Name + " = " + strings.Join(strings.Fields(x.Sample), " ")
+	if x.isForwarded && isPosition(x.Name) {
+		text += " (X-Forwarded-For)"
+	}
+	return text
+}
 
 // suits reports whether the value of a field can have a role.
 func (x Field) suits(role Role) bool {
 	f := roleNames[string(role)]
+	if f == field.Target && x.isForwarded {
+		return false
+	}
 	return x.holds == f || x.holds == field.Address && f.IsAddress() || x.holds == field.Port && f.IsPort() ||
 		f == field.Protocol && values.IsProtocol(values.Protocol(x.Sample)) && (isPosition(x.Name) || scan.ContainsFold(x.Name, "pro"))
 }
@@ -51,6 +61,7 @@ type Question struct {
 	Layout, Names string
 	record        *Record
 	all           *split.Record
+	request       request
 }
 
 // IsLikely reports whether the names and the networks suggest which address is which.
@@ -70,8 +81,15 @@ func (d *Document) Ask(r *Record, t Territory) *Question {
 	n, within := formatOf(v)
 	if f := doubtedFormat(v, n, within); f != nil {
 		q.Proposed = q.withRoles(f.likely, within)
-	} else {
+		return q
+	}
+	switch q.request = q.readRequest(t); {
+	case q.request.ways == nil:
 		q.Proposed = q.withEnds(q.likelyEnds(t))
+	case q.request.isLikely:
+		q.Proposed = q.withEnds(q.request.ways[0].source, q.request.ways[0].target)
+	default:
+		q.Proposed = q.withEnds(Field{}, Field{})
 	}
 	return q
 }
@@ -242,6 +260,9 @@ func (q *Question) likelyPorts(source, target Field) (ofSource, ofTarget string)
 	}
 	ofSource = portOf(source, field.SourcePort, field.ClaimsSource, "")
 	ofTarget = portOf(target, field.TargetPort, field.ClaimsTarget, ofSource)
+	if source.isForwarded {
+		return "", ofTarget // The source's port is the proxy's.
+	}
 	if ofSource+ofTarget != "" || source.Name == "" || target.Name == "" || source.end.Port|target.end.Port != 0 {
 		return ofSource, ofTarget
 	}
@@ -325,11 +346,18 @@ func (q *Question) Answer(a Assignment) string {
 	return correction.MapPrefix + strings.Join(append(pairs, "layout="+layout), ",")
 }
 
-// Answers returns the likely answer. If the roles are open, it returns both ways of reading the
-// first two addresses, so that neither passes for advice.
+// Answers returns the likely answer. If the roles are open, it returns each way of reading a web
+// request, or both ways of reading the first two addresses, so that none passes for advice.
 func (q *Question) Answers() []string {
 	if q.IsLikely() {
 		return []string{q.Answer(q.Proposed)}
+	}
+	var answers []string
+	for _, way := range q.request.ways {
+		answers = append(answers, q.Answer(q.withEnds(way.source, way.target)))
+	}
+	if answers != nil {
+		return answers
 	}
 	list := slices.DeleteFunc(q.For("source"), func(x Field) bool { return x.end.Address() == "" })
 	slices.SortStableFunc(list, func(a, b Field) int {
@@ -408,7 +436,14 @@ func (q *Question) Readings() (list []Reading) {
 	}
 	isRequest := q.all.IsLog && strings.Contains(q.all.Text, " HTTP/") // Its other address is mostly a proxy's.
 	var target Field
-	if !q.record.formatted { // The doubt about a known format is only who the client is.
+	switch {
+	case q.record.formatted: // The doubt about a known format is only who the client is.
+	case q.request.ways != nil:
+		target = q.request.ways[0].target
+		for _, way := range q.request.ways {
+			add(way.source, way.target)
+		}
+	default:
 		target = named("target")
 		add(named("source"), target)
 		if len(addresses) > 1 && !q.IsLikely() && !isRequest {

@@ -122,6 +122,16 @@ func (q *Question) choices(a Assignment, x Field, directions map[string]bool) (h
 			continue
 		}
 		b := a.with(x.Name, role)
+		if named(b["target"]).isForwarded { // It has changed places with the field.
+			b["target"], b["target-port"] = "", ""
+		}
+		n := slices.IndexFunc(q.request.ways, func(e ends) bool { return e.source.Name == x.Name })
+		if n >= 0 && role == "source" && has == "" { // A client brings its port, and the server.
+			if a["source"]+a["target"] == "" {
+				b["target"] = q.request.ways[n].target.Name
+			}
+			b["source-port"], b["target-port"] = q.likelyPorts(x, named(b["target"]))
+		}
 		if b["source"]+b["target"] == "" {
 			continue // That would leave the record out.
 		}

@@ -132,10 +132,16 @@ func (m *Marks) ReadLabels(texts ...string) {
 	}
 }
 
-// ReadTitle adds the marks in a title or in other text around the observations.
+// requestText matches the quoted fields of an access log, and the path of a request in any log.
+var requestText = lazy.Regexp(`:\d\d [+-]\d{4}\] ".*"|\b(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) /[^\s"]*`)
+
+// ReadTitle adds the marks in a title or in other text around the observations. A logged request
+// gives no status, or any client could stop the script that reports it.
 func (m *Marks) ReadTitle(text string) {
 	m.ReadLabels(text)
-	m.Status = cmp.Or(m.Status, StatusOfTitle(text))
+	if m.Status == "" && StatusOfTitle(text) != "" {
+		m.Status = StatusOfTitle(requestText().ReplaceAllString(text, " request "))
+	}
 }
 
 // StatusOfTitle returns the status that a title gives to what follows it, or "".
