@@ -70,7 +70,8 @@ func (s *Site) layOutAddresses(f *view.Formatter, a *caseAddresses) *shownAddres
 	if a == nil {
 		return nil
 	}
-	shown := &shownAddresses{Status: a.status, Withheld: a.withheld, Unread: a.unread, Advice: a.others.Advice(f, a.listings)}
+	shown := &shownAddresses{Status: a.status, Withheld: a.withheld, Unread: a.unread,
+		Advice: a.others.Advice(f, a.listings)}
 	for _, l := range a.listings {
 		shown.Label = hotline.StrictestTLP(shown.Label, l.TLP)
 	}

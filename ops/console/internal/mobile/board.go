@@ -22,7 +22,7 @@ type Board struct {
 	Incomplete  bool     // something may wait that the lists do not show
 	Elsewhere   bool     // something rings under another convention
 	Calm        bool     // nothing needs the officer under any convention, as of this minute
-	// IsPagedForFindings is set if there are findings, and this officer is one of those whom they page.
+	// IsPagedForFindings is set if there are findings, and they page this officer.
 	IsPagedForFindings bool
 
 	entries []entry

@@ -48,7 +48,8 @@ func (s *Site) numbersFor(f *view.Formatter, state *State, x *screen) (list []pa
 		}
 	}
 	if slices.Contains(parties, self) && len(of(self)) > 0 || all && list == nil {
-		list = append(list, partyNumbers{Party: f.PartyName(self), IsOurs: true, Open: len(contacts) == 0, Contacts: of(self)})
+		list = append(list, partyNumbers{Party: f.PartyName(self), IsOurs: true, Open: len(contacts) == 0,
+			Contacts: of(self)})
 	}
 	return list
 }

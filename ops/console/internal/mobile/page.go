@@ -128,7 +128,8 @@ func (w *rowWriter) addRows(ctx context.Context, p *page, x *screen) {
 		p.Still = w.stillToDo(ctx, x.done, x.statements)
 		done := *x.done
 		done.Deadline, done.Count = 0, 1
-		if len(x.statements) == 1 || done.Correction != nil { // else the card would name only one
+		// The card of a folded row would name only its first statement.
+		if done.Correction != nil || len(x.statements) == 1 && x.statements[0].id == done.Subject {
 			p.Done = new(w.task(ctx, &done))
 		}
 		p.UnblocksFirst = p.Addresses != nil && p.Addresses.TakenBack.Values != nil && w.state.takesBack(x.statements)
@@ -179,7 +180,8 @@ func (s *Site) addStatements(p *page, f *view.Formatter, state *State, x *screen
 	}
 	if t := x.flood; t != nil {
 		grid := t.Grid(f)
-		p.Flood = &floodTable{Caption: t.Caption(f.Book), Label: t.Review.Label, Headings: grid[0], Rows: grid[1:], Notes: t.Notes}
+		p.Flood = &floodTable{Caption: t.Caption(f.Book), Label: t.Review.Label,
+			Headings: grid[0], Rows: grid[1:], Notes: t.Notes}
 	}
 	isCall := x.task != nil && asksForCall(x.task)
 	for _, st := range x.statements {
@@ -230,7 +232,8 @@ func (s *Site) newShownStatement(f *view.Formatter, state *State, r Reading, lab
 // some that still hold, so the screen shows those of its case instead, with their marks.
 func (x *shownStatement) omitAddresses(st *statement) {
 	if casefile.Listed(st.body) != nil {
-		x.Reading = Reading{Headline: x.Headline, Title: x.Title, Words: x.Words, Language: x.Language, Retracted: x.Retracted}
+		x.Reading = Reading{Headline: x.Headline, Title: x.Title, Words: x.Words, Language: x.Language,
+			Retracted: x.Retracted}
 	}
 }
 

@@ -113,7 +113,8 @@ func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*s
 	}
 	isNew := func(caution officer.Caution) bool { return shown.draft.Texts(caution.Code) == nil }
 	isSame := func(a, b *view.Draft) bool { return a.Statement.ID == b.Statement.ID }
-	if hasNews || slices.ContainsFunc(again.draft.Cautions, isNew) || !slices.EqualFunc(again.offers[0].drafts, d.drafts, isSame) {
+	hasOtherDrafts := !slices.EqualFunc(again.offers[0].drafts, d.drafts, isSame)
+	if hasNews || hasOtherDrafts || slices.ContainsFunc(again.draft.Cautions, isNew) {
 		again.notice = say("mobile.old-page")
 		return again, nil
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -14,26 +13,6 @@ import (
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
-
-// maxRows limits each list on a telephone.
-const maxRows = 8
-
-// pageShownFor is how long the list says that the last page needs nobody any more.
-const pageShownFor = time.Hour
-
-// lists is the screen with all that waits.
-type lists struct {
-	Rings, Why, OurTurn, ForColleague, Owed, ForOthers []taskRow
-
-	Attacks        []attackRow
-	More           uint64 // tasks that are left out
-	MoreAttacks    int    // cases that are left out
-	Calm           bool
-	PageIsOver     []string // says so, and who has acknowledged
-	Broken, Faults []string // see Board
-	Incomplete     bool     // something may wait that the rows do not show
-	Certificate    string   // warns of its end
-}
 
 // marks is the first line of a row.
 type marks struct {
@@ -87,65 +66,6 @@ type rowWriter struct {
 	format *view.Formatter
 }
 
-func (w *rowWriter) lists(ctx context.Context) *lists {
-	b := &w.board
-	l := &lists{More: b.More, MoreAttacks: b.UnreadCases + max(0, len(b.Attacks)-maxRows),
-		Incomplete: b.Incomplete, Broken: b.Broken, Faults: b.Faults, PageIsOver: w.pageIsOver()}
-	for _, t := range b.Rings[:min(len(b.Rings), maxRows)] {
-		l.Rings = append(l.Rings, w.task(ctx, &t))
-	}
-	l.More += uint64(len(b.Rings) - len(l.Rings))
-	owedEntries, othersEntries := b.under(owed), b.under(forOthers)
-	for _, s := range b.Attacks[:min(len(b.Attacks), maxRows)] {
-		row := w.attack(ctx, s)
-		l.Attacks = append(l.Attacks, row)
-		owedEntries = slices.DeleteFunc(owedEntries, row.shows)
-		othersEntries = slices.DeleteFunc(othersEntries, row.shows)
-	}
-	count := 0
-	rowsOf := func(entries []entry) (rows []taskRow) {
-		for _, e := range entries[:min(len(entries), maxRows)] {
-			row := w.entry(ctx, &e)
-			isTold := slices.ContainsFunc(l.Attacks, func(a attackRow) bool { return a.hasCase(e.Case) })
-			if isTold && row.Step != "" && row.Trouble == "" { // The card of the attack has the words.
-				row.Card, row.Step = Card{Heading: row.Step}, ""
-			}
-			rows = append(rows, row)
-		}
-		l.More += uint64(len(entries) - len(rows))
-		count += len(entries)
-		return rows
-	}
-	// The newest page comes first, since it is the one that has just woken the officer.
-	why := slices.SortedStableFunc(slices.Values(b.under(whyPaged)), func(x, y entry) int { return cmp.Compare(y.pagedAt, x.pagedAt) })
-	l.Why, l.OurTurn, l.ForColleague = rowsOf(why), rowsOf(b.under(ourTurn)), rowsOf(b.under(forColleague))
-	l.Owed, l.ForOthers = rowsOf(owedEntries), rowsOf(othersEntries)
-	l.Calm = b.Calm && count == 0 && !b.IsPagedForFindings
-	if ends := w.port.health().CertificateEnds; ends != 0 {
-		l.Certificate = CertificateNotice(w.format, ends)
-	}
-	return l
-}
-
-// pageIsOver tells an officer who was just woken, and finds nothing, what has become of the page.
-func (w *rowWriter) pageIsOver() []string {
-	f, page := w.format, w.state.LastPage
-	isRecent := page != nil && w.state.Time()+w.state.Drift-page.Time < hotline.Time(pageShownFor.Milliseconds())
-	if !isRecent || !w.state.hasGroup() || !w.state.IsOver(page) {
-		return nil
-	}
-	if acts := w.telephone.Acts; len(acts) > 0 && acts[0].At+w.state.Drift >= page.Time {
-		return nil // The officer has been awake since.
-	}
-	lines := []string{f.Text("mobile.page-over", "time", business.Minute(page.Time))}
-	for _, a := range w.state.Answers {
-		if a.Subject == page.ID {
-			lines = append(lines, f.Text("console.answered-by", "officer", a.By, "party", f.PartyName(a.From)))
-		}
-	}
-	return lines
-}
-
 // alsoRings returns the first alarm that a screen lacks, or nil. On the screen of a task, it must
 // be at least as urgent as that.
 func (w *rowWriter) alsoRings(x *screen) *taskRow {
@@ -164,18 +84,6 @@ func (w *rowWriter) timeUntil(due hotline.Time) timeLeft {
 	}
 	now := w.state.Time() + w.state.Drift
 	return timeLeft{Left: w.format.TimeLeft(due, now), Late: due < now}
-}
-
-func (w *rowWriter) entry(ctx context.Context, e *entry) taskRow {
-	if e.Task == nil { // Its name quotes no statement.
-		return taskRow{marks: marks{Status: e.Status, Precedence: e.Precedence}, Card: Card{Heading: e.Name(w.format)},
-			Step: w.format.Text("mobile.only-named")}
-	}
-	r := w.task(ctx, e.Task)
-	if e.pagedAt != 0 {
-		r.When = w.format.Text("mobile.paged-at", "time", business.Minute(e.pagedAt))
-	}
-	return r
 }
 
 func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {

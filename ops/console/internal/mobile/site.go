@@ -20,7 +20,7 @@
 //	board.go        which open items the telephone lists, and under which heading
 //	screen.go       what a visit shows, as far as label.go allows; also again.go and addresses.go
 //	acts.go         what its buttons do; release.go has all about drafts, and trial.go the trial
-//	page.go         lays a screen out in the reader's language, with rows.go and numbers.go
+//	page.go         lays a screen out in the reader's language, with list.go, rows.go and numbers.go
 //	step.go         says what to do now
 //	files.go        templates, script and icon
 //

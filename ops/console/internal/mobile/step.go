@@ -68,16 +68,6 @@ func (w *rowWriter) whatToDoAbout(x *screen) string {
 	return f.Text("mobile.do-desk")
 }
 
-func (l *lists) whatToDo(f *view.Formatter, isComplete bool) string {
-	switch {
-	case l.Rings != nil || l.Why != nil || l.OurTurn != nil || l.ForColleague != nil:
-		return f.Text("mobile.do-first")
-	case l.Calm || l.Broken != nil || !isComplete:
-		return ""
-	}
-	return f.Text("mobile.do-open")
-}
-
 // has reports whether a screen has the button for an act.
 func (x *screen) has(kind ActKind) bool {
 	return slices.ContainsFunc(x.offers, func(o *offer) bool { return o.kind == kind })

@@ -69,10 +69,12 @@ func (s *State) checkWaking(ctx context.Context, b *codebook.Book) (remarks []st
 		remarks = append(remarks, b.Text("mobile.trial-unreachable"))
 	}
 	if s.Self.Has(hotline.Liaison) {
-		switch l, err := s.Connection().LadderOf(ctx, s.Self.Seat); {
+		l, err := s.Connection().LadderOf(ctx, s.Self.Seat)
+		namesOfficer := func(r hotline.Rung) bool { return slices.Contains(l.People(r.Targets), s.Self.Name) }
+		switch {
 		case err != nil:
 			remarks = append(remarks, b.Text("mobile.trial-unknown"))
-		case !slices.ContainsFunc(l.Receiving, func(r hotline.Rung) bool { return slices.Contains(l.People(r.Targets), s.Self.Name) }):
+		case !slices.ContainsFunc(l.Receiving, namesOfficer):
 			remarks = append(remarks, b.Text("mobile.trial-not-woken"))
 		}
 	}

@@ -71,7 +71,8 @@ func handleMobile(r *web.Request, i *session.Session) (*web.Response, error) {
 	switch {
 	case err != nil:
 	case do == "pair":
-		err = site.BeginPairing(cmp.Or(strings.TrimSpace(r.PostFormValue("name")), r.Text("mobile.unnamed")), r.PostForm["keep"])
+		name := cmp.Or(strings.TrimSpace(r.PostFormValue("name")), r.Text("mobile.unnamed"))
+		err = site.BeginPairing(name, r.PostForm["keep"])
 	case do == "resume":
 		err = site.Resume(r.PostForm["keep"])
 	case do == "allow-release":

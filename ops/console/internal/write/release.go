@@ -91,8 +91,8 @@ func (r *request) releaseSummary(i *session.Session, d *view.Draft) string {
 func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.DraftReview {
 	x := &draftToRelease{draft: d}
 	page := x.layOut(&request{Request: in}, i, signingPage{})
-	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, SigningReview: x.shown.Load(), Says: page.Says,
-		Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
+	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, SigningReview: x.shown.Load(),
+		Says: page.Says, Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
 }
 
 // MobileFloodReview is MobileReview for all drafts of a flood.
