@@ -225,8 +225,9 @@ var pageCauses = []pageCause{
 var causesNobody = []string{"sentence", "statement", "due", "overdue", "waiting", "remark", "stale", "stale-towards",
 	"case-lost", "channel-test", "over"}
 
-// Promise: whatever the group pages for, the telephone of each paged officer shows it, and says what
-// to do. That holds even if the console has started only after the page, and so never heard of it.
+// Promise: whatever the group pages for, the telephone of each paged officer shows it, and says
+// what to do. That holds even if the console has started only after the page, and so never heard of
+// it.
 func TestTelephoneShowsEveryCauseOfAPage(t *testing.T) {
 	english := codebook.Open(codebook.English)
 	for _, key := range english.Keys() {

@@ -212,8 +212,8 @@ func TestWarningShowsRowsOnce(t *testing.T) {
 	post("2025-12-31 23:00:00" + ends).Has(`<details id="paste" open>`)
 }
 
-// Promise: the desk accuses no address of a mail before the officer has kept it, also if the officer
-// goes on without an answer. The link behind the mail's button is offered.
+// Promise: the desk accuses no address of a mail before the officer has kept it, also if the
+// officer goes on without an answer. The link behind the mail's button is offered.
 func TestPhishingMailIsQuestioned(t *testing.T) {
 	t.Parallel()
 	const mail = "Received: from mx.example (mx.example [198.51.100.25]) by relay.example; Sat, 14 Mar 2020 09:26:53 +0000\n" +

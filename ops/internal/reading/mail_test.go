@@ -69,7 +69,8 @@ const phishingHead = "Received: from relay.example (relay.example [10.0.0.3]) by
 	"Received: from mx.example ([$A])\n\tby relay.example ($D) id 14.3.123.4\n\tfor <clerk@ministry.example>; " +
 	"Sat, 14 Mar 2026 12:26:53 +0300 (MSK)\nFrom: bank@bank.example\nSubject: Your account\n"
 
-// answerAll gives one answer to each open row of a text, and returns the rows that were asked about.
+// answerAll gives one answer to each open row of a text, and returns the rows that were asked
+// about.
 func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []string) {
 	t.Helper()
 	for range 8 {

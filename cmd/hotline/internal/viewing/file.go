@@ -40,7 +40,8 @@ func newFileListCmd(a *cli.App) *cobra.Command {
 			for i, f := range files {
 				line := p.FileLine(&files[i])
 				if retracted[f.Statement] {
-					// The mark comes first, because the line ends with a name that the author chose.
+					// The mark comes first, because the line ends with a name that the author
+					// chose.
 					line = p.Word(codebook.Stages, "retracted") + "  " + line
 				}
 				fmt.Fprintln(p, line)
