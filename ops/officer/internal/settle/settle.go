@@ -48,7 +48,11 @@ func (d *Dialogue) Settle(text *string) (err error) {
 
 func (d *Dialogue) assign(text *string, q *reading.Question) error {
 	b := d.Book
-	intro := b.Text("write.rows-assign", "line", strconv.Itoa(q.Line)) + " " + view.OneLine(q.Text) + "\n"
+	why := codebook.Key("write.rows-assign")
+	if q.MayBeProxied() {
+		why = "write.rows-forwarded"
+	}
+	intro := b.Text(why, "line", strconv.Itoa(q.Line)) + " " + view.OneLine(q.Text) + "\n"
 	if ready := d.readyAnswers(*text, q); ready != nil {
 		answer, err := d.Ask(intro, append(ready, option("", b.Text("write.pick"))))
 		if err != nil || answer != "" {
