@@ -186,7 +186,8 @@ func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 			findings = nil
 		}
 		for _, f := range ch.Technicians.Update(facts, findings, ch.OnCall()) {
-			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)
+			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text,
+				"fix", instrument.InCommands(f.Fix, ch.Instrument))
 		}
 	}
 }
