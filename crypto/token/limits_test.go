@@ -6,6 +6,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/miekg/pkcs11"
 
@@ -25,6 +27,9 @@ type card struct {
 	logins int
 	// yubico makes it log in as Yubico's module does.
 	yubico bool
+	// untouched makes each signature wait for a touch in vain, and then fail with code.
+	untouched  bool
+	signatures int
 
 	protected bool         // it refuses a session for writing
 	noNewKey  pkcs11.Error // if set, its answer to a request for a key
@@ -41,6 +46,11 @@ func asCard(t *testing.T, a Address) *card {
 
 func (c *card) Sign(s pkcs11.SessionHandle, input []byte) ([]byte, error) {
 	sig, err := c.library.Sign(s, input)
+	c.signatures++
+	if c.untouched {
+		time.Sleep(15 * time.Second)
+		return nil, c.code
+	}
 	if c.buffer > 0 && len(input) > c.buffer {
 		return nil, c.code
 	}
@@ -213,4 +223,23 @@ func TestOnlyThePINOpensAKey(t *testing.T) {
 	}
 	defer k.Close()
 	mustSign(t, open, 100)
+}
+
+// Promise: a token that waits for a touch in vain is asked once, and the error says to touch it,
+// whatever code its module has for that.
+func TestMissedTouch(t *testing.T) {
+	a := addressOf(t)
+	k := create(t, a, keys.Ed25519)
+	c := asCard(t, a)
+	c.untouched = true
+	for _, c.code = range []pkcs11.Error{pkcs11.CKR_USER_NOT_LOGGED_IN, pkcs11.CKR_DEVICE_ERROR} {
+		synctest.Test(t, func(t *testing.T) {
+			c.signatures = 0
+			if _, err := k.Sign(make([]byte, 2000)); !errors.Is(err, ErrTouch) || c.signatures != 1 {
+				t.Errorf("%v, asked %d times: %v", c.code, c.signatures, err)
+			}
+		})
+	}
+	c.untouched = false
+	mustSign(t, k, 100)
 }

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
+	"time"
 
 	"github.com/miekg/pkcs11"
 
@@ -197,6 +198,10 @@ func mechanismList(m uint) []*pkcs11.Mechanism {
 	return []*pkcs11.Mechanism{pkcs11.NewMechanism(m, nil)}
 }
 
+// touchWait is how long a failing signature must take to count as a missed touch. PKCS#11 has no
+// error code for that, and modules use several.
+const touchWait = 5 * time.Second
+
 // sign has the token sign msg, and verifies the result: a faulty token must not spoil a statement.
 // With ES256 the token sees only a digest. Ed25519 needs the whole message, and many cards take
 // no more than a few hundred or thousand bytes.
@@ -218,7 +223,11 @@ func (s *session) sign(p keyPair, pin, msg []byte) ([]byte, error) {
 	if err != nil {
 		return nil, a.wrapWithHint(err)
 	}
+	begun := time.Now()
 	sig, err := s.Sign(s.handle, input)
+	if err != nil && time.Since(begun) >= touchWait {
+		return nil, fmt.Errorf("%w: %q (%v): touch it when it blinks", ErrTouch, a.Token, err)
+	}
 	if err == nil {
 		if es256 && len(sig) == 64 {
 			normalizeS(sig[32:])

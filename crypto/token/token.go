@@ -23,6 +23,7 @@ var (
 	ErrAddress = errors.New("no address of a key in a token")
 	ErrGone    = errors.New("the token is not connected")
 	ErrPIN     = errors.New("the token refuses the PIN")
+	ErrTouch   = errors.New("the token did not sign in time")
 	ErrNoKey   = errors.New("the token holds no such key")
 	ErrExists  = errors.New("the token holds a key with this label already")
 	ErrBuild   = errors.New("this build opens no tokens")
@@ -33,7 +34,8 @@ var (
 // Caused reports whether err concerns a token, its address or its PIN. The text of such an error
 // ends with a hint for the user.
 func Caused(err error) bool {
-	causes := []error{ErrAddress, ErrGone, ErrPIN, ErrNoKey, ErrExists, ErrBuild, errTooLarge}
+	causes := []error{ErrAddress, ErrGone, ErrPIN, ErrTouch, ErrNoKey, ErrExists, ErrBuild,
+		errTooLarge}
 	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
@@ -47,6 +49,16 @@ type Address struct {
 
 // IsAddress reports whether a text names a key in a token, not a file.
 func IsAddress(text string) bool { return strings.HasPrefix(text, Scheme) }
+
+// SecretName returns how a prompt names the secret of the key at place: the PIN of its token, or
+// ofFile if place is no address of a token.
+func SecretName(place, ofFile string) string {
+	a, err := ParseAddress(place)
+	if err != nil {
+		return ofFile
+	}
+	return fmt.Sprintf("PIN of the token %q", a.Token)
+}
 
 // ParseAddress reads pkcs11:token=LABEL;object=LABEL?module-path=FILE. It refuses every other
 // attribute: ignoring one could choose another key.

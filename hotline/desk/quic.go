@@ -2,7 +2,6 @@ package desk
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -31,8 +30,8 @@ const (
 
 // quicTransport keeps one connection to any node of a group.
 type quicTransport struct {
-	cert tls.Certificate
-	via  Dialer
+	key *handshakeKey
+	via Dialer
 
 	dialing chan struct{} // holds a value during a dial
 	mu      sync.Mutex
@@ -53,7 +52,7 @@ func newQUICTransport(d Dialer, key keys.Signer, nodes []Node) (*quicTransport, 
 	if len(nodes) == 0 {
 		return nil, fmt.Errorf("%w: the directory names none", ErrUnreachable)
 	}
-	cert, err := keys.Certificate(key)
+	signer, err := newHandshakeKey(key)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +60,7 @@ func newQUICTransport(d Dialer, key keys.Signer, nodes []Node) (*quicTransport, 
 	if err != nil {
 		return nil, err
 	}
-	return &quicTransport{nodes: nodes, at: nodes[0], cert: cert, via: d, socket: so,
+	return &quicTransport{nodes: nodes, at: nodes[0], key: signer, via: d, socket: so,
 		dialing: make(chan struct{}, 1), searching: make(chan struct{}, 1)}, nil
 }
 
@@ -162,12 +161,10 @@ func (c *quicTransport) connect(ctx context.Context, failed *quic.Conn) (_ *quic
 	c.mu.Lock()
 	before := c.unreachable
 	c.mu.Unlock()
-	select {
-	case c.dialing <- struct{}{}:
-		defer func() { <-c.dialing }()
-	case <-ctx.Done():
-		return nil, "", fmt.Errorf("%w: %w", ErrUnreachable, ctx.Err())
+	if err := c.awaitTurnToDial(ctx); err != nil {
+		return nil, "", err
 	}
+	defer func() { <-c.dialing }()
 	c.mu.Lock()
 	conn, at, so, nodes, unreachable := c.conn, c.at, c.socket, c.nodes, c.unreachable
 	c.mu.Unlock()
@@ -199,6 +196,23 @@ func (c *quicTransport) connect(ctx context.Context, failed *quic.Conn) (_ *quic
 	}
 	c.conn, c.at = conn, at
 	return conn, at.Name, nil
+}
+
+// awaitTurnToDial puts a value into c.dialing. It gives up if the dial under way has long waited for
+// a touch, so that the officer learns of that while the token still blinks.
+func (c *quicTransport) awaitTurnToDial(ctx context.Context) error {
+	for {
+		select {
+		case c.dialing <- struct{}{}:
+			return nil
+		case <-ctx.Done():
+			return fmt.Errorf("%w: %w", ErrUnreachable, ctx.Err())
+		case <-time.After(beat):
+			if c.key.isOverdue() {
+				return errNotTouched
+			}
+		}
+	}
 }
 
 // reopenSocket opens a new socket. The old one may have stopped working, since an officer's machine
@@ -250,9 +264,12 @@ type dialResult struct {
 }
 
 // dialFirstReachable dials the nodes in order and returns the first connection that succeeds. Each
-// dial starts after stagger, or as soon as the previous one fails.
+// dial starts after stagger, or as soon as the previous one fails. A fault of our token ends all
+// dials, because the next node would need the same token.
 func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
-	ctx, cancel := context.WithTimeout(ctx, hotline.DeskHandshake)
+	ctx, cancel := context.WithCancel(ctx)
+	limit := time.AfterFunc(hotline.DeskHandshake, cancel)
+	defer limit.Stop()
 	targets := dialTargets(nodes)
 	results := make(chan dialResult, len(targets))
 	var wg sync.WaitGroup
@@ -261,8 +278,13 @@ func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, node
 		target := targets[started]
 		started++
 		wg.Go(func() {
-			conn, err := c.dialNode(ctx, so, target)
+			use := &keyUse{key: c.key, ctx: ctx, limit: limit}
+			defer use.end()
+			conn, err := dialNode(ctx, so, target, use)
 			results <- dialResult{target, conn, err}
+			if err == nil || isTokenFault(err) {
+				cancel() // before the next dial can ask the token
+			}
 		})
 	}
 	defer func() { // on return, close the connections that were not chosen
@@ -282,8 +304,8 @@ func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, node
 	for start(); failed < len(targets); {
 		select {
 		case d := <-results:
-			if d.err == nil {
-				return d.conn, d.at, nil
+			if d.err == nil || isTokenFault(d.err) {
+				return d.conn, d.at, d.err
 			}
 			failed++
 			if d.addr == d.at.Addr { // an earlier address may be a stranger's by now
@@ -299,11 +321,16 @@ func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, node
 	return nil, Node{}, unreachableError(errs)
 }
 
-func (c *quicTransport) dialNode(ctx context.Context, so *socket, t dialTarget) (*quic.Conn, error) {
+func dialNode(ctx context.Context, so *socket, t dialTarget, use *keyUse) (*quic.Conn, error) {
 	line := QUICConfig()
 	line.KeepAlivePeriod = beat
-	return so.dialer.Dial(ctx, paths.Target{Addr: t.addr, Key: t.at.Key, Cert: c.cert, ALPN: []string{ALPN2, ALPN},
-		QUIC: line})
+	line.HandshakeIdleTimeout = touchLimit // ctx ends sooner unless our key is signing
+	conn, err := so.dialer.Dial(ctx, paths.Target{Addr: t.addr, Key: t.at.Key, Cert: use.certificate(),
+		ALPN: []string{ALPN2, ALPN}, QUIC: line})
+	if err != nil && use.fault != nil {
+		return nil, use.fault
+	}
+	return conn, err
 }
 
 // unreachableError joins the dial errors of all nodes. It wraps ErrKeyRefused if any node rejected

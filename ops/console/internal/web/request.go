@@ -25,6 +25,7 @@ import (
 	"golang.org/x/text/collate"
 	tags "golang.org/x/text/language"
 
+	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -70,6 +71,11 @@ type unreachableGroup struct {
 	Instrument string
 	Since      hotline.Time // time of the group's last answer; 0 if none
 	Why        *officer.Failure
+}
+
+// NeedsToken reports whether the officer can end the outage, by connecting or touching their token.
+func (g unreachableGroup) NeedsToken() bool {
+	return errors.Is(g.Why, token.ErrGone) || errors.Is(g.Why, token.ErrTouch)
 }
 
 // Formatter returns a formatter for the reader's language.

@@ -45,10 +45,10 @@ type Failure struct {
 	// plain is set if Text uses protocol terms. The console then shows the codebook's simpler text,
 	// even in English.
 	plain bool
-	cause error // the group's refusal that this failure explains, or nil
+	cause error // the group's refusal or the token's fault that this failure explains, or nil
 }
 
-// Unwrap returns the group's refusal that the failure explains, if it keeps one.
+// Unwrap returns the refusal or fault that the failure explains, if it keeps one.
 func (f *Failure) Unwrap() error { return f.cause }
 
 func (f *Failure) Error() string {
@@ -281,6 +281,10 @@ func Explain(err error) *Failure {
 		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: view.OneLine(err.Error()),
 			name: "no-answer",
 			Next: "nothing was changed: try again in a minute; hotline card has the numbers to call meanwhile"}
+	case errors.Is(err, desk.ErrUnreachable) && token.Caused(err):
+		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: view.OneLine(err.Error()),
+			name: tokenTextKey(err), cause: err,
+			Next: "nothing was done; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrUnreachable):
 		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: view.OneLine(err.Error()),
 			Next: "nothing was done: check the network, then try again; hotline card has the numbers to call meanwhile"}
@@ -309,11 +313,7 @@ func ExplainFile(err error) *Failure {
 		f.Text = strings.Replace(f.Text, r.Error(), r.Text, 1)
 	case token.Caused(err):
 		add(CodeKey, "") // A token's error text already ends with a hint.
-		if errors.Is(err, token.ErrPIN) {
-			f.name = "token-pin"
-		} else if errors.Is(err, token.ErrGone) {
-			f.name = "token-gone"
-		}
+		f.name = tokenTextKey(err)
 	case errors.Is(err, keys.ErrDecrypt):
 		add(CodePassphrase, "try again with the passphrase of this key")
 	case errors.Is(err, keys.ErrPassphraseSource):
@@ -333,6 +333,19 @@ func ExplainFile(err error) *Failure {
 	// Some error texts already end with the hint; do not print it twice.
 	f.Text = strings.TrimSuffix(f.Text, "; "+f.Next)
 	return f
+}
+
+// tokenTextKey returns the key of the codebook's text for the fault of a token, or "".
+func tokenTextKey(err error) string {
+	switch {
+	case errors.Is(err, token.ErrPIN):
+		return "token-pin"
+	case errors.Is(err, token.ErrGone):
+		return "token-gone"
+	case errors.Is(err, token.ErrTouch):
+		return "token-touch"
+	}
+	return ""
 }
 
 // IsNotFound reports whether err has the code not-found.
