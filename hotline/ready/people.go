@@ -187,6 +187,9 @@ func (c *readinessChecker) checkLadders() {
 		f := c.addFinding(LadderStale, gone, "the ladder names %s, who can no longer act", joinNames(gone))
 		f.Fix = "if they stay, give them valid keys; otherwise " + f.Fix
 	}
+	for _, seat := range hotline.BothSeats.Each() {
+		c.checkSeatLadder(seat)
+	}
 	switch {
 	case until == 0 || until > c.Now+rotaWarning:
 	case until <= c.Now:
@@ -198,6 +201,77 @@ func (c *readinessChecker) checkLadders() {
 			(until-c.Now)/day)
 		f.Date = until
 	}
+}
+
+// ladderOfSeat returns the ladder that an authority has set for a seat, or nil if that is not known.
+// Ladders omits a seat without one, so positions tell the seats only if both have one.
+func (f *Facts) ladderOfSeat(seat hotline.Seats) *hotline.Ladder {
+	if len(f.Ladders) != 1+len(hotline.BothSeats.Each()) {
+		return nil
+	}
+	return f.Ladders[seat]
+}
+
+// checkSeatLadder reports a seat's ladder that, in some watch, first wakes liaisons of the other
+// seat and none of its own. A new directory can move officers between seats, but changes no ladder.
+func (c *readinessChecker) checkSeatLadder(seat hotline.Seats) {
+	l := c.ladderOfSeat(seat)
+	if l == nil || l.Number == 0 || len(l.Receiving) == 0 || c.Directory.VacantSeats(c.Now)&seat != 0 {
+		return
+	}
+	var misplaced []string
+	isMissed := false // no rung before the deadline makes up for the first
+	for _, t := range watchStarts(l, c.Now) {
+		own, others := c.liaisonsBySeat(l.OnCall(l.Receiving[0].Targets, t), seat)
+		if len(own) > 0 || len(others) == 0 {
+			continue
+		}
+		misplaced = append(misplaced, others...)
+		isMissed = isMissed || !slices.ContainsFunc(l.Receiving, func(r hotline.Rung) bool {
+			own, _ := c.liaisonsBySeat(l.OnCall(r.Targets, t), seat)
+			return r.Permille < hotline.Deadline && len(own) > 0
+		})
+	}
+	if misplaced = uniqueNames(misplaced); len(misplaced) == 0 {
+		return
+	}
+	f := c.addFinding(LadderStale, misplaced, "the ladder of %s first wakes %s, who can acknowledge only for %s",
+		seat.InWords(), joinNames(misplaced), (hotline.BothSeats &^ seat).InWords())
+	f.Fix += " --seat " + seat.String()
+	if isMissed {
+		f.Severity = Broken
+	}
+}
+
+// liaisonsBySeat returns the active liaisons among names who serve a seat, and those who do not.
+func (c *readinessChecker) liaisonsBySeat(names []string, seat hotline.Seats) (own, others []string) {
+	for _, name := range names {
+		switch o := c.Directory.OfficerByName(name); {
+		case o == nil || !o.Has(hotline.Liaison) || !isOfficerActive(o, c.Now):
+		case o.Serves(seat):
+			own = append(own, name)
+		default:
+			others = append(others, name)
+		}
+	}
+	return own, others
+}
+
+// watchStarts returns now, and the start of each later watch of a ladder's rotas.
+func watchStarts(l *hotline.Ladder, now hotline.Time) []hotline.Time {
+	const minute = day / (24 * 60)
+	starts := []hotline.Time{now}
+	for _, r := range l.Rotas {
+		t := l.From
+		for _, w := range r.Watches {
+			if t > now {
+				starts = append(starts, t)
+			}
+			t += hotline.Time(w.Minutes) * minute
+		}
+	}
+	slices.Sort(starts)
+	return slices.Compact(starts)
 }
 
 // adviseOnLiaisons advises if acknowledging depends on one person, or if a ladder wakes officers

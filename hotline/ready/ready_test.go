@@ -56,6 +56,21 @@ func ladder(target string, until hotline.Time, channels ...string) func(*ready.F
 	}
 }
 
+// seated gives the diplomatic seat to XA-L1, and the technical seat to XA-L2. Each seat gets a
+// ladder that first wakes the officer given for it, and then later.
+func seated(diplomatic, technical, later string) func(*ready.Facts) {
+	return func(f *ready.Facts) {
+		second := f.Directory.Officers[1]
+		second.Name, second.Seat = "XA-L2", hotline.Technical
+		f.Directory.Officers[1].Seat = hotline.Diplomatic
+		f.Directory.Officers = append(f.Directory.Officers, second)
+		for _, first := range []string{"XA-L1", diplomatic, technical} {
+			f.Ladders = append(f.Ladders, &hotline.Ladder{Number: 1, Receiving: []hotline.Rung{
+				{Targets: []string{first}}, {Permille: 500, Targets: []string{later}}}})
+		}
+	}
+}
+
 func certificate(end hotline.Time) func(*ready.Facts) {
 	return func(f *ready.Facts) { f.Nodes[0].CertificatesEnd = map[string]hotline.Time{"mail": end} }
 }
@@ -155,6 +170,20 @@ func TestFindings(t *testing.T) {
 			f.Directory.Officers[1].Seat = hotline.Diplomatic
 			f.Directory.Officers = append(f.Directory.Officers, second)
 		}, "broken no-officer", "for the technical seat"},
+		{"each seat's ladder wakes its liaison", seated("XA-L1", "XA-L2", "XA-A1"), "", ""},
+		{"the liaisons have swapped seats", seated("XA-L2", "XA-L1", "XA-A1"),
+			"broken ladder-stale, broken ladder-stale", "XA-L2"},
+		{"a later rung wakes the seat's liaison", seated("XA-L2", "XA-L2", "XA-L1"),
+			"degraded ladder-stale", "diplomatic seat first wakes XA-L2"},
+		{"tomorrow's watch is of the other seat", func(f *ready.Facts) {
+			seated("XA-L1", "desk", "XA-A1")(f)
+			f.Ladders[2].From, f.Ladders[2].Rotas = now, []hotline.Rota{{Name: "desk", People: []string{"XA-L1", "XA-L2"},
+				Watches: []hotline.Watch{{Minutes: 24 * 60, People: 0b10}, {Minutes: 24 * 60, People: 0b01}}}}
+		}, "broken ladder-stale", "technical seat first wakes XA-L1"},
+		{"a vacant seat has the party's ladder", func(f *ready.Facts) {
+			seated("XA-L1", "XA-L1", "XA-A1")(f)
+			f.Directory.Officers[4].Seat = hotline.Diplomatic
+		}, "", ""},
 		{"an observer has no such jobs", func(f *ready.Facts) {
 			f.Convention.Parties[0].Observer, f.Directory.Officers, f.Nodes[0].Channels = true, nil, nil
 		}, "", ""},
