@@ -40,6 +40,20 @@ func TestAlarmToReceipt(t *testing.T) {
 	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has("XA-L1 has it already")
 }
 
+// Promise: a liaison who cannot acknowledge for a seat reads which seat must.
+func TestOtherSeatIsNamed(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	b.editDirectory(func(d *hotline.Directory) {
+		d.OfficerByName("XA-L1").Seat = hotline.Diplomatic
+		d.OfficerByName("XA-L2").Seat = hotline.Technical
+	})
+	at := hotlinetest.Epoch + 30_000
+	b.Group.Take(b.XB.FlashAlert(at, b.XB.Detection(at), []hotline.Party{"XA"},
+		func(h *hotline.Header) { h.Seats = hotline.Technical }))
+	b.Until("/", "XB warns").Has("of the other seat", "technical seat").Lacks("A liaison officer must")
+}
+
 // Promise: an officer gets no button for a signature that only officers of another role may give.
 func TestOperatorGetsNoButtonToAcknowledge(t *testing.T) {
 	t.Parallel()

@@ -173,7 +173,11 @@ func (p *Sheet) writeTask(t *view.Task, v *desk.StatusView, command CommandFunc,
 		head = "  " + p.Signed(t.Status) + "  " + f.TaskName(t)
 	}
 	if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
-		head += ". " + p.Text("console.not-yours")
+		who := p.Text("console.not-yours")
+		if t.OtherSeat {
+			who = p.Text("console.not-your-seat", "seat", p.Word(codebook.Seats, t.Seat.String()))
+		}
+		head += ". " + who
 	}
 	p.Line(p.withLabel(head, t.TLP()))
 	if !t.Subject.IsZero() {
