@@ -277,11 +277,8 @@ func keyFileOrTokenAddress(publicKeyPath string) (string, error) {
 	if there, err := exists(base + ceremony.KeyExt); err != nil || there {
 		return file, err
 	}
-	address, err := ceremony.ReadFile(base+tokenExt, keys.MaxFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return file, nil
-	}
-	return strings.TrimSpace(string(address)), err
+	address, err := readTokenAddress(publicKeyPath)
+	return cmp.Or(address, file), err
 }
 
 // copySealingKey copies the sealing key of a party without a log, and its passphrase, to the home

@@ -183,6 +183,9 @@ func (j *officerJobs) renewOfficerKeys(request Renewal) error {
 		case !request.includesOfficer(o):
 		case request.NewKey:
 			o.From, o.Until, o.Revoked = time.Time{}, until, time.Time{}
+			if request.Public == "" {
+				j.tellThatKeyIsAFile(name)
+			}
 			if err := j.assignNewKey(o, name, request.Public); err != nil {
 				return err
 			}
@@ -263,7 +266,10 @@ func (j *officerJobs) importOfficerKey(sourcePath, officerName, destPath string)
 	if k.Name != officerName {
 		return hotline.Refuse(hotline.CodeDocument, "%s holds the key of %s, not of %s", sourcePath, k.Name, officerName)
 	}
-	return savePublicKey(k, destPath, 0o700, ceremony.ReplaceDraft)
+	if err := savePublicKey(k, destPath, 0o700, ceremony.ReplaceDraft); err != nil {
+		return err
+	}
+	return j.importTokenAddress(sourcePath, officerName, filepath.Dir(destPath))
 }
 
 // installPendingOfficerKeys moves the new keys of the signed directory to their officers' homes.
@@ -290,7 +296,7 @@ func (j *officerJobs) installPendingOfficerKeys() error {
 }
 
 // copyKeyToHome copies an officer's key files to their home. A key that the officer has made has
-// only its public file here.
+// only its public file here, and perhaps the address of its token.
 func (j *officerJobs) copyKeyToHome(sourceDir, name string) error {
 	home := j.pathInFolder(name)
 	if err := keys.MkdirAll(home, 0o700); err != nil {
@@ -301,8 +307,10 @@ func (j *officerJobs) copyKeyToHome(sourceDir, name string) error {
 		return err
 	}
 	keyFile, publicFile := filepath.Join(home, name+ceremony.KeyExt), filepath.Join(home, name+ceremony.PublicExt)
-	if old, err := os.ReadFile(publicFile); err == nil && string(old) == string(public) {
-		return nil
+	old, err := os.ReadFile(publicFile)
+	isSameKey := err == nil && string(old) == string(public)
+	if err := j.updateKeyLocation(sourceDir, name, isSameKey); err != nil || isSameKey {
+		return err
 	}
 	private, err := os.ReadFile(filepath.Join(sourceDir, name+ceremony.KeyExt))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -1,9 +1,11 @@
 package setup
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -206,4 +209,108 @@ func TestNoKeyIsOverwritten(t *testing.T) {
 		return c.RenewOfficers(Renewal{Names: []string{"XA-A1"}, NewKey: true})
 	})
 	keptIn(filepath.Join(replacedDir, fmt.Sprint(r.Number)))
+}
+
+// signers record what the ceremony prints, and agree to all.
+type signers struct{ listeners }
+
+func (p *signers) Agree(string) (bool, error) { return true, nil }
+
+// warningsOf does a job to its end, and returns the warnings that it printed.
+func warningsOf(t *testing.T, dir string, do func(*Ceremony) (*Changed, error)) []string {
+	t.Helper()
+	c, people := staying(t, dir, Answers{}), &signers{listeners{fakePeople: fakePeople{t: t}}}
+	c.People = people
+	if _, err := do(c); err != nil {
+		t.Fatal(err)
+	}
+	return slices.DeleteFunc(people.told, func(line string) bool { return !strings.Contains(line, "WARNING") })
+}
+
+// Promise: after each new key, the officer's folder leads to that key and never to the lost token,
+// and keeps its other settings. Nobody's key moves from a token into a file without a warning.
+func TestFolderFollowsTheKey(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
+	a, _ := setUp(t, false)
+	home := filepath.Join(a, "XA-O1")
+	path := filepath.Join(home, officer.SettingsFile)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const remark = "# our own remark\n"
+	if err := os.WriteFile(path, append(text, remark...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	address := func(label string) string { return "pkcs11:token=" + label + ";object=key?module-path=none.so" }
+	for n, step := range []struct {
+		isBrought bool
+		address   string // in the file beside the public one; "" means no such file
+		isAway    bool   // the folder has left the machine
+		warnings  int
+	}{
+		{isBrought: true, address: address("first")},
+		{isBrought: true, address: address("second")},
+		{warnings: 1},
+		{},
+		{isBrought: true, address: address("third")},
+		{isBrought: true},
+		{isBrought: true, address: address("fourth"), isAway: true},
+	} {
+		given := Renewal{Names: []string{"XA-O1"}, NewKey: true}
+		if step.isBrought {
+			dir := t.TempDir()
+			given.Public = filepath.Join(dir, "XA-O1.pub")
+			_, err = ceremony.NewOfficer(dir, "XA-O1", keys.ES256, []byte("secret"), keys.TestnetCost())
+		}
+		if err == nil && step.address != "" {
+			err = WritePKCS11URI(filepath.Dir(given.Public), "XA-O1", step.address)
+		}
+		if err == nil && step.isAway {
+			err = os.RemoveAll(home)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		warnings := warningsOf(t, a, func(c *Ceremony) (*Changed, error) { return c.RenewOfficers(given) })
+		settings, _, err := officer.Load(home)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := cmp.Or(step.address, filepath.Join(home, "XA-O1.key"))
+		if settings.Key != want || len(warnings) != step.warnings {
+			t.Errorf("step %d: the folder names %s, want %s; warnings %q", n, settings.Key, want, warnings)
+		}
+		if kept, _ := os.ReadFile(filepath.Join(home, "XA-O1.token")); strings.TrimSpace(string(kept)) != step.address {
+			t.Errorf("step %d: the folder keeps the address %q", n, kept)
+		}
+		if text, _ := os.ReadFile(path); !step.isAway && !strings.HasSuffix(string(text), remark) {
+			t.Errorf("step %d: the settings have lost a line:\n%s", n, text)
+		}
+	}
+}
+
+// Promise: new roles without a seat sign what they always did, but people are warned of the lost
+// seat, with the command that keeps it.
+func TestLostSeatIsWarnedOf(t *testing.T) {
+	quick.Omit(t, "runs setup or its jobs many times")
+	a, _ := setUp(t, false)
+	for _, step := range []struct {
+		duties  string
+		seat    hotline.Seats
+		command string
+	}{
+		{"liaison@technical", hotline.Technical, ""},
+		{"liaison,operator@diplomatic", hotline.Diplomatic, ""},
+		{"liaison,releaser", 0, "hotline officer add XA-L2=releaser,liaison@diplomatic"},
+		{"liaison", 0, ""},
+	} {
+		warnings := strings.Join(warningsOf(t, a, func(c *Ceremony) (*Changed, error) {
+			return c.AddOfficer("XA-L2="+step.duties, "")
+		}), "")
+		seat := newestOf(t, a).OfficerByName("XA-L2").Seat
+		if seat != step.seat || !strings.HasSuffix(warnings, step.command) || step.command == "" && warnings != "" {
+			t.Errorf("%s: %s, warnings %q", step.duties, seat.InWords(), warnings)
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/crypto/keys"
@@ -43,8 +44,9 @@ func (s *signer) openRootKey() (keys.Signer, error) {
 	if err := s.checkRootKeyIsHere(); err != nil || s.root != nil {
 		return s.root, err
 	}
-	const label, tries = "passphrase of the root key", 3
+	const tries = 3
 	path := s.rootKeyPath()
+	label := token.SecretName(path, "passphrase of the root key")
 	for try := 1; ; try++ {
 		pass, err := s.askSecret(label, false)
 		if err != nil {
@@ -171,10 +173,27 @@ func (s *signer) previewDirectory(docs *ceremony.Documents) (*hotline.Directory,
 	for _, holder := range ceremony.ReturningKeys(docs.Of(s.party), d) {
 		s.People.Tell("    WARNING: this brings back a key that was taken out of use: %s.", holder)
 	}
+	if held != nil {
+		s.warnOfLostSeats(&held.Directory, d)
+	}
 	if fault := ceremony.Warning(d); fault != "" {
 		s.People.Tell("    WARNING: %s.", fault)
 	}
 	return d, nil
+}
+
+// warnOfLostSeats warns of each officer who had a seat and would have none. People who add a role
+// easily forget to repeat the seat.
+func (s *signer) warnOfLostSeats(held, next *hotline.Directory) {
+	for _, o := range next.Officers {
+		was := held.OfficerByName(o.Name)
+		if was == nil || was.Seat == 0 || o.Seat != 0 {
+			continue
+		}
+		s.People.Tell("    WARNING: %[1]s no longer belongs to %[2]s alone, and will act for both seats. "+
+			"To keep the seat, run: hotline officer add %[1]s=%[3]s@%[4]s",
+			o.Name, was.Seat.InWords(), strings.Join(hotline.Strings(o.Roles), ","), was.Seat)
+	}
 }
 
 func (s *signer) sign(d *hotline.Directory, docs *ceremony.Documents) (*hotline.SignedDirectory, error) {

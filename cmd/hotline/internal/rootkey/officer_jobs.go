@@ -17,7 +17,8 @@ func newOfficerAddCmd(a *cli.App) *cobra.Command {
 		Use:   "add NAME=ROLE[,ROLE][@SEAT]",
 		Short: "Add an officer, or change an officer's roles",
 		Long: "Makes the officer's key and home, and signs the next directory. An officer who has made their own key\n" +
-			"(hotline officer new) sends its public file for --public. For a listed officer it sets the roles.\n" +
+			"(hotline officer new) sends its public file for --public. For a listed officer it sets the roles\n" +
+			"and the seat: repeat those that stay. Without @SEAT the officer acts for both seats.\n" +
 			"Roles: operator, releaser, liaison, authority, auditor, technician; or reporter alone.\n" +
 			"A program that only reads (suite 3) has one of reader-clear, reader-green, reader-amber,\n" +
 			"reader-amber-strict and reader-red: the strictest TLP label that it may see.",
@@ -49,7 +50,8 @@ func newOfficerRenewCmd(a *cli.App) *cobra.Command {
 		Short: "Renew officers' keys, or replace a lost one",
 		Long: "Signs the next directory, in which the keys of the named officers, or of all, are valid for five more\n" +
 			"years. The officers keep their keys, and their desks follow by themselves. --new-key replaces the keys\n" +
-			"instead, which also ends a suspension.",
+			"instead, which also ends a suspension. It makes key files. For a key in a token, the officer runs\n" +
+			"hotline officer new --token, and you give the public file for --public, with NAME.token beside it.",
 		Example: "  hotline officer renew --dir XA\n  hotline officer renew XA-L2 --new-key --dir XA",
 	}
 	var given setup.Renewal
