@@ -63,7 +63,10 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 	defer typed.EraseAll()
 	for _, home := range homes {
 		one, in := o, unlock.ConfiguredHardwareToken(home)
-		one.Home, one.Ask = home, typed.CachingPrompt(in, o.Ask)
+		if in != (token.Address{}) && len(homes) > 1 {
+			one.Ask = unlock.NamingPrompt(home, o.Ask)
+		}
+		one.Home, one.Ask = home, typed.CachingPrompt(in, one.Ask)
 		if in != (token.Address{}) && o.Passphrase != "" && o.Passphrase != "prompt" &&
 			slices.ContainsFunc(homes, func(other string) bool { return unlock.ConfiguredHardwareToken(other) != in }) {
 			one.Passphrase = ""

@@ -2,6 +2,7 @@ package officer
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,11 +13,12 @@ import (
 
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
 // Promise: with several conventions, a token is offered only the PIN that was typed for it, and
-// the question names the token. A few wrong PINs would lock it.
+// the question names the token and the convention. A few wrong PINs would lock it.
 func TestTokenGetsNoOtherSecret(t *testing.T) {
 	const pinA, pinB = `PIN of the token "A"`, `PIN of the token "B"`
 	for _, c := range []struct {
@@ -52,6 +54,11 @@ func TestTokenGetsNoOtherSecret(t *testing.T) {
 			o := Options{Home: filepath.Dir(homes[0]),
 				Now: func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 3600_000) },
 				Ask: func(label string) ([]byte, error) {
+					label, convention, _ := strings.Cut(label, " for ")
+					home := filepath.Join(filepath.Dir(homes[0]), convention)
+					if label != "passphrase" && !slices.Contains(homes, home) {
+						t.Errorf("%s is asked for the convention %q", label, convention)
+					}
 					asked = append(asked, label)
 					return []byte("only for tests"), nil
 				}}
@@ -74,10 +81,15 @@ func TestTokenGetsNoOtherSecret(t *testing.T) {
 func TestTokenFaultsInEveryLanguage(t *testing.T) {
 	for _, l := range codebook.Languages {
 		book := codebook.Open(l)
-		for _, cause := range []error{token.ErrPIN, token.ErrGone} {
+		for _, cause := range []error{token.ErrPIN, token.ErrGone, token.ErrTouch} {
 			text, next, _ := Explain(fmt.Errorf("sign: %w", cause)).In(book)
 			if text == codebook.Sentence(book.Text("failure.other")) || next == book.Text("next.other") {
 				t.Errorf("%v in %s: %s %s", cause, l, text, next)
+			}
+			// If the token has stopped a connection, scripts keep the code and the exit status.
+			f := Explain(errors.Join(desk.ErrUnreachable, cause))
+			if _, advice, _ := f.In(book); advice != next || f.Effect != Unreachable || f.Code != "unreachable" {
+				t.Errorf("%v in %s, at a connection: %s: %s", cause, l, f.Code, advice)
 			}
 		}
 	}

@@ -101,7 +101,7 @@ func (k *keyMaker) initParty() error {
 // the group's key files.
 func (k *keyMaker) initTokenAndGroupKeys(party hotline.Party, groupKeysPassphrase []byte) error {
 	k.People.Tell("    The root key is in the token %s. One of you keeps the token, the other its PIN. If it is lost, an amendment of the convention names a new root key.", k.Given.RootKey)
-	pin, err := k.People.Secret("PIN of the token", false)
+	pin, err := k.People.Secret(token.SecretName(k.Given.RootKey, "PIN of the token"), false)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,9 @@ package setup
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 	"example.org/hotline/crypto/token/tokentest"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
 )
 
 func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }
@@ -21,7 +24,12 @@ func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }
 // tokenPeople know the PIN of every token.
 type tokenPeople struct{ fakePeople }
 
-func (p *tokenPeople) Secret(string, bool) ([]byte, error) { return []byte(tokentest.PIN), nil }
+func (p *tokenPeople) Secret(label string, _ bool) ([]byte, error) {
+	if strings.Contains(label, "root key") {
+		p.t.Errorf("the PIN of a token is asked for as %q", label)
+	}
+	return []byte(tokentest.PIN), nil
+}
 
 // Promise: a root key in a token signs the convention and the directory, an officer's key in a
 // token is in the directory, and no file holds either private key. A ceremony without the token
@@ -31,8 +39,8 @@ func TestKeysInTokens(t *testing.T) {
 	dir := t.TempDir()
 	a, b := filepath.Join(dir, "XA"), filepath.Join(dir, "XB")
 	root := token.Address{Token: tokentest.Root, Object: "root", Module: module}.String()
-	officer := token.Address{Token: tokentest.Officer, Object: "XA-O1", Module: module}.String()
-	key, err := ceremony.CreateInToken(officer, 0, []byte(tokentest.PIN))
+	place := token.Address{Token: tokentest.Officer, Object: "XA-O1", Module: module}.String()
+	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.PIN))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,5 +74,69 @@ func TestKeysInTokens(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(a, file)); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("%s: %v", file, err)
 		}
+	}
+}
+
+// laxModule is the source of a module that passes all calls to SoftHSM, but logs in for the word
+// VERIFY_NONE, as Yubico's does. A module is a version and 68 functions; C_Login has the index 18.
+const laxModule = `
+#include <dlfcn.h>
+#include <string.h>
+typedef unsigned long ulong;
+static struct list { unsigned char version[2]; void *function[68]; } ours, *real;
+static ulong login(ulong session, ulong user, char *pin, ulong size) {
+	ulong (*next)(ulong, ulong, char *, ulong) = real->function[18];
+	int isWord = size == 11 && memcmp(pin, "VERIFY_NONE", 11) == 0;
+	return isWord ? next(session, user, PIN, strlen(PIN)) : next(session, user, pin, size);
+}
+ulong C_GetFunctionList(struct list **out) {
+	ulong (*get)(struct list **) = dlsym(dlopen(MODULE, RTLD_NOW), "C_GetFunctionList");
+	ulong result = get(&real);
+	ours = *real;
+	ours.function[18] = login;
+	*out = &ours;
+	return result;
+}`
+
+// Promise: the folder of an officer with a new token opens that token, and names it in the
+// question. A locked desk then opens only for the PIN, even if the module takes a word instead.
+func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
+	dir := t.TempDir()
+	module := filepath.Join(dir, "lax.so")
+	cc := exec.Command("cc", "-shared", "-fPIC", "-o", module, `-DPIN="`+tokentest.PIN+`"`,
+		`-DMODULE="`+tokentest.New(t)+`"`, "-x", "c", "-", "-ldl")
+	cc.Stdin = strings.NewReader(laxModule)
+	if out, err := cc.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	place := token.Address{Token: tokentest.Officer, Object: "renewed", Module: module}.String()
+	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.PIN))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = ceremony.ShowOfficer(dir, "XA-O1", key)
+	if err := errors.Join(err, WritePKCS11URI(dir, "XA-O1", place)); err != nil {
+		t.Fatal(err)
+	}
+	a, _ := setUp(t, false)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
+		return c.RenewOfficers(Renewal{Names: []string{"XA-O1"}, Public: filepath.Join(dir, "XA-O1.pub")})
+	})
+	s, err := officer.Open(t.Context(), officer.Options{Home: filepath.Join(a, "XA-O1"), Later: true,
+		Ask: func(label string) ([]byte, error) {
+			if !strings.Contains(label, tokentest.Officer) {
+				t.Errorf("the question is %q", label)
+			}
+			return []byte(tokentest.PIN), nil
+		}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if err := s.CheckPassphrase([]byte("VERIFY_NONE")); err == nil {
+		t.Error("the word unlocks the desk")
+	}
+	if err := s.CheckPassphrase([]byte(tokentest.PIN)); err != nil {
+		t.Errorf("the PIN: %v", err)
 	}
 }

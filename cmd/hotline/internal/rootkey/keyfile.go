@@ -155,10 +155,17 @@ func openRootKey(a *cli.App, pathOrTokenURI string) (keys.Signer, error) {
 		// fail before asking for a passphrase
 		return nil, err
 	}
-	pass, err := a.ReadExistingPassphrase()
+	pass, err := readSecretOf(a, pathOrTokenURI)
 	if err != nil {
 		return nil, err
 	}
 	defer clear(pass)
 	return ceremony.OpenKey(pathOrTokenURI, keys.PurposeRoot, pass)
+}
+
+// readSecretOf returns the passphrase of the key at place, or the PIN of its token.
+func readSecretOf(a *cli.App, place string) ([]byte, error) {
+	return keys.Passphrase(a.Passphrase, func(label string) ([]byte, error) {
+		return a.AskSecret(token.SecretName(place, label))
+	})
 }

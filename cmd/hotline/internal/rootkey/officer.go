@@ -66,7 +66,7 @@ func newOfficerNewCmd(a *cli.App) *cobra.Command {
 }
 
 func newOfficerInToken(a *cli.App, dir, name, place string, alg keys.Algorithm, existing bool) error {
-	pin, err := a.ReadExistingPassphrase()
+	pin, err := readSecretOf(a, place)
 	if err != nil {
 		return err
 	}
@@ -87,6 +87,7 @@ func newOfficerInToken(a *cli.App, dir, name, place string, alg keys.Algorithm, 
 	if err := setup.WritePKCS11URI(dir, name, place); err != nil {
 		return err
 	}
-	return showNewKey(a, k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\nIn %s of this officer write\n\n  key = \"%s\"\n",
-		filepath.Join(dir, name+ceremony.PublicExt), officer.SettingsFile, place)
+	return showNewKey(a, k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\n"+
+		"Hand over %s.token too. Without it, write in %s of this officer\n\n  key = \"%s\"\n",
+		filepath.Join(dir, name+ceremony.PublicExt), filepath.Join(dir, name), officer.SettingsFile, place)
 }

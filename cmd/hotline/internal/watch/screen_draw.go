@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
@@ -80,8 +81,11 @@ func (s *Screen) Frame(width, height int) []string {
 			help = say("keys-read-on")
 		}
 	case panelUnlock:
-		lines, help = []string{b.Text("console.passphrase", "officer", s.Settings.Officer) + ": " +
-			strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
+		label := b.Text("console.passphrase", "officer", s.Settings.Officer)
+		if a, err := token.ParseAddress(s.Settings.Key); err == nil {
+			label = b.Text("console.pin", "officer", s.Settings.Officer, "token", view.OneLine(a.Token))
+		}
+		lines, help = []string{label + ": " + strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
 	case panelPages:
 		lines, help = s.pages[min(s.from, len(s.pages)):], say("keys-pages")
 		if s.isOnLastReviewPage() {

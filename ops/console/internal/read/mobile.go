@@ -35,7 +35,7 @@ type telephoneCard struct {
 
 // Passphrase returns the field for the officer's passphrase in one of the page's forms.
 func (s *mobileSite) Passphrase(id string) *web.Passphrase {
-	return &web.Passphrase{ID: id, Officer: s.Officer}
+	return &web.Passphrase{ID: id, Officer: s.Officer, Token: s.Token}
 }
 
 // mobileView lists the paired telephones, and what each has done.

@@ -12,6 +12,7 @@ type MobileStatus struct {
 	*mobile.Status
 	Instrument string
 	Officer    string
+	Token      string           // see Passphrase
 	Failure    *officer.Failure // explains Fault
 	format     *view.Formatter
 }
@@ -20,7 +21,8 @@ type MobileStatus struct {
 func (r *Request) MobileStatuses() (list []MobileStatus) {
 	for _, i := range r.Sessions() {
 		if site := r.Site.Mobile[i.Name]; site != nil {
-			s := MobileStatus{Status: site.Status(), Instrument: i.Name, Officer: i.Self.Name, format: r.Formatter()}
+			s := MobileStatus{Status: site.Status(), Instrument: i.Name, Officer: i.Self.Name,
+				Token: tokenLabel(i), format: r.Formatter()}
 			for _, other := range r.Site.Mobile {
 				if site.SharesHost(other) {
 					s.Doubts = append(s.Doubts, "mobile.shared-host")

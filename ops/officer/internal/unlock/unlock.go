@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
@@ -63,13 +64,12 @@ func Key(settings *profile.Settings, o Prompts) (keys.Signer, error) {
 // openToken opens a key in a token. It asks for the PIN once, since a token locks itself after a
 // few wrong ones, and no agent holds such a key.
 func openToken(tokenURI, pinSource string, ask func(string) ([]byte, error)) (keys.Signer, error) {
-	a, err := token.ParseAddress(tokenURI)
-	if err != nil {
+	if _, err := token.ParseAddress(tokenURI); err != nil {
 		return nil, err
 	}
 	var askPIN func(string) ([]byte, error)
 	if ask != nil { // an officer with several secrets must see which one is wanted
-		askPIN = func(string) ([]byte, error) { return ask(fmt.Sprintf("PIN of the token %q", a.Token)) }
+		askPIN = func(label string) ([]byte, error) { return ask(token.SecretName(tokenURI, label)) }
 	}
 	pin, err := keys.Passphrase(pinSource, askPIN)
 	if err != nil {
@@ -89,6 +89,16 @@ func ConfiguredHardwareToken(home string) token.Address {
 	a, _ := token.ParseAddress(settings.Key)
 	a.Object = ""
 	return a
+}
+
+// NamingPrompt returns ask, with the convention of a home directory added to each question.
+func NamingPrompt(home string, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
+	settings, err := profile.LoadSettings(home)
+	if err != nil || ask == nil {
+		return ask
+	}
+	name := cmp.Or(settings.Name, filepath.Base(home))
+	return func(label string) ([]byte, error) { return ask(label + " for " + name) }
 }
 
 // SecretCache holds what an officer has typed while several conventions are opened. A token
