@@ -1,6 +1,7 @@
 package ready
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -173,7 +174,9 @@ func (l *changeList) diffOfficers(old, next *hotline.Directory) {
 			l.addIfChanged("officer "+o.Name+" is valid from", formatDate(was.From), formatDate(o.From))
 			l.addIfChanged("officer "+o.Name+" is valid until", formatDate(was.Until), formatDate(o.Until))
 		}
-		l.addIfChanged("roles of officer "+o.Name, describeOfficerRoles(was), describeOfficerRoles(&o))
+		l.addIfChanged("roles of officer "+o.Name, joinRoles(was), joinRoles(&o))
+		l.addIfChanged("seat of officer "+o.Name, cmp.Or(was.Seat, hotline.BothSeats).InWords(),
+			cmp.Or(o.Seat, hotline.BothSeats).InWords())
 		switch {
 		case o.Revoked != 0 && o.Revoked != was.Revoked:
 			l.add("the key of officer %s is revoked as of %s", o.Name, formatDate(o.Revoked))
@@ -188,8 +191,10 @@ func (l *changeList) diffOfficers(old, next *hotline.Directory) {
 	}
 }
 
+func joinRoles(o *hotline.Officer) string { return strings.Join(hotline.Strings(o.Roles), ", ") }
+
 func describeOfficerRoles(o *hotline.Officer) string {
-	text := strings.Join(hotline.Strings(o.Roles), ", ")
+	text := joinRoles(o)
 	if o.Seat != 0 {
 		text += "; " + o.Seat.InWords()
 	}
