@@ -102,7 +102,9 @@ func startNodeSpeaking(t *testing.T, p *hotlinetest.Party, name string, host Hos
 		t.Fatal(err)
 	}
 	deaf := new(atomic.Bool)
-	l, err := quic.Listen(&deafSocket{udp, deaf}, cfg, QUICConfig())
+	line := QUICConfig()
+	line.HandshakeIdleTimeout = touchLimit // as at a real node
+	l, err := quic.Listen(&deafSocket{udp, deaf}, cfg, line)
 	if err != nil {
 		t.Fatal(err)
 	}
