@@ -198,8 +198,8 @@ func (c *quicTransport) connect(ctx context.Context, failed *quic.Conn) (_ *quic
 	return conn, at.Name, nil
 }
 
-// awaitTurnToDial puts a value into c.dialing. It gives up if the dial under way has long waited for
-// a touch, so that the officer learns of that while the token still blinks.
+// awaitTurnToDial puts a value into c.dialing. It gives up if the dial under way has long waited
+// for a touch, so that the officer learns of that while the token still blinks.
 func (c *quicTransport) awaitTurnToDial(ctx context.Context) error {
 	for {
 		select {

@@ -1,6 +1,7 @@
 package ready_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 

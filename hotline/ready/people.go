@@ -203,19 +203,10 @@ func (c *readinessChecker) checkLadders() {
 	}
 }
 
-// ladderOfSeat returns the ladder that an authority has set for a seat, or nil if that is not known.
-// Ladders omits a seat without one, so positions tell the seats only if both have one.
-func (f *Facts) ladderOfSeat(seat hotline.Seats) *hotline.Ladder {
-	if len(f.Ladders) != 1+len(hotline.BothSeats.Each()) {
-		return nil
-	}
-	return f.Ladders[seat]
-}
-
 // checkSeatLadder reports a seat's ladder that, in some watch, first wakes liaisons of the other
 // seat and none of its own. A new directory can move officers between seats, but changes no ladder.
 func (c *readinessChecker) checkSeatLadder(seat hotline.Seats) {
-	l := c.ladderOfSeat(seat)
+	l := c.SeatLadders[seat]
 	if l == nil || l.Number == 0 || len(l.Receiving) == 0 || c.Directory.VacantSeats(c.Now)&seat != 0 {
 		return
 	}

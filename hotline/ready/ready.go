@@ -96,8 +96,10 @@ type Facts struct {
 	Directory  *hotline.Directory   // our directory; nil until the log has one
 	Others     []*hotline.Directory // the newest directory of each other party
 	Ladders    []*hotline.Ladder
-	Suspended  []Suspension
-	Waiting    map[hotline.Party]int // statements without our acknowledgement, by sender
+	// SeatLadders holds the ladder in force for each single seat.
+	SeatLadders map[hotline.Seats]*hotline.Ladder
+	Suspended   []Suspension
+	Waiting     map[hotline.Party]int // statements without our acknowledgement, by sender
 	// parties that joined after we last sent our contacts or networks
 	Joined []hotline.Party
 	// Recovered names the parties that have lost their log since then.

@@ -64,9 +64,10 @@ func seated(diplomatic, technical, later string) func(*ready.Facts) {
 		second.Name, second.Seat = "XA-L2", hotline.Technical
 		f.Directory.Officers[1].Seat = hotline.Diplomatic
 		f.Directory.Officers = append(f.Directory.Officers, second)
-		for _, first := range []string{"XA-L1", diplomatic, technical} {
-			f.Ladders = append(f.Ladders, &hotline.Ladder{Number: 1, Receiving: []hotline.Rung{
-				{Targets: []string{first}}, {Permille: 500, Targets: []string{later}}}})
+		f.SeatLadders = map[hotline.Seats]*hotline.Ladder{}
+		for seat, first := range map[hotline.Seats]string{hotline.Diplomatic: diplomatic, hotline.Technical: technical} {
+			f.SeatLadders[seat] = &hotline.Ladder{Number: 1, Receiving: []hotline.Rung{
+				{Targets: []string{first}}, {Permille: 500, Targets: []string{later}}}}
 		}
 	}
 }
@@ -177,7 +178,8 @@ func TestFindings(t *testing.T) {
 			"degraded ladder-stale", "diplomatic seat first wakes XA-L2"},
 		{"tomorrow's watch is of the other seat", func(f *ready.Facts) {
 			seated("XA-L1", "desk", "XA-A1")(f)
-			f.Ladders[2].From, f.Ladders[2].Rotas = now, []hotline.Rota{{Name: "desk", People: []string{"XA-L1", "XA-L2"},
+			l := f.SeatLadders[hotline.Technical]
+			l.From, l.Rotas = now, []hotline.Rota{{Name: "desk", People: []string{"XA-L1", "XA-L2"},
 				Watches: []hotline.Watch{{Minutes: 24 * 60, People: 0b10}, {Minutes: 24 * 60, People: 0b01}}}}
 		}, "broken ladder-stale", "technical seat first wakes XA-L1"},
 		{"a vacant seat has the party's ladder", func(f *ready.Facts) {

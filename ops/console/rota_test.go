@@ -217,6 +217,35 @@ func TestRotaOfTwoSeats(t *testing.T) {
 	}
 }
 
+// Promise: if two liaisons swap seats, the node reports the ladder that now wakes the wrong one.
+func TestSwappedSeatsAreReported(t *testing.T) {
+	b := newRotaBed(t)
+	seat := func(number uint64, diplomatic, technical string) {
+		b.editDirectory(func(d *hotline.Directory) {
+			d.Number = number
+			d.OfficerByName(diplomatic).Seat = hotline.Diplomatic
+			d.OfficerByName(technical).Seat = hotline.Technical
+		})
+	}
+	want := func(names ...string) {
+		t.Helper()
+		var got []string
+		for _, f := range b.Group.Ask(&desk.Request{Ready: &desk.ReadyRequest{}})[0].Ready.Findings {
+			if f.Code == ready.LadderStale {
+				got = append(got, f.About...)
+			}
+		}
+		if !slices.Equal(got, names) {
+			t.Errorf("the ladder is stale about %v, want %v", got, names)
+		}
+	}
+	seat(2, "XA-L1", "XA-L2")
+	b.signRota(b.turns(0, "rota", "2", "officer", "XA-L2"))
+	want()
+	seat(3, "XA-L2", "XA-L1")
+	want("XA-L2")
+}
+
 // Promise: of two authorities at once, the second reads the change again, and undoes nothing.
 func TestRotaOfTwoAuthoritiesAtOnce(t *testing.T) {
 	t.Parallel()

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -41,7 +42,12 @@ func TestDeskNamesItsToken(t *testing.T) {
 		b.Until("/board", "Nothing needs you")
 		key.fault.Store(&cause)
 		client.Leave()
-		b.Until("/board", advice).Has(`data-ring="slow"`, "No new alarm").Lacks("No node", "Tell a technician.")
+		page := b.Until("/board", advice).Has(`data-ring="slow"`).Lacks("No node")
+		_, banner, _ := strings.Cut(page.Text, "arrives here.</b>")
+		banner, _, _ = strings.Cut(banner, "</div>")
+		if !strings.Contains(banner, advice) || strings.Contains(banner, "Tell a technician") {
+			t.Errorf("%v: the banner says %s", cause, banner)
+		}
 		key.fault.Store(nil)
 	}
 	b.Group.Take(b.alert())

@@ -127,6 +127,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	slices.SortFunc(f.Nodes, compareNodesByName)
 	ch.Store.View(func(s *ledger.State) {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), untilUnplanned(s.Ladders(), f.Now)
+		f.SeatLadders = seatLadders(s)
 		f.Suspended = officerKeySuspensions(s)
 		f.Waiting, f.RootReplacedBy = countUnacknowledged(s, f.Now), documents.RootReplacedBy(s)
 		f.JoinsAt = documents.JoinsAt(s, s.Self(), f.Now)
@@ -230,6 +231,14 @@ func untilUnplanned(ladders []*hotline.Ladder, now hotline.Time) (list []*hotlin
 	return list
 }
 
+// seatLadders returns the ladder in force for each single seat.
+func seatLadders(s *ledger.State) map[hotline.Seats]*hotline.Ladder {
+	return map[hotline.Seats]*hotline.Ladder{
+		hotline.Diplomatic: s.LadderOf(hotline.Diplomatic),
+		hotline.Technical:  s.LadderOf(hotline.Technical),
+	}
+}
+
 // PreviewDirectory returns what a directory would change. It returns nil if raw is not a valid
 // directory that is newer than the one in force.
 func (ch *Checker) PreviewDirectory(raw []byte) *ready.Preview {
@@ -252,6 +261,7 @@ func (ch *Checker) preview(raw []byte, f *ready.Facts) *ready.Preview {
 		}
 		if next.Party == s.Self() {
 			f.Ladders, f.Suspended = s.Ladders(), officerKeySuspensions(s)
+			f.SeatLadders = seatLadders(s)
 			f.Voters = s.Voters()
 		}
 	})
