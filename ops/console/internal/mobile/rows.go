@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/worklist"
@@ -110,6 +111,8 @@ func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
 		w.addTitle(ctx, &r, t)
 	case whom != nil && !t.Stalled:
 		r.Step = f.Text("mobile.task-for", "officers", f.List(whom), "task", cmp.Or(r.name, r.Heading))
+	case t.Class == hotline.DutyAcknowledge && t.Action == 0 && t.OtherSeat:
+		r.Step = f.Text("console.not-your-seat", "seat", f.Word(codebook.Seats, t.Seat.String()))
 	case t.Class == hotline.DutyAcknowledge && t.Action == 0:
 		r.Step = f.Text("console.not-yours")
 	case t.Action == view.FillForm && part != nil:
