@@ -114,10 +114,10 @@ func (a *App) ChooseConvention() error {
 	}
 	f := &officer.Failure{Effect: officer.Invalid, Field: "instrument", Code: officer.CodeUsage,
 		Text: fmt.Sprintf("%s holds no convention named %q", a.Home, a.Instrument),
-		Next: "name that convention's folder with --home, and set instrument in its " + officer.SettingsFile}
+		Next: "name that convention's folder with --home, and set its instrument: see hotline help profile"}
 	if len(named) > 1 {
 		f.Text = fmt.Sprintf("%s holds %d folders named %q", a.Home, len(named), a.Instrument)
-		f.Next = "name your own, such as " + named[0].option()
+		f.Next = "give the settings of an officer with --home"
 	}
 	return f
 }
