@@ -241,3 +241,11 @@ func TestShiftLabelsEachTask(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the handover never gives our own message as the words of the other state.
+func TestHandoverSaysWhoWroteAMessage(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	b.Group.Take(b.XA.Text(start, "XB", "We have shut down our router."))
+	b.Until("/shift", "- XA → XB: We have shut down our router.").Lacks("- XB: ")
+}

@@ -432,7 +432,11 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		cases = append(cases, withCall(summarizeCase(r, &c), c.ID))
 	}
 	for _, x := range s.Conversations {
-		line := markUnlessActual(r, x.Status, p.PartyName(x.Party)+": "+x.Words)
+		speaker := p.PartyName(x.Party)
+		if x.LastWritten != 0 && !x.WroteLast {
+			speaker = p.PartyName(s.in.Party()) + " → " + speaker
+		}
+		line := markUnlessActual(r, x.Status, speaker+": "+x.Words)
 		if x.Unread {
 			line += " (" + r.Translate("talk-unread") + ")"
 		}
