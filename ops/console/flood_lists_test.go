@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/auth"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
 )
@@ -175,6 +177,63 @@ func TestNewestRoundComesFirst(t *testing.T) {
 		}
 		correct("100.20.0.96")
 		wantLists("7", 78, 98)
+	})
+}
+
+// Promise: one release sends a correction across two rounds, and one more takes the flood back.
+// Both officers see each statement that is retracted with the request.
+func TestOneReleaseCoversAllRounds(t *testing.T) {
+	long.Test(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
+		xa := openFarConsole(t, w, 0, "O1")
+		xa.claim("100.20.0")
+		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
+		release := func(kind hotline.Kind) (review element) {
+			t.Helper()
+			drafts, err := releaser.session().Reader().Drafts(t.Context())
+			releaser.must(err)
+			i := slices.IndexFunc(drafts, func(d view.Draft) bool { return d.Statement.Header.Kind == kind })
+			review = releaser.refreshed().open("/release/hotline/"+drafts[i].Statement.ID.String(), nil)
+			releaser.signTable(review, "XA")
+			time.Sleep(time.Minute)
+			if drafts, err = releaser.session().Reader().Drafts(t.Context()); err != nil || len(drafts) > 0 {
+				t.Fatalf("%d drafts wait after the release of the %s, error %v", len(drafts), kind, err)
+			}
+			return review
+		}
+		drafter.signTable(drafter.reviewLog(accessLog("100.20.0", 1, 100, 4)), "XA")
+		release(hotline.KindInquiry)
+		request := requestTo(xa)
+		drafter.signTable(drafter.reviewLog(accessLog("100.20.0", 91, 170, 4)), "XA")
+		release(hotline.KindEvidence)
+		form := drafter.refreshed().open(casePathOf(request)+"?write=supplement&change=correct&about="+request.ID.String(), nil)
+		review := drafter.press(form.reviewButton(), url.Values{"wrong": {"100.20.0.95"}, "releaser": {"XB-R1"}})
+		drafter.signTable(review)
+		release(hotline.KindInquiry)
+
+		standing := func(kinds ...hotline.Kind) []*casefile.Statement {
+			f, err := xa.session().Reader().FileOfCase(t.Context(), *request.InCase())
+			xa.must(err)
+			return f.Standing(kinds...)
+		}
+		rest := standing(hotline.KindInformation, hotline.KindEvidence)
+		if len(rest) != 3 {
+			t.Fatalf("%d statements stand with the request, want one round and two lists", len(rest))
+		}
+		form = drafter.refreshed().open(casePathOf(request)+"?write=retract&about="+standing(hotline.KindInquiry)[0].ID.String(), nil)
+		review = drafter.press(form.reviewButton(), url.Values{"text": {"Wrong."}, "reason": {"mistaken"}, "releaser": {"XB-R1"}})
+		drafter.signTable(review)
+		for _, page := range []element{review, release(hotline.KindRetract)} {
+			for _, x := range rest {
+				if !strings.Contains(page.text(), x.ID.Short()) {
+					t.Errorf("the review does not name the %s: %s", x.Kind, page.text())
+				}
+			}
+		}
+		if left := standing(hotline.KindInquiry, hotline.KindInformation, hotline.KindEvidence); len(left) > 0 {
+			t.Errorf("%d statements of the flood still stand", len(left))
+		}
 	})
 }
 

@@ -120,6 +120,47 @@ func Rounds(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
 	})
 }
 
+// Requests returns the requests with which the author of x has asked its addressees to stop a
+// flood, also retracted ones. It returns none if x is not in the case of a flood.
+func Requests(f *casefile.File, x *casefile.Statement) (requests []*casefile.Statement) {
+	isFlood := false
+	for _, y := range f.Statements {
+		if y.From != x.From || !slices.Equal(y.To, x.To) {
+			continue
+		}
+		isRound := IsRound(y.Body)
+		isFlood = isFlood || isRound
+		if y.Kind == hotline.KindInquiry && (isRound || slices.Contains(y.Requests, hotline.RequestStop)) {
+			requests = append(requests, y)
+		}
+	}
+	if !isFlood {
+		return nil
+	}
+	return requests
+}
+
+// IsTakenBack reports whether a statement is retracted, or is a round of a flood whose requests are
+// all retracted, the last one since. An older desk retracts a request without its later rounds.
+func IsTakenBack(f *casefile.File, x *casefile.Statement) bool {
+	if f.Retracted(x) {
+		return true
+	}
+	if x.Kind != hotline.KindInformation {
+		return false
+	}
+	isOlder := false
+	for _, request := range Requests(f, x) {
+		by := f.Retraction(request.From, request.ID)
+		if by == nil {
+			return false
+		}
+		// The retraction may have waited as a draft, so its place in the log counts too.
+		isOlder = isOlder || x.Issued <= by.Issued || x.Index < by.Index
+	}
+	return isOlder
+}
+
 // NewestRound returns the round with the newest traffic among the statements that stand, or nil.
 func NewestRound(f *casefile.File, all []*casefile.Statement) *casefile.Statement {
 	rounds := Rounds(f, all)
@@ -135,7 +176,7 @@ func RoundAfter(f *casefile.File, sample *casefile.Statement) (newest *casefile.
 	last := LastSeen(f, sample)
 	for _, x := range f.Statements {
 		isRound := IsRound(x.Body) || hotline.TrafficOf(x.Body).Omitted > 0
-		if !isRound || x.From != sample.From || !slices.Equal(x.To, sample.To) || f.Retracted(x) {
+		if !isRound || x.From != sample.From || !slices.Equal(x.To, sample.To) || IsTakenBack(f, x) {
 			continue
 		}
 		if seen := LastSeen(f, x); seen > last {

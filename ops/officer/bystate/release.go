@@ -235,7 +235,8 @@ func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []h
 	return withdrawn, err
 }
 
-// ListsOf returns the lists among all that follow a draft. A corrected request has one.
+// ListsOf returns the lists among all that follow a draft. A corrected request has one for
+// each round that it replaces.
 func ListsOf(d *view.Draft, all []view.Draft) []*view.Draft {
-	return draft.ListsOf(d.Statement.ID, all)
+	return slices.Concat(draft.ListsOf(d.Statement.ID, all), draft.EarlierLists(d, all))
 }

@@ -130,7 +130,7 @@ type Sample struct {
 func SamplesIn(f *casefile.File) (samples []Sample) {
 	for _, list := range f.Standing(hotline.KindEvidence) {
 		of := f.Find(list.Re)
-		if !answers.IsList(list) || of == nil || of.From != list.From || f.Retracted(of) {
+		if !answers.IsList(list) || of == nil || of.From != list.From || sources.IsTakenBack(f, of) {
 			continue
 		}
 		if t := TrafficOf(of.Body); t.Omitted > 0 {

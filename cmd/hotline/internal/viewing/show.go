@@ -198,7 +198,8 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		stands.writeCorrection(p)
 		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
 		writeVotes(p, stands.votes)
-		if len(stands.samples) > 0 {
+		// Under a retracted statement, the list of another round would pass for its own.
+		if len(stands.samples) > 0 && stands.apply(*v).Item.Retracted == nil {
 			p.Line()
 			stands.writeLists(p, st.ID)
 		}

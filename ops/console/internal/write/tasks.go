@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
-	"example.org/hotline/ops/officer/view"
 )
 
 // prepareAcknowledgement prepares the acknowledgement of a statement. A post signs it at once, if
@@ -108,10 +107,10 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 		return nil, err
 	}
 	a := &release{drafts: []*draftToRelease{{draft: d}}}
-	if view.TrafficOf(d.Body).Omitted > 0 { // A corrected request of a flood has a new list.
-		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, the list gets its own release.
-		if lists := bystate.ListsOf(d, drafts); lists != nil {
-			a.drafts = append(a.drafts, &draftToRelease{draft: lists[0]})
+	if d.Statement.Header.Kind == hotline.KindInquiry { // A corrected request of a flood has new lists.
+		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, each list gets its own release.
+		for _, list := range bystate.ListsOf(d, drafts) {
+			a.drafts = append(a.drafts, &draftToRelease{draft: list})
 		}
 	}
 	return r.storeConfirmationAndRedirect(i, a), nil

@@ -6,7 +6,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
 )
 
 // A statement has room for only a sample of a flood's sources. The list of all follows as evidence,
@@ -23,19 +25,35 @@ func ListAfter(sample *hotline.Statement, file *hotline.File, cosigner *hotline.
 		Body: &hotline.Evidence{Obtained: fromLogs, Language: "en", Text: prose.English("write.flood-list"), File: file}}
 }
 
-// ListsRetractedWith returns the lists that complete the statement which m retracts. It returns
-// none for a message of another kind.
-func ListsRetractedWith(m *Message) []*history.Entry {
+// RetractedWith returns what the retraction m takes back besides its subject: the subject's lists.
+// With the last request of a flood, it also returns our other statements that tell that state of
+// sources, each followed by its lists. It returns none for a message of another kind.
+func RetractedWith(m *Message) []*history.Entry {
 	if m.Kind != hotline.KindRetract || m.Re == nil || KnownOf(m) == nil {
 		return nil
 	}
-	return m.known.Case.ListsOf(*m.Re)
+	c := m.known.Case
+	all, subject := c.ListsOf(*m.Re), c.File.Find(*m.Re)
+	if subject == nil {
+		return all
+	}
+	standing := slices.DeleteFunc(sources.Requests(c.File, subject), c.File.Retracted)
+	if len(standing) != 1 || standing[0] != subject {
+		return all
+	}
+	for _, e := range c.Ours(hotline.KindInformation) {
+		if slices.Equal(e.To, subject.To) && len(view.TrafficOf(e.Body).Rows) > 0 {
+			all = append(all, e)
+			all = append(all, c.ListsOf(e.ID)...)
+		}
+	}
+	return all
 }
 
-// RetractionOfList returns a retraction like m for one of ListsRetractedWith.
-func RetractionOfList(m *Message, list *history.Entry) *Message {
+// RetractionOf returns a retraction like m for one of RetractedWith.
+func RetractionOf(m *Message, e *history.Entry) *Message {
 	x := *m
-	x.Re, x.Precedence = &list.ID, hotline.Routine
+	x.Re, x.Precedence = &e.ID, hotline.Routine
 	return &x
 }
 

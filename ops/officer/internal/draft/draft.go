@@ -103,7 +103,8 @@ func BelongsToCorrection(d, x *view.Draft) bool {
 }
 
 // RetractsListOf reports whether x was drafted with the retraction d, to take back a list of
-// sources too. Such a retraction has the same words, and is dated one millisecond later.
+// sources or a later round too. Such a retraction has the same words, and is dated one millisecond
+// later.
 func RetractsListOf(d, x *view.Draft) bool {
 	a, b := &d.Statement.Header, &x.Statement.Header
 	return a.Kind == hotline.KindRetract && b.Kind == a.Kind && b.Issued == a.Issued+1 && *a.Case == *b.Case &&
@@ -121,6 +122,22 @@ func ListsOf(id hotline.ID, all []view.Draft) (lists []*view.Draft) {
 	for i := range all {
 		if d := &all[i]; IsList(d) && *d.Statement.Header.Re == id {
 			lists = append(lists, d)
+		}
+	}
+	return lists
+}
+
+// EarlierLists returns the drafted lists of the earlier rounds that the correction d says again.
+// They are dated one millisecond before it, like the statements with their samples.
+func EarlierLists(d *view.Draft, all []view.Draft) (lists []*view.Draft) {
+	if len(CorrectionParts(d)) == 0 {
+		return nil
+	}
+	a := &d.Statement.Header
+	for i := range all {
+		b := &all[i].Statement.Header
+		if IsList(&all[i]) && b.Issued == a.Issued-1 && *a.Case == *b.Case && slices.Equal(a.Authors, b.Authors) {
+			lists = append(lists, &all[i])
 		}
 	}
 	return lists

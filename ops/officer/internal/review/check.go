@@ -24,6 +24,7 @@ type Check struct {
 	found      Result
 	label      hotline.TLP          // the widest label of the statements
 	retracts   []*history.Entry     // what a correction retracts
+	takesAlong []*history.Entry     // see compose.RetractedWith
 	elsewhere  []*history.Entry     // our statements that go on naming what it takes back
 	lost       []hotline.TrafficRow // whose targets it takes back with their wrong sources
 	waiting    []hotline.ID         // drafted reports that a new one does not build on
@@ -107,6 +108,9 @@ func (c *Check) addTo(all *cautions) {
 		text := all.Text(key, "kind", all.Kind(e.Kind), "id", e.ID.Short())
 		return cautionAbout{Caution{Code: Retracts, Text: text}, string(key), e.ID.Short()}
 	}))
+	for _, e := range c.takesAlong { // not folded: the review shows these retractions nowhere else
+		all.say(Retracts, "write.check-retracts", "kind", all.Kind(e.Kind), "id", e.ID.Short())
+	}
 	if len(c.retracts) > 0 && casefile.IsReport(c.retracts[0].Kind) {
 		all.say(Retracts, "write.check-restates")
 	}
@@ -250,7 +254,7 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 		return nil, err
 	}
 	c := &Check{label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
-		retracts: slices.Concat(x.Retract, x.Lists, compose.ListsRetractedWith(m)), relists: len(x.Relist) > 0,
+		retracts: slices.Concat(x.Retract, x.Lists), takesAlong: compose.RetractedWith(m), relists: len(x.Relist) > 0,
 		listsAgain: compose.UnsaidBy(m) != nil, withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
 	if x.Round != nil {
 		c.wrong, c.earlier = compose.WrongOf(m), len(x.Earlier) > 0
@@ -282,22 +286,25 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 	}
 	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m),
 		draft: d, news: newsSince(known.Case.File, d), later: laterWords(known, d)}
+	along := compose.RetractedWith(m)
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if draft.RetractsListOf(d, part) {
-			// The releaser is shown only d, so the other part must retract nothing but its list.
-			list := known.Case.Find(*part.Statement.Header.Re)
-			if !slices.Contains(compose.ListsRetractedWith(m), list) {
+			// The releaser is shown only d, so the other part must retract only what goes with it.
+			e := known.Case.Find(*part.Statement.Header.Re)
+			if !slices.Contains(along, e) {
 				id := d.Statement.ID.Short()
 				return nil, failure.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it; then draft it anew",
 					"correction-differs", "id", id)
 			}
-			c.retracts = append(c.retracts, list)
+			c.takesAlong = append(c.takesAlong, e)
 		}
 		if !draft.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)
 			c.addMissing(known, &part.Statement.Header, part.Body)
 		}
 	}
+	// An older desk has drafted d, or the case has changed since.
+	c.elsewhere = slices.Concat(c.elsewhere, seq.Without(along, c.takesAlong...))
 	return c, nil
 }
 

@@ -291,10 +291,10 @@ func (s *Sealer) relistingParts(ctx context.Context, m *compose.Message, issued 
 }
 
 // partsForLists returns the statements that do to the lists of sources what u, the statement of m,
-// does to their request: it retracts or replaces them.
+// does to their request: it retracts or replaces them. A retraction may take later rounds along.
 func (s *Sealer) partsForLists(ctx context.Context, m *compose.Message, u *Unsigned) (parts []*Unsigned, err error) {
-	for _, list := range compose.ListsRetractedWith(m) {
-		part, err := s.buildUnsigned(ctx, compose.RetractionOfList(m, list), u.Header.Issued+1) // see draft.RetractsListOf
+	for _, e := range compose.RetractedWith(m) {
+		part, err := s.buildUnsigned(ctx, compose.RetractionOf(m, e), u.Header.Issued+1) // see draft.RetractsListOf
 		if err != nil {
 			return nil, err
 		}
