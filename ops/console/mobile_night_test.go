@@ -351,8 +351,8 @@ func TestTelephoneNamesANewAddressAfterwards(t *testing.T) {
 	done.inOrder(`id="notice"`, "New in this report", `id="taken-back"`)
 }
 
-// Promise: the officer who must answer an urgent request finds it before a colleague's vote, and a
-// suspended officer is not named as on call.
+// Promise: the officer who must answer an urgent request finds it before a colleague's vote, with
+// its attack. A suspended officer is not named as on call.
 func TestTelephonePutsOurOwnTaskFirst(t *testing.T) {
 	t.Parallel()
 	p := newParties(t, hotline.Suite3, hotlinetest.NewParty("XC", "console")).withMobile("O1", "").pair()
@@ -364,6 +364,8 @@ func TestTelephonePutsOurOwnTaskFirst(t *testing.T) {
 	list := p.until("list", `id="for-colleague"`, `id="attacks"`)
 	list.inOrder("At a desk", "asks us to stop", `id="for-colleague"`)
 	list.part("on-call").Has("XA-L2")
+	list.inOrder("At a desk", "Case: <q", `id="for-colleague"`)
+	p.openTask(request.ID).part("attack").Has("203.0.113.44", "Please stop it")
 	p.suspend("XA-L2")
 	p.Group.Await("a list without XA-L2", func() bool {
 		p.catchUp()

@@ -73,16 +73,17 @@ func (w *rowWriter) rowsUnder(ctx context.Context, l *lists, h heading) (rows []
 	return rows
 }
 
-// entry returns the row of an entry. It does not repeat the words that one of the attacks has.
+// entry returns the row of an entry. It names its attack, and does not repeat that attack's words.
 func (w *rowWriter) entry(ctx context.Context, e *entry, attacks []attackRow) taskRow {
 	if e.Task == nil { // Its name quotes no statement.
 		return taskRow{marks: marks{Status: e.Status, Precedence: e.Precedence}, Card: Card{Heading: e.Name(w.format)},
 			Step: w.format.Text("mobile.only-named")}
 	}
 	r := w.task(ctx, e.Task)
-	isInAttack := slices.ContainsFunc(attacks, func(a attackRow) bool { return a.hasCase(e.Case) })
-	if isInAttack && r.Step != "" && r.Trouble == "" {
+	n := slices.IndexFunc(attacks, func(a attackRow) bool { return a.hasCase(e.Case) })
+	if n >= 0 && r.Step != "" && r.Trouble == "" {
 		r.Card, r.Step = Card{Heading: r.Step}, ""
+		r.Title, r.Label = attacks[n].Text.Title, hotline.StrictestTLP(r.Label, attacks[n].Label)
 	}
 	if e.pagedAt != 0 {
 		r.When = w.format.Text("mobile.paged-at", "time", business.Minute(e.pagedAt))

@@ -149,7 +149,8 @@ func (w *rowWriter) addRows(ctx context.Context, p *page, x *screen) {
 		for _, t := range x.alike[:min(len(x.alike), maxRows)] {
 			p.Alike = append(p.Alike, w.task(ctx, &t))
 		}
-		if s := w.board.attackIn(x.task.Case); s != nil && x.task.Item.Cause == desk.CauseDirector {
+		hasNothingToRead := x.statements == nil && x.draft == nil
+		if s := w.board.attackIn(x.task.Case); s != nil && hasNothingToRead {
 			p.Attack = new(w.attack(ctx, s))
 		}
 	default:

@@ -35,7 +35,7 @@ type taskRow struct {
 	Card
 	Button   bool   // its screen has more than the card
 	Case     string // its short id, which tells like rows apart
-	Title    string // of the case to which the director is called
+	Title    string // of its case, if the card does not tell that
 	Folded   string
 	Withheld bool   // a part is above the label
 	Step     string // says what is to be done by a colleague or at a desk, or is ""
