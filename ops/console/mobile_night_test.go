@@ -352,7 +352,7 @@ func TestTelephoneNamesANewAddressAfterwards(t *testing.T) {
 }
 
 // Promise: the officer who must answer an urgent request finds it before a colleague's vote, with
-// its attack. A suspended officer is not named as on call.
+// its attack. An officer on call whose key is suspended is marked.
 func TestTelephonePutsOurOwnTaskFirst(t *testing.T) {
 	t.Parallel()
 	p := newParties(t, hotline.Suite3, hotlinetest.NewParty("XC", "console")).withMobile("O1", "").pair()
@@ -367,8 +367,5 @@ func TestTelephonePutsOurOwnTaskFirst(t *testing.T) {
 	list.inOrder("At a desk", "Case: <q", `id="for-colleague"`)
 	p.openTask(request.ID).part("attack").Has("203.0.113.44", "Please stop it")
 	p.suspend("XA-L2")
-	p.Group.Await("a list without XA-L2", func() bool {
-		p.catchUp()
-		return !strings.Contains(p.view("list").part("on-call").Text, "XA-L2")
-	})
+	p.until("list", "(key suspended)").part("on-call").Has("XA-L2 (key suspended)")
 }

@@ -434,3 +434,16 @@ func TestRetractedAnswersStayInTheTable(t *testing.T) {
 		t.Errorf("an answer that no longer stands:\n%s", text)
 	}
 }
+
+// Promise: a state that has taken its request back is not reported as one that has yet to speak.
+func TestRetractedAttackAwaitsNoWord(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XB", "XA", firstSource)
+	d.say("XB", "XA", hotline.KindRetract, &hotline.Words{Text: "Our mistake."}, inCaseOf(request), hotlinetest.Re(request.ID),
+		hotlinetest.Reason("mistaken"))
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	f := inEnglish()
+	if !strings.Contains(brief, f.Text("situation.said-nothing-stands")) || strings.Contains(brief, f.Text("situation.said-nothing")) {
+		t.Errorf("the report:\n%s", brief)
+	}
+}

@@ -57,7 +57,8 @@ func (s *Site) numbersFor(f *view.Formatter, state *State, x *screen) (list []pa
 // watch is an office, with the officers who hold it now.
 type watch struct{ Office, Officers string }
 
-// onCall returns whom the ladder would page now, each officer under the first office that does.
+// onCall returns whom the ladder names now, each officer under the first office that does. One whose
+// key is suspended is marked, so that the deputies see why they are paged first.
 func onCall(f *view.Formatter, state *State) (list []watch) {
 	l := state.CachedStatus.Ladder
 	if l == nil {
@@ -67,11 +68,15 @@ func onCall(f *view.Formatter, state *State) (list []watch) {
 	officers := map[string][]string{}
 	for _, r := range slices.Concat(l.Receiving, l.Owing) {
 		names := rota.Without(l.OnCall(r.Targets, state.Time()+state.Drift), seen...)
-		names = slices.DeleteFunc(names, state.Suspended().Has)
 		if len(names) > 0 && officers[r.Office] == nil {
 			offices = append(offices, r.Office)
 		}
-		officers[r.Office] = append(officers[r.Office], names...)
+		for _, name := range names {
+			if state.Suspended().Has(name) {
+				name = f.Text("mobile.on-call-suspended", "officer", name)
+			}
+			officers[r.Office] = append(officers[r.Office], name)
+		}
 		seen = append(seen, names...)
 	}
 	for _, office := range offices {
