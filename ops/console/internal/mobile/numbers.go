@@ -57,8 +57,8 @@ func (s *Site) numbersFor(f *view.Formatter, state *State, x *screen) (list []pa
 // watch is an office, with the officers who hold it now.
 type watch struct{ Office, Officers string }
 
-// onCall returns whom the ladder names now, each officer under the first office that does. One whose
-// key is suspended is marked, so that the deputies see why they are paged first.
+// onCall returns whom the ladder names now, each officer under the first office that does. One
+// whose key is suspended is marked, so that the deputies see why they are paged first.
 func onCall(f *view.Formatter, state *State) (list []watch) {
 	l := state.CachedStatus.Ladder
 	if l == nil {

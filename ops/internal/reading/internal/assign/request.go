@@ -54,7 +54,8 @@ func (q *Question) readRequest(t Territory) request {
 			r.ways = append(r.ways, ends{x, server})
 		}
 	}
-	// Only the last address of a chain is our own proxy's word, and it may be that of another proxy.
+	// Only the last address of a chain is our own proxy's word, and it may be that of another
+	// proxy.
 	isOurProxy := peer.Name != "" && isInside(peer) && (server.Name == "" || isInside(server))
 	r.isLikely = len(clients) == 0 || len(clients) == 1 && (isOurProxy || peer.Name == "")
 	return r
