@@ -3,33 +3,22 @@ package officer
 import (
 	"context"
 	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/unlock"
 )
 
 // Homes returns the directories with the settings of an officer: rootDir itself, and each directory
 // in it with settings of its own: one for each convention of the officer's party.
 func Homes(rootDir string) ([]string, error) {
-	entries, err := os.ReadDir(rootDir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	list, err := profile.Homes(rootDir)
+	if err != nil {
 		return nil, err
-	}
-	var list []string
-	for _, e := range entries {
-		dir := rootDir
-		if e.Name() != SettingsFile {
-			dir = filepath.Join(rootDir, e.Name())
-		}
-		if _, err := os.Stat(filepath.Join(dir, SettingsFile)); err == nil {
-			list = append(list, dir)
-		}
 	}
 	if len(list) == 0 {
 		list = append(list, rootDir) // so that Load reports the missing settings

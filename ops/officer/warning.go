@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/sign"
 	"example.org/hotline/ops/officer/view"
 )
@@ -98,6 +99,7 @@ func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string,
 // whose id is known once it is sealed.
 func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Planner) (w *Warning, err error) {
 	w = &Warning{profile: &s.query.Profile, proposed: p.Proposes}
+	p.Attended = p.Proposes || query.IsAttended(ctx)
 	if err := s.Restriction(s.Party()); err != nil && !s.Exchanges(hotline.KindAlert, 0) {
 		return w, err
 	}

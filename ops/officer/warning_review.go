@@ -166,9 +166,17 @@ func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 			"list", joinTargetAddresses(v.Traffic.Rows)))
 	}
 	claimed := map[string][]hotline.TrafficRow{}
+	var elsewhere []netip.Addr
 	for _, x := range w.Victims.Unassigned {
+		if target := history.Addr(x.Row.Target); w.from.Owners.ClaimsElsewhere(target) != nil {
+			elsewhere = append(elsewhere, target)
+			continue
+		}
 		parties := view.JoinParties(x.Claimants)
 		claimed[parties] = append(claimed[parties], x.Row)
+	}
+	for _, c := range w.from.Owners.ClaimsElsewhere(elsewhere...) {
+		list = append(list, c.Describe(b, (&view.Formatter{Book: b}).PartyName(c.Party), strings.Join(c.Addresses, ", ")))
 	}
 	for _, parties := range slices.Sorted(maps.Keys(claimed)) {
 		text := codebook.Key("write.warn-contested")

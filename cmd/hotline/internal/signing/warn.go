@@ -135,7 +135,7 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 		if err := settleObservations(s, hotline.KindAssessment, answers); err != nil {
 			return nil, err
 		}
-		w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
+		w, err := s.Composer().PlanWarning(s.Log().Attended(ctx), subjectID, answers)
 		if a := w.Attack; a != nil && a.Asks() {
 			if err := promptEnds(s, a, answers); err != nil {
 				return nil, err

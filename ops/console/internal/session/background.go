@@ -213,11 +213,15 @@ func (i *Session) readBusiness(ctx context.Context, b *backgroundData, status *d
 }
 
 // keepNumbers stores the numbers that other parties have sent. An outage card is needed when our
-// nodes are down, and then it is too late to fetch them.
+// nodes are down, and then it is too late to fetch them. It also stores their networks, for the
+// reviews under the officer's other conventions.
 func (i *Session) keepNumbers(ctx context.Context) error {
 	found, err := i.Reader().ContactsUpTo(ctx, card.Label)
 	if err == nil && len(found) > 0 {
 		_, err = card.Keep(i.Settings.Home, found)
+	}
+	if err == nil {
+		err = i.Log().KeepNetworks(ctx)
 	}
 	return err
 }

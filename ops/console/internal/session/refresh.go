@@ -88,7 +88,8 @@ func (i *Session) OnEvent(e *desk.Event) {
 	if e.Type == desk.EventLost || e.Type == desk.EventBegin || worklist.ChangesBusiness(e.Kind) {
 		i.counted.Store(false)
 	}
-	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindContacts {
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindContacts ||
+		e.Kind == hotline.KindNetworks {
 		i.onCards.Store(false)
 	}
 	// A note ends no duty. With a page, the officers who can answer a call may have changed.

@@ -132,6 +132,9 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 			c.name = "rows-listed"
 		case isKept, row.Target == "":
 			continue
+		case len(owners) == 0 && r.Owners.ClaimsElsewhere(addr) != nil:
+			c.parties = view.JoinParties(seq.Unique(seq.Map(r.Owners.ClaimsElsewhere(addr),
+				func(x history.Claim) hotline.Party { return x.Party })))
 		case len(owners) == 0:
 			c.name = "rows-unlisted"
 		case len(owners) > 1:

@@ -85,6 +85,7 @@ type Planner struct {
 	// Proposes is set for a desk that shows every default. It gets all questions even after a
 	// refusal.
 	Proposes        bool
+	Attended        bool   // a person answers the questions, at a terminal or in a form
 	DefaultReleaser string // the releaser to propose, or ""
 
 	// The results so far, as in officer.Warning.
@@ -260,6 +261,9 @@ func (p *Planner) chooseAddressees() error {
 		Usual:   hotline.Strings(history.SortedParties(slices.Concat(proposed, src.notified))),
 		Choices: profile.AddresseeChoices(&p.Profile, m.Kind, p.statusSoFar(m, p.Given))}
 	mayMeanAnother := p.Proposes && profile.HasAnyLeft(&p.Profile) // the victim may be the one that left
+	if len(q.Choices) == 1 && p.isRuledOut(hotline.Party(q.Choices[0].Answer), history.Targets(p.Hit, p.Traffic.Rows)...) {
+		mayMeanAnother = true
+	}
 	if len(q.Choices) == 1 && !mayMeanAnother {
 		q.Usual = []string{q.Choices[0].Answer}
 	} else if len(q.Choices) > 2 {
@@ -286,6 +290,12 @@ func (p *Planner) chooseAddressees() error {
 		p.targets = []string{} // the answer is left over from other addressees or rows
 	}
 	return nil
+}
+
+// isRuledOut reports whether targets are not to be proposed as those of a party, because states of
+// another convention list them. A script keeps its defaults.
+func (p *Planner) isRuledOut(party hotline.Party, targets ...netip.Addr) bool {
+	return p.Attended && p.From.Owners != nil && p.From.Owners.BelongElsewhere([]hotline.Party{party}, targets...)
 }
 
 // proposeParties returns the parties that list a target as theirs, and the party whose inquiry the
@@ -327,7 +337,7 @@ func (p *Planner) givenTargetsApply() bool {
 func (p *Planner) promptForUnclaimedAddresses() {
 	var unclaimed []string
 	for _, x := range cmp.Or(p.Victims, new(Victims)).Unassigned {
-		if len(x.Claimants) == 0 {
+		if len(x.Claimants) == 0 && !p.isRuledOut(p.to[0], history.Addr(x.Row.Target)) {
 			unclaimed = append(unclaimed, x.Row.Target)
 		}
 	}

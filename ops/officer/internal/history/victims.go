@@ -18,6 +18,7 @@ import (
 type Owners struct {
 	// Unread holds the parties whose list cannot be read, as after the destruction of a key.
 	Unread []hotline.Party
+	Others []*OtherConvention
 
 	lists   networks.Table
 	listing []hotline.Party // the parties that have a list
@@ -42,7 +43,7 @@ func (o *Owners) HasList(p hotline.Party) bool { return slices.Contains(o.listin
 
 // Unsettled returns owners that share the lists of o, and know nothing else.
 func (o *Owners) Unsettled() *Owners {
-	return &Owners{Unread: o.Unread, lists: o.lists, listing: o.listing}
+	return &Owners{Unread: o.Unread, Others: o.Others, lists: o.lists, listing: o.listing}
 }
 
 // KnowsAllBut reports whether no list is unread, except perhaps that of p. Otherwise an address

@@ -147,7 +147,11 @@ func (s *Log) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, err
 // NetworksByParty is like Networks, but includes our party. unread holds the other parties that
 // have sent lists, of which none can be read.
 func (s *Log) NetworksByParty(ctx context.Context) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
-	return networkLists(ctx, s, selection{kind: hotline.KindNetworks})
+	lists, unread, err := networkLists(ctx, s, selection{kind: hotline.KindNetworks})
+	if err == nil {
+		s.Warn(writeNetworksCopy(s, lists))
+	}
+	return lists, unread, err
 }
 
 func networkLists(ctx context.Context, s *Log, only selection) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
@@ -197,7 +201,11 @@ func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
 		return nil, err
 	}
 	delete(lists, s.Party()) // ours come from the settings
-	return ownersOf(s, lists, unread)
+	o, err := ownersOf(s, lists, unread)
+	if err == nil {
+		o.Others = otherConventions(s.Settings)
+	}
+	return o, err
 }
 
 // OwnersBefore returns the owners of addresses by the lists that our log had before an index, and

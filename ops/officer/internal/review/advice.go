@@ -42,6 +42,7 @@ func (x *adviser) advise() {
 			x.say(Unassessed, "write.unnamed", "parties", x.List(hotline.Strings(others)))
 		}
 	}
+	x.addOtherConventions()
 	x.addWrongAct()
 	x.addWiderLabel()
 	x.addQuoted()

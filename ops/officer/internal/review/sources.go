@@ -63,7 +63,7 @@ func (x *adviser) addOtherSources() {
 			shared = append(shared, row.Source)
 		case slices.Contains(of, x.signer.Party()):
 			ours = append(ours, row.Source)
-		case len(of) == 0 && allList:
+		case len(of) == 0 && allList && owners.ClaimsElsewhere(history.Addr(row.Source)) == nil:
 			unlisted = append(unlisted, row.Source)
 		}
 	}

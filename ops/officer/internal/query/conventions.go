@@ -1,0 +1,95 @@
+package query
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"path/filepath"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/strict"
+)
+
+// The lists of networks are in the log, which only that convention's key can read. So an officer
+// with several conventions keeps in each folder a copy of the lists that were last read there.
+const (
+	networksCopy    = "networks-received.json"
+	maxNetworksCopy = 64 << 20
+)
+
+// KeepNetworks fetches the lists of networks for their copy. With one convention it reads nothing.
+func (s *Log) KeepNetworks(ctx context.Context) (err error) {
+	if profile.OtherHomes(s.Settings) != nil {
+		_, _, err = s.NetworksByParty(ctx)
+	}
+	return err
+}
+
+// writeNetworksCopy renews the copy of the other states' lists, if another convention can use it.
+func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
+	if profile.OtherHomes(s.Settings) == nil {
+		return nil
+	}
+	others := map[hotline.Party]hotline.NetworkText{}
+	for party, list := range lists {
+		if party != s.Party() {
+			others[party] = list.Networks
+		}
+	}
+	text, err := json.Marshal(others)
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(s.Settings.Home, networksCopy)
+	if old, _ := ceremony.ReadFile(path, maxNetworksCopy); bytes.Equal(old, text) {
+		return nil
+	}
+	return keys.Replace(path, text, 0o600)
+}
+
+// otherConventions reads the copies in the officer's other folders.
+func otherConventions(s *profile.Settings) (list []*history.OtherConvention) {
+	for _, home := range profile.OtherHomes(s) {
+		option := "--instrument " + strict.Shell(home.Name)
+		if home.Name == "" {
+			option = "--home " + strict.Shell(home.Dir)
+		}
+		list = append(list, &history.OtherConvention{Name: cmp.Or(home.Name, filepath.Base(home.Dir)),
+			Option: option, Owners: readNetworksCopy(home.Dir)})
+	}
+	return list
+}
+
+// readNetworksCopy returns nil if a folder has no readable copy.
+func readNetworksCopy(dir string) *history.Owners {
+	var lists map[hotline.Party]hotline.NetworkText
+	text, err := ceremony.ReadFile(filepath.Join(dir, networksCopy), maxNetworksCopy)
+	if err != nil || json.Unmarshal(text, &lists) != nil {
+		return nil
+	}
+	o := new(history.Owners)
+	for party, list := range lists {
+		networks, err := list.Prefixes()
+		if err != nil {
+			return nil
+		}
+		o.AddList(party, networks)
+	}
+	return o
+}
+
+type attendedKey struct{}
+
+// Attended marks the work of a command that asks a person each question. It may then go without a
+// default on which a script relies.
+func (*Log) Attended(ctx context.Context) context.Context {
+	return context.WithValue(ctx, attendedKey{}, true)
+}
+
+// IsAttended reports whether ctx comes from [Log.Attended].
+func IsAttended(ctx context.Context) bool { return ctx.Value(attendedKey{}) != nil }
