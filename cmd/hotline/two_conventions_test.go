@@ -164,3 +164,43 @@ func TestOverviewNamesTheOtherConvention(t *testing.T) {
 		t.Errorf("the folders of colleagues count as other conventions:\n%s", out)
 	}
 }
+
+// Promise: a suspension ends with the command that suspends the officer in the other convention.
+func TestSuspensionLeadsToTheOtherConvention(t *testing.T) {
+	home := twoConventions(t)
+	const there = "hotline --instrument nuclear officer suspend XA-L2"
+	if out, complaints, code := typeLine("hotline officer suspend XA-L2 --yes"); code != exitOK ||
+		!strings.HasSuffix(out, there+"\n") {
+		t.Fatalf("exit code %d\n%s%s", code, out, complaints)
+	}
+	if out, complaints, code := typeLine(there + " --yes"); code != exitOK ||
+		!strings.HasSuffix(out, "hotline --home "+home+" officer suspend XA-L2\n") {
+		t.Errorf("exit code %d\n%s%s", code, out, complaints)
+	}
+}
+
+// Promise: the commands that setup and its jobs print for a named convention carry the name.
+func TestJobsOfTheRootKeyNameTheConvention(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, os.WriteFile("pass", []byte("only for the tests of setup\n"), 0o600))
+	const flags = " --yes --kdf testnet --passphrase file:pass"
+	var printed string
+	for _, line := range []string{
+		"hotline setup XA --no-start --party XA --node 192.0.2.1:4871 --instrument nuclear",
+		"hotline setup XB --no-start --party XB --node 192.0.2.2:4871 --from XA/public",
+		"hotline setup XA --no-start --from XB/public",
+		"hotline officer add XA-L9=liaison --dir XA",
+	} {
+		out, complaints, code := typeLine(line + flags)
+		if code != exitOK {
+			t.Fatalf("%s: exit code %d\n%s%s", line, code, out, complaints)
+		}
+		printed += out
+	}
+	for _, command := range []string{"hotline ready", "hotlined import", "hotlined address", "hotline ladder"} {
+		named := strings.Replace(command, " ", " --instrument nuclear ", 1)
+		if !strings.Contains(printed, named) {
+			t.Errorf("%s is not printed:\n%s", named, printed)
+		}
+	}
+}

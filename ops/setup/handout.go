@@ -218,12 +218,13 @@ type profileText struct {
 func (h *handout) writeOfficerHome(publicKeyPath string) error {
 	name := roleNameFromPath(publicKeyPath)
 	dir := h.pathInFolder(name)
-	settings := profileText{Party: string(h.party), Officer: name, Passphrase: cmp.Or(h.Given.Source, "prompt"),
-		Documents: documentsDir, Convention: h.docs.Convention().ID.String(), Instrument: h.instrument}
+	settings := profileText{Party: string(h.party), Officer: name, Documents: documentsDir,
+		Convention: h.docs.Convention().ID.String(), Instrument: h.instrument}
 	var err error
 	if settings.Key, err = keyFileOrTokenAddress(publicKeyPath); err != nil {
 		return err
 	}
+	settings.Passphrase = h.secretSourceFor(settings.Key)
 	if settings.Prefixes, err = h.readPartyNetworks(); err != nil {
 		return err
 	}

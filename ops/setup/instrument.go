@@ -11,8 +11,10 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/strict"
 )
 
 // instrumentFile holds the convention's short name, if it has one. That is no key of notesFile,
@@ -28,11 +30,31 @@ func (f *folder) loadInstrument() error {
 	if err != nil {
 		return err
 	}
-	f.instrument = strings.TrimSpace(string(text))
-	if err := instrument.Check(f.instrument); err != nil {
+	name := strings.TrimSpace(string(text))
+	if err := instrument.Check(name); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
+	f.useInstrument(name)
 	return nil
+}
+
+// instrumentUser is implemented by People who add the short name to the commands that they show.
+type instrumentUser interface{ UseInstrument(name string) }
+
+func (f *folder) useInstrument(name string) {
+	f.instrument = name
+	if p, ok := f.People.(instrumentUser); ok {
+		p.UseInstrument(name)
+	}
+}
+
+// InConvention returns the step with a convention's short name in our own party's commands.
+func (s Step) InConvention(name string) Step {
+	s.Text = instrument.InCommands(s.Text, name)
+	if !s.forAnotherParty {
+		s.Command = instrument.InCommands(s.Command, name)
+	}
+	return s
 }
 
 // serviceOf returns the name under which hotline node start installs one of our nodes.
@@ -74,7 +96,7 @@ func (f *folder) settleInstrument() error {
 		f.People.Tell("    WARNING: settings that exist stay as they are. Add instrument = %q as the first line of each "+
 			"%s and profile.toml, also in the recovery kit.", name, ConfigFile)
 	}
-	f.instrument = name
+	f.useInstrument(name)
 	return replaceIfChanged(f.pathInFolder(instrumentFile), []byte(name+"\n"))
 }
 
@@ -90,10 +112,48 @@ func (f *folder) hasAnotherConvention() bool {
 	if slices.ContainsFunc(services, func(e fs.DirEntry) bool { return strings.HasPrefix(e.Name(), string(f.party)+"-") }) {
 		return true
 	}
-	siblings, _ := os.ReadDir(f.pathInFolder("..")) // without them, setup only proposes nothing
-	return slices.ContainsFunc(siblings, func(e fs.DirEntry) bool {
+	return len(f.siblingFolders()) > 0
+}
+
+// siblingFolders returns our party's other folders beside this one.
+func (f *folder) siblingFolders() (dirs []string) {
+	entries, _ := os.ReadDir(f.pathInFolder("..")) // without them, people only lack some advice
+	for _, e := range entries {
 		dir := f.pathInFolder("..", e.Name())
 		root, err := ceremony.LoadPublicKey(filepath.Join(dir, "root"+ceremony.PublicExt), keys.PurposeRoot)
-		return err == nil && root.Name == string(f.party) && !isSameFile(dir, f.Dir)
-	})
+		if err == nil && root.Name == string(f.party) && !isSameFile(dir, f.Dir) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
+// stepsInOtherConventions says where an officer whose key we have withdrawn is still listed, by
+// name or by an earlier key. The verb and the options repeat the job there.
+func (f *folder) stepsInOtherConventions(name, verb, options string) (steps []Step) {
+	for _, dir := range f.siblingFolders() {
+		docs, err := ceremony.LoadDocuments(filepath.Join(dir, PublicDir), hotline.ID{})
+		if err != nil || docs.Directory(f.party) == nil || docs.Convention().ID == f.docs.Convention().ID {
+			continue // an unfinished setup, or a copy of this folder
+		}
+		for _, o := range docs.Directory(f.party).Officers {
+			hadKey := slices.ContainsFunc(f.docs.Of(f.party), func(d *hotline.SignedDirectory) bool {
+				was := d.Officer(o.Key.ID())
+				return was != nil && was.Name == name
+			})
+			ours := f.ourDirectory().Officer(o.Key.ID())
+			hasNewKey := ours != nil && ours.Name == name
+			if o.Revoked != 0 || hasNewKey || o.Name != name && !hadKey {
+				continue
+			}
+			text := "The convention in %s lists %s with a key of its own, which still works there. " +
+				"If that key must end too, run:"
+			if hadKey {
+				text = "The convention in %s lists %s with the old key, which still works there. Run:"
+			}
+			steps = append(steps, Step{Text: fmt.Sprintf(text, dir, o.Name),
+				Command: "hotline officer " + verb + " " + o.Name + options + " --dir " + strict.Shell(dir)})
+		}
+	}
+	return steps
 }

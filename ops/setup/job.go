@@ -53,6 +53,8 @@ type Changed struct {
 type Step struct {
 	Text    string `json:"text"`
 	Command string `json:"command,omitempty"`
+
+	forAnotherParty bool // Command is run by people who do not know our short name
 }
 
 // runDirectoryChange carries out a guided change of the directory: it edits, previews, confirms and
@@ -209,6 +211,9 @@ func (f *folder) summarizeSignedDirectory() *Changed {
 	if !d.KeepsLog() {
 		r.Next = []Step{{Text: "Carry " + r.File + " to the officers' machine, and send it to the other parties. " +
 			"Each of them runs:", Command: "hotline documents import " + file}}
+		if f.instrument != "" {
+			r.Next[0].Text = "The option --instrument below is only for your own officers. " + r.Next[0].Text
+		}
 		return r
 	}
 	r.Next = []Step{{Text: "Carry " + r.File + " to the machine of a running node. The group passes it on to " +

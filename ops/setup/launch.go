@@ -20,7 +20,9 @@ type launch struct {
 	amends         bool   // the run takes in an amendment, so next omits the first installation
 }
 
-func (l *launch) advise(text, command string) { l.next = append(l.next, Step{text, command}) }
+func (l *launch) advise(text, command string) {
+	l.next = append(l.next, Step{Text: text, Command: command})
+}
 
 // startSingleNode runs the node of a party with a single node, if its address belongs to this
 // machine. Other nodes are started by hand on their machines.

@@ -223,5 +223,5 @@ func (j *nodeJobs) moveInstructions(path string) []Step {
 			Command: "systemctl restart hotlined@" + j.serviceOf(name)})
 	}
 	return slices.Concat(steps, restarts, []Step{check, {Text: "Your nodes bring the directory to the parties that they can " +
-		"dial. Send " + path + " to any whose line stays down, for hotlined import."}})
+		"dial. Send " + path + " to any whose line stays down, so that they run hotlined import."}})
 }

@@ -263,14 +263,16 @@ func (x *exchange) stepsToImport(s stage) []Step {
 	}
 	text := "Carry these files from " + x.pathInFolder(PublicDir) + " to a technician's desk, and import them. " +
 		"The nodes pass them on to all parties:"
-	if s != stageConvention || x.isNewMember(x.party) || !x.ourDirectory().KeepsLog() {
+	othersImport := s != stageConvention || x.isNewMember(x.party) || !x.ourDirectory().KeepsLog()
+	if othersImport {
 		text = "One of the earlier parties with nodes, usually the drafter, must import it. Ask whether its technician has run:"
 	}
 	begins := fmt.Sprintf("Version %d is valid", v.Version)
 	if x.isNewMember(x.party) {
 		begins = fmt.Sprintf("By version %d, %s takes part", v.Version, x.party)
 	}
-	steps := []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command}}
+	steps := []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command,
+		forAnotherParty: othersImport}}
 	for _, m := range v.Parties {
 		getsLists := v.Suite >= hotline.Suite2 && v.Carries(hotline.KindContacts, hotline.Actual, x.party, m.Party)
 		if x.isNewMember(m.Party) && !x.isNewMember(x.party) && getsLists {

@@ -107,7 +107,7 @@ func (j *keyJobs) stepsForNodeKey(directoryFile string) []Step {
 		{Text: "Restart the node, which takes its new key:",
 			Command: "sudo systemctl restart hotlined@" + j.serviceOf(j.ourDirectory().Nodes[0].Name)},
 		{Text: "Each party that line-down names after a minute lacks the directory. Send it " + name +
-			", for hotlined import:", Command: "sudo hotlined ready"},
+			", so that they run hotlined import:", Command: "sudo hotlined ready"},
 		{Text: "Bring " + name + " to each desk that no longer reaches the node. Run there:",
 			Command: "hotline documents import " + name}}
 }

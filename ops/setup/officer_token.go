@@ -95,18 +95,22 @@ func (j *officerJobs) updateKeySetting(name, address string) error {
 	if err == nil && (staysAFile || before.Key == place) {
 		return nil
 	}
-	// A token counts wrong PINs, so it must not be given the secret of the old key.
-	source := "prompt"
-	if address == "" {
-		source = cmp.Or(j.Given.Source, source)
-	}
-	text = replaceSetting(replaceSetting(text, "key", place), "passphrase", source)
+	text = replaceSetting(replaceSetting(text, "key", place), "passphrase", j.secretSourceFor(place))
 	if _, err := strict.Read(text, maxCopied, &after); err != nil || after.Key != place {
 		j.People.Tell("    WARNING: %s may name the old key. Write key = %q there.", path, place)
 		return nil
 	}
 	j.People.Tell("    %s now names the new key: %s", path, place)
 	return keys.Replace(path, text, 0o600)
+}
+
+// secretSourceFor returns the setting passphrase for an officer's key. A token counts wrong PINs,
+// so it must not be given the secret of another key.
+func (f *folder) secretSourceFor(key string) string {
+	if token.IsAddress(key) {
+		return "prompt"
+	}
+	return cmp.Or(f.Given.Source, "prompt")
 }
 
 // replaceSetting gives a new value to the first line of a TOML text that sets name.

@@ -122,6 +122,9 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 			". Until it is corrected, a rung without anybody pages all who can act. " +
 			"An authority changes the rota at the desk, or the ladder's file, and runs:", Command: "hotline ladder submit FILE"})
 	}
+	for _, name := range names {
+		r.Next = append(r.Next, j.stepsInOtherConventions(name, "remove", "")...)
+	}
 	return r, nil
 }
 
@@ -147,11 +150,18 @@ func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
 	if err != nil || !given.NewKey {
 		return r, err
 	}
+	option := " --new-key"
+	if given.Public != "" {
+		option = " --public " + strict.Shell(given.Public)
+	}
+	var elsewhere []Step
 	for _, o := range j.directoryFile.Officers {
 		if name := roleNameFromPath(o.Key); given.includesOfficer(&o) {
 			r.Next = append(r.Next, j.officerFolderHandoverSteps(name)...)
+			elsewhere = append(elsewhere, j.stepsInOtherConventions(name, "renew", option)...)
 		}
 	}
+	r.Next = append(r.Next, elsewhere...)
 	return r, nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
 )
 
 // signer holds the root key, and signs the party's directories.
@@ -191,8 +192,9 @@ func (s *signer) warnOfLostSeats(held, next *hotline.Directory) {
 			continue
 		}
 		s.People.Tell("    WARNING: %[1]s no longer belongs to %[2]s alone, and will act for both seats. "+
-			"To keep the seat, run: hotline officer add %[1]s=%[3]s@%[4]s",
-			o.Name, was.Seat.InWords(), strings.Join(hotline.Strings(o.Roles), ","), was.Seat)
+			"To keep the seat, run: hotline officer add %[1]s=%[3]s@%[4]s --dir %[5]s",
+			o.Name, was.Seat.InWords(), strings.Join(hotline.Strings(o.Roles), ","), was.Seat,
+			strict.Shell(s.Dir))
 	}
 }
 

@@ -78,14 +78,15 @@ func (w *wizard) run(ctx context.Context) (*Result, error) {
 		return r, err
 	}
 	next, err := w.exchange.nextSteps(r.Tested)
-	r.Next = formatSteps(append(next, w.launch.next...))
+	r.Next = formatSteps(append(next, w.launch.next...), w.instrument)
 	return r, err
 }
 
 // formatSteps numbers the steps, and sets each command apart so that it can be copied.
-func formatSteps(steps []Step) string {
+func formatSteps(steps []Step, instrument string) string {
 	var parts []string
 	for i, step := range steps {
+		step = step.InConvention(instrument)
 		parts = append(parts, fmt.Sprintf("%d. %s", i+1, step.Text))
 		if step.Command != "" {
 			parts = append(parts, "    "+strings.ReplaceAll(step.Command, "\n", "\n    "))

@@ -45,6 +45,9 @@ func configureSetupJobCmd(a *cli.App, cmd *cobra.Command,
 
 // printSteps prints what a job has done, and what people do next.
 func (p *prompter) printSteps(r *setup.Changed, done string) error {
+	for i, step := range r.Next {
+		r.Next[i] = step.InConvention(p.Instrument)
+	}
 	return p.PrintJSONOrText(r, func(w io.Writer) {
 		fmt.Fprintf(w, "\n%s Next:\n", done)
 		for i, step := range r.Next {

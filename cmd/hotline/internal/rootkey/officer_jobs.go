@@ -76,23 +76,25 @@ func newOfficerSuspendCmd(a *cli.App) *cobra.Command {
 			"suspended. It cannot be undone: it ends when a directory replaces or removes the key.",
 		Example: "  hotline officer suspend XA-L2",
 		Args:    cobra.ExactArgs(1),
-		RunE: a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
-			name := strict.Party(args[0])
-			if !yes && s.IsInteractive() {
-				p := s.NewPrinter(s.Err)
-				cli.WriteWrappedText(p, p.Say("suspend-means", "officer", name))
-				if err := s.PromptForYes(p.Say("suspend-confirm") + " "); err != nil {
-					return err
-				}
-			}
-			if err := s.Suspend(ctx, name); err != nil {
+	}
+	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+		name := strict.Party(args[0])
+		if !yes && s.IsInteractive() {
+			p := s.NewPrinter(s.Err)
+			cli.WriteWrappedText(p, p.Say("suspend-means", "officer", name))
+			if err := s.PromptForYes(p.Say("suspend-confirm") + " "); err != nil {
 				return err
 			}
-			return s.PrintJSONOrTextf(map[string]string{"suspended": name},
-				"The key of %[1]s is suspended.\nNext, where the root key is, run one of:\n\n"+
-					"    hotline officer renew %[1]s --new-key\n    hotline officer remove %[1]s\n", name)
-		}),
-	}
+		}
+		if err := s.Suspend(ctx, name); err != nil {
+			return err
+		}
+		return s.PrintJSONOrTextf(map[string]string{"suspended": name},
+			"The key of %[1]s is suspended.\nNext, where the root key is, run one of:\n\n"+
+				"    hotline officer renew %[1]s --new-key\n    hotline officer remove %[1]s\n\n"+
+				"For a new key in a token, give --public FILE instead of --new-key.\n%[2]s",
+			name, suspensionsElsewhere(s, name, cmd.Flags().Changed("home")))
+	})
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	return cmd
 }

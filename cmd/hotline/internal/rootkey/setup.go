@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/setup"
@@ -146,8 +147,12 @@ func (p *prompter) Tell(format string, args ...any) {
 	if p.JSON {
 		w = p.Err
 	}
-	fmt.Fprintln(w, p.wrapToTerminal(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(w, p.wrapToTerminal(instrument.InCommands(fmt.Sprintf(format, args...), p.Instrument)))
 }
+
+// UseInstrument puts the short name of the folder's convention into the commands that are printed
+// from now on, also those of an error.
+func (p *prompter) UseInstrument(name string) { p.Instrument = name }
 
 // TellAside prints on standard error.
 func (p *prompter) TellAside(text string) { fmt.Fprintln(p.Err, text) }

@@ -90,11 +90,11 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// openSessions is [officer.OpenAll], within the steps of a first day if args names a folder.
+// openSessions is openAll, within the steps of a first day if args names a folder.
 func openSessions(ctx context.Context, a *cli.App, o officer.Options, args []string,
 	flags *pflag.FlagSet) (open []*officer.Session, failed []error, err error) {
 	if len(args) == 0 {
-		return officer.OpenAll(ctx, o)
+		return openAll(ctx, a, o)
 	}
 	day, err := firstday.Install(a, args[0], &o)
 	if err != nil {
@@ -106,7 +106,7 @@ func openSessions(ctx context.Context, a *cli.App, o officer.Options, args []str
 			given = append(given, "--"+f.Name+"="+f.Value.String())
 		}
 	})
-	open, failed, err = officer.OpenAll(ctx, o)
+	open, failed, err = openAll(ctx, a, o)
 	day.Finish(ctx, open, given)
 	return open, failed, err
 }
