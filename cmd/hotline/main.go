@@ -39,7 +39,6 @@ import (
 	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/instrument"
 )
 
 func main() {
@@ -59,7 +58,7 @@ func execute(a *cli.App, root *cobra.Command, args []string) int {
 	if question := help.DidYouMean(cmd, args); question != "" && code == exitUsage {
 		f.Next = question
 	}
-	f.Next = instrument.InCommands(f.Next, a.Instrument)
+	f.Next = a.Command(f.Next)
 	f.Write(a.Err, asJSON && flagErr == nil)
 	return code
 }
@@ -84,7 +83,7 @@ func newRootCmdOf(a *cli.App) *cobra.Command {
 	// the help names the environment variable instead of its value
 	flags.Lookup("lang").DefValue = "$" + cli.LanguageVariable + ", or en"
 	root.PersistentPreRunE = func(*cobra.Command, []string) error {
-		return cmp.Or(a.CheckLanguage(), a.ChooseConvention())
+		return cmp.Or(a.CheckLanguage(), a.ChooseConvention(defaultHome()))
 	}
 	flags.StringVar(&a.Passphrase, "passphrase", "prompt",
 		"where the passphrase comes from: prompt, file:PATH or credential:NAME")

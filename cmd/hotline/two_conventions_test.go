@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -10,7 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/config"
@@ -202,5 +206,62 @@ func TestJobsOfTheRootKeyNameTheConvention(t *testing.T) {
 		if !strings.Contains(printed, named) {
 			t.Errorf("%s is not printed:\n%s", named, printed)
 		}
+	}
+}
+
+// Promise: what is printed for the second convention leads back to it, and never passes for the
+// first: the commands of cards and tasks, the screen of a watch, and an earlier backup. A sender's
+// words stay as they are.
+func TestSecondConventionIsNamed(t *testing.T) {
+	home := twoConventions(t)
+	run := func(line string) string {
+		out, complaints, code := typeLine(line)
+		if code != exitOK {
+			t.Fatalf("%s: exit code %d\n%s%s", line, code, out, complaints)
+		}
+		return out
+	}
+	const words = "hotline status"
+	var sent stream
+	sender := cli.NewApp(strings.NewReader(""), &sent, &sent)
+	if execute(sender, newRootCmdOf(sender), []string{"--home", "second/XB/XB-L1", "send", "text",
+		"--to", "XA", "--text", words, "--yes"}) != exitOK {
+		t.Fatal(sent.String())
+	}
+	for end := time.Now().Add(time.Minute); !strings.Contains(run("hotline --instrument nuclear status"), `"`+words+`"`); {
+		if time.Now().After(end) {
+			t.Fatalf("the sender's words are missing:\n%s", run("hotline --instrument nuclear status"))
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	unnamed := regexp.MustCompile(`[^"]hotline (ack|show|status|release|send|inbox|contacts)\b`)
+	for _, option := range []string{"--instrument nuclear", "--home " + filepath.Join(home, "nuclear")} {
+		for _, verb := range []string{"card", "card --html", "status"} {
+			out := run("hotline " + option + " " + verb)
+			if unnamed.MatchString(out) || !strings.Contains(out, "hotline --instrument nuclear ") {
+				t.Errorf("%s %s prints %q without the name:\n%s", option, verb, unnamed.FindString(out), out)
+			}
+		}
+	}
+	if out := run("hotline card"); strings.Contains(out, "--instrument") {
+		t.Errorf("the cards of the first convention have a name:\n%s", out)
+	}
+
+	run("hotline backup first-backup")
+	_, complaints, code := typeLine("hotline --instrument nuclear backup second-backup --previous first-backup")
+	if code != 1 || !strings.Contains(complaints, "another convention") {
+		t.Errorf("a backup of the other convention: exit code %d\n%s", code, complaints)
+	}
+
+	a := cli.NewApp(strings.NewReader(""), &sent, &sent)
+	root := newRootCmdOf(a)
+	var frame string
+	root.AddCommand(&cobra.Command{Use: "frame", RunE: a.WithSession(func(_ context.Context, s *cli.Session, _ []string) error {
+		frame = strings.Join(signing.NewWatch(s).NewScreen(os.Stdout).Frame(300, 24), "\n")
+		return nil
+	})})
+	execute(a, root, []string{"--instrument", "nuclear", "frame"})
+	if !strings.HasPrefix(frame, "nuclear") || !strings.Contains(frame, "hotline --home "+home+" watch") {
+		t.Errorf("the screen does not name both conventions:\n%s", frame)
 	}
 }

@@ -69,7 +69,8 @@ type Book struct {
 	keys     func() []Key // sorted
 	reviewed string       // digest that a reviewer recorded in the translation file
 
-	names map[hotline.Party]string // see WithNames
+	names    map[hotline.Party]string // see WithNames
+	commands func(string) string      // see WithCommands
 }
 
 var books = func() map[Language]func() *Book {
@@ -190,7 +191,11 @@ func (b *Book) Text(k Key, args ...string) string {
 			out.WriteString(text[len(before):])
 			return out.String()
 		}
-		out.WriteString(b.placeholderValue(name, args))
+		value := b.placeholderValue(name, args)
+		if name == "command" {
+			value = Command(b, value)
+		}
+		out.WriteString(value)
 		text = after
 	}
 }

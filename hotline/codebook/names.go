@@ -43,3 +43,20 @@ func (b *Book) Named(codes string) string {
 	}
 	return b.List(list)
 }
+
+// WithCommands returns a book whose commands pass through complete, which adds the options that
+// the reader needs. That holds for [Command], and for the placeholder {command} of every text.
+func WithCommands(b *Book, complete func(string) string) *Book {
+	with := *b
+	with.commands = complete
+	return &with
+}
+
+// Command returns a command, or a hint with commands, as the reader of b must type it. Never give
+// it another party's text.
+func Command(b *Book, text string) string {
+	if b == nil || b.commands == nil {
+		return text
+	}
+	return b.commands(text)
+}

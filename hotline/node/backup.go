@@ -105,7 +105,7 @@ func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string)
 			previous = k.Dir
 		}
 	}
-	if previous != "" && backups.IsOfAnotherConvention(previous, docs.Convention().ID) {
+	if previous != "" && ceremony.IsBackupOfAnotherConvention(previous, docs.Convention().ID) {
 		return fmt.Errorf("%s holds the backups of another convention: name another directory with --to, "+
 			"or move that folder away if it is left from a practice run", folder)
 	}

@@ -31,6 +31,8 @@ type Deck struct {
 	Docs     *ceremony.Documents
 	Contacts []Contact
 	Now      hotline.Time
+	// Instrument is the short name that the cards and their commands carry, or "".
+	Instrument string
 
 	english *codebook.Book // has the names for the cards in plain text; may be nil
 }

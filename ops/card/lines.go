@@ -6,20 +6,50 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/view"
 )
 
 func (d *Deck) headerLines(title string) []string {
-	return []string{title, strings.Repeat("=", view.Width(title)),
+	lines := []string{title, strings.Repeat("=", view.Width(title)),
 		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", view.Clock(d.Now),
 			d.Docs.Directory(d.Self).Number, d.Self,
-			d.conventionInForce().Version), ""}
+			d.conventionInForce().Version)}
+	if d.Instrument != "" {
+		lines = append(lines, "Only for the convention "+d.Instrument+".")
+	}
+	return append(lines, "")
+}
+
+// withInstrument adds the convention to the commands in lines of our own, and breaks those that
+// become too wide.
+func (d *Deck) withInstrument(lines ...string) (named []string) {
+	if d.Instrument == "" {
+		return lines
+	}
+	for _, line := range lines {
+		isCommand := strings.HasPrefix(line, "     hotline ")
+		line = instrument.InCommands(line, d.Instrument)
+		if !isCommand {
+			named = append(named, wrapLine(line, "   ")...)
+			continue
+		}
+		const continued = ` \`
+		if view.Width(line) > cardWidth {
+			if at := strings.LastIndex(view.Cut(line, cardWidth-len(continued)), " --"); at > 0 {
+				named = append(named, line[:at]+continued)
+				line = "      " + line[at:]
+			}
+		}
+		named = append(named, line)
+	}
+	return named
 }
 
 func (d *Deck) plainTextDutyCard() Card {
 	title := fmt.Sprintf("DUTY CARD of %s: it rings", d.named(d.Self))
 	t := d.terms()
-	lines := append(d.headerLines(title),
+	lines := append(d.headerLines(title), d.withInstrument(
 		"1. LOOK. Is it [!] ACTUAL, [~] EXERCISE or [-] TEST? The same steps for each.",
 		"     hotline inbox",
 		"     hotline show ID",
@@ -54,13 +84,13 @@ func (d *Deck) plainTextDutyCard() Card {
 		"     hotline status",
 		"",
 		"NEVER answer for another officer, and never use a key that is not yours.",
-		"", "In our own house:")
+		"", "In our own house:")...)
 	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...)}
 }
 
 func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 	title := fmt.Sprintf("OUTAGE CARD of %s for %s: the line is dead", d.Self, d.named(p))
-	lines := append(d.headerLines(title),
+	lines := append(d.headerLines(title), d.withInstrument(
 		"1. WHAT IS DEAD? Ours: call our own house below. Theirs, or the way between: 2.",
 		"     hotline status",
 		fmt.Sprintf("     hotline line %s", p),
@@ -68,10 +98,10 @@ func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 		fmt.Sprintf("     hotline envelope write %s DIR", p),
 		"",
 		fmt.Sprintf("2. CALL %s, in this order, at these numbers only. If they call you: hang up", p),
-		"   and call back here. Never a number that the caller gives. "+Label.String())
+		"   and call back here. Never a number that the caller gives. "+Label.String())...)
 	lines = append(lines, d.phoneNumberLines(p)...)
 	lines = append(lines, d.formatAuthorizedOfficers(p)...)
-	lines = append(lines,
+	lines = append(lines, d.withInstrument(
 		"",
 		"3. SAY: who you are by office, ACTUAL or EXERCISE, and then the fields in order:",
 		"   nature, category, relation, sectors, networks, state, what you ask; in codes.",
@@ -86,7 +116,7 @@ func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 		"   that it arrived and was acknowledged:",
 		"     hotline show ID",
 		"",
-		"In our own house:")
+		"In our own house:")...)
 	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...), about: p}
 }
 
@@ -131,8 +161,8 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 			fmt.Sprintf("   Ask %s for one, and write it into that file.", p)}
 	}
 	if list == nil {
-		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s: run hotline contacts fetch.", p, ContactsFile),
-			fmt.Sprintf("   If that brings none, ask %s to send its contacts.", p)}
+		return d.withInstrument(fmt.Sprintf("   NO NUMBER of %s is in %s: run hotline contacts fetch.", p, ContactsFile),
+			fmt.Sprintf("   If that brings none, ask %s to send its contacts.", p))
 	}
 	return list
 }

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/instrument"
 )
 
 //go:embed sheets.html
@@ -76,6 +77,9 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 		} else {
 			view.Sheets = append(view.Sheets, d.lineOutageCard(b, c.about))
 		}
+	}
+	for _, sheet := range view.Sheets {
+		sheet.addInstrument(d.Instrument)
 	}
 	t, err := template.New("sheets").Funcs(template.FuncMap{"say": newTranslator(b)}).Parse(page)
 	if err == nil {
@@ -145,6 +149,19 @@ func (d *Deck) lineOutageCard(b *codebook.Book, p hotline.Party) *cardLayout {
 		s.Voices = append(s.Voices, roleOfficers{b.Word(codebook.Roles, string(v.role)), strings.Join(v.names, ", ")})
 	}
 	return s
+}
+
+// addInstrument adds the name of a convention to the title and the commands.
+func (s *cardLayout) addInstrument(name string) {
+	if name == "" {
+		return
+	}
+	s.Title += " · " + name
+	for _, step := range s.Steps {
+		for i, command := range step.Commands {
+			step.Commands[i] = instrument.InCommands(command, name)
+		}
+	}
 }
 
 // NeedsSmallFont reports whether the card has so many telephone numbers that they need a smaller

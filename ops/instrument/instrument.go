@@ -64,10 +64,13 @@ func InstalledService(node, name, dataDir string) string {
 	return Service(node, name)
 }
 
-// commands matches the commands in pages and findings that must choose among the conventions of a
-// desk or a machine. Those of the root key are missing, because they work on a party's folder.
-var commands = lazy.Regexp(`\b(` + atAnotherParty + `)?(hotline (ack|card|contacts|detect|documents|envelope|` +
-	`ladder|line|networks|node list|ready|recover finish|resend|send|show|status)|` +
+// commands matches the commands that must choose among the conventions of a desk or a machine.
+// Those of the root key are missing, because they work on a party's folder, and so is console,
+// which shows all conventions.
+var commands = lazy.Regexp(`\b(` + atAnotherParty + `)?(hotline (ack|admit|adopt|ask|assess|backup|card|case|` +
+	`confirm|contacts|detect|documents|envelope|events|export|file|finding|inbox|inquire|ladder|line|lock|` +
+	`networks|node list|note|position|question|ready|recover finish|release|reply|resend|retract|retry|` +
+	`search|send|show|status|triage|warn|watch|withdraw)|` +
 	`hotlined (address|backup|check|import|keys|ready|recover|reload|restore|test-page))\b`)
 
 // atAnotherParty introduces a command for another party, which does not know our names.

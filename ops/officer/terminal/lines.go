@@ -169,8 +169,8 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 	h, v := &x.Statement.Header, x.Place
 	if v == nil {
 		id := x.Statement.ID.Short()
-		fmt.Fprintf(p, "draft %s of %s waits for %s: hotline release %s  %s\n", id, h.Kind,
-			x.WaitsFor.Name, id, p.Signed(h.Status))
+		fmt.Fprintf(p, "draft %s of %s waits for %s: %s  %s\n", id, h.Kind,
+			x.WaitsFor.Name, codebook.Command(p.Book, "hotline release "+id), p.Signed(h.Status))
 		return
 	}
 	if x.Kept {

@@ -42,7 +42,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.writePosts(v)
 	p.writeNode(v)
 	p.writeAlarms(v)
-	p.Line(p.Say("verbose", "flag", "hotline status --verbose"))
+	p.Line(p.Say("verbose", "flag", codebook.Command(p.Book, "hotline status --verbose")))
 }
 
 func hasTask(it worklist.Item) bool { return it.Task != nil }
@@ -130,7 +130,7 @@ func (p *Sheet) writeAnswers(answers []worklist.Item, v *desk.StatusView, comman
 	p.Line(p.withLabel("  "+p.Signed(first.Status)+" "+p.Precedence(first.Precedence)+"  "+name, label))
 	for _, it := range answers {
 		t := it.Task
-		p.Line(indent+f.PartyName(t.Peer), p.Isolate(cmp.Or(command(t), t.Subject.Short())))
+		p.Line(indent+f.PartyName(t.Peer), p.command(cmp.Or(command(t), t.Subject.Short())))
 		p.writeQuoted(indent+"  ", f.FirstWords(t.Body))
 	}
 	p.Line(indent + p.Say("by", "time", p.Clock(deadline)) + " (" + f.TimeLeft(deadline, v.Clock) + ")")
@@ -149,7 +149,7 @@ func (p *Sheet) writeItem(it *worklist.Item) {
 	if it.Notice != nil && !it.Notice.Duty.Subject.IsZero() {
 		p.Line(indent + p.Isolate(it.Notice.Duty.Subject.Short()))
 	} else {
-		p.Line(indent + p.Isolate(itemCommands[it.Kind]))
+		p.Line(indent + p.command(itemCommands[it.Kind]))
 	}
 }
 
@@ -209,7 +209,7 @@ func (p *Sheet) writeTask(t *view.Task, v *desk.StatusView, command CommandFunc,
 		parts = append(parts, p.Say("by", "time", p.Clock(t.Deadline))+" ("+f.TimeLeft(t.Deadline, v.Clock)+")")
 	}
 	if line := command(t); line != "" {
-		parts = append(parts, p.Isolate(line))
+		parts = append(parts, p.command(line))
 	}
 	if t.Count > 1 {
 		parts = append(parts, f.FormatFoldedDutyCount(&desk.DutyRow{Count: t.Count, Overdue: t.Late}))

@@ -168,6 +168,9 @@ func (p *Sheet) headerColumns(precedence hotline.Precedence, s hotline.Status, k
 // it.
 func (p *Sheet) bidiIsolatedLine(text string) string { return p.Isolate(view.OneLine(text)) }
 
+// command returns one of our commands as the reader must type it.
+func (p *Sheet) command(text string) string { return p.Isolate(codebook.Command(p.Book, text)) }
+
 // withLabel ends the first line of a row with the label of what the row quotes, unless that is 0.
 func (p *Sheet) withLabel(line string, label hotline.TLP) string {
 	if label == 0 {

@@ -48,7 +48,7 @@ func (p *Sheet) writeSituations(list []*situation.Situation, v *desk.StatusView,
 				p.Line(margin + l.Text)
 			}
 			if l.Todo != nil && l.Todo.Item != nil && command(l.Todo.Item.Task) != "" {
-				p.Line(margin + "  " + p.Isolate(command(l.Todo.Item.Task)))
+				p.Line(margin + "  " + p.command(command(l.Todo.Item.Task)))
 			}
 		}
 		p.writeCommands(t, command)
@@ -94,13 +94,13 @@ func (p *Sheet) writeCommands(t *situation.Text, command CommandFunc) {
 			switch {
 			case line == "" || slices.Contains(lines[:n], line):
 			case len(t.Rows) > 1:
-				p.Line(indent+p.Isolate(p.Formatter().PartyNames(t.StatesIn([]*view.Attack{a}))), p.Isolate(line))
+				p.Line(indent+p.Isolate(p.Formatter().PartyNames(t.StatesIn([]*view.Attack{a}))), p.command(line))
 			default:
-				p.Line(indent + p.Isolate(line))
+				p.Line(indent + p.command(line))
 			}
 		}
 	}
 	if t.IsFolded {
-		p.Line(indent+p.Text("console.attack-card-rows"), p.Isolate("hotline status --verbose"))
+		p.Line(indent+p.Text("console.attack-card-rows"), p.command("hotline status --verbose"))
 	}
 }

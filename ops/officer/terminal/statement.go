@@ -52,7 +52,7 @@ func (p *Sheet) foldSample(id hotline.ID, rows []view.Row) []view.Row {
 	rows = slices.Clone(rows)
 	for i, r := range rows {
 		if r.Summary != "" && !p.Verbose {
-			rows[i].Value, rows[i].Quote = r.Summary+"\n"+p.Isolate("hotline show "+id.Short()+" --verbose"), ""
+			rows[i].Value, rows[i].Quote = r.Summary+"\n"+p.command("hotline show "+id.Short()+" --verbose"), ""
 		}
 	}
 	return rows

@@ -18,7 +18,7 @@ import (
 func (p *Sheet) foldedDutiesLine(row *desk.DutyRow) string {
 	line := "    " + p.Formatter().FormatFoldedDutyCount(row)
 	if row.Duty.Class == hotline.DutyAcknowledge {
-		line += "  (" + p.Isolate("hotline ack --from "+view.OneLine(string(row.Duty.Peer))) + ")"
+		line += "  (" + p.command("hotline ack --from "+view.OneLine(string(row.Duty.Peer))) + ")"
 	}
 	return line
 }
@@ -109,7 +109,7 @@ func (p *Sheet) writePosts(v *desk.StatusView) {
 			"time", p.Clock(post.Since)))
 	}
 	if len(v.Posts) > 0 {
-		p.Line(p.Say("post-handovers", "list", "hotline inbox --kind handover", "command", "hotline show ID"))
+		p.Line(p.Say("post-handovers", "list", codebook.Command(p.Book, "hotline inbox --kind handover"), "command", "hotline show ID"))
 	}
 }
 

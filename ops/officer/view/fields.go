@@ -275,7 +275,7 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		}
 		p.addRow("", p.Isolate(p.PartyName(a.Party)), stage)
 	}
-	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
+	command := "  (" + p.Isolate(codebook.Command(p.Book, "hotline ack "+v.Item.ID.Short())) + ")"
 	if p.NoAck {
 		command = ""
 	}

@@ -94,8 +94,9 @@ func (a *App) findConventions() (own *convention, others []convention) {
 
 // ChooseConvention points a.Home at the folder that --instrument names. It never falls back on a
 // folder without that name, since that could answer for another convention.
-func (a *App) ChooseConvention() error {
+func (a *App) ChooseConvention(defaultHome string) error {
 	if a.Instrument == "" {
+		a.Instrument = nameWithin(defaultHome, a.Home)
 		return nil
 	}
 	home, err := filepath.Abs(a.Home)
@@ -122,6 +123,40 @@ func (a *App) ChooseConvention() error {
 	return f
 }
 
+// nameWithin returns the name by which --instrument finds home among the folders in root, or "".
+// The commands that are printed after --home need it too.
+func nameWithin(root, home string) string {
+	root, rootErr := filepath.Abs(root)
+	home, homeErr := filepath.Abs(home)
+	if rootErr != nil || homeErr != nil || filepath.Dir(home) != root {
+		return ""
+	}
+	all := conventionsIn(root)
+	own := slices.IndexFunc(all, func(c convention) bool { return c.home == home })
+	isNamesake := func(c convention) bool { return c.home != home && c.name == all[own].name }
+	if own < 0 || slices.ContainsFunc(all, isNamesake) {
+		return ""
+	}
+	return all[own].name
+}
+
+// Command adds the chosen convention to the commands in a text of our own.
+func (a *App) Command(text string) string { return instrument.InCommands(text, a.Instrument) }
+
+// WatchScope returns the name of the convention that a watch rings for, and for each other one a
+// line that says how to watch it. An officer with one convention gets neither.
+func (a *App) WatchScope() (name string, unwatched []string) {
+	own, others := a.findConventions()
+	if own == nil || len(others) == 0 {
+		return "", nil
+	}
+	for _, c := range others {
+		unwatched = append(unwatched, hotline.Printable(codebook.WithoutIsolates(a.ReaderCodebook().Text(
+			"attention.other-watch", "name", c.label(), "command", "hotline "+c.option()+" watch"))))
+	}
+	return hotline.Printable(own.label()), unwatched
+}
+
 // ConventionName returns the words by which a verdict says which convention it is about, or "" if
 // the officer has only one.
 func (a *App) ConventionName() string {
@@ -135,9 +170,9 @@ func (a *App) ConventionName() string {
 // overviews are the commands whose result could be read as "all is well".
 var overviews = []string{"hotline status", "hotline ready"}
 
-// nameOtherConventions says that a command covers only one of the officer's conventions. Only an
+// NameOtherConventions says that a command covers only one of the officer's conventions. Only an
 // overview says so on standard output, because programs read that of other commands.
-func (a *App) nameOtherConventions(cmd *cobra.Command) {
+func (a *App) NameOtherConventions(cmd *cobra.Command) {
 	if a.JSON {
 		return
 	}

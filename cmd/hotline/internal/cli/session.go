@@ -58,7 +58,7 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 		}
 		s := a.Opened
 		if s == nil {
-			a.nameOtherConventions(cmd)
+			a.NameOtherConventions(cmd)
 			var err error
 			if s, err = officer.Open(ctx, o); err != nil {
 				return officer.Explain(err)
@@ -129,6 +129,7 @@ func (a *App) ReaderCodebook() *codebook.Book {
 		if a.book, err = card.NamedBook(a.Home, l); err != nil {
 			a.PrintWarning(err)
 		}
+		a.book = codebook.WithCommands(a.book, a.Command)
 	}
 	return a.book
 }

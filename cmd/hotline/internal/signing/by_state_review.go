@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
@@ -192,11 +193,11 @@ func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
 		}
 		if first >= 0 {
 			cli.WriteWrappedText(p, p.Text("write.flood-waits", "releaser", sent[first].WaitsFor.Name))
-			p.Line("    hotline release " + sent[first].Statement.ID.Short())
+			p.Line(codebook.Command(p.Book, "    hotline release "+sent[first].Statement.ID.Short()))
 		}
 		if slices.ContainsFunc(t.Lines, func(l *bystate.Line) bool { return l.ListWaits || l.RequestWaits }) {
 			cli.WriteWrappedText(p, p.Text("write.flood-then"))
-			p.Line("    hotline inquire --by-state")
+			p.Line(codebook.Command(p.Book, "    hotline inquire --by-state"))
 		}
 	})
 	return cmp.Or(partialFailure(t.Err(), len(sent) > 0), err)

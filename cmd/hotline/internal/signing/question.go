@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -110,7 +111,7 @@ func warnIfListTruncated(ctx context.Context, s *cli.Session) error {
 	if err == nil && v.More {
 		p := s.NewPrinter(s.Err)
 		before := strconv.FormatUint(v.Items[len(v.Items)-1].Index, 10)
-		p.Line(p.Say("older", "flag", "hotline inbox --kind question --before "+before))
+		p.Line(p.Say("older", "flag", codebook.Command(p.Book, "hotline inbox --kind question --before "+before)))
 	}
 	return err
 }

@@ -33,7 +33,7 @@ func writeReview(p *terminal.Sheet, r *officer.SigningReview) {
 func writeCautions(p *terminal.Sheet, r *officer.SigningReview) {
 	for _, c := range r.Cautions {
 		if cli.WriteWrappedText(p, c.Text); c.Next != "" {
-			p.Line("  " + c.Next)
+			p.Line("  " + codebook.Command(p.Book, c.Next))
 		}
 	}
 }

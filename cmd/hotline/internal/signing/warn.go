@@ -301,7 +301,7 @@ func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *officer.Sig
 	}
 	for _, c := range r.Cautions {
 		if item("!", c.Text); c.Next != "" {
-			item(" ", c.Next)
+			item(" ", codebook.Command(p.Book, c.Next))
 		}
 	}
 	p.WriteNotice()
@@ -352,7 +352,8 @@ func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningRevie
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		if len(sent) == 0 {
 			cli.WriteWrappedText(p, p.Text("write.warn-complete"))
-			cli.WriteWrappedText(p, p.Text("write.warn-again", "withdraw", "hotline withdraw", "option", "--detected"))
+			cli.WriteWrappedText(p, p.Text("write.warn-again", "withdraw", s.Command("hotline withdraw"),
+				"option", "--detected"))
 		}
 		for _, step := range all {
 			h := &step.Statement.Header
@@ -371,7 +372,7 @@ func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningRevie
 func writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []officer.WarningStep) {
 	next := func(text, command string) {
 		cli.WriteWrappedText(p, text)
-		fmt.Fprintf(p, "    %s\n", command)
+		fmt.Fprintf(p, "    %s\n", codebook.Command(p.Book, command))
 	}
 	fmt.Fprintln(p)
 	switch id := w.Case.ID.Short(); {

@@ -29,6 +29,7 @@ func newWatchCmd(a *cli.App) *cobra.Command {
 			"statement of ours that a party has not received, acknowledged or accepted: telephone it, and press t. A call for\n" +
 			"the duty director rings for those who are called. All else that needs a person is listed below, as in hotline status.\n\n" +
 			"Many statements of one party are one row, behind those of other parties, and ring once a minute. m reviews them together.\n\n" +
+			"A watch rings for one convention. If you have several, run one for each, in a terminal of its own.\n\n" +
 			"Where the output is no terminal, each event of the group is one line, and --json prints one object a line.",
 		Args: cobra.NoArgs,
 		RunE: a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
@@ -44,7 +45,9 @@ func newWatchCmd(a *cli.App) *cobra.Command {
 
 // NewWatch returns the watch of a session, on the session's streams.
 func NewWatch(s *cli.Session) *watch.Watch {
+	name, unwatched := s.WatchScope()
 	return watch.New(watch.Desk{Session: s.Session, Out: s.Out, Err: s.Err, JSON: s.JSON,
+		Convention: name, Unwatched: unwatched,
 		Book: s.ReaderCodebook(), NewSheet: s.NewPrinter, CommandFor: viewing.CommandFor,
 		WriteDraft: func(ctx context.Context, p *terminal.Sheet, d *view.Draft) *officer.SigningReview {
 			return writeDraftForReview(ctx, s, p, d)

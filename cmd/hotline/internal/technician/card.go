@@ -42,6 +42,7 @@ func newCardCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		d.Instrument = a.Instrument
 		cards, err := d.Pick(args)
 		if err != nil {
 			return err

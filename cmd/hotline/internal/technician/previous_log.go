@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/ops/ceremony"
 )
 
 const previousHelp = "With --previous only new entries are fetched. The others come from an earlier backup or full\n" +
@@ -30,6 +31,10 @@ func addPreviousFlag(cmd *cobra.Command) *previousLog {
 func (p *previousLog) copyEntries(ctx context.Context, s *cli.Session, w *tlog.ArchiveWriter) error {
 	if p.dir == "" {
 		return nil
+	}
+	if ceremony.IsBackupOfAnotherConvention(p.dir, s.Documents.Convention().ID) {
+		return fmt.Errorf("--previous: %s is a backup of another convention: name one of this convention, "+
+			"or leave out the option", p.dir)
 	}
 	own := s.Directory()
 	damage, err := w.Reuse(ctx, p.dir, tlog.Origin(string(own.Party), own.Generation))

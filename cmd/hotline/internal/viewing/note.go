@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -260,6 +261,6 @@ func WriteHandoverNotes(ctx context.Context, s *cli.Session, p *terminal.Sheet, 
 		writeNotebooks(p, list[:min(len(list), maxHandoverNotebooks)]...)
 	}
 	if more := len(list) - maxHandoverNotebooks; more > 0 {
-		p.Line(fmt.Sprintf("+%d: hotline note", more))
+		p.Line(codebook.Command(p.Book, fmt.Sprintf("+%d: hotline note", more)))
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/elsewhere"
@@ -78,7 +79,7 @@ func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listi
 		p.WriteRows(rows...)
 	}
 	for _, a := range others.Attacks {
-		fmt.Fprintf(p, "  hotline show %s\n", a.Subject.Short())
+		fmt.Fprintf(p, "  %s %s\n", codebook.Command(p.Book, "hotline show"), a.Subject.Short())
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -38,6 +39,6 @@ func writeInquiryProgress(p *terminal.Sheet, r *view.Requests) {
 	fmt.Fprintln(p)
 	p.WriteRows(p.Formatter().Fields().AddRequests(r).Rows...)
 	if r.Next != nil {
-		fmt.Fprintln(p, "  "+r.Next.Command)
+		fmt.Fprintln(p, "  "+codebook.Command(p.Book, r.Next.Command))
 	}
 }

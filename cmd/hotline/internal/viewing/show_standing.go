@@ -55,7 +55,7 @@ func (x *Standing) writeCorrection(p *terminal.Sheet) {
 		p.Line(p.Text("console.corrected") + ". " + whatWasWrong(p, c))
 	}
 	p.Line(p.Text("attention.corrected-stands"))
-	fmt.Fprintf(p, "  hotline show %s\n\n", since[len(since)-1].Main.ID.Short())
+	fmt.Fprintf(p, "  %s %s\n\n", codebook.Command(p.Book, "hotline show"), since[len(since)-1].Main.ID.Short())
 }
 
 // writeForwardRest names the command that passes on what did not fit into our admissions.
@@ -67,7 +67,8 @@ func (x *Standing) writeForwardRest(p *terminal.Sheet, self hotline.Party) {
 		a := st.Body.(*hotline.Admission)
 		p.Line()
 		p.Line(p.Text("terminal.forward-rest", "party", string(a.Adviser)))
-		fmt.Fprintf(p, "  hotline admit %s --adviser %s --withhold %s --text QUESTION --releaser OFFICER\n",
+		fmt.Fprintf(p, "  %s %s --adviser %s --withhold %s --text QUESTION --releaser OFFICER\n",
+			codebook.Command(p.Book, "hotline admit"),
 			st.ID.Short(), a.Adviser, strings.Join(admissions.Withheld(x.file, self, a.Adviser), ","))
 	}
 }
@@ -103,7 +104,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 	newer, size := bystate.NewerRound(p.Book, x.file, x.samples[0].Of)
 	if newer != nil {
 		p.Line(p.Text("console.round-newest"), "·", size)
-		fmt.Fprintf(p, "  hotline show %s\n", newer.ID.Short())
+		fmt.Fprintf(p, "  %s %s\n", codebook.Command(p.Book, "hotline show"), newer.ID.Short())
 		if view.TrafficOf(newer.Body).Omitted > 0 {
 			cli.WriteWrappedText(p, p.Text("console.list-awaited"))
 		}
@@ -114,7 +115,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 	}
 	for _, s := range x.samples {
 		p.Line(name, "·", p.Isolate(f.Clock(s.LastSeen)))
-		fmt.Fprintf(p, "  hotline file save %s\n", s.List.Short())
+		fmt.Fprintf(p, "  %s %s\n", codebook.Command(p.Book, "hotline file save"), s.List.Short())
 		name = p.Text("console.list-older")
 	}
 	cli.WriteWrappedText(p, p.Text("console.list-unspared"))
@@ -247,6 +248,6 @@ func writeVictimsWords(s *cli.Session, p *terminal.Sheet, words []casefile.Attac
 	fmt.Fprintln(p)
 	p.WriteRows(view.Row{Name: p.Label("last-word"), Value: strings.Join(lines, "\n")})
 	for _, command := range commands {
-		fmt.Fprintln(p, "  "+command)
+		fmt.Fprintln(p, "  "+s.Command(command))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/watch"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
@@ -181,7 +182,7 @@ func writeWithdrawn(p *terminal.Sheet, l withdrawn.List) {
 				p.Line(`      "` + p.Isolate(part.Words) + `"`)
 			}
 		}
-		p.Line("    " + p.Isolate("hotline show "+c.ID.ID.Short()))
+		p.Line("    " + p.Isolate(codebook.Command(p.Book, "hotline show "+c.ID.ID.Short())))
 	}
 	if l.Incomplete {
 		p.Line(p.Text("console.shift-withdrawn-unread"))

@@ -106,7 +106,7 @@ func (w *Watch) retractedMark(id hotline.ID) string {
 func (w *Watch) alarmLine(p *terminal.Sheet) string {
 	t := &w.alarms[0]
 	return w.statusLabel(t.Status) + " " + p.Precedence(t.Precedence) + "  " + p.Formatter().TaskName(t) + "  " +
-		p.Isolate(cmp.Or(w.CommandFor(t), t.Subject.Short()))
+		p.Isolate(codebook.Command(p.Book, cmp.Or(w.CommandFor(t), t.Subject.Short())))
 }
 
 // printAlarm prints alarmLine, unless the screen shows it.
@@ -136,7 +136,7 @@ func (s *Screen) listLines(width, room int) []string {
 	}
 	lines := terminal.Wrap(strings.TrimRight(out.String(), "\n"), width)
 	if len(lines) >= room || s.agenda.More > 0 {
-		lines = append(lines[:min(len(lines), room-2)], "…  "+p.Isolate("hotline status"))
+		lines = append(lines[:min(len(lines), room-2)], "…  "+p.Isolate(codebook.Command(p.Book, "hotline status")))
 	}
 	return append(lines, "")
 }

@@ -452,7 +452,7 @@ func (s *Screen) helpLines() []string {
 	var lines []string
 	for _, k := range helpTextKeys {
 		lines = append(lines, terminal.Wrap(s.Book.Text("terminal.help-"+k, "commands",
-			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelWidth())...)
+			codebook.Command(s.Book, "hotline inbox, hotline assess, hotline send, hotline lock")), s.panelWidth())...)
 	}
 	return append(lines, s.Book.Notice()...)
 }

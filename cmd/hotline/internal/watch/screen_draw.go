@@ -27,7 +27,14 @@ func (s *Screen) draw() {
 // headLines returns the time, and what the officer must see whichever panel is open.
 func (s *Screen) headLines(p *terminal.Sheet, width int) []string {
 	b := s.Book
-	head := []string{p.Short(b.Isolate(s.Settings.Officer)+"  "+b.Isolate(p.Clock(s.groupTime())), 0)}
+	title := b.Isolate(s.Settings.Officer) + "  " + b.Isolate(p.Clock(s.groupTime()))
+	if s.Convention != "" {
+		title = b.Isolate(s.Convention) + "  " + title
+	}
+	head := []string{p.Short(title, 0)}
+	for _, line := range s.Unwatched {
+		head = append(head, terminal.Wrap(line, width)...)
+	}
 	if s.lost != nil {
 		head = append(head, p.Paint(hotline.Actual,
 			p.Short(b.Say("line-lost", "why", view.OneLine(s.lost.Error())), 0)))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -105,6 +106,6 @@ func (w *Watch) printDraft() {
 		d, b := &w.drafts[0], w.Book
 		w.printLine("%s  %s  (%s)", b.Isolate(view.Clock(w.groupTime())),
 			w.sheet().Paint(d.Status, w.draftStatusLine()),
-			b.Isolate("hotline release "+d.Subject.Short()))
+			b.Isolate(codebook.Command(b, "hotline release "+d.Subject.Short())))
 	}
 }

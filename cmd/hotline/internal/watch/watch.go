@@ -36,6 +36,11 @@ type Desk struct {
 	Book     *codebook.Book
 	NewSheet func(io.Writer) *terminal.Sheet
 
+	// If the officer has several conventions, Convention names the one that is watched, and
+	// Unwatched has a line for each other one.
+	Convention string
+	Unwatched  []string
+
 	// The watch shares these with hotline status, release and show, so that all show the same.
 
 	// CommandFor returns the command with which this officer does a task, or "".

@@ -77,13 +77,6 @@ func isBackup(dir string) bool {
 	return err == nil
 }
 
-// IsOfAnotherConvention reports whether a backup's documents show that it is not of this
-// convention. Its log cannot show that, because the logs of a party's conventions have one name.
-func IsOfAnotherConvention(dir string, convention hotline.ID) bool {
-	docs, err := ceremony.LoadDocuments(filepath.Join(dir, hotline.BackupDocuments), hotline.ID{})
-	return err == nil && docs.Convention() != nil && docs.Convention().ID != convention
-}
-
 func (k Kept) hasOurName() bool {
 	_, err := time.Parse(nameLayout, filepath.Base(k.Dir))
 	return err == nil
