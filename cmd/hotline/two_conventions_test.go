@@ -172,7 +172,7 @@ func TestOverviewNamesTheOtherConvention(t *testing.T) {
 // Promise: a suspension ends with the command that suspends the officer in the other convention.
 func TestSuspensionLeadsToTheOtherConvention(t *testing.T) {
 	home := twoConventions(t)
-	const there = "hotline --instrument nuclear officer suspend XA-L2"
+	there := "hotline --home " + filepath.Join(home, "nuclear") + " officer suspend XA-L2"
 	if out, complaints, code := typeLine("hotline officer suspend XA-L2 --yes"); code != exitOK ||
 		!strings.HasSuffix(out, there+"\n") {
 		t.Fatalf("exit code %d\n%s%s", code, out, complaints)

@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/instrument"
 )
 
 // ServeBackup writes the answer to one request of a [BackupJob]. The caller must admit only the
@@ -105,7 +106,7 @@ func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string)
 			previous = k.Dir
 		}
 	}
-	if previous != "" && ceremony.IsBackupOfAnotherConvention(previous, docs.Convention().ID) {
+	if previous != "" && instrument.IsBackupOfAnotherConvention(previous, docs.Convention().ID) {
 		return fmt.Errorf("%s holds the backups of another convention: name another directory with --to, "+
 			"or move that folder away if it is left from a practice run", folder)
 	}

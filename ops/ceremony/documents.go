@@ -45,13 +45,6 @@ func LoadDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	return documentsOf(set), err
 }
 
-// IsBackupOfAnotherConvention reports whether a backup's documents show that it is not of this
-// convention. Its log cannot show that, because the logs of a party's conventions have one name.
-func IsBackupOfAnotherConvention(dir string, convention hotline.ID) bool {
-	docs, err := LoadDocuments(filepath.Join(dir, hotline.BackupDocuments), hotline.ID{})
-	return err == nil && docs.Convention() != nil && docs.Convention().ID != convention
-}
-
 // OpenDocuments reads and verifies the documents in dir, as [chain.Open] describes.
 func OpenDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	set, err := chain.Open(dir, pin)

@@ -13,7 +13,7 @@ import (
 )
 
 // sharedParts lists the files of package read that any of its screens may use.
-var sharedParts = []string{"amendment.go", "buttons.go", "group.go", "notes.go", "party.go", "situation.go", "summary.go",
+var sharedParts = []string{"addresses.go", "amendment.go", "buttons.go", "group.go", "notes.go", "party.go", "situation.go", "summary.go",
 	"task.go", "task_list.go", "thread.go"}
 
 // screenOf returns the screen that a file belongs to: "case" for case_steps.go.

@@ -151,7 +151,7 @@ var faceless = map[string]string{
 func TestEveryRefusalHasAName(t *testing.T) {
 	named := map[string]bool{"other": true} // the fallback for codes without a text
 	for _, code := range []string{"choose", "unreachable", "bad-answer", "passphrase", "locked", "usage", "needed", "no-answer",
-		"token-pin", "token-gone", "unfit", "too-long", "hidden-character", "no-language", "few-options",
+		"token-pin", "token-gone", "token-touch", "unfit", "too-long", "hidden-character", "no-language", "few-options",
 		"flood-damaged", "flood-not-text", "flood-sources"} {
 		named[code] = true // package officer sets these names without calling Say
 	}

@@ -1,4 +1,5 @@
-// Package instrument handles the short name that a party gives to one of its several conventions.
+// Package instrument tells the conventions of one party apart, mainly by the short name that the
+// party gives to each.
 //
 // The name is local: it is signed nowhere, and is part of no key or id. Pages carry it, and not the
 // convention's signed name, because other states can amend that, and paging services would read it.

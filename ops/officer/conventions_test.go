@@ -75,10 +75,10 @@ func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 		w.must(err)
 		return d.Composer().ReviewWarning(t.Context(), p, plan)
 	}
-	expect(reviewOf(answers(ofXB, ofXC)), review.Targets, "--instrument nuclear") // no copy of its lists yet
+	expect(reviewOf(answers(ofXB, ofXC)), review.Targets, "--home "+nuclear.Settings.Home) // no copy of its lists yet
 
 	w.must(nuclear.Log().KeepNetworks(t.Context()))
-	named := []string{"192.0.2.88", "XC", "--instrument nuclear"}
+	named := []string{"192.0.2.88", "XC", "--home " + nuclear.Settings.Home}
 	expect(reviewOf(answers(ofXB, ofXC)), review.ForeignAddress, named...)
 	a := answers(ofXB)
 	if r := reviewOf(a); r.Texts(review.ForeignAddress) != nil {

@@ -17,7 +17,7 @@ import (
 // and templates need them exported.
 var releasedNames = map[string]int{
 	"crypto/token/tokentest": 7,
-	"hotline/codebook":       60,
+	"hotline/codebook":       62,
 	"hotline/desk":           211,
 	"hotline/files":          16,
 	"hotline/hotlinetest":    81,
@@ -45,7 +45,7 @@ var releasedNames = map[string]int{
 	"ops/page/kinds":         3,
 	"ops/recovery":           29,
 	"ops/sensor":             79,
-	"ops/setup":              33,
+	"ops/setup":              34,
 	"ops/strict":             22,
 	"testnet":                107,
 	"testnet/browser":        30,

@@ -7,90 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/pelletier/go-toml/v2"
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/officer/homes"
 )
-
-// convention is the folder of an officer for one convention.
-type convention struct {
-	home string
-	name string // short name; "" if it has none
-	id   hotline.ID
-}
-
-func (c convention) label() string { return cmp.Or(c.name, filepath.Base(c.home)) }
-
-func (c convention) option() string { return "--home " + strict.Shell(c.home) }
-
-// readConvention reads only what tells a folder from others. officer.Load would also verify its
-// documents, for each folder at each command.
-func readConvention(home string) (convention, error) {
-	const maxSettings = 8 << 20
-	text, err := ceremony.ReadFile(filepath.Join(home, officer.SettingsFile), maxSettings)
-	if err == nil {
-		text, err = strict.Text(text)
-	}
-	if err != nil {
-		return convention{}, err
-	}
-	var settings struct{ Convention, Instrument string }
-	if err := toml.Unmarshal(text, &settings); err != nil {
-		return convention{}, err
-	}
-	id, err := strict.ID(settings.Convention)
-	return convention{home, settings.Instrument, id}, err
-}
-
-// conventionsIn returns the conventions in an absolute path, by the names that the console gives
-// them. Settings that cannot be read are skipped: the command that uses them reports why.
-func conventionsIn(root string) (list []convention) {
-	homes, _ := officer.Homes(root)
-	for _, home := range homes {
-		c, err := readConvention(home)
-		if err != nil {
-			continue
-		}
-		if c.name == "" && home != root {
-			c.name = instrument.OfFolder(home)
-		}
-		list = append(list, c)
-	}
-	return list
-}
-
-// findConventions returns the convention of a.Home, and the officer's other ones. Those lie in
-// a.Home, beside it, or in its parent. own is nil if a.Home itself has no settings.
-func (a *App) findConventions() (own *convention, others []convention) {
-	home, err := filepath.Abs(a.Home)
-	if err != nil {
-		return nil, nil
-	}
-	all := conventionsIn(home)
-	if len(all) == 1 && all[0].home == home {
-		all = conventionsIn(filepath.Dir(home))
-	}
-	seen := map[hotline.ID]bool{} // the folders of colleagues may lie there too
-	for _, c := range all {
-		if c.home == home {
-			own = &c
-			seen[c.id] = true
-		}
-	}
-	for _, c := range all {
-		if !seen[c.id] {
-			seen[c.id] = true
-			others = append(others, c)
-		}
-	}
-	return own, others
-}
 
 // ChooseConvention points a.Home at the folder that --instrument names. It never falls back on a
 // folder without that name, since that could answer for another convention.
@@ -103,14 +27,14 @@ func (a *App) ChooseConvention(defaultHome string) error {
 	if err != nil {
 		return err
 	}
-	var named []convention
-	for _, c := range conventionsIn(home) {
-		if c.name == a.Instrument {
+	var named []homes.Home
+	for _, c := range homes.In(home) {
+		if c.Name == a.Instrument {
 			named = append(named, c)
 		}
 	}
 	if len(named) == 1 {
-		a.Home = named[0].home
+		a.Home = named[0].Dir
 		return nil
 	}
 	f := &officer.Failure{Effect: officer.Invalid, Field: "instrument", Code: officer.CodeUsage,
@@ -131,13 +55,13 @@ func nameWithin(root, home string) string {
 	if rootErr != nil || homeErr != nil || filepath.Dir(home) != root {
 		return ""
 	}
-	all := conventionsIn(root)
-	own := slices.IndexFunc(all, func(c convention) bool { return c.home == home })
-	isNamesake := func(c convention) bool { return c.home != home && c.name == all[own].name }
+	all := homes.In(root)
+	own := slices.IndexFunc(all, func(c homes.Home) bool { return c.Dir == home })
+	isNamesake := func(c homes.Home) bool { return c.Dir != home && c.Name == all[own].Name }
 	if own < 0 || slices.ContainsFunc(all, isNamesake) {
 		return ""
 	}
-	return all[own].name
+	return all[own].Name
 }
 
 // Command adds the chosen convention to the commands in a text of our own.
@@ -146,25 +70,25 @@ func (a *App) Command(text string) string { return instrument.InCommands(text, a
 // WatchScope returns the name of the convention that a watch rings for, and for each other one a
 // line that says how to watch it. An officer with one convention gets neither.
 func (a *App) WatchScope() (name string, unwatched []string) {
-	own, others := a.findConventions()
+	own, others := homes.Around(a.Home)
 	if own == nil || len(others) == 0 {
 		return "", nil
 	}
 	for _, c := range others {
 		unwatched = append(unwatched, hotline.Printable(codebook.WithoutIsolates(a.ReaderCodebook().Text(
-			"attention.other-watch", "name", c.label(), "command", "hotline "+c.option()+" watch"))))
+			"attention.other-watch", "name", c.Label(), "command", "hotline "+c.Option()+" watch"))))
 	}
-	return hotline.Printable(own.label()), unwatched
+	return hotline.Printable(own.Label()), unwatched
 }
 
 // ConventionName returns the words by which a verdict says which convention it is about, or "" if
 // the officer has only one.
 func (a *App) ConventionName() string {
-	own, others := a.findConventions()
+	own, others := homes.Around(a.Home)
 	if own == nil || len(others) == 0 {
 		return a.Instrument
 	}
-	return cmp.Or(own.name, "this convention")
+	return cmp.Or(own.Name, "this convention")
 }
 
 // overviews are the commands whose result could be read as "all is well".
@@ -176,7 +100,7 @@ func (a *App) NameOtherConventions(cmd *cobra.Command) {
 	if a.JSON {
 		return
 	}
-	own, others := a.findConventions()
+	own, others := homes.Around(a.Home)
 	if len(others) == 0 {
 		return
 	}
@@ -185,10 +109,10 @@ func (a *App) NameOtherConventions(cmd *cobra.Command) {
 		w = a.Out
 	}
 	if own != nil {
-		a.printLine(w, "attention.one-convention", "name", own.label())
+		a.printLine(w, "attention.one-convention", "name", own.Label())
 	}
 	for _, c := range others {
-		a.printLine(w, "attention.other-convention", "name", c.label(), "option", c.option())
+		a.printLine(w, "attention.other-convention", "name", c.Label(), "option", c.Option())
 	}
 }
 

@@ -93,7 +93,7 @@ func newOfficerSuspendCmd(a *cli.App) *cobra.Command {
 			"The key of %[1]s is suspended.\nNext, where the root key is, run one of:\n\n"+
 				"    hotline officer renew %[1]s --new-key\n    hotline officer remove %[1]s\n\n"+
 				"For a new key in a token, give --public FILE instead of --new-key.\n%[2]s",
-			name, suspensionsElsewhere(s, name, cmd.Flags().Changed("home")))
+			name, suspensionsElsewhere(s, name))
 	})
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	return cmd

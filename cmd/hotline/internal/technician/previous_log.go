@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/tlog"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/instrument"
 )
 
 const previousHelp = "With --previous only new entries are fetched. The others come from an earlier backup or full\n" +
@@ -32,7 +32,7 @@ func (p *previousLog) copyEntries(ctx context.Context, s *cli.Session, w *tlog.A
 	if p.dir == "" {
 		return nil
 	}
-	if ceremony.IsBackupOfAnotherConvention(p.dir, s.Documents.Convention().ID) {
+	if instrument.IsBackupOfAnotherConvention(p.dir, s.Documents.Convention().ID) {
 		return fmt.Errorf("--previous: %s is a backup of another convention: name one of this convention, "+
 			"or leave out the option", p.dir)
 	}

@@ -95,8 +95,7 @@ func MobileCard(r *web.Request, i *session.Session, of *view.Task) mobile.Card {
 
 // MobileAddresses returns the lists of addresses that the page of a case has.
 func MobileAddresses(r *web.Request, i *session.Session, listings []indicators.Listing) (lists []mobile.AddressList) {
-	s := new(trafficSummary)
-	s.addLists(r, i, listings)
+	s := newAddressLists(r, i, listings)
 	for _, list := range []*truncatedList{&s.Sources, &s.Indicators, &s.Targets} {
 		shown := mobile.AddressList{Heading: list.Heading, AreTargets: list == &s.Targets}
 		for _, v := range slices.Concat(list.First, list.Rest) {

@@ -109,49 +109,6 @@ type otherConvention struct {
 	IsProposed     bool
 }
 
-// addOtherConventions names the conventions that know more about the addresses than this one. It
-// proposes the first of them if no state lists an end here.
-func (d *doorPage) addOtherConventions(r *request, i *session.Session, a *officer.Attack) {
-	c := r.readClaims(i, slices.Concat(a.Sources.Addresses, a.Targets.Addresses))
-	news := slices.DeleteFunc(c.elsewhere, func(x claim) bool {
-		return slices.Contains(c.here, claim{i.Name, x.address, x.party})
-	})
-	for _, in := range r.Sessions() {
-		var addresses []string
-		var parties []hotline.Party
-		for _, x := range news {
-			if x.convention == in.Name {
-				addresses = append(addresses, x.address)
-				parties = append(parties, x.party)
-			}
-		}
-		if parties == nil {
-			continue
-		}
-		slices.Sort(parties)
-		x := otherConvention{Name: in.Name, Sentence: r.TranslateFormText("attack-other-convention", "instrument", in.Name,
-			"parties", r.Formatter().PartyNames(slices.Compact(parties)), "list", firstOf(slices.Compact(addresses), 3, ", "))}
-		// A hit waits in the triage of this convention, and may hold another state's request.
-		x.MayGoOn = a.Hit == nil && slices.Contains(r.conventionsOpenToWarnings(), in.Name)
-		x.IsProposed = x.MayGoOn && c.here == nil && !d.ProposesConvention()
-		d.Conventions = append(d.Conventions, x)
-	}
-	if !a.Sources.Unlisted && !a.Targets.Unlisted {
-		return
-	}
-	if d.Conventions != nil && d.Ends != nil {
-		d.Ends.Sentence = "" // It would say that no state lists them.
-	}
-	for _, name := range slices.Concat(c.unread, r.Site.ClosedNames()) {
-		d.Notes = append(d.Notes, r.TranslateFormText("attack-other-unread", "instrument", name))
-	}
-}
-
-// ProposesConvention reports whether the door proposes to go on under another convention.
-func (d *doorPage) ProposesConvention() bool {
-	return slices.ContainsFunc(d.Conventions, func(x otherConvention) bool { return x.IsProposed })
-}
-
 // changeConvention takes the door's answers to the convention that the officer has chosen. An empty
 // form replaces none that waits there.
 func (r *request) changeConvention(from *unsent.Form) (*web.Response, error) {

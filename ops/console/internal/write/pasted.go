@@ -160,13 +160,10 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 // and the addressees before it.
 func (r *request) addUnreadParts(t *pastedTable, read *reading.Result) {
 	const mostLines = 24
-	naming := func(key string, list []string) string {
-		if len(list) == 0 {
-			return ""
-		}
-		return codebook.Sentence(r.Say(key, "list", view.OneLine(strings.Join(list, ", "))))
+	join := func(list []string) string { return view.OneLine(strings.Join(list, ", ")) }
+	if len(read.Attached) > 0 {
+		t.Attached = codebook.Sentence(r.Say("rows-attached", "list", join(read.Attached)))
 	}
-	t.Attached = naming("rows-attached", read.Attached)
 	if read.Unassigned != nil {
 		return // The answer changes the rest.
 	}
@@ -178,9 +175,15 @@ func (r *request) addUnreadParts(t *pastedTable, read *reading.Result) {
 		}
 		lines = append(lines, strconv.Itoa(line))
 	}
-	t.Unused = naming("rows-unused", read.Unused)
-	t.Columns = naming("rows-columns", read.Fields)
-	t.Skipped = naming("rows-skipped", lines)
+	if len(read.Unused) > 0 {
+		t.Unused = codebook.Sentence(r.Say("rows-unused", "list", join(read.Unused)))
+	}
+	if len(read.Fields) > 0 {
+		t.Columns = codebook.Sentence(r.Say("rows-columns", "list", join(read.Fields)))
+	}
+	if len(lines) > 0 {
+		t.Skipped = codebook.Sentence(r.Say("rows-skipped", "list", join(lines)))
+	}
 }
 
 // newTableOfNames offers the links and names of a text that has no row yet, or returns nil.

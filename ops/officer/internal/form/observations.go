@@ -133,17 +133,15 @@ func ReadObservations(given []string, c reading.Context) (*reading.Result, error
 
 // explainNoRows returns the refusal of texts that gave no row.
 func explainNoRows(read *reading.Result) error {
-	naming := func(key string, list []string) error {
-		return failure.SayWrong(schema.Observation, key, "list", view.OneLine(strings.Join(list, ", ")))
-	}
+	join := func(list []string) string { return view.OneLine(strings.Join(list, ", ")) }
 	addresses, senders := reading.Addresses(read)
 	switch {
 	case len(read.Attached) > 0:
-		return naming("rows-only-attached", read.Attached)
+		return failure.SayWrong(schema.Observation, "rows-only-attached", "list", join(read.Attached))
 	case senders != nil:
-		return naming("no-rows-headers", senders)
+		return failure.SayWrong(schema.Observation, "no-rows-headers", "list", join(senders))
 	case len(addresses) > 0:
-		return naming("no-rows-unused", addresses)
+		return failure.SayWrong(schema.Observation, "no-rows-unused", "list", join(addresses))
 	case reading.Links(read) != nil:
 		return failure.SayWrong(schema.Observation, "no-rows-links")
 	}

@@ -2,7 +2,6 @@ package query
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"path/filepath"
@@ -10,9 +9,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/homes"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/strict"
 )
 
 // The lists of networks are in the log, which only that convention's key can read. So an officer
@@ -24,7 +23,7 @@ const (
 
 // KeepNetworks fetches the lists of networks for their copy. With one convention it reads nothing.
 func (s *Log) KeepNetworks(ctx context.Context) (err error) {
-	if profile.OtherHomes(s.Settings) != nil {
+	if homes.OthersOfParty(s.Settings.Home) != nil {
 		_, _, err = s.NetworksByParty(ctx)
 	}
 	return err
@@ -32,7 +31,7 @@ func (s *Log) KeepNetworks(ctx context.Context) (err error) {
 
 // writeNetworksCopy renews the copy of the other states' lists, if another convention can use it.
 func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
-	if profile.OtherHomes(s.Settings) == nil {
+	if homes.OthersOfParty(s.Settings.Home) == nil {
 		return nil
 	}
 	others := map[hotline.Party]hotline.NetworkText{}
@@ -54,13 +53,9 @@ func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
 
 // otherConventions reads the copies in the officer's other folders.
 func otherConventions(s *profile.Settings) (list []*history.OtherConvention) {
-	for _, home := range profile.OtherHomes(s) {
-		option := "--instrument " + strict.Shell(home.Name)
-		if home.Name == "" {
-			option = "--home " + strict.Shell(home.Dir)
-		}
-		list = append(list, &history.OtherConvention{Name: cmp.Or(home.Name, filepath.Base(home.Dir)),
-			Option: option, Owners: readNetworksCopy(home.Dir)})
+	for _, home := range homes.OthersOfParty(s.Home) {
+		list = append(list, &history.OtherConvention{Name: home.Label(), Option: home.Option(),
+			Owners: readNetworksCopy(home.Dir)})
 	}
 	return list
 }

@@ -19,10 +19,11 @@ func (x *adviser) addOtherConventions() {
 		return
 	}
 	// ends are the addresses by which the addressees are chosen. An alert may have left some out.
-	note := OtherSources
+	note, verb := OtherSources, "inquire"
 	ends := seq.Map(view.TrafficOf(x.Body).Rows, func(r hotline.TrafficRow) netip.Addr { return history.Addr(r.Source) })
 	if isAlert {
-		note, ends = Targets, history.Targets(x.Around.Case.Hit, x.Around.Case.Traffic.Rows)
+		note, verb = Targets, "warn"
+		ends = history.Targets(x.Around.Case.Hit, x.Around.Case.Traffic.Rows)
 	}
 	ends = seq.Without(ends, netip.Addr{})
 	code := ForeignAddress
@@ -42,12 +43,12 @@ func (x *adviser) addOtherConventions() {
 		text := c.Describe(x.Book, party, quoteSome(c.Addresses)) + " " +
 			x.Text("write.check-other-convention", "parties", party, "instrument", c.Under.Name)
 		x.list = append(x.list, Caution{Code: code, Text: text,
-			Next: "hotline warn or hotline inquire reaches " + string(c.Party) + " with " + c.Under.Option})
+			Next: "hotline " + c.Under.Option + " " + verb + " --to " + string(c.Party)})
 	}
 	for _, other := range owners.Others {
 		if other.Owners == nil && slices.ContainsFunc(all, owners.IsUnlisted) {
 			x.list = append(x.list, Caution{Code: note, Text: x.Text("write.attack-other-unread", "instrument", other.Name),
-				Next: "hotline networks fetch DIR " + other.Option + " reads its lists"})
+				Next: "hotline " + other.Option + " networks fetch DIR"})
 		}
 	}
 }

@@ -1,0 +1,110 @@
+// Package homes finds the folders of an officer whose party is in several conventions.
+//
+// Public only for this module.
+package homes
+
+import (
+	"cmp"
+	"path/filepath"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/strict"
+)
+
+// Home is the folder of an officer for one convention.
+type Home struct {
+	Dir   string
+	Name  string // what --instrument takes; "" if it has none
+	Party hotline.Party
+
+	convention hotline.ID
+}
+
+// Label names the convention for a person.
+func (h Home) Label() string { return cmp.Or(h.Name, filepath.Base(h.Dir)) }
+
+// Option chooses the convention on a command line. Unlike --instrument, it works wherever the
+// folder lies.
+func (h Home) Option() string { return "--home " + strict.Shell(h.Dir) }
+
+// read reads only what tells a folder from others. officer.Load would also verify its documents,
+// for each folder at each command.
+func read(dir string) (Home, error) {
+	const maxSettings = 8 << 20
+	text, err := ceremony.ReadFile(filepath.Join(dir, profile.SettingsFile), maxSettings)
+	if err == nil {
+		text, err = strict.Text(text)
+	}
+	if err != nil {
+		return Home{}, err
+	}
+	var settings struct{ Party, Convention, Instrument string }
+	if err := toml.Unmarshal(text, &settings); err != nil {
+		return Home{}, err
+	}
+	id, err := strict.ID(settings.Convention)
+	return Home{dir, settings.Instrument, hotline.Party(strict.Party(settings.Party)), id}, err
+}
+
+// In returns the homes in an absolute path, by the names that the console gives them. Settings that
+// cannot be read are skipped: the command that uses them reports why.
+func In(root string) (list []Home) {
+	dirs, _ := profile.Homes(root)
+	for _, dir := range dirs {
+		h, err := read(dir)
+		if err != nil {
+			continue
+		}
+		if h.Name == "" && dir != root {
+			h.Name = instrument.OfFolder(dir)
+		}
+		list = append(list, h)
+	}
+	return list
+}
+
+// Around returns the home in dir, and one for each of the officer's other conventions. Those lie in
+// dir, beside it, or in its parent. own is nil if dir itself has no settings.
+func Around(dir string) (own *Home, others []Home) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, nil
+	}
+	all := In(dir)
+	if len(all) == 1 && all[0].Dir == dir {
+		all = In(filepath.Dir(dir))
+	}
+	seen := map[hotline.ID]bool{} // the folders of colleagues may lie there too
+	for _, h := range all {
+		if h.Dir == dir {
+			own = &h
+			seen[h.convention] = true
+		}
+	}
+	for _, h := range all {
+		if !seen[h.convention] {
+			seen[h.convention] = true
+			others = append(others, h)
+		}
+	}
+	return own, others
+}
+
+// OthersOfParty returns the other homes around dir that are of the same party.
+func OthersOfParty(dir string) (list []Home) {
+	if dir == "" { // a session that was not read from a folder
+		return nil
+	}
+	own, others := Around(dir)
+	for _, h := range others {
+		if own != nil && h.Party == own.Party {
+			list = append(list, h)
+		}
+	}
+	return list
+}
