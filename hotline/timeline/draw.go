@@ -76,6 +76,7 @@ type column struct {
 type head struct {
 	Y, Turn                int // Turn is 1 for an arrow that points down, and -1 for up
 	Acknowledged, Rejected bool
+	Hollow                 bool // an addressee has given no receipt
 }
 
 type band struct {
@@ -103,6 +104,7 @@ func (t *Timeline) layOut(book *codebook.Book) *drawing {
 	if p.kindName = t.KindName; p.kindName == nil {
 		p.kindName = book.Kind
 	}
+	p.clockDiffered = t.ClockDiffered
 	skipped := 0
 	if len(acts) > most {
 		skipped = len(acts) - most + 1
@@ -144,7 +146,8 @@ type painter struct {
 	heard map[hotline.ID]bool // the acts so far
 	day   string
 
-	kindName func(hotline.Kind) string
+	kindName      func(hotline.Kind) string
+	clockDiffered func(a, b hotline.Time, p, q hotline.Party) bool
 }
 
 type pair struct{ from, to hotline.Party }
@@ -154,9 +157,13 @@ type pair struct{ from, to hotline.Party }
 // first.
 func (p *painter) layLanes(acts []Act) {
 	rank := map[hotline.Party]int{}
+	sharedNote := codebook.Key("timeline.shared")
 	for _, a := range acts {
 		for _, w := range a.To {
 			rank[w.To] = max(rank[w.To], 0)
+			if w.State == NoReceipt {
+				sharedNote = "timeline.shared-addressed"
+			}
 		}
 		rank[a.By] = max(rank[a.By], 1+min(int(a.Says), 1))
 	}
@@ -174,7 +181,7 @@ func (p *painter) layLanes(acts []Act) {
 	if slices.Sort(parties); silent != nil {
 		shared := "+" + strconv.Itoa(len(silent))
 		parties = append(parties, hotline.Party(shared))
-		p.Laneless = p.text("timeline.shared", "lane", shared, "parties", strings.Join(hotline.Strings(silent), ", "))
+		p.Laneless = p.text(sharedNote, "lane", shared, "parties", strings.Join(hotline.Strings(silent), ", "))
 	}
 	height := pitch
 	if len(parties) > fewLanes {
@@ -201,6 +208,10 @@ func (p *painter) addColumn(a, previous *Act) {
 	}
 	if gap := a.Time - previous.Time; gap >= silence {
 		c.Pause = p.text("timeline.later", "span", codebook.WithoutIsolates(p.book.Length(time.Duration(gap)*time.Millisecond)))
+		if p.clockDiffered != nil && p.clockDiffered(previous.Time, a.Time, previous.By, a.By) {
+			c.Remarks = append(c.Remarks, p.text("audit.clocks-differed", "span", codebook.WithoutIsolates(c.Pause)))
+			c.Pause += "?" // the heading of a column has no room for more
+		}
 	}
 	p.hear(a)
 	c.After, c.Top, c.Bottom = p.bands(), c.From, c.From
@@ -212,6 +223,7 @@ func (p *painter) addColumn(a, previous *Act) {
 			}
 			h := &c.Heads[n] // a shared lane is ticked only if all in it have acknowledged
 			h.Acknowledged, h.Rejected = h.Acknowledged && w.State == Acknowledged, h.Rejected || w.State == Rejected
+			h.Hollow = h.Hollow || w.State == NoReceipt
 			c.Top, c.Bottom = min(c.Top, y), max(c.Bottom, y)
 		}
 		if w.State == Acknowledged {
@@ -294,6 +306,7 @@ func (p *painter) caption(c *column, a *Act) {
 		}
 	}
 	remark("timeline.rejected", Rejected)
+	remark("timeline.no-receipt", NoReceipt)
 	remark("timeline.unacknowledged", Waiting)
 }
 

@@ -26,6 +26,9 @@ type Timeline struct {
 	Most int
 	// KindName names the kinds as the page around the picture does. If nil, the codebook does.
 	KindName func(hotline.Kind) string
+	// ClockDiffered reports whether a wrong clock may have changed the pause between an act of p at
+	// time a, and one of q at time b. It may be nil.
+	ClockDiffered func(a, b hotline.Time, p, q hotline.Party) bool
 }
 
 // Act is a statement, or else a missed deadline.
@@ -68,6 +71,7 @@ const (
 	Waiting              // none is known
 	Acknowledged
 	Rejected
+	NoReceipt // nothing shows that it arrived
 )
 
 // Of returns the acts between states in a case, or in the cases of one trail. The phrases about the

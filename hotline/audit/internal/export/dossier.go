@@ -59,6 +59,12 @@ func (x *Dir) fileInDossier(nameFor func(exportName string) string) (dossier, na
 	return dossier, name
 }
 
+// LiesInDossier reports whether x is one of the exports of a finished dossier.
+func (x *Dir) LiesInDossier() bool {
+	_, name := x.fileInDossier(func(string) string { return FileManifest })
+	return name != ""
+}
+
 // HasForkLeftOut reports whether x lies in a dossier that has the note of ForkNoteName for it.
 func (x *Dir) HasForkLeftOut() bool {
 	_, name := x.fileInDossier(ForkNoteName)

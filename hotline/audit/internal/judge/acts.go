@@ -25,6 +25,8 @@ type Act struct {
 	Precedence, MostUrgent hotline.Precedence
 	// Of WarnedAgain: the time since the warning that could not be read.
 	Gap hotline.Time
+	// Of Warned and WarnedAgain: whether the alerts have receipts.
+	Receipts Receipts
 }
 
 // ActKind says what an Act is.
@@ -80,23 +82,29 @@ func actsOfCase(rows caseRows) (list []Act) {
 	f := rows.file(func(x *caseRow) bool {
 		return x.Tendered && !(casefile.IsAlert(x.Kind) && rejected[addressed{x.ID, x.To}])
 	})
-	arrived := f.Warnings()
+	accepted, arrived := f.Warnings(), rows.arrivedAlerts()
+	receipts := receiptsOf(f, arrived)
 	for _, sent := range rows.tendered().Warnings() {
-		i := slices.IndexFunc(arrived, func(w casefile.Warning) bool { return w.First.From == sent.First.From && w.To == sent.To })
+		i := slices.IndexFunc(accepted, func(w casefile.Warning) bool { return w.First.From == sent.First.From && w.To == sent.To })
 		if i < 0 {
 			list = append(list, rows.newAct(WarningRejected, sent.First, sent.To))
 			continue
 		}
-		w := arrived[i]
+		w := accepted[i]
 		if w.Unreadable() {
 			list = append(list, rows.newAct(WarnedUnreadably, w.Unread, w.To))
 		} else if w.Unread != nil {
 			again := rows.newAct(WarnedAgain, w.Again, w.To)
 			again.Gap = w.Again.Time - w.Unread.Time
+			if !arrived[addressed{w.Again.ID, w.To}] {
+				again.Receipts = NoReceipt
+			}
 			list = append(list, again)
 		}
 		if w.Read {
-			list = append(list, rows.actOfWarning(f, w))
+			warned := rows.actOfWarning(f, w)
+			warned.Receipts = receipts[direction{w.First.From, w.To}]
+			list = append(list, warned)
 		}
 	}
 	for _, x := range f.Statements {

@@ -52,6 +52,8 @@ type Attack struct {
 	// that was before the period. Both are 0 if there is none that was not retracted.
 	Opening  Opening
 	OpenedAt hotline.Time
+	// NoReceipt is set if a warning came first, and none before the request has a receipt.
+	NoReceipt bool
 	// OpenRequests holds the times in which the request to stop was open, unless it is retracted.
 	OpenRequests []Span
 	// SeenAfterNotOurs is set if the victim has said that the traffic continues since To last
@@ -189,6 +191,7 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 		return nil
 	}
 	inPeriod := func(x *casefile.Statement) bool { return x != nil && x.Time >= s.From }
+	arrived := rows.arrivedAlerts()
 	for _, x := range p.file.Attacks() {
 		before := p.atStart.Between(x.Victim, x.Other)
 		a := Attack{Word: p.word(&x), Case: rows[0].Case, Status: x.Began.Status, Began: x.Began.Time,
@@ -221,30 +224,39 @@ func (o origins) attacksIn(rows caseRows, s Selection) (list []Attack) {
 			o.follow(&a, rows.passesOn())
 		}
 		a.Dispute = disputeOf(&a, onward)
-		a.Opening, a.OpenedAt = openingOf(p.file, &x)
+		a.setOpening(p.file, &x, arrived)
 		a.Selected = a.Selected && (s.Case == "" || s.Case == a.Case)
 		list = append(list, a)
 	}
 	return list
 }
 
-// openingOf returns the opening of an attack and its time.
-func openingOf(f *casefile.File, a *casefile.Attack) (Opening, hotline.Time) {
+// setOpening sets Opening, OpenedAt and NoReceipt.
+func (a *Attack) setOpening(f *casefile.File, of *casefile.Attack, arrived map[addressed]bool) {
 	var asked *casefile.Statement
-	i := slices.IndexFunc(a.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeAsked })
-	if i >= 0 && a.Stop != nil {
-		asked = a.Changes[i].Statement
+	i := slices.IndexFunc(of.Changes, func(c casefile.Change) bool { return c.Kind == casefile.ChangeAsked })
+	if i >= 0 && of.Stop != nil {
+		asked = of.Changes[i].Statement
 	}
-	i = slices.IndexFunc(f.Statements, func(x *casefile.Statement) bool {
-		return x == asked || casefile.IsAlert(x.Kind) && x.From == a.Other && slices.Contains(x.To, a.Victim) && f.Stands(x)
-	})
-	switch {
-	case i < 0:
-		return 0, 0
-	case f.Statements[i] == asked:
-		return AskedFirst, asked.Time
+	for _, x := range f.Statements {
+		if x == asked {
+			if a.Opening == 0 {
+				a.Opening, a.OpenedAt = AskedFirst, x.Time
+			}
+			return
+		}
+		warns := casefile.IsAlert(x.Kind) && x.From == of.Other && slices.Contains(x.To, of.Victim)
+		if !warns || !f.Stands(x) {
+			continue
+		}
+		if a.Opening == 0 {
+			a.Opening, a.OpenedAt = WarnedFirst, x.Time
+		}
+		a.NoReceipt = !arrived[addressed{x.ID, of.Victim}]
+		if !a.NoReceipt {
+			return
+		}
 	}
-	return WarnedFirst, f.Statements[i].Time
 }
 
 // openRequestsOf returns a span from the first request to stop until the victim confirms the end,

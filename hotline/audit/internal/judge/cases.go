@@ -36,6 +36,9 @@ type caseRow struct {
 	// Undelivered marks a row that holds no statement, and only says that this copy was rejected.
 	Undelivered bool
 	RejectedAs  hotline.Code // the reason, in such a row
+	// Arrived marks a row that holds no statement, and only says that this copy has a receipt or an
+	// acknowledgement.
+	Arrived bool
 
 	// What a disclosed body adds; see readBodies.
 	Read   bool

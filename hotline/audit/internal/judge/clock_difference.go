@@ -54,6 +54,21 @@ func (d *ClockDifference) overlaps(first, last hotline.Time) bool {
 
 func (d *ClockDifference) concerns(p hotline.Party) bool { return p == d.Ahead || p == d.Behind }
 
+// ClocksDiffered reports whether clocks provably differed at some time between a and b, which may
+// be in either order. If parties are given, only a difference that involves each of them counts.
+func (r *Report) ClocksDiffered(a, b hotline.Time, parties ...hotline.Party) bool {
+	return slices.ContainsFunc(r.Clocks, func(d ClockDifference) bool {
+		isOutsider := func(p hotline.Party) bool { return !d.concerns(p) }
+		return d.overlaps(min(a, b), max(a, b)) && !slices.ContainsFunc(parties, isOutsider)
+	})
+}
+
+// EitherClockDiffered is like ClocksDiffered, for a time that begins by the clock of p and ends by
+// that of q. The two need not have compared their clocks with each other.
+func (r *Report) EitherClockDiffered(a, b hotline.Time, p, q hotline.Party) bool {
+	return r.ClocksDiffered(a, b, p) || r.ClocksDiffered(a, b, q)
+}
+
 // earlySignature is a statement that an officer dated well before its party logged it.
 type earlySignature struct {
 	Party          hotline.Party

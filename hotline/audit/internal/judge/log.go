@@ -301,7 +301,7 @@ func (j *logAudit) collectCrossCheckInputs(it *decodedLeaf) error {
 	}
 	j.checkStatementInArchive(it)
 	j.collectStatementForQuestionCount(it)
-	if err := j.collectCaseRows(it); err != nil {
+	if err := errors.Join(j.collectCaseRows(it), j.collectArrival(it)); err != nil {
 		return err
 	}
 	if err := j.collectCrossLogProofs(it); err != nil {

@@ -47,6 +47,7 @@ func (c *crossCheck) storeLongerLogs() error {
 // notes on forks.
 func (c *crossCheck) readHeadsOfDossiers() error {
 	for _, j := range c.logs {
+		c.report.readsDossier = c.report.readsDossier || j.export.LiesInDossier()
 		if j.export.HasForkLeftOut() && !slices.Contains(c.report.forksLeftOut, j.Party) {
 			c.report.forksLeftOut = append(c.report.forksLeftOut, j.Party)
 		}

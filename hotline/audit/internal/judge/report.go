@@ -63,6 +63,7 @@ type Report struct {
 
 	ownProgram   []hotline.Party // Options.OwnProgram
 	inDossier    bool
+	readsDossier bool
 	forksLeftOut []hotline.Party
 	logged       spill.Sorted[loggedRow]
 	clockPeriods clockPeriods
@@ -93,6 +94,9 @@ func (r *Report) MarkAsDossier() { r.inDossier = true }
 
 // InDossier reports whether MarkAsDossier was called.
 func (r *Report) InDossier() bool { return r.inDossier }
+
+// ReadsDossier reports whether the report is on a finished dossier, as for its check.
+func (r *Report) ReadsDossier() bool { return r.readsDossier }
 
 // ForksLeftOut returns the parties of whose fork the maker of a dossier says that it has a proof.
 func (r *Report) ForksLeftOut() []hotline.Party { return r.forksLeftOut }

@@ -208,7 +208,7 @@ func (w translator) describeTerms(versions []*hotline.SignedConvention) (list []
 
 // WriteTerms writes the articles of each version of the convention in the selected period.
 func WriteTerms(r *judge.Report, out io.Writer, language codebook.Language) error {
-	b, w, s := bufio.NewWriter(out), translator{codebook.Open(language)}, r.Selection()
+	b, w, s := bufio.NewWriter(out), translator{book: codebook.Open(language)}, r.Selection()
 	for i, t := range w.describeTerms(r.VersionsInForce(s.From, cmp.Or(s.Until, hotline.LastTime+1))) {
 		if i > 0 {
 			fmt.Fprintln(b)

@@ -94,20 +94,31 @@ var warningKeys = map[judge.ActKind]codebook.Key{judge.Warned: "audit.warned-of"
 	judge.WarnedUnreadably: "audit.conduct-unreadable-warning", judge.WarningRejected: "audit.conduct-rejected-warning",
 	judge.RetractedAlert: "audit.conduct-retracted-alert"}
 
+// warningKey names the sentence that says what became of a warning.
+func warningKey(a *judge.Act) codebook.Key {
+	switch a.Receipts {
+	case judge.NoReceipt:
+		return "audit.conduct-warned-no-receipt"
+	case judge.SomeReceipts:
+		return "audit.warned-partly"
+	}
+	return warningKeys[a.Kind]
+}
+
 // describeWarnings returns one sentence for each sender and each fate of its warnings.
 func (w translator) describeWarnings(acts []judge.Act) string {
 	var list []string
 	for rest := slices.Clone(acts); len(rest) > 0; {
 		first, to := rest[0], []hotline.Party(nil)
 		rest = slices.DeleteFunc(rest, func(a judge.Act) bool {
-			if a.Kind != first.Kind || a.Party != first.Party {
+			if warningKey(&a) != warningKey(&first) || a.Party != first.Party {
 				return false
 			}
 			to = append(to, a.To)
 			return true
 		})
 		slices.Sort(to)
-		list = append(list, w.book.Text(warningKeys[first.Kind], "party", string(first.Party), "others",
+		list = append(list, w.book.Text(warningKey(&first), "party", string(first.Party), "others",
 			w.partyNames(slices.Compact(to))))
 	}
 	return w.joinSentences(list...)

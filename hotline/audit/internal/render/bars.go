@@ -69,7 +69,7 @@ func (w translator) describeBars(s *tally.Stops, conduct *tally.Conduct) (bars [
 		}
 		note("time", w.timeToEnd(c))
 		if c.NotEnded > 0 {
-			note("oldest", string(w.renderDuration(c.OldestOpen)))
+			note("oldest", string(w.markUncertain(w.renderDuration(c.OldestOpen), c.OldestUncertain)))
 		}
 		bars, longest = append(bars, b), max(longest, b.Total)
 	}

@@ -21,6 +21,7 @@ type conclusion struct {
 	Result, Rest string   // the headline
 	Broken       bool     // Result names a broken rule
 	Rules        []string // which, for the text; the page has a table of them
+	ClockRules   []string // those that a wrong clock can explain
 	Opening      *opening // statistics have none
 	// Statistics and reviews have neither attacks nor standings: they name no case, and have tables
 	// of their own.
@@ -34,6 +35,7 @@ type conclusion struct {
 	Amendments     []amendmentText
 	MoreAmendments int      // the oldest ones, which are left out
 	Exports        []string // how far each party's exports reach
+	TwoClocks      string   // says that a duration may rest on two clocks, or is ""
 }
 
 type partySection struct {
@@ -75,7 +77,7 @@ func (*conclusion) IsProvedFault(column int, count uint64) bool {
 	return column == tally.StandingMissed && count > 0
 }
 
-func english() translator { return translator{codebook.Open(codebook.English)} }
+func english() translator { return translator{book: codebook.Open(codebook.English)} }
 
 // concludeReport returns the whole conclusion of a report, and the conduct that it rests on.
 func (w translator) concludeReport(r *judge.Report) (*conclusion, *tally.Conduct, error) {
@@ -100,7 +102,14 @@ func (w translator) concludeReport(r *judge.Report) (*conclusion, *tally.Conduct
 		return nil, nil, err
 	}
 	out := w.conclude(c, r.Floods, r.InDossier())
-	out.Rules, out.Attacks = w.describeBrokenRules(r), w.describeAttacks(attacks)
+	top, clocks := w.splitBroken(r.Observations)
+	out.Rules, out.ClockRules = w.describeBrokenRules(r, top), w.describeBrokenRules(r, clocks)
+	out.Rest = w.joinSentences(w.dateClockDifferences(r.Clocks), out.Rest)
+	// The page that a check writes should equal the dossier's own, which has no such note.
+	if !r.InDossier() && !r.ReadsDossier() {
+		out.TwoClocks = w.book.Text("audit.two-clocks")
+	}
+	out.Attacks = w.describeAttacks(attacks)
 	out.Opening, out.StandingNotes = w.describeOpening(stops, c), w.explainMarks(c)
 	for _, s := range standings {
 		t := standingsTable{Status: s.Status}
@@ -115,6 +124,7 @@ func (w translator) concludeReport(r *judge.Report) (*conclusion, *tally.Conduct
 // concludeCounts returns the conclusion of a review, or of statistics if review is nil.
 func (w translator) concludeCounts(c *tally.Conduct, review *tally.Review) *conclusion {
 	out := w.conclude(c, nil, false)
+	out.TwoClocks = w.book.Text("audit.two-clocks")
 	if review != nil && review.Stops != nil { // the review of an earlier release has none
 		out.Opening, out.Stops = w.describeOpening(review.Stops, c), w.describeStops(review)
 	}
@@ -122,11 +132,8 @@ func (w translator) concludeCounts(c *tally.Conduct, review *tally.Review) *conc
 }
 
 // describeBrokenRules says once for each party which rules or proofs it broke.
-func (w translator) describeBrokenRules(r *judge.Report) (list []string) {
-	for _, o := range r.Observations {
-		if o.Class != judge.Protocol {
-			continue
-		}
+func (w translator) describeBrokenRules(r *judge.Report, broken []judge.Observation) (list []string) {
+	for _, o := range broken {
 		who := string(o.Party)
 		if o.Other != "" {
 			who = w.book.Text("audit.or", "party", string(o.Party), "other", string(o.Other))
@@ -244,14 +251,27 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	for _, code := range f.Reasons {
 		reasons = append(reasons, string(w.renderCode("reason", code)))
 	}
-	say := func(name string, span hotline.Time) {
+	sayOf := func(others []hotline.Party, name string, span hotline.Time) {
+		length := w.markUncertain(w.renderDuration(span), f.ClocksDiffered)
 		list = append(list, w.book.Text(codebook.Key("audit.conduct-"+name), "party", w.partyNames([]hotline.Party{p}),
-			"others", w.partyNames(f.Others), "duty", string(w.renderCode("duty", f.Duty)),
+			"others", w.partyNames(others), "duty", string(w.renderCode("duty", f.Duty)),
 			"precedence", string(w.renderCode("precedence", f.Precedence)), "versions", w.book.List(versions),
-			"span", string(w.renderDuration(span)), "term", string(w.renderDuration(f.Term)),
+			"span", string(length), "term", string(w.renderDuration(f.Term)),
 			"before", string(w.renderCode("precedence", f.Before)), "reasons", w.book.List(reasons)))
 	}
-	if f.Code == tally.Amended && len(versions) > 1 {
+	say := func(name string, span hotline.Time) { sayOf(f.Others, name, span) }
+	sayWarnings := func(name string, count uint64, to []hotline.Party) {
+		if count > 0 {
+			sayOf(to, name, 0)
+		}
+		if count != uint64(len(to)) {
+			list = append(list, w.howOften(f.Code, count))
+		}
+	}
+	if f.NoReceipt > 0 {
+		sayWarnings(string(f.Code), f.Count-f.NoReceipt, f.ReceiptFrom)
+		sayWarnings(string(f.Code)+"-no-receipt", f.NoReceipt, f.NoReceiptFrom)
+	} else if f.Code == tally.Amended && len(versions) > 1 {
 		say("amended-several", 0)
 	} else if count := f.Count - f.Replaced; f.Replaced == 0 || count > 0 {
 		if isEndUnseen(f) {
@@ -390,7 +410,13 @@ func (w translator) writeConclusion(out io.Writer, c *conclusion) {
 	writeLines(out, c.Scope)
 	c.writeSections(out)
 	w.writeAmendments(out, c)
+	if len(c.ClockRules) > 0 {
+		writeLines(out, append([]string{w.book.Text("audit.clocks")}, c.ClockRules...))
+	}
 	writeLines(out, c.Exports)
+	if c.TwoClocks != "" {
+		writeLines(out, []string{c.TwoClocks})
+	}
 }
 
 // writeSections writes each party's section as text.
@@ -430,7 +456,7 @@ func writeLabel(w io.Writer, r *judge.Report) {
 
 // WriteConclusion writes the conclusion of a report as text in a language.
 func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language) error {
-	b, w := bufio.NewWriter(out), translator{codebook.Open(language)}
+	b, w := bufio.NewWriter(out), translator{book: codebook.Open(language)}
 	c, _, err := w.concludeReport(r)
 	if err != nil {
 		return err

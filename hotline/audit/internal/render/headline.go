@@ -31,6 +31,8 @@ type lead struct {
 	relayed bool
 	// replacedKey selects the broken rules whose proof needs a root key that other parties named.
 	replacedKey bool
+	// noReceipt takes only the findings that count a warning with no receipt.
+	noReceipt bool
 }
 
 var (
@@ -54,6 +56,7 @@ var (
 		{key: "audit.note-unanswered", codes: []tally.FindingCode{tally.NoOutcome, tally.OnlyInterim, tally.Pending,
 			tally.AnswerRetracted}},
 		{key: "audit.note-unread", codes: []tally.FindingCode{tally.Unreadable, tally.RejectedWarning}},
+		{key: "audit.note-no-receipt", codes: []tally.FindingCode{tally.Warned, tally.WarnedAgain}, noReceipt: true},
 		{key: "audit.lead-slow", codes: []tally.FindingCode{tally.SlowWarning}},
 		{key: "audit.note-missed", codes: []tally.FindingCode{tally.NotDone, tally.Late, tally.Automatic}},
 		{key: "audit.note-alleged", codes: []tally.FindingCode{tally.NotDone, tally.Late}, alleged: true},
@@ -75,7 +78,7 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 			parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
 				return slices.ContainsFunc(tally.AllFindings(p), func(f tally.Finding) bool {
 					return slices.Contains(l.codes, f.Code) && tally.WithoutRejected(&f).Count > 0 &&
-						l.alleged == (f.Source == tally.OthersWord) &&
+						l.alleged == (f.Source == tally.OthersWord) && (!l.noReceipt || f.NoReceipt > 0) &&
 						l.relayed == tally.IsOnlyRelayed(&f) && l.replacedKey == tally.RestsOnReplacedKey(&f) &&
 						cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) == status
 				})

@@ -47,8 +47,8 @@ type htmlReport struct {
 	Limits      []string        // what the report is limited to
 	Parties     []hotline.Party // the parties whose logs were audited
 	First, Last hotline.Time
-	Broken      []judge.Observation
-	BrokenMore  uint64
+	Broken      brokenTable
+	ClockRows   brokenTable // what a wrong clock can explain
 	Warnings    []warningRow
 	Questions   []unprovenTiming
 	Requests    *tally.Requests // Requests is nil if no party made a request.
@@ -70,10 +70,22 @@ type htmlReport struct {
 	tr translator
 }
 
+// brokenTable lists broken rules and proofs.
+type brokenTable struct {
+	Name string // its id on the page, and the key of its title
+	Rows []judge.Observation
+	More uint64
+}
+
+func newBrokenTable(name string, all []judge.Observation) brokenTable {
+	rows := judge.MostImportantObservations(all, MaxPageBroken)
+	return brokenTable{name, rows, uint64(len(all) - len(rows))}
+}
+
 // WriteHTMLReport writes the report as one HTML page in a language. It builds the page in memory
 // first, so after an error nothing is written.
 func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) error {
-	words := translator{codebook.Open(language)}
+	words := translator{book: codebook.Open(language), inDossier: r.InDossier()}
 	p := &htmlReport{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(),
 		TLP: r.Label(), tr: words}
 	for _, l := range r.Logs {
@@ -141,14 +153,13 @@ func (w translator) executeTemplate(out io.Writer, source string, data any) erro
 // fillViolations lists the broken rules and proofs. Late duties are in the summary and in their
 // cases.
 func (p *htmlReport) fillViolations() {
-	var all []judge.Observation
-	for i := range p.Observations {
-		if p.Observations[i].Class == judge.Protocol {
-			all = append(all, p.Observations[i])
-		}
+	top, clocks := p.tr.splitBroken(p.Observations)
+	p.Broken, p.ClockRows = newBrokenTable("broken", top), newBrokenTable("clocks", clocks)
+	if len(top) == 0 && len(clocks) > 0 { // the first of each kind is listed, so the rest are alike
+		p.ClockRows.More += p.MoreProtocol
+	} else {
+		p.Broken.More += p.MoreProtocol
 	}
-	p.Broken = judge.MostImportantObservations(all, MaxPageBroken)
-	p.BrokenMore = uint64(len(all)-len(p.Broken)) + p.MoreProtocol
 }
 
 // loadReachedRungs lists the escalation steps that were reached, up to MaxPageRungs, and counts the

@@ -210,12 +210,18 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		c.addLineToPartyCell(row, s.To, p.tr.translateAuditText("unreceived"))
 	default:
 		c.addLineToPartyCell(row, s.To,
-			p.tr.translateAuditText("got", "span", p.tr.renderDurationRoundedUp(s.Received-s.Tendered)))
+			p.tr.translateAuditText("got", "span", p.timeSinceTender(s, s.Received)))
 	}
 	if s.Acknowledged != 0 {
 		c.addLineToPartyCell(row, s.To,
-			p.tr.translateAuditText("had", "span", p.tr.renderDurationRoundedUp(s.Acknowledged-s.Tendered)))
+			p.tr.translateAuditText("had", "span", p.timeSinceTender(s, s.Acknowledged)))
 	}
+}
+
+// timeSinceTender renders the time until a moment of the addressee's clock.
+func (p *htmlReport) timeSinceTender(s *judge.Statement, at hotline.Time) rendered {
+	differed := p.ClocksDiffered(s.Tendered, at, s.From, s.To)
+	return p.tr.markUncertain(p.tr.renderDurationRoundedUp(at-s.Tendered), differed)
 }
 
 // addFirstSight adds the time of detection that a party signed. The time of the row is when the
@@ -240,7 +246,7 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
 	case v.Role == judge.Provisional && v.Admitted == nil:
 		party, text = v.Log, tr.translateAuditText("in-vain", "party", v.Party, "duty", duty)
 	case v.Outcome == judge.DoneLate:
-		text = tr.translateAuditText("late-by", "span", tr.renderDuration(v.Late), "duty", duty)
+		text = tr.translateAuditText("late-by", "span", tr.renderDelay(*v), "duty", duty)
 	case judge.LeftUndone(v):
 		text = tr.translateAuditText("undone", "duty", duty)
 	default:

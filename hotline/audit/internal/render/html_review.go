@@ -26,7 +26,7 @@ type htmlReview struct {
 
 // WriteHTMLReview writes the review as one HTML page in a language.
 func WriteHTMLReview(s *tally.Review, w io.Writer, language codebook.Language) error {
-	words := translator{codebook.Open(language)}
+	words := translator{book: codebook.Open(language)}
 	page := &htmlReview{Review: s, Language: language, Direction: language.Direction(), Notices: words.book.Notice()}
 	if s.Conduct != nil {
 		page.Conclusion = words.concludeCounts(s.Conduct, s)

@@ -2,6 +2,7 @@ package render
 
 import (
 	"cmp"
+	"html/template"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -14,13 +15,62 @@ import (
 
 // warningRow counts the alerts of one status from one party to another.
 type warningRow struct {
-	Status              string
-	From, To            hotline.Party
-	Count, Arrived, Had uint64       // alerts sent, received, and acknowledged by a person
-	First               hotline.Time // time of the first alert
-	// LongestWay is the longest time until an alert's receipt, and LongestWait until its
-	// acknowledgement.
-	LongestWay, LongestWait hotline.Time
+	Status   string
+	From, To hotline.Party
+	Count    uint64
+	First    hotline.Time // time of the first alert
+
+	received, acknowledged stageCount
+	noReceipt              bool // an alert is not shown as received, acknowledged or rejected
+}
+
+// stageCount counts the alerts that reached a stage.
+type stageCount struct {
+	count          uint64
+	longest        hotline.Time
+	clocksDiffered bool
+}
+
+// add counts an alert that reached the stage at a time of its addressee's clock.
+func (c *stageCount) add(r *judge.Report, s *judge.Statement, at hotline.Time) {
+	c.count++
+	c.longest = max(c.longest, at-s.Tendered)
+	c.clocksDiffered = c.clocksDiffered || r.ClocksDiffered(s.Tendered, at, s.From, s.To)
+}
+
+// Received renders how many alerts of a row have a receipt. It says "no" only if all were rejected,
+// except in a dossier whose alerts were acknowledged: that page stays as earlier releases wrote it.
+func (p *htmlReport) Received(row warningRow) template.HTML {
+	if row.received.count == 0 && (row.noReceipt || row.acknowledged.count > 0 && !p.InDossier()) {
+		return p.tr.translateAuditText("unreceived")
+	}
+	return p.tr.renderStage(row.received, row.Count)
+}
+
+// Acknowledged renders how many alerts of a row a person has acknowledged.
+func (p *htmlReport) Acknowledged(row warningRow) template.HTML {
+	if row.acknowledged.count == 0 && row.noReceipt {
+		return p.tr.translateCode("outcome", judge.Hidden)
+	}
+	return p.tr.renderStage(row.acknowledged, row.Count)
+}
+
+// HasWarningWithNoReceipt reports whether the table's title must not say that a party was warned.
+func (p *htmlReport) HasWarningWithNoReceipt() bool {
+	return slices.ContainsFunc(p.Warnings, func(row warningRow) bool { return row.noReceipt })
+}
+
+// renderStage renders how many of total alerts reached a stage, and the longest time that took.
+func (w translator) renderStage(c stageCount, total uint64) template.HTML {
+	if c.count == 0 {
+		return w.translateText("say", "no")
+	}
+	span := w.markUncertain(w.renderDurationRoundedUp(c.longest), c.clocksDiffered)
+	within := w.translateAuditText("within", "span", span)
+	if total == 1 {
+		return within
+	}
+	return w.translateAuditText("share", "count", c.count, "total", total) + " " + within
 }
 
 // unprovenTiming counts duties for which the signatures do not settle whether they were done in
@@ -60,7 +110,7 @@ func (p *htmlReport) fillSummary() error {
 			return err
 		}
 		if slices.Contains(warningKinds, w.Kind) {
-			s.addWarning(&w)
+			s.addWarning(p.Report, &w)
 		}
 	}
 	cases := map[string]*caseTable{}
@@ -97,7 +147,7 @@ func (p *htmlReport) fillSummary() error {
 	return nil
 }
 
-func (s *summary) addWarning(sentWarning *judge.Statement) {
+func (s *summary) addWarning(r *judge.Report, sentWarning *judge.Statement) {
 	g, _ := s.warned.GetOrAdd(warningRow{Status: sentWarning.Status, From: sentWarning.From, To: sentWarning.To})
 	if g == nil {
 		s.more++
@@ -108,12 +158,13 @@ func (s *summary) addWarning(sentWarning *judge.Statement) {
 		g.First = sentWarning.Tendered
 	}
 	if sentWarning.Received != 0 && sentWarning.Rejected == "" {
-		g.Arrived++
-		g.LongestWay = max(g.LongestWay, sentWarning.Received-sentWarning.Tendered)
+		g.received.add(r, sentWarning, sentWarning.Received)
 	}
 	if sentWarning.Acknowledged != 0 {
-		g.Had++
-		g.LongestWait = max(g.LongestWait, sentWarning.Acknowledged-sentWarning.Tendered)
+		g.acknowledged.add(r, sentWarning, sentWarning.Acknowledged)
+	}
+	if sentWarning.Received == 0 && sentWarning.Acknowledged == 0 && sentWarning.Rejected == "" {
+		g.noReceipt = true
 	}
 }
 

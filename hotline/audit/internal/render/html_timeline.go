@@ -26,6 +26,17 @@ func (p *htmlReport) drawTimelines() error {
 	for name, f := range files {
 		pictures[name] = timeline.Of(f)
 		pictures[name].AddRecords(f)
+		if !p.InDossier() { // see clocks.go
+			pictures[name].ClockDiffered = p.EitherClockDiffered
+		}
+	}
+	for alert, err := range p.AlertsWithNoReceipt() {
+		if err != nil {
+			return err
+		}
+		if t := pictures[alert.Case]; t != nil {
+			t.Mark(alert.ID, alert.To, timeline.NoReceipt)
+		}
 	}
 	// What became of a statement counts even if it was sent outside the selected period.
 	for s, err := range p.AllStatements() {

@@ -12,7 +12,10 @@ import (
 )
 
 // translator renders the texts of an HTML report in one language.
-type translator struct{ book *codebook.Book }
+type translator struct {
+	book      *codebook.Book
+	inDossier bool // see clocks.go
+}
 
 func (w translator) templateFuncs() template.FuncMap {
 	return template.FuncMap{
@@ -21,7 +24,7 @@ func (w translator) templateFuncs() template.FuncMap {
 		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
 		"date": human.Day, "clock": timeOfDay, "fixed": w.book.Fixed,
 		"label": w.book.Label, "plain": w.renderCode,
-		"reached": w.renderAlertShareAndDelay, "notice": escapeCodebookText, "question": w.renderUnprovenTiming,
+		"delay": w.renderDelay, "notice": escapeCodebookText, "question": w.renderUnprovenTiming,
 		"limit": func(l caveatRow) template.HTML {
 			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
@@ -40,19 +43,6 @@ func (w translator) templateFuncs() template.FuncMap {
 			return list
 		},
 	}
-}
-
-// renderAlertShareAndDelay renders how many of total alerts reached a stage, and the longest time
-// that took.
-func (w translator) renderAlertShareAndDelay(count, total uint64, longest hotline.Time) template.HTML {
-	if count == 0 {
-		return w.translateText("say", "no")
-	}
-	within := w.translateAuditText("within", "span", w.renderDurationRoundedUp(longest))
-	if total == 1 {
-		return within
-	}
-	return w.translateAuditText("share", "count", count, "total", total) + " " + within
 }
 
 func (w translator) renderUnprovenTiming(q unprovenTiming) template.HTML {

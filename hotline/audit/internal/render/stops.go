@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline/audit/internal/tally"
@@ -71,13 +72,14 @@ func (w translator) stopCells(c tally.StopCount) (cells []string) {
 }
 
 func (w translator) timeToEnd(c tally.StopCount) string {
-	switch {
-	case c.LongestToEnd == 0:
+	if c.LongestToEnd == 0 {
 		return "-"
-	case c.LongestToEnd == c.MedianToEnd:
-		return string(w.renderDuration(c.MedianToEnd))
 	}
-	return string(w.renderDuration(c.MedianToEnd) + " / " + w.renderDuration(c.LongestToEnd))
+	span := w.renderDuration(c.MedianToEnd)
+	if c.LongestToEnd != c.MedianToEnd {
+		span += " / " + w.renderDuration(c.LongestToEnd)
+	}
+	return string(w.markUncertain(span, c.ToEndUncertain))
 }
 
 // writeStops writes one table for each party that has something to count.
@@ -113,7 +115,8 @@ const stopsTitle = "Requests to stop, as the parties claim"
 var stopsCSVColumns = "stop_period,stop_" + strings.Join(tally.StopColumns[:], ",stop_") +
 	",stop_median_to_end_ms,stop_longest_to_end_ms,export,stop_not_ended,stop_passed_back" +
 	",stop_answered_declined,stop_cannot_tell,stop_" + strings.Join(tally.WarningColumns, ",stop_") +
-	",stop_warned_while_asked,stop_unwarned_not_ours,stop_not_ours_still_seen"
+	",stop_warned_while_asked,stop_unwarned_not_ours,stop_not_ours_still_seen" +
+	",stop_warned_and_seen_no_receipt,stop_warned_no_word_no_receipt,stop_to_end_uncertain"
 
 func stopsCSVCells(period string, c tally.StopCount) []string {
 	cells := []string{period}
@@ -126,8 +129,9 @@ func stopsCSVCells(period string, c tally.StopCount) []string {
 	}
 	cells = append(cells, median, longest)
 	for _, n := range slices.Concat([]uint64{c.NotEnded, c.PassedBack, c.AnsweredDeclined, c.CannotTell},
-		tally.WarningNumbers(c), []uint64{c.WarnedWhileAsked, c.UnwarnedNotOurs, c.NotOursStillSeen}) {
+		tally.WarningNumbers(c), []uint64{c.WarnedWhileAsked, c.UnwarnedNotOurs, c.NotOursStillSeen},
+		[]uint64{c.SeenNoReceipt, c.NoWordNoReceipt}) {
 		cells = append(cells, formatCount(n))
 	}
-	return cells
+	return append(cells, strconv.FormatBool(c.ToEndUncertain))
 }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -37,12 +38,23 @@ var warningsColumns = []struct {
 	ofWhich bool
 	cell    func(tally.StopCount) string
 }{
-	{"warned-and-seen", false, func(c tally.StopCount) string { return formatCount(c.WarnedAndSeen) }},
-	{"warned-no-word", false, func(c tally.StopCount) string { return formatCount(c.WarnedNoWord) }},
+	{"warned-and-seen", false, func(c tally.StopCount) string { return withPart(c.WarnedAndSeen, c.SeenNoReceipt) }},
+	{"warned-no-word", false, func(c tally.StopCount) string { return withPart(c.WarnedNoWord, c.NoWordNoReceipt) }},
 	{"warned-while-asked", true, func(c tally.StopCount) string { return formatCount(c.WarnedWhileAsked) }},
 	{"asked-unwarned", false, func(c tally.StopCount) string { return formatCount(c.AskedUnwarned) }},
 	{"unwarned-not-ours", true, notOursCell},
 	{"asked-on-trail", false, func(c tally.StopCount) string { return formatCount(c.AskedOnTrail) }},
+}
+
+// onlySentColumns names the headings that replace two others if a warning has no receipt.
+var onlySentColumns = map[string]string{"warned-and-seen": "sent-and-seen", "warned-no-word": "sent-no-word"}
+
+// withPart returns a count, and in brackets a part of it, unless that is 0.
+func withPart(count, part uint64) string {
+	if part == 0 {
+		return formatCount(count)
+	}
+	return fmt.Sprintf("%d (%d)", count, part)
 }
 
 func notOursCell(c tally.StopCount) string {
@@ -66,8 +78,15 @@ func countBelowThreshold(p *tally.PartyConduct) (n uint64) {
 // describeWarningCounts returns nil if there is nothing to count.
 func (w translator) describeWarningCounts(s *tally.Stops, c *tally.Conduct) *warningsTable {
 	t := &warningsTable{Title: w.sayOfStops("warned"), Note: w.sayOfStops("warned-note")}
+	noReceipt := slices.ContainsFunc(s.Parties, func(p tally.PartyStops) bool {
+		return p.Period.SeenNoReceipt+p.Period.NoWordNoReceipt > 0
+	})
 	for _, column := range warningsColumns {
-		t.Columns = append(t.Columns, warningsCell{w.sayOfStops(column.name), column.ofWhich})
+		name := column.name
+		if noReceipt {
+			name = cmp.Or(onlySentColumns[name], name)
+		}
+		t.Columns = append(t.Columns, warningsCell{w.sayOfStops(name), column.ofWhich})
 	}
 	t.Columns = append(t.Columns, warningsCell{Text: w.sayOfStops("below-threshold")})
 	for _, p := range s.Parties {

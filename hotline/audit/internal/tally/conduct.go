@@ -87,6 +87,11 @@ type Finding struct {
 	Count  uint64 `json:"count"`
 	// Replaced is how many of the retracted alerts left another one standing.
 	Replaced uint64 `json:"replaced,omitempty"`
+	// NoReceipt is how many of the warnings no log shows as received or acknowledged, and
+	// NoReceiptFrom holds their addressees. ReceiptFrom then holds those of the other warnings.
+	NoReceipt     uint64          `json:"no_receipt,omitempty"`
+	NoReceiptFrom []hotline.Party `json:"no_receipt_from,omitempty"`
+	ReceiptFrom   []hotline.Party `json:"receipt_from,omitempty"`
 	// NotYetDue is how many of the requests without an outcome were still within their term.
 	NotYetDue uint64 `json:"not_yet_due,omitempty"`
 	// AfterLeaving is how many of those requests, or of the missed deadlines, were due only after
@@ -113,6 +118,8 @@ type Finding struct {
 	SinceAdoption hotline.Time `json:"since_adoption,omitempty"`
 	Cases         []string     `json:"cases,omitempty"` // the first few, as PARTY/ID
 	MoreCases     bool         `json:"more_cases,omitempty"`
+	// ClocksDiffered is set if a wrong clock may have changed the longest delay or outage.
+	ClocksDiffered bool `json:"clocks_differed,omitempty"`
 	// Of missed acknowledgements: whose statements they were, and the first few outside any case.
 	Senders        []hotline.Party `json:"senders,omitempty"`
 	Statements     []string        `json:"statements,omitempty"`
@@ -294,7 +301,10 @@ func (c *Conduct) removeCases() {
 // removeTimes makes the conduct fit for statistics, which give no single delay and no moment. Nor
 // do they quote articles, which hold free text and the fingerprints of keys.
 func (c *Conduct) removeTimes() {
-	c.eachFinding(func(f *Finding) { f.Longest, f.Term, f.SinceAdoption = 0, 0, 0 })
+	c.eachFinding(func(f *Finding) {
+		f.Longest, f.Term, f.SinceAdoption = 0, 0, 0
+		f.ClocksDiffered = false
+	})
 	for i := range c.Amendments {
 		a := &c.Amendments[i]
 		a.From, a.Changes, a.previous, a.next = "", nil, nil, nil

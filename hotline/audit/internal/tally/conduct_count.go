@@ -201,6 +201,7 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	}
 	f := c.add(v.Party, key, by, v.Case)
 	f.Longest, f.Reasons = max(f.Longest, v.Delay()), withOneOfFew(f.Reasons, v.Reason, maxFindingReasons)
+	f.ClocksDiffered = f.ClocksDiffered || v.Clocks != nil && v.Delay() > 0
 	if v.Shortened != nil {
 		f.addShortened(*v.Shortened)
 	}
@@ -252,6 +253,7 @@ func (c *conductCounter) countOutages() {
 			}
 			f := c.add(p, key, "", "")
 			f.Longest = max(f.Longest, o.until-o.from)
+			f.ClocksDiffered = f.ClocksDiffered || c.report.ClocksDiffered(o.from, o.until)
 			for _, by := range o.by {
 				f.Others = withParty(f.Others, by)
 			}
@@ -276,6 +278,10 @@ func (c *conductCounter) countActs() error {
 		case code == Warned:
 			c.countWarning(&a)
 			continue
+		case code == WarnedAgain:
+			f := c.addWarning(&a, findingKey{code: code})
+			f.Longest = max(f.Longest, a.Gap)
+			continue
 		case code == Below:
 			if a.To = c.askerOfAdoptedInquiry(a.Case); a.To != "" {
 				code = InquiryBelow
@@ -286,7 +292,7 @@ func (c *conductCounter) countActs() error {
 			a.To = "" // counted once for all its addressees
 		}
 		f := c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
-		if f.Longest = max(f.Longest, a.Gap); a.Kind == judge.Corrected {
+		if a.Kind == judge.Corrected {
 			f.Replaced++
 		}
 	}
@@ -297,15 +303,15 @@ func (c *conductCounter) countActs() error {
 // again under each remark that applies to it.
 func (c *conductCounter) countWarning(a *judge.Act) {
 	if a.MostUrgent < a.Precedence {
-		c.add(a.Party, findingKey{code: LessUrgent, status: a.Status, precedence: a.Precedence.String(),
-			before: a.MostUrgent.String()}, a.To, a.Case)
+		c.addWarning(a, findingKey{code: LessUrgent, precedence: a.Precedence.String(),
+			before: a.MostUrgent.String()})
 	}
 	sinceSight, codes := a.Time-cmp.Or(a.Detected, a.Time), []FindingCode{Warned}
 	if sinceSight > slowWarning {
 		codes = append(codes, SlowWarning)
 	}
 	for _, code := range codes {
-		f := c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
+		f := c.addWarning(a, findingKey{code: code})
 		f.Longest, f.SinceAdoption = max(f.Longest, sinceSight), max(f.SinceAdoption, a.Time-cmp.Or(a.Adopted, a.Time))
 	}
 	if gap := c.trafficBeforeFirstSight(a); gap > earlyTraffic {
@@ -567,6 +573,9 @@ func (c *conductCounter) conclude() *Conduct {
 		})
 		for _, f := range all {
 			p.Clear = p.Clear && !f.Withholds
+			if f.NoReceipt == 0 {
+				f.ReceiptFrom = nil // it would repeat Others
+			}
 			if slices.Contains(attackFindings, f.Code) {
 				p.AttackFindings = append(p.AttackFindings, *f)
 			} else {

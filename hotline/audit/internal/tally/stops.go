@@ -85,6 +85,15 @@ type StopCount struct {
 	// NotOursStillSeen those of them in which the victim then said that the traffic continues.
 	UnwarnedNotOurs  uint64 `json:"unwarned_not_ours"`
 	NotOursStillSeen uint64 `json:"not_ours_still_seen"`
+
+	// SeenNoReceipt and NoWordNoReceipt count those of WarnedAndSeen and WarnedNoWord whose warning
+	// no log shows as received or acknowledged.
+	SeenNoReceipt   uint64 `json:"warned_and_seen_no_receipt,omitempty"`
+	NoWordNoReceipt uint64 `json:"warned_no_word_no_receipt,omitempty"`
+	// ToEndUncertain is set if a wrong clock may have changed MedianToEnd or LongestToEnd, and
+	// OldestUncertain says the same of OldestOpen.
+	ToEndUncertain  bool `json:"to_end_uncertain,omitempty"`
+	OldestUncertain bool `json:"oldest_open_uncertain,omitempty"`
 }
 
 // WarningColumns names the counts that WarningNumbers returns.
@@ -182,7 +191,14 @@ func CountSelectedStops(r *judge.Report, parties []hotline.Party) (*Stops, error
 		}
 		count.add(&a, end)
 		s.Bars[a.To] = addToBar(s.Bars[a.To], barPartOf(r, &a))
-		if q := a.Request; q.Stands && q.Ended > q.Since {
+		q := a.Request
+		if q.Open() && r.ClocksDiffered(q.Since, end) { // end may be by any party's clock
+			count.OldestUncertain = true
+		}
+		if q.Stands && q.Ended != 0 && r.EitherClockDiffered(q.Since, q.Ended, a.Victim, a.Speaker) {
+			count.ToEndUncertain = true
+		}
+		if q.Stands && q.Ended > q.Since {
 			if err := delays.Add(uint64(i), q.Ended-q.Since); err != nil {
 				return nil, err
 			}
@@ -205,8 +221,14 @@ func (c *StopCount) addOpening(a *judge.Attack) {
 	switch {
 	case a.Opening == judge.WarnedFirst && (a.Asked || a.Says != 0):
 		c.WarnedAndSeen++
+		if a.NoReceipt {
+			c.SeenNoReceipt++
+		}
 	case a.Opening == judge.WarnedFirst:
 		c.WarnedNoWord++
+		if a.NoReceipt {
+			c.NoWordNoReceipt++
+		}
 	case a.Opening != judge.AskedFirst || !a.Request.Stands:
 	case a.PassedOn || cannotTell(a):
 		c.AskedOnTrail++
