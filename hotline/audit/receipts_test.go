@@ -215,3 +215,15 @@ func TestDossierOfWarningWithoutReceipt(t *testing.T) {
 		wantNoText(t, string(mustRead(t, dir, name)), "no_receipt")
 	}
 }
+
+// Promise: the lane that many addressees share in a timeline does not say that they all received.
+func TestSharedLaneNeedsEveryReceipt(t *testing.T) {
+	t.Parallel()
+	all := []hotline.Party{"XA", "XB", "XC", "XD", "XE", "XF", "XG"}
+	w := newWorld(t, terms(), all...)
+	w.at("XA").send(w.alertTo("XA", all[1:], all[1:]), all[2:]...)
+	page := pageOf(t, audited(t, w.at("XA").export()))
+	lane := []string{"lane", "+6", "parties", "XB, XC, XD, XE, XF, XG"}
+	wantText(t, page, inEnglish("timeline.shared-addressed", lane...))
+	wantNoText(t, page, inEnglish("timeline.shared", lane...))
+}

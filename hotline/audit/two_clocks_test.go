@@ -134,3 +134,23 @@ func TestDelayByAWrongClockIsMarked(t *testing.T) {
 	wantText(t, conclusionOf(t, r), inEnglish("audit.conduct-delay-once", "span", "4 h 30 min"+uncertain))
 	wantText(t, pageOf(t, r), ", 4 h 30 min"+uncertain+"</td>")
 }
+
+// Promise: no sentence dates a clock that contradicts only itself, so its first row stays on top.
+func TestClockSetBackKeepsOneRowOnTop(t *testing.T) {
+	t.Parallel()
+	w, a, _, witness := newTrio(t, terms())
+	w.pass(120 * minute)
+	witness.say(witness.Text(w.now, "XA", "Please call."))
+	var dirs []string
+	for range 3 {
+		w.pass(second)
+		w.withClockOffset(-60*minute, func() {
+			dirs = append(dirs, addCosigned(t, a.export(), a.cosignedBy(len(a.entries), "XC")))
+		})
+	}
+	top, rest, _ := strings.Cut(pageOf(t, audited(t, dirs...)), inEnglish("audit.stops"))
+	row := inEnglish("observation.time-contradiction")
+	if strings.Count(top, row) != 1 || strings.Count(rest, row) != 2 {
+		t.Errorf("%d rows on top, and %d below", strings.Count(top, row), strings.Count(rest, row))
+	}
+}
