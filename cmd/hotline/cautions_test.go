@@ -160,6 +160,20 @@ func requestOf(args []string) (method, path string, form url.Values) {
 	return http.MethodPost, cmp.Or(map[string]string{"warn": "warn/hotline"}[verb], "write/hotline/"+verb), form
 }
 
+// filed PARTY ID waits until the party's node lists the file of a logged statement.
+func awaitFileListed(ts *testscript.TestScript, _ bool, args []string) {
+	s := ts.Value("scene").(*scene)
+	ctx, cancel := context.WithTimeout(s.ctx, patience)
+	defer cancel()
+	o, isListed := s.net.Party(hotline.Party(args[0])).Officer("L2"), false
+	for ; !isListed; time.Sleep(50 * time.Millisecond) { // the node renews its list without an event
+		ts.Check(o.Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}}, func(r *desk.Reply) error {
+			isListed = isListed || !r.File.Draft && strings.HasPrefix(r.File.Statement.String(), args[1])
+			return nil
+		}))
+	}
+}
+
 // down PARTY PEER waits until the party's line to a peer is down.
 func awaitDown(ts *testscript.TestScript, _ bool, args []string) {
 	s := ts.Value("scene").(*scene)

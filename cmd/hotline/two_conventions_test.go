@@ -221,11 +221,15 @@ func TestSecondConventionIsNamed(t *testing.T) {
 		}
 		return out
 	}
+	const contacts = "[[contact]]\nparty = 'XB'\noffice = 'duty desk'\nnumber = '+00 0 0100'\n"
+	for _, dir := range []string{home, filepath.Join(home, "nuclear")} {
+		must(t, os.WriteFile(filepath.Join(dir, "contacts.toml"), []byte(contacts), 0o600))
+	}
 	const words = "hotline status"
 	var sent stream
 	sender := cli.NewApp(strings.NewReader(""), &sent, &sent)
 	if execute(sender, newRootCmdOf(sender), []string{"--home", "second/XB/XB-L1", "send", "text",
-		"--to", "XA", "--text", words, "--yes"}) != exitOK {
+		"--to", "XA", "--text", words}) != exitOK {
 		t.Fatal(sent.String())
 	}
 	for end := time.Now().Add(time.Minute); !strings.Contains(run("hotline --instrument nuclear status"), `"`+words+`"`); {

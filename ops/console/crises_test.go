@@ -122,7 +122,11 @@ func (c *crisis) checkAttack(name string, o overview, a *notedAttack) {
 	if len(holders) == 0 && o.ceiling != 0 && len(a.lines) == 2 {
 		return // the two sides of a trail are withheld together
 	}
-	if len(holders) != 1 || strings.Contains(o.rest, a.title) {
+	rest := o.rest
+	if name == "the telephone" { // It shows our tasks first, and each names its attack.
+		rest = strings.ReplaceAll(rest, "Case: "+a.title, "")
+	}
+	if len(holders) != 1 || strings.Contains(rest, a.title) {
 		c.Errorf("%s has %s in %d situations, and beside them:\n%s", name, a.title, len(holders), o.rest)
 		return
 	}

@@ -2,6 +2,7 @@ package console
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -71,19 +72,22 @@ func TestDoorProposesTheConvention(t *testing.T) {
 func TestDoorTicksNoWrongState(t *testing.T) {
 	t.Parallel()
 	for _, listing := range [][]hotline.Party{{"XB"}, {"XC"}, nil} {
-		b, _ := newBedOfTwoPairs(t, listing...)
-		for act, ends := range map[string][2]hotline.Party{"alert": {"XA", "XB"}, "inquiry": {"XB", "XA"},
-			"third-party-report": {"XC", "XB"}} {
-			line := sightings[0].line(hosts[ends[0]], hosts[ends[1]])
-			form := b.Browser.press(b.Browser.submit(b.Browser.Get("/report"), "observation", line), "begin-"+act)
-			if listing == nil {
-				form.Has(`name="to" value="XC" checked`)
-				continue
+		// Homes in one directory would count as conventions of one officer.
+		t.Run(fmt.Sprint(listing), func(t *testing.T) {
+			b, _ := newBedOfTwoPairs(t, listing...)
+			for act, ends := range map[string][2]hotline.Party{"alert": {"XA", "XB"}, "inquiry": {"XB", "XA"},
+				"third-party-report": {"XC", "XB"}} {
+				line := sightings[0].line(hosts[ends[0]], hosts[ends[1]])
+				form := b.Browser.press(b.Browser.submit(b.Browser.Get("/report"), "observation", line), "begin-"+act)
+				if listing == nil {
+					form.Has(`name="to" value="XC" checked`)
+					continue
+				}
+				form = b.Browser.submit(form.Lacks(`name="to" value="XC" checked`), "do", "review")
+				form.Lacks(`name="to" value="XC" checked`, "/sheet/")
+				b.Browser.submit(form, "to", "XC").Has(`name="to" value="XC" checked`)
 			}
-			form = b.Browser.submit(form.Lacks(`name="to" value="XC" checked`), "do", "review")
-			form.Lacks(`name="to" value="XC" checked`, "/sheet/")
-			b.Browser.submit(form, "to", "XC").Has(`name="to" value="XC" checked`)
-		}
+		})
 	}
 }
 

@@ -302,14 +302,14 @@ func TestLostSeatIsWarnedOf(t *testing.T) {
 	}{
 		{"liaison@technical", hotline.Technical, ""},
 		{"liaison,operator@diplomatic", hotline.Diplomatic, ""},
-		{"liaison,releaser", 0, "hotline officer add XA-L2=releaser,liaison@diplomatic"},
+		{"liaison,releaser", 0, "hotline officer add XA-L2=releaser,liaison@diplomatic --dir "},
 		{"liaison", 0, ""},
 	} {
 		warnings := strings.Join(warningsOf(t, a, func(c *Ceremony) (*Changed, error) {
 			return c.AddOfficer("XA-L2="+step.duties, "")
 		}), "")
 		seat := newestOf(t, a).OfficerByName("XA-L2").Seat
-		if seat != step.seat || !strings.HasSuffix(warnings, step.command) || step.command == "" && warnings != "" {
+		if seat != step.seat || !strings.Contains(warnings, step.command) || step.command == "" && warnings != "" {
 			t.Errorf("%s: %s, warnings %q", step.duties, seat.InWords(), warnings)
 		}
 	}

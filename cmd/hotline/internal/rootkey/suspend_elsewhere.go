@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/homes"
+	"example.org/hotline/ops/strict"
 )
 
 // suspensionsElsewhere says which of the authority's other conventions list a suspended officer, by
@@ -30,8 +31,8 @@ func suspensionsElsewhere(s *cli.Session, name string) string {
 			}
 			fmt.Fprintf(&text, "\nWARNING: the convention %s lists %s with %s.\n"+
 				"It still works there, unless it is suspended there too. %s:\n\n"+
-				"    hotline %s officer suspend %s\n",
-				home.Label(), o.Name, key, advice, home.Option(), o.Name)
+				"    hotline --home %s officer suspend %s\n",
+				home.Label(), o.Name, key, advice, strict.Shell(home.Dir), o.Name)
 		}
 	}
 	return text.String()

@@ -12,7 +12,7 @@ import (
 // serve advice only, and decide nothing in a statement.
 type OtherConvention struct {
 	Name   string
-	Option string  // chooses it on a command line
+	Home   string  // the officer's folder for it
 	Owners *Owners // nil if this machine has no copy of its lists
 }
 

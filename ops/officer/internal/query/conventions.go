@@ -54,7 +54,7 @@ func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
 // otherConventions reads the copies in the officer's other folders.
 func otherConventions(s *profile.Settings) (list []*history.OtherConvention) {
 	for _, home := range homes.OthersOfParty(s.Home) {
-		list = append(list, &history.OtherConvention{Name: home.Label(), Option: home.Option(),
+		list = append(list, &history.OtherConvention{Name: home.Label(), Home: home.Dir,
 			Owners: readNetworksCopy(home.Dir)})
 	}
 	return list

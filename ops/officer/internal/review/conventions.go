@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // addOtherConventions names the addresses of a warning or a request that only a state of another
@@ -19,11 +20,10 @@ func (x *adviser) addOtherConventions() {
 		return
 	}
 	// ends are the addresses by which the addressees are chosen. An alert may have left some out.
-	note, verb := OtherSources, "inquire"
+	note := OtherSources
 	ends := seq.Map(view.TrafficOf(x.Body).Rows, func(r hotline.TrafficRow) netip.Addr { return history.Addr(r.Source) })
 	if isAlert {
-		note, verb = Targets, "warn"
-		ends = history.Targets(x.Around.Case.Hit, x.Around.Case.Traffic.Rows)
+		note, ends = Targets, history.Targets(x.Around.Case.Hit, x.Around.Case.Traffic.Rows)
 	}
 	ends = seq.Without(ends, netip.Addr{})
 	code := ForeignAddress
@@ -36,19 +36,20 @@ func (x *adviser) addOtherConventions() {
 		if slices.Contains(h.To, c.Party) {
 			continue
 		}
+		next := "hotline --home " + strict.Shell(c.Under.Home) + " inquire"
 		if isAlert {
 			x.drawOn(x.Around.Case.Label())
+			next = "hotline --home " + strict.Shell(c.Under.Home) + " warn"
 		}
 		party := x.format.PartyName(c.Party)
 		text := c.Describe(x.Book, party, quoteSome(c.Addresses)) + " " +
 			x.Text("write.check-other-convention", "parties", party, "instrument", c.Under.Name)
-		x.list = append(x.list, Caution{Code: code, Text: text,
-			Next: "hotline " + c.Under.Option + " " + verb + " --to " + string(c.Party)})
+		x.list = append(x.list, Caution{Code: code, Text: text, Next: next})
 	}
 	for _, other := range owners.Others {
 		if other.Owners == nil && slices.ContainsFunc(all, owners.IsUnlisted) {
 			x.list = append(x.list, Caution{Code: note, Text: x.Text("write.attack-other-unread", "instrument", other.Name),
-				Next: "hotline " + other.Option + " networks fetch DIR"})
+				Next: "hotline --home " + strict.Shell(other.Home) + " networks fetch DIR"})
 		}
 	}
 }
