@@ -134,6 +134,7 @@ func (n *Node) fetchHistoryFlushStoreLoop(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		err := n.group.FetchHistory(ctx)
 		n.heads.LogMaySignChanges()
+		n.heads.SaveUnmatched()
 		if err := errors.Join(err, n.store.Flush()); err != nil {
 			n.fatal(err)
 		}

@@ -5,7 +5,7 @@
 // gives a peer a signed head of our log. Whenever two parties connect, each shows the newest head
 // that it holds of the other's log, in a message called hello (SPEC §7.5). If our log does not
 // extend that head, this node lacks entries that our party has signed. [Guard.MaySign] then forbids
-// it to sign or write anything.
+// it to sign or write anything, also after a restart (saved.go).
 //
 // We do the same for our peers, with the heads that the ledger keeps (ledger.Head). A node that is
 // behind its own leader says so in its hello, because it may not have the newest head yet.
@@ -55,17 +55,24 @@ type Guard struct {
 	nonce    [16]byte // identifies this process in its hello messages
 
 	mu       sync.Mutex
-	newest   map[hotline.Party][]*provenHead // one for each log key, so that none hides another
+	newest   map[hotline.Party][]*provenHead // see keep
 	answered map[hotline.Party]bool
 	headless map[hotline.Party]bool // its hellos have had field 9 and no head, or it answered by a file
 	waiting  bool                   // the node was restored, and some peer has not answered yet
 	since    time.Time              // when the node became unable to sign; zero while it can
 	logged   bool                   // the inability to sign has been logged
+	damaged  error                  // why savedFile could not be read, until every peer has answered
 
 	keyFromFolder bool // see fromFolderFile
+
+	saveMu     sync.Mutex  // guards savedFile and the fields below; lock it before mu
+	saved      []savedHead // the heads that this process has last written
+	hasFile    bool        // savedFile exists, perhaps damaged or without a head that counts
+	saveFailed bool        // the last write failed, and that has been logged
 }
 
-// LoadRecoveryState reads from the data directory whether the node was restored or is recovering.
+// LoadRecoveryState reads from the data directory whether the node was restored or is recovering,
+// and which heads its log has lacked.
 func (g *Guard) LoadRecoveryState(dataDir string) error {
 	g.data, g.markPath, g.nonce = dataDir, filepath.Join(dataDir, recovery.RestoredFile), [16]byte(group.Random(16))
 	g.newest, g.answered = map[hotline.Party][]*provenHead{}, map[hotline.Party]bool{}
@@ -77,6 +84,7 @@ func (g *Guard) LoadRecoveryState(dataDir string) error {
 	g.Restored, g.waiting = err == nil, err == nil
 	_, err = os.Stat(filepath.Join(dataDir, fromFolderFile))
 	g.keyFromFolder = !os.IsNotExist(err)
+	g.damaged = g.loadSaved() // the node must still start, or it could page nobody
 	g.Recovery, err = recovery.ReadFromDataDir(dataDir)
 	return err
 }
@@ -87,6 +95,11 @@ type provenHead struct {
 	key     keys.Public
 	fits    bool // our log extends this head
 	excused bool // it does not, but has retired the key
+}
+
+// isUnmatched reports whether h binds a log of this generation, which is not known to extend it.
+func (h *provenHead) isUnmatched(generation uint64) bool {
+	return !h.fits && !h.excused && generation <= h.Generation
 }
 
 // prove finds the log key of ours that has signed a head.
@@ -100,16 +113,23 @@ func (g *Guard) prove(h *recovery.Head) (*provenHead, error) {
 	return nil, h.Verify(own, convention, logKeys)
 }
 
-// keep remembers a head, unless the peer has shown a newer one under the same key. The caller holds
-// g.mu.
+// keep remembers a head, unless the peer has shown a newer one under the same key. The heads of one
+// key hide none of another. The oldest head that our log does not extend stays too, because the
+// newer one may be of our fork. The caller holds g.mu.
 func (g *Guard) keep(from hotline.Party, h *provenHead) {
-	list := g.newest[from]
-	switch i := slices.IndexFunc(list, func(old *provenHead) bool { return old.key == h.key }); {
-	case i < 0:
-		g.newest[from] = append(list, h)
-	case list[i].Older(&h.Head):
-		list[i] = h
+	var list []*provenHead
+	hasUnmatched := false
+	for _, old := range g.newest[from] {
+		switch {
+		case old.key != h.key:
+			list = append(list, old)
+		case !old.Older(&h.Head):
+			return
+		case old.isUnmatched(h.Generation) && !hasUnmatched:
+			list, hasUnmatched = append(list, old), true
+		}
 	}
+	g.newest[from] = append(list, h)
 }
 
 // MaySign returns nil if this node may sign and write. While the log is replaying after a start,
@@ -127,7 +147,7 @@ func (g *Guard) MaySign() error {
 		return err
 	}
 	if !g.waiting {
-		return nil
+		return g.checkDamage()
 	}
 	silent := g.unansweredPeers()
 	var nodeless []hotline.Party
@@ -186,7 +206,7 @@ func (g *Guard) checkLogExtendsHeads() error {
 	if size == 0 { // an empty log will start with the generation of our directory
 		generation = g.Docs.OwnDirectoryInFolder().Generation
 	}
-	isOpen := func(h *provenHead) bool { return !h.fits && !h.excused && generation <= h.Generation }
+	isOpen := func(h *provenHead) bool { return h.isUnmatched(generation) }
 	var unchecked []hotline.Party // mostly none, and this runs for every signature and commit
 	for p, list := range g.newest {
 		if slices.ContainsFunc(list, isOpen) {

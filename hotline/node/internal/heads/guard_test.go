@@ -36,6 +36,15 @@ func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	}
 }
 
+func openEmptyStore(t *testing.T) *store.Store {
+	s, err := store.Open(t.TempDir(), slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	return s
+}
+
 // storeFromSnapshot returns a store whose state has one entry, which its files lack.
 func storeFromSnapshot(t *testing.T) (_ *store.Store, missing [][]byte) {
 	state := ledger.New()
@@ -45,11 +54,7 @@ func storeFromSnapshot(t *testing.T) (_ *store.Store, missing [][]byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := store.Open(t.TempDir(), slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = s.Close() })
+	s := openEmptyStore(t)
 	if err := s.Restore(bytes.NewReader(snapshot)); err != nil {
 		t.Fatal(err)
 	}

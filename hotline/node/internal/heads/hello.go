@@ -66,6 +66,7 @@ func (g *Guard) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
 		g.headless[from] = g.newest[from] == nil
 	}
 	g.mu.Unlock()
+	g.saveFirstUnmatched()
 	g.resumeSigningIfReady()
 }
 
