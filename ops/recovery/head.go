@@ -24,6 +24,11 @@ func (h *Head) Older(than *Head) bool {
 	return h.Generation < than.Generation || h.Generation == than.Generation && h.Size < than.Size
 }
 
+// contradicts reports whether two heads of one log have the same size and different roots.
+func (h *Head) contradicts(other *Head) bool {
+	return h.Generation == other.Generation && h.Size == other.Size && string(h.Root) != string(other.Root)
+}
+
 // SurvivesGenerationChange reports whether the directory d closes the previous generation of the
 // log without dropping or contradicting h. It is true for a head of any other generation.
 func (h *Head) SurvivesGenerationChange(d *hotline.Directory) bool {

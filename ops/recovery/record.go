@@ -169,10 +169,15 @@ func (r *Record) SignedHeads() []*Head {
 	return slices.DeleteFunc(list, func(h *Head) bool { return h == nil })
 }
 
-// LargestHead returns the signed head with the most entries in the lost generation, or nil.
+// LargestHead returns the signed head with the most entries in the lost generation, or nil. If the
+// backup is as long as a party's head but of another history, it returns the party's head, because
+// that party would refuse a log that is closed at the other.
 func (r *Record) LargestHead() (last *Head) {
 	for _, h := range r.SignedHeads() {
-		if h.Generation == r.Generation && (last == nil || last.Older(h)) {
+		if h.Generation != r.Generation {
+			continue
+		}
+		if last == nil || last.Older(h) || last == r.Backup && last.contradicts(h) {
 			last = h
 		}
 	}
@@ -197,7 +202,10 @@ func (r *Record) SupersededBy(d *hotline.Directory) bool {
 // NextStage returns the stage that follows from the record and the party's newest directory.
 func (r *Record) NextStage(d *hotline.Directory) Stage {
 	last := r.LargestHead()
-	fits := !slices.ContainsFunc(r.SignedHeads(), func(h *Head) bool { return !h.SurvivesGenerationChange(d) })
+	fits := !slices.ContainsFunc(r.SignedHeads(), func(h *Head) bool {
+		isOverruled := h == r.Backup && last != nil && h.contradicts(last) // see LargestHead
+		return !isOverruled && !h.SurvivesGenerationChange(d)
+	})
 	switch {
 	case d.Generation > r.Generation && last != nil && fits:
 		// The root key has signed the new generation, which also confirms the absence of any party
@@ -226,8 +234,12 @@ func (r *Record) partiesLeftBehind() (list []hotline.Party) {
 }
 
 // DescribeLostEntries describes which entries were lost from a generation that had
-// entriesBeforeLoss entries.
+// entriesBeforeLoss entries. If the backup is of another history, its size says nothing about that.
 func (r *Record) DescribeLostEntries(entriesBeforeLoss uint64) string {
+	if r.Diverges {
+		return fmt.Sprintf("generation %d has two histories, and proven entries are lost: "+
+			"a party holds a head that does not match the backup", r.Generation)
+	}
 	if entriesBeforeLoss <= r.EntriesInBackup() {
 		return fmt.Sprintf("the backup holds all %d entries of generation %d that are proven",
 			r.EntriesInBackup(), r.Generation)
@@ -241,9 +253,6 @@ func (r *Record) String() string {
 	text := fmt.Sprintf("no entry of generation %d is proven", r.Generation)
 	if last := r.LargestHead(); last != nil {
 		text = r.DescribeLostEntries(last.Size)
-	}
-	if r.Diverges {
-		text += ", and a party holds a head that does not match the backup"
 	}
 	if behind := r.partiesLeftBehind(); len(behind) > 0 {
 		text += "; nothing of it has reached " + strings.Join(hotline.Strings(behind), ", ")
