@@ -262,16 +262,18 @@ func (x *sender) trackUnverified(a *link.Answer) {
 
 // directoryDiffersAlarms returns a text for each peer that cannot verify our statements. Only the
 // leader delivers, so followers return none.
-func (dl *deliverer) directoryDiffersAlarms() (texts []string) {
+func (dl *deliverer) directoryDiffersAlarms() map[string]hotline.Party {
+	partyByText := map[string]hotline.Party{}
 	for _, x := range dl.currentSenders() {
 		x.mu.Lock()
 		why := x.unverified
 		x.mu.Unlock()
 		if why != "" {
 			d := dl.docs.OwnDirectory()
-			texts = append(texts, fmt.Sprintf("%s refuses our statements (%s): it probably holds another directory %d "+
-				"of %s, or a later one", x.peer, why, d.Number, d.Party))
+			text := fmt.Sprintf("%s refuses our statements (%s): it probably holds another directory %d "+
+				"of %s, or a later one", x.peer, why, d.Number, d.Party)
+			partyByText[text] = x.peer
 		}
 	}
-	return texts
+	return partyByText
 }

@@ -174,7 +174,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))
-	add("directory-differs", n.peers.deliverer.directoryDiffersAlarms()...)
+	addAboutParties("directory-differs", n.peers.deliverer.directoryDiffersAlarms())
 	addAboutParties(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms())
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
@@ -203,7 +203,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
 	addAboutParties(ready.ProxyFails, n.peers.endpoint.ProxyFaults())
 	add(ready.HeartbeatFails, n.local.heartbeat.Alarm())
-	add(ready.PeerForked, n.local.witness.ForkAlarms()...)
+	addAboutParties(ready.PeerForked, n.local.witness.ForkAlarms())
 	add(ready.BackupOld, n.local.backups.Alarm())
 	add(ready.SensorDeaf, n.local.sensors.Alarms()...)
 	if more := len(list) - maxFaults; more > 0 {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/ready"
 )
 
 // exported returns the checkpoints that come with a node's export.
@@ -223,6 +225,9 @@ func TestWitnessRefusesAnotherHistory(t *testing.T) {
 			t.Fatalf("the history that was cosigned is answered %+v", a)
 		}
 		b.untilAlarmed(t, "contradicts the one cosigned here")
+		if about := finding(b.nodes[0], ready.PeerForked).About; !slices.Equal(about, []string{"XA"}) {
+			t.Errorf("the finding is about %v", about)
+		}
 		list, err := filepath.Glob(filepath.Join(b.cfgs[0].Data, "forks", "XA-*"))
 		if err != nil || len(list) != 3 {
 			t.Errorf("kept: %v, %v", list, err)
@@ -239,6 +244,15 @@ func TestWitnessRefusesAnotherHistory(t *testing.T) {
 		b.nodes = nil
 		w.startAll(b)
 		b.untilAlarmed(t, ".proof to the other parties and to auditors")
+		b.stop(t, 0)
+		if err := os.RemoveAll(filepath.Join(b.cfgs[0].Data, "forks")); err != nil {
+			t.Fatal(err)
+		}
+		b.nodes = nil
+		w.startAll(b)
+		if f := finding(b.nodes[0], ready.PeerForked); f != nil {
+			t.Errorf("the alarm outlasts its files: %v", f)
+		}
 	})
 }
 

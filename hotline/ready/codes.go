@@ -156,7 +156,8 @@ var usual = map[Code]Finding{
 			"was started: if either is wrong, stop the node, correct it and start again; " +
 			"if it was started with --new-group after a recovery, see RECOVERY.md, Recover from total loss, step 6; " +
 			"otherwise, if this lasts and a majority of the nodes can sign, stop this node and run hotline node replace; " +
-			"only if none can, see RECOVERY.md, Recover from total loss"},
+			"only if none can, see RECOVERY.md, Recover from total loss; " +
+			"after a reverted snapshot a restart does not help: see RUNBOOK.md, A snapshot was reverted"},
 	Recovering: {Severity: Broken,
 		Fix: "stop the node if it runs, then run hotlined recover: it prints the next step"},
 	LadderLost: {Severity: Degraded, Fix: "run hotlined recover on that node: it prints the next step"},
@@ -173,8 +174,9 @@ var usual = map[Code]Finding{
 		Fix: "repair the proxy, or correct [proxy] in hotlined.toml or its password file and restart " +
 			"the node; hotline line PARTY --test tests it again"},
 	NotWitnessed: {Severity: Degraded, Fix: "ask the witnesses' watch centres"},
-	PeerForked:   {Severity: Degraded, Fix: "keep the files and tell the authority"},
-	Flood:        {Severity: Degraded, Fix: "a liaison reads them together with hotline ack --from PARTY"},
+	PeerForked: {Severity: Degraded, Fix: "keep the files and tell the authority; telephone that party, which may " +
+		"take no statements until it has recovered (RUNBOOK.md, Another party shows two histories)"},
+	Flood: {Severity: Degraded, Fix: "a liaison reads them together with hotline ack --from PARTY"},
 	BackupOld: {Severity: Degraded,
 		Fix: "run sudo hotlined backup on that node, and check systemctl status hotlined-backup.timer"},
 	Alarm: {Severity: Degraded},

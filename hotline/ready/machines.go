@@ -429,6 +429,10 @@ func (c *readinessChecker) checkLinesToPeers() {
 	}
 }
 
+// faultsOfPeers are the faults that a node reports of another party. Their findings are about that
+// party, or a desk would blame the node.
+var faultsOfPeers = []Code{PeerForked, PeerLostLog, "directory-differs"}
+
 // reportNodeFaults reports the faults that the nodes detected themselves. A fault that several
 // share becomes one finding.
 func (c *readinessChecker) reportNodeFaults() {
@@ -451,7 +455,11 @@ func (c *readinessChecker) reportNodeFaults() {
 	}
 	for _, f := range order {
 		x := c.addFinding(f.code, nodes[f], "%s: %s", joinNames(nodes[f]), f.text)
-		x.nameInFix(uniqueNames(parties[f]))
+		named := uniqueNames(parties[f])
+		x.nameInFix(named)
+		if slices.Contains(faultsOfPeers, f.code) {
+			x.About = named
+		}
 		if (f.code == nodeStuck || f.code == diskSlow) && slices.Contains(nodes[f], c.Leader) {
 			x.Severity = Broken
 		}

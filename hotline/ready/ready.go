@@ -213,7 +213,7 @@ type Node struct {
 	// FirstBackupFails says why no backup of the node has succeeded yet, if one was tried.
 	FirstBackupFails string `json:"first_backup_fails,omitempty"`
 	// Faults lists the problems that only the node itself can detect. The node sets only their
-	// Code and Text, and in About the party that the fix should name.
+	// Code and Text, and in About the other party that a fault concerns.
 	Faults []Finding `json:"faults,omitempty"`
 	// Paged lists the findings about which this node has lately woken a technician.
 	Paged []string `json:"paged,omitempty"`

@@ -561,3 +561,25 @@ func TestAdviceWithoutAnyBackup(t *testing.T) {
 		t.Errorf("without any backup:\n%s", r)
 	}
 }
+
+// Promise: a finding that says what another state has done is about that state, and not about our
+// node that saw it. A desk shows these names beside the finding's title.
+func TestFaultOfAPeerIsAboutThatPeer(t *testing.T) {
+	for _, c := range []struct {
+		code           ready.Code
+		reported, want []string
+	}{
+		{ready.PeerForked, []string{"XB"}, []string{"XB"}},
+		{ready.PeerForked, nil, nil}, // from a node of 0.12
+		{ready.PeerLostLog, []string{"XB"}, []string{"XB"}},
+		{"directory-differs", []string{"XB"}, []string{"XB"}},
+		{ready.ProxyFails, []string{"XB"}, []string{"XA-1", "XA-3"}},
+	} {
+		f := sound()
+		fault := []ready.Finding{{Code: c.code, Text: "words", About: c.reported}}
+		f.Nodes[0].Faults, f.Nodes[2].Faults = fault, fault
+		if list := ready.Check(f).Findings; len(list) != 1 || !slices.Equal(list[0].About, c.want) {
+			t.Errorf("%s: %#v, want one about %v", c.code, list, c.want)
+		}
+	}
+}

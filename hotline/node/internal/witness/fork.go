@@ -125,9 +125,10 @@ func (w *Witness) ForkProofs() (proofs [][]byte, _ error) {
 }
 
 // ForkAlarms returns an alarm for each peer that has shown us two conflicting versions of its log.
-func (w *Witness) ForkAlarms() (list []string) {
+func (w *Witness) ForkAlarms() (partyByText map[string]hotline.Party) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	partyByText = map[string]hotline.Party{}
 	for _, name := range w.forks {
 		party, _, _ := strings.Cut(name, "-")
 		text := fmt.Sprintf("%s has shown a history of its log that contradicts the one cosigned here: see %s",
@@ -135,9 +136,7 @@ func (w *Witness) ForkAlarms() (list []string) {
 		if at := slices.IndexFunc(w.proven, func(p string) bool { return strings.HasPrefix(p, party+"-") }); at >= 0 {
 			text += fmt.Sprintf("; send %s to the other parties and to auditors", w.proven[at]+proofSuffix)
 		}
-		if !slices.Contains(list, text) {
-			list = append(list, text)
-		}
+		partyByText[text] = hotline.Party(party)
 	}
-	return list
+	return partyByText
 }
