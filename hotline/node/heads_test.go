@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
@@ -369,4 +370,78 @@ func TestNodeBehindItsPeersHeadPages(t *testing.T) {
 			t.Error("nobody is paged")
 		}
 	})
+}
+
+// revertDisks stops a party's nodes and starts them again, those in from with a copy of that data.
+// It returns copies of the data that each node had.
+func (w *network) revertDisks(p *party, from map[int]string) (had map[int]string) {
+	t := w.t
+	had = map[int]string{}
+	for i := range p.nodes {
+		p.stop(t, i)
+	}
+	for i, cfg := range p.cfgs {
+		had[i] = t.TempDir()
+		err := os.CopyFS(had[i], os.DirFS(cfg.Data))
+		if from[i] != "" {
+			err = errors.Join(err, os.RemoveAll(cfg.Data), os.CopyFS(cfg.Data, os.DirFS(from[i])))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	p.nodes = nil
+	w.startAll(p)
+	return had
+}
+
+// Promise: a group that was shown entries which it lacks signs nothing after a restart either, while
+// no peer can remind it, and pages for that. The right disks let it sign, and so does one reverted
+// node that its group has brought up to date.
+func TestRestartDoesNotLetARevertedGroupSign(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
+	t.Parallel()
+	for _, size := range []int{1, 3} {
+		simulate(t, func(t *testing.T) {
+			w := prepare(t, hotlinetest.Terms("crisis"), size, "XA", "XB")
+			a, b := w.parties["XA"], w.parties["XB"]
+			bell := w.startPaged(a)
+			w.startAll(b)
+			w.ready()
+			snapshots := w.revertDisks(a, nil)
+			w.ready()
+			st := a.Text(now(), "XB", "urgent", flash)
+			a.submit(t, 0, st)
+			until(t, "the FLASH at XB", func() bool { return b.hasDuty(t, st.ID) })
+			allSay := func(text string) {
+				for _, n := range a.nodes {
+					awaitFindingText(t, n, ready.CannotSign, text)
+				}
+			}
+			right := w.revertDisks(a, snapshots)
+			allSay("holds a signed head")
+			bell.during(5*time.Second, "")
+			for i := range b.nodes {
+				b.stop(t, i)
+			}
+
+			withProof := w.revertDisks(a, nil)
+			allSay("holds a signed head")
+			a.untilBehind(t, true)
+			bell.until(t, "the technicians, after the restart", func(x receivedPage) bool {
+				return x.Event == "not-ready" && strings.Contains(x.Duty, "cannot-sign")
+			})
+
+			if size > 1 { // The first node alone stays reverted, and has the proof.
+				const file = "unmatched-heads.json"
+				right[0] = snapshots[0]
+				if err := os.Rename(filepath.Join(withProof[0], file), filepath.Join(right[0], file)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			w.revertDisks(a, right)
+			a.untilBehind(t, false)
+			allSay("")
+		})
+	}
 }

@@ -148,8 +148,14 @@ const retryInterval = 5 * time.Second
 // checks its clock, and then bootstraps the ledger. It retries until the term ends, because a
 // leader that gave up would block its group.
 func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
+	maySign := true
 	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
-		err := l.group.Barrier(ctx)
+		// A leader that may not sign has proposed nothing since its last barrier. More barriers would
+		// keep its followers catching up, and so hide that they cannot sign either.
+		var err error
+		if maySign {
+			err = l.group.Barrier(ctx)
+		}
 		if err == nil {
 			// Open this gate before bootstrapLedger: a leader that may not sign can still report
 			// the log's size.
@@ -162,6 +168,7 @@ func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 				l.log.Info("this node leads its group")
 				return true
 			}
+			maySign = hotline.CodeOf(err) != hotline.CodeBehind
 		}
 		if !logged && ctx.Err() == nil {
 			l.log.Warn("the new leader cannot commit yet, and tries again", "why", err)
