@@ -16,6 +16,7 @@ var playedSections = []string{
 	"A key is lost or stolen", "Replace a machine", "Rotate the group's keys", "Destroy a retired key",
 	"Recover from total loss", "A party floods us", "An old copy of the party's folder",
 	"Change an officer's address", "A node's disk is in other hands", "From one node to three", "Remove a node",
+	"A snapshot was reverted", "Another party shows two histories",
 }
 
 // unplayedCommands holds the exceptions, each with its reason.

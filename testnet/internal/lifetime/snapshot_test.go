@@ -1,0 +1,138 @@
+package lifetime
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/recovery"
+	"example.org/hotline/testnet/long"
+)
+
+// Promise: after a reverted snapshot has forked a log, a restart does not let the node sign. The
+// runbook's steps work at both parties, and end with a FLASH each way that is acknowledged.
+func TestRunbookAfterARevertedSnapshot(t *testing.T) {
+	long.Test(t, "it builds the programs, and starts five nodes")
+	run := Lifetime{Dir: filepath.Join(t.TempDir(), "run")}
+	jobs := []job{{"snapshot", "XB's only node is reverted, and forks its log", (*scenario).playRevertedSnapshot}}
+	if err := run.playJobs(t.Context(), t.Output(), jobs); err != nil {
+		transcript, _ := os.ReadFile(filepath.Join(run.Dir, "commands.log"))
+		t.Fatalf("%v\nthe last commands:\n%s", err, transcript[max(0, len(transcript)-8000):])
+	}
+}
+
+func (l *scenario) playRevertedSnapshot() {
+	unsent := l.forkLogOfXB()
+	l.startNode("XC-1")
+	l.awaitFinding("XB-1", ready.CannotSign, "XC holds a signed head")
+
+	// No peer can remind the restarted node. Its start waits for a while, in vain, until it may sign.
+	l.stopNode("XC-1")
+	l.stopNode("XB-1")
+	var starts sync.WaitGroup
+	starts.Go(func() { l.startNode("XB-1") })
+	l.awaitFinding("XB-1", ready.CannotSign, "XC holds a signed head")
+	l.command("XB-O1", "hotline send text --language en --to XA --text again").expectFailure("behind")
+	l.command("XB-R1", "hotline export refused").expectFailure("behind")
+	l.command("XB-R1", "hotline backup refused").expectFailure("behind")
+
+	for _, node := range append(slices.Clone(l.xa), "XC-1") {
+		starts.Go(func() { l.startNode(node) })
+	}
+	l.awaitLeaderAndVoters()
+	waiting := l.sendFlashWarning("XA", "XB")
+	l.proveForkAtXC()
+	l.runbookCommand("XB-O1", "hotline status").expectSuccess("We wait for", unsent.text)
+	starts.Wait()
+	l.awaitStatementAtDesk("XA-O1", waiting.id, "XB Not delivered yet")
+
+	l.recoverXBFromFork()
+	l.answerWarning(waiting, "XB-O1")
+	l.command("XA-O1", "hotline show", unsent.id).expectFailure("not-found")
+	l.endForkAlarms()
+}
+
+// forkLogOfXB reverts XB's node while its peers are down, and has it sign another history that is
+// longer than the first. It leaves a backup of that, and returns a FLASH that only this holds.
+func (l *scenario) forkLogOfXB() (unsent warning) {
+	data := nodeDataDir("XB-1")
+	l.stopNode("XB-1")
+	l.copyFolder(data, "snapshot")
+	l.startNode("XB-1")
+	l.answerWarning(l.sendFlashWarning("XB", "XC"), "XC-O1")
+	for _, node := range l.allNodeNames() {
+		l.killNode(node)
+	}
+	l.startNode("XB-1")
+	size := l.backUpXB("first-history")
+	l.killNode("XB-1")
+
+	l.failOnError(os.RemoveAll(l.path(data)))
+	l.copyFolder("snapshot", data)
+	l.startNode("XB-1")
+	for i := 0; !l.failed(); i++ {
+		unsent = l.sendFlashWarning("XB", "XA")
+		if dir := fmt.Sprint("backup-", i); l.backUpXB(dir) > size {
+			l.failOnError(os.Rename(l.path(dir), l.path("second-history")))
+			break
+		}
+	}
+	l.printStep("XB-1 is reverted, and has signed a second history")
+	return unsent
+}
+
+func (l *scenario) backUpXB(dir string) (entries uint64) {
+	backup, err := runForJSON[struct{ Size uint64 }](l.command("XB-R1", "hotline backup", dir))
+	l.failOnError(err)
+	return backup.Size
+}
+
+// proveForkAtXC plays the steps of "Another party shows two histories" that make and check a proof.
+func (l *scenario) proveForkAtXC() {
+	l.runbookCommand("XB-R1", "hotline recover export BACKUP THEIRS", "BACKUP", "second-history").expectSuccess()
+	l.runbookCommand("XC-R1", "hotline export YOURS").retryUntilSuccess()
+	l.runbookCommand("auditor", "hotline-audit replay --proofs DIR YOURS THEIRS", "DIR", "proofs").
+		expectFailure("two different histories")
+	proofs, _ := filepath.Glob(l.path("proofs", "*.proof")) // the pattern is valid
+	if len(proofs) == 0 {
+		l.fail(fmt.Errorf("%s holds no proof", l.path("proofs")))
+		return
+	}
+	head, err := runForJSON[struct{ Convention string }](l.command("XC-O1", "hotline status"))
+	l.failOnError(err)
+	l.runbookCommand("auditor", "hotline-audit proof --convention ID FILE", "ID", head.Convention, "FILE", proofs[0]).
+		expectSuccess("XB")
+}
+
+// recoverXBFromFork plays "Recover from total loss" with a backup of the second history.
+func (l *scenario) recoverXBFromFork() {
+	config, public := nodeConfigPath("XB-1"), filepath.Join("XB", "public")
+	l.stopNode("XB-1")
+	l.failOnError(os.Rename(l.path(nodeDataDir("XB-1")), l.path("forked-data")))
+	l.runbookCommand("XB-1", "hotlined recover --config XA-1/hotlined.toml --documents public --from BACKUP",
+		"XA-1/hotlined.toml", config, "public", public, "BACKUP", "second-history").expectFailure("two histories")
+	l.runbookCommand(safe, "hotline recover sign recovery-XA.json --dir XA", "recovery-XA.json", "recovery-XB.json",
+		"XA", "XB").expectSuccess("two histories")
+	l.runbookCommand("XB-1", "hotlined recover --config XA-1/hotlined.toml --documents public",
+		"XA-1/hotlined.toml", config, "public", public).expectSuccess("Generation 2 begins")
+	l.startNode("XB-1")
+	l.runbookCommand("XB-R1", "hotline recover finish recovery-XA.json", "recovery-XA.json", "recovery-XB.json").
+		withArgs("--yes").retryUntilSuccess("Told: XA XC")
+	record, err := recovery.Read(l.path("recovery-XB.json"))
+	if l.failOnError(err); !l.failed() {
+		l.awaitStatementAtDesk("XC-O1", record.Sent["XC"], "two histories")
+	}
+	l.runbookCommand("XB-O1", "hotline contacts send").expectSuccess()
+}
+
+// endForkAlarms takes the last step of "Another party shows two histories". XC has that alarm only
+// if XB's checkpoint has overtaken XC's hello.
+func (l *scenario) endForkAlarms() {
+	l.stopNode("XC-1")
+	l.failOnError(os.RemoveAll(l.path(nodeDataDir("XC-1"), "forks")))
+	l.startNode("XC-1")
+}
