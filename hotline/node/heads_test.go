@@ -395,9 +395,9 @@ func (w *network) revertDisks(p *party, from map[int]string) (had map[int]string
 	return had
 }
 
-// Promise: a group that was shown entries which it lacks signs nothing after a restart either, while
-// no peer can remind it, and pages for that. The right disks let it sign, and so does one reverted
-// node that its group has brought up to date.
+// Promise: a group that was shown entries which it lacks signs nothing after a restart either,
+// while no peer can remind it, and pages for that. It signs with the right disks, and so does one
+// reverted node that its group has brought up to date.
 func TestRestartDoesNotLetARevertedGroupSign(t *testing.T) {
 	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()

@@ -150,8 +150,8 @@ const retryInterval = 5 * time.Second
 func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 	maySign := true
 	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
-		// A leader that may not sign has proposed nothing since its last barrier. More barriers would
-		// keep its followers catching up, and so hide that they cannot sign either.
+		// A leader that may not sign has proposed nothing since its last barrier. More barriers
+		// would keep its followers catching up, and so hide that they cannot sign either.
 		var err error
 		if maySign {
 			err = l.group.Barrier(ctx)

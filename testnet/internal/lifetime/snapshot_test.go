@@ -30,7 +30,8 @@ func (l *scenario) playRevertedSnapshot() {
 	l.startNode("XC-1")
 	l.awaitFinding("XB-1", ready.CannotSign, "XC holds a signed head")
 
-	// No peer can remind the restarted node. Its start waits for a while, in vain, until it may sign.
+	// No peer can remind the restarted node. Its start command waits for 15 seconds, so it runs
+	// concurrently.
 	l.stopNode("XC-1")
 	l.stopNode("XB-1")
 	var starts sync.WaitGroup
