@@ -178,7 +178,7 @@ func TestUnusedGenerationCanBeDropped(t *testing.T) {
 
 	r := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.UpdateFolder(accepted) })
 	if r.Number != refused.Number || !strings.Contains(r.Next[0].Command, "--keep-generation") {
-		t.Errorf("a plain update goes on from directory %d with %q", r.Number, r.Next)
+		t.Errorf("a plain update goes on from directory %d with %v", r.Number, r.Next)
 	}
 	if _, err := staying(t, a, Answers{KeepGeneration: true}).UpdateFolder(accepted); err != nil {
 		t.Fatal(err)

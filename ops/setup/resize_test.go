@@ -169,7 +169,7 @@ func TestRemovalOfAnAddedNodeFinishesNoAddition(t *testing.T) {
 	})
 	removed := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.RemoveNode("XA-3") })
 	if slices.Contains(removed.Next, connectDesksStep) {
-		t.Errorf("the steps are %q", removed.Next)
+		t.Errorf("the steps are %v", removed.Next)
 	}
 }
 
@@ -196,7 +196,7 @@ func TestAdditionAndRemovalInOneSitting(t *testing.T) {
 	holds("XA-O1", 2)
 	holds(kitDir+"/XA-2", 3)
 	if !strings.Contains(removed.Next[0].Text, "directory-XA-2.cbor") || !slices.Contains(removed.Next, connectDesksStep) {
-		t.Errorf("the steps of the removal are %q", removed.Next)
+		t.Errorf("the steps of the removal are %v", removed.Next)
 	}
 
 	// An earlier release has given the new node all directories.
@@ -204,7 +204,7 @@ func TestAdditionAndRemovalInOneSitting(t *testing.T) {
 		t.Fatal(err)
 	}
 	if again := doJob(t, a, time.Now(), add); !slices.Equal(again.Next, added.Next) {
-		t.Errorf("the repeated addition has the steps %q, want %q", again.Next, added.Next)
+		t.Errorf("the repeated addition has the steps %v, want %v", again.Next, added.Next)
 	}
 	holds("XA-2", 2)
 }
