@@ -189,5 +189,5 @@ const (
 	RecordIdle           = 30 * time.Second // idle timeout of a connection
 	// how long the record service serves a checkpoint before it looks for a newer one
 	RecordFresh = 2 * time.Second
-	RecordKept  = 365 * 24 * time.Hour // life of a tile in a cache; tiles never change
+	RecordKept  = 365 * 24 * time.Hour // life in a cache of a tile below its log's origin
 )

@@ -87,7 +87,7 @@ func (r *reader) SaveTiles(_ []sumdb.Tile, _ [][]byte) {}
 func (r *reader) ReadTiles(tiles []sumdb.Tile) (list [][]byte, err error) {
 	for _, t := range tiles {
 		// C2SP tlog-tiles paths have no height element
-		path := strings.Replace("/"+t.Path(), "/tile/8/", "/tile/", 1)
+		path := strings.Replace("/"+r.log.Name()+"/"+t.Path(), "/tile/8/", "/tile/", 1)
 		re, b, err := r.get(path)
 		if err != nil {
 			return nil, err

@@ -1,6 +1,10 @@
 // Package record serves the newest cosigned checkpoint of our log, and the hash tiles under it, to
 // anyone over HTTP (SPEC §7.9). It never serves entries.
 //
+// A recovery begins a new log, whose tiles have the same paths as those of the old one. So each file
+// is also served below the log's origin, as in /hotline/XA/1/tile/0/000, and only those tiles may be
+// cached for ever.
+//
 // The service has its own TCP listener, so strangers take no slot from a peer or an officer.
 package record
 
@@ -76,6 +80,10 @@ func (r *Server) Close() {
 	<-r.done
 }
 
+// bareTileKept is how long caches keep a tile whose path does not name the log. No recovery is as
+// quick.
+const bareTileKept = time.Minute
+
 // shutdownTimeout limits how long slow clients can delay the node's shutdown.
 const shutdownTimeout = time.Second
 
@@ -119,6 +127,7 @@ func (r *Server) serveFile(w http.ResponseWriter, q *http.Request) (status int, 
 	}
 	// Match the raw URI, so that each file has exactly one URL: no other escaping and no query.
 	path, is := strings.CutPrefix(q.RequestURI, "/")
+	path, underOrigin := r.cutOrigin(path)
 	switch {
 	case is && (path == "tile/entries" || strings.HasPrefix(path, "tile/entries/")):
 		return http.StatusForbidden, "entries are not served: hash tiles and the checkpoint alone"
@@ -127,10 +136,27 @@ func (r *Server) serveFile(w http.ResponseWriter, q *http.Request) (status int, 
 		return r.serveCheckpoint(w)
 	case is && strings.HasPrefix(path, "tile/"):
 		what = "tile"
-		return r.serveTile(w, path)
+		return r.serveTile(w, path, underOrigin)
 	}
-	return http.StatusNotFound, "not here: /checkpoint and /tile/<L>/<N> alone (https://c2sp.org/tlog-tiles)"
+	return http.StatusNotFound, "not here: /checkpoint and /tile/<L>/<N> alone, also below the origin of the log in force " +
+		"(https://c2sp.org/tlog-tiles)"
 }
+
+// cutOrigin removes the origin of our log from the beginning of a path, and reports whether it was
+// there. The origin of an earlier log stays, so nothing is found below it.
+func (r *Server) cutOrigin(path string) (rest string, found bool) {
+	if !strings.HasPrefix(path, "hotline/") {
+		return path, false
+	}
+	h := r.Newest()
+	if h == nil {
+		return path, false
+	}
+	return strings.CutPrefix(path, h.Checkpoint.Origin+"/")
+}
+
+// cacheFor returns the value of Cache-Control for an answer that stays true for d.
+func cacheFor(d time.Duration) string { return "public, max-age=" + strconv.Itoa(int(d/time.Second)) }
 
 func (r *Server) serveCheckpoint(w http.ResponseWriter) (status int, text string) {
 	h := r.Newest()
@@ -138,12 +164,12 @@ func (r *Server) serveCheckpoint(w http.ResponseWriter) (status int, text string
 		return http.StatusNotFound, "no witness has cosigned a checkpoint of this log yet"
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.Header().Set("Cache-Control", "public, max-age="+strconv.Itoa(int(hotline.RecordFresh/time.Second)))
+	w.Header().Set("Cache-Control", cacheFor(hotline.RecordFresh))
 	writeBody(w, h.Note)
 	return 0, ""
 }
 
-func (r *Server) serveTile(w http.ResponseWriter, path string) (status int, text string) {
+func (r *Server) serveTile(w http.ResponseWriter, path string, underOrigin bool) (status int, text string) {
 	h := r.Newest()
 	if h == nil {
 		return http.StatusNotFound, "no witness has cosigned a checkpoint of this log yet"
@@ -162,7 +188,11 @@ func (r *Server) serveTile(w http.ResponseWriter, path string) (status int, text
 	}
 	r.damaged.Store(false)
 	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Cache-Control", "public, max-age="+strconv.Itoa(int(hotline.RecordKept/time.Second))+", immutable")
+	cache := cacheFor(bareTileKept)
+	if underOrigin {
+		cache = cacheFor(hotline.RecordKept) + ", immutable"
+	}
+	w.Header().Set("Cache-Control", cache)
 	writeBody(w, b)
 	return 0, ""
 }
