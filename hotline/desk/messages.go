@@ -195,6 +195,9 @@ type BackupRequest struct {
 // checkpoint. ID is as in ShowRequest.
 type ProofRequest struct {
 	ID string `cbor:"1,keyasint"`
+	// Outside asks for a checkpoint that a witness outside the convention has cosigned. An older
+	// node refuses it with CodeMalformed, and a node without such a witness with CodeNeed.
+	Outside bool `cbor:"2,keyasint,omitempty"`
 }
 
 // LadderRequest requests the ladder in force.

@@ -594,6 +594,9 @@ type ProofView struct {
 	Cosigned uint64 `cbor:"3,keyasint,omitempty" json:"cosigned,omitempty"`
 	// Proof is a C2SP tlog-proof. It is absent until a cosigned checkpoint covers the entry.
 	Proof []byte `cbor:"4,keyasint,omitempty" json:"proof,omitempty"`
+	// OutsideKeys holds the verifier keys of the outside witnesses in Proof, as the node's settings
+	// give them. It is set only if the request asked for such witnesses.
+	OutsideKeys []string `cbor:"5,keyasint,omitempty" json:"outside_keys,omitempty"`
 }
 
 // BackupChunk holds a part of a backup: first the entries, then the state, and in the last chunk

@@ -1,27 +1,19 @@
 package node_test
 
 import (
-	"bufio"
 	"bytes"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	formats "github.com/transparency-dev/formats/note"
-	"golang.org/x/crypto/ssh"
-	"golang.org/x/crypto/ssh/agent"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
@@ -32,72 +24,10 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/litewitness"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
-
-// litewitness is a real witness on loopback.
-type litewitness struct {
-	config.Witness
-	db string
-}
-
-// serveKey serves a new key as an SSH agent, which is how litewitness signs.
-func serveKey(t *testing.T, socket string) (fingerprint string) {
-	_, key, _ := ed25519.GenerateKey(nil) // cannot fail
-	ring := agent.NewKeyring()
-	public, err := ssh.NewPublicKey(key.Public())
-	l, err2 := net.Listen("unix", socket)
-	if err := errors.Join(err, err2, ring.Add(agent.AddedKey{PrivateKey: key})); err != nil {
-		t.Fatal(err)
-	}
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		if conn, err := l.Accept(); err == nil {
-			defer conn.Close()
-			_ = agent.ServeAgent(ring, conn) // ends with the witness
-		}
-	})
-	t.Cleanup(func() { l.Close(); wg.Wait() })
-	return ssh.FingerprintSHA256(public)
-}
-
-func startLitewitness(t *testing.T) *litewitness {
-	if _, err := exec.LookPath("litewitness"); err != nil && os.Getenv("HOTLINE_WITNESS_REQUIRED") == "" {
-		t.Skip("litewitness is not on PATH: .ci/run tools builds it")
-	}
-	dir := t.TempDir()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Close()
-	w := &litewitness{config.Witness{URL: "http://" + l.Addr().String()}, filepath.Join(dir, "db")}
-	cmd := exec.CommandContext(t.Context(), "litewitness", "-name", "witness.example", "-db", w.db, "-listen", l.Addr().String(),
-		"-ssh-agent", filepath.Join(dir, "s"), "-key", serveKey(t, filepath.Join(dir, "s")))
-	out, err := cmd.StderrPipe()
-	if err := errors.Join(err, cmd.Start()); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the test's context kills it
-	for lines := bufio.NewScanner(out); w.Key == "" && lines.Scan(); {
-		if m := regexp.MustCompile(`vkey="?([^"\s]+)`).FindStringSubmatch(lines.Text()); m != nil {
-			w.Key = m[1]
-		}
-	}
-	return w
-}
-
-// learn does what the witness's operator does with the key of a log.
-func (w *litewitness) learn(t *testing.T, verifierKey string) {
-	origin, _, _ := strings.Cut(verifierKey, "+")
-	for _, args := range [][]string{{"add-log"}, {"add-key", "-key", verifierKey}} {
-		out, err := exec.CommandContext(t.Context(), "witnessctl", append(args, "-db", w.db, "-origin", origin)...).CombinedOutput()
-		if err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-	}
-}
 
 // writeExport writes a node's export to a new directory.
 func (p *party) writeExport(t *testing.T, i int) string {
@@ -139,17 +69,17 @@ func (p *party) untilOutsideCosigned(t *testing.T, i int, size uint64) {
 func TestRealOutsideWitness(t *testing.T) {
 	long.Test(t, "it starts a witness's process")
 	t.Parallel()
-	witness := startLitewitness(t)
+	witness := litewitness.Start(t)
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	for _, p := range w.parties {
-		p.cfgs[0].Witnesses = []config.Witness{witness.Witness}
+		p.cfgs[0].Witnesses = []config.Witness{{URL: witness.URL, Key: witness.Key}}
 		w.startAll(p)
 	}
 	w.ready()
 	for _, p := range w.parties {
 		awaitFindingText(t, p.nodes[0], ready.WitnessRefuses, "give its operator ")
-		witness.learn(t, regexp.MustCompile(`hotline/[^\s;]+`).FindString(finding(p.nodes[0], ready.WitnessRefuses).Text))
+		witness.Learn(t, regexp.MustCompile(`hotline/[^\s;]+`).FindString(finding(p.nodes[0], ready.WitnessRefuses).Text))
 		p.untilOutsideCosigned(t, 0, 1)
 	}
 	a.untilOutsideCosigned(t, 0, a.submit(t, 0, a.Text(now(), "XB", "the first history")).Index+1)

@@ -73,7 +73,12 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 	case a.Cosigned:
 		return &group.Reply{Cosigned: n.local.collector.Newest()}
 	case a.Outside:
-		return &group.Reply{Cosigned: n.local.collector.Outside.Cosigned()}
+		return &group.Reply{Cosigned: n.local.collector.Outside.Kept.Note()}
+	case len(a.KeepOutside) > 0:
+		if !n.group.Leading.Load() { // a former leader's checkpoint must not replace a newer one
+			n.local.collector.Outside.Kept.Adopt(a.KeepOutside)
+		}
+		return &group.Reply{}
 	case a.Size:
 		if !n.group.CaughtUp.Await(ctx) {
 			return group.Refusal(group.RefusalFromReplicaError(replica.ErrNoLeader))

@@ -233,7 +233,8 @@ func (n *Node) openWitnessServices() error {
 	n.local.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now,
 		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line, Roster: n.roster,
 		CommitCosignedHeads: n.local.witness.CommitCosignedHeads, Answers: n.metrics.cosignatures,
-		Outside: witness.NewOutside(servers, n.store, n.log, func() keys.Public { return n.keys.LogKey().Public() })}
+		Outside: witness.NewOutside(servers, witness.OpenKept(n.cfg.Data, n.group, n.log), n.store, n.log,
+			func() keys.Public { return n.keys.LogKey().Public() })}
 	n.local.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now,
 		Collector: &n.local.collector, Group: n.group, Keys: n.keys, Docs: n.docs}
 	return n.local.collector.LoadSavedCheckpoint(n.cfg.Data)

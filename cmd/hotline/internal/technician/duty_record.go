@@ -25,7 +25,7 @@ func AuditDutyHistory(ctx context.Context, s *cli.Session, party hotline.Party,
 		// Audit the whole log, which also holds the reasons that we gave for being late.
 		write = nil
 	}
-	if _, _, err := exportLog(ctx, s, dir, new(previousLog), write); err != nil {
+	if _, err := exportLog(ctx, s, dir, new(previousLog), write); err != nil {
 		return nil, err
 	}
 	report, err := audit.Replay(ctx, []string{dir}, audit.Options{Convention: s.Convention().ID, TempDir: tmp})

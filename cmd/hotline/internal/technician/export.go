@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +17,6 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -58,10 +58,11 @@ func newExportCmd(a *cli.App) *cobra.Command {
 			inCase = id.Key()
 			write = func(full, dir string) error { return audit.WriteCase(full, dir, *id) }
 		}
-		c, by, err := exportLog(ctx, s, args[0], previous, write)
+		log, err := exportLog(ctx, s, args[0], previous, write)
 		if err != nil {
 			return err
 		}
+		c := log.Checkpoint
 		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
 			return err
 		}
@@ -70,7 +71,7 @@ func newExportCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.JSONValue(c.Root),
-			"pair": pair, "case": inCase, "cosigned": view.JSONValue(by),
+			"pair": pair, "case": inCase, "cosigned": view.JSONValue(log.View),
 			"reused": previous.reused}
 		if rotaUntil != 0 {
 			told["rota_until"] = view.JSONValue(rotaUntil)
@@ -86,7 +87,7 @@ func newExportCmd(a *cli.App) *cobra.Command {
 			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,
 				hotline.ID(c.Root).Short())
 			previous.printReusedEntryCount(w, c.Size)
-			s.NewPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
+			writeExportWitnesses(s, w, log)
 			fmt.Fprintln(w, "It holds the directories of all parties: its readers see their officers' roles, and their nodes' addresses.")
 			if rotaUntil != 0 {
 				fmt.Fprintf(w, "It holds the rota of %s until %s: its readers see who is on watch, and who is on leave.\n",
@@ -98,6 +99,25 @@ func newExportCmd(a *cli.App) *cobra.Command {
 		})
 	})
 	return cmd
+}
+
+// writeExportWitnesses names who has cosigned an export. A desk has no keys of outside witnesses, so
+// it only repeats the names in their lines.
+func writeExportWitnesses(s *cli.Session, w io.Writer, log *officer.VerifiedLog) {
+	_, lines, _ := tlog.SplitNote(log.Cosigned) // it is verified, or absent
+	var outside []string
+	for _, line := range lines {
+		if !strings.HasPrefix(line.Name, "hotline/") {
+			outside = append(outside, line.Name)
+		}
+	}
+	p, total := s.NewPrinter(w), log.Checkpoint.Size
+	if len(outside) == 0 || len(log.Witnesses) > 0 {
+		p.WriteWitnesses(log.View, total, uint64(len(s.Convention().Parties)), s.Time())
+	}
+	for _, name := range outside {
+		p.Line(p.Say("outside-enclosed", "name", name, "size", fmt.Sprint(log.View.Size), "total", fmt.Sprint(total)))
+	}
 }
 
 // checkPair fails unless the value of --pair is or was another party of the convention.
@@ -118,51 +138,49 @@ func checkPair(s *cli.Session, other hotline.Party) error {
 
 // exportLog fetches the log into a temporary directory next to outDir, verifies it, and writes it
 // to outDir. If writeExcerpt is not nil, it is called to write a part of the log instead.
-// cosignatures names the witnesses that have cosigned the log.
 func exportLog(ctx context.Context, s *cli.Session, outDir string, previous *previousLog,
 	writeExcerpt func(fullLogDir, outDir string) error,
-) (c tlog.Checkpoint, cosignatures *desk.CosignedView, err error) {
+) (_ *officer.VerifiedLog, err error) {
 	if _, err := os.Lstat(outDir); err == nil {
-		return c, nil, &os.PathError{Op: "create", Path: outDir, Err: os.ErrExist}
+		return nil, &os.PathError{Op: "create", Path: outDir, Err: os.ErrExist}
 	}
 	tmp, err := makeSiblingTempDir(outDir)
 	if err != nil {
-		return c, nil, err
+		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	fullLogDir, err := keys.MkdirPrivateTemp(tmp, "full-") // it leaves tmp, and must stay private
 	if err != nil {
-		return c, nil, err
+		return nil, err
 	}
 	tiles := tlog.NewArchiveWriter(fullLogDir)
 	if err := previous.copyEntries(ctx, s, tiles); err != nil {
-		return c, nil, err
+		return nil, err
 	}
 	log, err := newLogVerifier(s).Fetch(ctx, s.Client, tiles)
 	if err != nil {
-		return c, nil, err
+		return nil, err
 	}
-	c, cosignatures = log.Checkpoint, log.View
 	own := s.Directory()
 	head := audit.Head{Format: audit.FormatVersion, Kind: audit.Full, Party: own.Party,
-		Generation: own.Generation, Convention: s.Convention().ID.String(), Size: c.Size}
+		Generation: own.Generation, Convention: s.Convention().ID.String(), Size: log.Checkpoint.Size}
 	files := map[string][]byte{audit.FileHead: head.Encode(), audit.FileCheckpoint: log.Note,
 		audit.FileCosigned: log.Cosigned}
 	if err := tiles.Finish(); err != nil {
-		return c, nil, err
+		return nil, err
 	}
 	for name, data := range files {
 		if len(data) == 0 {
 			continue
 		}
 		if err := keys.Write(filepath.Join(fullLogDir, name), data); err != nil {
-			return c, nil, err
+			return nil, err
 		}
 	}
 	if writeExcerpt != nil {
-		return c, cosignatures, writeExcerpt(fullLogDir, outDir)
+		return log, writeExcerpt(fullLogDir, outDir)
 	}
-	return c, cosignatures, keys.Rename(fullLogDir, outDir)
+	return log, keys.Rename(fullLogDir, outDir)
 }
 
 // makeSiblingTempDir makes a temporary directory beside dir, and dir's parents if they are missing.

@@ -302,7 +302,7 @@ func TestProofIsVerifiedBeforeItLeaves(t *testing.T) {
 		for n, want := range map[*nodetest.Node]bool{cosigned: true, other: false} {
 			ex := &Exporter{Store: n.Store, Heads: heads}
 			proved := false
-			err := ex.sendInclusionProof(&desk.ProofRequest{ID: st.ID.String()}, func(r *desk.Reply) error {
+			err := ex.sendInclusionProof(t.Context(), &desk.ProofRequest{ID: st.ID.String()}, func(r *desk.Reply) error {
 				proved = len(r.Proof.Proof) > 0
 				return nil
 			})

@@ -221,7 +221,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Backup != nil:
 		return d.Exporter.streamBackup(r.Backup, send)
 	case r.Proof != nil:
-		return d.Exporter.sendInclusionProof(r.Proof, send)
+		return d.Exporter.sendInclusionProof(ctx, r.Proof, send)
 	case r.Keep != nil:
 		return d.Files.Upload(ctx, r.Keep, send)
 	case r.Piece != nil:

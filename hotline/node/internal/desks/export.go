@@ -66,7 +66,10 @@ func (ex *Exporter) sendEntries(from, to uint64, send func(from uint64, list [][
 
 // sendInclusionProof sends a proof that a statement is in our log, or only the entry if no cosigned
 // checkpoint covers it yet. Verifying the proof needs only the public documents (SPEC §7.9).
-func (ex *Exporter) sendInclusionProof(r *desk.ProofRequest, send sendFunc) error {
+func (ex *Exporter) sendInclusionProof(ctx context.Context, r *desk.ProofRequest, send sendFunc) error {
+	if r.Outside && !ex.Heads.UsesOutside() {
+		return hotline.Refuse(hotline.CodeNeed, "the settings of the node that answers name no outside witness")
+	}
 	i, err := logscan.FindByIDPrefix(ex.Store, r.ID)
 	if err != nil {
 		return err
@@ -76,7 +79,7 @@ func (ex *Exporter) sendInclusionProof(r *desk.ProofRequest, send sendFunc) erro
 		return err
 	}
 	v := &desk.ProofView{Index: i, Entry: raw}
-	h := ex.Heads.Newest()
+	h, outsideKeys := ex.headForProof(ctx, r, i)
 	if h == nil || h.Checkpoint.Size <= i {
 		if h != nil {
 			v.Cosigned = h.Checkpoint.Size
@@ -91,8 +94,21 @@ func (ex *Exporter) sendInclusionProof(r *desk.ProofRequest, send sendFunc) erro
 	if err := tlog.VerifyInclusion(c.Size, i, tlog.LeafHash(raw), p.Path, c.Root); err != nil {
 		return err
 	}
-	v.Cosigned, v.Proof = c.Size, p.Encode()
+	v.Cosigned, v.Proof, v.OutsideKeys = c.Size, p.Encode(), outsideKeys
 	return send(&desk.Reply{Proof: v})
+}
+
+// headForProof returns the cosigned checkpoint that r asks for, or nil. It may not cover the entry.
+func (ex *Exporter) headForProof(ctx context.Context, r *desk.ProofRequest,
+	index uint64) (h *witness.Head, outsideKeys []string) {
+	if !r.Outside {
+		return ex.Heads.Newest(), nil
+	}
+	outside := ex.Heads.FetchOutside(ctx, index+1, ex.Store.Size())
+	if outside == nil {
+		return nil, nil
+	}
+	return &outside.Head, outside.Keys
 }
 
 func (ex *Exporter) sendForkProofs(send sendFunc) error {

@@ -28,6 +28,8 @@ type Request struct {
 	Cosigned bool `cbor:"6,keyasint,omitempty"`
 	// Outside asks for the newest checkpoint that witnesses outside the convention have cosigned.
 	Outside bool `cbor:"44,keyasint,omitempty"`
+	// KeepOutside is such a checkpoint, which the leader gives to a follower to keep.
+	KeepOutside []byte `cbor:"45,keyasint,omitempty"`
 	// Size asks for the number of entries in the leader's log.
 	Size bool `cbor:"7,keyasint,omitempty"`
 

@@ -88,15 +88,9 @@ func (hc *HeadCache) CosignersView() *desk.CosignedView {
 	if h == nil {
 		return nil
 	}
-	var directories []*hotline.SignedDirectory
 	var c *hotline.SignedConvention
-	hc.Store.View(func(s *ledger.State) {
-		c = s.Convention(hc.Now())
-		for _, p := range s.Peers() { // a witness may have replaced its keys since it cosigned
-			directories = append(directories, s.Directories(p)...)
-		}
-	})
-	list, _, err := hotline.CosignedBy(h.Note, h.Checkpoint, directories)
+	hc.Store.View(func(s *ledger.State) { c = s.Convention(hc.Now()) })
+	list, _, err := hotline.CosignedBy(h.Note, h.Checkpoint, hc.peerDirectories())
 	if err != nil {
 		hc.Log.Warn("the gathered cosignatures cannot be read", "why", err)
 	}
@@ -108,6 +102,17 @@ func (hc *HeadCache) CosignersView() *desk.CosignedView {
 	return v
 }
 
+// peerDirectories returns all directories of the other parties, because a witness may have replaced
+// its keys since it cosigned.
+func (hc *HeadCache) peerDirectories() (list []*hotline.SignedDirectory) {
+	hc.Store.View(func(s *ledger.State) {
+		for _, p := range s.Peers() {
+			list = append(list, s.Directories(p)...)
+		}
+	})
+	return list
+}
+
 // MissingCosignatureAlarm returns an alarm text if an entry has lacked a cosignature for too long,
 // and "" otherwise. It uses only local data, so call it only on the leader, which collects the
 // cosignatures.
@@ -116,27 +121,30 @@ func (hc *HeadCache) MissingCosignatureAlarm() string {
 	if h := hc.newest.Load(); h != nil {
 		size = max(size, h.Checkpoint.Size)
 	}
-	var needed uint64
-	hc.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
-	if needed <= size || len(hc.Collector.assignedWitnesses()) == 0 || hc.Store.Complete() != nil {
+	if len(hc.Collector.assignedWitnesses()) == 0 || hc.Store.Complete() != nil {
 		return ""
 	}
+	if i, age := hc.firstUncovered(size); age > cosignedLate {
+		return fmt.Sprintf("no witness has cosigned entry %d or any behind it for %s", i, age.Truncate(time.Minute))
+	}
+	return ""
+}
+
+// firstUncovered returns the first entry that needs a checkpoint and is not under one of this size,
+// and its age. The age is 0 if there is no such entry, or if it cannot be read.
+func (hc *HeadCache) firstUncovered(size uint64) (index uint64, age time.Duration) {
+	var needed uint64
+	hc.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
 	for i := size; i < min(needed, size+maxUnwitnessed); i++ {
 		raw, err := hc.Store.Entry(i)
 		if err != nil {
-			return ""
+			break
 		}
-		e, _, err := hotline.DecodeEntry(raw)
-		if err != nil || !ledger.CallsForCheckpoint(e.Type) {
-			continue
+		if e, _, err := hotline.DecodeEntry(raw); err == nil && ledger.CallsForCheckpoint(e.Type) {
+			return i, time.Duration(hc.Now()-e.Time) * time.Millisecond
 		}
-		if late := hc.Now() - e.Time; late > group.Millis(cosignedLate) {
-			return fmt.Sprintf("no witness has cosigned entry %d or any behind it for %s", i,
-				(time.Duration(late) * time.Millisecond).Truncate(time.Minute))
-		}
-		return ""
 	}
-	return ""
+	return 0, 0
 }
 
 // FetchCosignedUpTo returns the newest cosigned checkpoint that covers at most size entries of our
@@ -146,19 +154,6 @@ func (hc *HeadCache) FetchCosignedUpTo(ctx context.Context, size uint64) []byte 
 	defer cancel()
 	reply := hc.Group.AskLeader(ctx, &group.Request{Cosigned: true})
 	return hc.firstUsable(size, reply.Cosigned, hc.Collector.Newest())
-}
-
-// FetchForExport is like FetchCosignedUpTo, but prefers a checkpoint that outside witnesses have
-// cosigned. A leader of an older release refuses that request.
-func (hc *HeadCache) FetchForExport(ctx context.Context, size uint64) []byte {
-	if hc.Collector.Outside.isConfigured() {
-		limited, cancel := context.WithTimeout(ctx, group.GateTimeout)
-		defer cancel()
-		if note := hc.firstUsable(size, hc.Group.AskLeader(limited, &group.Request{Outside: true}).Cosigned); note != nil {
-			return note
-		}
-	}
-	return hc.FetchCosignedUpTo(ctx, size)
 }
 
 // firstUsable returns the first note that is a checkpoint of at most size entries of our log.

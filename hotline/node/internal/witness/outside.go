@@ -22,9 +22,6 @@ const (
 	// outsideRetryMax limits the pause after a failure, which doubles from outsidePause.
 	outsideRetryMax = time.Minute
 	outsideTimeout  = 10 * time.Second
-	// outsideGrace is how long exports keep the checkpoint that outside witnesses have cosigned,
-	// when there is a newer one without them.
-	outsideGrace = 10 * time.Minute
 )
 
 // signedHead is a checkpoint of our log, with the lines that it has gathered.
@@ -44,8 +41,10 @@ type failure struct {
 }
 
 // Outside submits the Collector's checkpoints to witnesses outside the convention (SPEC §7.8 rule
-// 10). Their lines go into exports alone, so nothing ever waits for them.
+// 10). No statement and no other checkpoint waits for them.
 type Outside struct {
+	Kept *Kept // gets each checkpoint that one of them has cosigned
+
 	servers []*Server
 	store   *store.Store
 	log     *slog.Logger
@@ -54,15 +53,13 @@ type Outside struct {
 
 	mu       sync.Mutex
 	newest   *signedHead // the newest checkpoint, or nil
-	cosigned *signedHead // the newest with a line of an outside witness, or nil
-	behind   time.Time   // since when the two differ
 	failures map[string]*failure
 }
 
 // NewOutside returns a submitter to these witnesses, of which there may be none.
-func NewOutside(servers []*Server, s *store.Store, log *slog.Logger, logKey func() keys.Public) *Outside {
-	return &Outside{servers: servers, store: s, log: log, logKey: logKey, offered: make(chan struct{}, 1),
-		failures: map[string]*failure{}}
+func NewOutside(servers []*Server, kept *Kept, s *store.Store, log *slog.Logger, logKey func() keys.Public) *Outside {
+	return &Outside{Kept: kept, servers: servers, store: s, log: log, logKey: logKey,
+		offered: make(chan struct{}, 1), failures: map[string]*failure{}}
 }
 
 // offer takes a checkpoint after the parties were asked for it, whether or not any has cosigned.
@@ -73,14 +70,12 @@ func (o *Outside) offer(c tlog.Checkpoint, note, linesOfParties []byte) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.newest == nil || string(o.newest.note) != string(note) {
-		if o.newest == o.cosigned {
-			o.behind = time.Now()
-		}
 		o.newest = &signedHead{checkpoint: c, note: note, verifierKey: tlog.VerifierKey(c.Origin, o.logKey()),
 			outside: map[string][]byte{}}
 	}
 	if len(linesOfParties) > len(o.newest.parties) {
 		o.newest.parties = linesOfParties
+		o.keep(o.newest)
 	}
 	wake.Up(o.offered)
 }
@@ -102,7 +97,9 @@ func (o *Outside) Run(ctx context.Context) {
 				}
 			})
 		}
-		if wg.Wait(); missing {
+		wg.Wait()
+		o.Kept.publish(ctx)
+		if missing {
 			sleep.For(ctx, outsidePause)
 			continue
 		}
@@ -117,7 +114,7 @@ func (o *Outside) Run(ctx context.Context) {
 func (o *Outside) forget() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.newest, o.cosigned = nil, nil
+	o.newest = nil
 	clear(o.failures)
 }
 
@@ -142,7 +139,8 @@ func (o *Outside) record(name string, h *signedHead, line []byte, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if err == nil {
-		h.outside[name], o.cosigned, o.behind = line, h, time.Now()
+		h.outside[name] = line
+		o.keep(h)
 		delete(o.failures, name)
 		return
 	}
@@ -166,20 +164,17 @@ func isRefusal(err error) bool {
 	return is
 }
 
-// Cosigned returns the newest checkpoint that an outside witness has cosigned, with all its lines.
-// It returns nil if there is none, or if the log has left it behind for outsideGrace.
-func (o *Outside) Cosigned() (note []byte) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	h := o.cosigned
-	if h == nil || h != o.newest && time.Since(o.behind) > outsideGrace {
-		return nil
+// keep gives h with all its lines to Kept, if an outside witness has cosigned it. The caller must
+// hold o.mu.
+func (o *Outside) keep(h *signedHead) {
+	if len(h.outside) == 0 {
+		return
 	}
-	note = slices.Concat(h.note, h.parties)
+	note := slices.Concat(h.note, h.parties)
 	for _, s := range o.servers {
 		note = append(note, h.outside[s.Name]...)
 	}
-	return note
+	o.Kept.set(note)
 }
 
 // Alarms returns a text for each witness that refuses, and for each that has long been unreachable.

@@ -92,13 +92,14 @@ func TestOutsideWitnessGetsTheProofThatItNeeds(t *testing.T) {
 	})
 }
 
-// Promise: exports get the outside line, for ten more minutes once the log has moved on. A long
+// Promise: exports get the outside line, however long ago the log has moved on without it. A long
 // outage is an alarm, a refusal is one at once, and no outage hides it.
 func TestOutsideWitnessComesAndGoes(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
-		n := w.Alone()
+		n := w.Group(1)[0]
 		far := &outsideWitness{key: w.B.Witness}
-		o := NewOutside([]*Server{far.newClient()}, n.Store, nodetest.Log, w.A.Log.Public)
+		kept := OpenKept(t.TempDir(), n.Group, nodetest.Log)
+		o := NewOutside([]*Server{far.newClient()}, kept, n.Store, nodetest.Log, w.A.Log.Public)
 		nodetest.Go(t, o.Run)
 		const partyLine = "the line of a party\n"
 		for i, step := range []struct {
@@ -110,9 +111,9 @@ func TestOutsideWitnessComesAndGoes(t *testing.T) {
 		}{
 			{size: 2, wait: time.Hour, exported: 2},
 			{size: 3, status: http.StatusBadGateway, wait: time.Second, exported: 2},
-			{size: 3, status: http.StatusBadGateway, wait: time.Hour, unreachable: 1},
-			{size: 3, status: http.StatusForbidden, wait: 2 * time.Minute, refusing: 1},
-			{size: 3, status: http.StatusBadGateway, wait: 2 * time.Minute, refusing: 1},
+			{size: 3, status: http.StatusBadGateway, wait: time.Hour, exported: 2, unreachable: 1},
+			{size: 3, status: http.StatusForbidden, wait: 2 * time.Minute, exported: 2, refusing: 1},
+			{size: 3, status: http.StatusBadGateway, wait: 2 * time.Minute, exported: 2, refusing: 1},
 			{size: 3, wait: 2 * time.Minute, exported: 3},
 		} {
 			synctest.Wait()
@@ -128,8 +129,8 @@ func TestOutsideWitnessComesAndGoes(t *testing.T) {
 				want = slices.Concat(h.note, []byte(partyLine), line)
 			}
 			refusing, unreachable := o.Alarms()
-			if !bytes.Equal(o.Cosigned(), want) || len(refusing) != step.refusing || len(unreachable) != step.unreachable {
-				t.Errorf("step %d: %q, %q; exported: %s", i, refusing, unreachable, o.Cosigned())
+			if !bytes.Equal(kept.Note(), want) || len(refusing) != step.refusing || len(unreachable) != step.unreachable {
+				t.Errorf("step %d: %q, %q; exported: %s", i, refusing, unreachable, kept.Note())
 			}
 		}
 	})

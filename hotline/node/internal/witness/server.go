@@ -22,15 +22,16 @@ const maxAnswer = 16 << 10
 // Server is the client of one witness outside the convention (C2SP tlog-witness).
 type Server struct {
 	tlog.Cosigner
-	url    string
-	client *http.Client
-	size   uint64 // of the checkpoint that it cosigned last, as far as we know
+	verifierKey string // the Cosigner as its operator publishes it
+	url         string
+	client      *http.Client
+	size        uint64 // of the checkpoint that it cosigned last, as far as we know
 }
 
 // OpenServers returns the configured witnesses. It makes no connection.
 func OpenServers(cfg *config.Config) (list []*Server, err error) {
 	for i, w := range cfg.Witnesses {
-		s := &Server{url: strings.TrimRight(w.URL, "/") + "/add-checkpoint"}
+		s := &Server{verifierKey: w.Key, url: strings.TrimRight(w.URL, "/") + "/add-checkpoint"}
 		if s.Cosigner, err = tlog.ParseCosigner(w.Key); err == nil {
 			s.client, err = page.OpenClient(cfg, w.CA, w.Proxy)
 		}
@@ -89,6 +90,9 @@ func errorOfStatus(status int, h *signedHead) error {
 	case status == http.StatusNotFound || status == http.StatusForbidden:
 		return refusal(fmt.Sprintf("it does not know our log or its key (status %d): check its url, and give its operator %s",
 			status, h.verifierKey))
+	case status == http.StatusInternalServerError: // omniwitness has answered a wrong log key so
+		return fmt.Errorf("it answers with status %d: it is broken, or does not know our key; ask its operator "+
+			"whether it has %s", status, h.verifierKey)
 	case status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout:
 		return fmt.Errorf("it answers with status %d", status)
 	}

@@ -17,9 +17,10 @@
 // for proofs to outsiders, and for the public record over HTTP. It never goes back to an older one.
 // It compares the root with this node's files first, so the node can prove each entry under it.
 //
-// A party may also use witnesses outside the convention. Their cosignatures go only into exports.
-// Otherwise the node would have to wait for a stranger's server, or name signers that other parties
-// cannot verify.
+// A party may also use witnesses outside the convention. [Outside] submits checkpoints to them,
+// and [Kept] holds the newest that they have cosigned. It goes only into exports, and into proofs
+// that ask for it. Otherwise the node would have to wait for a stranger's server, or name signers
+// that other parties cannot verify.
 package witness
 
 import (

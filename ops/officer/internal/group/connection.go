@@ -190,6 +190,16 @@ func (s *Connection) LogProof(ctx context.Context, id string) (*desk.ProofView, 
 		func(r *desk.Reply) *desk.ProofView { return r.Proof })
 }
 
+// OutsideProof is like LogProof, under a checkpoint that an outside witness has cosigned.
+func (s *Connection) OutsideProof(ctx context.Context, id string) (*desk.ProofView, error) {
+	v, err := SendRequest(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id, Outside: true}},
+		func(r *desk.Reply) *desk.ProofView { return r.Proof })
+	if hotline.CodeOf(err) == hotline.CodeNeed {
+		err = failure.WithHint(err, "leave out --outside, or have a technician add a witness on every node (WITNESSES.md)")
+	}
+	return v, err
+}
+
 // Inbox returns at most limit statements before an entry of the log, the newest first; before 0
 // means the end of the log.
 func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
