@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -29,15 +30,23 @@ type checkResult struct {
 	exit     int
 	pinned   bool
 	reworded bool // a text or a count that came with a dossier is not verified
+	// inclusion is the verified proof of one statement, if that is what was checked.
+	inclusion *audit.Inclusion
 }
 
-// codes returns what is wrong, the gravest first, or else "genuine". Under keys that may be
+// lacksExport reports whether something that was given holds no export. It may be genuine all the
+// same, such as the proof of one statement.
+func (r checkResult) lacksExport() bool {
+	return errors.Is(r.err, audit.ErrUnusable) && hotline.CodeOf(r.err) == hotline.CodeNotFound
+}
+
+// codes returns what is wrong, the gravest first, or else what holds. Under keys that may be
 // anybody's, not even a broken rule is proven.
 func (r checkResult) codes() (list []string) {
 	switch {
 	case errors.Is(r.err, audit.ErrUnusable) && hotline.CodeOf(r.err) == hotline.CodeConvention:
 		return []string{"foreign"}
-	case errors.Is(r.err, audit.ErrUnusable):
+	case errors.Is(r.err, audit.ErrUnusable) && !r.lacksExport():
 		return []string{"refused"}
 	case r.err != nil:
 		return []string{"unchecked"}
@@ -51,10 +60,15 @@ func (r checkResult) codes() (list []string) {
 	if r.reworded {
 		list = append(list, "reworded")
 	}
-	if list == nil {
+	switch {
+	case list != nil:
+		return list
+	case r.inclusion == nil:
 		return []string{"genuine"}
+	case len(independentWitnesses(r.inclusion)) == 0:
+		return []string{"unwitnessed"}
 	}
-	return list
+	return []string{"witnessed"}
 }
 
 // addBannerFlag registers --banner, which is hidden because only the page of the same build uses
@@ -76,6 +90,12 @@ func (in *auditFlags) writeBanner(cmd *cobra.Command, lang string, r checkResult
 		Verdict: book.Text(codebook.Key("dossier.verdict-" + codes[0])), Details: book.Text("dossier.details")}
 	for _, code := range codes {
 		b.Advice = append(b.Advice, book.Text(codebook.Key("dossier.advice-"+code)))
+	}
+	if r.lacksExport() {
+		b.Advice = append(b.Advice, book.Text("dossier.advice-no-export"))
+	}
+	if r.inclusion != nil && r.pinned {
+		b.Advice = slices.Concat(describeInclusion(book, r.inclusion), b.Advice, []string{book.Text("dossier.proof-limits")})
 	}
 	if r.err == nil && len(in.ownProgram) > 0 {
 		b.Advice = append(b.Advice, book.Text("audit.note-own-program"))

@@ -310,8 +310,7 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 			len(r.beside), r.beside[0]))
 	}
 	if r.check != "" && r.pin == "" {
-		lines = append(lines, "NOT PROVEN: that the keys are those of the states. Anybody can make keys, a convention and logs under the codes\n"+
-			"of real states. Check again with --convention and the id that the states have published. This dossier claims\n  "+sum.Convention)
+		lines = append(lines, notProven+"This dossier claims\n  "+sum.Convention)
 	}
 	switch {
 	case r.html != "":

@@ -2,10 +2,14 @@ package main
 
 import (
 	"encoding/hex"
+	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	formats "github.com/transparency-dev/formats/note"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
@@ -20,6 +24,7 @@ type inclusionFixture struct {
 	dir        string
 	convention hotline.ID
 	leaf       string
+	outside    string // the verifier key of the witness that has cosigned the file "outside"
 }
 
 func (o *inclusionFixture) put(name string, b []byte) {
@@ -66,6 +71,7 @@ func newInclusionFixtureWithScope(t *testing.T, scope hotline.Scope, codes ...ho
 	if err != nil {
 		t.Fatal(err)
 	}
+	o.putOutsideProofs(a.Key(keys.Ed25519, "outside"), head, &tlog.Proof{Index: 1, Path: []tlog.Hash{genesis}, Checkpoint: note})
 	for _, p := range list[1:] {
 		for _, k := range []*keys.Private{p.Witness, p.WitnessPQ} {
 			line, err := tlog.Cosign(head, tlog.WitnessName(string(p.Code)), 1_800_000_000, k)
@@ -85,6 +91,70 @@ func newInclusionFixtureWithScope(t *testing.T, scope hotline.Scope, codes ...ho
 	o.put("forged", proof.Encode())
 	o.leaf = hex.EncodeToString(leaf[:])
 	return o
+}
+
+// putOutsideProofs writes p with the line of an outside witness, and with its line for another tree.
+func (o *inclusionFixture) putOutsideProofs(key *keys.Private, head tlog.Checkpoint, p *tlog.Proof) {
+	o.outside = outsideKey(o.t, "witness.example", key)
+	note := p.Checkpoint
+	for name, root := range map[string]tlog.Hash{"outside": head.Root, "outside-forged": {1}} {
+		head.Root = root
+		line, err := tlog.Cosign(head, "witness.example", 1_800_000_001, key)
+		if err != nil {
+			o.t.Fatal(err)
+		}
+		p.Checkpoint = slices.Concat(note, line)
+		o.put(name, p.Encode())
+	}
+}
+
+func outsideKey(t *testing.T, name string, key *keys.Private) string {
+	text, err := formats.VKeyToCosignatureV1(tlog.VerifierKey(name, key.Public()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+// Promise: an outside witness counts only by the key that the reader gives, and only under a
+// convention that the reader knows. The page's verdict blames the files only if they are at fault.
+func TestInclusionWithAnOutsideWitness(t *testing.T) {
+	o := newInclusionFixture(t, "XA", "XB")
+	t.Chdir(o.dir)
+	pin, key := " --convention "+o.convention.String(), " --witness "+o.outside
+	impostor := " --witness " + outsideKey(t, "witness.example", hotlinetest.NewParty("XB", "impostor").Witness)
+	o.put("empty/letter", nil)
+	for _, c := range []struct {
+		args, banner string
+		code         int
+		says, omits  string
+	}{
+		{"outside" + pin + key, "witnessed", 0, "by witness.example no later than 2027-01-15 08:00:01.000Z", "independent witness"},
+		{"outside" + pin + key + key + " --json", "witnessed", 0,
+			`"outside_witnesses":[{"name":"witness.example","seconds":1800000001}],"others":0`, "unmatched"},
+		{"outside" + pin, "unwitnessed", 0, "--witness", "NOT PROVEN"},
+		{"outside" + pin + impostor, "unwitnessed", 0, "matches no signature", "witnessed: by"},
+		{"good" + pin + key, "unwitnessed", 0, "matches no signature", "by witness.example"},
+		{"outside" + key, "unproven", 0, "NOT PROVEN", "not judged"},
+		{"outside --json", "unproven", 0, `"pinned":false`, "NOT PROVEN"},
+		{"outside-forged" + pin + key, "refused", 2, "cosignature refused", "logged"},
+		{"outside --convention " + strings.Repeat("ab", 32), "foreign", 2, "convention", "logged"},
+		{"outside --documents empty" + pin, "unchecked", 2, "no convention", "logged"},
+	} {
+		code, out, errs := runCommand(strings.Fields("inclusion --documents documents --entry entry --banner banner " + c.args)...)
+		if out += errs; code != c.code || !strings.Contains(out, c.says) || strings.Contains(out, c.omits) {
+			t.Errorf("%s: exit %d, %s", c.args, code, out)
+		}
+		var got banner
+		raw, err := os.ReadFile("banner")
+		if err != nil || json.Unmarshal(raw, &got) != nil || got.Code != c.banner || strings.Contains(string(raw), "dossier.") {
+			t.Errorf("%s: %s, %v", c.args, raw, err)
+		}
+	}
+	runCommand("report", ".", "--banner", "banner")
+	if raw, err := os.ReadFile("banner"); !strings.Contains(string(raw), `"code":"unchecked"`) {
+		t.Errorf("a proof that was given as exports: %s, %v", raw, err)
+	}
 }
 
 // Promise: an outsider with a proof, the entry or its leaf hash, and the documents learns the

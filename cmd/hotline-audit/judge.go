@@ -47,7 +47,7 @@ func (in *auditFlags) registerFlags(c *cobra.Command) {
 		"directory for temporary files, some 100 bytes an entry, the chronology and unpacked archives (default: the system's)")
 	f.StringArrayVar(&in.archives, "archive", nil,
 		"archive that a party without a log shows, as XD=DIR; may be given again")
-	f.Var(&in.witnesses, "witness", "verifier key of an outside witness to count, as NAME+HASH+KEY; may be given again")
+	in.addWitnessFlag(c)
 	f.Var(&in.ownProgram, "own-program",
 		"party that you know to run another program: judge what other parties can see, without a replay; may be given again")
 	f.IntVar(&in.workers, "workers", 0, "goroutines that verify signatures (default: one for each processor)")
@@ -69,6 +69,10 @@ func (l *partyList) Set(text string) error {
 	}
 	return nil
 }
+
+// notProven begins the caution of a check without --convention. The id in the files follows it.
+const notProven = "NOT PROVEN: that the keys are those of the states. Anybody can make keys, a convention and logs under the codes\n" +
+	"of real states. Check again with --convention and the id that the states have published. "
 
 // parseConventionID parses the value of --convention. The zero id means that the flag was not
 // given, so it is refused as a value.

@@ -1,6 +1,14 @@
 package main
 
-import "example.org/hotline/crypto/tlog"
+import (
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/crypto/tlog"
+)
+
+func (in *auditFlags) addWitnessFlag(c *cobra.Command) {
+	c.Flags().Var(&in.witnesses, "witness", "verifier key of an outside witness to count, as NAME+HASH+KEY; may be given again")
+}
 
 // witnessKeys is the value of the flag --witness.
 type witnessKeys []tlog.Cosigner

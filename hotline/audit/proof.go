@@ -3,6 +3,7 @@ package audit
 import (
 	"io"
 
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/audit/internal/render"
@@ -25,7 +26,14 @@ type ForkedHead = judge.ForkedHead
 // caller must have verified the convention and the directories of the log's party and witnesses.
 func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConvention,
 	directories []*hotline.SignedDirectory) (*Inclusion, error) {
-	x, err := judge.CheckInclusion(file, entry, leaf, c, directories)
+	return CheckInclusionWithWitnesses(file, entry, leaf, c, directories, nil)
+}
+
+// CheckInclusionWithWitnesses is like CheckInclusion, and also counts the cosignatures of these
+// witnesses outside the convention (SPEC §7.8 rule 10).
+func CheckInclusionWithWitnesses(file, entry []byte, leaf hotline.ID, c *hotline.SignedConvention,
+	directories []*hotline.SignedDirectory, outside []tlog.Cosigner) (*Inclusion, error) {
+	x, err := judge.CheckInclusion(file, entry, leaf, c, directories, outside)
 	return (*Inclusion)(x), err
 }
 

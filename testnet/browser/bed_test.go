@@ -64,7 +64,17 @@ func newBed(t *testing.T) *bed {
 // newBedOf returns a ready network by options without a directory. Their terms default to terms().
 func newBedOf(t testing.TB, o testnet.Options) *bed {
 	t.Helper()
-	b := &bed{TB: t, Browser: start(t), entries: map[string]string{}}
+	chromium := start(t)
+	b := newStoppedBed(t, o)
+	b.Browser = chromium
+	b.startNodes()
+	return b
+}
+
+// newStoppedBed returns a network whose nodes have not run yet, without a browser.
+func newStoppedBed(t testing.TB, o testnet.Options) *bed {
+	t.Helper()
+	b := &bed{TB: t, entries: map[string]string{}}
 	dir := t.TempDir()
 	b.program = filepath.Join(dir, "hotline")
 	if out, err := exec.Command("go", "build", "-o", b.program, "example.org/hotline/cmd/hotline").CombinedOutput(); err != nil {
@@ -85,14 +95,18 @@ func newBedOf(t testing.TB, o testnet.Options) *bed {
 		}
 	})
 	b.addPager()
-	if err := b.Start(t.Context()); err != nil {
-		t.Fatal(err)
+	return b
+}
+
+func (b *bed) startNodes() {
+	b.Helper()
+	if err := b.Start(b.Context()); err != nil {
+		b.Fatal(err)
 	}
-	if err := b.Ready(t.Context()); err != nil {
-		t.Fatalf("%v\n%s", err, b.Tails())
+	if err := b.Ready(b.Context()); err != nil {
+		b.Fatalf("%v\n%s", err, b.Tails())
 	}
 	b.connectOfficers()
-	return b
 }
 
 // connectOfficers has the desks that a warning needs connect once. Until then, none says "Ready".

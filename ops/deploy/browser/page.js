@@ -7,7 +7,9 @@ const MAX_MEGABYTES = 50, MAX_FILES = 20_000;
 const TEMP = "/.hotline-audit", REPORT = `${TEMP}/report.html`, BANNER = `${TEMP}/banner.json`;
 
 const $ = (id) => document.getElementById(id);
+const PROOF_HEAD = "c2sp.org/tlog-proof@";
 let given = []; // of { path, file }
+let proofs = Promise.resolve([]); // the paths of the proofs among them
 let worker, compiled, runs = 0;
 
 function compile() {
@@ -33,6 +35,41 @@ function take(list) {
 	given = tooLarge ? [] : list;
 	$("given").textContent = topNames().slice(0, 8).join(", ") + (topNames().length > 8 ? ", …" : "");
 	reset(tooLarge ? `This page takes at most ${MAX_MEGABYTES} MB in ${MAX_FILES} files. For more, use the program hotline-audit.` : "");
+	proofs = findProofs(given);
+	proofs.then((found) => found.length > 0 && ($("form").elements.kind.value = "proof"));
+}
+
+const baseName = (path) => path.split("/").pop();
+// A name that begins with a dash must not become an option.
+const argument = (path) => (path.startsWith("-") ? `./${path}` : path);
+
+// findProofs returns the paths of the proofs of one statement, by their name or their first line.
+// Those inside a dossier are checked with it.
+async function findProofs(list) {
+	if (list.some(({ path }) => ["MANIFEST", "export.json"].includes(baseName(path)))) return [];
+	const found = [];
+	for (const { path, file } of list.filter(({ path }) => !isHidden(path))) {
+		const head = await file.slice(0, PROOF_HEAD.length).text().catch(() => "");
+		if (head === PROOF_HEAD || path.endsWith(".tlog-proof")) found.push(path);
+	}
+	return found;
+}
+
+// Some systems write a hidden file beside each file.
+const isHidden = (path) => baseName(path).startsWith(".");
+
+// proofArguments returns the arguments that name the parts of a proof, or a text that says what lacks.
+function proofArguments(found) {
+	if (found.length === 0) return "None of these files is the proof of one statement. If it is in a zip file, unpack that first.";
+	if (found.length > 1) return "These are several proofs. Give one at a time, with its entry and the documents.";
+	const paths = given.map(({ path }) => path).filter((path) => path !== found[0] && !isHidden(path));
+	const isDocument = (path) => /\.cbor$/i.test(path);
+	const folders = new Set(paths.filter(isDocument).map((path) => path.slice(0, -baseName(path).length) || "."));
+	const named = paths.filter((path) => path.endsWith(".entry"));
+	const entries = named.length > 0 ? named : paths.filter((path) => !isDocument(path));
+	if (entries.length !== 1) return "This is a proof of one statement. Give it together with its one entry, such as one.entry, and the documents.";
+	if (folders.size !== 1) return "This is a proof of one statement. Give it together with its entry and one folder of documents (.cbor files).";
+	return [argument(found[0]), "--entry", argument(entries[0]), "--documents", argument([...folders][0])];
 }
 
 // collect adds a dropped file, or the files in a dropped folder, until they are too many.
@@ -68,21 +105,32 @@ async function drop(event) {
 	}
 }
 
-// commandLine returns the arguments for what the form shows, or undefined if it holds no one dossier.
-function commandLine() {
-	const form = $("form").elements, names = topNames().map((name) => (name.startsWith("-") ? `./${name}` : name));
-	const options = ["--lang", form.lang.value, "--html", REPORT, "--banner", BANNER];
+// commandLine returns the arguments for what the form shows, or a text that says what is wrong with it.
+// It takes a proof for what it is, whichever kind is chosen: as a dossier it would be refused.
+function commandLine(found) {
+	const form = $("form").elements, names = topNames().map(argument);
+	const options = ["--lang", form.lang.value, "--banner", BANNER];
 	if (form.convention.value.trim()) options.push("--convention", form.convention.value.trim());
+	for (const key of form.witnesses.value.match(/\S+/g) ?? []) options.push("--witness", key);
+	if (found.length > 0) form.kind.value = "proof";
+	if (form.kind.value === "proof") {
+		const parts = proofArguments(found);
+		return Array.isArray(parts) ? ["inclusion", ...parts, ...options] : parts;
+	}
+	options.push("--html", REPORT);
 	if (form.own.value.trim()) options.push("--own-program", form.own.value.trim());
 	if (form.kind.value === "exports") return ["report", ...options, ...names];
-	return names.length === 1 ? ["dossier", "--check", names[0], ...options] : undefined;
+	if (names.length !== 1) return "A dossier is one folder or one archive. Give only that, or choose “exports”.";
+	return ["dossier", "--check", names[0], ...options];
 }
 
 async function check(event) {
 	event.preventDefault();
-	const args = commandLine();
 	if (given.length === 0) return reset(`First drop or choose the files, up to ${MAX_MEGABYTES} MB.`);
-	if (!args) return reset("A dossier is one folder or one archive. Give only that, or choose “exports”.");
+	const asked = runs, found = await proofs;
+	if (asked !== runs) return;
+	const args = commandLine(found);
+	if (!Array.isArray(args)) return reset(args);
 	reset("Checking. Large exports take some minutes.");
 	const run = runs, failed = (why) => reset(`The check did not run, so nothing is verified: ${why}. Use a newer browser, or the program hotline-audit.`);
 	try {

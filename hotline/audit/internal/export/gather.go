@@ -135,9 +135,11 @@ func (s *search) addGivenPaths(paths []string) error {
 	return s.verifyForks()
 }
 
+// errNoExport has the code hotline.CodeNotFound, which tells other files from a damaged export.
 func errNoExport(name string) error {
-	return UnusableErrorf(name, "", "holds no export, which is a folder with the file %s: "+
+	err := UnusableErrorf(name, "", "holds no export, which is a folder with the file %s: "+
 		"give what `hotline export` wrote, or a zip or tar archive of it", FileHead)
+	return &renamedError{errors.Join(err, hotline.Refuse(hotline.CodeNotFound, "")), err.Error()}
 }
 
 func (s *search) addGivenPath(name string) error {

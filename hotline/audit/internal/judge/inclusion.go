@@ -21,7 +21,11 @@ type Inclusion struct {
 	Statement *Shown `json:"statement,omitempty"`
 	// Witnesses is sorted by party. Independent is set only if the entry was supplied.
 	Witnesses []Witness `json:"witnesses"`
-	// number of cosignatures without a key in the documents
+	// Outside lists the witnesses outside the convention whose keys were given, and who have
+	// cosigned. Unmatched names those who have not.
+	Outside   []OutsideWitness `json:"outside_witnesses,omitempty"`
+	Unmatched []string         `json:"unmatched_witnesses,omitempty"`
+	// number of cosignatures whose key is neither in the documents nor given
 	Others  int  `json:"others"`
 	Parties int  `json:"parties"` // number of parties in the newest convention
 	shown   bool // whether the entry itself was supplied with the proof
@@ -39,9 +43,10 @@ type Shown struct {
 
 // CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The
 // caller must have verified the documents: the newest convention, and directories of the log's
-// party and of its witnesses. Every error names the reason why the proof fails.
+// party and of its witnesses. outside holds the keys of the witnesses outside the convention that
+// the reader trusts. Every error names the reason why the proof fails.
 func CheckInclusion(tlogProof, entry []byte, leafHash hotline.ID, c *hotline.SignedConvention,
-	directories []*hotline.SignedDirectory) (*Inclusion, error) {
+	directories []*hotline.SignedDirectory, outside []tlog.Cosigner) (*Inclusion, error) {
 	p, err := tlog.ParseProof(tlogProof)
 	if err != nil {
 		return nil, err
@@ -76,7 +81,30 @@ func CheckInclusion(tlogProof, entry []byte, leafHash hotline.ID, c *hotline.Sig
 		x.Witnesses = append(x.Witnesses, Witness{Party: w.Party, Seconds: w.Seconds,
 			Independent: x.shown && x.Parties > 2 && !slices.Contains(with, w.Party), Observer: c.Observes(w.Party)})
 	}
+	if err := x.addOutsideWitnesses(p.Checkpoint, head, outside); err != nil {
+		return nil, err
+	}
 	return x, nil
+}
+
+// addOutsideWitnesses verifies the lines of the given keys. A key that is given twice counts once.
+func (x *Inclusion) addOutsideWitnesses(note []byte, head tlog.Checkpoint, given []tlog.Cosigner) error {
+	for i, key := range given {
+		if slices.Contains(given[:i], key) {
+			continue
+		}
+		found, _, err := tlog.VerifyCosignatures(note, head, []tlog.Cosigner{key})
+		switch {
+		case err != nil:
+			return err
+		case len(found) == 0:
+			x.Unmatched = append(x.Unmatched, key.Name)
+		default:
+			x.Outside = append(x.Outside, OutsideWitness{key.Name, found[0].Seconds})
+			x.Others--
+		}
+	}
+	return nil
 }
 
 // verifyWithLogKeys verifies the checkpoint with a log key from the party's directories of this

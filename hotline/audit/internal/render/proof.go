@@ -71,15 +71,25 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 		text += fmt.Sprintf("witnessed: by %s no later than %s by its clock (%s)\n", c.Party,
 			human.Time(hotline.Time(min(c.Seconds, judge.MaxSeconds)*1000)), word)
 	}
+	for _, c := range x.Outside {
+		text += fmt.Sprintf("witnessed: by %s no later than %s by its clock (independent: outside the convention, by the key that you gave)\n",
+			c.Name, human.Time(hotline.Time(min(c.Seconds, judge.MaxSeconds)*1000)))
+	}
+	for _, name := range x.Unmatched {
+		text += fmt.Sprintf("not witnessed: the key given for %s matches no signature in this proof\n", name)
+	}
 	switch {
+	case len(x.Outside) > 0:
+	case x.Parties <= 2 && x.Others > 0:
+		text += "not shown: an independent witness; neither of two parties is one\n"
 	case x.Parties <= 2:
 		text += "not shown: in a convention of two parties no independent witness exists\n"
 	case !independent && x.HasFullEntry():
 		text += "not shown: no independent witness has cosigned this checkpoint\n"
 	}
 	if x.Others > 0 {
-		text += fmt.Sprintf("not judged: %d further signatures of keys that are in none of the given documents\n",
-			x.Others)
+		text += fmt.Sprintf("not judged: %d further signatures of keys that are in none of the given documents; "+
+			"give the key of an outside witness with --witness\n", x.Others)
 	}
 	text += "not shown: the signatures and the text of the statement, and whether procedure was followed: see hotline-audit replay\n"
 	_, err := io.WriteString(w, text)
