@@ -293,6 +293,7 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 			"the desk again: they are lost. If the party never had a ladder, run " +
 			"hotlined recover --no-ladder here instead:", "hotline ladder submit FILE"})
 	}
+	list = append(list, stepsForNewLog(j.cfg, j.installedConfigPath(), r.Record.Opened)...)
 	return append(list, pages, check, step{"Take a backup of the new generation, unless the packaged timer does:",
 		"hotline backup DIR"})
 }
@@ -332,6 +333,9 @@ func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 	case recovery.Resumed:
 		fmt.Fprintf(w, "Nothing is lost: generation %d goes on.\n", r.Record.Generation)
 		fmt.Fprintln(w, "Ask the officers for statements since the backup that had reached no peer: they must send those again.")
+		if len(cfg.Witnesses) > 0 {
+			fmt.Fprintln(w, "If an outside witness has cosigned such a statement, it now refuses the log: see WITNESSES.md, After a recovery.")
+		}
 	case recovery.Opened:
 		fmt.Fprintf(w, "Generation %d begins with an empty log.\n", r.Record.Opened)
 		for _, duty := range r.Record.Open {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/strict"
 )
 
 // checkWitnesses reads the files of the outside witnesses, and prints what their operators need.
@@ -23,6 +24,23 @@ func checkWitnesses(out io.Writer, cfg *config.Config, docs *ceremony.Documents)
 		origin := tlog.Origin(cfg.Party, d.Generation)
 		fmt.Fprintf(out, "each witness must know the origin %s and the key %s (directory %d)\n", origin,
 			tlog.VerifierKey(origin, d.Log), d.Number)
+		fmt.Fprintln(out, "a witness may publish the size of the log, and so when it grows, also while [record] is off: see WITNESSES.md")
 	}
 	return nil
+}
+
+// stepsForNewLog returns what the outside witnesses and the caches of the public record need after
+// a recovery has begun a new generation.
+func stepsForNewLog(cfg *config.Config, configPath string, generation uint64) (list []step) {
+	origin := tlog.Origin(cfg.Party, generation)
+	if len(cfg.Witnesses) > 0 {
+		list = append(list, step{"The outside witnesses refuse the new log, " + origin + ", until their operators add it. " +
+			"Give them the origin and the key that this prints:", "hotlined check --config " + strict.Shell(configPath)})
+	}
+	if cfg.Record.Listen != "" {
+		list = append(list, step{"Empty each cache before the public record, because /tile/ now has other bytes at the " +
+			"same paths. Tell its readers the new address, which answers once a party has cosigned:",
+			"curl -s " + strict.Shell("http://"+cfg.Record.Listen+"/"+origin+"/checkpoint")})
+	}
+	return list
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
@@ -55,12 +56,21 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 		leaves = "A copy of the node's disk also holds the secrets of the page channels, the proxy and the heartbeat. " +
 			"Have each service issue a new one (KEYS.md, A node's disk is in other hands)."
 	}
-	r.Next = slices.Concat([]Step{add}, r.Next, check, []Step{
+	r.Next = slices.Concat([]Step{add, j.stepForOutsideWitnesses()}, r.Next, check, []Step{
 		{Text: "Renew the copy of " + j.pathInFolder(kitDir) + " in the safe: no backup of a node holds keys."},
 		{Text: "Each party accepts the old keys until it gets a statement under the new ones. At a desk, run:",
 			Command: "hotline send text --to all --status TEST --text 'Our keys have changed.'"},
 		{Text: leaves}})
 	return r, nil
+}
+
+// stepForOutsideWitnesses names the new log key for outside witnesses. Only the nodes' settings say
+// whether there are any.
+func (j *keyJobs) stepForOutsideWitnesses() Step {
+	d := j.ourDirectory()
+	return Step{Text: "Only if hotlined.toml has a [[witness]]: it stops cosigning at the import, unless its operator has added " +
+		"the new log key. A public witness never does: see WITNESSES.md, A new log key. The key is " +
+		tlog.VerifierKey(tlog.Origin(string(j.party), d.Generation), d.Log)}
 }
 
 // warnOfUnfinishedRotation warns if the newest directory is a rotation itself. Only the people know

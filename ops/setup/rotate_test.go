@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 )
@@ -115,5 +116,18 @@ func TestSecondRotationWarns(t *testing.T) {
 	if _, err := again.RotateKeys(); err == nil ||
 		!strings.Contains(strings.Join(asked.told, " "), "rotated already, by directory 2") {
 		t.Errorf("one more rotation says %q: %v", asked.told, err)
+	}
+}
+
+// Promise: the steps of a rotation give the new log key for outside witnesses, before the import
+// that would stop them.
+func TestRotationNamesTheKeyForWitnesses(t *testing.T) {
+	a, _ := setUp(t, false)
+	r := doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
+	key := tlog.VerifierKey("hotline/XA/1", opened(t, a).docs.Of("XA")[1].Log)
+	named := slices.IndexFunc(r.Next, func(s Step) bool { return strings.Contains(s.Text, key) })
+	imported := slices.IndexFunc(r.Next, func(s Step) bool { return strings.Contains(s.Command, " import ") })
+	if named < 0 || named > imported {
+		t.Errorf("the steps: %v", r.Next)
 	}
 }
