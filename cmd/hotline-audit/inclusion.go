@@ -114,7 +114,7 @@ func markUnusable(err error) error {
 	return renamedError{errors.Join(err, audit.ErrUnusable), err.Error()}
 }
 
-// independentWitnesses returns the independent parties and the outside witnesses that have cosigned.
+// independentWitnesses returns the independent parties and outside witnesses that have cosigned.
 func independentWitnesses(x *audit.Inclusion) (list []audit.OutsideWitness) {
 	for _, w := range x.Witnesses {
 		if w.Independent {
@@ -128,8 +128,12 @@ func independentWitnesses(x *audit.Inclusion) (list []audit.OutsideWitness) {
 func describeInclusion(book *codebook.Book, x *audit.Inclusion) (list []string) {
 	format := func(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
 	if s := x.Statement; s != nil {
+		kind := book.Word("kind", s.Kind)
+		if s.Status != hotline.Actual {
+			kind += " (" + book.Status(s.Status) + ")"
+		}
 		list = append(list, book.Text("dossier.proof-holds", "party", string(x.Party), "from", string(s.From),
-			"kind", book.Word("kind", s.Kind), "time", format(time.UnixMilli(int64(s.Time)))))
+			"kind", kind, "time", format(time.UnixMilli(int64(s.Time)))))
 		if len(s.To) > 0 && s.From == x.Party {
 			list = append(list, book.Text("dossier.proof-to", "parties", book.List(hotline.Strings(s.To))))
 		}

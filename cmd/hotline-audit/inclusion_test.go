@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -93,7 +94,7 @@ func newInclusionFixtureWithScope(t *testing.T, scope hotline.Scope, codes ...ho
 	return o
 }
 
-// putOutsideProofs writes p with the line of an outside witness, and with its line for another tree.
+// putOutsideProofs writes p with the line of an outside witness, and with a line for another tree.
 func (o *inclusionFixture) putOutsideProofs(key *keys.Private, head tlog.Checkpoint, p *tlog.Proof) {
 	o.outside = outsideKey(o.t, "witness.example", key)
 	note := p.Checkpoint
@@ -132,6 +133,7 @@ func TestInclusionWithAnOutsideWitness(t *testing.T) {
 		{"outside" + pin + key, "witnessed", 0, "by witness.example no later than 2027-01-15 08:00:01.000Z", "independent witness"},
 		{"outside" + pin + key + key + " --json", "witnessed", 0,
 			`"outside_witnesses":[{"name":"witness.example","seconds":1800000001}],"others":0`, "unmatched"},
+		{"outside --json" + pin + key, "witnessed", 0, `"status":`, `"status":0`},
 		{"outside" + pin, "unwitnessed", 0, "--witness", "NOT PROVEN"},
 		{"outside" + pin + impostor, "unwitnessed", 0, "matches no signature", "witnessed: by"},
 		{"good" + pin + key, "unwitnessed", 0, "matches no signature", "by witness.example"},
@@ -217,6 +219,22 @@ func TestInclusionUnderAnotherScope(t *testing.T) {
 			if line := "witnessed: by " + party + " no later than 2027-01-15 08:00:00.000Z by its clock (" +
 				want + ")"; !strings.Contains(out, line) {
 				t.Errorf("%v: want %s\n%s%s", scope, line, out, errs)
+			}
+		}
+	}
+}
+
+// Promise: the proof of an exercise's warning cannot pass for that of a real one.
+func TestInclusionMarksAnExercise(t *testing.T) {
+	for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise} {
+		x := &audit.Inclusion{Party: "XA", Statement: &audit.Shown{Kind: "alert", From: "XA", Status: status}}
+		var text strings.Builder
+		if err := x.WriteText(&text); err != nil {
+			t.Fatal(err)
+		}
+		for _, shown := range []string{text.String(), describeInclusion(codebook.Open(codebook.English), x)[0]} {
+			if strings.Contains(shown, "EXERCISE") != (status == hotline.Exercise) {
+				t.Errorf("%v: %s", status, shown)
 			}
 		}
 	}

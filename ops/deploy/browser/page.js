@@ -60,7 +60,7 @@ const isHidden = (path) => baseName(path).startsWith(".");
 
 // proofArguments returns the arguments that name the parts of a proof, or a text that says what lacks.
 function proofArguments(found) {
-	if (found.length === 0) return "None of these files is the proof of one statement. If it is in a zip file, unpack that first.";
+	if (found.length === 0) return "None of these files is the proof of one statement. If it is in a zip file, unpack that first. Or choose another kind of files.";
 	if (found.length > 1) return "These are several proofs. Give one at a time, with its entry and the documents.";
 	const paths = given.map(({ path }) => path).filter((path) => path !== found[0] && !isHidden(path));
 	const isDocument = (path) => /\.cbor$/i.test(path);

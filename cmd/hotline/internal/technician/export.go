@@ -101,8 +101,8 @@ func newExportCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// writeExportWitnesses names who has cosigned an export. A desk has no keys of outside witnesses, so
-// it only repeats the names in their lines.
+// writeExportWitnesses names who has cosigned an export. A desk has no keys of outside witnesses,
+// so it only repeats the names in their lines.
 func writeExportWitnesses(s *cli.Session, w io.Writer, log *officer.VerifiedLog) {
 	_, lines, _ := tlog.SplitNote(log.Cosigned) // it is verified, or absent
 	var outside []string

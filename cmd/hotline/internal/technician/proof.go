@@ -97,7 +97,7 @@ func fetchProof(ctx context.Context, s *cli.Session, id string, f *proofFile) (*
 // adviseOnOutside returns what somebody without a proof should know about outside witnesses, or "".
 func adviseOnOutside(ctx context.Context, s *cli.Session, id string, askedForOutside bool) string {
 	if askedForOutside {
-		return "hotline ready names an outside witness that refuses, or has long been down"
+		return "if the outside witness takes long, hotline ready may say why"
 	}
 	// An error only means that there is no advice: the node is older, or has no such witness.
 	if v, err := s.Log().Conn.OutsideProof(ctx, id); err == nil && len(v.Proof) > 0 {

@@ -39,6 +39,8 @@ type Shown struct {
 	From hotline.Party   `json:"from"`
 	To   []hotline.Party `json:"to,omitempty"`
 	Time hotline.Time    `json:"time"` // the entry's time according to its log
+	// Status tells an actual statement from an exercise or a test.
+	Status hotline.Status `json:"status"`
 }
 
 // CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The
@@ -133,7 +135,7 @@ func (x *Inclusion) readEntry(entry []byte) (concerned []hotline.Party, err erro
 		e, _, err = hotline.DecodeEntry(entry)
 	case err == nil:
 		x.Statement = &Shown{ID: st.ID, Kind: st.Header.Kind.String(), From: st.Header.From,
-			To: st.Header.To, Time: e.Time}
+			To: st.Header.To, Time: e.Time, Status: st.Header.Status}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the entry cannot be read: %w", err)

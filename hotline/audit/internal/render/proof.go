@@ -56,6 +56,9 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 		x.Index, x.Party, x.Generation, x.Size)
 	if s := x.Statement; s != nil {
 		text += fmt.Sprintf("holds: %s %s of %s; the log dates it %s\n", s.Kind, s.ID, s.From, human.Time(s.Time))
+		if s.Status != hotline.Actual {
+			text += fmt.Sprintf("not actual: the statement is marked %s\n", s.Status)
+		}
 	}
 	independent := false
 	for _, c := range x.Witnesses {
