@@ -30,7 +30,7 @@ func (p *page) account(c *view.ReportCase) []paragraph {
 	if c.State != view.CaseOpen {
 		stage = p.Text(stateNames[c.State] + "-means")
 	}
-	return slices.DeleteFunc([]paragraph{{p.target(c, facts), p.beginning(f, facts)}, {course, others},
+	return slices.DeleteFunc([]paragraph{{p.target(c, facts), p.beginning(c, facts)}, {course, others},
 		{cmp.Or(move, stage), sentences(cmp.Or(p.requests(f), p.measures(f, facts)), p.passedOn(c))}},
 		func(x paragraph) bool { return x == paragraph{} })
 }
@@ -107,7 +107,8 @@ func (p *page) tell(key codebook.Key, x *casefile.Statement, args ...string) str
 // unbroken keeps a time on one line. In Arabic, the halves of a broken date read as another date.
 var unbroken = strings.NewReplacer("-", "\u2011", " ", "\u00a0")
 
-func (p *page) beginning(f *casefile.File, facts *hotline.Facts) string {
+func (p *page) beginning(c *view.ReportCase, facts *hotline.Facts) string {
+	f := c.File
 	var first *casefile.Statement
 	var warned []hotline.Party
 	var events []string
@@ -125,9 +126,17 @@ func (p *page) beginning(f *casefile.File, facts *hotline.Facts) string {
 	}
 	slices.Sort(warned)
 	to := p.PartyNames(slices.Compact(warned))
-	text, warnedOf := p.tell("report.warned-plain", first, "to", to), ""
+	plain, full := codebook.Key("report.warned-plain"), codebook.Key("report.warned")
+	notWarned, silent := unreached(c.Entries)
+	if len(notWarned) > 0 {
+		plain, full = "report.warning-sent-plain", "report.warning-sent"
+	}
+	text, warnedOf := p.tell(plain, first, "to", to), ""
 	if events[0] != "" && len(slices.Compact(events)) == 1 {
-		text, warnedOf = p.tell("report.warned", first, "to", to, "what", events[0]), events[0]
+		text, warnedOf = p.tell(full, first, "to", to, "what", events[0]), events[0]
+	}
+	if len(silent) > 0 {
+		text = sentences(text, p.Text("report.warning-no-receipt", "parties", p.PartyNames(silent)))
 	}
 	// A report that names the event otherwise has a time of its own.
 	newest := p.factsTo(f, p.event)

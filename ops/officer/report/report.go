@@ -190,6 +190,7 @@ func (p *page) picture() *timeline.Timeline {
 	c := &p.report.Cases[0]
 	t := timeline.Of(c.File, cmp.Or(c.Further, new(casefile.File)))
 	t.KindName = p.kindName
+	MarkDeliveries(t, c.Entries)
 	return t
 }
 

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 )
@@ -90,13 +91,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 		}
 		return r.KindName(k)
 	}
-	for _, e := range p.Entries {
-		for _, a := range e.Record.Item.Addressees {
-			if a.Stage == desk.StageRejected {
-				picture.Mark(e.ID, a.Party, timeline.Rejected)
-			}
-		}
-	}
+	report.MarkDeliveries(picture, p.Entries)
 	var err error
 	s.Timeline, err = picture.Draw(r.Book)
 	return s, err
