@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -134,6 +135,14 @@ func TestOutsideWitnessComesAndGoes(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Promise: the status 500, with which some witnesses answer a wrong log key, names our key.
+func TestServerErrorNamesOurKey(t *testing.T) {
+	const key = "hotline/XA/1+hash+key"
+	if err := errorOfStatus(http.StatusInternalServerError, &signedHead{verifierKey: key}); !strings.Contains(err.Error(), key) {
+		t.Error(err)
+	}
 }
 
 // Promise: a checkpoint under a retired log key is served under the key in force, with its
