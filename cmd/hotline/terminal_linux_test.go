@@ -434,3 +434,19 @@ func TestDisclosureAsksAtATerminal(t *testing.T) {
 	_, err = os.Stat(file)
 	must(t, err)
 }
+
+// Promise: the officer who hands over at a terminal sees what is open, even if nothing is asked.
+func TestHandoverAtATerminalListsWhatIsOpen(t *testing.T) {
+	quick.Omit(t, "runs commands as processes at a terminal")
+	t.Parallel()
+	o := startParties(t, 2).Party("XA").Officer("O1")
+	program := filepath.Join(t.TempDir(), "hotline")
+	must(t, os.Symlink(os.Args[0], program))
+	s := newTerminalSession(t, program, o)
+	end := s.start("detect", "--text", "The pumps get false commands.", "--precedence", "FLASH")
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	end()
+	end = s.start("send", "handover", "--releaser", "XA-R1", "--text", "All is quiet.")
+	s.see("hotline warn")
+	end()
+}

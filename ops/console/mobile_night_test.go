@@ -368,4 +368,5 @@ func TestTelephonePutsOurOwnTaskFirst(t *testing.T) {
 	p.openTask(request.ID).part("attack").Has("203.0.113.44", "Please stop it")
 	p.suspend("XA-L2")
 	p.until("list", "(key suspended)").part("on-call").Has("XA-L2 (key suspended)")
+	p.Browser.Get("/system").Has("XA-L2 (key suspended)")
 }

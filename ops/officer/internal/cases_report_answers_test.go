@@ -447,3 +447,17 @@ func TestRetractedAttackAwaitsNoWord(t *testing.T) {
 		t.Errorf("the report:\n%s", brief)
 	}
 }
+
+// Promise: what we have written stays in the table when the other state writes after us.
+func TestOurMessageOutlastsTheirs(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XB", "XA", firstSource)
+	routine := hotlinetest.Precedence(hotline.Routine) // an urgent message always stays
+	d.say("XA", "XB", hotline.KindText, &hotline.Words{Text: "Do not restart the pumps."}, inCaseOf(request), routine)
+	d.say("XB", "XA", hotline.KindText, &hotline.Words{Text: "We hear you."}, inCaseOf(request), routine)
+	d.wantAll("the status", d.statusText(), "Do not restart the pumps.", "We hear you.")
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	if strings.Contains(brief, inEnglish().Text("situation.said-nothing")) {
+		t.Errorf("the report:\n%s", brief)
+	}
+}

@@ -199,6 +199,12 @@ func (s *Situation) addSayings(l *Line) {
 		}
 		add(x)
 	}
+	// The row has none of our messages. Without this one, the next shift would read that we have
+	// said nothing, or would miss what we have told the state.
+	ours := answers.Between(l.Row.File, self, l.State).Message
+	if ours != nil && a.Holds(ours) && (ours.Kind == hotline.KindText || l.We == nil) {
+		add(messageOf(l.Row.File, ours))
+	}
 	keepUrgent := func(cell *[]Saying, from, to hotline.Party) { // a greeting must not hide a threat
 		urgent, count := answers.FreeMessages(l.Row.File, a, from, to)
 		if urgent != nil {

@@ -7,7 +7,9 @@ package suspended
 import (
 	"slices"
 
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 )
@@ -27,6 +29,21 @@ func In(findings []ready.Finding) (o Officers) {
 
 // Has reports whether an officer is suspended.
 func (o Officers) Has(name string) bool { return slices.Contains(o, name) }
+
+// OnCall lists the officers of one rung, and marks the suspended. If none is left, it says whom the
+// group pages instead (SPEC §6.10).
+func (o Officers) OnCall(b *codebook.Book, names []string) string {
+	marked := slices.Clone(names)
+	for i, name := range names {
+		if o.Has(name) {
+			marked[i] = b.Text("attention.on-call-suspended", "officer", name)
+		}
+	}
+	if len(names) > 0 && len(rota.Without(names, o...)) == 0 {
+		return b.Text("attention.on-call-instead", "officers", b.List(marked))
+	}
+	return b.List(marked)
+}
 
 // Others returns the choices of the officers who can still sign.
 func (o Officers) Others(choices []officer.Choice) []officer.Choice {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/ceremony"
@@ -167,6 +168,9 @@ func sendOrPrompt(ctx context.Context, s *cli.Session, f *officer.Form, subjectI
 	err := SendForm(ctx, s, f, subjectID, answers)
 	if mayPrompt && isMissingAnswer(err, answers) {
 		return promptForm(ctx, s, f, subjectID, answers)
+	}
+	if mayPrompt && err == nil { // nothing was asked, so the officer has seen no list yet
+		viewing.WriteMarksAtHandover(ctx, s, s.NewPrinter(s.Err), f.Kind)
 	}
 	return err
 }

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/ladder"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/suspended"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -202,6 +203,7 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 		if *ical {
 			return printCalendar(a, l, *seat)
 		}
+		warnOfSuspended(ctx, s)
 		return showLadder(s.App, l, &s.Convention().Terms, *at, *watches)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -237,6 +239,18 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 		return showLadder(a, l, in.Terms, *at, *watches)
 	}
 	return cmd
+}
+
+// warnOfSuspended names the officers whom the ladder still lists, and whom the group does not page.
+func warnOfSuspended(ctx context.Context, s *cli.Session) {
+	report, err := s.Client.Ready(ctx)
+	if err != nil { // the ladder is right without it
+		return
+	}
+	for _, name := range suspended.In(report.Findings) {
+		fmt.Fprintf(s.Err, "The key of %s is suspended, so the group does not page this officer. "+
+			"A rung without anybody else pages all who can act.\n", hotline.Printable(name))
+	}
 }
 
 func printCalendar(a *cli.App, l *hotline.Ladder, seat string) error {

@@ -57,8 +57,7 @@ func (s *Site) numbersFor(f *view.Formatter, state *State, x *screen) (list []pa
 // watch is an office, with the officers who hold it now.
 type watch struct{ Office, Officers string }
 
-// onCall returns whom the ladder names now, each officer under the first office that does. One
-// whose key is suspended is marked, so that the deputies see why they are paged first.
+// onCall returns whom the ladder names now, each officer under the first office that does.
 func onCall(f *view.Formatter, state *State) (list []watch) {
 	l := state.CachedStatus.Ladder
 	if l == nil {
@@ -71,16 +70,11 @@ func onCall(f *view.Formatter, state *State) (list []watch) {
 		if len(names) > 0 && officers[r.Office] == nil {
 			offices = append(offices, r.Office)
 		}
-		for _, name := range names {
-			if state.Suspended().Has(name) {
-				name = f.Text("mobile.on-call-suspended", "officer", name)
-			}
-			officers[r.Office] = append(officers[r.Office], name)
-		}
+		officers[r.Office] = append(officers[r.Office], names...)
 		seen = append(seen, names...)
 	}
 	for _, office := range offices {
-		list = append(list, watch{f.Word(codebook.Offices, office), f.List(officers[office])})
+		list = append(list, watch{f.Word(codebook.Offices, office), state.Suspended().OnCall(f.Book, officers[office])})
 	}
 	return list
 }

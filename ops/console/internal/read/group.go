@@ -39,9 +39,20 @@ func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus)
 	}
 	g.Amendments = newAmendments(r.Book, i, p.Status)
 	if p.Ladder != nil {
-		g.Calls = i.Profile().OnCall(p.Ladder, hotline.Flash)
+		g.Calls = markSuspended(r, i, i.Profile().OnCall(p.Ladder, hotline.Flash))
 	}
 	return g
+}
+
+// markSuspended replaces the targets of each rung that has a suspended officer by words that say so.
+func markSuspended(r *web.Request, i *session.Session, rungs []desk.RungView) []desk.RungView {
+	suspended := i.Suspended()
+	for n, rung := range rungs {
+		if slices.ContainsFunc(rung.Targets, suspended.Has) {
+			rungs[n].Targets = []string{suspended.OnCall(r.Book, rung.Targets)}
+		}
+	}
+	return rungs
 }
 
 // OnCall names the officers whom a FLASH would wake first.

@@ -189,7 +189,7 @@ func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
 			card.Also.Rows = append(card.Also.Rows, newTaskRow(t))
 		case len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != view.RingChime:
 			if isFirst {
-				n.Next = markSelfInRungs(r, nextRungs(&a), a.In.Self.Name)
+				n.Next = markSuspended(r, a.In, markSelfInRungs(r, nextRungs(&a), a.In.Self.Name))
 			}
 			if a.Flood != nil {
 				n.Cards = append(n.Cards, newFloodAlarmCard(a.In, t, a.Flood, isFirst))

@@ -51,6 +51,17 @@ func In(f *casefile.File, self hotline.Party) []Last {
 	return list
 }
 
+// Between returns what one state has last said to another in a case.
+func Between(f *casefile.File, from, to hotline.Party) Last {
+	last := Last{From: from, To: to}
+	for _, x := range f.Statements {
+		if x.From == from && slices.Contains(x.To, to) && isSaid(f, x) {
+			last.add(f, x)
+		}
+	}
+	return last
+}
+
 func isSaid(f *casefile.File, x *casefile.Statement) bool {
 	return (casefile.Retractable(x.Kind) || hasUrgentWords(x)) && x.Kind.Rules().Class == hotline.ByOfficers && !IsList(x) && !f.Retracted(x)
 }
