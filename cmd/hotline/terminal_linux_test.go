@@ -439,14 +439,16 @@ func TestDisclosureAsksAtATerminal(t *testing.T) {
 func TestHandoverAtATerminalListsWhatIsOpen(t *testing.T) {
 	quick.Omit(t, "runs commands as processes at a terminal")
 	t.Parallel()
-	o := startParties(t, 2).Party("XA").Officer("O1")
+	party := startParties(t, 2).Party("XA")
+	_, _, err := party.Officer("O1").Say(t.Context(), testnet.Letter{Kind: hotline.KindDetection,
+		Precedence: hotline.Flash, Detected: hotline.Time(time.Now().UnixMilli()),
+		Body: &hotline.Detection{Text: "The pumps get false commands."}})
+	must(t, err)
 	program := filepath.Join(t.TempDir(), "hotline")
 	must(t, os.Symlink(os.Args[0], program))
-	s := newTerminalSession(t, program, o)
-	end := s.start("detect", "--text", "The pumps get false commands.", "--precedence", "FLASH")
+	s := newTerminalSession(t, program, party.Officer("L1"))
+	end := s.start("send", "handover", "--releaser", "XA-L2", "--text", "All is quiet.")
 	s.press("passphrase: ", testnet.Passphrase+"\n")
-	end()
-	end = s.start("send", "handover", "--releaser", "XA-R1", "--text", "All is quiet.")
-	s.see("hotline warn")
+	s.see("FLASH")
 	end()
 }

@@ -299,6 +299,7 @@ func tryGroup(t *testing.T, c *diskCopy, socket *quic.Transport, a *party) {
 		group.Request{History: &group.EntryRange{To: farAhead}},
 		group.Request{Cosigned: true},
 		group.Request{Outside: true},
+		group.Request{KeepOutside: []byte("a checkpoint")},
 		group.Request{Size: true},
 		group.Request{Piece: &group.FilePiece{}},
 		group.Request{DirectoryAfter: 1},

@@ -68,7 +68,7 @@ func InstalledService(node, name, dataDir string) string {
 // commands matches the commands that must choose among the conventions of a desk or a machine.
 // Those of the root key are missing, because they work on a party's folder, and so is console,
 // which shows all conventions.
-var commands = lazy.Regexp(`\b(` + atAnotherParty + `)?(hotline (ack|admit|adopt|ask|assess|backup|card|case|` +
+var commands = lazy.Regexp(`(` + atAnotherParty + `|` + endOfPath + `)?\b(hotline (ack|admit|adopt|ask|assess|backup|card|case|` +
 	`confirm|contacts|detect|documents|envelope|events|export|file|finding|inbox|inquire|ladder|line|lock|` +
 	`networks|node list|note|position|question|ready|recover finish|release|reply|resend|retract|retry|` +
 	`search|send|show|status|triage|warn|watch|withdraw)|` +
@@ -77,13 +77,16 @@ var commands = lazy.Regexp(`\b(` + atAnotherParty + `)?(hotline (ack|admit|adopt
 // atAnotherParty introduces a command for another party, which does not know our names.
 const atAnotherParty = "they run "
 
+// endOfPath matches what comes before a folder named hotline, as in "--home .config/hotline watch".
+const endOfPath = `[/\\.-]`
+
 // InCommands adds the option --instrument to the commands in a text that lack it.
 func InCommands(text, name string) string {
 	if name == "" {
 		return text
 	}
 	return commands().ReplaceAllStringFunc(text, func(command string) string {
-		if strings.HasPrefix(command, atAnotherParty) {
+		if !strings.HasPrefix(command, "hotline") {
 			return command
 		}
 		return strings.Replace(command, " ", " --instrument "+name+" ", 1)

@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
@@ -393,7 +394,7 @@ func (d *divider) noteWhatIsNotSent(isLaterRound bool) {
 		b.Text("write.flood-below", "least", decimal(d.Least), "count", strconv.Itoa(below))}
 	notes = appendCount(notes, b, "write.flood-own", len(x.Own))
 	notes = appendCount(notes, b, "write.flood-spared", len(x.Spared))
-	notes = appendCount(notes, b, "write.flood-unlisted", len(x.Unlisted))
+	notes = append(notes, d.describeUnlisted()...)
 	notes = appendCount(notes, b, "write.flood-shared", len(x.Shared))
 	if len(d.counts.Targets) > 0 && d.Targets.Server == "" {
 		notes = appendCount(notes, b, "write.flood-untargeted", int(d.counts.Untargeted))
@@ -416,6 +417,41 @@ func (d *divider) noteWhatIsNotSent(isLaterRound bool) {
 	d.Notes = append(notes, d.Notes...)
 	d.NotSent = NotSent{Below: below, Own: len(x.Own), Spared: len(x.Spared), Unlisted: len(x.Unlisted), Shared: len(x.Shared),
 		split: x}
+}
+
+// describeUnlisted counts the sources that no state of this convention lists. Those of a state in
+// another convention of ours are counted apart, because the officer can ask that state there.
+func (d *divider) describeUnlisted() (notes []string) {
+	b, unowned := d.format.Book, len(d.split.Unlisted)
+	owners := &history.Owners{Others: query.OtherConventions(d.log.Settings)}
+	type state struct {
+		under string
+		party hotline.Party
+	}
+	var states []state
+	counts := map[state]int{}
+	for _, source := range d.split.Unlisted {
+		claims := owners.ClaimsElsewhere(source.Addr)
+		if claims != nil {
+			unowned--
+		}
+		for _, c := range claims {
+			s := state{c.Under.Name, c.Party}
+			if counts[s]++; counts[s] == 1 {
+				states = append(states, s)
+			}
+		}
+	}
+	for _, s := range states {
+		notes = append(notes, b.Text("write.flood-other-convention", "instrument", s.under,
+			"parties", d.format.PartyName(s.party), "count", strconv.Itoa(counts[s])))
+	}
+	for _, other := range owners.Others {
+		if other.Owners == nil && unowned > 0 {
+			notes = append(notes, b.Text("write.attack-other-unread", "instrument", other.Name))
+		}
+	}
+	return appendCount(notes, b, "write.flood-unlisted", unowned)
 }
 
 // NotSent counts the sources that go to no state.

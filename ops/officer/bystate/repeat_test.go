@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -340,5 +341,23 @@ func TestTwoRepetitionsSignOnce(t *testing.T) {
 			b.releaseOnce()
 			b.wantEachGot(hotline.KindInformation, fmt.Sprintf("%+v", *how))
 		})
+	})
+}
+
+// Promise: the sources of a state in another convention of ours are not passed off as nobody's.
+func TestFloodNamesTheStateOfAnotherConvention(t *testing.T) {
+	withFloods(t, func(b *flooded) {
+		other := filepath.Join(b.drafter.Settings.Home, "nuclear")
+		b.must(os.Mkdir(other, 0o700))
+		b.must(os.WriteFile(filepath.Join(other, officer.SettingsFile),
+			fmt.Appendf(nil, "party = 'XB'\nconvention = '%s'\n", hotline.ID{1}), 0o600))
+		b.must(os.WriteFile(filepath.Join(other, "networks-received.json"), []byte(`{"XD": "100.40.0.0/24\n"}`), 0o600))
+		log := strings.ReplaceAll(logOfNow(), networks["XC"], "100.40.0")
+		notes := b.prepare(b.drafter, b.newTarget(), log).Notes
+		count := strconv.Itoa(sourcesOfEach)
+		there := b.format.Text("write.flood-other-convention", "instrument", "nuclear", "parties", b.format.PartyName("XD"), "count", count)
+		if !slices.Contains(notes, there) || slices.Contains(notes, b.format.Text("write.flood-unlisted", "count", count)) {
+			b.Errorf("the notes are %q", notes)
+		}
 	})
 }

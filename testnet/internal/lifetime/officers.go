@@ -2,6 +2,7 @@ package lifetime
 
 import (
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"example.org/hotline/hotline/ready"
@@ -104,6 +105,15 @@ func (l *scenario) addAndRemoveOfficer() {
 	l.importDirectory()
 	l.installOfficerFolder("XA-L2")
 	l.playFlashWarning("XA-L2")
+
+	l.runbookCommand(safe, "hotline officer add XA-L2=liaison,operator@technical --dir XA").expectSuccess()
+	l.importDirectory("seat of officer XA-L2")
+	l.command("ceremony", "hotline officer new XA-L2 --dir own-key --kdf testnet").
+		withArgs("--passphrase", "file:"+l.path("passphrase")).expectSuccess()
+	l.runbookCommand(safe, "hotline officer renew XA-L2 --public XA-L2.pub --dir XA",
+		"XA-L2.pub", filepath.Join("own-key", "XA-L2.pub")).expectSuccess()
+	l.importDirectory()
+	l.command("XA-L2", "hotline status").expectFailure("denied")
 
 	l.command(safe, "hotline officer remove XA-L2 XA-O1 XA-R1 --dir XA").expectFailure("leaves no officer able to act")
 	l.runbookCommand(safe, "hotline officer remove XA-L2 --dir XA").expectSuccess()

@@ -91,8 +91,8 @@ func newOfficerSuspendCmd(a *cli.App) *cobra.Command {
 		}
 		return s.PrintJSONOrTextf(map[string]string{"suspended": name},
 			"The key of %[1]s is suspended.\nNext, where the root key is, run one of:\n\n"+
-				"    hotline officer renew %[1]s --new-key\n    hotline officer remove %[1]s\n\n"+
-				"For a new key in a token, give --public FILE instead of --new-key.\n%[2]s",
+				"    hotline officer renew %[1]s --new-key --dir DIR\n    hotline officer remove %[1]s --dir DIR\n\n"+
+				"DIR is the party's folder for this convention. For a new key in a token, give --public FILE instead of --new-key.\n%[2]s",
 			name, suspensionsElsewhere(s, name))
 	})
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")

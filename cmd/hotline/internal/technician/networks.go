@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
 
@@ -87,6 +88,11 @@ func newNetworksFetchCmd(a *cli.App) *cobra.Command {
 		found, err := s.Reader().Networks(ctx)
 		if err != nil {
 			return err
+		}
+		if len(found) > 0 {
+			if err := os.MkdirAll(args[0], 0o755); err != nil {
+				return err
+			}
 		}
 		left := map[hotline.Party]string{}
 		for p, list := range found {

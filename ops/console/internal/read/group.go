@@ -44,7 +44,7 @@ func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus)
 	return g
 }
 
-// markSuspended replaces the targets of each rung that has a suspended officer by words that say so.
+// markSuspended replaces the targets of each rung with a suspended officer by words that say so.
 func markSuspended(r *web.Request, i *session.Session, rungs []desk.RungView) []desk.RungView {
 	suspended := i.Suspended()
 	for n, rung := range rungs {

@@ -195,7 +195,7 @@ func (s *Connection) OutsideProof(ctx context.Context, id string) (*desk.ProofVi
 	v, err := SendRequest(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id, Outside: true}},
 		func(r *desk.Reply) *desk.ProofView { return r.Proof })
 	if hotline.CodeOf(err) == hotline.CodeNeed {
-		err = failure.WithHint(err, "leave out --outside, or have a technician add a witness on every node (WITNESSES.md)")
+		err = failure.WithHint(err, "have a technician add a witness on every node (WITNESSES.md), or run hotline proof ID")
 	}
 	return v, err
 }

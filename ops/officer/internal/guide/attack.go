@@ -53,6 +53,9 @@ type End struct {
 	Parties   []hotline.Party // those that list one of the addresses, sorted
 	Unlisted  bool            // no party lists one of the addresses
 	Contested bool            // several do
+
+	elsewhere []hotline.Party // those that list one under another convention of ours
+	isUnowned bool            // nobody lists one there either
 }
 
 // only returns the party that lists all addresses, or "".
@@ -177,6 +180,11 @@ func (e *End) add(o *history.Owners, address string) []hotline.Party {
 	parties := o.Of(history.Addr(address))
 	e.Addresses, e.Parties = append(e.Addresses, address), history.SortedParties(append(e.Parties, parties...))
 	e.Unlisted, e.Contested = e.Unlisted || len(parties) == 0, e.Contested || len(parties) > 1
+	claims := o.ClaimsElsewhere(history.Addr(address))
+	for _, c := range claims {
+		e.elsewhere = append(e.elsewhere, c.Party)
+	}
+	e.isUnowned = e.isUnowned || len(parties) == 0 && claims == nil
 	return parties
 }
 
@@ -214,10 +222,10 @@ func (a *Attack) describe(b *codebook.Book, e End) string {
 	if slices.Contains(e.Parties, a.self) {
 		whose = append(whose, b.Text("write.attack-ours"))
 	}
-	if others := seq.Without(e.Parties, a.self); len(others) > 0 {
+	if others := seq.Without(history.SortedParties(slices.Concat(e.Parties, e.elsewhere)), a.self); len(others) > 0 {
 		whose = append(whose, b.Text("write.attack-theirs", "parties", b.List(hotline.Strings(others))))
 	}
-	if e.Unlisted {
+	if e.isUnowned {
 		whose = append(whose, b.Text("write.attack-unlisted"))
 	}
 	return b.Text("write.attack-end", "list", strings.Join(seq.Abridge(e.Addresses, 3), ", "), "who", b.List(whose))

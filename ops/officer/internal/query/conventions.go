@@ -51,8 +51,8 @@ func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
 	return keys.Replace(path, text, 0o600)
 }
 
-// otherConventions reads the copies in the officer's other folders.
-func otherConventions(s *profile.Settings) (list []*history.OtherConvention) {
+// OtherConventions reads the copies in the officer's other folders.
+func OtherConventions(s *profile.Settings) (list []*history.OtherConvention) {
 	for _, home := range homes.OthersOfParty(s.Home) {
 		list = append(list, &history.OtherConvention{Name: home.Label(), Home: home.Dir,
 			Owners: readNetworksCopy(home.Dir)})

@@ -203,7 +203,7 @@ func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
 	delete(lists, s.Party()) // ours come from the settings
 	o, err := ownersOf(s, lists, unread)
 	if err == nil {
-		o.Others = otherConventions(s.Settings)
+		o.Others = OtherConventions(s.Settings)
 	}
 	return o, err
 }
