@@ -1,10 +1,12 @@
 package ledger_test
 
 import (
+	"bytes"
 	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/testnet/quick"
 )
@@ -119,5 +121,57 @@ func TestHeadOfAPeerOnlyGrows(t *testing.T) {
 	}
 	if h := restored(t, a.state).Pair("XB").Head; h != a.state.Pair("XB").Head {
 		t.Errorf("a snapshot restores the head %+v", h)
+	}
+}
+
+// Promise: a head of the same size is not newer, so a second history does not displace the entry
+// that proves the first.
+func TestHeadKeepsItsFirstProof(t *testing.T) {
+	w, a := acted(t, threeParties+"; XB text to=XA as=t1; XA receive t1")
+	b, first := w.members["XB"], a.state.Pair("XB").Head
+	b.journal = hotlinetest.NewJournal(b.Party, w.now)
+	other := b.Text(w.now, "XA", "another history")
+	w.log(b, other, w.now, hotline.Sent{}, nil, 1)
+	if r := w.deliver(other, a); !r.Placed || w.receipt(b.tenders[other.ID].tender).Index+1 != first.Size {
+		t.Fatalf("no second head of size %d is logged: %s", first.Size, r.Text)
+	}
+	if h := a.state.Pair("XB").Head; h != first {
+		t.Errorf("head %+v, want %+v", h, first)
+	}
+}
+
+// Promise: a signature that does not hold is excused only if its directory may have been evicted.
+// The oldest directory that is remembered still judges.
+func TestJudgeExcusesOnlyEvictedDirectories(t *testing.T) {
+	w, a := acted(t, "parties=XA,XB,XD without-log=XD; XA text to=XB as=t1; XA send t1; XB text to=XA as=t2; XA receive t2"+
+		"; XD text to=XA kept as=t3; XA bring t3; XA witness XB size=3")
+	forge := func(_ *hotline.Entry, content any) {
+		switch x := content.(type) {
+		case *hotline.Sent:
+			x.Statement = flipped(x.Statement)
+		case *hotline.Received:
+			x.Statement = flipped(x.Statement)
+		case *hotline.Brought:
+			x.Statement = flipped(x.Statement)
+		case *hotline.Receipted:
+			x.Receipt = flipped(x.Receipt)
+		case *hotline.Witnessed:
+			x.Heads[0].Checkpoint = bytes.Replace(x.Heads[0].Checkpoint, []byte("\n3\n"), []byte("\n4\n"), 1)
+		}
+	}
+	few := a.state.Judge()
+	a.state.FillDirectories(1, w.now)
+	full := a.state.Judge()
+	a.state.FillDirectories(2, w.now+1)
+	evicted := a.state.Judge()
+	for _, typ := range []hotline.EntryType{hotline.EntrySent, hotline.EntryReceived, hotline.EntryBrought,
+		hotline.EntryReceipted, hotline.EntryWitnessed} {
+		forged := altered(t, a.entries[a.lastEntry(t, typ)], forge)
+		// A checkpoint names neither a directory nor a time, so a full memory may lack its key.
+		for j, want := range map[*ledger.Judge]bool{few: true, full: typ != hotline.EntryWitnessed, evicted: false} {
+			if judged, err := j.Entry(forged, ledger.OwnFrom(a.entry)); judged != want || (err != nil) != want {
+				t.Errorf("entry of type %d: judged %t, want %t: %v", typ, judged, want, err)
+			}
+		}
 	}
 }

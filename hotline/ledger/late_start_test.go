@@ -1,6 +1,7 @@
 package ledger_test
 
 import (
+	"fmt"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -45,5 +46,14 @@ func TestLaterGenerationTakesAnySequenceOnce(t *testing.T) {
 		if old, again := receive(7), receive(100_000); old != "" || again != hotline.CodeDuplicate {
 			t.Errorf("an old sequence gets %q, a used one %q", old, again)
 		}
+	}
+}
+
+// Promise: a party's first log begins under version 1 of the rules, and a later generation under
+// version 2 (SPEC §6.6 rule 9).
+func TestOnlyLaterGenerationBeginsUnderRulesTwo(t *testing.T) {
+	for generation, want := range map[uint64]hotline.Code{1: hotline.CodeVersion, 2: ""} {
+		g := &hotline.Genesis{Party: "XA", Generation: generation, Convention: hotline.ID{1}, Rules: 2}
+		wantCode(t, fmt.Sprint("generation ", generation), ledger.New().Apply(&ledger.Command{Type: ledger.Genesis, Time: 1, Genesis: g}).Code, want)
 	}
 }

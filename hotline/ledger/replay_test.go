@@ -257,8 +257,10 @@ func TestStateReturnsOpenBusiness(t *testing.T) {
 	if s.DirectoryNumber("XB", 7) != nil || s.Directory("XD") != nil {
 		t.Error("a directory that nobody published")
 	}
-	if ledger.Stage(99).String() == "" || ledger.TellStage(99).String() == "" {
-		t.Error("a stage without a word")
+	for n := 1; n <= 99; n++ {
+		if ledger.Stage(n).String() == "" || ledger.TellStage(n).String() == "" {
+			t.Errorf("stage %d has no word", n)
+		}
 	}
 	before := dump(s)
 	for _, x := range s.Asks(s.Time()) {

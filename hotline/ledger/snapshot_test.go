@@ -2,11 +2,14 @@ package ledger_test
 
 import (
 	"bytes"
+	"errors"
+	"io"
 	"strings"
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
 
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 )
@@ -99,5 +102,42 @@ func TestSnapshotWithAForgedDocumentIsRefused(t *testing.T) {
 		forged := bytes.Replace(snapshot(t, a.state), w.documents[name], flipped(w.documents[name]), 1)
 		_, err := ledger.RestoreState(forged)
 		wantCode(t, name, hotline.CodeOf(err), hotline.CodeBadSignature)
+	}
+}
+
+// Promise: a node does not start from a snapshot that is cut short, whose tree does not fit its
+// size, or that owes an answer to nobody. Damage is not mistaken for another version.
+func TestSnapshotThatCannotWorkIsRefused(t *testing.T) {
+	_, a := acted(t, threeParties+"; XB line-test to=XA cause=9 as=l1; XA receive l1")
+	good := snapshot(t, a.state)
+	if _, err := ledger.RestoreState(good[:len(good)-1]); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("a snapshot that is cut short: %v", err)
+	}
+	for field, value := range map[string]any{
+		"Tree": tlog.Frontier{Size: a.state.Size()},
+		"Asks": []ledger.Ask{{Kind: hotline.KindLineReply}},
+	} {
+		var image map[string]cbor.RawMessage
+		if err := cbor.Unmarshal(good, &image); err != nil {
+			t.Fatal(err)
+		}
+		image[field] = hotline.MustMarshal(value)
+		if _, err := ledger.RestoreState(hotline.MustMarshal(image)); err == nil {
+			t.Errorf("a snapshot with damaged %s is read", field)
+		}
+	}
+}
+
+// Promise: a restored ledger forgets answered asks when the running one does, also if they were
+// answered out of order.
+func TestRestoredLedgerForgetsAsksAlike(t *testing.T) {
+	w, a := acted(t, threeParties+"; XA text to=XB prec=flash; 09:05 XB line-test to=XA cause=9 as=l1; XA receive l1"+
+		"; XA compose line-reply; +2s XA compose non-delivery")
+	w.twins = 0
+	w.now += hotline.Time(hotline.SubmitWindow.Milliseconds()) - 1000
+	w.must(a, &ledger.Command{Type: ledger.Members, Voters: a.nodes(2)})
+	w.must(a, &ledger.Command{Type: ledger.Tick})
+	if remembered, _ := a.state.Answered(); remembered != 1 {
+		t.Errorf("%d answered asks are remembered, want the later one", remembered)
 	}
 }
