@@ -3,6 +3,7 @@
 package tidy
 
 import (
+	"bytes"
 	"fmt"
 	"path"
 	"regexp"
@@ -80,6 +81,7 @@ const assurance = "ops/docs/ASSURANCE.md"
 var (
 	guaranteeItem = regexp.MustCompile(`(?m)^(\d+)\. `)
 	shortTestRow  = regexp.MustCompile("(?m)^\\| (\\d+) \\| `\\./([a-z/]+)` \\| `(Test\\w+)` \\|$")
+	namedTest     = regexp.MustCompile("`(Test\\w+)`")
 	skipsIfShort  = regexp.MustCompile(`long\.Test|quick\.Omit|UnlessLong`)
 )
 
@@ -106,6 +108,18 @@ func TestShortRunKeepsItsRules(t *testing.T) {
 	for _, item := range guaranteeItem.FindAllStringSubmatch(texts["README.md"], -1) {
 		if !tested[item[1]] {
 			t.Errorf("%s: names no short test of guarantee %s", assurance, item[1])
+		}
+	}
+}
+
+// Promise: each test that an accrediting office is given as evidence exists.
+func TestAssuranceNamesOnlyTestsThatExist(t *testing.T) {
+	r := loadRepository(t)
+	i := slices.IndexFunc(r.documents, func(doc *sourceFile) bool { return doc.path == assurance })
+	for _, m := range namedTest.FindAllStringSubmatch(string(r.documents[i].text), -1) {
+		declaration := []byte("\nfunc " + m[1] + "(")
+		if !slices.ContainsFunc(r.files, func(f *sourceFile) bool { return bytes.Contains(f.text, declaration) }) {
+			t.Errorf("%s: there is no test %s", assurance, m[1])
 		}
 	}
 }
