@@ -111,6 +111,10 @@ func TestAnchorThatBreaksARuleIsLeftOut(t *testing.T) {
 	if !w.logged(a, w.anchorOf(a, anchored{seconds: now + pause, witnesses: []hotline.Party{"XC"}})) {
 		t.Error("the next good anchor is left out")
 	}
+	w.now = hotline.Time(now+2*pause)*1000 - 1 // logged takes 1 ms
+	if !w.logged(a, w.anchorOf(a, anchored{seconds: now + 2*pause + uint64(hotline.SkewMark.Seconds()), witnesses: both})) {
+		t.Error("an anchor that is ahead by exactly SkewMark is left out")
+	}
 }
 
 // Promise: a leader's proposal and a committed entry are verified with every line of a known
@@ -161,6 +165,8 @@ func TestReceiverVerifiesTheAnchor(t *testing.T) {
 		"beyond its entry": {w.anchorOf(a, anchored{size: uint64(len(a.entries)) + 20, seconds: now, witnesses: both}),
 			hotline.CodeTender},
 		"another key": {w.anchorOf(a, anchored{log: b, seconds: now, witnesses: both}), hotline.CodeTender},
+		"another party's log under the sender's key": {w.anchorOf(a, anchored{origin: tlog.Origin("XB", 1), seconds: now,
+			witnesses: []hotline.Party{"XC"}}), hotline.CodeTender},
 		// they count for nothing
 		"lines of another head": {w.anchorOf(a, anchored{foreign: true, seconds: now, witnesses: both}), ""},
 		"no anchor":             {[]byte("no anchor"), hotline.CodeMalformed},
@@ -175,6 +181,22 @@ func TestReceiverVerifiesTheAnchor(t *testing.T) {
 	if err != nil || len(e.Parts.Sender.Sent.Anchor) == 0 {
 		t.Errorf("the receiver holds no anchor: %v", err)
 	}
+}
+
+// Promise: a good anchor stands in for neither a signature nor a tender, and bytes that are no
+// anchor do not verify.
+func TestAnchorExcusesNoOtherCheck(t *testing.T) {
+	w, a := anchorWorld(t)
+	anchor := w.anchorOf(a, anchored{seconds: uint64(w.now / 1000), witnesses: []hotline.Party{"XC"}})
+	submit := func(statement, anchor []byte) hotline.Code {
+		return hotline.CodeOf(a.state.Verify(&ledger.Command{Type: ledger.Submit, Statement: statement, Anchor: anchor}, nil))
+	}
+	text := a.Text(w.now, "XB", "Please call.").Raw
+	wantCode(t, "no anchor", submit(text, []byte("no anchor")), hotline.CodeMalformed)
+	wantCode(t, "a forged statement", submit(flipped(text), anchor), hotline.CodeBadSignature)
+	c := w.delivered(a, anchor)
+	c.Tender = w.delivered(a, nil).Tender
+	wantCode(t, "another entry's tender", hotline.CodeOf(w.members["XB"].state.Verify(c, nil)), hotline.CodeTender)
 }
 
 // Promise: a witness cannot stop a statement by publishing, to its addressee alone, a second key

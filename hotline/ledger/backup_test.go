@@ -2,6 +2,7 @@ package ledger_test
 
 import (
 	"bytes"
+	"errors"
 	"testing"
 
 	"example.org/hotline/hotline/ledger"
@@ -46,6 +47,26 @@ func TestDamagedStateOfABackupIsRefused(t *testing.T) {
 	open := func(b []byte) ([]byte, error) { return b, nil }
 	if _, err := ledger.OpenBackup(state[:len(state)-1], open); err == nil {
 		t.Error("it was opened")
+	}
+}
+
+// Promise: no backup silently loses the triage queue because its key fails, or because the sealed
+// part is damaged.
+func TestBackupFailsWithItsSealedPart(t *testing.T) {
+	s, noKey := ledger.New(), errors.New("no key")
+	fail := func([]byte) ([]byte, error) { return nil, noKey }
+	if _, err := s.Backup(fail); !errors.Is(err, noKey) {
+		t.Errorf("sealing fails: %v", err)
+	}
+	sealed, err := s.Backup(func(b []byte) ([]byte, error) { return b, nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := ledger.OpenBackup(sealed, fail); !errors.Is(err, noKey) {
+		t.Errorf("opening fails: %v", err)
+	}
+	if _, err := ledger.OpenBackup(sealed, func(b []byte) ([]byte, error) { return b[:len(b)-1], nil }); err == nil {
+		t.Error("a sealed part that is cut short was opened")
 	}
 }
 

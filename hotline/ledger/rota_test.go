@@ -1,6 +1,7 @@
 package ledger_test
 
 import (
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -41,6 +42,47 @@ func TestDutyInACaseRepeatsItsPage(t *testing.T) {
 	for elapsed, want := range map[hotline.Time]int{rung.Repeat - 1: 0, rung.Repeat: 1} {
 		if pages, _ := a.state.Repeats(rung.Due, rung.Due+elapsed, 16); len(pages) != want {
 			t.Errorf("%d ms after the first page: %+v, want %d pages", elapsed, pages, want)
+		}
+	}
+	if pages, _ := a.state.Repeats(rung.Due-1, rung.Due, 16); len(pages) != 0 {
+		t.Errorf("the first page counts as a repetition: %+v", pages)
+	}
+}
+
+// Promise: a repeated page still wakes the people of its rung if a new ladder has no rota of that
+// name (SPEC §6.5 rule 5).
+func TestRepeatOutlivesItsRota(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	w.send(a, "ladder number=1 watches")
+	w.send(b, "text to=XA prec=flash")
+	w.send(a, "ladder number=2")
+	pages, _ := a.state.Repeats(w.now, w.now+60_000, 16)
+	if len(pages) != 1 || !slices.Equal(pages[0].Targets, []string{"XA-L1"}) {
+		t.Errorf("the repeated pages are %+v", pages)
+	}
+}
+
+// Promise: a duty that opens at its deadline has no term to repeat by, so each rung pages once.
+func TestDutyWithoutATermPagesOnce(t *testing.T) {
+	w, a, _ := pairWorld(t, func(c *hotline.Convention) { c.Terms.AlertCap = 1000 })
+	w.send(a, "ladder number=1 watches")
+	detection := w.send(a, "detect as=d")
+	w.now += 1000 - 1 // send takes 1 ms
+	w.send(a, "assess d XB")
+	d := a.state.Case(*detection.InCase()).Duties[0]
+	repeats := slices.ContainsFunc(d.Clocks, func(c ledger.Rung) bool { return c.Repeat != 0 })
+	if d.Opened != d.Deadline || !d.Overdue || repeats {
+		t.Errorf("the duty to alert is %+v", d)
+	}
+}
+
+// Promise: if no officer has a seat, both seats use the ladder of the party (SPEC §6.15 rule 5).
+func TestSeatsWithoutOfficersUseThePartysLadder(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	w.send(a, "ladder number=7")
+	for _, seat := range hotline.BothSeats.Each() {
+		if n := a.state.LadderOf(seat).Number; n != 7 {
+			t.Errorf("the %s seat has ladder %d", seat, n)
 		}
 	}
 }
