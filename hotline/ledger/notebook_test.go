@@ -90,6 +90,8 @@ func TestNoteRefusals(t *testing.T) {
 	forged := k.sign("O1", text, "words")
 	forged.Note[len(forged.Note)-1] ^= 1
 	wantCode(t, "a changed signature", hotline.CodeOf(k.state.Verify(forged, nil)), hotline.CodeBadSignature)
+	forged.Note = []byte("words")
+	wantCode(t, "no note", hotline.CodeOf(k.state.Verify(forged, nil)), hotline.CodeMalformed)
 	wantCode(t, "a technician", k.write("T1", text, "words"), hotline.CodeDenied)
 	wantCode(t, "an old note", k.write("O1", hotline.CaseNote{Case: in, Act: hotline.NoteCalls, Issued: 1}, ""),
 		hotline.CodeStale)
@@ -180,4 +182,29 @@ func TestNoteOfAnotherConventionIsRefused(t *testing.T) {
 	}
 	r := k.state.Apply(&ledger.Command{Type: ledger.Note, Time: k.now, Note: raw})
 	wantCode(t, "the note", r.Code, hotline.CodeConvention)
+}
+
+// Promise: the desks that watch learn of each note, with its case (SPEC §12.6 rule 8).
+func TestNoteTellsTheDesks(t *testing.T) {
+	k, in := newNoteTaker(t), caseNumber(1)
+	r := k.state.Apply(k.sign("O1", hotline.CaseNote{Case: in, Act: hotline.NoteCalls}, ""))
+	if e := onlyEffect(t, r, ledger.Stop); e.Case == nil || *e.Case != in {
+		t.Errorf("the event names the case %v, want %v", e.Case, in)
+	}
+}
+
+// Promise: an officer's notes count for a day. A full group drops the notebook that has rested
+// longest (SPEC §12.6 rule 7).
+func TestOldNotesMakeRoom(t *testing.T) {
+	k := newNoteTaker(t)
+	write := func(post string, n int) hotline.Code {
+		return k.write(post, hotline.CaseNote{Case: caseNumber(n), Act: hotline.NoteWrites}, "words")
+	}
+	wantCode(t, "the oldest note", write("L1", 1), "")
+	k.state.FillNotes(caseNumber(2), 4095, "XA-O1", k.now+2-24*3600_000) // a note takes 1 ms
+	wantCode(t, "in the last moment of the day", write("O1", 3), hotline.CodeBusy)
+	wantCode(t, "after a day", write("O1", 3), "")
+	if n := len(k.state.Notebook(caseNumber(1)).Notes); n != 0 {
+		t.Errorf("the oldest notebook still has %d notes", n)
+	}
 }

@@ -218,3 +218,30 @@ func TestPageCarriesTheDeadlineAndTheTruth(t *testing.T) {
 	}
 	check("after a restart", restored, true)
 }
+
+// Promise: the routes may name the targets in any order. A page that is being sent is told to give
+// way only when a further repetition is due (SPEC §6.10 rules 3 and 4).
+func TestPageGivesWayOnlyToTheNextRepetition(t *testing.T) {
+	w, a, b := pairWorld(t, nil)
+	l := a.Watches(1, w.now)
+	l.Receiving[0].Targets = []string{"XA-L2", "XA-L1"}
+	w.accept(a, a.By(a.Header(hotline.KindLadder, w.now), l, "A1"))
+	w.send(b, "text to=XA prec=flash")
+	page := a.state.Pagings(w.now)[0]
+	pause := (page.Page.Deadline - w.now) / 10 // the rung repeats each 100 permille
+	record := func(x hotline.Page) {
+		x.Due, x.Key = page.Page.Index, page.Key[:]
+		w.must(a, &ledger.Command{Type: ledger.Paged, Page: &x})
+	}
+	routes := []hotline.PageRoute{{Targets: []string{"XA-L2", "XA-L1"}, Channels: []string{"mail"}}}
+	record(hotline.Page{Routes: routes})
+	record(hotline.Page{End: hotline.PageDelivered, Node: "XA-1", Attempts: []hotline.PageAttempt{
+		{Channel: "mail", Tries: 1, First: w.now, Last: w.now, Result: hotline.PageTaken}}})
+	w.now += pause
+	record(hotline.Page{Repeat: 1, Routes: routes})
+	for after, want := range map[hotline.Time]bool{pause - 1: false, pause: true} {
+		if p := a.state.Pagings(w.now + after)[0]; p.Stage != ledger.PageTry || p.Again != want {
+			t.Errorf("%d ms into the repetition: stage %d and again %v, want %v", after, p.Stage, p.Again, want)
+		}
+	}
+}

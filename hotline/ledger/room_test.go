@@ -177,3 +177,38 @@ func TestStatementInACaseUnknownToItsAddresseeIsRefused(t *testing.T) {
 	w.deliver(reject, a)
 	w.wantRoom(a, "text to=XC in=i", "XC does not know case")
 }
+
+// Promise: the leader refuses at exactly the counts of SPEC §6.19 rule 10.
+func TestRoomEndsAtItsCount(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	want := func(line string, code hotline.Code) {
+		t.Helper()
+		wantCode(t, line, hotline.CodeOf(a.state.CheckDeliverable(w.statement(a, line), w.now)), code)
+	}
+	// A statement to both seats waits for two acknowledgements.
+	for _, c := range []struct {
+		statements int
+		code       hotline.Code
+	}{{3072/2 - 1, ""}, {3072 / 2, hotline.CodeBusy}} {
+		a.state.FillOutboxWith("XB", hotline.KindInquiry, c.statements)
+		for _, sent := range a.state.Pair("XB").Sent {
+			sent.Seats = hotline.BothSeats
+		}
+		want("inquiry to=XB prec=routine", c.code)
+	}
+	a.state.FillOutbox("XB", hotline.MaxOutbox-1)
+	want("text to=XB prec=flash", "")
+	a.state.FillOutbox("XB", hotline.MaxOutbox)
+	want("text to=XB prec=flash", hotline.CodeBusy)
+
+	a.state.FillCasesAt("XC", hotline.MaxCasesOfOne, true)
+	w.now = a.state.Time() + hotline.Time(hotline.SettledMemory.Milliseconds()) - 2 // a statement takes 1 ms
+	want("inquiry to=XC prec=flash", hotline.CodeBusy)
+	want("inquiry to=XC prec=flash", "")
+
+	a.state.FillCases("XZ", 61_440-1)
+	want("detect prec=routine", "")
+	a.state.FillCases("XY", 61_440)
+	want("detect prec=routine", hotline.CodeBusy)
+	want("text to=XC prec=routine", "") // opens no case
+}

@@ -95,3 +95,23 @@ func TestSuspensionWakesTheAuthorities(t *testing.T) {
 		t.Errorf("XA-A1 and XA-R1 are not woken: %+v", effects)
 	}
 }
+
+// Promise: a suspension closes the key's desks, drops the draft that names it and says so, and
+// ends the officer's right to write notes (SPEC §12.1 rule 3, §12.6 rule 2).
+func TestSuspensionEndsTheWorkOfItsOfficer(t *testing.T) {
+	w, a, _ := pairWorld(t, nil)
+	named, other := w.statement(a, "inquiry to=XB unsigned by=O1,R1"), w.statement(a, "inquiry to=XB unsigned by=O2,R2")
+	for _, st := range []*hotline.Statement{named, other} {
+		w.must(a, &ledger.Command{Type: ledger.Draft, Statement: st.Raw})
+	}
+	r := w.must(a, &ledger.Command{Type: ledger.Suspend, Key: "XA-O1", By: "XA-A1"})
+	onlyEffect(t, r, ledger.Suspended)
+	if drafts := a.state.Drafts(); len(drafts) != 1 || drafts[0].ID != other.ID {
+		t.Errorf("%d drafts wait, want only that of the other officers", len(drafts))
+	}
+	if !slices.ContainsFunc(r.Effects, func(e ledger.Effect) bool { return e.Type == ledger.Wake && e.ID == named.ID }) {
+		t.Errorf("no event names the dropped draft: %+v", r.Effects)
+	}
+	k := &noteTaker{t, a.state, a.Party, &a.state.Directory("XA").Directory, w.now}
+	wantCode(t, "a note", k.write("O1", hotline.CaseNote{Case: caseNumber(1), Act: hotline.NoteCalls}, ""), hotline.CodeDenied)
+}

@@ -40,6 +40,9 @@ func TestSettledHitDoesNotRingAgain(t *testing.T) {
 	if rings(again) != 0 || len(a.state.Triage()) != 0 {
 		t.Errorf("it rings %d times and %d hits wait", rings(again), len(a.state.Triage()))
 	}
+	if a.state.IsHitSettled(fmt.Sprintf("%064x", 0)) || !a.state.IsHitSettled(fmt.Sprintf("%064x", 1)) {
+		t.Error("IsHitSettled does not report exactly the remembered hits")
+	}
 	if r := put(0); rings(r) != 1 {
 		t.Error("the oldest settled hit is not forgotten")
 	}

@@ -122,3 +122,9 @@ func TestCheckpointOfAnotherKeyIsNotCosigned(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a request to cosign that cannot be read is refused, even without Verify.
+func TestUnreadableCheckpointIsNotCosigned(t *testing.T) {
+	_, err := ledger.New().MayCosign(&ledger.Command{Type: ledger.Cosign, Peer: "XA", Extension: []byte("words")})
+	wantCode(t, "the request", hotline.CodeOf(err), hotline.CodeMalformed)
+}
