@@ -174,7 +174,7 @@ func (m *Manager) removeDepartedMember(ctx context.Context, members []replica.Se
 }
 
 // handOverToOneOf makes way for a leader that will remove this node. If a leader removed itself and
-// lost its lead before the commit, it would stand in no election, and refuse its vote to every node
+// lost its lead before the commit, it would run in no election, and refuse its vote to every node
 // that lacks the entry. A group of two would never have a leader again.
 func (m *Manager) handOverToOneOf(ctx context.Context, staying []hotline.Node) {
 	var names []string
