@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/setup"
 )
 
@@ -158,10 +159,10 @@ func TestRestoreWithoutAddressesNamesTheirFile(t *testing.T) {
 	cfg := &config.Config{Data: t.TempDir()}
 	for _, isRestored := range []bool{false, true} {
 		if isRestored {
-			writeFile(t, filepath.Join(cfg.Data, addressesFile), "[]")
+			writeFile(t, filepath.Join(cfg.Data, datadir.Addresses), "[]")
 		}
 		var out strings.Builder
-		if warnOfLaterAddresses(&out, cfg); strings.Contains(out.String(), addressesFile) == isRestored {
+		if warnOfLaterAddresses(&out, cfg); strings.Contains(out.String(), datadir.Addresses) == isRestored {
 			t.Errorf("restored: %t\n%s", isRestored, &out)
 		}
 	}

@@ -14,13 +14,13 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/pager"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/instrument"
 )
 
@@ -166,7 +166,7 @@ func (j *BackupJob) testRestore(dir, data string) (*BackupInfo, error) {
 // copyUnloggedState copies, between a data directory and a backup, what the nodes of a group share
 // outside their log.
 func copyUnloggedState(fromDir, toDir string) error {
-	for _, name := range []string{addresses.File, board.SharedFile, pager.IncidentsFile} {
+	for _, name := range []string{datadir.Addresses, board.SharedFile, pager.IncidentsFile} {
 		raw, err := os.ReadFile(filepath.Join(fromDir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue

@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/recovery"
@@ -205,9 +206,6 @@ func (n *Node) sendTestPages(ctx context.Context, cfg *config.Config, dir string
 	}
 }
 
-// addressesFile appears in the data directory of a new node when it has the addresses of its group.
-const addressesFile = "addresses.json"
-
 // sendTestPagesOnceJoined is sendTestPages for a started node that joins a group. The group may
 // have replaced the addresses of the configuration, and a TEST to an old one would still succeed.
 func (n *Node) sendTestPagesOnceJoined(ctx context.Context, cfg *config.Config, dir string) {
@@ -217,7 +215,7 @@ func (n *Node) sendTestPagesOnceJoined(ctx context.Context, cfg *config.Config, 
 	patience, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
 	for {
-		if there, _ := exists(filepath.Join(cfg.Data, addressesFile)); there {
+		if there, _ := exists(filepath.Join(cfg.Data, datadir.Addresses)); there {
 			n.sendTestPages(ctx, cfg, dir)
 			return
 		}

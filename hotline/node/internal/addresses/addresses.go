@@ -30,6 +30,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/page"
 )
 
@@ -238,7 +239,7 @@ func (b *Book) Fetch(ctx context.Context) {
 }
 
 func (b *Book) save(s settings) error {
-	return store.Replace(filepath.Join(b.Node.Data, File), s.encode(), true)
+	return store.Replace(filepath.Join(b.Node.Data, datadir.Addresses), s.encode(), true)
 }
 
 // exchangeWith exchanges settings with these nodes, and returns a sentence for each that failed.

@@ -13,10 +13,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/datadir"
 )
-
-// File, in the data directory, holds the settings.
-const File = "addresses.json"
 
 // setting is an officer's address on one channel, or their language.
 type setting struct {
@@ -154,7 +152,7 @@ func (s settings) encode() []byte {
 }
 
 func load(data string) (s settings, err error) {
-	path := filepath.Join(data, File)
+	path := filepath.Join(data, datadir.Addresses)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
