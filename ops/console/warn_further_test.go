@@ -63,7 +63,7 @@ func TestFurtherWarningLeavesOutWhatWasTakenBack(t *testing.T) {
 			"observation="+rowFrom(firstHost), "observation="+rowFrom(secondHost))
 		assessment := xa.send(hotline.KindAssessment, detection, "verdict=notifiable", "notify=XB", "answer=yes",
 			"answer=yes", "answer=yes", "answer=yes", "nature=attack", "category=other", "relation=origin", "state=ongoing")
-		alert := xa.send(hotline.KindAlert, assessment, "to=XB", "text=A worm in clinics.")
+		alert := xa.send(hotline.KindAlert, assessment, "to=XB", "text=A worm in clinics, from "+secondHost+".")
 		xa.send(hotline.KindSupplement, alert, "wrong="+secondHost, "text="+secondHost+" was a typing error.")
 		time.Sleep(time.Second)
 
@@ -85,6 +85,9 @@ func TestFurtherWarningLeavesOutWhatWasTakenBack(t *testing.T) {
 		for _, text := range []string{shown(form), review.text(), shown(withoutRows)} {
 			if !strings.Contains(text, firstHost) || strings.Contains(text, secondHost) {
 				p.Errorf("want only %s in: %s", firstHost, text)
+			}
+			if !strings.Contains(text, "A worm in clinics, from [wrong].") {
+				p.Errorf("the officer's words are lost: %s", text)
 			}
 			if strings.Contains(text, prose.Restatement()) {
 				p.Errorf("the first warning to XC calls itself a correction: %s", text)

@@ -1,11 +1,12 @@
 package guide
 
 import (
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
@@ -32,8 +33,7 @@ func FactsForFurther(c *history.Case, owners *history.Owners, to hotline.Party) 
 	b := &hotline.Alert{Facts: hotline.Facts{Title: told.Facts.Title, Networks: networks[:min(len(networks), hotline.MaxNetworks)]}}
 	// Before suite 3 the rows are among the indicators.
 	_, b.Facts.Indicators = hotline.SplitTraffic(told.Facts.Indicators)
-	// The further party has no earlier report that this one could replace.
-	b.Text = strings.TrimSpace(strings.TrimPrefix(view.TextOf(newest.Body), prose.Restatement()))
+	b.Text = officersWords(c, newest)
 	readers := []hotline.Party{to}
 	plan.NewAudience(c, owners, told.Traffic).Redact(b, readers, false)
 	plan.Withhold(b, hotline.Traffic{}, (&history.Known{Case: c, Owners: owners}).Restricted(readers))
@@ -41,4 +41,34 @@ func FactsForFurther(c *history.Case, owners *history.Owners, to hotline.Party) 
 	setUnlessEmpty(a, schema.Text, b.Text)
 	a[schema.Indicator], a[schema.Network] = b.Facts.Indicators, b.Facts.Networks
 	return a
+}
+
+// officersWords returns the words that officers wrote for one of our alerts. A restatement calls
+// itself a correction, which it is not for a further party. So its words come from the alert that
+// it replaces, with the wrong values marked, and only if the restatement still says the same.
+func officersWords(c *history.Case, alert *history.Entry) string {
+	var wrong plan.Values
+	restated := map[hotline.ID]bool{}
+	for _, correction := range c.File.Corrections() {
+		values, _ := correction.Wrong() // without them, the comparison below fails
+		wrong = append(wrong, values...)
+		for _, x := range correction.Restatements {
+			restated[x.ID] = true
+		}
+	}
+	text := strings.TrimSpace(view.TextOf(alert.Body))
+	if !restated[alert.ID] {
+		return text
+	}
+	for _, e := range slices.Backward(c.Entries) {
+		isReplaced := casefile.IsAlert(e.Kind) && e.From == c.Self && c.File.CorrectedBy(e.ID) != nil
+		if !isReplaced || restated[e.ID] || !seq.Covers(e.To, alert.To) {
+			continue
+		}
+		words := wrong.Mark(strings.TrimSpace(view.TextOf(e.Body)), hotline.MaxText)
+		if strings.Contains(text, words) {
+			return words
+		}
+	}
+	return ""
 }
