@@ -44,10 +44,9 @@ func (j *nodeJobs) chooseConfigToCopy(preferred, given string, withoutChannels b
 		names = append(names, n.Name)
 	}
 	usual := ""
-	for _, name := range names {
-		if m, err := j.readNodeTemplate(j.pathInFolder(name)); err == nil &&
-			(len(m.cfg.Pages) > 0 || withoutChannels) {
-			usual = j.pathInFolder(name)
+	for _, dir := range j.foldersWithSettings(names) {
+		if m, err := j.readNodeTemplate(dir); err == nil && (len(m.cfg.Pages) > 0 || withoutChannels) {
+			usual = dir
 			break
 		}
 	}
@@ -70,6 +69,21 @@ func (j *nodeJobs) chooseConfigToCopy(preferred, given string, withoutChannels b
 		j.warnOfOtherSettingsInKit(m)
 	}
 	return m, err
+}
+
+// foldersWithSettings returns the folders that may hold the settings of the nodes, in the order in
+// which to suggest them. Files that a person has put into the kit count as newer than those in the
+// party's folder. A script gets only a warning of them, so that its new nodes get the same settings
+// as with earlier releases.
+func (j *nodeJobs) foldersWithSettings(nodes []string) (dirs []string) {
+	kit := loadKitSettings(j.pathInFolder(kitDir))
+	for _, name := range nodes {
+		if j.asksBriefly() && len(kit.filesOfPeople(j.Dir, name)) > 0 {
+			dirs = append(dirs, j.pathInFolder(kitDir, name))
+		}
+		dirs = append(dirs, j.pathInFolder(name))
+	}
+	return dirs
 }
 
 // warnOfOtherSettingsInKit warns if a template is from the party's folder, while a person has put

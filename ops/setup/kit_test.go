@@ -186,6 +186,36 @@ func TestKitKeepsSecretsOfANodeThatLeaves(t *testing.T) {
 	}
 }
 
+// Promise: at a terminal, the settings that a person has put into the kit are proposed for a new
+// node. A script gets those of the party's folder, as in earlier releases.
+func TestKitsSettingsAreProposedAtATerminal(t *testing.T) {
+	a, _ := setUp(t, false)
+	kit := filepath.Join(a, kitDir)
+	proposes := func(terminal bool, want string) {
+		t.Helper()
+		people := &typists{fakePeople: fakePeople{t: t}, terminal: terminal}
+		jobs := &nodeJobs{newEditor(&Ceremony{Dir: a, People: people, Now: time.Now})}
+		if err := jobs.openPartyFolder(); err != nil {
+			t.Fatal(err)
+		}
+		m, err := jobs.chooseConfigToCopy("XA-1", "", true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if m.file != filepath.Join(want, "XA-1", ConfigFile) {
+			t.Errorf("at a terminal: %t; the settings come from %s, want %s", terminal, m.file, want)
+		}
+	}
+	proposes(true, a)
+	writeFiles(t, a, map[string]string{"XA-1/hook": "first"}) // the kit is now the older one
+	proposes(true, a)
+	writeFiles(t, kit, map[string]string{"XA-1/hook": "of the machine"})
+	proposes(true, kit)
+	proposes(false, a)
+	writeFiles(t, kit, map[string]string{"XA-1/" + ConfigFile: "damaged"})
+	proposes(true, a)
+}
+
 // Promise: a new node gets a key that is ordered destroyed, since the group may have refused the
 // order. Once people have confirmed the destruction, no folder has the key.
 func TestNewNodeGetsKeyThatMayBeNeeded(t *testing.T) {
