@@ -3,6 +3,7 @@ package node_test
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/quick"
 )
@@ -151,4 +153,48 @@ func TestReplacedNodePagesNobody(t *testing.T) {
 			t.Error("the last node that runs pages nobody")
 		}
 	})
+}
+
+// Promise: a removed node says nothing about its party, although it has never learnt of its
+// removal. It calls no working node silent and no line down, and proposes no recovery.
+func TestRemovedNodeSpeaksOnlyOfItself(t *testing.T) {
+	quick.Omit(t, "minutes of three nodes")
+	for name, test := range map[string]struct {
+		nodes  int
+		wasOff bool
+	}{"one of three, while off": {3, true}, "one of two": {2, false}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			simulate(t, func(t *testing.T) {
+				w := prepare(t, hotlinetest.Terms("crisis"), test.nodes, "XA", "XB")
+				p, last := w.parties["XA"], test.nodes-1
+				w.startAll(p)
+				w.ready()
+				if test.wasOff {
+					p.stop(t, last)
+				}
+				next := p.Page(2)
+				next.Nodes = p.page.Nodes[:last]
+				p.commit(t, 0, 0, &desk.Request{Publish: &desk.PublishRequest{Document: p.SignDirectory(next)}})
+				time.Sleep(10 * time.Second)
+				if test.wasOff {
+					p.nodes[last] = w.start(p.cfgs[last])
+				}
+				time.Sleep(time.Minute)
+
+				r := p.nodes[last].Ready()
+				if r.Ready || r.Findings[0].Code != ready.NoLeader || r.Advice != nil {
+					t.Fatalf("want no-leader, and no advice:\n%s", r)
+				}
+				for _, f := range r.Findings {
+					if !slices.Equal(f.About, []string{r.Node}) || f.Code == ready.LineDown {
+						t.Errorf("%s is not about the removed node:\n%s", f.Code, r)
+					}
+				}
+				if text := r.String(); !strings.HasPrefix(text, r.Node) || strings.Contains(text, "RECOVERY") {
+					t.Errorf("the report judges the party:\n%s", text)
+				}
+			})
+		})
+	}
 }

@@ -103,7 +103,9 @@ var usual = map[Code]Finding{
 	NoDirectory:   {Severity: Broken, Fix: "get it from that party and run hotline documents import FILE"},
 	ContactsOld:   {Severity: Degraded, Fix: "call the numbers; the party's next directory confirms them"},
 	ListsUnsent:   {Severity: Degraded, Fix: "have a liaison or an authority run hotline resend PARTY"},
-	NotRunning:    {Severity: Broken, Fix: "start it; if it does not start, run hotlined check and read its log"},
+	NotRunning: {Severity: Broken,
+		Fix: "start it, unless it was removed or replaced and no longer votes; if it does not start, " +
+			"run hotlined check and read its log"},
 	NoLeader: {Severity: Broken,
 		Fix: "start the nodes that are down, and check the network between them; if another node has a leader, this one is cut off or was replaced"},
 	NodeSilent: {Severity: Degraded,

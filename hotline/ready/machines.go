@@ -65,6 +65,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		}
 	}
 	c.adviseOnLeavingVoters()
+	c.adviseOnGroupOfTwo()
 }
 
 // followerWakes reports whether a follower would page in the leader's place, and reach these

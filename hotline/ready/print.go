@@ -22,6 +22,8 @@ func (r Report) String() string {
 			"No officer's key ends in the next %d days.\n", r.Party, in, printableSingleLine(joinNames(unseen)), horizon/day)
 	case r.Ready:
 		fmt.Fprintf(&b, "%s is ready%s, and no officer's key ends in the next %d days.\n", r.Party, in, horizon/day)
+	case r.isOfRefusedNode():
+		fmt.Fprintf(&b, "%s is NOT READY%s, and cannot speak for %s.\n", printableSingleLine(r.Node), in, r.Party)
 	case len(r.Findings) > 0 && r.Findings[0].Severity == Broken:
 		fmt.Fprintf(&b, "%s is NOT READY%s.\n", r.Party, in)
 	case r.doubtsClock():
@@ -59,6 +61,12 @@ func (r Report) String() string {
 			"  First remove newer keys from hotlined.toml (UPGRADING.md, Go back).\n", earlier)
 	}
 	return b.String()
+}
+
+// isOfRefusedNode reports whether the group refuses the node that wrote the report. Only then does
+// no-leader name a node.
+func (r Report) isOfRefusedNode() bool {
+	return len(r.Findings) > 0 && r.Findings[0].Code == NoLeader && len(r.Findings[0].About) > 0
 }
 
 // unseenDesks returns the officers who are not known to have connected with their present keys.

@@ -113,3 +113,12 @@ func (c *readinessChecker) adviseOnLeavingVoters() {
 		c.advice = append(c.advice, "not every voter is in the directory: "+adviceToDropVoters(dropped))
 	}
 }
+
+// adviseOnGroupOfTwo corrects the belief that a second node is a spare. That is no finding, because
+// a party may choose its size.
+func (c *readinessChecker) adviseOnGroupOfTwo() {
+	if len(c.Directory.Nodes) == 2 {
+		c.advice = append(c.advice, "a group of two nodes stops if either fails: "+
+			"add a third with hotline node add (MACHINES.md, From one node to three)")
+	}
+}

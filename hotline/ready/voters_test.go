@@ -53,6 +53,16 @@ func TestPreviewWarnsOfDroppedVoters(t *testing.T) {
 	}
 }
 
+// Promise: only the preview of a directory that keeps no voter says that the service stops.
+func TestPreviewWarnsThatTheServiceStops(t *testing.T) {
+	for next, stops := range map[string]bool{"XA-4": true, "XA-4 XA-5": true, "XA-1": false, "XA-1 XA-4": false} {
+		f := sound()
+		if p := f.Preview(withNodes(*f.Directory, next)); strings.Contains(p.Warning, "reach no node") != stops {
+			t.Errorf("for %s the warning is %q", next, p.Warning)
+		}
+	}
+}
+
 // Promise: the preview of a removal warns if the voters that stay and answer are no majority.
 func TestPreviewWarnsOfARemovalBesideASilentNode(t *testing.T) {
 	for silent, warns := range []bool{true, true, false} {
@@ -155,6 +165,19 @@ func TestPreviewWarnsOfDesksLeftBehind(t *testing.T) {
 		next.Nodes = slices.Delete(slices.Clone(next.Nodes), leaving, leaving+1)
 		if warning := f.Preview(&next).Warning; strings.Join(officerName.FindAllString(warning, -1), " ") != want {
 			t.Errorf("without node %d the warning is %q, want one about %q", leaving+1, warning, want)
+		}
+	}
+}
+
+// Promise: a group of two is told that it survives no failure. That is advice, and no finding.
+func TestAdviceOnGroupOfTwo(t *testing.T) {
+	for size := 1; size <= 3; size++ {
+		f := sound()
+		f.Nodes, f.Voters, f.Directory.Nodes = f.Nodes[:size], f.Voters[:size], f.Directory.Nodes[:size]
+		r := ready.Check(f)
+		advised := strings.Contains(strings.Join(r.Advice, " "), "hotline node add")
+		if !r.Ready || advised != (size == 2) {
+			t.Errorf("with %d nodes:\n%s", size, r)
 		}
 	}
 }

@@ -68,7 +68,8 @@ type Checker struct {
 // Check reports whether the party can warn and be warned, as far as this node knows. The other
 // nodes' reports are at most a few seconds old.
 func (ch *Checker) Check() ready.Report {
-	r := ready.Check(ch.collectFacts())
+	facts := ch.collectFacts()
+	r := ready.Check(facts)
 	// People check just after they have sent a list, and the next search may be seconds away.
 	asksForList := func(f ready.Finding) bool { return f.Code == "no-lists" || f.Code == ready.ListsUnsent }
 	awaitsStatement := slices.ContainsFunc(r.Findings, asksForList) || ch.owesReportOfLoss()
@@ -80,14 +81,42 @@ func (ch *Checker) Check() ready.Report {
 			"have not been told what was lost: have an authority run hotline recover finish recovery-%s.json; "+
 			"if that file is gone, tell them in a PRIORITY text", ch.Docs.Party))
 	}
-	ch.addObstacles(r.Findings)
 	if len(ch.Docs.NewestOwnDirectory().Nodes) == 1 && ch.DiskWait < minDiskWaitAlone {
 		r.Advice = append(r.Advice, fmt.Sprintf("%s is the only node, and stops if one write to its disk takes more than %v: "+
 			`set disk_wait = "1m" under [group] in hotlined.toml, and restart it`, ch.Node, ch.DiskWait))
 	}
+	if ch.seemsRemoved(facts) {
+		limitToOwnNode(&r)
+	}
+	ch.addObstacles(r.Findings)
 	r.Party = ch.Docs.Party
 	instrument.InReport(&r, ch.Instrument)
 	return r
+}
+
+// seemsRemoved reports whether this node has been in its group, and now meets only refusals there.
+// A group stops talking to a node as soon as it has the directory that removes it, so that node
+// seldom gets the directory.
+func (ch *Checker) seemsRemoved(f *ready.Facts) bool {
+	if f.Leader != "" || f.Unjoined {
+		return false
+	}
+	otherAnswers := slices.ContainsFunc(f.Nodes, func(n ready.Node) bool { return n.Name != f.Self && n.Silent == 0 })
+	return ch.isShutOut() || ch.RefusingNodes() > 0 && !otherAnswers
+}
+
+// limitToOwnNode drops all that a refused node would say of its party. Its log is old, and working
+// nodes and lines look dead to it. Its own faults stay, since one may be the cause of the refusal.
+func limitToOwnNode(r *ready.Report) {
+	self := []string{r.Node}
+	refused := ready.NoLeader.Finding(fmt.Sprintf("node %s sees no leader, and its group refuses it: "+
+		"it may have been removed or replaced", r.Node))
+	refused.About = self
+	refused.Fix = "run hotlined ready on another node; if that has a leader, and hotline node list does not show " +
+		r.Node + ", stop it for good; otherwise keep it running (RUNBOOK.md, The group has no leader)"
+	own := slices.DeleteFunc(r.Findings, func(f ready.Finding) bool { return !slices.Equal(f.About, self) })
+	r.Ready, r.Findings = false, slices.Insert(own, 0, refused)
+	r.Advice, r.Desks = nil, nil
 }
 
 // minDiskWaitAlone is the shortest disk_wait that suits a party's only node. A node stops after a
