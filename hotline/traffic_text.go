@@ -3,7 +3,6 @@ package hotline
 import (
 	"cmp"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -136,7 +135,7 @@ func (t Traffic) linesThatFit(maxLines int, format func(Traffic) []string) (line
 func SplitTraffic(notes []string) (parsedRows Traffic, otherNotes []string) {
 	for _, text := range notes {
 		if part, ok := parseTraffic(text); ok {
-			parsedRows.Rows = slices.Concat(parsedRows.Rows, part.Rows)
+			parsedRows.Rows = append(parsedRows.Rows, part.Rows...)
 			parsedRows.addOmittedRows(part.Omitted)
 		} else {
 			otherNotes = append(otherNotes, text)

@@ -26,6 +26,9 @@ func ExtractTyped(indicators []string) (list []hotline.Indicator) {
 		}
 	}
 	for _, text := range indicators {
+		if len(list) == hotline.MaxIndicators {
+			break
+		}
 		add("cve", strings.ToUpper(strings.TrimSpace(text)))
 		for _, o := range parseObservables(text) {
 			if o.kind == "ip-src" && strings.Contains(o.value, "/") {

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/sensor"
 	"example.org/hotline/ops/strict"
 )
 
@@ -92,9 +93,13 @@ func (k *keyMaker) checkNetworkFlags() error {
 	if len(k.Given.Networks) == 0 {
 		return nil
 	}
-	held, err := k.readPartyNetworks()
+	list, err := sensor.ReadNetworksOf(k.pathInFolder(NetworksFile), k.party)
 	if err != nil {
 		return err
+	}
+	held := map[netip.Prefix]bool{}
+	for _, p := range list {
+		held[p.Masked()] = true
 	}
 	answer := strings.Join(k.Given.Networks, " ")
 	refusal := optionConflictError("--network "+answer, k.pathInFolder(NetworksFile),
@@ -109,15 +114,23 @@ func (k *keyMaker) checkNetworkFlags() error {
 			return fmt.Errorf("--network: %w", err)
 		}
 		for _, p := range prefixes {
-			if !slices.ContainsFunc(held, func(text string) bool {
-				h, err := netip.ParsePrefix(text)
-				return err == nil && h.Bits() <= p.Bits() && h.Contains(p.Addr())
-			}) {
+			if !isInsideAny(p, held) {
 				return refusal
 			}
 		}
 	}
 	return nil
+}
+
+// isInsideAny reports whether p is one of the masked networks, or lies in one. A state may have
+// many thousands, so it looks up what could contain p.
+func isInsideAny(p netip.Prefix, networks map[netip.Prefix]bool) bool {
+	for bits := range p.Bits() + 1 {
+		if networks[netip.PrefixFrom(p.Addr(), bits).Masked()] {
+			return true
+		}
+	}
+	return false
 }
 
 // checkConventionFlags returns an error if a flag for a new convention, such as --name, contradicts

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -84,6 +85,17 @@ func TestCorrectionsAreTakenOrNamed(t *testing.T) {
 				t.Errorf("%s, edited %v:\n%s", name, edited, b.screen)
 			}
 			writeFiles(t, b.dir, map[string]string{name: text})
+		}
+	}
+}
+
+// Promise: a repeated --network agrees with the file only if the file has all of that network.
+func TestNetworkInsideTheHeldOnes(t *testing.T) {
+	held := map[netip.Prefix]bool{netip.MustParsePrefix("198.51.100.0/24"): true, netip.MustParsePrefix("2001:db8::1/128"): true}
+	for text, want := range map[string]bool{"198.51.100.0/24": true, "198.51.100.7/32": true, "2001:db8::1/128": true,
+		"198.51.100.0/23": false, "198.51.101.0/24": false, "2001:db8::/127": false} {
+		if isInsideAny(netip.MustParsePrefix(text), held) != want {
+			t.Errorf("%s is inside: %t, want %t", text, !want, want)
 		}
 	}
 }

@@ -27,10 +27,11 @@ func (j *nodeJobs) moveNodes(moves []string) (*Changed, error) {
 	}
 	j.signer.newAddresses = addresses
 	defer func() { j.signer.newAddresses = nil }()
-	name := "hotline node replace"
+	words := []string{"hotline node replace"}
 	for _, node := range slices.Sorted(maps.Keys(addresses)) {
-		name += " --move " + strict.Shell(node+"="+addresses[node].String())
+		words = append(words, "--move", strict.Shell(node+"="+addresses[node].String()))
 	}
+	name := strings.Join(words, " ")
 	changed, err := j.runDirectoryChange(job{name: name, edit: j.checkMoves, signed: j.saveNewAddresses})
 	if err != nil {
 		return nil, err

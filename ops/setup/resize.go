@@ -28,12 +28,12 @@ func (c *Ceremony) AddNodes(a Addition) (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	name := "hotline node add"
+	words := []string{"hotline node add"}
 	for _, addr := range slices.SortedFunc(slices.Values(addresses), netip.AddrPort.Compare) {
-		name += " " + strict.Shell(addr.String())
+		words = append(words, strict.Shell(addr.String()))
 	}
 	edit := func() error { return j.addNodesToDraft(addresses, a) }
-	changed, err := j.runDirectoryChange(job{name: name, edit: edit})
+	changed, err := j.runDirectoryChange(job{name: strings.Join(words, " "), edit: edit})
 	if err != nil {
 		return nil, err
 	}
@@ -42,15 +42,17 @@ func (c *Ceremony) AddNodes(a Addition) (*Changed, error) {
 }
 
 func parseNewAddresses(given []string) (addresses []netip.AddrPort, err error) {
+	seen := map[netip.AddrPort]bool{}
 	for _, text := range splitList(strings.Join(given, " ")) {
 		addr, err := parseNodeAddress(text)
 		if err != nil {
 			return nil, officer.Wrong("", "%v", err)
 		}
 		addr = netip.AddrPortFrom(addr.Addr().Unmap(), addr.Port()) // or one machine could be listed twice
-		if slices.Contains(addresses, addr) {
+		if seen[addr] {
 			return nil, officer.Wrong("", "%s is named twice: give each node its own address", addr)
 		}
+		seen[addr] = true
 		addresses = append(addresses, addr)
 	}
 	if len(addresses) == 0 {

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/greedy"
 )
 
 func nodesOf(t *testing.T, dir string) string {
@@ -207,4 +208,20 @@ func TestAdditionAndRemovalInOneSitting(t *testing.T) {
 		t.Errorf("the repeated addition has the steps %v, want %v", again.Next, added.Next)
 	}
 	holds("XA-2", 2)
+}
+
+// Promise: far too many addresses are refused, with work that grows no faster than the list.
+func TestManyAddressesAreRefusedCheaply(t *testing.T) {
+	a, _ := setUp(t, false)
+	var addresses []string
+	for i := range 20_000 {
+		addresses = append(addresses, fmt.Sprintf("10.0.%d.%d", i/256, i%256))
+	}
+	greedy.Within(t, "node add", func() {
+		c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now}
+		_, err := c.AddNodes(Addition{Addresses: addresses})
+		if err == nil || officer.Explain(err).Code != string(hotline.CodeDocument) {
+			t.Errorf("got %v", err)
+		}
+	})
 }

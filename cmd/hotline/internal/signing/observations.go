@@ -72,15 +72,16 @@ func AddMappings(cmd *cobra.Command) error {
 	if len(texts) == 0 {
 		return errors.New("--map applies to observations: give --observations FILE")
 	}
+	var lines strings.Builder
+	for _, mapping := range cmd.Flags().Lookup(mapFlag).Value.(pflag.SliceValue).GetSlice() {
+		lines.WriteString("\n#! map " + strings.Join(strings.Fields(mapping), " "))
+	}
 	for i := range texts {
 		plain, err := strict.Text([]byte(texts[i]))
 		if err != nil {
 			continue // The reader of the rows reports a wrong encoding.
 		}
-		texts[i] = strings.TrimRight(string(plain), "\n")
-		for _, mapping := range cmd.Flags().Lookup(mapFlag).Value.(pflag.SliceValue).GetSlice() {
-			texts[i] += "\n#! map " + strings.Join(strings.Fields(mapping), " ")
-		}
+		texts[i] = strings.TrimRight(string(plain), "\n") + lines.String()
 	}
 	return given.Replace(texts)
 }

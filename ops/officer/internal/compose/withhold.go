@@ -93,14 +93,14 @@ func (s *Composer) noteTyped(m *Message, in *form.Input, inherited hotline.Body)
 	for _, e := range s.From.Copied() {
 		proposed = append(proposed, history.Texts(e.Body)...)
 	}
-	proposed = seq.Map(strings.Split(strings.Join(proposed, "\n"), "\n"), strings.TrimSpace)
+	isProposed := seq.In(seq.Map(strings.Split(strings.Join(proposed, "\n"), "\n"), strings.TrimSpace))
 	own := history.Own{Allowed: in.Allowed}
 	for name, line := range in.TypedLines() {
 		if name == schema.Incident || name == schema.Severity {
 			line = history.Code(name, line)
 		}
-		if in.IsOwn(name) || !slices.Contains(proposed, line) {
-			own.Words = slices.Concat(own.Words, history.Words(&hotline.Note{Text: line}))
+		if in.IsOwn(name) || !isProposed(line) {
+			own.Words = append(own.Words, history.Words(&hotline.Note{Text: line})...)
 		}
 	}
 	m.own = new(s.From.Own.Add(own))

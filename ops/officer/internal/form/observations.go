@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -75,8 +76,9 @@ func ParseEnds(a Answers) (said ends.Said, err error) {
 	}
 	said = ends.Said{Attackers: read(schema.Attacker), Victims: read(schema.Victim), Bystanders: read(schema.Bystander),
 		Incident: strings.ToLower(strings.TrimSpace(a.Text(schema.Incident))), Indicators: a[schema.Indicator]}
+	hasOtherRole := seq.In(slices.Concat(said.Victims, said.Bystanders))
 	for _, addr := range said.Attackers {
-		if slices.Contains(said.Victims, addr) || slices.Contains(said.Bystanders, addr) {
+		if hasOtherRole(addr) {
 			err = failure.SayWrong(schema.Attacker, "end-twice", "address", addr)
 		}
 	}

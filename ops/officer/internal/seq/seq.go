@@ -4,19 +4,36 @@ package seq
 
 import "slices"
 
+// maxScanned is the length up to which searching a list is cheaper than making a set of it.
+const maxScanned = 16
+
+// In returns a function that reports whether list has an element. Its cost does not grow with the
+// list, which may come from a form, and be far past its limit.
+func In[E comparable](list []E) func(E) bool {
+	if len(list) <= maxScanned {
+		return func(e E) bool { return slices.Contains(list, e) }
+	}
+	set := make(map[E]bool, len(list))
+	for _, e := range list {
+		set[e] = true
+	}
+	return func(e E) bool { return set[e] }
+}
+
 // Overlap reports whether two lists have an element in common.
 func Overlap[E comparable](a, b []E) bool {
-	return slices.ContainsFunc(a, func(e E) bool { return slices.Contains(b, e) })
+	return slices.ContainsFunc(a, In(b))
 }
 
 // Covers reports whether list has every element of wanted.
 func Covers[E comparable](list, wanted []E) bool {
-	return !slices.ContainsFunc(wanted, func(e E) bool { return !slices.Contains(list, e) })
+	has := In(list)
+	return !slices.ContainsFunc(wanted, func(e E) bool { return !has(e) })
 }
 
 // Without returns the elements of list that are none of the others.
 func Without[E comparable](list []E, others ...E) []E {
-	return slices.DeleteFunc(slices.Clone(list), func(e E) bool { return slices.Contains(others, e) })
+	return slices.DeleteFunc(slices.Clone(list), In(others))
 }
 
 // Union returns a, followed by the elements of b that it lacks.

@@ -21,3 +21,14 @@ func TestListsKeepTheirOrder(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a long list is searched with the same results as a short one.
+func TestIn(t *testing.T) {
+	var list []int
+	for n := range 2 * maxScanned {
+		list = append(list, n)
+		if has := In(list); !has(0) || !has(n) || has(n+1) {
+			t.Errorf("wrong result in a list of %d", len(list))
+		}
+	}
+}
