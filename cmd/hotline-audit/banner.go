@@ -94,6 +94,9 @@ func (in *auditFlags) writeBanner(cmd *cobra.Command, lang string, r checkResult
 	if r.lacksExport() {
 		b.Advice = append(b.Advice, book.Text("dossier.advice-no-export"))
 	}
+	if lacksDirectory(r.err) {
+		b.Advice = []string{book.Text("dossier.advice-no-directory")}
+	}
 	if r.inclusion != nil && r.pinned {
 		b.Advice = slices.Concat(describeInclusion(book, r.inclusion), b.Advice, []string{book.Text("dossier.proof-limits")})
 	}

@@ -279,6 +279,16 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, or two clocks differed, so a statement or a time\n"+
 			"in them may not be genuine: the page says which.")
 	}
+	if sum.Contradicted != "" {
+		lines = append(lines, fmt.Sprintf("NOT PROVEN: that %s is at fault for a statement that names a checkpoint which another party's log\n"+
+			"does not have. The dossier's own page names only the sender, but that log may be the false one.\n"+
+			"The page that --check writes with --html FILE names both parties.", strings.ReplaceAll(sum.Contradicted, " ", ", ")))
+	}
+	if sum.UnknownWitness != "" && len(r.witnesses) == 0 {
+		lines = append(lines, fmt.Sprintf("NOT CHECKED: a cosignature by an unknown key on the log of %s. It may be that of an outside witness,\n"+
+			"although the dossier's own texts say that there is no independent witness. Get the key from the witness's\n"+
+			"operator, and run --check with --witness KEY --html FILE.", strings.ReplaceAll(sum.UnknownWitness, " ", ", ")))
+	}
 	if len(r.ownProgram) > 0 {
 		lines = append(lines, fmt.Sprintf("NOT REPLAYED: the decisions of %s (--own-program). Do not take that choice from the maker of a\n"+
 			"dossier: accept it only if you know from elsewhere that the party runs its own program.",

@@ -203,3 +203,22 @@ func TestDossierNamesLinkedCases(t *testing.T) {
 		t.Errorf("stdout %q, stderr %q", stdout, stderr)
 	}
 }
+
+// Promise: the summary of a dossier corrects what its fixed words say of a witness, or of a false
+// head, and says how to get a page that has it right.
+func TestSummaryCorrectsTheWordsOfADossier(t *testing.T) {
+	sum := &audit.Dossier{Contradicted: "XA XB", UnknownWitness: "XC"}
+	for _, c := range []struct {
+		flags   dossierFlags
+		witness bool
+	}{
+		{dossierFlags{check: "d"}, true},
+		{dossierFlags{check: "d", html: "page"}, true},
+		{dossierFlags{check: "d", html: "page", auditFlags: auditFlags{witnesses: make(witnessKeys, 1)}}, false},
+	} {
+		text := strings.Join(c.flags.remarks(sum), "\n")
+		if !strings.Contains(text, "XA, XB") || strings.Contains(text, "--witness KEY") != c.witness {
+			t.Errorf("%+v:\n%s", c.flags, text)
+		}
+	}
+}

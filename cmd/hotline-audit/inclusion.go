@@ -103,10 +103,18 @@ func (o *inclusionFlags) verifyProofFile(file string) (*checkedInclusion, error)
 		return nil, markUnusable(err)
 	}
 	x, err := audit.CheckInclusionWithWitnesses(proof, entry, leaf, docs.Convention(), docs.AllDirectories(), o.witnesses)
-	if err != nil {
+	switch {
+	case lacksDirectory(err):
+		return nil, fmt.Errorf("%s: %w", file, err)
+	case err != nil:
 		return nil, markUnusable(fmt.Errorf("%s: %w", file, err))
 	}
 	return &checkedInclusion{x, docs.Convention().ID.String(), !pin.IsZero()}, nil
+}
+
+// lacksDirectory reports whether err says that no given directory has the key that signed a proof.
+func lacksDirectory(err error) bool {
+	return errors.Is(err, tlog.ErrCheckpoint) && hotline.CodeOf(err) == hotline.CodeNeed
 }
 
 // markUnusable makes the banner blame the files for err, and keeps its text.

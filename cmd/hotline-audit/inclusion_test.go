@@ -139,6 +139,8 @@ func TestInclusionWithAnOutsideWitness(t *testing.T) {
 		{"good" + pin + key, "unwitnessed", 0, "matches no signature", "by witness.example"},
 		{"outside" + key, "unproven", 0, "NOT PROVEN", "not judged"},
 		{"outside --json", "unproven", 0, `"pinned":false`, "NOT PROVEN"},
+		{"outside" + pin, "unwitnessed", 0, "addressed: to XB; the proof does not show that it arrived", "NOT PROVEN"},
+		{"forged" + pin, "refused", 2, "checkpoint refused", "missing"},
 		{"outside-forged" + pin + key, "refused", 2, "cosignature refused", "logged"},
 		{"outside --convention " + strings.Repeat("ab", 32), "foreign", 2, "convention", "logged"},
 		{"outside --documents empty" + pin, "unchecked", 2, "no convention", "logged"},
@@ -238,4 +240,41 @@ func TestInclusionMarksAnExercise(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Promise: a proof under a log key that no given directory has is not called forged: the reader is
+// sent for the newer directory. With that, a forged signature is refused as one.
+func TestInclusionAfterANewLogKey(t *testing.T) {
+	o := newInclusionFixture(t, "XA", "XB")
+	t.Chdir(o.dir)
+	a := hotlinetest.NewParty("XA", "inclusion")
+	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, hotlinetest.NewParty("XB", "inclusion"))
+	key, directory := a.Key(keys.Ed25519, "second log"), a.Page(2)
+	directory.Log = key.Public()
+	leaf := tlog.LeafHash([]byte("entry"))
+	note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", 1), Size: 1, Root: leaf}, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.put("rotated", (&tlog.Proof{Checkpoint: note}).Encode())
+	o.put("forged", (&tlog.Proof{Checkpoint: []byte(strings.Replace(string(note), "\n1\n", "\n2\n", 1))}).Encode())
+	check := func(file string, wantExit int, wantBanner string, asksForDirectory bool) {
+		t.Helper()
+		code, _, errs := runCommand("inclusion", file, "--documents", "documents", "--leaf", hex.EncodeToString(leaf[:]),
+			"--convention", o.convention.String(), "--banner", "banner")
+		var got banner
+		raw, err := os.ReadFile("banner")
+		if err != nil || json.Unmarshal(raw, &got) != nil {
+			t.Fatalf("%s: %s, %v", file, raw, err)
+		}
+		advised := slices.Contains(got.Advice, codebook.Open(codebook.English).Text("dossier.advice-no-directory"))
+		if code != wantExit || got.Code != wantBanner || advised != asksForDirectory ||
+			strings.Contains(errs, "folder documents") != asksForDirectory {
+			t.Errorf("%s: exit %d, %s%s", file, code, errs, raw)
+		}
+	}
+	check("rotated", audit.ExitUnusable, "unchecked", true)
+	o.put("documents/XA-2.cbor", a.SignDirectory(directory))
+	check("rotated", audit.ExitClean, "unwitnessed", false)
+	check("forged", audit.ExitUnusable, "refused", false)
 }

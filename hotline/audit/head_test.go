@@ -1,12 +1,14 @@
 package audit
 
 import (
+	"html"
 	"slices"
 	"strings"
 	"testing"
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -172,5 +174,82 @@ func TestForkIsToldBesideManyFalseHeads(t *testing.T) {
 	r := audited(t, a.export(), b.exportOf(entries))
 	if got := observationCodes(r); !slices.Contains(got, "fork@XB") || !slices.Contains(got, "head-not-in-log@XA") {
 		t.Errorf("no fork among %d observations, %d more", len(got), r.MoreProtocol)
+	}
+}
+
+// blameIn returns the headline of a report, and its page and texts that have a conclusion.
+func blameIn(t *testing.T, r *Report) (headline string, texts []string) {
+	t.Helper()
+	conclusion := conclusionOf(t, r)
+	return strings.Split(conclusion, "\n")[2], []string{conclusion, text(t, r), html.UnescapeString(pageOf(t, r))}
+}
+
+// Promise: where a statement contradicts the log that it names, no text blames the sender alone.
+// Two histories of that log explain it, but clear nobody. A fork of another log explains nothing.
+func TestFalseHeadIsNotPutOnItsSender(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	b.submit(b.Detection(w.now))
+	a.submit(textWithHead(a, b.state.Size(), tlog.Hash{1}))
+	// forked returns an export that differs, above the named head, from what a witness holds.
+	forked := func(p, witness *peer) string {
+		p.submit(p.Detection(w.now))
+		witness.witness(p.Code, p.checkpoint(p.entries))
+		entries, end := slices.Clone(p.entries), len(p.entries)-1
+		entries[end] = editEntry(t, entries[end], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
+		return p.exportOf(entries)
+	}
+	forkedB, forkedC := forked(b, a), forked(c, b)
+	broken := func(parties string) string { return inEnglish("audit.lead-broken", "parties", parties) }
+	contradiction := inEnglish("audit.lead-contradiction", "parties", "XA and XB")
+	for _, is := range []struct {
+		exports  []string
+		headline string
+		sentence codebook.Key
+	}{
+		{[]string{a.export(), b.export()}, contradiction, "audit.head-either"},
+		{[]string{a.export(), b.export(), forkedC}, broken("XC") + " " + contradiction, "audit.head-either"},
+		{[]string{a.export(), forkedB}, broken("XB"), "audit.head-forked"},
+	} {
+		r := audited(t, is.exports...)
+		headline, texts := blameIn(t, r)
+		if !strings.HasPrefix(headline, is.headline) || is.sentence == "audit.head-forked" && strings.Contains(headline, "XA") {
+			t.Errorf("headline: %s\nwant: %s", headline, is.headline)
+		}
+		for _, text := range texts {
+			wantText(t, text, inEnglish(is.sentence, "party", "XA", "other", "XB"))
+			wantNoText(t, text, inEnglish("audit.conduct-broken", "party", "XA"),
+				"  XA: "+inEnglish("observation.head-not-in-log"))
+		}
+		sender := conductIn(t, r, Selection{}).Parties[0]
+		if sender.Clear || r.ExitCode() != ExitProtocol || !slices.Contains(observationCodes(r), "head-not-in-log@XA") {
+			t.Errorf("the sender is cleared: %+v, %v", sender, observationCodes(r))
+		}
+	}
+
+	// The fork does not excuse what else the sender did.
+	lied := a.forge(a.entries, a.Text(w.now, "XB", "zero").Raw, hotline.Sequence{To: "XB", N: 7})
+	headline, _ := blameIn(t, audited(t, a.exportOf(lied), forkedB))
+	wantText(t, headline, broken("XA and XB"))
+}
+
+// Promise: the files of a dossier keep their words for a false head and for an unknown witness, so
+// that stored dossiers stay whole. Its summary says what those words leave out.
+func TestDossierKeepsItsWordsForHeadsAndWitnesses(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, terms(), "XA", "XB")
+	a, b := w.at("XA"), w.at("XB")
+	assessment := a.submit(a.Assessment(w.now, a.submit(a.Detection(w.now)), []hotline.Party{"XB"}))
+	alert := a.say(a.Alert(w.now, assessment, []hotline.Party{"XB"}, func(h *hotline.Header) {
+		h.Peer = &hotline.PeerHead{Origin: "hotline/XB/1", Size: 1, Root: tlog.Hash{1}}
+	}))
+	note, _ := a.cosignOutside(a.checkpoint(a.entries))
+	dir, sum := dossierOf(t, *alert.InCase(), []string{addCosigned(t, a.export(), note), b.export()})
+	wantText(t, string(mustRead(t, dir, "REPORT.en.html")), inEnglish("audit.lead-broken", "parties", "XA"),
+		inEnglish("observation.head-not-in-log"), inEnglish("limit.unwitnessed", "parties", "XA, XB"))
+	wantText(t, string(mustRead(t, dir, "observations.txt")),
+		"the log of XA was not rewritten as a whole: in a convention of two parties no independent witness exists")
+	if sum.Contradicted != "XA" || sum.UnknownWitness != "XA" {
+		t.Errorf("%+v", sum)
 	}
 }

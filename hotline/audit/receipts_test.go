@@ -198,7 +198,8 @@ func TestWarningsAroundALostLog(t *testing.T) {
 	r := audited(t, lost, a.exportSecond(), b.export(), c.export())
 	wantText(t, findingsOf(conductIn(t, r, Selection{}), "XA"), "warned:3")
 	wantText(t, conclusionOf(t, r), "3 (2)   "+inEnglish("audit.stops-sent-no-word"),
-		"XA warned XB. "+sentWithNoReceipt("XA", "XB")+" "+inEnglish("audit.twice"),
+		"XA warned XB. "+inEnglish("audit.count-with-receipt", "count", "1")+" "+
+			sentWithNoReceipt("XA", "XB")+" "+inEnglish("audit.count-no-receipt", "count", "2"),
 		inEnglish("audit.warned-partly", "party", "XA", "others", "XB"))
 }
 

@@ -2,15 +2,19 @@ package audit
 
 import (
 	"bytes"
+	"context"
+	"html"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -32,6 +36,21 @@ func (p *peer) cosignedBy(size int, witnesses ...hotline.Party) []byte {
 		}
 	}
 	return note
+}
+
+// cosignOutside adds the line of a witness outside the convention to a checkpoint.
+func (p *peer) cosignOutside(note []byte) ([]byte, tlog.Cosigner) {
+	p.w.t.Helper()
+	c, err := tlog.ClaimedCheckpoint(note)
+	if err != nil {
+		p.w.t.Fatal(err)
+	}
+	key := p.Key(keys.Ed25519, "outside")
+	line, err := tlog.Cosign(c, "witness.example", uint64(p.w.now/1000), key)
+	if err != nil {
+		p.w.t.Fatal(err)
+	}
+	return append(note, line...), tlog.Cosigner{Name: "witness.example", Key: key.Public()}
 }
 
 // addCosigned adds a cosigned checkpoint to an export.
@@ -221,4 +240,44 @@ func TestCosignedWithTheWitnessKeysBefore(t *testing.T) {
 			t.Errorf("%s bounds nothing: %+v, %v", is.what, i, err)
 		}
 	}
+}
+
+// Promise: a report does not deny that an independent witness exists while a cosignature is
+// unchecked. It asks for the key in that same place.
+func TestUnknownWitnessIsNotDenied(t *testing.T) {
+	t.Parallel()
+	a := newWorld(t, terms(), "XA", "XB").at("XA")
+	note, _ := a.cosignOutside(a.checkpoint(a.entries))
+	r := audited(t, addCosigned(t, a.export(), note))
+	wantNoText(t, text(t, r)+pageOf(t, r), "no independent witness")
+	wantText(t, html.UnescapeString(pageOf(t, r)), inEnglish("limit.unknown-witness", "parties", "XA"))
+	if !slices.ContainsFunc(r.NotJudged, func(s string) bool {
+		return strings.Contains(s, "rewritten") && strings.Contains(s, "--witness")
+	}) {
+		t.Errorf("not judged: %q", r.NotJudged)
+	}
+}
+
+// Promise: after a recovery, an outside witness is said to confirm one generation of a log.
+func TestOutsideWitnessConfirmsOneGeneration(t *testing.T) {
+	t.Parallel()
+	_, a, b, c := newTrio(t, terms())
+	note, key := a.cosignOutside(a.checkpoint(a.entries))
+	first, size := addCosigned(t, a.export(), note), strconv.Itoa(len(a.entries))
+	want := func(sentence codebook.Key, generation, size string, exports ...string) {
+		t.Helper()
+		r, err := Replay(context.Background(), exports, Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		wantText(t, conclusionOf(t, r), inEnglish(sentence, "name", key.Name, "party", "XA",
+			"generation", generation, "count", size, "total", size))
+	}
+	want("audit.outside-witness", "1", size, first)
+	a.loseLog(b, c)
+	second := a.exportSecond()
+	want("audit.outside-witness-generation", "1", size, first, second)
+	note, _ = a.cosignOutside(mustRead(t, second, FileCheckpoint))
+	want("audit.outside-witness-generation", "2", strconv.Itoa(len(a.entries)), addCosigned(t, second, note))
 }

@@ -11,6 +11,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
@@ -61,6 +62,12 @@ type Dossier struct {
 	// OutdatedVerdicts is set if an earlier release made a checked dossier with OwnProgram, and left
 	// out verdicts on that party (SPEC §7.12 rule 7). Exit covers them.
 	OutdatedVerdicts bool `json:"outdated_verdicts,omitempty"`
+	// Contradicted lists, separated by spaces, the parties that the dossier's texts name for a
+	// statement that contradicts another party's log, although that log may be the false one.
+	Contradicted string `json:"-"`
+	// UnknownWitness lists, separated by spaces, the parties whose logs the dossier's texts call
+	// unwitnessed, although they have a cosignature by an unknown key.
+	UnknownWitness string `json:"-"`
 	// Exit is the exit code of an audit of the dossier's exports; see Report.ExitCode.
 	Exit int `json:"exit"`
 }
@@ -154,7 +161,9 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	audit := func() (err error) {
 		d.closeReport()
 		if d.report, err = judge.Replay(ctx, d.pathsOf(d.names), opt); err == nil {
-			d.report.MarkAsDossier()
+			unsaid := d.report.MarkAsDossier()
+			d.sum.Contradicted = strings.Join(hotline.Strings(unsaid.Contradicted), " ")
+			d.sum.UnknownWitness = strings.Join(hotline.Strings(unsaid.UnknownWitness), " ")
 		}
 		return err
 	}

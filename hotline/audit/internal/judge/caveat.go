@@ -22,6 +22,7 @@ const (
 	endsEarly          CaveatKind = "early-end"
 	showsPart          CaveatKind = "part"
 	unwitnessed        CaveatKind = "unwitnessed"
+	unknownWitness     CaveatKind = "unknown-witness"
 	newestUnwitnessed  CaveatKind = "newest"
 	Undecided          CaveatKind = "undecided"
 	notReplayed        CaveatKind = "own-program"

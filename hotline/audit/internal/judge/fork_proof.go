@@ -77,6 +77,9 @@ func addProvenForks(r *Report, c *crossCheck, files []string, convention hotline
 		})
 		doubt := c.doubtOfForkProof(f, r.conventions[:min(f.Convention.Version, uint64(len(r.conventions)))])
 		isReported := func(o Observation) bool { return o.Code == Fork && o.Party == f.Party && o.KeyNamedIn <= doubt }
+		if inLogs {
+			c.markForked(logID{f.Party, f.Generation}, f.Older.Size-1)
+		}
 		switch {
 		case !inLogs:
 			r.addCaveat(unjudgedSignatures, f.Party,

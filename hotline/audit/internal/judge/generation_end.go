@@ -149,3 +149,9 @@ func (c *crossCheck) longestExportSize(log logID) (size uint64) {
 	}
 	return size
 }
+
+// HasBegunAnew reports whether any export shows that the log of p has a second generation.
+func HasBegunAnew(r *Report, p hotline.Party) bool {
+	d := r.directories[p]
+	return d != nil && d.Generation > 1
+}

@@ -108,9 +108,13 @@ func (c *crossCheck) reportMismatchedHeads() error {
 			passed[key]++
 		default:
 			holder := c.logs[p.Holder]
-			holder.addObservation(withDoubt(NewObservation(HeadNotInLog, p.By, p.Stated,
+			o := NewObservation(HeadNotInLog, p.By, p.Stated,
 				"statement %s of %s names a checkpoint of %s at size %d that its log, as it is shown, cannot have had; which of the two is false, the statement or that log, is not shown",
-				p.Statement.Short(), p.By, p.Party, p.Index+1), holder.docs.doubts.at(p.By, p.Own)))
+				p.Statement.Short(), p.By, p.Party, p.Index+1)
+			if p.Party != p.By {
+				o.namedLog = key
+			}
+			holder.addObservation(withDoubt(o, holder.docs.doubts.at(p.By, p.Own)))
 		}
 	}
 	for key, n := range passed {
@@ -129,4 +133,33 @@ func (c *crossCheck) reportStatementCitingLaterHead(signed, p *proofInExport) {
 	c.logs[p.Holder].addObservation(withDoubt(NewObservation(Fork, p.Party, p.Own,
 		"%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
 		p.Party, p.Index+1, c.describeProofLocation(signed), p.Statement.Short()), c.doubtOfProof(signed)))
+}
+
+// NamedLog is the log that a statement contradicts by the head that it names. The observation
+// stands at the statement's sender, but Owner may be the one at fault (SPEC §10.2 rule 9).
+type NamedLog struct {
+	Owner hotline.Party
+	// Forked is set if Owner is proven to have signed two histories of that log. The head may then
+	// be one of the other history.
+	Forked bool
+}
+
+// NamedLogOf returns the other party's log that an observation is about, or the zero value.
+func NamedLogOf(o *Observation) NamedLog { return NamedLog{o.namedLog.Party, o.namedLogForked} }
+
+// explainHeadsByForks marks the heads whose log has forked. A signature proves only that two
+// histories differ at or before its index, so they may differ at any lower head too. A fork under a
+// replaced root key explains nothing: the head's sender may be among those who named that key.
+func (c *crossCheck) explainHeadsByForks() {
+	proven := map[hotline.Party]bool{}
+	for _, o := range c.report.Observations {
+		if o.Code == Fork && o.KeyNamedIn == 0 {
+			proven[o.Party] = true
+		}
+	}
+	for i := range c.report.Observations {
+		o := &c.report.Observations[i]
+		_, forked := c.forked[o.namedLog]
+		o.namedLogForked = forked && proven[o.namedLog.Party]
+	}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"golang.org/x/mod/sumdb/note"
+
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 )
@@ -90,12 +92,12 @@ func CheckInclusion(tlogProof, entry []byte, leafHash hotline.ID, c *hotline.Sig
 }
 
 // addOutsideWitnesses verifies the lines of the given keys. A key that is given twice counts once.
-func (x *Inclusion) addOutsideWitnesses(note []byte, head tlog.Checkpoint, given []tlog.Cosigner) error {
+func (x *Inclusion) addOutsideWitnesses(signed []byte, head tlog.Checkpoint, given []tlog.Cosigner) error {
 	for i, key := range given {
 		if slices.Contains(given[:i], key) {
 			continue
 		}
-		found, _, err := tlog.VerifyCosignatures(note, head, []tlog.Cosigner{key})
+		found, _, err := tlog.VerifyCosignatures(signed, head, []tlog.Cosigner{key})
 		switch {
 		case err != nil:
 			return err
@@ -110,21 +112,24 @@ func (x *Inclusion) addOutsideWitnesses(note []byte, head tlog.Checkpoint, given
 }
 
 // verifyWithLogKeys verifies the checkpoint with a log key from the party's directories of this
-// generation.
+// generation. If no such key has signed it, the error has CodeNeed: after a rotation or a recovery,
+// that is also how a genuine proof looks to a reader with older documents.
 func (x *Inclusion) verifyWithLogKeys(p *tlog.Proof, origin string,
 	directories []*hotline.SignedDirectory) (tlog.Checkpoint, error) {
-	err := fmt.Errorf("%w: no directory of %s with generation %d is among the documents", tlog.ErrCheckpoint,
-		x.Party, x.Generation)
 	for _, d := range slices.Backward(directories) {
 		if d.Party != x.Party || d.Generation != x.Generation {
 			continue
 		}
-		var head tlog.Checkpoint
-		if head, err = p.Verify(tlog.Hash(x.Leaf), origin, d.Log); err == nil || !errors.Is(err, tlog.ErrCheckpoint) {
+		head, err := p.Verify(tlog.Hash(x.Leaf), origin, d.Log)
+		var byOtherKey *note.UnverifiedNoteError
+		if !errors.As(err, &byOtherKey) {
 			return head, err
 		}
 	}
-	return tlog.Checkpoint{}, err
+	return tlog.Checkpoint{}, fmt.Errorf("%w: %w", tlog.ErrCheckpoint, hotline.Refuse(hotline.CodeNeed,
+		"no directory of %[1]s with generation %[2]d among the documents has the key that signed it. "+
+			"A newer directory-%[1]s-*.cbor may be missing: ask whoever gave you the proof for the folder documents of a desk. "+
+			"Until a check succeeds, do not rely on the proof", x.Party, x.Generation))
 }
 
 // readEntry reads the entry and returns the parties that it concerns (SPEC §7.8 rule 8).

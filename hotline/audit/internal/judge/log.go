@@ -56,6 +56,8 @@ type logAudit struct {
 	log      Log
 
 	cosignatures []cosignature // signatures on the cosigned checkpoint
+	// hasUnknownCosigner is set if the cosigned checkpoint has a line whose key nobody has given.
+	hasUnknownCosigner bool
 	// for each other party, its newest entry that is proven in the cosigned part of this log
 	latestProven map[hotline.Party]timedEntry
 	// earlyCosignatures holds the anchors' cosignatures that are dated before the last entry they

@@ -127,6 +127,9 @@ type Observation struct {
 	// It is the version of the convention that named the key. The fault may then lie with whoever
 	// holds that key, and not with Party (SPEC §10.2 rule 14).
 	KeyNamedIn uint64 `json:"key_named_in,omitempty"`
+
+	namedLog       logID // see NamedLogOf
+	namedLogForked bool
 }
 
 // maxKinds limits the combinations of code and parties whose first observation is listed even after

@@ -175,6 +175,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		addProvenForks(r, cross, opt.Forks, open[0].Convention)); err != nil {
 		return err
 	}
+	cross.explainHeadsByForks()
 	cross.explainDoubts()
 	r.sortFindings()
 	r.Provable, err = summarizeAlertTimeBounds(r, rows.notifications)

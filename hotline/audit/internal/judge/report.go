@@ -41,16 +41,18 @@ type Report struct {
 	Provable  Widths   `json:"provable"`   // how tightly the times of alerts can be proven
 	NotJudged []string `json:"not_judged"` // what the exports cannot show, in English
 
-	limits      []Caveat // structured form of NotJudged
-	streams     Streams
-	bounds      *timeBounds
-	duties      spill.Sorted[dutyRow]
-	cases       spill.Sorted[caseRow]
-	hasTrails   bool // a row of cases passes a request on
-	gaps        spill.Sorted[Gap]
-	outside     []tlog.Cosigner            // Options.Witnesses
-	said        map[string][]DisclosedBody // disclosed bodies by case
-	countInputs []countInput               // statements that affect the counts of questions
+	limits []Caveat // structured form of NotJudged
+	// dossierNotes holds the words that a dossier has for some sentences of NotJudged.
+	dossierNotes map[string]string
+	streams      Streams
+	bounds       *timeBounds
+	duties       spill.Sorted[dutyRow]
+	cases        spill.Sorted[caseRow]
+	hasTrails    bool // a row of cases passes a request on
+	gaps         spill.Sorted[Gap]
+	outside      []tlog.Cosigner            // Options.Witnesses
+	said         map[string][]DisclosedBody // disclosed bodies by case
+	countInputs  []countInput               // statements that affect the counts of questions
 
 	conventions []*hotline.SignedConvention                // the longest chain of convention versions in any log
 	signers     [][]hotline.Party                          // of each version in conventions
@@ -85,12 +87,10 @@ type Streams struct {
 // NewReport returns a report without findings that reads its rows from s.
 func NewReport(s Streams) *Report {
 	return &Report{streams: s, Observations: []Observation{}, NotJudged: []string{}, clockPeriods: clockPeriods{},
-		directories: map[hotline.Party]*hotline.SignedDirectory{}, unshown: map[hotline.Party]UnshownEntries{},
+		dossierNotes: map[string]string{},
+		directories:  map[hotline.Party]*hotline.SignedDirectory{}, unshown: map[hotline.Party]UnshownEntries{},
 		firstDirectories: map[hotline.Party][]*hotline.SignedDirectory{}}
 }
-
-// MarkAsDossier notes that the maker of a dossier chose the options, and not its reader.
-func (r *Report) MarkAsDossier() { r.inDossier = true }
 
 // InDossier reports whether MarkAsDossier was called.
 func (r *Report) InDossier() bool { return r.inDossier }

@@ -53,6 +53,7 @@ func (j *logAudit) verifyCosignedCheckpoint() error {
 		return export.UnusableErrorf(x.Path, export.FileCosigned, "%v", err)
 	}
 	if others -= outside; others > 0 {
+		j.hasUnknownCosigner = true
 		j.addCaveat(unjudgedSignatures,
 			"%d further signatures on the cosigned checkpoint of %s were not judged: no directory in the log holds their keys; "+
 				"give the key of an outside witness with --witness",
@@ -110,15 +111,18 @@ func (c *documents) newestConvention() *hotline.SignedConvention {
 func (j *logAudit) addUnwitnessedCaveats() {
 	independent := len(j.log.Outside) > 0 ||
 		slices.ContainsFunc(j.log.Witnesses, func(w Witness) bool { return w.Independent })
+	claim := fmt.Sprintf("that the log of %s was not rewritten as a whole: ", j.Party)
+	noWitness := claim + "no independent witness has cosigned it"
+	if len(j.docs.newestConvention().Parties) == 2 {
+		noWitness = claim + "in a convention of two parties no independent witness exists"
+	}
 	switch {
-	case !independent && len(j.docs.newestConvention().Parties) == 2:
-		j.addCaveat(unwitnessed,
-			"that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists",
-			j.Party)
+	case !independent && j.hasUnknownCosigner:
+		text := claim + "it has a cosignature by an unknown key; if that is an outside witness's, give the key with --witness"
+		j.addCaveat(unknownWitness, "%s", text)
+		j.report.dossierNotes[text] = noWitness
 	case !independent:
-		j.addCaveat(unwitnessed,
-			"that the log of %s was not rewritten as a whole: no independent witness has cosigned it",
-			j.Party)
+		j.addCaveat(unwitnessed, "%s", noWitness)
 	case j.log.Cosigned < j.log.Size:
 		j.addCaveat(newestUnwitnessed, "%d entries at the end of the log of %s are not cosigned yet",
 			j.log.Size-j.log.Cosigned, j.Party)

@@ -134,6 +134,10 @@ func (w translator) concludeCounts(c *tally.Conduct, review *tally.Review) *conc
 // describeBrokenRules says once for each party which rules or proofs it broke.
 func (w translator) describeBrokenRules(r *judge.Report, broken []judge.Observation) (list []string) {
 	for _, o := range broken {
+		if sentence := w.explainHead(&o); sentence != "" {
+			list = append(list, "  "+sentence)
+			continue
+		}
 		who := string(o.Party)
 		if o.Other != "" {
 			who = w.book.Text("audit.or", "party", string(o.Party), "other", string(o.Other))
@@ -167,7 +171,8 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 				out.Legend = w.book.Text("audit.marks")
 			}
 			s.Findings = append(s.Findings, w.describeRejections(p.Party, f)...)
-			if f = tally.WithoutRejected(f); f.Count == 0 {
+			s.Findings = append(s.Findings, w.describeNamedLogs(p.Party, f)...)
+			if f = tally.Remainder(f); f.Count == 0 {
 				continue
 			}
 			// The table has the duties in time. In a large convention, most parties have given no log.
@@ -260,17 +265,17 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 			"before", string(w.renderCode("precedence", f.Before)), "reasons", w.book.List(reasons)))
 	}
 	say := func(name string, span hotline.Time) { sayOf(f.Others, name, span) }
-	sayWarnings := func(name string, count uint64, to []hotline.Party) {
-		if count > 0 {
-			sayOf(to, name, 0)
+	if f.NoReceipt > 0 && f.NoReceipt < f.Count {
+		// Each count says what it counts: "twice" could be read as covering both sentences.
+		sayOf(f.ReceiptFrom, string(f.Code), 0)
+		list = append(list, w.book.Text("audit.count-with-receipt", "count", formatCount(f.Count-f.NoReceipt)))
+		sayOf(f.NoReceiptFrom, string(f.Code)+"-no-receipt", 0)
+		list = append(list, w.book.Text("audit.count-no-receipt", "count", formatCount(f.NoReceipt)))
+	} else if f.NoReceipt > 0 {
+		sayOf(f.NoReceiptFrom, string(f.Code)+"-no-receipt", 0)
+		if f.NoReceipt != uint64(len(f.NoReceiptFrom)) {
+			list = append(list, w.howOften(f.Code, f.NoReceipt))
 		}
-		if count != uint64(len(to)) {
-			list = append(list, w.howOften(f.Code, count))
-		}
-	}
-	if f.NoReceipt > 0 {
-		sayWarnings(string(f.Code), f.Count-f.NoReceipt, f.ReceiptFrom)
-		sayWarnings(string(f.Code)+"-no-receipt", f.NoReceipt, f.NoReceiptFrom)
 	} else if f.Code == tally.Amended && len(versions) > 1 {
 		say("amended-several", 0)
 	} else if count := f.Count - f.Replaced; f.Replaced == 0 || count > 0 {

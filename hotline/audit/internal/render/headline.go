@@ -77,7 +77,7 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 		for _, l := range leads {
 			parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
 				return slices.ContainsFunc(tally.AllFindings(p), func(f tally.Finding) bool {
-					return slices.Contains(l.codes, f.Code) && tally.WithoutRejected(&f).Count > 0 &&
+					return slices.Contains(l.codes, f.Code) && tally.Remainder(&f).Count > 0 &&
 						l.alleged == (f.Source == tally.OthersWord) && (!l.noReceipt || f.NoReceipt > 0) &&
 						l.relayed == tally.IsOnlyRelayed(&f) && l.replacedKey == tally.RestsOnReplacedKey(&f) &&
 						cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) == status
@@ -99,7 +99,8 @@ func isAllClear(c *tally.Conduct) bool {
 
 // headline returns the result, and the sentences that must be quoted with it.
 func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest string) {
-	switch result = w.joinSentences(w.sentences(c, brokenLeads)...); {
+	result = w.joinSentences(append(w.sentences(c, brokenLeads), w.contradictionLead(c))...)
+	switch {
 	case isAllClear(c) && c.EmptyPeriod: // old exports must not clear a later period
 		result = w.book.Text("audit.lead-empty")
 	case isAllClear(c):

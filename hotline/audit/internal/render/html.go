@@ -73,12 +73,21 @@ type htmlReport struct {
 // brokenTable lists broken rules and proofs.
 type brokenTable struct {
 	Name string // its id on the page, and the key of its title
-	Rows []judge.Observation
+	Rows []brokenRow
 	More uint64
 }
 
-func newBrokenTable(name string, all []judge.Observation) brokenTable {
-	rows := judge.MostImportantObservations(all, MaxPageBroken)
+type brokenRow struct {
+	judge.Observation
+	Suspect     hotline.Party // see otherSuspect
+	Explanation string        // replaces the words of the code, if it is set
+}
+
+func (w translator) newBrokenTable(name string, all []judge.Observation) brokenTable {
+	var rows []brokenRow
+	for _, o := range judge.MostImportantObservations(all, MaxPageBroken) {
+		rows = append(rows, brokenRow{o, otherSuspect(&o), w.explainHead(&o)})
+	}
 	return brokenTable{name, rows, uint64(len(all) - len(rows))}
 }
 
@@ -154,7 +163,7 @@ func (w translator) executeTemplate(out io.Writer, source string, data any) erro
 // cases.
 func (p *htmlReport) fillViolations() {
 	top, clocks := p.tr.splitBroken(p.Observations)
-	p.Broken, p.ClockRows = newBrokenTable("broken", top), newBrokenTable("clocks", clocks)
+	p.Broken, p.ClockRows = p.tr.newBrokenTable("broken", top), p.tr.newBrokenTable("clocks", clocks)
 	if len(top) == 0 && len(clocks) > 0 { // the first of each kind is listed, so the rest are alike
 		p.ClockRows.More += p.MoreProtocol
 	} else {

@@ -56,6 +56,13 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 		x.Index, x.Party, x.Generation, x.Size)
 	if s := x.Statement; s != nil {
 		text += fmt.Sprintf("holds: %s %s of %s; the log dates it %s\n", s.Kind, s.ID, s.From, human.Time(s.Time))
+		if len(s.To) > 0 {
+			text += "addressed: to " + strings.Join(hotline.Strings(s.To), ", ")
+			if s.From == x.Party {
+				text += "; the proof does not show that it arrived"
+			}
+			text += "\n"
+		}
 		if s.Status != hotline.Actual {
 			text += fmt.Sprintf("not actual: the statement is marked %s\n", s.Status)
 		}

@@ -162,11 +162,14 @@ func writeObservations(r *judge.Report, b *bufio.Writer, conduct *tally.Conduct,
 
 func writeObservation(o *judge.Observation, w io.Writer, options TextOptions) {
 	parties := string(o.Party)
-	if o.Other != "" {
-		parties = FormatEitherParty(o.Party, o.Other, " or ") + ", " + parties
+	if other := otherSuspect(o); other != "" {
+		parties = FormatEitherParty(o.Party, other, " or ") + ", " + parties
 	}
 	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties,
 		o.Entry, options.statusPrefix(o.Status), o.Text)
+	if judge.NamedLogOf(o).Forked {
+		fmt.Fprintf(w, "      %s\n", english().explainHead(o))
+	}
 	if o.Proof != "" {
 		fmt.Fprintf(w, "      proof for others: %s (hotline-audit proof)\n", o.Proof)
 	}

@@ -130,6 +130,8 @@ type Finding struct {
 	endMayBeSealed bool
 	unconfirmable  uint64          // see IsUnconfirmable
 	leftWaiting    []hotline.Party // those of Others with a request that Rejected does not count
+	// namedLogs holds, for each broken rule that is a false head, the log that the head names.
+	namedLogs []judge.NamedLog
 }
 
 // EndMayBeSealed reports whether a finding lacks an end, of which a victim may have told in a

@@ -465,10 +465,11 @@ func (c *conductCounter) countBrokenRules() {
 		case o.Other == "" && o.KeyNamedIn != 0:
 			f := c.add(o.Party, findingKey{code: Broken, keyNamedIn: o.KeyNamedIn}, "", "")
 			f.Versions, f.Others = []uint64{o.KeyNamedIn}, c.report.KeyNamers(&o)
+			f.noteNamedLog(&o)
 		case o.Other == "" && o.Skew > 0:
 			addSkew(o.Party, ClockSetBack, "", o.Skew)
 		case o.Other == "":
-			c.add(o.Party, findingKey{code: Broken}, "", "")
+			c.add(o.Party, findingKey{code: Broken}, "", "").noteNamedLog(&o)
 		default:
 			addSkew(o.Party, BrokenByEither, o.Other, o.Skew)
 			addSkew(o.Other, BrokenByEither, o.Party, o.Skew)
