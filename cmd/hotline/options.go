@@ -100,6 +100,7 @@ func rejectRepeatedFlags(cmd *cobra.Command) {
 	wrap := func(f *pflag.Flag) {
 		_, wrapped := f.Value.(*singleValue)
 		_, many := f.Value.(pflag.SliceValue)
+		many = many || f.Name == cli.AllowFlag
 		if !wrapped && !many && f.NoOptDefVal == "" && cmd.Root().PersistentFlags().Lookup(f.Name) != f {
 			f.Value = &singleValue{Value: f.Value}
 		}
