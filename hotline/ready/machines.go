@@ -376,6 +376,12 @@ func (c *readinessChecker) deliveringNodes() []Node {
 	})
 }
 
+func (c *readinessChecker) deliveringNodeReports(code Code) bool {
+	return slices.ContainsFunc(c.deliveringNodes(), func(n Node) bool {
+		return slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == code })
+	})
+}
+
 // brokenLines returns the lines that none of the delivering nodes has. One is down only if none of
 // them is connected.
 func (c *readinessChecker) brokenLines() map[hotline.Party]string {
@@ -404,14 +410,15 @@ func (c *readinessChecker) checkLinesToPeers() {
 	for _, p := range slices.Sorted(maps.Keys(broken)) {
 		byState[broken[p]] = append(byState[broken[p]], string(p))
 	}
-	proxyFails := slices.ContainsFunc(c.deliveringNodes(), func(n Node) bool {
-		return slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == ProxyFails })
-	})
 	for _, state := range slices.Sorted(maps.Keys(byState)) {
 		f := c.addPartyFinding(LineDown, byState[state], "the line to %s is %s", joinNames(byState[state]), state)
 		if state == "silent" {
 			f.Text += ": it is connected, but takes no statements"
-		} else if proxyFails {
+			if c.deliveringNodeReports(CannotSign) {
+				f.Fix = "fix cannot-sign first; " + f.Fix
+				c.causes = []Code{CannotSign}
+			}
+		} else if c.deliveringNodeReports(ProxyFails) {
 			f.Fix = "repair the proxy first: see proxy-fails below; " + f.Fix
 		}
 	}

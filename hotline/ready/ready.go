@@ -290,9 +290,10 @@ func Check(f *Facts) Report {
 		c.reportNodeFaults()
 		c.checkSomeNodeSigns()
 	}
+	causes := slices.Concat(c.causes, clockCodes)
 	slices.SortStableFunc(c.found, func(a, b Finding) int {
 		worse := slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)
-		cause := slices.Index(clockCodes, b.Code) - slices.Index(clockCodes, a.Code)
+		cause := slices.Index(causes, b.Code) - slices.Index(causes, a.Code)
 		return cmp.Or(worse, cause, cmp.Compare(a.Date, b.Date))
 	})
 	if more := len(c.found) - maxFindings; more > 0 {
@@ -323,6 +324,7 @@ type readinessChecker struct {
 	*Facts
 	found  []Finding
 	advice []string
+	causes []Code // findings that explain others, and so come first within their severity
 }
 
 // addFinding records a finding with the usual severity and fix of its code. The caller may adjust

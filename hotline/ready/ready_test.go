@@ -312,6 +312,13 @@ func TestFindings(t *testing.T) {
 		{"line behind a failing proxy", func(f *ready.Facts) {
 			f.Nodes[0].Lines, f.Nodes[0].Faults = down, []ready.Finding{{Code: ready.ProxyFails, Text: "no login"}}
 		}, "broken line-down, degraded proxy-fails", "repair the proxy first"},
+		{"line that we cannot serve", func(f *ready.Facts) {
+			f.Nodes[0].Lines, f.Nodes[0].Faults = slices.Clone(down), []ready.Finding{{Code: ready.CannotSign}}
+			f.Nodes[0].Lines[0].State = "silent"
+		}, "broken cannot-sign, broken line-down", "fix cannot-sign first"},
+		{"restored node that waits for a line", func(f *ready.Facts) {
+			f.Nodes[0].Lines, f.Nodes[0].Faults = down, []ready.Finding{{Code: ready.CannotSign}}
+		}, "broken line-down, broken cannot-sign", ""},
 		{"follower's line", func(f *ready.Facts) { f.Nodes[1].Lines = down }, "degraded line-down", "XA-2 has no line to XB"},
 		{"heartbeat on some nodes", func(f *ready.Facts) { // the third is too old to say
 			f.Nodes[0].Heartbeat, f.Nodes[1].Heartbeat = new(true), new(false)
