@@ -331,11 +331,7 @@ func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 	}
 	switch r.Stage {
 	case recovery.Resumed:
-		fmt.Fprintf(w, "Nothing is lost: generation %d goes on.\n", r.Record.Generation)
-		fmt.Fprintln(w, "Ask the officers for statements since the backup that had reached no peer: they must send those again.")
-		if len(cfg.Witnesses) > 0 {
-			fmt.Fprintln(w, "If an outside witness has cosigned such a statement, it now refuses the log: see WITNESSES.md, After a recovery.")
-		}
+		printLogGoesOn(w, cfg, r.Record.Generation)
 	case recovery.Opened:
 		fmt.Fprintf(w, "Generation %d begins with an empty log.\n", r.Record.Opened)
 		for _, duty := range r.Record.Open {
@@ -345,6 +341,7 @@ func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 		fmt.Fprintf(w, "%s will join the node that has recovered.\n", cfg.Node)
 	}
 	if r.Stage == recovery.Resumed || r.Stage == recovery.Opened {
+		fmt.Fprintln(w, "Ask the officers for statements since the backup that had reached no peer: they must send those again.")
 		fmt.Fprintln(w, "If an on-call service has incidents from after the backup, close them there: no node knows of them.")
 		warnOfLaterAddresses(w, cfg)
 	}

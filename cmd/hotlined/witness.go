@@ -29,12 +29,27 @@ func checkWitnesses(out io.Writer, cfg *config.Config, docs *ceremony.Documents)
 	return nil
 }
 
+// printLogGoesOn says that a recovery keeps the log. A recovery asks only the parties, so an
+// outside witness may still hold entries that the backup lacks.
+func printLogGoesOn(w io.Writer, cfg *config.Config, generation uint64) {
+	if len(cfg.Witnesses) == 0 {
+		fmt.Fprintf(w, "Nothing is lost: generation %d goes on.\n", generation)
+		return
+	}
+	fmt.Fprintf(w, "Nothing is lost that another party has seen: generation %d goes on.\n", generation)
+	fmt.Fprintln(w, "The outside witnesses were not asked. One that has cosigned entries which the backup lacks refuses "+
+		"this log for good, and those entries may hold warnings that never arrived.")
+	fmt.Fprintln(w, "To keep such a witness, begin a new log: repeat this command with --no-backup in place of --from. "+
+		"First read WITNESSES.md, A witness holds another history.")
+}
+
 // stepsForNewLog returns what the outside witnesses and the caches of the public record need after
 // a recovery has begun a new generation.
 func stepsForNewLog(cfg *config.Config, configPath string, generation uint64) (list []step) {
 	origin := tlog.Origin(cfg.Party, generation)
 	if len(cfg.Witnesses) > 0 {
-		list = append(list, step{"The outside witnesses refuse the new log, " + origin + ", until their operators add it. " +
+		list = append(list, step{"The outside witnesses refuse the new log, " + origin + ", until their operators add it " +
+			"as another log; a key alone is not enough (WITNESSES.md, After a recovery). " +
 			"Give them the origin and the key that this prints:", "hotlined check --config " + strict.Shell(configPath)})
 	}
 	if cfg.Record.Listen != "" {

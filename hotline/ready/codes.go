@@ -198,7 +198,8 @@ var usual = map[Code]Finding{
 	HeartbeatMissing: {Severity: Degraded,
 		Fix: "give every node the same [heartbeat] table in hotlined.toml, then restart it"},
 	WitnessRefuses: {Severity: Degraded,
-		Fix: "see WITNESSES.md, Outside witnesses; if it holds another history of our log, tell the authority"},
+		Fix: "if it holds another history of our log, tell the officers and the authority now, and see RUNBOOK.md, " +
+			"A snapshot was reverted; otherwise see WITNESSES.md, If a witness does not cosign"},
 	RootKeyReplaced: {Severity: Degraded,
 		Fix: "compare the key in hotline documents with ours; if we asked for it, sign and import a directory with it; " +
 			"if not, the authority telephones every party now (KEYS.md, Root key)"},

@@ -25,7 +25,7 @@ import (
 type Witness struct {
 	URL, Key string // as in a table [[witness]]
 	Stop     func() // kills the process; the end of the test does so too
-	db       string
+	DB       string // the file that witnessctl edits
 }
 
 // serveKey serves a new key as an SSH agent, which is how litewitness signs.
@@ -59,9 +59,9 @@ func Start(t *testing.T) *Witness {
 		t.Fatal(err)
 	}
 	l.Close()
-	w := &Witness{URL: "http://" + l.Addr().String(), db: filepath.Join(dir, "db")}
+	w := &Witness{URL: "http://" + l.Addr().String(), DB: filepath.Join(dir, "db")}
 	ctx, cancel := context.WithCancel(t.Context())
-	cmd := exec.CommandContext(ctx, "litewitness", "-name", "witness.example", "-db", w.db, "-listen", l.Addr().String(),
+	cmd := exec.CommandContext(ctx, "litewitness", "-name", "witness.example", "-db", w.DB, "-listen", l.Addr().String(),
 		"-ssh-agent", filepath.Join(dir, "s"), "-key", serveKey(t, filepath.Join(dir, "s")))
 	out, err := cmd.StderrPipe()
 	if err := errors.Join(err, cmd.Start()); err != nil {
@@ -85,7 +85,7 @@ func Start(t *testing.T) *Witness {
 func (w *Witness) Learn(t *testing.T, verifierKey string) {
 	origin, _, _ := strings.Cut(verifierKey, "+")
 	for _, args := range [][]string{{"add-log"}, {"add-key", "-key", verifierKey}} {
-		out, err := exec.CommandContext(t.Context(), "witnessctl", append(args, "-db", w.db, "-origin", origin)...).CombinedOutput()
+		out, err := exec.CommandContext(t.Context(), "witnessctl", append(args, "-db", w.DB, "-origin", origin)...).CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}

@@ -1,9 +1,11 @@
 package lifetime
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sync"
 	"testing"
@@ -14,12 +16,17 @@ import (
 )
 
 // Promise: after a reverted snapshot has forked a log, a restart does not let the node sign. The
-// runbook's steps work at both parties, and end with a FLASH each way that is acknowledged.
+// runbook's steps work at both parties. They find each statement that never arrived, also a warning
+// that opens a case, and end when it is sent again and acknowledged.
 func TestRunbookAfterARevertedSnapshot(t *testing.T) {
 	long.Test(t, "it builds the programs, and starts five nodes")
+	playAlone(t, job{"snapshot", "XB's only node is reverted, and forks its log", (*scenario).playRevertedSnapshot})
+}
+
+// playAlone installs the parties, and plays one job.
+func playAlone(t *testing.T, j job) {
 	run := Lifetime{Dir: filepath.Join(t.TempDir(), "run")}
-	jobs := []job{{"snapshot", "XB's only node is reverted, and forks its log", (*scenario).playRevertedSnapshot}}
-	if err := run.playJobs(t.Context(), t.Output(), jobs); err != nil {
+	if err := run.playJobs(t.Context(), t.Output(), []job{j}); err != nil {
 		transcript, _ := os.ReadFile(filepath.Join(run.Dir, "commands.log"))
 		t.Fatalf("%v\nthe last commands:\n%s", err, transcript[max(0, len(transcript)-8000):])
 	}
@@ -27,6 +34,7 @@ func TestRunbookAfterARevertedSnapshot(t *testing.T) {
 
 func (l *scenario) playRevertedSnapshot() {
 	unsent := l.forkLogOfXB()
+	unsentAlert := l.sendAlertFromXB()
 	l.startNode("XC-1")
 	l.awaitFinding("XB-1", ready.CannotSign, "XC holds a signed head")
 
@@ -47,14 +55,47 @@ func (l *scenario) playRevertedSnapshot() {
 	l.awaitLeaderAndVoters()
 	waiting := l.sendFlashWarning("XA", "XB")
 	l.proveForkAtXC()
-	l.runbookCommand("XB-O1", "hotline status").expectSuccess("We wait for", unsent.text)
+	l.expectNoReceiptAtXB(unsent, unsentAlert)
 	starts.Wait()
 	l.awaitStatementAtDesk("XA-O1", waiting.id, "XB Not delivered yet")
 
 	l.recoverXBFromFork()
 	l.answerWarning(waiting, "XB-O1")
 	l.command("XA-O1", "hotline show", unsent.id).expectFailure("not-found")
+	l.command("XA-O1", "hotline show", unsentAlert.id).expectFailure("not-found")
+	l.answerWarning(l.sendFlashWarning("XB", "XA"), "XA-O1")
+	l.answerWarning(l.sendAlertFromXB(), "XA-O1")
 	l.endForkAlarms()
+}
+
+// sendAlertFromXB warns XA with a FLASH that opens a case. Unlike a text, hotline status does not
+// list that among the statements that we wait for.
+func (l *scenario) sendAlertFromXB() warning {
+	w := warning{from: "XB", to: "XA", text: "Alert-" + rand.Text()[:8]}
+	l.command("XB-O1", "hotline warn --yes --to XA --precedence FLASH --answer yes,yes,yes,yes --nature attack "+
+		"--category critical-infrastructure --relation origin --state ongoing --text "+w.text).expectSuccess()
+	drafts, err := runForJSON[[]struct{ ID string }](l.command("XB-R1", "hotline release"))
+	if len(drafts) != 1 {
+		l.fail(fmt.Errorf("XB has %d drafts: %v", len(drafts), err))
+		return w
+	}
+	w.id = drafts[0].ID
+	l.command("XB-R1", "hotline release --yes", w.id).expectSuccess()
+	return w
+}
+
+// expectNoReceiptAtXB plays the runbook's step that finds the statements without a receipt, and
+// saves their words.
+func (l *scenario) expectNoReceiptAtXB(unsent ...warning) {
+	out, err := l.runbookCommand("XB-O1", "hotline inbox --limit 100").run()
+	l.failOnError(err)
+	for _, w := range unsent {
+		row := regexp.MustCompile(fmt.Sprintf(`%.12s.*\s%s:(Not delivered yet|UNDELIVERED)`, w.id, w.to))
+		if !row.MatchString(out.stdout) {
+			l.fail(fmt.Errorf("no row matches %s:\n%s", row, out))
+		}
+		l.runbookCommand("XB-O1", "hotline show ID", "ID", w.id).expectSuccess(w.text)
+	}
 }
 
 // forkLogOfXB reverts XB's node while its peers are down, and has it sign another history that is
@@ -111,21 +152,29 @@ func (l *scenario) proveForkAtXC() {
 
 // recoverXBFromFork plays "Recover from total loss" with a backup of the second history.
 func (l *scenario) recoverXBFromFork() {
-	config, public := nodeConfigPath("XB-1"), filepath.Join("XB", "public")
 	l.stopNode("XB-1")
 	l.failOnError(os.Rename(l.path(nodeDataDir("XB-1")), l.path("forked-data")))
-	l.runbookCommand("XB-1", "hotlined recover --config XA-1/hotlined.toml --documents public --from BACKUP",
-		"XA-1/hotlined.toml", config, "public", public, "BACKUP", "second-history").expectFailure("two histories")
+	l.recoverCommandOfXB().withArgs("--from", "second-history").expectFailure("two histories")
+	l.openNewLogOfXB("two histories")
+}
+
+func (l *scenario) recoverCommandOfXB() *programCall {
+	return l.runbookCommand("XB-1", "hotlined recover --config XA-1/hotlined.toml --documents public",
+		"XA-1/hotlined.toml", nodeConfigPath("XB-1"), "public", filepath.Join("XB", "public"))
+}
+
+// openNewLogOfXB plays a recovery from the root key's signature on. The holder of that key and the
+// other parties must be told the loss in these words.
+func (l *scenario) openNewLogOfXB(loss string) {
 	l.runbookCommand(safe, "hotline recover sign recovery-XA.json --dir XA", "recovery-XA.json", "recovery-XB.json",
-		"XA", "XB").expectSuccess("two histories")
-	l.runbookCommand("XB-1", "hotlined recover --config XA-1/hotlined.toml --documents public",
-		"XA-1/hotlined.toml", config, "public", public).expectSuccess("Generation 2 begins")
+		"XA", "XB").expectSuccess(loss)
+	l.recoverCommandOfXB().expectSuccess("Generation 2 begins")
 	l.startNode("XB-1")
 	l.runbookCommand("XB-R1", "hotline recover finish recovery-XA.json", "recovery-XA.json", "recovery-XB.json").
 		withArgs("--yes").retryUntilSuccess("Told: XA XC")
 	record, err := recovery.Read(l.path("recovery-XB.json"))
 	if l.failOnError(err); !l.failed() {
-		l.awaitStatementAtDesk("XC-O1", record.Sent["XC"], "two histories")
+		l.awaitStatementAtDesk("XC-O1", record.Sent["XC"], loss)
 	}
 	l.runbookCommand("XB-O1", "hotline contacts send").expectSuccess()
 }

@@ -48,7 +48,10 @@ type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
-const anotherHistory = ": our log has been forked or restored, or another log uses its origin there"
+// anotherHistory ends each refusal that suggests lost entries. The node keeps signing: the witness
+// shows no signature of ours, so it could otherwise silence us with a false answer.
+const anotherHistory = ": our log has been forked or restored, or another log uses its origin there; " +
+	"warnings that our officers sent may be missing from our log, and may never have arrived"
 
 // cosign returns the witness's verified line for a checkpoint. The note holds only our own
 // signature: with the parties' cosignatures it would exceed what witnesses read.
