@@ -119,7 +119,7 @@ func checkReportOnWitness(t *testing.T, verifierKey string, exports ...string) {
 		if r.ExitCode() != audit.ExitClean || strings.Count(page.String(), "witness.example") != len(given) ||
 			strings.Count(text.String(), "witness.example") != len(given) ||
 			strings.Count(conclusion.String(), "witness.example") != len(given) ||
-			strings.Contains(text.String(), "no independent witness") != (given == nil) {
+			strings.Contains(text.String(), "cosignature by an unknown key") != (given == nil) {
 			t.Errorf("with %d keys:\n%s%s", len(given), &text, &conclusion)
 		}
 	}
