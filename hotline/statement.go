@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
@@ -41,8 +42,15 @@ func (p Party) Valid() bool {
 	return true
 }
 
-// Time is Unix milliseconds.
+// Time is Unix milliseconds. It must get no method String, IsZero or Marshal, since encoders and
+// printers would call it, and so change what is signed and stored.
 type Time int64
+
+// TimeOf returns t without its parts of a millisecond. The zero time.Time does not give 0.
+func TimeOf(t time.Time) Time { return Time(t.UnixMilli()) }
+
+// Std returns t as a time.Time in UTC. 0 gives the beginning of 1970, and not the zero time.Time.
+func (t Time) Std() time.Time { return time.UnixMilli(int64(t)).UTC() }
 
 // ID names a statement: the SHA-256 of the CBOR array [domain, protected, payload], without the
 // signatures (SPEC §3.4).

@@ -22,7 +22,7 @@ const (
 //
 //	observed 2026-01-31T03:31:07.000Z TCP 198.51.100.77:51877 -> 203.0.113.60:443 x12
 func (r TrafficRow) String() string {
-	stamp := func(t Time) string { return time.UnixMilli(int64(t)).UTC().Format(rowTime) }
+	stamp := func(t Time) string { return t.Std().Format(rowTime) }
 	text := rowPrefix + stamp(r.First)
 	if r.Last != 0 {
 		text += "/" + stamp(r.Last)
@@ -79,7 +79,7 @@ func parseRowTime(text string) Time {
 	if err != nil {
 		return 0
 	}
-	return Time(t.UnixMilli())
+	return TimeOf(t)
 }
 
 func parseEndpoint(text string) (address string, port uint16) {

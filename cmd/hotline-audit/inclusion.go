@@ -141,7 +141,7 @@ func describeInclusion(book *codebook.Book, x *audit.Inclusion) (list []string) 
 			kind += " (" + book.Status(s.Status) + ")"
 		}
 		list = append(list, book.Text("dossier.proof-holds", "party", string(x.Party), "from", string(s.From),
-			"kind", kind, "time", format(time.UnixMilli(int64(s.Time)))))
+			"kind", kind, "time", format(s.Time.Std())))
 		if len(s.To) > 0 && s.From == x.Party {
 			list = append(list, book.Text("dossier.proof-to", "parties", book.List(hotline.Strings(s.To))))
 		}

@@ -110,7 +110,7 @@ func parsePeriod(fromFlag, toFlag string) (from, until hotline.Time, err error) 
 			return 0, 0, fmt.Errorf("%s: %q is no day: write it like 2026-01-01; days begin at 00:00 UTC",
 				day.flag, day.text)
 		}
-		*day.to = hotline.Time(t.UnixMilli())
+		*day.to = hotline.TimeOf(t)
 	}
 	if until != 0 && until <= from {
 		return 0, 0, errors.New("--to is not after --from: --to is the first day after the period")

@@ -160,7 +160,7 @@ func (r *backupRun) print(out io.Writer, cfg *config.Config, b *node.BackupInfo)
 }
 
 func formatBackupTime(t hotline.Time) string {
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
+	return t.Std().Format("2006-01-02 15:04 UTC")
 }
 
 // warnOfLaterSuspensions says what a restore undoes without a trace: nobody else knows of a

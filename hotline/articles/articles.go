@@ -70,7 +70,7 @@ func Of(b *codebook.Book, c *hotline.Convention) []Article {
 func Heading(b *codebook.Book, c *hotline.Convention) string {
 	var validFrom time.Time // a draft may have none yet
 	if c.ValidFrom != 0 {
-		validFrom = time.UnixMilli(int64(c.ValidFrom)).UTC()
+		validFrom = c.ValidFrom.Std()
 	}
 	return b.Text("convention.heading", "version", fmt.Sprint(c.Version),
 		"time", validFrom.Format("2006-01-02 15:04:05 UTC"))

@@ -358,4 +358,4 @@ func (t *peerNode) status(now time.Time) NodeStatus {
 }
 
 // wallClock returns the time for Inbox and Outbox, which have no clock of their own.
-func wallClock() hotline.Time { return hotline.Time(time.Now().UnixMilli()) }
+func wallClock() hotline.Time { return hotline.TimeOf(time.Now()) }

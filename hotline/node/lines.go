@@ -136,7 +136,7 @@ func (b *lineStats) nodeViews(p link.PeerStatus) []desk.NodeView {
 	for _, x := range p.Nodes {
 		seen := b.statsOfNode(p.Party, x.Node)
 		list = append(list, desk.NodeView{Node: x.Node, Link: desk.LinkState(x.State),
-			Since: hotline.Time(x.Since.UnixMilli()),
+			Since: hotline.TimeOf(x.Since),
 			RTT:   uint64(x.RTT.Microseconds()), Ahead: int64(seen.ahead), Greeted: seen.greeted,
 			Taken: seen.taken, TakenAt: seen.takenAt,
 			Failed: seen.failed, Error: truncateUTF8(x.LastError, maxLinkError)})

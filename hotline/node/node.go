@@ -307,7 +307,7 @@ func (n *Node) awaitStarted(ctx context.Context) bool {
 	return false
 }
 
-func (n *Node) now() hotline.Time { return hotline.Time(n.opt.Now().UnixMilli()) }
+func (n *Node) now() hotline.Time { return hotline.TimeOf(n.opt.Now()) }
 
 // fatal ends the process after an error, such as a disk failure, with which the node could write or
 // sign a wrong log.

@@ -359,5 +359,5 @@ func joinNames(names []string) string {
 }
 
 func formatDate(t hotline.Time) string {
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04Z")
+	return t.Std().Format("2006-01-02 15:04Z")
 }

@@ -25,7 +25,7 @@ func Resolve(wall time.Time, zone *time.Location) (first, last hotline.Time, exi
 		_, offset := wall.Add(near).In(zone).Zone()
 		t := wall.Add(-time.Duration(offset) * time.Second)
 		_, actual := t.In(zone).Zone()
-		return hotline.Time(t.UnixMilli()), actual == offset
+		return hotline.TimeOf(t), actual == offset
 	}
 	first, fitsBefore := byOffsetAt(-26 * time.Hour)
 	last, fitsAfter := byOffsetAt(26 * time.Hour)

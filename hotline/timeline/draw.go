@@ -201,7 +201,7 @@ func (p *painter) layLanes(acts []Act) {
 }
 
 func (p *painter) addColumn(a, previous *Act) {
-	at := time.UnixMilli(int64(a.Time)).UTC()
+	at := a.Time.Std()
 	c := column{Instant: at.Format(time.RFC3339), Clock: at.Format(time.TimeOnly), From: p.y[a.By], Before: p.bands()}
 	if day := at.Format(time.DateOnly); day != p.day {
 		c.Day, p.day = day, day

@@ -43,7 +43,7 @@ func Open(home string, now time.Time) (*Deck, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Deck{Self: hotline.Party(settings.Party), Docs: docs, Now: hotline.Time(now.UnixMilli())}
+	d := &Deck{Self: hotline.Party(settings.Party), Docs: docs, Now: hotline.TimeOf(now)}
 	if d.english, err = NamedBook(home, codebook.English); err != nil {
 		return nil, err
 	}

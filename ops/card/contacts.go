@@ -169,7 +169,7 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 		point := hotline.ContactPoint{Office: c.Office, Number: c.Number, Hours: c.Hours,
 			Languages: c.Languages, Seat: c.Seat}
 		if !c.Tried.IsZero() {
-			point.Tried = hotline.Time(c.Tried.UnixMilli())
+			point.Tried = hotline.TimeOf(c.Tried)
 		}
 		list = append(list, point)
 	}
@@ -214,7 +214,7 @@ func contactsOfPoints(found map[hotline.Party]*hotline.Contacts) (list []Contact
 				c.Languages = c.Languages[:len(c.Languages)-1]
 			}
 			if x.Tried != 0 {
-				c.Tried = time.UnixMilli(int64(x.Tried)).UTC()
+				c.Tried = x.Tried.Std()
 			}
 			list = append(list, c)
 		}

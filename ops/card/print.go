@@ -180,7 +180,7 @@ func newTranslator(b *codebook.Book) func(name string, slots ...string) string {
 }
 
 func (d *Deck) formatDateAndVersions(b *codebook.Book) string {
-	return newTranslator(b)("printed", "date", formatDate(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
+	return newTranslator(b)("printed", "date", formatDate(d.Now.Std()), "party", string(d.Self),
 		"directory", strconv.FormatUint(d.Docs.Directory(d.Self).Number, 10), "version",
 		strconv.FormatUint(d.conventionInForce().Version, 10))
 }

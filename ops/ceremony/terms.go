@@ -242,7 +242,7 @@ func toStdTime(t hotline.Time) time.Time {
 	if t == 0 {
 		return time.Time{}
 	}
-	return time.UnixMilli(int64(t)).UTC()
+	return t.Std()
 }
 
 // fromStdTime is the inverse of toStdTime. It cuts off fractions of a millisecond.
@@ -250,7 +250,7 @@ func fromStdTime(t time.Time) hotline.Time {
 	if t.IsZero() {
 		return 0
 	}
-	return hotline.Time(t.UnixMilli())
+	return hotline.TimeOf(t)
 }
 
 // ParseTime reads a time as strict.Time does: 2026-03-01T12:00:00Z, or 2026-03-01 for midnight UTC.

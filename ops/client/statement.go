@@ -82,7 +82,7 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 	read := &Statement{Statement: st, Body: body, Text: view.TextOf(body), Facts: view.IncidentFactsOf(body),
 		Observations: view.TrafficOf(body), documents: s.Documents}
 	if r := v.Item.Retracted; r != nil {
-		read.Retracted = time.UnixMilli(int64(r.Issued))
+		read.Retracted = r.Issued.Std()
 	}
 	report := read.Report()
 	if err := s.Reader().CompleteReport(ctx, &v.Item, st, report); err != nil {

@@ -133,19 +133,19 @@ func RetractWithAlerts(reports []Report) {
 	everybody = slices.Compact(slices.Sorted(slices.Values(everybody)))
 	var statements, retractions []casefile.Statement
 	for i, r := range reports {
-		x := casefile.Statement{Kind: r.Kind, From: hotline.Party(r.Party), To: r.To, Issued: hotline.Time(r.Time.UnixMilli())}
+		x := casefile.Statement{Kind: r.Kind, From: hotline.Party(r.Party), To: r.To, Issued: hotline.TimeOf(r.Time)}
 		binary.BigEndian.PutUint64(x.ID[:], uint64(i+1)) // a caller need not give ids
 		if r.To == nil {
 			x.To = everybody
 		}
 		if statements = append(statements, x); !r.Retracted.IsZero() {
-			retractions = append(retractions, x.RetractionAt(hotline.Time(r.Retracted.UnixMilli())))
+			retractions = append(retractions, x.RetractionAt(hotline.TimeOf(r.Retracted)))
 		}
 	}
 	f := casefile.New(hotline.CaseID{}, append(statements, retractions...))
 	for i := range reports {
 		if by := f.Withdrawal(f.Statements[i]); by != nil && reports[i].Retracted.IsZero() {
-			reports[i].Retracted = time.UnixMilli(int64(by.Issued))
+			reports[i].Retracted = by.Issued.Std()
 		}
 	}
 }

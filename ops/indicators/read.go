@@ -232,7 +232,7 @@ func firstValidTime(texts ...looseString) time.Time {
 func latestTime(texts ...looseString) (last hotline.Time) {
 	for _, text := range texts {
 		if at := firstValidTime(text); !at.IsZero() {
-			last = max(last, hotline.Time(at.UnixMilli()))
+			last = max(last, hotline.TimeOf(at))
 		}
 	}
 	return last

@@ -335,7 +335,7 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 			UnknownMarking: k.unknownMarking || c.known[source.net].unknownMarking,
 		}
 		if f.Count = k.count; k.seen && int64(k.last) > k.at.UnixMilli() {
-			f.Duration = time.UnixMilli(int64(k.last)).Sub(k.at)
+			f.Duration = k.last.Std().Sub(k.at)
 		}
 		if to.net != source.net {
 			f.To = to.net.Addr()

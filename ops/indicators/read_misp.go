@@ -3,7 +3,6 @@ package indicators
 import (
 	"cmp"
 	"encoding/json"
-	"example.org/hotline/ops/internal/ipvalue"
 	"fmt"
 	"iter"
 	"net/netip"
@@ -12,6 +11,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"example.org/hotline/ops/internal/ipvalue"
 )
 
 // inputTag is a tag in any of its forms: a text, an object with a name or value, or a link to one.
@@ -348,7 +349,7 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 		k.setActivityTime(other)
 	}
 	if k.setActivityTime(began); !k.seen && k.last != 0 {
-		k.setActivityTime(time.UnixMilli(int64(k.last)).UTC())
+		k.setActivityTime(k.last.Std())
 	}
 	k.traffic = slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role >= roleDestination && e.void == "" && e.net.IsValid()

@@ -3,7 +3,6 @@ package indicators
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -14,7 +13,7 @@ import (
 // exercise starts by saying that it is one.
 func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Report {
 	h := &st.Header
-	r := &Report{ID: st.ID.String(), Party: string(h.From), Time: time.UnixMilli(int64(h.Issued)),
+	r := &Report{ID: st.ID.String(), Party: string(h.From), Time: h.Issued.Std(),
 		TLP: h.TLP, Language: language, Kind: h.Kind, To: h.To,
 		Title:    fmt.Sprintf("%s %s of %s", h.Kind, st.ID.Short(), h.From),
 		Networks: facts.Networks, Ticket: facts.Ticket, Typed: facts.Typed}

@@ -9,7 +9,6 @@ import (
 	"net/mail"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading"
@@ -188,4 +187,4 @@ func (x *xarfReport) setCategoryAndType(incident string) {
 }
 
 // formatTimeMillis formats a time in UTC with milliseconds.
-func formatTimeMillis(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(stixTime) }
+func formatTimeMillis(t hotline.Time) string { return t.Std().Format(stixTime) }

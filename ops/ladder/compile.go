@@ -71,7 +71,7 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 // markEndedSubstitutions marks the covers that ended before the rotas begin. Later checks skip such
 // a cover, so its officers and shifts may be gone.
 func (r *ladderReader) markEndedSubstitutions(now hotline.Time) {
-	begins := time.UnixMilli(int64(now)).Truncate(time.Minute)
+	begins := now.Std().Truncate(time.Minute)
 	if !r.file.From.IsZero() {
 		begins = r.file.From
 	}
@@ -98,7 +98,7 @@ func (r *ladderReader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 	}
 	l.From = in.Now - in.Now%rota.Minute
 	if !r.file.From.IsZero() {
-		l.From = hotline.Time(r.file.From.UnixMilli())
+		l.From = hotline.TimeOf(r.file.From)
 	}
 	l.Until = l.From + hotline.Time(r.Days)*24*60*rota.Minute
 	switch {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
@@ -19,7 +18,7 @@ import (
 func Calendar(l *hotline.Ladder, uidSuffix string, now hotline.Time) []byte {
 	var b strings.Builder
 	line := func(format string, args ...any) { b.WriteString(foldLine(fmt.Sprintf(format, args...))) }
-	stamp := func(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("20060102T150405Z") }
+	stamp := func(t hotline.Time) string { return t.Std().Format("20060102T150405Z") }
 	line("BEGIN:VCALENDAR")
 	line("VERSION:2.0")
 	line("PRODID:-//Hotline//Ladder//EN")

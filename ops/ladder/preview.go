@@ -1,8 +1,6 @@
 package ladder
 
 import (
-	"time"
-
 	"example.org/hotline/hotline"
 )
 
@@ -137,5 +135,5 @@ func previewSteps(l *hotline.Ladder, c *dutyPagingRule, timeLimitMillis int64, o
 }
 
 func formatUTC(t hotline.Time) string {
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04Z")
+	return t.Std().Format("2006-01-02 15:04Z")
 }

@@ -37,9 +37,9 @@ func (s *trafficSample) addEvent(e *event) {
 	if e.notes&(noteUndated|noteReported) != 0 {
 		return
 	}
-	at := hotline.Time(e.at.UnixMilli())
+	at := hotline.TimeOf(e.at)
 	row := sampleRow{source: addrPortOrZero(e.from, e.sourcePort), target: addrPortOrZero(e.to, e.port),
-		first: at, last: max(at, hotline.Time(e.until.UnixMilli())), count: uint64(max(e.attempts, 1))}
+		first: at, last: max(at, hotline.TimeOf(e.until)), count: uint64(max(e.attempts, 1))}
 	if row.source.IsValid() || row.target.IsValid() {
 		s.insertRow(row)
 	}

@@ -225,7 +225,7 @@ func (x *exchange) applicants() (names []string) {
 // askFirstDay asks from when an amendment is valid. A past time of today means now.
 func (x *exchange) askFirstDay(usual hotline.Time) (hotline.Time, error) {
 	earliest := max(x.currentTime(), x.docs.Convention().ValidFrom)
-	day := func(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly) }
+	day := func(t hotline.Time) string { return t.Std().Format(time.DateOnly) }
 	answer, err := x.givenAnswerOrAsk(x.Given.ValidFrom, Question{Flag: "valid-from", Usual: day(usual),
 		Text: "First day of the new party, in UTC. Allow time for all to sign, and for one to import the " +
 			"amendment; today's date means as soon as it is imported. No later amendment can apply sooner",

@@ -61,7 +61,7 @@ func (f *folder) pathInFolder(names ...string) string {
 	return filepath.Join(append([]string{f.Dir}, names...)...)
 }
 
-func (f *folder) currentTime() hotline.Time { return hotline.Time(f.Now().UnixMilli()) }
+func (f *folder) currentTime() hotline.Time { return hotline.TimeOf(f.Now()) }
 
 // ourDirectory returns the party's newest signed directory, or nil.
 func (f *folder) ourDirectory() *hotline.SignedDirectory { return f.docs.Directory(f.party) }

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
@@ -296,7 +295,7 @@ func (x *exchange) pack(s stage) (path string, changed bool, err error) {
 		name += fmt.Sprint("-", version)
 	}
 	if x.draft != nil && len(x.notes.GivenUp) > 0 { // people must tell it from the file of an earlier draft
-		name += time.UnixMilli(int64(x.draft.Issued)).UTC().Format("-of-2006-01-02-150405")
+		name += x.draft.Issued.Std().Format("-of-2006-01-02-150405")
 	}
 	dir := x.pathInFolder(sendDir)
 	path = filepath.Join(dir, name+".zip")

@@ -176,7 +176,7 @@ func (j *officerJobs) renewOfficerKeys(request Renewal) error {
 		if err != nil {
 			return officer.Wrong("until", "%v", err)
 		}
-		if until = time.UnixMilli(int64(t)).UTC(); !until.After(j.Now()) {
+		if until = t.Std(); !until.After(j.Now()) {
 			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", formatTime(t),
 				formatTime(j.currentTime()))
 		}
@@ -203,7 +203,7 @@ func (j *officerJobs) renewOfficerKeys(request Renewal) error {
 			return officer.Refuse(hotline.CodeRevoked, "add --new-key", "the key of %s is revoked", name)
 		case was != nil:
 			// The default never shortens a key, and a second run on the same day changes nothing.
-			if request.Until != "" || until.Sub(time.UnixMilli(int64(was.Until))) > 24*time.Hour {
+			if request.Until != "" || until.Sub(was.Until.Std()) > 24*time.Hour {
 				o.Until = until
 			}
 			// An earlier release took the start date from this machine's clock, even if it was

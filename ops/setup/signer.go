@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
@@ -238,5 +237,5 @@ func describeNodesAndOfficers(d *hotline.Directory) (list []string) {
 }
 
 func formatTime(t hotline.Time) string {
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
+	return t.Std().Format("2006-01-02 15:04 UTC")
 }

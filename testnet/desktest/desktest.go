@@ -113,7 +113,7 @@ func Offline(t *testing.T) (s *officer.Session, a, b *hotlinetest.Party) {
 			t.Fatal(err)
 		}
 	}
-	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }
+	now := func() time.Time { return hotlinetest.Epoch.Std() }
 	return &officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}, a, b
 }
 

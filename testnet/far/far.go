@@ -76,7 +76,7 @@ func (w *Network) LoseLog(t *testing.T, p *testnet.Party, last hotline.ClosedLog
 	c, old := loadConfig(t, n), w.Documents.Directory(p.Code)
 	draft := network.DirectoryDraft(p, old.Number+1)
 	draft.Generation, draft.Closed = old.Generation+1, fmt.Sprintf("%d:%s", last.Size, last.Root)
-	_, err := (*network.Network)(w.Network).SignDirectory(p, draft, hotline.Time(w.Now().UnixMilli()))
+	_, err := (*network.Network)(w.Network).SignDirectory(p, draft, hotline.TimeOf(w.Now()))
 	record := &recovery.Record{Party: p.Code, Generation: old.Generation, Opened: draft.Generation,
 		Heads: map[hotline.Party]*recovery.Head{}}
 	err = errors.Join(err, w.Documents.Store(c.Documents), os.RemoveAll(c.Data), node.Found(c),

@@ -4,8 +4,6 @@
 package business
 
 import (
-	"time"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
@@ -134,5 +132,5 @@ func (r *Row) Lines(p Formatter) (lines []Line) {
 
 // Minute returns a time in UTC with its date.
 func Minute(t hotline.Time) string {
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
+	return t.Std().Format("2006-01-02 15:04 UTC")
 }

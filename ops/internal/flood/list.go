@@ -34,7 +34,7 @@ func appendRow(list []byte, row hotline.TrafficRow) []byte {
 		}
 		return strconv.Itoa(int(n))
 	}
-	list = time.UnixMilli(int64(row.First)).UTC().AppendFormat(list, listTime)
+	list = row.First.Std().AppendFormat(list, listTime)
 	for _, cell := range []string{strings.ToLower(row.Protocol), row.Source, port(row.SourcePort),
 		row.Target, port(row.TargetPort), strconv.FormatUint(row.Count, 10)} {
 		list = append(append(list, ','), cell...)
@@ -85,7 +85,7 @@ func parseRow(line []byte) (p pair, ok bool) {
 	at, _ := time.Parse(listTime, cells[0])
 	sourcePort, _ := strconv.ParseUint(cells[3], 10, 16)
 	targetPort, _ := strconv.ParseUint(cells[5], 10, 16)
-	p = pair{first: hotline.Time(at.UnixMilli()), protocol: strings.ToUpper(cells[1]),
+	p = pair{first: hotline.TimeOf(at), protocol: strings.ToUpper(cells[1]),
 		sourcePort: uint16(sourcePort), targetPort: uint16(targetPort)}
 	p.source, _ = netip.ParseAddr(cells[2])
 	p.target, _ = netip.ParseAddr(cells[4])

@@ -143,7 +143,7 @@ func (st *store) save(a *act) error {
 		return err
 	}
 	// removeOld goes by this time, which must not depend on the clock of a file server.
-	if err := os.Chtimes(path, time.Time{}, time.UnixMilli(int64(a.Issued))); err != nil {
+	if err := os.Chtimes(path, time.Time{}, a.Issued.Std()); err != nil {
 		return err
 	}
 	return os.RemoveAll(other)

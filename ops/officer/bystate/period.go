@@ -29,7 +29,7 @@ func (r *Reading) HasPeriod() bool { return r.From != End{} || r.To != End{} }
 // ParseClock parses a time of day without a date, such as 18:04.
 func ParseClock(text string) (_ End, ok bool) {
 	t, _, err := strict.Time("2000-01-01 " + strings.TrimSpace(text))
-	return End{Time: hotline.Time(t.UnixMilli()) % flood.Day, IsClock: true}, err == nil
+	return End{Time: hotline.TimeOf(t) % flood.Day, IsClock: true}, err == nil
 }
 
 // within returns an end with its day: the latest that the log covers, or else the nearest. The
@@ -117,7 +117,7 @@ func (l *Log) Picture(f *view.Formatter, most int) *Picture {
 	hasPeriod := l.reading.HasPeriod() && from <= to
 	for i, count := range c.Counts {
 		at := c.From + hotline.Time(i)*c.Step
-		p.Bars = append(p.Bars, Bar{Count: count, Clock: time.UnixMilli(int64(at)).UTC().Format(layout),
+		p.Bars = append(p.Bars, Bar{Count: count, Clock: at.Std().Format(layout),
 			IsTick: at%tick == 0, InPeriod: hasPeriod && at+c.Step > from && at <= to})
 	}
 	p.Caption = f.Text("write.flood-picture", "first", f.Clock(first), "last", f.Clock(last), "count", decimal(p.Most))

@@ -171,7 +171,7 @@ func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
 		p.act.Issued = now
 	}
 	dated := *p.session
-	dated.Now = func() time.Time { return time.UnixMilli(int64(p.act.Issued)) }
+	dated.Now = func() time.Time { return p.act.Issued.Std() }
 	// The officer has named the targets as ours, so no missing list may keep them out of a request.
 	p.snapshot.Owners = p.claims.owners(p.act.Ignored)
 	p.snapshot.Owners.AddList(p.log.Party(), seq.Map(p.act.Targets, ipvalue.Of))

@@ -282,7 +282,7 @@ func (c *claims) describe(f *view.Formatter, p hotline.Party) string {
 		return ""
 	}
 	widest := seq.Without([]netip.Prefix{claim.Widest4, claim.Widest6}, netip.Prefix{})
-	day := time.UnixMilli(int64(claim.Sent)).UTC().Format(time.DateOnly)
+	day := claim.Sent.Std().Format(time.DateOnly)
 	return f.Isolate(strings.Join(append([]string{day}, seq.Map(widest, netip.Prefix.String)...), " "))
 }
 

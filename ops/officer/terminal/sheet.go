@@ -238,7 +238,7 @@ func (p *Sheet) Hour(t hotline.Time) string {
 	if p.Zone == nil || t == 0 {
 		return view.Clock(t)
 	}
-	return time.UnixMilli(int64(t)).In(p.Zone).Format("15:04:05")
+	return t.Std().In(p.Zone).Format("15:04:05")
 }
 
 func decimal(n uint64) string { return strconv.FormatUint(n, 10) }

@@ -3,7 +3,6 @@ package view
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -126,7 +125,7 @@ func handoverLine(b *codebook.Book, it *desk.Item) string {
 	switch it.Cause {
 	case desk.CauseDuty:
 		parts = append(parts, b.Duty(d.Class), string(d.Peer), d.Subject.Short(),
-			b.Say("by", "time", time.UnixMilli(int64(d.Deadline)).UTC().Format("2006-01-02 15:04")+" UTC"))
+			b.Say("by", "time", d.Deadline.Std().Format("2006-01-02 15:04")+" UTC"))
 	case desk.CauseDraft:
 		parts = append(parts, d.Subject.Short(), b.Text("attention.draft", "officers", strings.Join(it.Who, " ")))
 	default:

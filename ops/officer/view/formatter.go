@@ -42,7 +42,7 @@ func (p *Formatter) Clock(t hotline.Time) (timestamp string) {
 	if p.Zone == nil || t == 0 {
 		return Clock(t)
 	}
-	local := time.UnixMilli(int64(t)).In(p.Zone)
+	local := t.Std().In(p.Zone)
 	if _, offset := local.Zone(); offset == 0 {
 		return Clock(t)
 	}

@@ -17,7 +17,7 @@ func Clock(t hotline.Time) (utcTimestamp string) {
 	if t == 0 {
 		return "-"
 	}
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05Z")
+	return t.Std().Format("2006-01-02T15:04:05Z")
 }
 
 // FormatDuration returns a duration as 1:02:03, with a minus before a negative one.

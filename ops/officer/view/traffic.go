@@ -103,7 +103,7 @@ func (p *Formatter) TrafficLines(t hotline.Traffic) (lines []string) {
 }
 
 func formatRowTime(t hotline.Time) string {
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05.000Z")
+	return t.Std().Format("2006-01-02T15:04:05.000Z")
 }
 
 func formatEndpoint(address string, port uint16) string {
@@ -172,13 +172,13 @@ func NewTrafficTable(t hotline.Traffic, limit int, now hotline.Time) TrafficTabl
 	table := TrafficTable{More: max(0, len(t.Rows)-limit), Omitted: t.Omitted}
 	today := formatRowTime(now)[:len("2006-01-02")] + " "
 	for _, r := range t.Rows[:min(limit, len(t.Rows))] {
-		seen := time.UnixMilli(int64(r.First)).UTC().Format(time.DateTime)
+		seen := r.First.Std().Format(time.DateTime)
 		cells := TrafficCells{Seen: strings.TrimPrefix(seen, today), Exact: formatRowTime(r.First), Count: r.Count,
 			Source: formatEndpoint(r.Source, r.SourcePort), Target: formatEndpoint(r.Target, r.TargetPort), Protocol: r.Protocol}
 		if r.Last != 0 {
 			cells.Exact += " – " + formatRowTime(r.Last)
 		}
-		if first, last := time.UnixMilli(int64(r.First)), time.UnixMilli(int64(r.Last)); last.Sub(first) >= time.Hour {
+		if first, last := r.First.Std(), r.Last.Std(); last.Sub(first) >= time.Hour {
 			// Such a period, as a whole day, must not pass for the moment of its start.
 			cells.Seen += " – " + strings.TrimPrefix(last.UTC().Format(time.DateTime), seen[:len(today)])
 		}

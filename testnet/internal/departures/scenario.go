@@ -287,11 +287,11 @@ func (d *scenario) playRevocation(ctx context.Context) error {
 	l, at := d.xb.Officer("L2"), time.Now()
 	draft, old := network.DirectoryDraft(d.xb, 2), d.w.Documents.Directory(d.xb.Code)
 	for i := range draft.Officers {
-		if draft.Officers[i].From = time.UnixMilli(int64(old.Officers[0].From)); d.xb.Officers[i] == l {
+		if draft.Officers[i].From = old.Officers[0].From.Std(); d.xb.Officers[i] == l {
 			draft.Officers[i].Revoked = at
 		}
 	}
-	raw, err := d.w.SignDirectory(d.xb, draft, hotline.Time(at.UnixMilli()))
+	raw, err := d.w.SignDirectory(d.xb, draft, hotline.TimeOf(at))
 	if err != nil {
 		return err
 	}

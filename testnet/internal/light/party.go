@@ -203,7 +203,7 @@ func (p *Party) peer(code hotline.Party) *peer {
 }
 
 // Now returns the time of this machine.
-func Now() hotline.Time { return hotline.Time(time.Now().UnixMilli()) }
+func Now() hotline.Time { return hotline.TimeOf(time.Now()) }
 
 func must[T any](v T, err error) T {
 	if err != nil {

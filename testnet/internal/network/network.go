@@ -681,7 +681,7 @@ func (w *Network) CloseAndAttachLogTails(err error) error {
 }
 
 // Now returns the time as statements hold it.
-func Now() hotline.Time { return hotline.Time(time.Now().UnixMilli()) }
+func Now() hotline.Time { return hotline.TimeOf(time.Now()) }
 
 // OtherNodes returns the nodes of the party without n.
 func OtherNodes(p *Party, n *Node) []*Node {

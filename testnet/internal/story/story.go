@@ -421,7 +421,7 @@ func (s *scenario) acknowledgeWhenPaged(ctx context.Context, st *hotline.Stateme
 }
 
 // FormatTime formats the time of day in UTC.
-func FormatTime(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("15:04:05.000") }
+func FormatTime(t hotline.Time) string { return t.Std().Format("15:04:05.000") }
 
 // countDetections returns the number of detections in the group's log.
 func countDetections(ctx context.Context, o *network.Officer) (n int, err error) {

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -26,7 +25,7 @@ const lastLines = 200
 func (h *history) Note(at hotline.Time, format string, args ...any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.lines = append(h.lines, time.UnixMilli(int64(at)).UTC().Format("01-02 15:04:05.000 ")+fmt.Sprintf(format, args...))
+	h.lines = append(h.lines, at.Std().Format("01-02 15:04:05.000 ")+fmt.Sprintf(format, args...))
 	if len(h.lines) > 2*lastLines {
 		h.lines = append(h.lines[:0], h.lines[len(h.lines)-lastLines:]...)
 	}

@@ -111,7 +111,7 @@ var Passphrase = []byte("only for a virtual network")
 // [hotlinetest.Draft]. It must be called inside the bubble.
 func New(t *testing.T, dir string, seed uint64, terms hotline.Terms, suite uint64, witnesses bool, sizes ...int) *World {
 	w := &World{T: t, Dir: dir, rng: rand.New(rand.NewPCG(seed, 0)), Net: newPackets(), witnesses: witnesses}
-	start := time.UnixMilli(int64(hotlinetest.Epoch)).Add(24 * time.Hour)
+	start := hotlinetest.Epoch.Std().Add(24 * time.Hour)
 	w.ahead.Store(int64(time.Until(start)))
 	var all []*hotlinetest.Party
 	for i := range sizes {
@@ -212,7 +212,7 @@ func (w *World) Must(err error) {
 
 func (w *World) Clock() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
 
-func (w *World) Now() hotline.Time { return hotline.Time(w.Clock().UnixMilli()) }
+func (w *World) Now() hotline.Time { return hotline.TimeOf(w.Clock()) }
 
 func (p *Party) clock() time.Time {
 	return p.World.Clock().Add(time.Duration(p.Skew.Load()) * time.Millisecond)

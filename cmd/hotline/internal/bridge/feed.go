@@ -147,7 +147,7 @@ func (f *feed) deliver(ctx context.Context, it *outgoingStatement) error {
 // above its ceiling by now.
 func (f *feed) retractWithdrawn(e *client.Event) error {
 	return f.changeCase(e.Case, func(r *caseRecord) (bool, error) {
-		return slices.Contains(r.Withdrawn, e.Re.String()) && r.addRetraction(e, time.UnixMilli(int64(e.Time))), nil
+		return slices.Contains(r.Withdrawn, e.Re.String()) && r.addRetraction(e, e.Time.Std()), nil
 	})
 }
 

@@ -47,7 +47,7 @@ const maxReports = 128
 // changes the copy.
 func (r *caseRecord) addStatement(it *outgoingStatement) (changed bool) {
 	e := it.event
-	report := &indicators.Report{ID: e.ID.String(), Party: string(e.From), Time: time.UnixMilli(int64(e.Time)),
+	report := &indicators.Report{ID: e.ID.String(), Party: string(e.From), Time: e.Time.Std(),
 		TLP: e.TLP, Title: fmt.Sprintf("%s %s of %s", e.Kind, e.ID.Short(), e.From), Text: it.unreadable}
 	if it.statement != nil {
 		report = it.statement.Report()

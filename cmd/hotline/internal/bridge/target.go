@@ -188,7 +188,7 @@ func (t *target) deliverRound(ctx context.Context,
 // wantsEvent reports whether an event has a statement for this target, whatever its label.
 func (t *target) wantsEvent(e *client.Event) bool {
 	return (e.Type == desk.EventReceived || e.Type == desk.EventAccepted) &&
-		!time.UnixMilli(int64(e.Time)).Before(t.Since.at) && t.sink.accepts(e)
+		!e.Time.Std().Before(t.Since.at) && t.sink.accepts(e)
 }
 
 // handleEvent delivers the statement of an event, if the target may have it, and stores the cursor.

@@ -102,7 +102,7 @@ func (a *App) PrintJSONOrTextf(v any, format string, args ...any) error {
 }
 
 // NowMillis returns the current time as statements and documents hold it.
-func (a *App) NowMillis() hotline.Time { return hotline.Time(a.Clock().UnixMilli()) }
+func (a *App) NowMillis() hotline.Time { return hotline.TimeOf(a.Clock()) }
 
 // ReadExistingPassphrase returns the passphrase that unlocks existing keys.
 func (a *App) ReadExistingPassphrase() ([]byte, error) {

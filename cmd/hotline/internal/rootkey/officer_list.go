@@ -136,7 +136,7 @@ func (l officerList) write(w io.Writer, notes ...string) {
 			o.Name,
 			roles,
 			cellOf(o.Key, strings.Clone),
-			time.UnixMilli(int64(o.Until)).UTC().Format(time.DateOnly),
+			o.Until.Std().Format(time.DateOnly),
 			cellOf(o.Channels, describeChannels),
 			cellOf(o.LastConnected, describeConnection),
 		})

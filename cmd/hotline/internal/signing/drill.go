@@ -298,5 +298,5 @@ func formatMillis(t hotline.Time) string {
 	if t == 0 {
 		return "-"
 	}
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05.000Z")
+	return t.Std().Format("2006-01-02T15:04:05.000Z")
 }

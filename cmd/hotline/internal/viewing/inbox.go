@@ -203,5 +203,5 @@ func parseSince(text string, now time.Time) (hotline.Time, error) {
 	if err != nil {
 		return 0, cli.NewUsageError("--since: %q is neither a time, as 2026-01-31T12:00:00Z, nor a duration, as 8h or 2d", text)
 	}
-	return hotline.Time(from.UnixMilli()), nil
+	return hotline.TimeOf(from), nil
 }

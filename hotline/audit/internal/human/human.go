@@ -10,11 +10,11 @@ import (
 
 // Time returns a time for display, UTC with milliseconds.
 func Time(t hotline.Time) string {
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04:05.000Z")
+	return t.Std().Format("2006-01-02 15:04:05.000Z")
 }
 
 // Second returns the UTC day and second of a time.
-func Second(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.DateTime) }
+func Second(t hotline.Time) string { return t.Std().Format(time.DateTime) }
 
 // Duration returns a duration for display.
 func Duration(ms hotline.Time) string {
@@ -26,7 +26,7 @@ func Day(t hotline.Time) string {
 	if t == 0 {
 		return ""
 	}
-	return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly)
+	return t.Std().Format(time.DateOnly)
 }
 
 // Permille returns a share for display, in percent with one decimal.

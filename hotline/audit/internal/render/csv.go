@@ -7,7 +7,6 @@ import (
 	"iter"
 	"strconv"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/judge"
@@ -113,5 +112,5 @@ func formatRFC3339(t hotline.Time) string {
 	if t == 0 {
 		return ""
 	}
-	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05.000Z")
+	return t.Std().Format("2006-01-02T15:04:05.000Z")
 }

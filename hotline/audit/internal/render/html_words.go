@@ -134,4 +134,4 @@ func (w translator) renderCode(group codebook.Group, code any) rendered {
 }
 
 // timeOfDay returns the UTC time of day.
-func timeOfDay(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.TimeOnly) }
+func timeOfDay(t hotline.Time) string { return t.Std().Format(time.TimeOnly) }

@@ -2,7 +2,6 @@ package tally
 
 import (
 	"cmp"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/human"
@@ -144,7 +143,7 @@ func countStops(r *judge.Report, covered []Coverage, from, until hotline.Time) (
 // startOfPeriodBefore goes back as many months as a period of whole months has, and otherwise as
 // many days.
 func startOfPeriodBefore(from, until hotline.Time) hotline.Time {
-	a, b := time.UnixMilli(int64(from)).UTC(), time.UnixMilli(int64(until)).UTC()
+	a, b := from.Std(), until.Std()
 	if months := 12*(b.Year()-a.Year()) + int(b.Month()-a.Month()); months > 0 && a.Day() == 1 && b.Day() == 1 {
 		return hotline.Time(max(0, a.AddDate(0, -months, 0).UnixMilli()))
 	}

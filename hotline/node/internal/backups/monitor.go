@@ -75,7 +75,7 @@ func (m *Monitor) Alarm() string {
 		return ""
 	}
 	text := fmt.Sprintf("the last good backup is from %s",
-		time.UnixMilli(int64(m.last.Good)).UTC().Format("2006-01-02 15:04 UTC"))
+		m.last.Good.Std().Format("2006-01-02 15:04 UTC"))
 	if m.last.Failure == "" {
 		return text + ", and none has ended since"
 	}

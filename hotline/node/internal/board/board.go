@@ -109,7 +109,7 @@ func Open(c Config) *Board {
 }
 
 // Now returns the time of the node's clock.
-func (b *Board) Now() hotline.Time { return hotline.Time(b.Clock.Now().UnixMilli()) }
+func (b *Board) Now() hotline.Time { return hotline.TimeOf(b.Clock.Now()) }
 
 // Items returns the list as of now. The caller passes the findings, which only it may know.
 func (b *Board) Items(findings []ready.Finding) []attention.Item {
@@ -131,7 +131,7 @@ func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *atten
 	b.mu.Unlock()
 	b.Store.View(func(s *ledger.State) {
 		now, jumped := b.Clock.NowAndJumps()
-		f.State, f.Now, f.Jumped = s, hotline.Time(now.UnixMilli()), group.Millis(jumped)
+		f.State, f.Now, f.Jumped = s, hotline.TimeOf(now), group.Millis(jumped)
 		f.ListsLost = b.ListsLost(s)
 		items = attention.List(f)
 	})

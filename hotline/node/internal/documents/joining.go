@@ -1,8 +1,6 @@
 package documents
 
 import (
-	"time"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 )
@@ -25,7 +23,7 @@ func CheckSenderTakesPart(s *ledger.State, st *hotline.Statement, t hotline.Time
 	if from == 0 {
 		return nil
 	}
-	day := time.UnixMilli(int64(from)).UTC().Format("2006-01-02 15:04Z")
+	day := from.Std().Format("2006-01-02 15:04Z")
 	if h.From != s.Self() {
 		if rules.OpensAck || h.Kind == hotline.KindLineTest {
 			return hotline.Refuse(hotline.CodeBusy,

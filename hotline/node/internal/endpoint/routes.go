@@ -110,7 +110,7 @@ func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 		return v
 	}
 	for _, s := range r.Status() {
-		path := desk.PathView{Path: string(s.Kind), State: desk.PathWorks, Tested: hotline.Time(s.Tested.UnixMilli())}
+		path := desk.PathView{Path: string(s.Kind), State: desk.PathWorks, Tested: hotline.TimeOf(s.Tested)}
 		switch {
 		case s.InUse:
 			path.State = desk.PathInUse

@@ -90,7 +90,7 @@ type Gateway struct {
 	fault string // text of the current alarm, if any
 }
 
-func (g *Gateway) nowMillis() hotline.Time { return hotline.Time(g.Now().UnixMilli()) }
+func (g *Gateway) nowMillis() hotline.Time { return hotline.TimeOf(g.Now()) }
 
 // addressedID identifies a statement on its way to one of its addressees.
 type addressedID struct {

@@ -223,7 +223,7 @@ func (r *Rotation) describeEnvelopeInTransit(key keys.ID) (need string) {
 				continue
 			}
 			need = fmt.Sprintf("until %s an envelope of %s may be on its way, since %s",
-				time.UnixMilli(int64(until)).UTC().Format("2006-01-02 15:04Z"), p, why)
+				until.Std().Format("2006-01-02 15:04Z"), p, why)
 			return
 		}
 	})

@@ -36,7 +36,7 @@ import (
 var Log = slog.New(slog.DiscardHandler)
 
 // Now returns the virtual time.
-func Now() hotline.Time { return hotline.Time(time.Now().UnixMilli()) }
+func Now() hotline.Time { return hotline.TimeOf(time.Now()) }
 
 // Must ends the test if one of the errors is not nil.
 func Must(t testing.TB, errs ...error) {
@@ -75,7 +75,7 @@ type World struct {
 func Run(t *testing.T, test func(*testing.T, *World)) {
 	synctest.Test(t, func(t *testing.T) {
 		// A bubble begins in the year 2000, when no key is valid.
-		time.Sleep(time.Until(time.UnixMilli(int64(hotlinetest.Epoch)).Add(time.Hour)))
+		time.Sleep(time.Until(hotlinetest.Epoch.Std().Add(time.Hour)))
 		w := &World{t: t, A: hotlinetest.NewParty("XA", "1"), B: hotlinetest.NewParty("XB", "1")}
 		draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), w.A, w.B)
 		draft.Suite = hotline.Suite2

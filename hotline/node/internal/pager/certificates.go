@@ -69,7 +69,7 @@ func (pg *Pager) CertificatesEnd() map[string]hotline.Time {
 	ends := map[string]hotline.Time{}
 	for _, channel := range pg.Channels.Names() {
 		if c := pg.certificateOf(channel); !c.Ends.IsZero() && !c.Automatic {
-			ends[channel] = hotline.Time(c.Ends.UnixMilli())
+			ends[channel] = hotline.TimeOf(c.Ends)
 		}
 	}
 	return ends

@@ -145,7 +145,7 @@ func (pg *Pager) recordAttempt(p *openPage, route uint64, n *page.Notice, a *pag
 
 // tallyPageAttempt adds an attempt to list, which has one summary per route and channel.
 func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
-	at := hotline.Time(a.At.UnixMilli())
+	at := hotline.TimeOf(a.At)
 	i := slices.IndexFunc(list, func(x hotline.PageAttempt) bool { return x.Route == route && x.Channel == a.Channel })
 	if i < 0 {
 		return append(list, hotline.PageAttempt{Route: route, Channel: a.Channel, Tries: 1, First: at,

@@ -104,9 +104,9 @@ func (pg *Pager) openDuty(e *ledger.Effect) (found *ledger.Duty) {
 func (pg *Pager) noticeOf(e *ledger.Effect) page.Notice {
 	x := page.Notice{Event: page.Due, Party: pg.Party, Node: pg.Node,
 		Status: e.Status, Precedence: e.Precedence, Duty: e.Duty.String(), Seat: e.Seat, Peer: e.Peer,
-		Office: e.Office, Since: time.UnixMilli(int64(e.Time)), Overdue: e.Overdue}
+		Office: e.Office, Since: e.Time.Std(), Overdue: e.Overdue}
 	if e.Deadline != 0 {
-		x.Due = time.UnixMilli(int64(e.Deadline))
+		x.Due = e.Deadline.Std()
 		pg.Store.View(func(st *ledger.State) {
 			x.LogAhead = st.Time()-pg.Now() > hotline.Time(hotline.SkewMark.Milliseconds())
 			x.CaseLost = attention.AwaitsLost(st, dutyOf(e), pg.Now())
@@ -129,7 +129,7 @@ func (pg *Pager) noticeOf(e *ledger.Effect) page.Notice {
 func (pg *Pager) ageOnArrival(id hotline.ID) time.Duration {
 	if index, found, _ := pg.Store.Find(id); found {
 		if st, e, _, err := pg.Store.Statement(index); err == nil {
-			return time.UnixMilli(int64(e.Time)).Sub(time.UnixMilli(int64(st.Header.Issued)))
+			return e.Time.Std().Sub(st.Header.Issued.Std())
 		}
 	}
 	return 0

@@ -120,6 +120,6 @@ func (pg *Pager) newTestNotice(e page.Event, channel string) page.Notice {
 		// A fault may come back on the same day, and a receiver may drop an id that it has seen.
 		x.Status, x.Precedence, period = hotline.Actual, hotline.Priority, "2006010215"
 	}
-	x.Key = fmt.Sprintf("%s-%s-%s-%s", e, pg.Node, channel, time.UnixMilli(int64(pg.Now())).UTC().Format(period))
+	x.Key = fmt.Sprintf("%s-%s-%s-%s", e, pg.Node, channel, pg.Now().Std().Format(period))
 	return x
 }

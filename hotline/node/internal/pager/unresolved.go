@@ -107,7 +107,7 @@ func (d *pageJobs) unresolvedPageFromAttempts(p *openPage, attempts []hotline.Pa
 		unsure := a.Result == hotline.PageTimedOut || a.Result == hotline.PageCancelled
 		if lasting, _ := d.Channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
 			h.routes = append(h.routes,
-				unresolvedNotice{p.noticeForRoute(int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
+				unresolvedNotice{p.noticeForRoute(int(a.Route)), a.Channel, a.Last.Std(), unsure})
 		}
 	}
 	return h

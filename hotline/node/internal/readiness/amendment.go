@@ -3,7 +3,6 @@ package readiness
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -63,7 +62,7 @@ func (ch *Checker) BlockedAmendmentAlarm() string {
 // start.
 func DescribeAmendment(c *hotline.SignedConvention) string {
 	return fmt.Sprintf("version %d of the convention (suite %d, in force from %s)", c.Version, c.Suite,
-		time.UnixMilli(int64(c.ValidFrom)).UTC().Format("2006-01-02 15:04Z"))
+		c.ValidFrom.Std().Format("2006-01-02 15:04Z"))
 }
 
 // describeNodesLackingSuite returns a sentence for each other node of the group that is not known

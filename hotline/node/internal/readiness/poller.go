@@ -136,7 +136,7 @@ func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlyS
 		if x.silent = since(x.silent, answer == nil); answer == nil {
 			x.Leads = false // the grace period must not hide the loss of a leader
 			if x.Silent == 0 && lasts(x.silent) {
-				x.Node = ready.Node{Name: name, Silent: hotline.Time(x.silent.UnixMilli())}
+				x.Node = ready.Node{Name: name, Silent: hotline.TimeOf(x.silent)}
 				newlySilent = true
 			}
 			continue

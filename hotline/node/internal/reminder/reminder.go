@@ -179,7 +179,7 @@ func (s *Schedule) RecordPage(findings []ready.Finding, now time.Time) {
 	for _, f := range findings {
 		again := pace[f.Severity].again
 		if f.Date != 0 {
-			untilLastDays := time.UnixMilli(int64(f.Date)).Sub(now) - lastDays
+			untilLastDays := f.Date.Std().Sub(now) - lastDays
 			again = min(again, max(untilLastDays, 24*time.Hour))
 		}
 		s.known[findingKey(&f)].next = now.Add(again)

@@ -94,7 +94,7 @@ type call struct {
 func (t *Technicians) Update(f *ready.Facts, current []ready.Finding, technicians []string) (due []ready.Finding) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.now = time.UnixMilli(int64(f.Now))
+	t.now = f.Now.Std()
 	t.trackReturns(f.Nodes, current)
 	if due = t.schedule.DueFindings(current, t.now); due != nil {
 		t.schedule.RecordPage(due, t.now)
@@ -124,7 +124,7 @@ func (t *Technicians) Update(f *ready.Facts, current []ready.Finding, technician
 }
 
 func newCall(f *ready.Facts, due []ready.Finding, technicians []string) *call {
-	c := &call{since: time.UnixMilli(int64(f.Now)), Call: attention.Call{Since: f.Now,
+	c := &call{since: f.Now.Std(), Call: attention.Call{Since: f.Now,
 		Key: fmt.Sprintf("not-ready-%s-%d", f.Self, f.Now), Item: attention.Finding(&due[0], f.Now)}}
 	c.Item.Who, c.Item.Duty.Deadline = technicians, 0
 	for _, x := range due {
@@ -182,7 +182,7 @@ func (t *Technicians) Paged(now hotline.Time) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	maps.DeleteFunc(t.paged, func(_ string, at time.Time) bool {
-		return time.UnixMilli(int64(now)).Sub(at).Abs() >= pagedFor
+		return now.Std().Sub(at).Abs() >= pagedFor
 	})
 	return slices.Sorted(maps.Keys(t.paged))
 }

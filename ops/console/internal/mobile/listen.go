@@ -114,7 +114,7 @@ func (p *port) health() Health {
 	if p.certificate != nil {
 		leaf := p.certificate.Leaf
 		if leaf.NotAfter.Sub(p.now()) < min(certificateLead, leaf.NotAfter.Sub(leaf.NotBefore)/4) {
-			h.CertificateEnds = hotline.Time(leaf.NotAfter.UnixMilli())
+			h.CertificateEnds = hotline.TimeOf(leaf.NotAfter)
 		}
 	}
 	return h

@@ -277,5 +277,5 @@ func (k ActKind) Label(f *view.Formatter, peer hotline.Party) string {
 
 // CertificateNotice warns of the end of a site's certificate.
 func CertificateNotice(f *view.Formatter, ends hotline.Time) string {
-	return f.Text("mobile.certificate-ends", "time", time.UnixMilli(int64(ends)).UTC().Format("2006-01-02 15:04 UTC"))
+	return f.Text("mobile.certificate-ends", "time", ends.Std().Format("2006-01-02 15:04 UTC"))
 }

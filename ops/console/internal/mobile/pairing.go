@@ -87,7 +87,7 @@ func (s *Site) pendingPairing() *Pairing {
 	if c == nil {
 		return nil
 	}
-	return &Pairing{s.config.origin, c.code, hotline.Time(c.until.UnixMilli())}
+	return &Pairing{s.config.origin, c.code, hotline.TimeOf(c.until)}
 }
 
 // offerPairing tells the holder of the code how to make a passkey. It leaves the code valid, since

@@ -65,7 +65,7 @@ func (r *rejections) add(cause codebook.Key, from netip.Addr) {
 		defer r.changed()
 	}
 	row.Count++
-	row.Last = hotline.Time(now.UnixMilli())
+	row.Last = hotline.TimeOf(now)
 	r.rows = slices.Insert(r.rows, 0, row)
 	if len(r.rows) > maxRejections {
 		r.rows = r.rows[:maxRejections]

@@ -156,4 +156,4 @@ func (s *Site) Resume(keep []string) error {
 	})
 }
 
-func (s *Site) time() hotline.Time { return hotline.Time(s.now().UnixMilli()) }
+func (s *Site) time() hotline.Time { return hotline.TimeOf(s.now()) }

@@ -60,7 +60,7 @@ func (p *Party) Cautions(l Ladder) []Caution {
 			gap := r.Watches[i]
 			zone, _ := rota.LoadZone(r.Zone)
 			list = append(list, Caution{Code: "has-unplanned", Officers: among(gap.Officers, eligible),
-				From: time.UnixMilli(int64(gap.From)).In(zone)})
+				From: gap.From.Std().In(zone)})
 		}
 	}
 	list.note("on-no-rung", p.OnNoRung(l))

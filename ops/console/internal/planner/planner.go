@@ -197,7 +197,7 @@ func (p *Party) Plan(l Ladder, name string, zone *time.Location, watches []rota.
 }
 
 // Local returns a time by the clocks of a zone.
-func Local(t hotline.Time, zone *time.Location) time.Time { return time.UnixMilli(int64(t)).In(zone) }
+func Local(t hotline.Time, zone *time.Location) time.Time { return t.Std().In(zone) }
 
 // wallClock returns what the clocks of a zone show at a time, held as if it were UTC.
 func wallClock(t hotline.Time, zone *time.Location) time.Time {

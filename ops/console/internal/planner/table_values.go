@@ -142,7 +142,7 @@ func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error
 		if err != nil {
 			return w, r.noTime(text)
 		}
-		ends = append(ends, hotline.Time(t.UnixMilli()))
+		ends = append(ends, hotline.TimeOf(t))
 	}
 	if r.exactFirst && r.clocks != nil {
 		slices.Reverse(ends)

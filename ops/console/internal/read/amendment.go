@@ -2,7 +2,6 @@ package read
 
 import (
 	"fmt"
-	"time"
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -31,7 +30,7 @@ func newAmendments(b *codebook.Book, i *session.Session, v *desk.StatusView) (li
 		if it.Version == 0 {
 			continue
 		}
-		validFrom := time.UnixMilli(int64(it.ValidFrom)).UTC().Format("2006-01-02 15:04 UTC")
+		validFrom := it.ValidFrom.Std().Format("2006-01-02 15:04 UTC")
 		x := amendment{Words: prose.Amendment(b, &it, validFrom)}
 		x.Urgent = x.Words.Urgent != ""
 		x.ID = fmt.Sprintf("amendment-%s-%d", i.Name, len(list))

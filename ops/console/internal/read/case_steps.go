@@ -3,7 +3,6 @@ package read
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -129,7 +128,7 @@ func (x *nextStep) nameSubject(r *web.Request, about *casefile.Statement) {
 		return
 	}
 	// With seconds, because a second request often follows within the minute.
-	x.Button.Label += " · " + r.Isolate(time.UnixMilli(int64(about.Time)).UTC().Format("15:04:05 UTC"))
+	x.Button.Label += " · " + r.Isolate(about.Time.Std().Format("15:04:05 UTC"))
 	var requests []string
 	for _, request := range about.Requests {
 		requests = append(requests, r.Fact("request", int(request)))

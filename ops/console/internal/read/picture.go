@@ -109,4 +109,4 @@ func incidentCountRows(p *view.Formatter, list []view.PartyPicture) (rows []inci
 }
 
 // utcDay returns the UTC day of a time.
-func utcDay(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly) }
+func utcDay(t hotline.Time) string { return t.Std().Format(time.DateOnly) }

@@ -164,7 +164,7 @@ func (i *Session) fetchStatus(ctx context.Context, asked hotline.Time, next *Cac
 	next.At, next.Status, next.Drift = i.Now(), status, i.Profile().DriftSince(asked, status)
 	next.Agenda = i.Reader().Agenda(ctx, status, next.Agenda)
 	if s := desk.StaleAnswer(ctx); s != nil {
-		next.At = time.UnixMilli(int64(s.AsOf))
+		next.At = s.AsOf.Std()
 	}
 	return officer.CheckCurrent(ctx)
 }

@@ -184,7 +184,7 @@ func (p *CachedStatus) OpenItems(now time.Time) *worklist.List {
 	o.Unread = slices.Concat(o.Unread, p.Failed)
 	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
 	o.Pending = !p.AttacksRead || len(p.Attacks) == 0 && p.AttacksMayLag()
-	return worklist.New(o, p.Status, hotline.Time(now.UnixMilli())+p.Drift)
+	return worklist.New(o, p.Status, hotline.TimeOf(now)+p.Drift)
 }
 
 // RecentAcknowledgement says which officer has acknowledged a statement of another party.

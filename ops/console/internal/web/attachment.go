@@ -13,7 +13,7 @@ import (
 // AttachmentName puts the sender, a time, the label and any status but ACTUAL before the name of a
 // file. Once it is saved, nothing else says whose it is, and who may have it.
 func AttachmentName(h *hotline.Header, at hotline.Time, label hotline.TLP, name string) string {
-	parts := []string{string(h.From), time.UnixMilli(int64(at)).UTC().Format("20060102T150405Z"),
+	parts := []string{string(h.From), at.Std().Format("20060102T150405Z"),
 		strings.ReplaceAll(label.String(), ":", "-")}
 	if h.Status != hotline.Actual {
 		parts = append(parts, h.Status.String())

@@ -133,7 +133,7 @@ func (r *Request) TranslateFormText(name string, args ...string) string {
 }
 
 // Now returns the time by this machine's clock.
-func (r *Request) Now() hotline.Time { return hotline.Time(r.Site.Now().UnixMilli()) }
+func (r *Request) Now() hotline.Time { return hotline.TimeOf(r.Site.Now()) }
 
 // PaginationOffset returns how many of the newest items a list leaves out. An invalid value means
 // none.

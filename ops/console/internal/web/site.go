@@ -57,7 +57,7 @@ func (s *Site) HasSeveralConventions() bool { return len(s.Sessions)+len(s.Close
 
 // GroupTime returns the current time by the clock of our groups, which sets the deadlines. This
 // machine's clock may be wrong.
-func (s *Site) GroupTime() hotline.Time { return hotline.Time(s.Now().UnixMilli()) + s.drift() }
+func (s *Site) GroupTime() hotline.Time { return hotline.TimeOf(s.Now()) + s.drift() }
 
 // drift returns how far this machine's clock is behind, or 0 if it is right. One group suffices to
 // measure that, because the groups of all conventions agree on the time.

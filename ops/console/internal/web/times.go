@@ -68,7 +68,7 @@ func LocalTime(t, now hotline.Time) string { return formatTime(t, now, time.Loca
 func UTCTime(t, now hotline.Time) string { return formatTime(t, now, time.UTC) }
 
 func formatTime(t, now hotline.Time, zone *time.Location) string {
-	at, today := time.UnixMilli(int64(t)).In(zone), time.UnixMilli(int64(now)).In(zone)
+	at, today := t.Std().In(zone), now.Std().In(zone)
 	if at.YearDay() == today.YearDay() && at.Year() == today.Year() {
 		return at.Format("15:04")
 	}
@@ -83,7 +83,7 @@ func (r *Request) ShortenTimes(text string) string {
 		if err != nil {
 			return exact
 		}
-		return strings.ReplaceAll(UTCTime(hotline.Time(t.UnixMilli()), r.Now())+" UTC", " ", "\u00a0")
+		return strings.ReplaceAll(UTCTime(hotline.TimeOf(t), r.Now())+" UTC", " ", "\u00a0")
 	})
 }
 

@@ -30,7 +30,7 @@ type signedPage struct {
 // leadToOutcome redirects to the result of an act that is signed. At a party without nodes nothing
 // has left yet, so a page with the files to hand over comes first. A draft has no file.
 func (r *request) leadToOutcome(c *confirmation) *web.Response {
-	isNew := func(t view.Task) bool { return t.Opened >= hotline.Time(c.made.UnixMilli()) }
+	isNew := func(t view.Task) bool { return t.Opened >= hotline.TimeOf(c.made) }
 	if !slices.ContainsFunc(r.filesToGive(c.in), isNew) {
 		return web.Redirect(*c.outcome.Load())
 	}

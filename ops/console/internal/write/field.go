@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"golang.org/x/text/collate"
 	tags "golang.org/x/text/language"
@@ -282,7 +281,7 @@ func markInvalidFields(fields []*field, failure *officer.Failure) (explained boo
 // paste box. A pasted text also gets the roles that they gave to the same fields before.
 func (r *request) postedAnswers(i *session.Session, fields []officer.Field) officer.Answers {
 	sent := withChosenEnds(withTickedIndicators(r.PostForm))
-	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.Now()))}
+	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: r.Now().Std()}
 	for n, text := range a[schema.Observation] {
 		if n == len(a[schema.Observation])-1 {
 			for _, correction := range postedCorrections(sent) {

@@ -106,7 +106,7 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 		end := d.Period[n]
 		end.Time, end.Hint = true, r.TranslateFormText("flood-clock")
 		if t != 0 {
-			end.Example = time.UnixMilli(int64(t)).UTC().Format(time.DateTime)
+			end.Example = t.Std().Format(time.DateTime)
 		}
 	}
 	if targets := x.counts.BusiestTargets(r.Book); targets != nil {

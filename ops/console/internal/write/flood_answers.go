@@ -251,7 +251,7 @@ func (x *floodLog) timeLocked(name string) (bystate.End, error) {
 	if err != nil {
 		return bystate.End{}, officer.SayWrong(name, "unfit")
 	}
-	return bystate.End{Time: hotline.Time(t.UnixMilli())}, nil
+	return bystate.End{Time: hotline.TimeOf(t)}, nil
 }
 
 func (x *floodLog) targetsLocked() bystate.Targets {

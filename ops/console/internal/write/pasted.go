@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 
 	"example.org/hotline/hotline"
@@ -188,7 +187,7 @@ func (r *request) addUnreadParts(t *pastedTable, read *reading.Result) {
 
 // newTableOfNames offers the links and names of a text that has no row yet, or returns nil.
 func (r *request) newTableOfNames(text string) *pastedTable {
-	read, err := reading.Read(reading.Context{Now: time.UnixMilli(int64(r.Now()))}, text)
+	read, err := reading.Read(reading.Context{Now: r.Now().Std()}, text)
 	if err != nil || len(read.Rows) > 0 || reading.Links(read) == nil {
 		return nil
 	}

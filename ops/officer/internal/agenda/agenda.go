@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -99,7 +98,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	s.fetchTaskStatements(ctx, a, last)
 	for i, t := range a.Alarms {
 		if t.Class == hotline.DutyAcknowledge && t.Header != nil && !prose.LogAhead(t.Opened, status.Clock) {
-			a.Alarms[i].Item.Age = time.UnixMilli(int64(t.Opened)).Sub(time.UnixMilli(int64(t.Header.Issued)))
+			a.Alarms[i].Item.Age = t.Opened.Std().Sub(t.Header.Issued.Std())
 		}
 	}
 	s.foldCorrections(ctx, a, waiting, last)

@@ -15,7 +15,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -365,7 +364,7 @@ func (a *archive) checkJoined(h *hotline.Header) error {
 	}
 	return a.Refuse(hotline.CodeConvention, "telephone if it is urgent",
 		"%s takes part only from %s, and no party can acknowledge its statements before", a.Party,
-		time.UnixMilli(int64(from)).UTC().Format("2006-01-02 15:04Z"))
+		from.Std().Format("2006-01-02 15:04Z"))
 }
 
 // verifyStatement checks the signatures of a statement, and the right of its officers to sign it

@@ -3,7 +3,6 @@ package cases
 import (
 	"context"
 	"slices"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -51,7 +50,7 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 		r.Background = c.Background()
 	}
 	if by := v.Item.Retracted; by != nil {
-		r.Retracted = time.UnixMilli(int64(by.Issued))
+		r.Retracted = by.Issued.Std()
 	}
 	err = s.CompleteReport(ctx, &v.Item, st, r)
 	warnOfSkipped(s, r.Spared)

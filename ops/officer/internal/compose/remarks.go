@@ -77,7 +77,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 		show  func(reading.Row) string
 	}{
 		{"rows-day", reading.GuessedDay, func(row reading.Row) string {
-			return time.UnixMilli(int64(row.First)).UTC().Format(time.DateOnly)
+			return row.First.Std().Format(time.DateOnly)
 		}},
 		{"rows-roles", reading.GuessedRoles, direction},
 		{"rows-against", reading.AgainstBorder, direction},

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -329,7 +328,7 @@ func AnyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading.Context {
 	// We warn of traffic from our territory, and ask about traffic into it.
 	inbound := k == hotline.KindInquiry || k == hotline.KindInformation && s.isAttacked()
-	c := reading.Context{Now: time.UnixMilli(int64(s.Time())), Inbound: inbound}
+	c := reading.Context{Now: s.Time().Std(), Inbound: inbound}
 	var territory networks.Table // A large state has 40,000 networks, and a log a million lines.
 	for _, network := range profile.OurNetworks(&s.Profile) {
 		territory.Add(network)
@@ -338,7 +337,7 @@ func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading
 		c.IsSource = func(addr netip.Addr) bool { return territory.Contains(addr) != inbound }
 	}
 	if detected != 0 {
-		c.Detected = time.UnixMilli(int64(detected))
+		c.Detected = detected.Std()
 	}
 	return c
 }

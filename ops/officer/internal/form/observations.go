@@ -37,7 +37,7 @@ func (in *Input) parseTraffic(a Answers, now hotline.Time) error {
 	switch {
 	case err == nil:
 	case now != 0:
-		return withOffers(err, in.Observations, reading.Context{Now: time.UnixMilli(int64(now))})
+		return withOffers(err, in.Observations, reading.Context{Now: now.Std()})
 	case slices.ContainsFunc(in.Observations, hasOffers):
 		return nil
 	default:

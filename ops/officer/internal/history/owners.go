@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
@@ -42,7 +41,7 @@ func (c *Case) background(linked []*Case, detections []*Entry) (list []indicator
 		for _, e := range x.Entries {
 			switch {
 			case e.Kind == hotline.KindRetract: // its place tells the words before it from those after
-				signed := time.UnixMilli(int64(x.File.Find(e.ID).Signed()))
+				signed := x.File.Find(e.ID).Signed().Std()
 				logged = append(logged, report{indicators.Report{Party: string(e.From), Kind: e.Kind, Time: signed}, e})
 			case e.Body == nil || x.Retracted(e):
 			case e.Kind == hotline.KindDetection:

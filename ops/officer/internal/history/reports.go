@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -44,7 +43,7 @@ func (c *Case) sentReports() (list []report) {
 		}
 		r := ReportOf(e.Statement, e.Body)
 		if by := c.File.Withdrawal(c.File.Find(e.ID)); by != nil {
-			r.Retracted = time.UnixMilli(int64(by.Signed()))
+			r.Retracted = by.Signed().Std()
 		}
 		if view.IncidentFactsOf(e.Body) != nil || len(r.Traffic.Rows) > 0 || casefile.IsReport(e.Kind) {
 			list = append(list, report{*r, e})

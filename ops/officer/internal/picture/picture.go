@@ -31,7 +31,7 @@ func WeekOf(day string, now hotline.Time) (hotline.Time, error) {
 	if err != nil || t.Year() <= 1970 {
 		return 0, failure.SayWrong("week", "no-time", "answer", day)
 	}
-	return hotline.WeekOf(hotline.Time(t.UnixMilli())), nil
+	return hotline.WeekOf(hotline.TimeOf(t)), nil
 }
 
 // Picture counts our events in a week (SPEC §4.42): those of the hits in triage, and of our ACTUAL

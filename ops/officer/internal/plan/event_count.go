@@ -27,7 +27,7 @@ func SensorEventsInHit(h *hotline.Hit) EventCount {
 }
 
 func (t EventCount) String() string {
-	return fmt.Sprintf(eventCountFormat, t.Count, t.Nature, time.UnixMilli(int64(t.First)).UTC().Format(time.RFC3339))
+	return fmt.Sprintf(eventCountFormat, t.Count, t.Nature, t.First.Std().Format(time.RFC3339))
 }
 
 // EventCountInInquiry parses the number of sensor events that an inquiry states in one of its
@@ -41,7 +41,7 @@ func EventCountInInquiry(q *hotline.Inquiry) (t EventCount, ok bool) {
 		if first, err := time.Parse(time.RFC3339, since); err == nil {
 			// If this version does not know the hit's nature by that name, it stays zero.
 			t.Nature, _ = hotline.HitNatureByName(nature)
-			t.First = hotline.Time(first.UnixMilli())
+			t.First = hotline.TimeOf(first)
 			return t, true
 		}
 	}

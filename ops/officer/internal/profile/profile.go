@@ -182,7 +182,7 @@ func (s *Profile) Party() hotline.Party { return hotline.Party(s.Settings.Party)
 func (s *Profile) Directory() *hotline.SignedDirectory { return s.Documents.Directory(s.Party()) }
 
 // Time returns this machine's clock in the unit of the protocol.
-func (s *Profile) Time() hotline.Time { return hotline.Time(s.now().UnixMilli()) }
+func (s *Profile) Time() hotline.Time { return hotline.TimeOf(s.now()) }
 
 // Convention returns the version of the convention in force now.
 func (s *Profile) Convention() *hotline.SignedConvention { return s.Documents.ConventionAt(s.Time()) }

@@ -293,7 +293,7 @@ func (s *Log) NameWhoHasIt(ctx context.Context, id hotline.ID, in *hotline.CaseI
 		next = failure.Explain(refusal).Next
 	}
 	return failure.WithCause(failure.Say(hotline.CodeNotOwed, next, "acknowledged-by", "officer", s.OfficerName(s.Party(), ack.Header.Authors[0]),
-		"time", time.UnixMilli(int64(found.Time)).UTC().Format("2006-01-02 15:04:05 UTC")), refusal)
+		"time", found.Time.Std().Format("2006-01-02 15:04:05 UTC")), refusal)
 }
 
 // clockMargin allows for an author's clock that was ahead of ours.

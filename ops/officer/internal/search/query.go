@@ -189,7 +189,7 @@ func parseDateRanges(queryWord string) (interpretations []period) {
 	for _, d := range dateLayouts {
 		if start, err := time.Parse(d.layout, queryWord); err == nil {
 			end := start.AddDate(0, d.months, d.days)
-			interpretations = append(interpretations, period{hotline.Time(start.UnixMilli()), hotline.Time(end.UnixMilli())})
+			interpretations = append(interpretations, period{hotline.TimeOf(start), hotline.TimeOf(end)})
 		}
 	}
 	return interpretations

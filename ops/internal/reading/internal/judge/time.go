@@ -137,7 +137,7 @@ func (j *judge) setTimes(row *Row, r *assign.Record) (open, wrong *values.Proble
 	}
 	j.Unzoned = j.Unzoned || guessed&values.GuessedZone != 0 || first.Zone.At == nil && j.doc.Corrections.Zone.At != nil
 	j.Remarks.NotePlace(start)
-	row.First, row.Guessed = hotline.Time(start.UnixMilli()), row.Guessed|guessed
+	row.First, row.Guessed = hotline.TimeOf(start), row.Guessed|guessed
 	if !last.HasClock {
 		return open, nil
 	}
@@ -156,16 +156,16 @@ func (j *judge) setTimes(row *Row, r *assign.Record) (open, wrong *values.Proble
 	case open == nil && openEnd == nil && (end.Before(start) || last.Month == 0 && last.Clock < first.Clock && end.Sub(start) > 12*time.Hour):
 		return nil, values.NewProblem(values.EndBeforeStart, r.Text)
 	case end.UnixMilli() > start.UnixMilli():
-		row.Last = hotline.Time(end.UnixMilli())
+		row.Last = hotline.TimeOf(end)
 	}
 	return cmp.Or(open, openEnd), nil
 }
 
 // DateUndatedRows gives the time of detection to the rows that have none.
 func DateUndatedRows(c Context, rows []Row) {
-	at := hotline.Time(c.Detected.UnixMilli())
+	at := hotline.TimeOf(c.Detected)
 	if c.Detected.IsZero() {
-		at = hotline.Time(c.Now.Truncate(time.Second).UnixMilli())
+		at = hotline.TimeOf(c.Now.Truncate(time.Second))
 		for _, row := range rows {
 			at = min(at, cmp.Or(row.First, at))
 		}

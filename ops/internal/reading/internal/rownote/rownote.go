@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 )
@@ -45,7 +44,7 @@ const (
 
 // UndatedNote returns the note that says that the rows with this time had none.
 func UndatedNote(at hotline.Time) string {
-	return undatedPrefix + time.UnixMilli(int64(at)).UTC().Format("2006-01-02T15:04:05.000Z") + undatedSuffix
+	return undatedPrefix + at.Std().Format("2006-01-02T15:04:05.000Z") + undatedSuffix
 }
 
 // IsUndatedNote reports whether a line is one of [Undated.Notes].
