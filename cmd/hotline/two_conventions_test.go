@@ -25,19 +25,22 @@ import (
 
 // twoConventions starts the networks "first" and "second" in a new working directory. The second
 // has the short name nuclear. XA's authority serves both from the default home.
-func twoConventions(t *testing.T) (home string) {
+func twoConventions(t *testing.T) (home string) { return twoConventionsOf(t, 3) }
+
+// twoConventionsOf is twoConventions with a number of parties in the first. The second has three.
+func twoConventionsOf(t *testing.T, parties int) (home string) {
 	quick.Omit(t, "two networks of real groups")
 	top := t.TempDir()
 	t.Chdir(top)
-	start := func(dir, instrument string) string {
+	start := func(dir, instrument string, parties int) string {
 		s := &scene{instrument: instrument}
 		t.Cleanup(func() { must(t, s.close()) })
-		must(t, s.start(t, testnet.Options{Dir: filepath.Join(top, dir), Parties: 3, Nodes: 1, Terms: patientTerms(),
+		must(t, s.start(t, testnet.Options{Dir: filepath.Join(top, dir), Parties: parties, Nodes: 1, Terms: patientTerms(),
 			Suite: hotline.Suite2}))
 		return s.net.Parties[0].Officer("A1").Home
 	}
-	home = start("first", "")
-	must(t, os.Symlink(start("second", "nuclear"), filepath.Join(home, "nuclear")))
+	home = start("first", "", parties)
+	must(t, os.Symlink(start("second", "nuclear", 3), filepath.Join(home, "nuclear")))
 	t.Setenv("HOTLINE_HOME", home)
 	t.Setenv(cli.LanguageVariable, "")
 	return home
@@ -180,6 +183,20 @@ func TestSuspensionLeadsToTheOtherConvention(t *testing.T) {
 	if out, complaints, code := typeLine(there + " --yes"); code != exitOK ||
 		!strings.HasSuffix(out, "hotline --home "+home+" officer suspend XA-L2\n") {
 		t.Errorf("exit code %d\n%s%s", code, out, complaints)
+	}
+}
+
+// Promise: an addressee that is a state of the other convention leads there, with the exit code
+// of any unknown addressee.
+func TestAddresseeLeadsToItsConvention(t *testing.T) {
+	home := twoConventionsOf(t, 2)
+	for _, verb := range []string{"send text --text Hello", "inquire --request stop --question Stop"} {
+		_, _, want := typeLine("hotline " + verb + " --to XZ")
+		_, complaints, code := typeLine("hotline " + verb + " --to xc")
+		if code != want || code == exitOK || !strings.Contains(complaints, "XC is a state of nuclear") ||
+			!strings.Contains(complaints, "--home "+filepath.Join(home, "nuclear")) {
+			t.Errorf("%s: exit code %d, want %d\n%s", verb, code, want, complaints)
+		}
 	}
 }
 

@@ -448,6 +448,17 @@ func TestRetractedAttackAwaitsNoWord(t *testing.T) {
 	}
 }
 
+// Promise: the brief of a case quotes our last message once.
+func TestOurMessageIsQuotedOnce(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XB", "XA", firstSource)
+	d.say("XA", "XB", hotline.KindText, &hotline.Words{Text: "We look into it."}, inCaseOf(request))
+	brief, _ := d.parts(d.session.Reader().CaseReport(t.Context(), *request.InCase(), false))
+	if strings.Count(brief, "We look into it.") != 1 {
+		t.Errorf("the report:\n%s", brief)
+	}
+}
+
 // Promise: what we have written stays in the table when the other state writes after us.
 func TestOurMessageOutlastsTheirs(t *testing.T) {
 	d := newMemoryDesk(t)

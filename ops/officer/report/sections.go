@@ -140,7 +140,8 @@ func (p *page) lastLines(c *view.ReportCase) []line {
 	for _, a := range slices.Backward(p.actsOf(c)) {
 		from := a.Header.From
 		isBrief := p.report.Since != 0 || p.flood() != nil
-		isQuoted := p.isInTable(a.ID) && (isBrief || from != p.report.Party && !isFolded)
+		hasWordsThere := from != p.report.Party || isFreeMessage(c, a)
+		isQuoted := p.isInTable(a.ID) && (isBrief || hasWordsThere && !isFolded)
 		if !isLast(c, a.ID) || isQuoted || answersRetractedCall(c, a) || isBrief && !mayRefuse(a) {
 			continue
 		}
@@ -162,6 +163,16 @@ func (p *page) lastLines(c *view.ReportCase) []line {
 		}
 	}
 	return slices.Concat(refusing, others, ours)
+}
+
+// isFreeMessage reports whether an act is a message in its author's own words. Of our statements, a
+// table quotes only those.
+func isFreeMessage(c *view.ReportCase, a act) bool {
+	if a.Header.Kind != hotline.KindText || c.File == nil {
+		return false
+	}
+	x := c.File.Find(a.ID)
+	return x != nil && x.Says() == 0 && !x.SaysStopped()
 }
 
 // answersRetractedCall finds a reply that would pass for the answer to a later call. The record

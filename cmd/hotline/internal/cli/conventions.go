@@ -6,14 +6,17 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/homes"
+	"example.org/hotline/ops/strict"
 )
 
 // ChooseConvention points a.Home at the folder that --instrument names. It never falls back on a
@@ -67,6 +70,29 @@ func nameWithin(root, home string) string {
 // Command adds the chosen convention to the commands in a text of our own.
 func (a *App) Command(text string) string { return instrument.InCommands(text, a.Instrument) }
 
+// AdviceOnAddressees returns the next step if --to names a state that is only in another of the
+// officer's conventions, and otherwise "".
+func (a *App) AdviceOnAddressees(cmd *cobra.Command) string {
+	to := cmd.Flags().Lookup(schema.To)
+	if to == nil || !to.Changed {
+		return ""
+	}
+	isMember := func(home string, p hotline.Party) bool {
+		_, docs, err := officer.Load(home)
+		return err == nil && docs.Convention() != nil && docs.Convention().Member(p) != nil
+	}
+	for _, other := range homes.OthersOfParty(a.Home) {
+		for code := range strings.SplitSeq(strings.Trim(to.Value.String(), "[]"), ",") {
+			p := hotline.Party(strict.Party(code))
+			if p.Valid() && isMember(other.Dir, p) && !isMember(a.Home, p) {
+				return fmt.Sprintf("%s is a state of %s, and not of this convention: write to it with %s",
+					p, hotline.Printable(other.Label()), other.Option())
+			}
+		}
+	}
+	return ""
+}
+
 // WatchScope returns the name of the convention that a watch rings for, and for each other one a
 // line that says how to watch it. An officer with one convention gets neither.
 func (a *App) WatchScope() (name string, unwatched []string) {
@@ -113,6 +139,9 @@ func (a *App) NameOtherConventions(cmd *cobra.Command) {
 	}
 	for _, c := range others {
 		a.printLine(w, "attention.other-convention", "name", c.Label(), "option", c.Option())
+	}
+	if advice := a.AdviceOnAddressees(cmd); advice != "" { // before a dialogue that must fail
+		fmt.Fprintln(a.Err, advice)
 	}
 }
 
