@@ -215,7 +215,8 @@ func (w *ArchiveWriter) RootAt(size uint64) (Hash, error) {
 // after the last entry, to compare roots.
 func (w *ArchiveWriter) CheckExtendsReusedArchive(finalSize uint64) error {
 	if finalSize < w.base.Size {
-		return fmt.Errorf("the log has %d entries, but %s holds %d: keep it, and ask another node",
+		return fmt.Errorf("the log has %d entries, but %s holds %d: keep it, and ask another node; "+
+			"if the log was set back, move that directory away",
 			finalSize, w.earlierDir, w.base.Size)
 	}
 	if w.earlierDir == "" || w.edge.size < finalSize {
@@ -224,7 +225,7 @@ func (w *ArchiveWriter) CheckExtendsReusedArchive(finalSize uint64) error {
 	root, err := w.RootAt(w.base.Size)
 	if err == nil && root != w.base.Root {
 		err = fmt.Errorf("the log does not extend the one in %s: keep that directory, "+
-			"fetch the whole log, and compare the two", w.earlierDir)
+			"fetch the whole log, and compare the two; if the log was set back, move it away", w.earlierDir)
 	}
 	return err
 }

@@ -113,7 +113,8 @@ func (l *scenario) revertXBUnseenByPeers() (lost warning) {
 	return lost
 }
 
-// findLostFlashOfXB plays the runbook's "Only a witness has noticed", until the FLASH is sent again.
+// findLostFlashOfXB plays the runbook's "Only a witness has noticed", until the FLASH is sent
+// again.
 func (l *scenario) findLostFlashOfXB(lost warning) {
 	l.awaitFindingFunc("XB-1", "XB-1 says that warnings may be missing", func(f ready.Finding) bool {
 		return f.Code == ready.WitnessRefuses && f.Severity == ready.Degraded &&
