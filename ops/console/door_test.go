@@ -154,7 +154,7 @@ func TestDoorLeadsToTheRightStatement(t *testing.T) {
 func (b *bed) throughTheDoor(page *shown, seen sighting, near, victim string, act hotline.Kind, lists bool) *shown {
 	b.Helper()
 	if seen.answer == "neither" {
-		page.Lacks("ends-control", "ends-malware")
+		page.Has("may be a sinkhole or a resolver")
 	}
 	if seen.answer != "" {
 		page = b.Browser.press(page.Lacks(`name="begin"`, "who-attacks"), "ends-"+seen.answer)

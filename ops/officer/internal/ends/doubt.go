@@ -50,8 +50,8 @@ type Doubt struct {
 	// Suggested is set if the facts contradict the rows. A person must then answer. Otherwise a
 	// desk only offers the question.
 	Suggested bool
-	// Harmless is set if the called end looks like a sinkhole or a resolver, and so is never
-	// offered as the attacker's.
+	// Harmless is set if the called end looks like a sinkhole or a resolver. That is only a hint:
+	// a text may ask to sinkhole a control server, and malware may call home on port 53.
 	Harmless bool
 }
 
@@ -197,26 +197,31 @@ func (d *Doubt) Question(b *codebook.Book) string {
 	if d.Callers == nil {
 		return b.Text("write.ends-ask-alone", d.Slots()...)
 	}
-	return b.Text("write.ends-ask", d.Slots()...)
+	question := b.Text("write.ends-ask", d.Slots()...)
+	if d.Harmless {
+		return b.Text("say.ends-harmless", d.Slots()...) + " " + question
+	}
+	return question
 }
 
-// Answers returns the possible answers. None is a default. Before suite 3 no statement has a type
-// of incident.
-func (d *Doubt) Answers(b *codebook.Book, suite uint64) (list []Answer) {
-	add := func(id, name string, addresses []string, incident string) {
-		x := Answer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: addresses}}
+// Answers returns the possible answers. None is a default, and those that accuse an end which looks
+// harmless come last. Before suite 3 no statement has a type of incident.
+func (d *Doubt) Answers(b *codebook.Book, suite uint64) []Answer {
+	answer := func(id, name, incident string) Answer {
+		x := Answer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: d.Called}}
 		if incident != "" && suite >= hotline.Suite3 {
 			x.Sets[schema.Incident] = []string{incident}
 		}
-		list = append(list, x)
+		return x
 	}
-	if !d.Harmless {
-		add("control", schema.Attacker, d.Called, controlServer)
-		add("malware", schema.Attacker, d.Called, hostOfMalware)
-	}
+	accusing := []Answer{answer("control", schema.Attacker, controlServer), answer("malware", schema.Attacker, hostOfMalware)}
+	var sparing []Answer
 	if d.Suggested {
-		add("caller", schema.Victim, d.Called, "")
+		sparing = append(sparing, answer("caller", schema.Victim, ""))
 	}
-	add("neither", schema.Bystander, d.Called, "")
-	return list
+	sparing = append(sparing, answer("neither", schema.Bystander, ""))
+	if d.Harmless {
+		return slices.Concat(sparing, accusing)
+	}
+	return slices.Concat(accusing, sparing)
 }

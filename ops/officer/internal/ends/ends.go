@@ -7,7 +7,7 @@
 // Nothing else turns a row. [Said.Doubt] finds the rows about which to ask. The package is pure.
 //
 // There is no doubt if the incident type is infected-system, because the officer then complains of
-// the caller. A sinkhole or port 53 is never proposed as the attacker.
+// the caller. If a sinkhole or port 53 was called, the question says that it may be harmless.
 package ends
 
 import (

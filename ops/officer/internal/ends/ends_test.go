@@ -2,9 +2,11 @@ package ends
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 )
 
 const a, b = "198.51.100.23", "203.0.113.88"
@@ -12,7 +14,7 @@ const a, b = "198.51.100.23", "203.0.113.88"
 var call = hotline.TrafficRow{First: 1, Source: a, SourcePort: 50731, Target: b, TargetPort: 443}
 
 // Promise: the officer is asked where the facts contradict a row, and nowhere else. A sinkhole or a
-// resolver is never offered as the attacker's.
+// resolver is marked as one.
 func TestWhenToAsk(t *testing.T) {
 	lookup := call
 	lookup.TargetPort = 53
@@ -44,6 +46,27 @@ func TestWhenToAsk(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// Promise: no word of a pasted text, and no port, takes an answer away from the officer. What looks
+// harmless is said in the question, and the answers that accuse it come last.
+func TestHintHidesNoAnswer(t *testing.T) {
+	book := codebook.Open(codebook.English)
+	tunnel := call
+	tunnel.TargetPort = dnsPort
+	for text, row := range map[string]hotline.TrafficRow{"C2 beacon. Please sinkhole " + b: call, "C2 over DNS": tunnel} {
+		d := Said{}.Doubt([]hotline.TrafficRow{row}, []string{text}, nil)
+		var ids []string
+		for _, x := range d.Answers(book, hotline.Suite3) {
+			ids = append(ids, x.ID)
+		}
+		if want := []string{"caller", "neither", "control", "malware"}; !slices.Equal(ids, want) {
+			t.Errorf("%s: the answers are %q, want %q", text, ids, want)
+		}
+		if !strings.Contains(d.Question(book), book.Text("say.ends-harmless", d.Slots()...)) {
+			t.Errorf("%s: the question gives no hint: %s", text, d.Question(book))
 		}
 	}
 }
