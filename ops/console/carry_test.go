@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // newBedWithoutNodes starts a console of XA, which has only an archive.
@@ -69,6 +71,28 @@ func TestFileIsOurTaskWithoutNodes(t *testing.T) {
 	b.must(os.Remove(html.UnescapeString(file[1])))
 	b.Refresh()
 	b.Browser.Get(b.Browser.Get("/").Link("/case/")).Has(waiting)
+}
+
+// Promise: without nodes, the file lies with the officer who signed last. Every other desk says who
+// that is, until the addressee has acknowledged the statement. The addressee may have no nodes
+// either, so its acknowledgement comes without a tender.
+func TestColleaguesKnowWhoHasTheFile(t *testing.T) {
+	t.Parallel()
+	b := newBedWithoutNodes(t, "O1")
+	signer := b.Console.site.Sessions.Current()[0]
+	has := prose.English("console.carry-colleague", "party", "XB", "officer", "XA-O1")
+	id := path.Base(b.Browser.Get(b.askToStop("XB").Link("/statement/")).Path)
+	_, request, _, err := signer.Reader().Read(b.Context(), id)
+	b.must(err)
+	b.must(os.RemoveAll(filepath.Join(signer.Settings.Home, "out")))
+	b.readEnvelopes()
+	b.Browser.Get("/").Lacks(has, "Give this file")
+
+	b.run(b.session(&group{documents: [][]byte{b.XA.Convention.Raw, b.XA.Directory(1).Raw, b.XB.Directory(1).Raw}}, "L1"))
+	b.Until("/", has).Lacks("Give this file")
+	b.Until("/shift", has)
+	b.readEnvelopes(b.XB.Acknowledgement(b.Time(), request))
+	b.Browser.Get("/").Lacks(has)
 }
 
 // Promise: a statement to a party without nodes is our task until its file is written.

@@ -74,7 +74,9 @@ type Task struct {
 	Command string // takes the next step of a case, or writes an envelope; "" for other tasks
 	File    string // the path of an envelope that an officer must hand to Peer, or ""
 	ToCarry bool   // the task is to write an envelope for Peer, or to hand one over
-	// AlsoTo holds the other addressees whose envelopes of the same statement lie beside File.
+	// FileHolder is set instead of File if the envelope was written for that colleague.
+	FileHolder string `json:"-"`
+	// AlsoTo holds the other addressees whose envelopes of the same statement lie in that folder.
 	AlsoTo []hotline.Party `json:"-"`
 	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
 	Stop bool

@@ -90,9 +90,12 @@ func (p *Formatter) taskName(t *Task) string {
 	if trouble := p.Trouble(&t.Item); trouble != "" {
 		return trouble + seat
 	}
+	addressees := append([]hotline.Party{t.Peer}, t.AlsoTo...)
 	switch {
+	case t.FileHolder != "":
+		return p.Text("console.carry-colleague", "party", p.PartyNames(addressees), "officer", t.FileHolder)
 	case t.AlsoTo != nil:
-		return p.Text("console.carry-give-each", "parties", p.PartyNames(append([]hotline.Party{t.Peer}, t.AlsoTo...)),
+		return p.Text("console.carry-give-each", "parties", p.PartyNames(addressees),
 			"id", t.Subject.Short(), "folder", OneLine(filepath.Dir(t.File)))
 	case t.File != "":
 		return p.Text("console.carry-give", "party", party, "file", OneLine(t.File))

@@ -91,6 +91,8 @@ func describeWait(r *web.Request, t *task) string {
 	switch {
 	case t.Signer != "":
 		return r.Translate("wait-signature", "officer", t.Signer)
+	case t.FileHolder != "":
+		return r.Formatter().TaskName(&t.Task)
 	case t.Class == hotline.DutyDeliver:
 		return r.Translate("wait-delivery", "party", party)
 	case t.Class == hotline.DutyAwait:

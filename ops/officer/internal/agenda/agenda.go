@@ -86,7 +86,14 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	if err != nil {
 		a.Unread = append(a.Unread, err)
 	}
-	a.Tasks, a.More = append(a.Tasks, files...), a.More+more
+	a.More += more
+	for _, t := range files {
+		if t.FileHolder != "" {
+			a.Waits = append(a.Waits, t)
+		} else {
+			a.Tasks = append(a.Tasks, t)
+		}
+	}
 	if status.Drafts > 0 {
 		s.addDrafts(ctx, a, drafts)
 	}

@@ -381,7 +381,7 @@ func (a *archive) verifyStatement(st *hotline.Statement) error {
 	if err := d.CheckAuthors(st, a.Now()); err != nil {
 		return err
 	}
-	if h.Kind == hotline.KindAcknowledgement {
+	if h.Kind == hotline.KindAcknowledgement && h.From == a.Party {
 		if n := a.findStatementPosition(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
 			return a.Refuse(hotline.CodeNotOwed,
 				fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]),

@@ -20,7 +20,8 @@ import (
 
 // No line leads to or from a party without nodes, so a person must carry each file. Towards such a
 // party, our log records when the file is written. At such a party nothing records it: a file waits
-// while it lies in the outbox, unless its addressee has acknowledged it.
+// while it lies in the outbox, unless its addressee has acknowledged it. Each officer has an outbox
+// of their own, so a desk knows of a colleague's file only who has signed it last.
 
 // outbox holds the paths of the files in the outbox.
 type outbox []string
@@ -55,13 +56,14 @@ func (o outbox) find(head hotline.EnvelopeHead, id hotline.ID) string {
 const maxFileTasks = 64
 
 // FilesToGive returns a task for each statement whose files wait in the outbox of a party without
-// nodes, the newest first, and counts the files beyond its limit.
+// nodes, the newest first, and counts the files beyond its limit. A statement that a colleague has
+// signed last gets a task with FileHolder, until its addressee has acknowledged it.
 func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (tasks []view.Task, more uint64, err error) {
 	if !s.Offline() {
 		return nil, 0, nil
 	}
 	files, err := readOutbox(&s.Profile)
-	if err != nil || files == nil {
+	if err != nil {
 		return nil, 0, err
 	}
 	for _, peer := range peers {
@@ -71,22 +73,42 @@ func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (task
 		}
 		for _, w := range slices.Backward(waiting) {
 			x := &w.Statement
-			path := files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID)
-			n := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == x.ID })
+			t := view.Task{Count: 1, ToCarry: true,
+				File: files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID),
+				DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
+					Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}}
+			if t.File == "" && x.Kind.Rules().OpensAck {
+				if t.FileHolder, err = colleagueWhoSignedLast(ctx, s, x.ID); err != nil {
+					return nil, 0, err
+				}
+			}
+			n := slices.IndexFunc(tasks, func(y view.Task) bool { return y.Subject == x.ID && y.FileHolder == t.FileHolder })
 			switch {
-			case path == "":
+			case t.File == "" && t.FileHolder == "":
 			case n >= 0:
 				tasks[n].AlsoTo = append(tasks[n].AlsoTo, peer.Party)
 			case len(tasks) == maxFileTasks:
 				more++
 			default:
-				tasks = append(tasks, view.Task{Count: 1, File: path, ToCarry: true,
-					DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
-						Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}})
+				tasks = append(tasks, t)
 			}
 		}
 	}
 	return tasks, more, nil
+}
+
+// colleagueWhoSignedLast returns the name of the last author of one of our statements, or "" if
+// that is this officer.
+func colleagueWhoSignedLast(ctx context.Context, s *query.Log, id hotline.ID) (string, error) {
+	_, st, err := s.Conn.Find(ctx, id.String())
+	if err != nil || len(st.Header.Authors) == 0 {
+		return "", err
+	}
+	name := s.OfficerName(s.Party(), st.Header.Authors[len(st.Header.Authors)-1])
+	if name == s.Self.Name {
+		return "", nil
+	}
+	return name, nil
 }
 
 // CommandToCarry returns the command that ends a duty to deliver to a party without nodes. It
