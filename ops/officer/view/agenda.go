@@ -73,9 +73,9 @@ type Task struct {
 	Item    desk.Item
 	Command string // takes the next step of a case, or writes an envelope; "" for other tasks
 	File    string // the path of an envelope that an officer must hand to Peer, or ""
-	ToCarry bool   // the task is to write an envelope for Peer, or to hand one over
-	// FileHolder is set instead of File if the envelope was written for that colleague.
-	FileHolder string `json:"-"`
+	// ToCarry is set if the task is to write an envelope for Peer, or to hand one over. With
+	// DutyAwait, the envelope was written for the colleague in Item.Who.
+	ToCarry bool
 	// AlsoTo holds the other addressees whose envelopes of the same statement lie in that folder.
 	AlsoTo []hotline.Party `json:"-"`
 	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -92,8 +93,8 @@ func (p *Formatter) taskName(t *Task) string {
 	}
 	addressees := append([]hotline.Party{t.Peer}, t.AlsoTo...)
 	switch {
-	case t.FileHolder != "":
-		return p.Text("console.carry-colleague", "party", p.PartyNames(addressees), "officer", t.FileHolder)
+	case t.ToCarry && t.Class == hotline.DutyAwait:
+		return p.Text("console.carry-colleague", "party", p.PartyNames(addressees), "officer", strings.Join(t.Item.Who, ", "))
 	case t.AlsoTo != nil:
 		return p.Text("console.carry-give-each", "parties", p.PartyNames(addressees),
 			"id", t.Subject.Short(), "folder", OneLine(filepath.Dir(t.File)))

@@ -248,7 +248,7 @@ func addCarrying(r *web.Request, t *task) {
 	switch p := r.Formatter(); {
 	case t.File != "":
 		t.Report, t.Remedy = p.TaskName(&t.Task), r.Translate("carry-remove")
-	case t.ToCarry && t.FileHolder == "":
+	case t.ToCarry && t.Command != "":
 		t.Report = p.TaskName(&t.Task)
 		t.Remedy += " " + r.Translate("carry-command", "party", p.PartyName(t.Peer), "command", t.Command)
 	}

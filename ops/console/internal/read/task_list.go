@@ -91,7 +91,7 @@ func describeWait(r *web.Request, t *task) string {
 	switch {
 	case t.Signer != "":
 		return r.Translate("wait-signature", "officer", t.Signer)
-	case t.FileHolder != "":
+	case t.ToCarry && t.Class == hotline.DutyAwait:
 		return r.Formatter().TaskName(&t.Task)
 	case t.Class == hotline.DutyDeliver:
 		return r.Translate("wait-delivery", "party", party)

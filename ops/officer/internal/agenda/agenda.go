@@ -88,7 +88,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	}
 	a.More += more
 	for _, t := range files {
-		if t.FileHolder != "" {
+		if t.Class == hotline.DutyAwait {
 			a.Waits = append(a.Waits, t)
 		} else {
 			a.Tasks = append(a.Tasks, t)

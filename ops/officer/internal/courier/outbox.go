@@ -57,7 +57,7 @@ const maxFileTasks = 64
 
 // FilesToGive returns a task for each statement whose files wait in the outbox of a party without
 // nodes, the newest first, and counts the files beyond its limit. A statement that a colleague has
-// signed last gets a task with FileHolder, until its addressee has acknowledged it.
+// signed last gets a wait for its acknowledgement instead, whose Item.Who is that colleague.
 func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (tasks []view.Task, more uint64, err error) {
 	if !s.Offline() {
 		return nil, 0, nil
@@ -78,13 +78,14 @@ func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (task
 				DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
 					Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}}
 			if t.File == "" && x.Kind.Rules().OpensAck {
-				if t.FileHolder, err = colleagueWhoSignedLast(ctx, s, x.ID); err != nil {
+				t.Class = hotline.DutyAwait
+				if t.Item.Who, err = colleagueWhoSignedLast(ctx, s, x.ID); err != nil {
 					return nil, 0, err
 				}
 			}
-			n := slices.IndexFunc(tasks, func(y view.Task) bool { return y.Subject == x.ID && y.FileHolder == t.FileHolder })
+			n := slices.IndexFunc(tasks, func(y view.Task) bool { return y.Subject == x.ID && y.Class == t.Class })
 			switch {
-			case t.File == "" && t.FileHolder == "":
+			case t.File == "" && t.Item.Who == nil:
 			case n >= 0:
 				tasks[n].AlsoTo = append(tasks[n].AlsoTo, peer.Party)
 			case len(tasks) == maxFileTasks:
@@ -97,18 +98,18 @@ func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (task
 	return tasks, more, nil
 }
 
-// colleagueWhoSignedLast returns the name of the last author of one of our statements, or "" if
+// colleagueWhoSignedLast returns the name of the last author of one of our statements, or nil if
 // that is this officer.
-func colleagueWhoSignedLast(ctx context.Context, s *query.Log, id hotline.ID) (string, error) {
+func colleagueWhoSignedLast(ctx context.Context, s *query.Log, id hotline.ID) ([]string, error) {
 	_, st, err := s.Conn.Find(ctx, id.String())
 	if err != nil || len(st.Header.Authors) == 0 {
-		return "", err
+		return nil, err
 	}
 	name := s.OfficerName(s.Party(), st.Header.Authors[len(st.Header.Authors)-1])
 	if name == s.Self.Name {
-		return "", nil
+		return nil, nil
 	}
-	return name, nil
+	return []string{name}, nil
 }
 
 // CommandToCarry returns the command that ends a duty to deliver to a party without nodes. It
