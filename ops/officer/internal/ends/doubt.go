@@ -33,10 +33,12 @@ const (
 )
 
 var (
-	// callWords matches the classes and rules with which sensors report a call of malware. "c2"
-	// is also a byte of an IPv6 or a MAC address.
+	// callWords matches the classes and rules with which sensors report a call of malware, and the
+	// names that our screens give a control server. "c2" is also a byte of an IPv6 or a MAC address.
 	callWords = lazy.Regexp(`(?i)command.(and|&).control|c&c|\bcnc\b|(^|[^\w:.-])c2($|[\s_"',)\]/]|-[a-z]{3})|` +
-		`beacon|calls? home|trojan|malware|botnet|implant|exploit.kit|sinkhol`)
+		`beacon|calls? home|trojan|malware|botnet|implant|exploit.kit|sinkhol|` +
+		`control.server|serveur de commande|servidor de (mando|control)|сервер\S* управления|управляющ\S+ сервер|` +
+		`控制服务器|خادم (قيادة|(ال)?تحكم)`)
 	sinkholeWords = lazy.Regexp(`(?i)sinkhol`)
 	// passWords matches a connection that a firewall let through or a proxy handled, and
 	// attackWords a line that also says what was wrong with it.

@@ -50,6 +50,19 @@ func TestWhenToAsk(t *testing.T) {
 	}
 }
 
+// Promise: a mail that calls an address a control server, in the words of any of our screens, makes
+// the desk ask before it accuses the caller.
+func TestOwnWordsForAControlServerAsk(t *testing.T) {
+	for _, language := range codebook.Languages {
+		book := codebook.Open(language)
+		for _, text := range []string{book.Text("write.ends-control", "target", b), book.Text("incident." + controlServer)} {
+			if d := (Said{}).Doubt([]hotline.TrafficRow{call}, []string{text}, nil); d == nil || !d.Suggested {
+				t.Errorf("%s brings no question", text)
+			}
+		}
+	}
+}
+
 // Promise: no word of a pasted text, and no port, takes an answer away from the officer. What looks
 // harmless is said in the question, and the answers that accuse it come last.
 func TestHintHidesNoAnswer(t *testing.T) {

@@ -451,7 +451,8 @@ var remarkCodes = map[string]Code{
 var endsHints = map[string]string{
 	"ends-doubt": "--attacker ADDRESS turns the rows to that address, as does the pasted line “#! direction ATTACKER -> VICTIM”; " +
 		"--victim ADDRESS keeps them; --bystander ADDRESS takes out a proxy; see hotline warn --help",
-	"ends-harmless": "--bystander ADDRESS takes it out of the rows; --victim ADDRESS keeps them; see hotline warn --help",
+	"ends-harmless": "--bystander ADDRESS takes it out of the rows; --victim ADDRESS keeps them; " +
+		"--attacker ADDRESS turns them to that address; see hotline warn --help",
 }
 
 // addRaise tells the author that other cases have made the default label stricter.
