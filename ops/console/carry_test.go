@@ -73,9 +73,9 @@ func TestFileIsOurTaskWithoutNodes(t *testing.T) {
 	b.Browser.Get(b.Browser.Get("/").Link("/case/")).Has(waiting)
 }
 
-// Promise: without nodes, the file lies with the officer who signed last. Every other desk says who
-// that is, until the addressee has acknowledged the statement. The addressee may have no nodes
-// either, so its acknowledgement comes without a tender.
+// Promise: without nodes, every desk shows a statement until its addressee has acknowledged it. The
+// file lies with the officer who signed last, and the other desks say who that is. The addressee may
+// have no nodes either, so its acknowledgement comes without a tender.
 func TestColleaguesKnowWhoHasTheFile(t *testing.T) {
 	t.Parallel()
 	b := newBedWithoutNodes(t, "O1")
@@ -86,7 +86,8 @@ func TestColleaguesKnowWhoHasTheFile(t *testing.T) {
 	b.must(err)
 	b.must(os.RemoveAll(filepath.Join(signer.Settings.Home, "out")))
 	b.readEnvelopes()
-	b.Browser.Get("/").Lacks(has, "Give this file")
+	unanswered := prose.English("console.carry-unanswered", "party", "XB")
+	b.Browser.Get("/").Has(unanswered).Lacks(has, "Give this file")
 
 	b.run(b.session(&group{documents: [][]byte{b.XA.Convention.Raw, b.XA.Directory(1).Raw, b.XB.Directory(1).Raw}}, "L1"))
 	b.Until("/", has).Lacks("Give this file")

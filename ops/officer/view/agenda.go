@@ -74,7 +74,7 @@ type Task struct {
 	Command string // takes the next step of a case, or writes an envelope; "" for other tasks
 	File    string // the path of an envelope that an officer must hand to Peer, or ""
 	// ToCarry is set if the task is to write an envelope for Peer, or to hand one over. With
-	// DutyAwait, the envelope was written for the colleague in Item.Who.
+	// DutyAwait, the envelope has left this officer's outbox, or is in that of Item.Who.
 	ToCarry bool
 	// AlsoTo holds the other addressees whose envelopes of the same statement lie in that folder.
 	AlsoTo []hotline.Party `json:"-"`

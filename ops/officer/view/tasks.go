@@ -93,6 +93,8 @@ func (p *Formatter) taskName(t *Task) string {
 	}
 	addressees := append([]hotline.Party{t.Peer}, t.AlsoTo...)
 	switch {
+	case t.ToCarry && t.Class == hotline.DutyAwait && t.Item.Who == nil:
+		return p.Text("console.carry-unanswered", "party", p.PartyNames(addressees))
 	case t.ToCarry && t.Class == hotline.DutyAwait:
 		return p.Text("console.carry-colleague", "party", p.PartyNames(addressees), "officer", strings.Join(t.Item.Who, ", "))
 	case t.AlsoTo != nil:

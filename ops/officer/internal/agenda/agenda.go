@@ -82,18 +82,13 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			a.Waits = append(a.Waits, t)
 		}
 	}
-	files, more, err := courier.FilesToGive(ctx, s.Log, status.Peers)
+	carrying, err := courier.ReadCarrying(ctx, s.Log, status.Peers)
 	if err != nil {
 		a.Unread = append(a.Unread, err)
 	}
-	a.More += more
-	for _, t := range files {
-		if t.Class == hotline.DutyAwait {
-			a.Waits = append(a.Waits, t)
-		} else {
-			a.Tasks = append(a.Tasks, t)
-		}
-	}
+	a.Tasks = append(a.Tasks, carrying.ToGive...)
+	a.Waits = append(a.Waits, carrying.Awaited...)
+	a.More += carrying.More
 	if status.Drafts > 0 {
 		s.addDrafts(ctx, a, drafts)
 	}

@@ -52,24 +52,33 @@ func (o outbox) find(head hotline.EnvelopeHead, id hotline.ID) string {
 	return ""
 }
 
-// maxFileTasks limits the statements that get a task.
+// maxFileTasks limits each list of a [Carrying].
 const maxFileTasks = 64
 
-// FilesToGive returns a task for each statement whose files wait in the outbox of a party without
-// nodes, the newest first, and counts the files beyond its limit. A statement that a colleague has
-// signed last gets a wait for its acknowledgement instead, whose Item.Who is that colleague.
-func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (tasks []view.Task, more uint64, err error) {
+// Carrying lists the statements of a party without nodes that are still on their way. Each has one
+// task in a list, for all its addressees.
+type Carrying struct {
+	ToGive []view.Task // the file is in this officer's outbox
+	// Awaited holds the others that lack an acknowledgement. Item.Who names the colleague for whom
+	// the file was written, if there is one.
+	Awaited []view.Task
+	More    uint64 // files beyond the limit
+}
+
+// ReadCarrying returns what is on its way to the peers, the newest first. It returns nothing at a
+// party with nodes.
+func ReadCarrying(ctx context.Context, s *query.Log, peers []desk.PeerView) (c Carrying, err error) {
 	if !s.Offline() {
-		return nil, 0, nil
+		return c, nil
 	}
 	files, err := readOutbox(&s.Profile)
 	if err != nil {
-		return nil, 0, err
+		return c, err
 	}
 	for _, peer := range peers {
 		waiting, err := (&Courier{Log: s}).WaitingFor(ctx, peer.Party)
 		if err != nil {
-			return nil, 0, err
+			return c, err
 		}
 		for _, w := range slices.Backward(waiting) {
 			x := &w.Statement
@@ -77,25 +86,32 @@ func FilesToGive(ctx context.Context, s *query.Log, peers []desk.PeerView) (task
 				File: files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID),
 				DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
 					Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}}
-			if t.File == "" && x.Kind.Rules().OpensAck {
+			if t.File != "" {
+				c.add(&c.ToGive, t)
+			} else if x.Kind.Rules().OpensAck {
 				t.Class = hotline.DutyAwait
-				if t.Item.Who, err = colleagueWhoSignedLast(ctx, s, x.ID); err != nil {
-					return nil, 0, err
-				}
-			}
-			n := slices.IndexFunc(tasks, func(y view.Task) bool { return y.Subject == x.ID && y.Class == t.Class })
-			switch {
-			case t.File == "" && t.Item.Who == nil:
-			case n >= 0:
-				tasks[n].AlsoTo = append(tasks[n].AlsoTo, peer.Party)
-			case len(tasks) == maxFileTasks:
-				more++
-			default:
-				tasks = append(tasks, t)
+				c.add(&c.Awaited, t)
 			}
 		}
 	}
-	return tasks, more, nil
+	for n := range c.Awaited {
+		t := &c.Awaited[n]
+		if t.Item.Who, err = colleagueWhoSignedLast(ctx, s, t.Subject); err != nil {
+			return c, err
+		}
+	}
+	return c, nil
+}
+
+func (c *Carrying) add(list *[]view.Task, t view.Task) {
+	switch n := slices.IndexFunc(*list, func(x view.Task) bool { return x.Subject == t.Subject }); {
+	case n >= 0:
+		(*list)[n].AlsoTo = append((*list)[n].AlsoTo, t.Peer)
+	case len(*list) == maxFileTasks:
+		c.More++
+	default:
+		*list = append(*list, t)
+	}
 }
 
 // colleagueWhoSignedLast returns the name of the last author of one of our statements, or nil if
