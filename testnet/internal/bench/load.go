@@ -374,6 +374,9 @@ type loadRound struct {
 	// learns of a commit late.
 	leaderChanged bool
 	failure       error // why a round in which a leader changed has no result, or nil
+	// missedEvents means that the node has dropped the event of a receipt. The elapsed time then
+	// includes missedWait, which is longer than a whole round.
+	missedEvents bool
 }
 
 // playRound measures one round at the current leaders, and leaves both parties idle.
@@ -393,6 +396,7 @@ func (l *benchLoad) playRound(ctx context.Context, w *network.Network, level loa
 			})
 		return err
 	})
+	r.missedEvents = len(r.perStatement) < len(list)
 	r.leaderChanged, err = l.hasNewLeader(ctx)
 	if err != nil || r.failure != nil && !r.leaderChanged {
 		return r, errors.Join(r.failure, err)
@@ -406,20 +410,32 @@ func (l *benchLoad) playRound(ctx context.Context, w *network.Network, level loa
 // maxAttempts limits how often one round is played. A busy machine may change its leaders in each.
 const maxAttempts = 3
 
-// repeatUntilSteady plays a round until no leader changes in it. After maxAttempts it returns the
-// last one, and says so in the report.
+// disturbance says why the round's times are not those of the product, or returns "".
+func (r *loadRound) disturbance() string {
+	switch {
+	case r.leaderChanged:
+		return "a leader changed"
+	case r.missedEvents:
+		return "the benchmark missed the event of a receipt"
+	}
+	return ""
+}
+
+// repeatUntilSteady plays a round until nothing disturbs it. After maxAttempts it returns the last
+// one, and says so in the report.
 func (b *runner) repeatUntilSteady(name string, play func() (loadRound, error)) (loadRound, error) {
 	for attempt := 1; ; attempt++ {
 		r, err := play()
-		if err != nil || !r.leaderChanged {
+		why := r.disturbance()
+		if err != nil || why == "" {
 			return r, err
 		}
 		if attempt == maxAttempts {
 			b.report.Notes = append(b.report.Notes, fmt.Sprintf(
-				"%s nodes: a leader changed in all %d attempts at one round, so that round is too slow", name, attempt))
+				"%s nodes: one round is too slow, because %s in the last of its %d attempts", name, why, attempt))
 			return r, r.failure
 		}
-		b.logf("%s: a leader has changed, so the round is repeated", name)
+		b.logf("%s: %s, so the round is repeated", name, why)
 	}
 }
 

@@ -19,3 +19,16 @@ func TestRoundWithANewLeaderIsRepeated(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the benchmark's own wait for a dropped event does not count as the product's time.
+func TestRoundWithAMissedEventIsRepeated(t *testing.T) {
+	b := &runner{report: new(Report), opt: Options{Tell: func(string) {}}}
+	played := 0
+	r, err := b.repeatUntilSteady("1+1", func() (loadRound, error) {
+		played++
+		return loadRound{missedEvents: played == 1}, nil
+	})
+	if err != nil || r.missedEvents || played != 2 {
+		t.Errorf("round %d counts: %v", played, err)
+	}
+}
