@@ -105,11 +105,23 @@ func (n *night) recordOf(p *world.Party) *partyRecord {
 	for _, d := range n.drafts {
 		if d.Header.From == p.Code {
 			until := min(d.until, d.Header.Issued+day) // then it can't be released any more
-			r.add(&item{sort: waitingDraft, subject: d.Statement, peers: append([]hotline.Party{""}, d.Header.To...),
+			r.add(&item{sort: waitingDraft, subject: d.Statement, peers: n.peersInPagesOf(d),
 				open: span{d.from, until}, lastsUntil: until, due: d.from, canAct: r.holds(d.signer)})
 		}
 	}
 	return r
+}
+
+// peersInPagesOf returns the peers that the page of a draft may name. Drafts with the same first
+// author and time of issue share one page, whatever their peers (SPEC §6.19).
+func (n *night) peersInPagesOf(d *draftNote) []hotline.Party {
+	peers := []hotline.Party{""}
+	for _, x := range n.drafts {
+		if x.Header.Authors[0] == d.Header.Authors[0] && x.Header.Issued == d.Header.Issued {
+			peers = append(peers, x.Header.To...)
+		}
+	}
+	return peers
 }
 
 func (r *partyRecord) add(it *item) {
@@ -188,8 +200,8 @@ func (r *partyRecord) addDuty(o *testnet.Owed) {
 	r.add(it)
 }
 
-// revised returns when a retraction or a new verdict may have ended a duty. testnet.Duties follows
-// neither.
+// revised returns when a retraction or a new verdict may have ended a duty, or an automatic alert
+// that could no longer go to the guest. testnet.Duties follows none of these.
 func (r *partyRecord) revised(o *testnet.Owed) hotline.Time {
 	_, at := r.first(func(st *hotline.Statement, at hotline.Time) bool {
 		h := &st.Header
@@ -197,7 +209,9 @@ func (r *partyRecord) revised(o *testnet.Owed) hotline.Time {
 			return false
 		}
 		if o.Class == hotline.DutyAlert {
-			return h.Verdict == hotline.BelowThreshold && at >= o.Opened
+			guestHasLeft := r.n.guest != nil && at >= r.n.visit.until
+			tellsTheOthers := guestHasLeft && h.Kind == hotline.KindAutomaticAlert && *h.Re == o.Subject
+			return tellsTheOthers || h.Verdict == hotline.BelowThreshold && at >= o.Opened
 		}
 		return o.Class >= hotline.DutySupplement && h.Kind == hotline.KindRetract
 	})

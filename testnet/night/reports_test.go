@@ -71,8 +71,8 @@ func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *view.Repo
 
 // judge checks that each mark on a page is from a statement that the page is about, and that the
 // page is labelled as strictly as that. So an internal note, or another case, is a breach too.
-// One attack keeps one name along a trail, so the page of a request that we have passed on is also
-// about the request with which the trail began.
+// A trail has one table, so the page of one of its requests is also about the cases of the others.
+// A page also lists the drafts that wait.
 func (c *reportsKeepLabels) judge(n *night) (list []breach) {
 	for _, x := range c.pages {
 		// The night's page also lists each statement that was rejected, with its first words.
@@ -80,7 +80,8 @@ func (c *reportsKeepLabels) judge(n *night) (list []breach) {
 		if x.in != nil {
 			log = acceptedStatements(log)
 		}
-		var statements, origins []*hotline.Statement
+		var statements, trail []*hotline.Statement
+		isOnTrail := map[hotline.CaseID]bool{}
 		for _, e := range log {
 			if e.Statement == nil || e.Entry.Time > x.at {
 				continue
@@ -88,14 +89,22 @@ func (c *reportsKeepLabels) judge(n *night) (list []breach) {
 			switch in := e.Statement.InCase(); {
 			case x.in == nil || in != nil && *in == *x.in:
 				statements = append(statements, e.Statement)
-			case in != nil && *in == n.family(x.in) && e.Statement.Header.Kind == hotline.KindInquiry:
-				origins = append(origins, e.Statement)
+			case in == nil || n.family(in) != n.family(x.in):
+			case isOnTrail[*in] || e.Statement.Header.Kind == hotline.KindInquiry:
+				isOnTrail[*in] = true
+				trail = append(trail, e.Statement)
+			}
+		}
+		for _, d := range n.drafts {
+			waits := d.Header.From == x.party.Code && d.from <= x.at && x.at <= d.until
+			if waits && (x.in == nil || sameCase(d.InCase(), x.in)) {
+				statements = append(statements, d.Statement)
 			}
 		}
 		for _, m := range x.marks {
 			labels := n.labelsOf(m, statements)
 			if labels == nil {
-				labels = n.labelsOf(m, origins)
+				labels = n.labelsOf(m, trail)
 			}
 			if labels == nil {
 				list = append(list, breach{"a report shows what it is not about", x.party, x.at, fmt.Sprintf("%s is in the report of %v", m, x.in)})
