@@ -165,6 +165,16 @@ func ForPerson(text string) string {
 	return Correct(decoded.Pasted, correction.Ask)
 }
 
+// Lines returns the lines of a text as the reader sees them, so with its mails decoded. A text that
+// cannot be decoded gives its lines as they are.
+func Lines(text string) []string {
+	decoded, err := split.Decode(text)
+	if err != nil {
+		return strings.Split(text, "\n")
+	}
+	return decoded.Lines
+}
+
 // Addresses returns the first addresses that texts have anywhere, to say why they gave no row.
 // senders has those in a mail's headers Received about which nobody was asked.
 func Addresses(r *Result) (all, senders []string) {

@@ -37,8 +37,8 @@ var (
 	// names that our screens give a control server. "c2" is also a byte of an IPv6 or a MAC address.
 	callWords = lazy.Regexp(`(?i)command.(and|&).control|c&c|\bcnc\b|(^|[^\w:.-])c2($|[\s_"',)\]/]|-[a-z]{3})|` +
 		`beacon|calls? home|trojan|malware|botnet|implant|exploit.kit|sinkhol|` +
-		`control.server|serveur de commande|servidor de (mando|control)|сервер\S* управления|управляющ\S+ сервер|` +
-		`控制服务器|خادم (قيادة|(ال)?تحكم)`)
+		`(control|command).server|serveur de (commande|contrôle)|servidor de (mando|control)|` +
+		`сервер\S* (управления|контроля)|управляющ\S+ сервер|控制服务器|خادم (قيادة|(ال)?تحكم)`)
 	sinkholeWords = lazy.Regexp(`(?i)sinkhol`)
 	// passWords matches a connection that a firewall let through or a proxy handled, and
 	// attackWords a line that also says what was wrong with it.
@@ -102,7 +102,7 @@ type evidence struct {
 func (s Said) evidenceIn(texts []string, h *hotline.Hit) *evidence {
 	e := &evidence{Said: s, indicators: map[string]bool{}, lines: map[string]bool{}}
 	for _, text := range texts {
-		for line := range strings.Lines(text) {
+		for _, line := range reading.Lines(text) {
 			e.lines[strings.Join(strings.Fields(line), " ")] = true
 			e.calls.read(callWords(), line)
 			e.sinkholes.read(sinkholeWords(), line)

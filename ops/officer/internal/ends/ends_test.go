@@ -1,6 +1,7 @@
 package ends
 
 import (
+	"encoding/base64"
 	"slices"
 	"strings"
 	"testing"
@@ -31,6 +32,10 @@ func TestWhenToAsk(t *testing.T) {
 		{"a wide indicator", Said{Indicators: []string{"203.0.113.0/24"}}, call, "", ""},
 		{"the source as indicator", Said{Incident: "c2-server", Indicators: []string{a}}, call, "", ""},
 		{"the class", Said{}, call, "ET CnC checkin " + b, "asks"},
+		{"an encoded mail", Said{}, call, "Content-Transfer-Encoding: base64\n\n" +
+			base64.StdEncoding.EncodeToString([]byte("This is a control server.")), "asks"},
+		{"a word that a mail has wrapped", Said{}, call, "Content-Transfer-Encoding: quoted-printable\n\n" +
+			"Un serveur de con=\ntr=C3=B4le.", "asks"},
 		{"a heading", Said{}, call, "dst_ip,c2_status\n" + b + ",online", "asks"},
 		{"another line's class", Said{}, call, "ET CnC checkin 192.0.2.1\nscan " + b, ""},
 		{"a byte of an address", Said{}, call, "MAC=00:c2:0a c2-0a-11 fe80::c2 " + b, ""},
