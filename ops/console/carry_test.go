@@ -74,8 +74,8 @@ func TestFileIsOurTaskWithoutNodes(t *testing.T) {
 }
 
 // Promise: without nodes, every desk shows a statement until its addressee has acknowledged it. The
-// file lies with the officer who signed last, and the other desks say who that is. The addressee may
-// have no nodes either, so its acknowledgement comes without a tender.
+// file lies with the officer who signed last, and the other desks say who that is. The addressee
+// may have no nodes either, so its acknowledgement comes without a tender.
 func TestColleaguesKnowWhoHasTheFile(t *testing.T) {
 	t.Parallel()
 	b := newBedWithoutNodes(t, "O1")

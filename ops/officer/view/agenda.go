@@ -76,7 +76,7 @@ type Task struct {
 	// ToCarry is set if the task is to write an envelope for Peer, or to hand one over. With
 	// DutyAwait, the envelope has left this officer's outbox, or is in that of Item.Who.
 	ToCarry bool
-	// AlsoTo holds the other addressees whose envelopes of the same statement lie in that folder.
+	// AlsoTo holds the other addressees for which the same is true of this statement.
 	AlsoTo []hotline.Party `json:"-"`
 	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
 	Stop bool

@@ -62,7 +62,7 @@ type Carrying struct {
 	// Awaited holds the others that lack an acknowledgement. Item.Who names the colleague for whom
 	// the file was written, if there is one.
 	Awaited []view.Task
-	More    uint64 // files beyond the limit
+	More    uint64 // files and waits beyond the limit
 }
 
 // ReadCarrying returns what is on its way to the peers, the newest first. It returns nothing at a

@@ -34,7 +34,8 @@ const (
 
 var (
 	// callWords matches the classes and rules with which sensors report a call of malware, and the
-	// names that our screens give a control server. "c2" is also a byte of an IPv6 or a MAC address.
+	// names that our screens give a control server. "c2" is also a byte of an IPv6 or a MAC
+	// address.
 	callWords = lazy.Regexp(`(?i)command.(and|&).control|c&c|\bcnc\b|(^|[^\w:.-])c2($|[\s_"',)\]/]|-[a-z]{3})|` +
 		`beacon|calls? home|trojan|malware|botnet|implant|exploit.kit|sinkhol|` +
 		`(control|command).server|serveur de (commande|contrôle)|servidor de (mando|control)|` +
