@@ -172,17 +172,19 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	liaison.press("Nothing waits", "?")
 	liaison.press("Esc closes", "\x1b")
 
-	// After the end of the sitting the watch still rings. The next signature takes the passphrase.
-	for home, args := range map[string][]string{liaison.home: {"lock"},
-		operator.home: {"send", "text", "--to", "XB", "--text", "Once more."}} {
-		if out, err := exec.Command(program, append([]string{"--home", home}, args...)...).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %v, %s", args, err, out)
+	// After each lock the watch still rings. The next signature takes the passphrase.
+	for _, text := range []string{"Once more.", "And again."} {
+		for home, args := range map[string][]string{liaison.home: {"lock"},
+			operator.home: {"send", "text", "--to", "XB", "--text", text}} {
+			if out, err := exec.Command(program, append([]string{"--home", home}, args...)...).CombinedOutput(); err != nil {
+				t.Fatalf("%v: %v, %s", args, err, out)
+			}
 		}
+		liaison.press(text, "a")
+		liaison.press("I, XB-L1, have the text", "\r")
+		liaison.press("Passphrase of XB-L1", testnet.Passphrase+"\r")
+		liaison.see("Done: ")
 	}
-	liaison.press("Once more.", "a")
-	liaison.press("I, XB-L1, have the text", "\r")
-	liaison.press("Passphrase of XB-L1", testnet.Passphrase+"\r")
-	liaison.see("Done: ")
 	liaison.press("Nothing waits", "q")
 	liaison.press("rings no more", "\r")
 	watching()

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// CheckPassphrase refuses a passphrase or PIN that does not open the officer's key. If the agent's
-// unlock period has ended, the right one unlocks this session again.
+// CheckPassphrase refuses a passphrase or PIN that does not open the officer's key. If the sitting
+// has ended, the right one unlocks this session again.
 func (s *Session) CheckPassphrase(pass []byte) error { return unlock.Again(s.Key, s.Settings, pass) }
 
 // explainKeyRefusal adds the cause to a node's refusal of the key, if the local documents show one.

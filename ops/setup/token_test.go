@@ -98,18 +98,10 @@ ulong C_GetFunctionList(struct list **out) {
 	return result;
 }`
 
-// Promise: the folder of an officer with a new token opens that token, and names it in the
-// question. A locked desk then opens only for the PIN, even if the module takes a word instead.
-func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
+// homeWithToken returns the folder of an officer whose key was renewed in a token.
+func homeWithToken(t *testing.T, module string) string {
 	dir := t.TempDir()
-	module := filepath.Join(dir, "lax.so")
-	cc := exec.Command("cc", "-shared", "-fPIC", "-o", module, `-DPIN="`+tokentest.PIN+`"`,
-		`-DMODULE="`+tokentest.New(t)+`"`, "-x", "c", "-", "-ldl")
-	cc.Stdin = strings.NewReader(laxModule)
-	if out, err := cc.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	place := token.Address{Token: tokentest.Officer, Object: "renewed", Module: module}.String()
+	place := token.Address{Token: tokentest.Officer, Object: t.Name(), Module: module}.String()
 	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.PIN))
 	if err != nil {
 		t.Fatal(err)
@@ -122,7 +114,20 @@ func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
 		return c.RenewOfficers(Renewal{Names: []string{"XA-O1"}, Public: filepath.Join(dir, "XA-O1.pub")})
 	})
-	s, err := officer.Open(t.Context(), officer.Options{Home: filepath.Join(a, "XA-O1"), Later: true,
+	return filepath.Join(a, "XA-O1")
+}
+
+// Promise: the folder of an officer with a new token opens that token, and names it in the
+// question. A locked desk then opens only for the PIN, even if the module takes a word instead.
+func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
+	module := filepath.Join(t.TempDir(), "lax.so")
+	cc := exec.Command("cc", "-shared", "-fPIC", "-o", module, `-DPIN="`+tokentest.PIN+`"`,
+		`-DMODULE="`+tokentest.New(t)+`"`, "-x", "c", "-", "-ldl")
+	cc.Stdin = strings.NewReader(laxModule)
+	if out, err := cc.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	s, err := officer.Open(t.Context(), officer.Options{Home: homeWithToken(t, module), Later: true,
 		Ask: func(label string) ([]byte, error) {
 			if !strings.Contains(label, tokentest.Officer) {
 				t.Errorf("the question is %q", label)
@@ -138,5 +143,36 @@ func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 	}
 	if err := s.CheckPassphrase([]byte(tokentest.PIN)); err != nil {
 		t.Errorf("the PIN: %v", err)
+	}
+}
+
+// Promise: hotline lock reaches a running command whose key is in a token. The command then signs
+// again only after the PIN.
+func TestTokensLockInARunningCommand(t *testing.T) {
+	home := homeWithToken(t, tokentest.New(t))
+	watch, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
+		Ask:  func(string) ([]byte, error) { return []byte(tokentest.PIN), nil },
+		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer watch.Close()
+	for round := range 2 {
+		if _, err := watch.Key.Sign([]byte("statement")); err != nil {
+			t.Fatalf("round %d: the open key: %v", round, err)
+		}
+		if _, err := officer.Lock(home); err != nil {
+			t.Fatal(err)
+		}
+		if watch.CheckPassphrase([]byte("0000")) == nil {
+			t.Fatal("a wrong PIN is accepted")
+		}
+		_, err := watch.Key.Sign([]byte("statement"))
+		if err == nil || officer.Explain(err).Code != string(officer.CodeLocked) {
+			t.Fatalf("round %d: the locked key: %v", round, err)
+		}
+		if err := watch.CheckPassphrase([]byte(tokentest.PIN)); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

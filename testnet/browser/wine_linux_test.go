@@ -127,7 +127,8 @@ func (w *wine) agent(t *testing.T) {
 // lock ends a sitting.
 func (w *wine) lock(t *testing.T, officer string) {
 	t.Helper()
-	if out := w.run(t, 0, "hotline", "--home", dos(w.home(officer)), "lock"); !strings.Contains(out, "the key is locked") {
+	out := w.run(t, 0, "hotline", "--home", dos(w.home(officer)), "lock", "--json")
+	if !strings.Contains(out, `"was_open": true`) {
 		t.Errorf("lock: %s", out)
 	}
 	poll(t, "the agent ends", func() bool {

@@ -1,7 +1,7 @@
 // Package agent holds an officer's unlocked key in a background process for a limited time (a
 // sitting), as ssh-agent does. Commands send it messages and get signatures; the key never leaves
 // it. Requests and replies are lines of JSON on a socket that only the officer can reach. On
-// Windows a named pipe takes its place.
+// Windows a named pipe takes its place. A key that no agent holds is locked by way of [Held].
 package agent
 
 import (
@@ -187,7 +187,7 @@ type Key struct {
 	lines  *bufio.Scanner
 	// Local is the key that the officer has unlocked again in this process. If set, it signs
 	// instead of the agent.
-	Local atomic.Pointer[keys.Private]
+	Local atomic.Pointer[Held]
 }
 
 // DialSigner connects to the agent of a home directory.
@@ -247,9 +247,14 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 // Close ends the connection. The agent continues.
 func (k *Key) Close() error { return k.conn.Close() }
 
-// StopSigning makes the agent of a home directory stop signing. It reports whether an agent held
-// the key.
+// StopSigning locks the key of a home directory, in its agent and in each running command. It
+// reports whether an agent held the key.
 func StopSigning(home string) (wasUnlocked bool, _ error) {
+	wasUnlocked, err := lockAgent(home)
+	return wasUnlocked, errors.Join(err, removeMark(home))
+}
+
+func lockAgent(home string) (wasUnlocked bool, _ error) {
 	k, err := DialSigner(home)
 	if err != nil {
 		return false, nil // no agent answers

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
@@ -34,11 +35,17 @@ type Prompts struct {
 // passphrase was typed, it starts an agent so that later commands need not ask again.
 func Key(settings *profile.Settings, o Prompts) (keys.Signer, error) {
 	source := cmp.Or(o.Passphrase, settings.Passphrase)
+	// A script cannot type its secret again, and a desk in a browser has a lock of its own.
+	atTerminal := source == "prompt" && o.Keep != nil
 	if token.IsAddress(settings.Key) {
-		return openToken(settings.Key, source, o.Ask)
+		key, err := openToken(settings.Key, source, o.Ask)
+		if err != nil || !atTerminal {
+			return key, err
+		}
+		return o.lockable(settings, key, 0), nil
 	}
-	kept := source == "prompt" && o.Keep != nil && profile.SittingOf(settings) > 0
-	if kept {
+	period := profile.SittingOf(settings)
+	if atTerminal && period > 0 {
 		if key := keyFromAgent(settings); key != nil {
 			return key, nil
 		}
@@ -48,17 +55,35 @@ func Key(settings *profile.Settings, o Prompts) (keys.Signer, error) {
 	if err != nil {
 		return nil, err // a literal nil: a nil *Private would make a non-nil interface
 	}
-	if !kept {
+	if !atTerminal {
 		return key, nil
+	}
+	if period == 0 {
+		return o.lockable(settings, key, 0), nil
 	}
 	err = o.Keep(pass)
 	if held := keyFromAgent(settings); held != nil {
 		return held, nil
 	}
-	if o.Warn != nil {
-		o.Warn(fmt.Errorf("no agent holds the key, so each command asks for the passphrase: %w", err))
+	o.warn(fmt.Errorf("no agent holds the key, so each command asks for the passphrase: %w", err))
+	return o.lockable(settings, key, period), nil
+}
+
+// lockable puts a key that no agent holds within the reach of hotline lock. If that fails, the
+// officer is told, and can still sign.
+func (o Prompts) lockable(settings *profile.Settings, key keys.Signer, period time.Duration) keys.Signer {
+	held, err := agent.Hold(settings.Home, key, period)
+	if err != nil {
+		o.warn(err)
+		return key
 	}
-	return key, nil
+	return held
+}
+
+func (o Prompts) warn(err error) {
+	if o.Warn != nil {
+		o.Warn(err)
+	}
 }
 
 // openToken opens a key in a token. It asks for the PIN once, since a token locks itself after a
@@ -182,8 +207,8 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 	return agent.ServeKey(ctx, home, key, profile.SittingOf(settings), ready)
 }
 
-// Again opens the key of the settings, and refuses it unless it is inUse. If an agent held that, it
-// signs from then on without the agent.
+// Again opens the key of the settings, and refuses it unless it is inUse. That then signs for a new
+// sitting. If an agent held it, it signs from then on without the agent.
 func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 	key, err := ceremony.OpenKey(settings.Key, keys.PurposeOfficer, pass)
 	if err != nil {
@@ -195,9 +220,15 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 	if key.Public().ID() != inUse.Public().ID() {
 		return failure.Say(failure.CodeKey, "start again", "other-key", "file", settings.Key)
 	}
-	held, byAgent := inUse.(*agent.Key)
-	if own, inFile := key.(*keys.Private); byAgent && inFile {
-		held.Local.Store(own)
+	switch inUse := inUse.(type) {
+	case *agent.Held:
+		return inUse.Unlock()
+	case *agent.Key:
+		held, err := agent.Hold(settings.Home, key, profile.SittingOf(settings))
+		if err != nil {
+			return err
+		}
+		inUse.Local.Store(held)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package unlock
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"sync"
 	"testing"
@@ -10,7 +11,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/agent"
+	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/profile"
 )
 
@@ -30,6 +33,33 @@ func newHome(t *testing.T) (*profile.Settings, *keys.Private) {
 		t.Fatal(err)
 	}
 	return settings, key
+}
+
+// homeWithSitting is like newHome, with settings that are read from a file.
+func homeWithSitting(t *testing.T, sitting string) (*profile.Settings, *keys.Private) {
+	t.Helper()
+	plain, key := newHome(t)
+	text := fmt.Sprintf("party = 'XA'\nofficer = 'XA-L1'\nkey = 'officer.key'\nconvention = '%s'\nsitting = '%s'\n",
+		hotline.ID{1}, sitting)
+	if err := os.WriteFile(filepath.Join(plain.Home, profile.SettingsFile), []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	settings, err := profile.LoadSettings(plain.Home)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return settings, key
+}
+
+// startAgent starts an agent that ends with the test.
+func startAgent(t *testing.T, home string, key keys.Signer) error {
+	started := make(chan error, 2)
+	var serving sync.WaitGroup
+	t.Cleanup(serving.Wait)
+	serving.Go(func() {
+		started <- agent.ServeKey(t.Context(), home, key, time.Hour, func() { started <- nil })
+	})
+	return <-started
 }
 
 // Promise: an officer may mistype the passphrase twice.
@@ -56,13 +86,7 @@ func TestKeyStaysTheSame(t *testing.T) {
 	settings, key := newHome(t)
 	replaced, _ := newHome(t)
 	replaced.Home = settings.Home
-	started := make(chan error, 2)
-	var serving sync.WaitGroup
-	t.Cleanup(serving.Wait)
-	serving.Go(func() {
-		started <- agent.ServeKey(t.Context(), settings.Home, key, time.Hour, func() { started <- nil })
-	})
-	if err := <-started; err != nil {
+	if err := startAgent(t, settings.Home, key); err != nil {
 		t.Fatal(err)
 	}
 	held := keyFromAgent(settings)
@@ -85,6 +109,79 @@ func TestKeyStaysTheSame(t *testing.T) {
 		_, signErr := held.Sign([]byte("statement"))
 		if (unlockErr == nil) != c.signs || (signErr == nil) != c.signs {
 			t.Errorf("%s: unlocking: %v; signing: %v", c.name, unlockErr, signErr)
+		}
+	}
+}
+
+// Promise: each lock reaches a running command, wherever that holds its key.
+func TestLockReachesARunningCommand(t *testing.T) {
+	for _, c := range []struct {
+		name, sitting string
+		hasAgent      bool
+	}{
+		{"with an agent", "1h", true},
+		{"the agent does not start", "1h", false},
+		{"without a sitting", "0s", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			settings, key := homeWithSitting(t, c.sitting)
+			alone := Prompts{
+				Ask:  func(string) ([]byte, error) { return []byte(passphrase), nil },
+				Keep: func([]byte) error { return errors.New("no agent") }}
+			first := alone
+			if c.hasAgent {
+				first.Keep = func([]byte) error { return startAgent(t, settings.Home, key) }
+			}
+			running, err := Key(settings, first)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for round := range 3 {
+				if _, err := running.Sign([]byte("statement")); err != nil {
+					t.Fatalf("round %d: the open key: %v", round, err)
+				}
+				if _, err := agent.StopSigning(settings.Home); err != nil {
+					t.Fatal(err)
+				}
+				if _, err := Key(settings, alone); err != nil { // the officer unlocks another command
+					t.Fatal(err)
+				}
+				if _, err := running.Sign([]byte("statement")); !isLocked(err) {
+					t.Fatalf("round %d: the locked key: %v", round, err)
+				}
+				if err := Again(running, settings, []byte(passphrase)); err != nil {
+					t.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
+func isLocked(err error) bool {
+	var f *failure.Failure
+	return errors.As(err, &f) && f.Code == string(failure.CodeLocked)
+}
+
+// Promise: a lock reaches neither a script, which cannot type, nor a desk in a browser, which has
+// a lock of its own.
+func TestLockLeavesScriptsAndDesksAlone(t *testing.T) {
+	settings, _ := homeWithSitting(t, "1h")
+	file := filepath.Join(settings.Home, "passphrase")
+	if err := os.WriteFile(file, []byte(passphrase), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for name, prompts := range map[string]Prompts{
+		"script": {Passphrase: "file:" + file, Keep: func([]byte) error { return nil }},
+		"desk":   {Ask: func(string) ([]byte, error) { return []byte(passphrase), nil }},
+	} {
+		running, err := Key(settings, prompts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, lockErr := agent.StopSigning(settings.Home)
+		_, signErr := running.Sign([]byte("statement"))
+		if err := errors.Join(lockErr, signErr); err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

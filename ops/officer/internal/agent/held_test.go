@@ -1,0 +1,71 @@
+package agent
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+)
+
+// Promise: a key that a command holds itself locks as one in an agent does. It then signs no
+// statement, and a running watch can still reach its node again.
+func TestHeldKeyLocks(t *testing.T) {
+	key, err := keys.Generate(keys.Ed25519)
+	if err != nil {
+		t.Fatal(err)
+	}
+	statement := []byte("\x84statement")
+	handshake := []byte(strings.Repeat(" ", 64) + "TLS 1.3, client CertificateVerify\x00hash")
+	for name, lock := range map[string]func(home string, h *Held) error{
+		"hotline lock": func(home string, _ *Held) error {
+			_, err := StopSigning(home)
+			return err
+		},
+		"the end of the sitting": func(_ string, h *Held) error {
+			s := h.sitting.Load()
+			s.until = s.until.Add(-2 * time.Hour)
+			return nil
+		},
+	} {
+		home := t.TempDir()
+		watch, err := Hold(home, key, time.Hour)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Hold(home, key, time.Hour); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := watch.Sign(statement); err != nil {
+			t.Errorf("another command has locked the watch: %v", err)
+		}
+		if err := lock(home, watch); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := watch.Sign(statement); err == nil {
+			t.Errorf("after %s, the key signs a statement", name)
+		}
+		if _, err := watch.Sign(handshake); err != nil {
+			t.Errorf("after %s, a running watch loses its node: %v", name, err)
+		}
+		if err := watch.Unlock(); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := watch.Sign(statement); err != nil {
+			t.Errorf("after %s, the key does not unlock: %v", name, err)
+		}
+	}
+}
+
+// Promise: a lock with nothing to lock succeeds, and makes no file.
+func TestLockWithoutAHome(t *testing.T) {
+	home := filepath.Join(t.TempDir(), "missing")
+	if open, err := StopSigning(home); open || err != nil {
+		t.Errorf("lock: %v, %v", open, err)
+	}
+	if _, err := os.Stat(home); err == nil {
+		t.Error("the lock has made a folder")
+	}
+}
