@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 	"strings"
 )
@@ -329,11 +330,34 @@ func (p *play) checkLaws() {
 		if a.unsure || !a.seen {
 			continue
 		}
-		if _, controls := p.buttons(a.other); controls["reply"].Node != nil {
-			form := p.desks[a.other].press(controls["reply"], nil)
+		buttons := p.repliesToVictim(a)
+		if a.owed && len(buttons) == 0 {
+			p.Errorf("%s owes %s a reply, and has no button for it", a.other, a.victim)
+		}
+		if len(buttons) > 0 {
+			form := p.desks[a.other].press(buttons[0], nil)
 			p.wantAll("the form of the reply", form.text(), a.sources)
 		}
 	}
+}
+
+// repliesToVictim returns the other state's buttons that answer the victim. On a trail, its case can
+// also have one that answers the further state.
+func (p *play) repliesToVictim(a *attackNotes) (buttons []element) {
+	desk := p.desks[a.other]
+	for _, e := range desk.open(p.cases[a.other], nil).all() {
+		if nameOfButton(e) != "reply" {
+			continue
+		}
+		link, err := url.Parse(e.attr("href"))
+		desk.must(err)
+		_, asked, err := desk.session().Connection().Find(p.Context(), link.Query().Get("about"))
+		desk.must(err)
+		if string(asked.Header.From) == a.victim {
+			buttons = append(buttons, e)
+		}
+	}
+	return buttons
 }
 
 // isToPassOn reports whether the other state has named a further one, and has not asked it yet.
