@@ -89,7 +89,8 @@ Paths begin in that directory. These keys are required:
 These are optional:
 
     passphrase = "prompt"                # or file:PATH or credential:NAME
-    sitting = "12h"                      # how long it opens the key; 0s: one command
+    sitting = "12h"                      # how long it opens a key file; 0s: one command,
+                                         # so a watch stays open until hotline lock
     documents = "documents"              # directory of signed documents
     prefixes = ["198.51.100.0/24"]       # the party's own networks
     reporter = "CERT XA <abuse@cert.example>" # named in reports to providers

@@ -38,6 +38,29 @@ func TestUndeliveredFlashRingsUntilTaken(t *testing.T) {
 	b.Browser.Get("/").Has(`data-ring=""`, "Our statement has not reached XB", "XA-O1 has telephoned XB")
 }
 
+// Promise: a passer-by at a locked desk cannot pause the reminders in the officer's name.
+func TestLockedDeskRecordsNoCall(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	b.Group.Take(b.XA.Text(start, "XB", "Call us.", hotlinetest.Precedence(hotline.Flash)))
+	b.Pass(5 * time.Minute)
+	action := func(text string) string {
+		t.Helper()
+		form := regexp.MustCompile(`action="(/telephoned/[^"]+)"`).FindStringSubmatch(text)
+		if form == nil {
+			t.Fatalf("no form to record the call in:\n%s", text)
+		}
+		return html.UnescapeString(form[1])
+	}
+	now := b.Until("/", "I have telephoned XB")
+	b.Console.site.Lock.LockAllConventions()
+	asked := b.Browser.Post(action(now.Text)).Has(`id="passphrase"`)
+	asked = b.Browser.Post(action(asked.Text), "passphrase", "a guess").Has(`id="passphrase"`)
+	b.Browser.Get("/").Has(`data-ring="flash"`).Lacks("has telephoned")
+	b.Browser.Post(action(asked.Text), "passphrase", passphrase)
+	b.Browser.Get("/").Has(`data-ring=""`, "XA-O1 has telephoned XB")
+}
+
 // Promise: a key that is suspended silences nothing: what its holder has taken rings again.
 func TestSuspensionEndsATake(t *testing.T) {
 	t.Parallel()

@@ -17,7 +17,10 @@ func newLockCmd(a *cli.App) *cobra.Command {
 		Use:   "lock",
 		Short: "Lock your key: the next command asks for the passphrase again",
 		Long: "A typed passphrase opens the key for one sitting: 12 hours, or the time of sitting in profile.toml. lock ends the sitting. A hotline watch that\n" +
-			"runs goes on ringing, and its next signature asks for the passphrase, or for the PIN of a token.\n\n" + deskIsNotLocked,
+			"runs goes on ringing, and its next signature asks for the passphrase, or for the PIN of a token.\n\n" +
+			"With a token, or with sitting = \"0s\", a watch never locks by itself: run lock when you leave.\n" +
+			"A command that reads its passphrase or PIN from a file is never locked.\n" + deskIsNotLocked + "\n\n" +
+			"With --json, locked is false if the settings cannot be read, or if they name such a file.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.NameOtherConventions(cmd)
@@ -25,19 +28,21 @@ func newLockCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.PrintJSONOrTextf(map[string]bool{"was_open": open}, "%s\n%s\n", lockResult(a.Home), deskIsNotLocked)
+			locked, text := lockResult(a.Home)
+			return a.PrintJSONOrTextf(map[string]bool{"was_open": open, "locked": locked}, "%s\n%s\n", text, deskIsNotLocked)
 		},
 	}
 }
 
-// lockResult says whether the next signature in a terminal will need a typed secret.
-func lockResult(home string) string {
+// lockResult reports whether the next signature in a terminal will need a typed secret.
+func lockResult(home string) (locked bool, text string) {
 	settings, _, _ := officer.Load(home) // a fault in the documents does not matter here
 	switch {
 	case settings == nil:
-		return "the settings in " + view.OneLine(home) + " cannot be read. If your key is in another folder, name that with --home."
+		return false, "your key may still be UNLOCKED: the settings in " + view.OneLine(home) + " cannot be read.\n" +
+			"Run hotline --home FOLDER lock, with the folder that your watch uses."
 	case settings.Passphrase != "prompt":
-		return "commands can still sign, because profile.toml says where they read the passphrase or PIN."
+		return false, "commands can still sign, because profile.toml says where they read the passphrase or PIN."
 	}
-	return "the key is locked for commands in a terminal"
+	return true, "the key of " + view.OneLine(settings.Officer) + " is locked for commands in a terminal"
 }

@@ -65,11 +65,12 @@ type Screen struct {
 	chosen *selection
 	// the acknowledgement or detection that panelSign and panelUnlock will sign
 	pending    *officer.Message
-	pass       []byte   // the passphrase typed so far
-	pages      []string // lines of the scrolling panel that shows a case or the help
-	from       int      // index of the first visible line of the scrolling panel
-	lastResult string   // result of the officer's last action
-	newest     []string // recent events for display, the newest last
+	unlocked   func(context.Context) // what the right passphrase leads to
+	pass       []byte                // the passphrase typed so far
+	pages      []string              // lines of the scrolling panel that shows a case or the help
+	from       int                   // index of the first visible line of the scrolling panel
+	lastResult string                // result of the officer's last action
+	newest     []string              // recent events for display, the newest last
 
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
 	review *officer.Review
@@ -326,7 +327,7 @@ func (s *Screen) signAndSendPending(ctx context.Context) {
 	case err == nil:
 		s.lastResult = done
 	case officer.Explain(err).Code == string(officer.CodeLocked):
-		s.panel = panelUnlock
+		s.panel, s.unlocked = panelUnlock, s.signAndSendPending
 		return
 	default:
 		s.lastResult = strings.TrimPrefix(done+" "+officer.Explain(err).Error(), " ")
@@ -349,8 +350,8 @@ func (s *Screen) deliverPending(ctx context.Context) (string, error) {
 		"index", index, "time", s.newPrinter(s.out).Clock(sent.Place.Time)), nil
 }
 
-// handlePassphraseInput collects the typed passphrase, and sends the pending statement once it is
-// complete.
+// handlePassphraseInput collects the typed passphrase, and goes on with the officer's act once it
+// is complete.
 func (s *Screen) handlePassphraseInput(ctx context.Context, typed string) {
 	for _, r := range typed {
 		switch r {
@@ -362,7 +363,7 @@ func (s *Screen) handlePassphraseInput(ctx context.Context, typed string) {
 				return
 			}
 			s.lastResult = ""
-			s.signAndSendPending(ctx)
+			s.unlocked(ctx)
 			return
 		case '\x1b':
 			clear(s.pass)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
@@ -136,6 +137,39 @@ func TestWatchShowsAllOfAReview(t *testing.T) {
 	}
 	if press("a", "\r"); w.count != 1 {
 		t.Errorf("%d statements wait: %s", w.count, w.screen.lastResult)
+	}
+}
+
+type lockedKey struct{ keys.Signer }
+
+func (lockedKey) IsLocked() bool { return true }
+
+// Promise: a passer-by at a locked watch cannot pause the reminders in the officer's name.
+func TestLockedWatchRecordsNoCall(t *testing.T) {
+	t.Parallel()
+	calls := 0
+	s := desktest.Session(t, desktest.Host(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if req.Take != nil {
+			calls++
+		}
+		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+	}))
+	w := newWatch(s, codebook.English)
+	w.NewScreen(os.Stdout)
+	w.Refresh(t.Context())
+	record := func(more ...string) {
+		w.calls = []desk.Item{{DutyRow: (&desk.DutyView{Peer: "XB"}).Row()}}
+		w.status = new(desk.StatusView)
+		for _, key := range append([]string{"t", "\r"}, more...) {
+			w.screen.HandleInput(t.Context(), key)
+		}
+	}
+	if record(); calls != 1 {
+		t.Fatalf("an open watch has recorded %d calls", calls)
+	}
+	s.Key = lockedKey{s.Key}
+	if record("a guess\r"); calls != 1 || w.screen.panel != panelUnlock {
+		t.Errorf("a locked watch has recorded %d calls, and shows panel %d", calls-1, w.screen.panel)
 	}
 }
 

@@ -59,12 +59,31 @@ func (s *Screen) takePromptLines(p *terminal.Sheet, width int) []string {
 		p.Text("attention.take-means")+"\n\n"+strings.Join(p.TelephoneLines(&s.taking), "\n"), width)
 }
 
-// handleTakeKey handles a key on that panel: Enter confirms, any other key goes back.
+// handleTakeKey handles a key on that panel: Enter confirms, any other key goes back. A call signs
+// nothing, but it pauses an alarm in the officer's name. So a locked watch asks for the passphrase.
 func (s *Screen) handleTakeKey(ctx context.Context, key string) {
-	if s.panel = panelAlarm; key == "\r" {
-		if _, err := s.Connection().Take(ctx, s.taking.Duty.Peer, s.takingSeen); err != nil {
-			s.showError(err)
-		}
+	switch {
+	case key != "\r":
+		s.panel = panelAlarm
+		s.Refresh(ctx)
+	case s.isLocked():
+		s.panel, s.unlocked = panelUnlock, s.recordCall
+	default:
+		s.recordCall(ctx)
+	}
+}
+
+// isLocked reports whether the key needs its passphrase. A key whose passphrase is read from a file
+// has no lock.
+func (s *Screen) isLocked() bool {
+	key, hasLock := s.Key.(interface{ IsLocked() bool })
+	return hasLock && key.IsLocked()
+}
+
+func (s *Screen) recordCall(ctx context.Context) {
+	s.panel = panelAlarm
+	if _, err := s.Connection().Take(ctx, s.taking.Duty.Peer, s.takingSeen); err != nil {
+		s.showError(err)
 	}
 	s.Refresh(ctx)
 }

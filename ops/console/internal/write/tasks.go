@@ -2,12 +2,10 @@ package write
 
 import (
 	"net/http"
-	"strconv"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 )
 
@@ -73,18 +71,6 @@ func prepareBulkAcknowledgement(r *request, i *session.Session) (*web.Response, 
 		return nil, err
 	}
 	return r.storeConfirmationAndRedirect(i, &bulkAcknowledgement{list: []*waitingStatements{{review: review}}, back: "/"}), nil
-}
-
-func handleTake(r *request, i *session.Session) (*web.Response, error) {
-	seen, err := strconv.ParseInt(r.URL.Query().Get("seen"), 10, 64)
-	if err != nil || seen <= 0 {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
-	}
-	if _, err := i.Connection().Take(r.Context(), hotline.Party(r.PathValue("party")), hotline.Time(seen)); err != nil {
-		return nil, err
-	}
-	i.NoteSigning()
-	return web.Redirect("/"), nil
 }
 
 // prepareRelease opens the confirmation page on which this officer countersigns a colleague's

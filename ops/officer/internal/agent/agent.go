@@ -244,6 +244,15 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 	return reply.Signature, nil
 }
 
+// IsLocked reports whether the next statement needs the passphrase.
+func (k *Key) IsLocked() bool {
+	if local := k.Local.Load(); local != nil {
+		return local.IsLocked()
+	}
+	reply, err := k.callAgent(agentRequest{})
+	return err != nil || reply.Locked
+}
+
 // Close ends the connection. The agent continues.
 func (k *Key) Close() error { return k.conn.Close() }
 

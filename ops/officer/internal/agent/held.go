@@ -74,7 +74,8 @@ func removeMark(home string) error {
 	return os.Remove(markPath(home))
 }
 
-func (h *Held) isLocked() bool {
+// IsLocked reports whether the next statement needs the passphrase or PIN.
+func (h *Held) IsLocked() bool {
 	s := h.sitting.Load()
 	mark, _ := os.ReadFile(h.path)
 	expired := h.period > 0 && time.Now().Round(0).After(s.until)
@@ -85,7 +86,7 @@ func (h *Held) Public() keys.Public { return h.key.Public() }
 
 // Sign signs msg. A locked key signs only TLS handshakes, so that a watch keeps ringing.
 func (h *Held) Sign(msg []byte) ([]byte, error) {
-	if !isCertificateVerifyPayload(msg) && h.isLocked() {
+	if !isCertificateVerifyPayload(msg) && h.IsLocked() {
 		return nil, locked("the sitting is over")
 	}
 	return h.key.Sign(msg)

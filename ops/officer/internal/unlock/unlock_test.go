@@ -140,13 +140,17 @@ func TestLockReachesARunningCommand(t *testing.T) {
 				if _, err := running.Sign([]byte("statement")); err != nil {
 					t.Fatalf("round %d: the open key: %v", round, err)
 				}
+				lockable := running.(interface{ IsLocked() bool }) // as the watch asks
+				if lockable.IsLocked() {
+					t.Errorf("round %d: the open key says that it is locked", round)
+				}
 				if _, err := agent.StopSigning(settings.Home); err != nil {
 					t.Fatal(err)
 				}
 				if _, err := Key(settings, alone); err != nil { // the officer unlocks another command
 					t.Fatal(err)
 				}
-				if _, err := running.Sign([]byte("statement")); !isLocked(err) {
+				if _, err := running.Sign([]byte("statement")); !isLocked(err) || !lockable.IsLocked() {
 					t.Fatalf("round %d: the locked key: %v", round, err)
 				}
 				if err := Again(running, settings, []byte(passphrase)); err != nil {
