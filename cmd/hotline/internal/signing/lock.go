@@ -20,7 +20,7 @@ func newLockCmd(a *cli.App) *cobra.Command {
 			"runs goes on ringing, and its next signature asks for the passphrase, or for the PIN of a token.\n\n" +
 			"With a token, or with sitting = \"0s\", a watch never locks by itself: run lock when you leave.\n" +
 			"A command that reads its passphrase or PIN from a file is never locked.\n" + deskIsNotLocked + "\n\n" +
-			"With --json, locked is false if the settings cannot be read, or if they name such a file.",
+			"With --json, locked is false if the settings cannot be read, or if they name such a file. The exit code is 0 even then.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.NameOtherConventions(cmd)
@@ -44,5 +44,6 @@ func lockResult(home string) (locked bool, text string) {
 	case settings.Passphrase != "prompt":
 		return false, "commands can still sign, because profile.toml says where they read the passphrase or PIN."
 	}
-	return true, "the key of " + view.OneLine(settings.Officer) + " is locked for commands in a terminal"
+	return true, "the key is locked for commands in a terminal that use the folder " + view.OneLine(home) + ".\n" +
+		"If your watch uses a copy of that folder, lock the copy too, with --home."
 }

@@ -66,6 +66,7 @@ type Screen struct {
 	// the acknowledgement or detection that panelSign and panelUnlock will sign
 	pending    *officer.Message
 	unlocked   func(context.Context) // what the right passphrase leads to
+	unlocksFor string                // names that act, unless it is a signature
 	pass       []byte                // the passphrase typed so far
 	pages      []string              // lines of the scrolling panel that shows a case or the help
 	from       int                   // index of the first visible line of the scrolling panel
@@ -327,7 +328,7 @@ func (s *Screen) signAndSendPending(ctx context.Context) {
 	case err == nil:
 		s.lastResult = done
 	case officer.Explain(err).Code == string(officer.CodeLocked):
-		s.panel, s.unlocked = panelUnlock, s.signAndSendPending
+		s.panel, s.unlocked, s.unlocksFor = panelUnlock, s.signAndSendPending, ""
 		return
 	default:
 		s.lastResult = strings.TrimPrefix(done+" "+officer.Explain(err).Error(), " ")

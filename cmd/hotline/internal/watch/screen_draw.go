@@ -93,6 +93,7 @@ func (s *Screen) Frame(width, height int) []string {
 			label = b.Text("console.pin", "officer", s.Settings.Officer, "token", view.OneLine(a.Token))
 		}
 		lines, help = []string{label + ": " + strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
+		lines = append(lines, terminal.Wrap(s.unlocksFor, width)...)
 	case panelPages:
 		lines, help = s.pages[min(s.from, len(s.pages)):], say("keys-pages")
 		if s.isOnLastReviewPage() {

@@ -171,6 +171,9 @@ func TestLockedWatchRecordsNoCall(t *testing.T) {
 	if record("a guess\r"); calls != 1 || w.screen.panel != panelUnlock {
 		t.Errorf("a locked watch has recorded %d calls, and shows panel %d", calls-1, w.screen.panel)
 	}
+	if frame := strings.Join(w.screen.Frame(79, 24), "\n"); !strings.Contains(frame, "telephoned XB") {
+		t.Errorf("the officer who returns is not told what the passphrase is for:\n%s", frame)
+	}
 }
 
 // Promise: in every language the watch fits its terminal, and the status, the time left and the

@@ -54,8 +54,12 @@ func (s *Screen) askToTake() {
 	}
 }
 
+func (s *Screen) takeSentence(p *terminal.Sheet) string {
+	return p.Text("attention.take", "party", p.Formatter().PartyName(s.taking.Duty.Peer))
+}
+
 func (s *Screen) takePromptLines(p *terminal.Sheet, width int) []string {
-	return terminal.Wrap(p.Text("attention.take", "party", p.Formatter().PartyName(s.taking.Duty.Peer))+"\n\n"+
+	return terminal.Wrap(s.takeSentence(p)+"\n\n"+
 		p.Text("attention.take-means")+"\n\n"+strings.Join(p.TelephoneLines(&s.taking), "\n"), width)
 }
 
@@ -68,6 +72,7 @@ func (s *Screen) handleTakeKey(ctx context.Context, key string) {
 		s.Refresh(ctx)
 	case s.isLocked():
 		s.panel, s.unlocked = panelUnlock, s.recordCall
+		s.unlocksFor = s.takeSentence(s.newPrinter(s.out))
 	default:
 		s.recordCall(ctx)
 	}
