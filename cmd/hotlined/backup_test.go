@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -143,12 +144,16 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 	}
 	wantOutput(t, again, exitOK, "Generation 2 begins", "changed later", "sms=4711", "hotlined test-page")
 	runUntilBackedUp(t, "kit/XA-1/hotlined.toml")
-	for range 2 {
-		wantOutput(t, "backup --config kit/XA-1/hotlined.toml --to backups --keep 1", exitOK, "the restore is tested")
+	const keepOne = "backup --config kit/XA-1/hotlined.toml --to backups --keep 1"
+	wantOutput(t, keepOne, exitOK, "the restore is tested")
+	// The last name need not be the newest backup: those of one second take the names of the next.
+	var newest struct{ Dir string }
+	out, err := daemonCommand(strings.Fields(keepOne + " --json")...).Output()
+	if err := errors.Join(err, json.Unmarshal(out, &newest)); err != nil {
+		t.Fatal(err)
 	}
-	if kept, _ := filepath.Glob("backups/XA-1/*/attention.json"); len(kept) == 0 ||
-		!strings.Contains(readFile(t, kept[len(kept)-1]), `"uncalled":["XB"]`) {
-		t.Errorf("a second recovery would forget the call to XB: %v", kept)
+	if shared := readFile(t, filepath.Join(newest.Dir, "attention.json")); !strings.Contains(shared, `"uncalled":["XB"]`) {
+		t.Errorf("a second recovery would forget the call to XB: %s", shared)
 	}
 	wantBackups(t, 2) // the closed generation's last backup stays
 }

@@ -20,29 +20,49 @@ import (
 	"example.org/hotline/testnet/powercut"
 )
 
+// writeKept makes a directory that claims to be the backup k. With generation 0 it is empty.
+func writeKept(t *testing.T, k Kept) {
+	t.Helper()
+	key, err := keys.Generate(keys.Ed25519)
+	if err := errors.Join(err, os.MkdirAll(k.Dir, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	if k.Generation == 0 {
+		return
+	}
+	note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", k.Generation), Size: k.Size}, key)
+	if err := errors.Join(err, os.WriteFile(filepath.Join(k.Dir, hotline.BackupCheckpoint), note, 0o600),
+		os.WriteFile(filepath.Join(k.Dir, hotline.BackupManifest), nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Promise: the backup just made is the newest, and outlasts the pruning. That holds also if the log
+// has not grown, and the clock stands still or goes back.
+func TestNewBackupIsTheNewest(t *testing.T) {
+	f, start := Folder(t.TempDir()), time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	for n, offset := range []time.Duration{0, 0, 0, -time.Hour, time.Hour} {
+		tested := filepath.Join(f.Scratch(), "backup")
+		writeKept(t, Kept{tested, 1, 10})
+		added, err := f.Add(tested, start.Add(offset))
+		if err := errors.Join(err, f.Prune(1), os.RemoveAll(f.Scratch())); err != nil {
+			t.Fatal(err)
+		}
+		if newest, err := Newest(string(f)); newest != added || err != nil {
+			t.Errorf("backup %d is %s, but the newest is %s: %v", n, added, newest, err)
+		}
+	}
+}
+
 // Promise: pruning goes by the log, not by a clock that was wrong. It spares the last backup of a
 // closed generation and what people have put into the folder.
 func TestPruneKeepsWhatExistsNowhereElse(t *testing.T) {
 	f := Folder(t.TempDir())
-	key, err := keys.Generate(keys.Ed25519)
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, k := range []Kept{{"2027-01-01T000000Z", 1, 10}, {"2027-01-02T000000Z", 1, 900}, {"by-hand", 2, 1},
 		{"2099-01-01T000000Z", 2, 2}, {"2027-01-04T000000Z", 2, 3}, {"2027-01-05T000000Z", 2, 4},
 		{"2027-01-06T000000Z", 0, 0}, {"notes", 0, 0}, {".unfinished", 0, 0}} {
-		dir := filepath.Join(string(f), k.Dir)
-		if err := os.Mkdir(dir, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if k.Generation == 0 {
-			continue
-		}
-		note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", k.Generation), Size: k.Size}, key)
-		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, hotline.BackupCheckpoint), note, 0o600),
-			os.WriteFile(filepath.Join(dir, hotline.BackupManifest), nil, 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		k.Dir = filepath.Join(string(f), k.Dir)
+		writeKept(t, k)
 	}
 	if err := f.Prune(2); err != nil {
 		t.Fatal(err)

@@ -56,12 +56,7 @@ func (f Folder) List() (list []Kept, err error) {
 		return nil, err
 	}
 	for _, e := range entries {
-		k := Kept{Dir: filepath.Join(string(f), e.Name())}
-		note, _ := ceremony.ReadFile(filepath.Join(k.Dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
-		if c, err := tlog.ClaimedCheckpoint(note); err == nil && isBackup(k.Dir) {
-			k.Generation, _ = strconv.ParseUint(c.Origin[strings.LastIndex(c.Origin, "/")+1:], 10, 64)
-			k.Size = c.Size
-		}
+		k := readKept(filepath.Join(string(f), e.Name()))
 		if e.IsDir() && (k.Generation > 0 || k.hasOurName()) {
 			list = append(list, k)
 		}
@@ -70,6 +65,16 @@ func (f Folder) List() (list []Kept, err error) {
 		return cmp.Or(cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Size, b.Size))
 	})
 	return list, nil
+}
+
+func readKept(dir string) Kept {
+	k := Kept{Dir: dir}
+	note, _ := ceremony.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
+	if c, err := tlog.ClaimedCheckpoint(note); err == nil && isBackup(dir) {
+		k.Generation, _ = strconv.ParseUint(c.Origin[strings.LastIndex(c.Origin, "/")+1:], 10, 64)
+		k.Size = c.Size
+	}
+	return k
 }
 
 func isBackup(dir string) bool {
@@ -109,8 +114,21 @@ func Newest(dir string) (string, error) {
 // Scratch returns the path of the directory for unfinished work. What is in it may be removed.
 func (f Folder) Scratch() string { return filepath.Join(string(f), ".unfinished") }
 
-// Add moves a tested backup into the folder, and returns its new path.
+// Add moves a tested backup into the folder, and returns its new path. Only their names order the
+// backups of a log that has not grown, so it gets a later name than any of those.
 func (f Folder) Add(tested string, now time.Time) (string, error) {
+	list, err := f.List()
+	if err != nil {
+		return "", err
+	}
+	added := readKept(tested)
+	for _, k := range list {
+		named, err := time.Parse(nameLayout, filepath.Base(k.Dir))
+		sameLog := k.Generation == added.Generation && k.Size == added.Size
+		if err == nil && sameLog && named.After(now) {
+			now = named
+		}
+	}
 	for ; ; now = now.Add(time.Second) {
 		dir := filepath.Join(string(f), now.UTC().Format(nameLayout))
 		if _, err := os.Lstat(dir); err == nil {
