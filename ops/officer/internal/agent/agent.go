@@ -57,7 +57,7 @@ type agentReply struct {
 
 type agent struct {
 	key   keys.Signer
-	until time.Time // on the wall clock, which continues while the machine sleeps
+	until time.Time // by wallClock
 	lock  context.CancelFunc
 	over  context.Context // cancelled when the officer's session with the agent ends
 }
@@ -75,7 +75,7 @@ func ServeKey(ctx context.Context, home string, key keys.Signer, unlockPeriod ti
 	}
 	over, lock := context.WithTimeout(ctx, unlockPeriod)
 	defer lock()
-	a := &agent{key: key, until: time.Now().Add(unlockPeriod).Round(0), lock: lock, over: over}
+	a := &agent{key: key, until: wallClock().Add(unlockPeriod), lock: lock, over: over}
 	var wait sync.WaitGroup
 	defer wait.Wait()
 	wait.Go(func() {
@@ -142,7 +142,10 @@ func (a *agent) waitForExpiry(path string) {
 	}
 }
 
-func (a *agent) isExpired() bool { return a.over.Err() != nil || time.Now().Round(0).After(a.until) }
+func (a *agent) isExpired() bool { return a.over.Err() != nil || wallClock().After(a.until) }
+
+// wallClock times a sitting. Unlike the monotonic clock, it continues while the machine sleeps.
+func wallClock() time.Time { return time.Now().Round(0) }
 
 // serve answers the requests of one command.
 func (a *agent) serve(conn net.Conn) {

@@ -29,7 +29,7 @@ type Held struct {
 
 type sitting struct {
 	mark  []byte
-	until time.Time // on the wall clock, which continues while the machine sleeps
+	until time.Time // by wallClock
 }
 
 // Hold returns key, unlocked until the next lock. A period other than 0 also limits that time.
@@ -49,7 +49,7 @@ func (h *Held) Unlock() error {
 	if err != nil {
 		return fmt.Errorf("hotline lock could not reach this command: %w", err)
 	}
-	h.sitting.Store(&sitting{mark: mark, until: time.Now().Add(h.period).Round(0)})
+	h.sitting.Store(&sitting{mark: mark, until: wallClock().Add(h.period)})
 	return nil
 }
 
@@ -78,7 +78,7 @@ func removeMark(home string) error {
 func (h *Held) IsLocked() bool {
 	s := h.sitting.Load()
 	mark, _ := os.ReadFile(h.path)
-	expired := h.period > 0 && time.Now().Round(0).After(s.until)
+	expired := h.period > 0 && wallClock().After(s.until)
 	return expired || !bytes.Equal(mark, s.mark)
 }
 
