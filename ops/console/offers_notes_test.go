@@ -341,8 +341,8 @@ func (p *play) checkLaws() {
 	}
 }
 
-// repliesToVictim returns the other state's buttons that answer the victim. On a trail, its case can
-// also have one that answers the further state.
+// repliesToVictim returns the other state's buttons that answer the victim. On a trail, its case
+// can also have one that answers the further state.
 func (p *play) repliesToVictim(a *attackNotes) (buttons []element) {
 	desk := p.desks[a.other]
 	for _, e := range desk.open(p.cases[a.other], nil).all() {

@@ -14,7 +14,7 @@ import (
 )
 
 // markName is a file beside the socket. It holds random text, and exists from an unlocking until
-// the next lock. It is hidden, so that it is not copied with an officer's folder.
+// the next lock. It is hidden, because installing an officer's folder skips hidden files.
 const markName = ".unlocked"
 
 // Held is a key that a command holds in its own process, such as one in a token. It locks as a key

@@ -147,7 +147,8 @@ func TestLockReachesARunningCommand(t *testing.T) {
 				if _, err := agent.StopSigning(settings.Home); err != nil {
 					t.Fatal(err)
 				}
-				if _, err := Key(settings, alone); err != nil { // the officer unlocks another command
+				// The officer unlocks another command.
+				if _, err := Key(settings, alone); err != nil {
 					t.Fatal(err)
 				}
 				if _, err := running.Sign([]byte("statement")); !isLocked(err) || !lockable.IsLocked() {
