@@ -94,14 +94,22 @@ type commandOutput struct{ stdout, stderr string }
 
 func (o commandOutput) String() string { return o.stderr + o.stdout }
 
+// process returns the command's process, which is not started yet.
+func (c *programCall) process() *exec.Cmd {
+	l := c.life
+	cmd := exec.CommandContext(l.ctx, c.program, c.args...)
+	cmd.Dir, cmd.Stdin = l.dir, strings.NewReader(c.input)
+	cmd.Env = append(os.Environ(), "HOTLINE_LANG=en", clockVariable+"="+c.ahead.String(),
+		lifelineVariable+"="+l.daemons.listener.Addr().String())
+	return cmd
+}
+
 // run returns an error unless the command exits with 0.
 func (c *programCall) run() (commandOutput, error) {
 	l := c.life
 	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(l.ctx, c.program, c.args...)
-	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr = l.dir, strings.NewReader(c.input), &stdout, &stderr
-	cmd.Env = append(os.Environ(), "HOTLINE_LANG=en", clockVariable+"="+c.ahead.String(),
-		lifelineVariable+"="+l.daemons.listener.Addr().String())
+	cmd := c.process()
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err := cmd.Run()
 	out := commandOutput{stdout.String(), stderr.String()}
 	typed := fmt.Sprintf("%s$ %s %s", c.machine, filepath.Base(c.program), strings.Join(c.args, " "))

@@ -40,8 +40,10 @@ func (l *scenario) playMishaps() {
 	l.killNode("XC-2")
 	l.failOnError(os.RemoveAll(l.path(nodeFolder("XC-2"))))
 	l.stopLeavingVoter()
-	l.awaitFixWithoutLeader("XA-1", "reconnect XA-2, XA-3, or start it", "a node that has left the directory")
-	l.startNode("XA-3")
+	l.awaitFixWithoutLeader("XA-1", "reconnect XA-2, XA-3, or start it", "a node that has left the directory",
+		"hotlined run")
+	l.command("XA-3", "hotline node start", nodeFolder("XA-3")).expectFailure("hotlined run")
+	l.runDaemonByHand("XA-3")
 	l.command("XA-O1", "hotline node list").retryUntilSuccess("leaving")
 	l.startNode("XA-2")
 	l.awaitLeaderAndVoters()
@@ -82,9 +84,37 @@ func (l *scenario) addNodeToXC(addr string) {
 func (l *scenario) stopLeavingVoter() {
 	l.killNode("XA-2")
 	l.command(safe, "hotline node remove XA-3 --dir XA").expectSuccess()
-	l.command("XA-1", "hotlined import", l.countSignedDirectory()).retryUntilSuccess()
+	removal := l.countSignedDirectory()
+	l.command("XA-1", "hotlined import", removal).retryUntilSuccess()
 	l.stopNode("XA-3")
 	l.xa = l.otherNodes("XA-3")
+
+	// Whether a node hears of its removal before it stops is chance. One that knows is the harder
+	// case, so it gets the directory here.
+	l.copyDirectoryInto(removal, nodeFolder("XA-3"))
+}
+
+// runDaemonByHand starts a node with hotlined run, and does not wait until it is healthy.
+func (l *scenario) runDaemonByHand(node string) {
+	log, err := os.OpenFile(l.path(nodeFolder(node), "hotlined.log"), os.O_APPEND|os.O_WRONLY, 0)
+	if l.failOnError(err); l.failed() {
+		return
+	}
+	defer log.Close()
+	daemon := l.command(node, "hotlined run").process()
+	daemon.Stderr = log
+	if l.failOnError(daemon.Start()); l.failed() {
+		return
+	}
+	l.daemons.wg.Go(func() { _ = daemon.Wait() }) // the monitor reports an unexpected exit
+	l.printStep("%s$ hotlined run", node)
+}
+
+// copyDirectoryInto puts a signed directory among the documents of a node's or an officer's folder.
+func (l *scenario) copyDirectoryInto(signedFile, folder string) {
+	directory, err := os.ReadFile(l.path(signedFile))
+	l.failOnError(err)
+	l.writeFile(filepath.Join(folder, "documents", filepath.Base(signedFile)), string(directory))
 }
 
 func (l *scenario) awaitFixWithoutLeader(node string, words ...string) {
@@ -132,9 +162,7 @@ func (l *scenario) moveOnlyNodeAfterOneSitting(addr string) {
 	l.awaitVotersOfXC()
 	l.stopNode("XC-1")
 	l.command("XC-3", "hotlined ready").retryUntilSuccess("the desks of XC-L2 know no node that answers")
-	directory, err := os.ReadFile(l.path(removal))
-	l.failOnError(err)
-	l.writeFile(filepath.Join(officerHome("XC-L2"), "documents", filepath.Base(removal)), string(directory))
+	l.copyDirectoryInto(removal, officerHome("XC-L2"))
 	l.exchangeFlashWarningsWithXC("XC-L2")
 }
 
