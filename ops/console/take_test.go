@@ -59,6 +59,9 @@ func TestLockedDeskRecordsNoCall(t *testing.T) {
 	b.Browser.Get("/").Has(`data-ring="flash"`).Lacks("has telephoned")
 	b.Browser.Post(action(asked.Text), "passphrase", passphrase)
 	b.Browser.Get("/").Has(`data-ring=""`, "XA-O1 has telephoned XB")
+	if b.Console.site.Lock.IsLocked() {
+		t.Error("the desk asks again for the passphrase that the officer has just typed")
+	}
 }
 
 // Promise: a key that is suspended silences nothing: what its holder has taken rings again.

@@ -2,8 +2,10 @@ package watch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -144,7 +146,8 @@ type lockedKey struct{ keys.Signer }
 
 func (lockedKey) IsLocked() bool { return true }
 
-// Promise: a passer-by at a locked watch cannot pause the reminders in the officer's name.
+// Promise: a passer-by at a locked watch cannot pause the reminders in the officer's name. The
+// officer's passphrase records the call.
 func TestLockedWatchRecordsNoCall(t *testing.T) {
 	t.Parallel()
 	calls := 0
@@ -167,12 +170,21 @@ func TestLockedWatchRecordsNoCall(t *testing.T) {
 	if record(); calls != 1 {
 		t.Fatalf("an open watch has recorded %d calls", calls)
 	}
+	const passphrase = "a passphrase for tests"
+	s.Settings.Key = filepath.Join(s.Settings.Home, "officer.key")
+	keyFile, err := s.Key.(*keys.Private).Encrypt(keys.PurposeOfficer, []byte(passphrase), keys.TestnetCost())
+	if err := errors.Join(err, keys.Write(s.Settings.Key, keyFile)); err != nil {
+		t.Fatal(err)
+	}
 	s.Key = lockedKey{s.Key}
 	if record("a guess\r"); calls != 1 || w.screen.panel != panelUnlock {
 		t.Errorf("a locked watch has recorded %d calls, and shows panel %d", calls-1, w.screen.panel)
 	}
 	if frame := strings.Join(w.screen.Frame(79, 24), "\n"); !strings.Contains(frame, "telephoned XB") {
 		t.Errorf("the officer who returns is not told what the passphrase is for:\n%s", frame)
+	}
+	if w.screen.HandleInput(t.Context(), passphrase+"\r"); calls != 2 {
+		t.Errorf("the right passphrase has recorded %d calls", calls-1)
 	}
 }
 

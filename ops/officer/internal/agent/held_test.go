@@ -59,6 +59,38 @@ func TestHeldKeyLocks(t *testing.T) {
 	}
 }
 
+// tokenKey stands for a key that has a session in a token.
+type tokenKey struct {
+	keys.Signer
+	closed bool
+}
+
+func (k *tokenKey) Close() error {
+	k.closed = true
+	return nil
+}
+
+// Promise: a command that ends lets go of its token. A key from a file has nothing to close.
+func TestHeldKeyClosesItsToken(t *testing.T) {
+	fromFile, err := keys.Generate(keys.Ed25519)
+	if err != nil {
+		t.Fatal(err)
+	}
+	inToken := &tokenKey{Signer: fromFile}
+	for _, key := range []keys.Signer{fromFile, inToken} {
+		held, err := Hold(t.TempDir(), key, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := held.Close(); err != nil {
+			t.Errorf("%T: %v", key, err)
+		}
+	}
+	if !inToken.closed {
+		t.Error("the token stays open")
+	}
+}
+
 // Promise: a lock with nothing to lock succeeds, and makes no file.
 func TestLockWithoutAHome(t *testing.T) {
 	home := filepath.Join(t.TempDir(), "missing")

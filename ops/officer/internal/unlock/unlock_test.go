@@ -162,6 +162,46 @@ func TestLockReachesARunningCommand(t *testing.T) {
 	}
 }
 
+// Promise: an officer is told if no agent holds the key, or if a lock cannot reach it, and can
+// still sign. Without a sitting no agent is started.
+func TestOfficerIsToldOfAKeyOutsideTheAgent(t *testing.T) {
+	for _, c := range []struct {
+		name, sitting         string
+		markIsBlocked         bool
+		agentStarts, warnings int
+	}{
+		{"without a sitting", "0s", false, 0, 0},
+		{"the agent does not start", "1h", false, 1, 1},
+		{"a lock cannot reach the key", "0s", true, 0, 1},
+	} {
+		settings, _ := homeWithSitting(t, c.sitting)
+		if c.markIsBlocked {
+			// A file in the place of the agent's folder blocks root too.
+			if err := os.WriteFile(filepath.Join(settings.Home, "agent"), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		var agentStarts, warnings int
+		key, err := Key(settings, Prompts{
+			Ask:  func(string) ([]byte, error) { return []byte(passphrase), nil },
+			Warn: func(error) { warnings++ },
+			Keep: func([]byte) error {
+				agentStarts++
+				return errors.New("no agent")
+			}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := key.Sign([]byte("statement")); err != nil {
+			t.Errorf("%s: %v", c.name, err)
+		}
+		if agentStarts != c.agentStarts || warnings != c.warnings {
+			t.Errorf("%s: %d starts of an agent and %d warnings, want %d and %d",
+				c.name, agentStarts, warnings, c.agentStarts, c.warnings)
+		}
+	}
+}
+
 func isLocked(err error) bool {
 	var f *failure.Failure
 	return errors.As(err, &f) && f.Code == string(failure.CodeLocked)
