@@ -445,3 +445,34 @@ func TestRestartDoesNotLetARevertedGroupSign(t *testing.T) {
 		})
 	}
 }
+
+// Promise: a node that knows of its fork shows the second history to no witness that returns. So
+// the right disk still ends the fault, and a recovery still hears of the first history.
+func TestForkedNodeAsksNoWitness(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+		w.ready()
+		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
+		c.stop(t, 0)
+		snapshot := w.revertDisks(a, nil)
+		a.untilBehind(t, false)
+		w.settled("XA", "XB")
+		b.stop(t, 0)
+		right := w.revertDisks(a, snapshot)
+		a.untilBehind(t, false) // signs the second history
+		time.Sleep(5 * time.Second)
+
+		b.nodes[0] = w.start(b.cfgs[0])
+		awaitFindingText(t, a.nodes[0], ready.CannotSign, "XB holds a signed head")
+		c.nodes[0] = w.start(c.cfgs[0])
+		time.Sleep(5 * time.Minute) // for several retries
+
+		w.revertDisks(a, right)
+		time.Sleep(time.Minute) // for each party's hello
+		if f := finding(a.nodes[0], ready.CannotSign); f != nil {
+			t.Fatalf("with the right disk: %s", f.Text)
+		}
+		w.settled("XA", "XC")
+	})
+}

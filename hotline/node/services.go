@@ -231,10 +231,10 @@ func (n *Node) openWitnessServices() error {
 		return err
 	}
 	n.local.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now,
-		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line, Roster: n.roster,
+		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line, Roster: n.roster, MaySign: n.heads.MaySign,
 		CommitCosignedHeads: n.local.witness.CommitCosignedHeads, Answers: n.metrics.cosignatures,
 		Outside: witness.NewOutside(servers, witness.OpenKept(n.cfg.Data, n.group, n.log), n.store, n.log,
-			func() keys.Public { return n.keys.LogKey().Public() })}
+			func() keys.Public { return n.keys.LogKey().Public() }, n.heads.MaySign)}
 	n.local.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now,
 		Collector: &n.local.collector, Group: n.group, Keys: n.keys, Docs: n.docs}
 	return n.local.collector.LoadSavedCheckpoint(n.cfg.Data)

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/recovery"
 	"example.org/hotline/testnet/long"
@@ -105,7 +106,10 @@ func (l *scenario) forkLogOfXB() (unsent warning) {
 	l.stopNode("XB-1")
 	l.copyFolder(data, "snapshot")
 	l.startNode("XB-1")
-	l.answerWarning(l.sendFlashWarning("XB", "XC"), "XC-O1")
+	first := l.sendFlashWarning("XB", "XC")
+	l.answerWarning(first, "XC-O1")
+	// Otherwise XC would cosign the second history, if that overtakes XC's hello.
+	l.command("XB-O1", "hotline proof", first.id).retryUntilSuccess(tlog.WitnessName("XC"))
 	for _, node := range l.allNodeNames() {
 		l.killNode(node)
 	}

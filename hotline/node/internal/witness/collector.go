@@ -50,6 +50,9 @@ type Collector struct {
 	Sign   func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
 	Line   *link.Line
 	Roster *roster.Tracker
+	// MaySign fails while our log may have forked. No witness is asked then, not even for a
+	// checkpoint that is signed already. One that cosigned it would refuse the right log for good.
+	MaySign func() error
 	// logs the peers' checkpoints that we cosigned; called whenever the log grows
 	CommitCosignedHeads func(context.Context)
 	Answers             *prometheus.CounterVec
@@ -297,6 +300,10 @@ func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigni
 	oldSize uint64) (cosignature []byte, cosignedSize uint64, refused bool) {
 	path := 0 // index of the witness's node to try first
 	for range len(co.Roster.Get().NodesOf(p)) + 2 {
+		// The witness's own hello may have shown the fork since the last question.
+		if co.MaySign() != nil {
+			break
+		}
 		x := &tlog.Extension{Old: oldSize, Note: r.note}
 		if oldSize > r.checkpoint.Size {
 			co.Log.Error("a witness has cosigned entries of this log that this node lacks", "witness",

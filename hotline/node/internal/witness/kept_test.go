@@ -18,7 +18,7 @@ import (
 
 // startOutside returns the components of a node that uses the witness far, as after its start.
 func startOutside(t *testing.T, w *nodetest.World, n *nodetest.Node, far *outsideWitness, data string) (*HeadCache, *Outside) {
-	o := NewOutside([]*Server{far.newClient()}, OpenKept(data, n.Group, nodetest.Log), n.Store, nodetest.Log, w.A.Log.Public)
+	o := NewOutside([]*Server{far.newClient()}, OpenKept(data, n.Group, nodetest.Log), n.Store, nodetest.Log, w.A.Log.Public, mayAlwaysSign)
 	n.Answer(func(r *group.Request) *group.Reply {
 		if r.KeepOutside != nil {
 			o.Kept.Adopt(r.KeepOutside)

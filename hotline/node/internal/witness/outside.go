@@ -49,6 +49,7 @@ type Outside struct {
 	store   *store.Store
 	log     *slog.Logger
 	logKey  func() keys.Public
+	maySign func() error // see Collector.MaySign
 	offered chan struct{}
 
 	mu       sync.Mutex
@@ -57,8 +58,9 @@ type Outside struct {
 }
 
 // NewOutside returns a submitter to these witnesses, of which there may be none.
-func NewOutside(servers []*Server, kept *Kept, s *store.Store, log *slog.Logger, logKey func() keys.Public) *Outside {
-	return &Outside{Kept: kept, servers: servers, store: s, log: log, logKey: logKey,
+func NewOutside(servers []*Server, kept *Kept, s *store.Store, log *slog.Logger, logKey func() keys.Public,
+	maySign func() error) *Outside {
+	return &Outside{Kept: kept, servers: servers, store: s, log: log, logKey: logKey, maySign: maySign,
 		offered: make(chan struct{}, 1), failures: map[string]*failure{}}
 }
 
@@ -87,6 +89,9 @@ func (o *Outside) Run(ctx context.Context) {
 	defer o.forget()
 	for o.isConfigured() && ctx.Err() == nil {
 		h, due, missing := o.dueServers()
+		if o.maySign() != nil {
+			due = nil
+		}
 		var wg sync.WaitGroup
 		for _, s := range due {
 			wg.Go(func() {

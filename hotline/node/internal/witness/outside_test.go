@@ -14,6 +14,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/nodetest"
 )
 
@@ -100,7 +101,7 @@ func TestOutsideWitnessComesAndGoes(t *testing.T) {
 		n := w.Group(1)[0]
 		far := &outsideWitness{key: w.B.Witness}
 		kept := OpenKept(t.TempDir(), n.Group, nodetest.Log)
-		o := NewOutside([]*Server{far.newClient()}, kept, n.Store, nodetest.Log, w.A.Log.Public)
+		o := NewOutside([]*Server{far.newClient()}, kept, n.Store, nodetest.Log, w.A.Log.Public, mayAlwaysSign)
 		nodetest.Go(t, o.Run)
 		const partyLine = "the line of a party\n"
 		for i, step := range []struct {
@@ -136,6 +137,37 @@ func TestOutsideWitnessComesAndGoes(t *testing.T) {
 		}
 	})
 }
+
+// Promise: an outside witness gets no checkpoint while our log may have forked, and gets it once
+// the node may sign again.
+func TestOutsideWitnessWaitsUntilWeMaySign(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n := w.Group(1)[0]
+		far := &outsideWitness{key: w.B.Witness}
+		kept := OpenKept(t.TempDir(), n.Group, nodetest.Log)
+		var isBehind atomic.Bool
+		isBehind.Store(true)
+		o := NewOutside([]*Server{far.newClient()}, kept, n.Store, nodetest.Log, w.A.Log.Public, func() error {
+			if isBehind.Load() {
+				return hotline.Refuse(hotline.CodeBehind, "a party holds another head")
+			}
+			return nil
+		})
+		nodetest.Go(t, o.Run)
+		h := headAt(t, n, 2, w.A.Log)
+		o.offer(h.checkpoint, h.note, nil)
+		for _, behind := range []bool{true, false} {
+			isBehind.Store(behind)
+			time.Sleep(time.Minute)
+			if cosigned := kept.Note() != nil; cosigned == behind {
+				t.Errorf("behind: %v; cosigned: %v", behind, cosigned)
+			}
+		}
+	})
+}
+
+// mayAlwaysSign stands for the guard of a node whose log is right.
+func mayAlwaysSign() error { return nil }
 
 // Promise: the status 500, with which some witnesses answer a wrong log key, names our key.
 func TestServerErrorNamesOurKey(t *testing.T) {
