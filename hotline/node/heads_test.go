@@ -447,7 +447,8 @@ func TestRestartDoesNotLetARevertedGroupSign(t *testing.T) {
 }
 
 // Promise: a node that knows of its fork shows the second history to no witness that returns. So
-// the right disk still ends the fault, and a recovery still hears of the first history.
+// the right disk still ends the fault. The sleeps are in virtual time: they give things the chance
+// to happen that must not.
 func TestForkedNodeAsksNoWitness(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
@@ -460,8 +461,8 @@ func TestForkedNodeAsksNoWitness(t *testing.T) {
 		w.settled("XA", "XB")
 		b.stop(t, 0)
 		right := w.revertDisks(a, snapshot)
-		a.untilBehind(t, false) // signs the second history
-		time.Sleep(5 * time.Second)
+		a.untilBehind(t, false)     // signs the second history
+		time.Sleep(5 * time.Second) // for its checkpoint
 
 		b.nodes[0] = w.start(b.cfgs[0])
 		awaitFindingText(t, a.nodes[0], ready.CannotSign, "XB holds a signed head")

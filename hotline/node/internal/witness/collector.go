@@ -51,7 +51,8 @@ type Collector struct {
 	Line   *link.Line
 	Roster *roster.Tracker
 	// MaySign fails while our log may have forked. No witness is asked then, not even for a
-	// checkpoint that is signed already. One that cosigned it would refuse the right log for good.
+	// checkpoint that is signed already: a witness that cosigned the fork would refuse the right
+	// log.
 	MaySign func() error
 	// logs the peers' checkpoints that we cosigned; called whenever the log grows
 	CommitCosignedHeads func(context.Context)
