@@ -189,6 +189,11 @@ func (d *openDesk) sitDown(name string) {
 		report(err)
 	})
 	d.pair()
+	// A watch that is stopped while it connects reports an error, so no test may end before that.
+	d.await("the first frame of the watch", func() (string, bool) {
+		frame := d.watch()
+		return frame, frame != ""
+	})
 }
 
 func (d *openDesk) read(r *http.Response, err error) string {
