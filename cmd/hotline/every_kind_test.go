@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/posted"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -221,13 +222,14 @@ func newPageLog(t *testing.T) *pageLog {
 	if err := os.WriteFile(l.secret, []byte("whsec_"+strings.Repeat("s", 32)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(posted.Whole(func(_ http.ResponseWriter, r *http.Request) {
 		var p sentPage
-		if json.NewDecoder(r.Body).Decode(&p) == nil { // a node that stops may break off
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			l.pages = append(l.pages, p)
+		if err := json.NewDecoder(r.Body).Decode(&p); err != nil {
+			t.Error(err)
 		}
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.pages = append(l.pages, p)
 	}))
 	t.Cleanup(server.Close)
 	l.url = server.URL

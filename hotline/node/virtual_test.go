@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/posted"
 	"example.org/hotline/testnet/virtual"
 )
 
@@ -120,10 +121,10 @@ func (s *simulation) newHost() string {
 func serveHTTP(t *testing.T, handler http.HandlerFunc) *httptest.Server {
 	var server *httptest.Server
 	if s := simulationOf(t); s != nil {
-		server = &httptest.Server{Listener: s.listen(), Config: &http.Server{Handler: handler}}
+		server = &httptest.Server{Listener: s.listen(), Config: &http.Server{Handler: posted.Whole(handler)}}
 		server.Start()
 	} else {
-		server = httptest.NewServer(handler)
+		server = httptest.NewServer(posted.Whole(handler))
 	}
 	t.Cleanup(server.Close)
 	return server

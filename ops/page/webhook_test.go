@@ -20,6 +20,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/posted"
 )
 
 // received is one request at the test's server.
@@ -33,7 +34,7 @@ type received struct {
 func receiver(t *testing.T, id identity, status int) (url string, got chan received) {
 	t.Helper()
 	got = make(chan received, 8)
-	s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	s := httptest.NewUnstartedServer(posted.Whole(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		if err != nil || r.Method != http.MethodPost {
 			t.Errorf("%s: %v", r.Method, err)
