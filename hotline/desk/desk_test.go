@@ -571,10 +571,9 @@ func TestErrorsOfTheHost(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
 	answers := []error{hotline.Refuse(hotline.CodeStale, "too old"), errors.New("disk path /secret")}
-	next := 0
+	var asked atomic.Int64
 	n := startNode(t, p, "XA-1", &fakeHost{handle: func(_ context.Context, _ Officer, _ *Request, send func(*Reply) error) error {
-		next++
-		return answers[next-1]
+		return answers[asked.Add(1)-1]
 	}})
 	c := dial(t, p.Officer("O1"), n)
 	r, err := c.Do(t.Context(), requests()["submit"])

@@ -7,6 +7,7 @@ package desktest
 import (
 	"context"
 	"crypto/tls"
+	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -21,6 +22,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/virtual"
 )
 
 // Host is a node that only answers requests.
@@ -66,7 +68,16 @@ func SessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotli
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := quic.ListenAddr("127.0.0.1:0",
+	// The packets stay in memory. Through a UDP socket the race detector would not see that a
+	// request comes before its answer, and would report each variable of the test that host uses.
+	packets := virtual.NewPackets(func(_, _ *net.UDPAddr) (time.Duration, bool) { return 0, true })
+	t.Cleanup(packets.Close)
+	socket, err := packets.Listen(&net.UDPAddr{IP: net.IPv4(10, 0, 1, 1), Port: 4870})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = socket.Close() })
+	l, err := quic.Listen(socket,
 		keys.ServerTLS(cert, []string{desk.ALPN2}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +94,8 @@ func SessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotli
 		}
 	})
 	key := a.Officer("O1")
-	client, err := desk.Connect(t.Context(), key, []desk.Node{{Name: "XA-1", Addr: l.Addr().String(), Key: a.Nodes["XA-1"].Public()}})
+	nodes := []desk.Node{{Name: "XA-1", Addr: l.Addr().String(), Key: a.Nodes["XA-1"].Public()}}
+	client, err := desk.Dialer{Network: packets}.Connect(t.Context(), key, nodes)
 	if err != nil {
 		t.Fatal(err)
 	}
