@@ -42,7 +42,9 @@ func TestPageReachesARealKannel(t *testing.T) {
 	start(bearerbox, "-v", "3", file)
 	awaitStatus("Status: running")
 	start(smsbox, "-v", "3", file)
-	awaitStatus("smsbox:")
+	// The status lists smsbox a moment before it can take a request, and such a request crashes it.
+	// Its id shows only when it is ready.
+	awaitStatus("smsbox:pages")
 	p := openForOfficers(t, config.Page{Kind: "http", Preset: "kannel", URL: "http://127.0.0.1:" + ports["SEND_PORT"],
 		User: "hotline", Password: "file:" + write(t, "password", []byte("p&ss word\n"))},
 		"+999 555 0101", "+999 555 0102")
