@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"log/slog"
@@ -17,15 +16,11 @@ import (
 
 	"go.uber.org/goleak"
 
-	_ "example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/quick"
 )
 
-// These tests mostly wait for elections and silent members, so more of them run at a time than
-// there are cores. The flag -parallel changes the number.
 func TestMain(m *testing.M) {
-	if err := flag.Set("test.parallel", "4"); err != nil {
-		panic(err)
-	}
+	quick.ParseFlags()
 	if os.Getenv(searchWorkerVariable) != "" {
 		// A simulated crash may leave goroutines behind, so workers do not check for leaks.
 		os.Exit(m.Run())
