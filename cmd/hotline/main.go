@@ -82,8 +82,10 @@ func newRootCmdOf(a *cli.App) *cobra.Command {
 			"; hotline codebook says whether a native legal reader has confirmed it")
 	// the help names the environment variable instead of its value
 	flags.Lookup("lang").DefValue = "$" + cli.LanguageVariable + ", or en"
+	flags.StringSliceVar(&a.Despite, cli.DespiteFlag, nil,
+		"go on despite the doubt with this `code`, such as "+cli.OldAnswer+"; may be given again")
 	root.PersistentPreRunE = func(*cobra.Command, []string) error {
-		return cmp.Or(a.CheckLanguage(), a.ChooseConvention(defaultHome()))
+		return cmp.Or(a.CheckLanguage(), a.CheckDespite(), a.ChooseConvention(defaultHome()))
 	}
 	flags.StringVar(&a.Passphrase, "passphrase", "prompt",
 		"where the passphrase comes from: prompt, file:PATH or credential:NAME")

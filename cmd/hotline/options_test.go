@@ -2,10 +2,14 @@ package main
 
 import (
 	"bytes"
+	"io"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
 )
 
 // Promise: an option takes a value as people type and paste it, and as a file takes it. A note
@@ -60,5 +64,36 @@ func TestFileNameIsNotSentAsWords(t *testing.T) {
 	if err := normalizeFlagValues(cmd, nil, nil); err == nil ||
 		!strings.Contains(err.Error(), "write --text - and give the file as standard input") {
 		t.Error(err)
+	}
+}
+
+// Promise: --despite takes known codes, however they are listed. Any other word, also "all", is a
+// usage error that names the known codes.
+func TestDespiteTakesOnlyKnownCodes(t *testing.T) {
+	run := func(args ...string) (a *cli.App, exitCode int, stderr string) {
+		var complaints strings.Builder
+		a = cli.NewApp(nil, io.Discard, &complaints)
+		exitCode = execute(a, newRootCmdOf(a), append([]string{"--home", t.TempDir(), "version"}, args...))
+		return a, exitCode, complaints.String()
+	}
+	for _, args := range [][]string{
+		{"--despite", "old-answer"},
+		{"--despite", "old-answer", "--despite=old-answer"},
+		{"--despite", "Old-Answer, old-answer,"},
+	} {
+		if a, code, stderr := run(args...); code != exitOK || !slices.Equal(a.Despite, []string{cli.OldAnswer}) {
+			t.Errorf("%q: exit code %d, codes %q: %s", args, code, a.Despite, stderr)
+		}
+	}
+	for _, given := range []string{"all", "*", "old", "old-answer,all"} {
+		_, code, stderr := run("--despite", given, "--json")
+		if code != exitUsage || !strings.HasPrefix(stderr, `{"error":{"code":"usage"`) {
+			t.Errorf("%q: exit code %d: %s", given, code, stderr)
+		}
+		for _, known := range cli.DespiteCodes {
+			if !strings.Contains(stderr, known) {
+				t.Errorf("%q: the error does not name %s: %s", given, known, stderr)
+			}
+		}
 	}
 }

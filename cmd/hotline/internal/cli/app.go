@@ -37,6 +37,7 @@ type App struct {
 	Lang       string
 	Passphrase string
 	Allowed    addressList // see AllowFlag
+	Despite    []string    // the codes of the doubts to pass; see DespiteCodes
 
 	Dialer  desk.Dialer
 	Brought [][]byte // documents being imported, for officer.Options.Brought

@@ -25,6 +25,7 @@ type choices func(*App, *cobra.Command) []cobra.Completion
 var flagChoices = map[string]choices{
 	"lang":          fixed(hotline.Strings(codebook.Languages)...),
 	schema.Language: fixed(hotline.Strings(codebook.Languages)...),
+	DespiteFlag:     fixed(DespiteCodes...),
 	"kdf":           fixed("standard", "testnet"),
 	"alg":           fixed("ed25519", "es256"),
 	"profile":       fixed("crisis", "standard"),
