@@ -164,13 +164,11 @@ func TestNothingIsDroppedSilently(t *testing.T) {
 	})
 }
 
-// Promise: a script that numbers the words of a line of XML, as release 0.5 told it to, goes on
-// working.
-func TestPositionsInXML(t *testing.T) {
+// Promise: the fields of XML go by their names, and a mapping with numbers gives no row.
+func TestMappingOfXML(t *testing.T) {
 	const line = "<a><t>2026-03-14T09:26:53Z</t><x>$A</x><y>$B</y></a>\n#! map "
 	check(t, desk, [][2]string{
-		{line + "source=10,target=15,time=5", "03-14T09:26:53 A>B"},
+		{line + "source=10,target=15,time=5", askedFields},
 		{line + "source=x,target=y,time=t", "03-14T09:26:53 A>B"},
-		{line + "source=11,target=16", askedFields},
 	})
 }

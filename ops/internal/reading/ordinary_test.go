@@ -169,8 +169,6 @@ func TestFormatsOfResponseTeams(t *testing.T) {
 			t.Errorf("%s\n got %s\nwant %s", x[0], got, x[1])
 		}
 	}
-	// A script that mapped a line before its format was known goes on working.
-	check(t, desk, [][2]string{{cases[0][0] + "\n#! map source=3,time=1", a}})
 }
 
 // Promise: each refusal comes with corrections that work as they are, and with the rows that they

@@ -92,51 +92,35 @@ func (r *Result) FirstOpen() *Row {
 // Read returns the observations in texts. The error is a *Problem for a line that cannot be read at
 // all, or says that a text is in no known encoding.
 func Read(c Context, texts ...string) (*Result, error) {
-	result, unmatched, err := readTexts(c, texts, false)
-	if unmatched == "" {
-		return result, err
-	}
-	// The script may be older than the format of its lines.
-	again, still, err := readTexts(c, texts, true)
-	switch {
-	case err == nil && (still == "" && again.Unassigned == nil || result.Unassigned == nil && again.Unassigned != nil):
-		return again, nil
-	case result.Unassigned != nil: // The mapping may be for the record that is asked about.
-		return result, nil
-	}
-	return nil, values.NewProblem(WrongMapping, unmatched)
-}
-
-// readTexts takes each text through the three steps. unmatched is the first field of a script's
-// mapping that no record has.
-func readTexts(c Context, texts []string, mappingsFirst bool) (_ *Result, unmatched string, _ error) {
 	r, matched := new(Result), map[string]bool{}
 	for _, pasted := range texts {
 		text, err := split.Decode(pasted)
 		if err != nil {
-			return nil, "", err
+			return nil, err
 		}
-		doc, wrong := assign.Read(text, assign.Options{Room: split.MaxRows - len(r.Rows), MappingsFirst: mappingsFirst})
+		doc, wrong := assign.Read(text, split.MaxRows-len(r.Rows))
 		if wrong != nil {
-			return nil, "", wrong
+			return nil, wrong
 		}
 		doc.Remarks = doc.After(r.Remarks)
 		verdict, wrong := judge.Rows(c, doc)
 		if wrong != nil {
-			return nil, "", wrong
+			return nil, wrong
 		}
 		r.add(judged{text.Pasted, c, doc, verdict})
 		for key, found := range doc.Matched {
 			matched[key] = matched[key] || found
 		}
 	}
+
+	// A field that no record has is a typing error, unless it is of the record that is asked about.
 	for _, key := range slices.Sorted(maps.Keys(matched)) {
-		if !matched[key] {
-			unmatched = cmp.Or(unmatched, key)
+		if !matched[key] && r.Unassigned == nil {
+			return nil, values.NewProblem(WrongMapping, key)
 		}
 	}
 	judge.DateUndatedRows(c, r.Rows)
-	return r, unmatched, nil
+	return r, nil
 }
 
 func (r *Result) add(t judged) {
@@ -159,7 +143,7 @@ func ForPerson(text string) string {
 	if err != nil || decoded.Asks {
 		return text
 	}
-	if doc, wrong := assign.Read(decoded, assign.Options{Room: split.MaxRows}); wrong != nil || !doc.MayAsk {
+	if doc, wrong := assign.Read(decoded, split.MaxRows); wrong != nil || !doc.MayAsk {
 		return text
 	}
 	return Correct(decoded.Pasted, correction.Ask)

@@ -47,17 +47,9 @@ import (
 // MaxShownRecords is how many of the first records keep their fields, for a desk to show them.
 const MaxShownRecords = 200
 
-// Options say how to read a text.
-type Options struct {
-	Room int // the most rows that its records may give
-	// MappingsFirst is set if a script's mapping is for lines that would be read without it.
-	MappingsFirst bool
-}
-
 // reader makes a document of the parts of a text.
 type reader struct {
 	*Document
-	Options
 	splitter *split.Splitter
 	mappings []*mapping            // of a person
 	file     feed.ShadowserverFile // what the name of the text's file says
@@ -73,9 +65,10 @@ type reader struct {
 	filled       *filling // the latest call of fill; only a stream needs it
 }
 
-// Read returns the records of a text, with the roles that are certain.
-func Read(text *split.Text, o Options) (*Document, *values.Problem) {
-	d, wrong := newReader(text, o)
+// Read returns the records of a text, with the roles that are certain. room is the most rows that
+// they may give.
+func Read(text *split.Text, room int) (*Document, *values.Problem) {
+	d, wrong := newReader(text)
 	if wrong != nil {
 		return nil, wrong
 	}
@@ -85,7 +78,7 @@ func Read(text *split.Text, o Options) (*Document, *values.Problem) {
 		if p.Last == len(text.Lines) {
 			d.endForm()
 		}
-		if wrong = cmp.Or(d.form.wrong, wrong); wrong == nil && d.rows > o.Room {
+		if wrong = cmp.Or(d.form.wrong, wrong); wrong == nil && d.rows > room {
 			wrong = values.NewProblem(values.TooManyRows, text.Lines[p.Line-1])
 		}
 		if wrong != nil {
@@ -96,11 +89,11 @@ func Read(text *split.Text, o Options) (*Document, *values.Problem) {
 	return d.Document, nil
 }
 
-func newReader(text *split.Text, o Options) (*reader, *values.Problem) {
-	d := &reader{Options: o, file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
+func newReader(text *split.Text) (*reader, *values.Problem) {
+	d := &reader{file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
 		Lines: text.Lines, Links: text.Links, Asks: text.Asks,
 		Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
-	d.splitter = &split.Splitter{Names: d.Names, WithoutXML: o.MappingsFirst}
+	d.splitter = &split.Splitter{Names: d.Names}
 	for _, m := range text.Mappings {
 		if wrong := d.readMapping(m.Text); wrong != nil {
 			wrong.Line = m.Line

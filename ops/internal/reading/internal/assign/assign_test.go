@@ -12,7 +12,7 @@ var addresses = strings.NewReplacer("$A", "198.51.100.7", "$B", "203.0.113.9")
 
 func documentOf(t *testing.T, text string) *Document {
 	t.Helper()
-	d, wrong := Read(&split.Text{Lines: strings.Split(addresses.Replace(text), "\n")}, Options{Room: split.MaxRows})
+	d, wrong := Read(&split.Text{Lines: strings.Split(addresses.Replace(text), "\n")}, split.MaxRows)
 	if wrong != nil {
 		t.Fatalf("%s: %v", text, wrong)
 	}

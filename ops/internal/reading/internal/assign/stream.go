@@ -37,7 +37,7 @@ func NewStream(corrections []string) (*Stream, *values.Problem) {
 			return nil, wrong
 		}
 	}
-	d, wrong := newReader(text, Options{})
+	d, wrong := newReader(text)
 	if wrong != nil {
 		return nil, wrong
 	}

@@ -67,8 +67,6 @@ type Pair struct {
 // Splitter cuts one text into parts.
 type Splitter struct {
 	Names field.Names // not nil
-	// WithoutXML makes free lines of XML, which is how release 0.5 numbered its words.
-	WithoutXML bool
 	// WithoutClientText empties the members of JSON that a [Skeleton] leaves out.
 	WithoutClientText bool
 

@@ -22,7 +22,7 @@ const xmlWrappers = "Events Event System EventData UserData"
 // how many lines it has. That is 0 if there is none with an address in a field.
 func (s *Splitter) element(lines []string) (p Part, n int) {
 	first := strings.TrimSpace(lines[0])
-	if !strings.Contains(first, "<") || s.notXML > maxDepth || s.WithoutXML {
+	if !strings.Contains(first, "<") || s.notXML > maxDepth {
 		return p, 0
 	}
 	m := xmlStart().FindStringSubmatchIndex(first)
