@@ -24,7 +24,7 @@ type Build struct {
 
 // release is the version of this source. It is no tag, because tags get lost when a branch is
 // copied. ops/deploy/package reads this line.
-const release = "v0.13.0"
+const release = "v0.14.0"
 
 // unnumbered holds, by commit, the releases whose programs do not know their number.
 var unnumbered = [...]struct{ commit, release string }{

@@ -29,6 +29,4 @@
 //
 // The tests that need daemons as processes are in this folder, because each further test program
 // would link the whole product again.
-//
-// Public only because it was released.
 package testnet

@@ -1,7 +1,5 @@
 // Package articles puts a convention into numbered sentences, and says which of them an amendment
 // changes. Signers and auditors share it, so that both read the same words.
-//
-// Public only for this module.
 package articles
 
 import (

@@ -37,7 +37,7 @@
 //  5. The state in the middle of a trail needs only the proposed buttons to tell each neighbour
 //     what the other has said last, as far as TLP labels allow that.
 //
-// Public only for this module. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package casefile
 
 import (

@@ -6,8 +6,6 @@
 // [Book.Fixed] and [Book.Say] render codes, fixed texts and sentences; [MarkOf] returns the symbol
 // and colour of a status. The texts are embedded from text/LANGUAGE.toml, one line per code. The
 // package's tests fail if a language lacks a text or uses different placeholders.
-//
-// Public only because it was released.
 package codebook
 
 import (

@@ -28,5 +28,5 @@
 //
 // An officer's watch also leaves a node that sends no packet for a second.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package desk

@@ -1,8 +1,6 @@
 // Package elapsed measures the age of things that expire on an officer's machine. Go's monotonic
 // clock may stop while a laptop sleeps, and anybody at the desk may set the wall clock back. So the
 // clock that has advanced more counts.
-//
-// Public only for this module.
 package elapsed
 
 import "time"

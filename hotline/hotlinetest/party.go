@@ -5,8 +5,6 @@
 //
 // Functions here panic on invalid input, since that is a bug in the test. Only tests import this
 // package.
-//
-// Public only because it was released.
 package hotlinetest
 
 import (

@@ -53,6 +53,4 @@
 // checks for that before it proposes a statement (room.go). Apply does not, because older logs hold
 // such statements and must still replay. We can only estimate the peer's counts, so a real (ACTUAL)
 // FLASH is refused only if even the lowest estimate is too high.
-//
-// Public only because it was released.
 package ledger

@@ -3,8 +3,6 @@
 // An amendment may name a new root key without the signature of the former one (SPEC §5.1 rule 16).
 // That lets a party recover from a lost key, but also lets other parties impersonate it. The
 // signatures look the same in both cases, so desks and audits only say who named the key.
-//
-// Public only for this module.
 package lineage
 
 import (

@@ -10,6 +10,4 @@
 // [Inbox] (inbox.go) limits the rate; both are free of I/O and take the time as an argument. The
 // [Line] (line.go, peer.go, ask.go) keeps connections to all peers open and runs the exchanges on
 // them.
-//
-// Public only because it was released.
 package link

@@ -95,5 +95,5 @@
 // GOGC is not raised: a larger heap costs memory, and its page faults delay deliveries. Builds are
 // not profile-guided: that showed no sure gain, and compiles all packages a second time.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package node

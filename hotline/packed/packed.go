@@ -1,8 +1,6 @@
 // Package packed guards the readers of archives against files that cost far more work than their
 // size suggests. Callers still limit the bytes that they unpack. It also knows the litter that file
 // managers add to archives and folders.
-//
-// Public only for this module.
 package packed
 
 import (

@@ -4,8 +4,6 @@
 // [Check] takes a snapshot of [Facts] and returns findings. It is pure. The ready commands, the
 // status, the console, the metrics, the pages to technicians and the preview of a new directory
 // all call it, so they cannot disagree.
-//
-// Public only because it was released.
 package ready
 
 import (

@@ -9,8 +9,6 @@
 //
 // DESIGN.md lists the faults of the libraries in use, with the fix and the test for each. It
 // separately lists our changes that only make the group faster.
-//
-// Public only because it was released.
 package replica
 
 import (

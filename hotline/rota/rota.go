@@ -10,8 +10,6 @@
 // nor one for the time of a cover. Pack therefore signs such a watch as two with the same
 // officers. The length of the first, one to three minutes, is the mark. Earlier releases joined all
 // equal neighbours, so their ladders have no marks. A mark changes no page.
-//
-// Public only for this module.
 package rota
 
 import (

@@ -3,8 +3,6 @@
 // A row of [Table] describes all fields with one JSON name, in whichever kind of body they occur.
 // Validation, command-line flags, forms and exports all visit the fields of a body with [Values].
 // So none of them needs its own list of fields, and a new field needs only a new row.
-//
-// Public only for this module.
 package schema
 
 import (

@@ -1,6 +1,4 @@
 // Package sleep waits for a time, or until a context ends.
-//
-// Public only because it was released.
 package sleep
 
 import (

@@ -1,8 +1,6 @@
 // Package spelling normalises texts that a person reads as the same, but whose characters differ. A
 // search for addresses in the result then finds those that a reader would see. It also says which
 // characters are printable, in a way that does not depend on the version of Go.
-//
-// Public only for this module.
 package spelling
 
 import (

@@ -55,6 +55,4 @@
 //
 // Reading a recent entry back takes one read, because the tile store remembers the offsets of the
 // entries in its newest files.
-//
-// Public only because it was released.
 package store

@@ -8,8 +8,6 @@
 // and no key to numbers. Columns are equally wide, because one case has intervals of milliseconds
 // and of weeks; a long silence is marked and labelled. Only a missed deadline has a colour: all
 // else is a party's word.
-//
-// Public only for this module.
 package timeline
 
 import (

@@ -1,7 +1,5 @@
 // Package tunnel opens TCP connections through an HTTP proxy (RFC 9110, section 9.3.6), for the
 // lines between nodes, for desks and for page channels.
-//
-// Public only for this module.
 package tunnel
 
 import (

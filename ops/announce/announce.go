@@ -1,8 +1,6 @@
 // Package announce decides what a new party still has to send to the others: its telephone numbers,
 // its networks, and a TEST on each line. Setup and any desk may send these, so only the party's log
 // can say what was sent.
-//
-// Public only for this module.
 package announce
 
 import (

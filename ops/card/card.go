@@ -4,8 +4,6 @@
 //
 // [Open] loads the data, [Deck.Pick] returns cards as text, and [Deck.WriteSheets] renders them as
 // printable HTML in the reader's language.
-//
-// Public only because it was released.
 package card
 
 import (

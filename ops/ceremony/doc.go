@@ -11,6 +11,4 @@
 //
 // A call that fails changes no file. A violation of the document rules carries a code from SPEC
 // §10.
-//
-// Public only because it was released.
 package ceremony

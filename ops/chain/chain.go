@@ -1,8 +1,6 @@
 // Package chain reads a folder of signed documents, and verifies each against those before it (SPEC
 // §5). It stands apart from package ceremony so that the auditor need not link the ceremony of
 // keys.
-//
-// Public only for this module.
 package chain
 
 import (

@@ -3,8 +3,6 @@
 //
 // [Config] has all keys and [Load] reads a file. The constraints are in the table in validate.go,
 // and ops/deploy/hotlined.example.toml documents each key.
-//
-// Public only because it was released.
 package config
 
 import (

@@ -72,5 +72,5 @@
 // testnet/browser does each task in Chromium against real daemons, by mouse and by keyboard, and
 // fails if a task takes more actions than its limit.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package console

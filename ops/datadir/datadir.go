@@ -1,6 +1,4 @@
 // Package datadir names the files in a node's data directory that other programs look for.
-//
-// Public only for this module.
 package datadir
 
 // Addresses holds the officers' addresses that were set with hotlined address. A new node has the

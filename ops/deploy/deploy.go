@@ -1,6 +1,4 @@
 // Package deploy holds the files of an installation: examples, the service's unit, packages.
-//
-// Public only because it was released.
 package deploy
 
 import _ "embed"

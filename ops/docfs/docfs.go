@@ -1,7 +1,5 @@
 // Package docfs opens the folders and ZIP archives in which people carry documents, within limits.
 // It writes nothing to the disk.
-//
-// Public only for this module.
 package docfs
 
 import (

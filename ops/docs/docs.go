@@ -1,6 +1,4 @@
 // Package docs holds the manuals, so that a program has them wherever it is installed.
-//
-// Public only for this module.
 package docs
 
 import "embed"

@@ -1,8 +1,6 @@
 // Package drill reads and evaluates scripted exercises. [Read] parses the [Script] that the parties
 // agreed on. [Evaluate] checks a [Record] of one party's ledger for whether the expected events
 // happened in time. The package neither signs nor sends anything.
-//
-// Public only because it was released.
 package drill
 
 import (

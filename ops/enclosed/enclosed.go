@@ -4,8 +4,6 @@
 // Containers are recognised by content, never by name, and are unpacked before any byte scan, since
 // most store an envelope in pieces with framing between them. Anything that may hold an envelope
 // but cannot be read is reported.
-//
-// Public only because it was released.
 package enclosed
 
 import (

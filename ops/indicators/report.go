@@ -18,7 +18,7 @@
 //     the warning. The bridge reads each case alone, so it keeps the address in the inquiry's
 //     event.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package indicators
 
 import (

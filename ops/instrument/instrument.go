@@ -4,8 +4,6 @@
 // The name is local: it is signed nowhere, and is part of no key or id. Pages carry it, and not the
 // convention's signed name, because other states can amend that, and paging services would read it.
 // Without a name, the functions here change nothing.
-//
-// Public only for this module.
 package instrument
 
 import (

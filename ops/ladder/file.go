@@ -3,8 +3,6 @@
 // authority signs, so that the ledger sees only minutes in UTC (SPEC §4.7, §6.5).
 //
 // [Compile] returns the ladder of a file. [Preview] lists whom it pages, and when, for each duty.
-//
-// Public only because it was released.
 package ladder
 
 import (

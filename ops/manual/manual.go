@@ -1,6 +1,4 @@
 // Package manual writes the man pages of a program.
-//
-// Public only because it was released.
 package manual
 
 import (

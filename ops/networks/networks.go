@@ -1,6 +1,4 @@
 // Package networks tells which parties list an IP address as theirs.
-//
-// Public only for this module.
 package networks
 
 import (

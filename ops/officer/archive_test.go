@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
 )
 
 // offline makes XA, and XD without a log with the homes of its officers on one machine. XD is a
@@ -125,7 +126,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	}
 	ctx := t.Context()
 	liaison := openHome(t, homes[1])
-	for _, want := range []string{EnvelopeTaken, EnvelopeKnown} {
+	for _, want := range []string{view.EnvelopeTaken, view.EnvelopeKnown} {
 		if list, files, err := liaison.Courier().ReadEnvelopes(ctx, []string{stick}, stick); err != nil ||
 			len(list) != 1 || list[0].Result != want || len(files) > 0 {
 			t.Fatalf("%+v, %v, %v", list, files, err)
@@ -146,7 +147,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	}
 	liaison.Now = then
 	v, st, body, err := liaison.Reader().Read(ctx, alert.Statement.ID.String())
-	if err != nil || FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != Verified {
+	if err != nil || view.FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != view.Verified {
 		t.Fatalf("%+v, %v", body, err)
 	}
 	m, err := liaison.Composer().Acknowledge(v, st, &hotline.Note{})

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: the count shows each position that a party signed, and who logged it first, even if the
@@ -39,13 +42,11 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 		// XB holds the tender, and XA denies the position
 		"denied": {[]hotline.Said{position(1, 4)}, []string{"option 1, confidence: high\nlogged by XB"}},
 	} {
-		var shown []string
-		for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) {
-			p.WriteCount(hotline.CountPositions(question, asks, &c.Convention, x.said), at+2000)
-		}) {
-			shown = append(shown, row.Value)
-		}
-		all := strings.Join(shown, "\n")
+		var shown strings.Builder
+		p := terminal.NewSheet(&shown, codebook.Open(codebook.English))
+		p.Verbose = true
+		p.WriteCount(hotline.CountPositions(question, asks, &c.Convention, x.said), at+2000)
+		all := regexp.MustCompile(`\n +`).ReplaceAllString(shown.String(), "\n")
 		for _, part := range x.want {
 			if !strings.Contains(all, part) {
 				t.Errorf("%s: no word of %q in\n%s", name, part, all)
@@ -57,8 +58,8 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 // resultOf returns the rows of a result as "name: value" lines.
 func resultOf(n *hotline.Count) string {
 	var lines []string
-	//lint:ignore SA1019 released programs still call this forward
-	for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) { p.WriteResult(n, n.Closes) }) {
+	p := &view.Formatter{Book: codebook.Open(codebook.English)}
+	for _, row := range p.Fields().AddVoteResult(n, n.Closes).Rows {
 		lines = append(lines, row.Name+": "+row.Value+"\n")
 	}
 	return strings.Join(lines, "")

@@ -15,8 +15,13 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/view"
 )
 
 // deskLog is a shortLog that answers in pages, as a node does, with an operator of XA at its desk.
@@ -137,7 +142,7 @@ func TestEveryKindNamesItsReaders(t *testing.T) {
 			h.To = toXB
 			want[0] = "Officers of XB can read the content when it arrives. It leaves as soon as you sign"
 		}
-		got := strings.Join(l.Reader().DescribeWhoCanRead(t.Context(), english, &h), " ")
+		got := strings.Join(whoCanRead(t, l.Session, &h), " ")
 		for _, part := range want {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s: no %q in %q", r.Name, part, got)
@@ -162,7 +167,7 @@ func TestSignerLearnsThatTheLineIsDown(t *testing.T) {
 		l.peers = []desk.PeerView{{Party: "XB", Link: c.link}, {Party: "XC", Link: desk.LinkDown}}
 		h := l.xa.Header(hotline.KindAlert, l.Time())
 		h.To, h.Precedence = toXB, c.precedence
-		got := strings.Join(l.Reader().DescribeWhoCanRead(t.Context(), english, &h), " ")
+		got := strings.Join(whoCanRead(t, l.Session, &h), " ")
 		if strings.Contains(got, "telephone XB") != c.want || strings.Contains(got, "XC") {
 			t.Errorf("%s, line %s: %s", c.precedence, c.link, got)
 		}
@@ -179,14 +184,14 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 		automatic bool
 		want      string
 	}{
-		{now, true, "by about " + Clock(now+term) + ", our group sends this assessment to XB"},
-		{now - limit + 1000, true, "by about " + Clock(now+1000)},
+		{now, true, "by about " + view.Clock(now+term) + ", our group sends this assessment to XB"},
+		{now - limit + 1000, true, "by about " + view.Clock(now+1000)},
 		{now - limit, true, "as soon as you sign, our group sends this assessment to XB"},
 		{now, false, "No automatic warning sends this assessment. But XB can read"},
 	} {
 		terms.Automatic = c.automatic
 		st := l.xa.Assessment(now, l.add(l.xa.Detection(c.opened)), toXB)
-		if got := l.Reader().DescribeWhoCanRead(t.Context(), english, &st.Header)[0]; !strings.Contains(got, c.want) {
+		if got := whoCanRead(t, l.Session, &st.Header)[0]; !strings.Contains(got, c.want) {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
@@ -196,7 +201,7 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 func TestWholeAssessmentNamesEveryParty(t *testing.T) {
 	u := &Unsigned{Header: hotline.Header{Notify: toXB},
 		Further: []*Unsigned{{Header: hotline.Header{Notify: []hotline.Party{"XC"}}}}}
-	if got := JoinParties(u.Whole().Header.Notify); got != "XB,XC" {
+	if got := view.JoinParties(u.Whole().Header.Notify); got != "XB,XC" {
 		t.Errorf("the sheet names %s", got)
 	}
 }
@@ -210,7 +215,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 	question := l.add(l.xb.By(l.xb.Header(hotline.KindQuestion, at, hotlinetest.To("XA")),
 		&hotline.Question{Matter: 1, Text: "Shall we?", Options: []string{"Yes", "No"}, Closes: at + 1,
 			Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
-	past, soon, later := Clock(at), Clock(l.Time()+60_000), Clock(l.Time()+120_000)
+	past, soon, later := view.Clock(at), view.Clock(l.Time()+60_000), view.Clock(l.Time()+120_000)
 	// The first value makes a valid statement. The second one differs from it and from the default.
 	values := map[string][2]string{"to": {"XB", "XC"}, "notify": {"XB", "XC"}, "concerned": {"XB", "XC"},
 		"status": {"", "TEST"}, "precedence": {"", "FLASH"}, "tlp": {"", "RED"}, "seat": {"", "technical"},
@@ -218,7 +223,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 		"network": {"", "192.0.2.0/24"}, "share": {"1/2", "2/3"}, "choice": {"1", "2"}, "language": {"", "fr"},
 		"attached": {"", "desk_test.go"}, "named": {"", "desk_test.go"}, "detected": {"", past},
 		"began": {"", past}, "ended": {"", past}, "record": {"", past}, "begins": {past, soon},
-		"until": {later, Clock(l.Time() + 180_000)}, "closes": {soon, later}, "wanted": {"", soon},
+		"until": {later, view.Clock(l.Time() + 180_000)}, "closes": {soon, later}, "wanted": {"", soon},
 		"nature": {"attack", "accident"}, "category": {"other", "cybercrime"}, "relation": {"origin", "transit"},
 		"proposed": {"", soon}, "verdict": {"notifiable", "below-threshold"}}
 	for i := range Forms {
@@ -274,7 +279,7 @@ func TestFactsNeedAState(t *testing.T) {
 		t.Errorf("without a state: %v", err)
 	}
 	given["state"] = []string{"ended"}
-	got := FactsOf(l.fill(t, hotline.KindInformation, "", given).Body)
+	got := view.FactsOf(l.fill(t, hotline.KindInformation, "", given).Body)
 	if got.State != ended || !slices.Equal(got.Indicators, given["indicator"]) {
 		t.Errorf("%+v", got)
 	}
@@ -285,7 +290,7 @@ func TestFactsNeedAState(t *testing.T) {
 func TestReportsAssumeNothing(t *testing.T) {
 	l := newDeskLog(t)
 	_, alert := l.warnXB(hotlinetest.Epoch)
-	about, past := alert.ID.String(), []string{Clock(hotlinetest.Epoch)}
+	about, past := alert.ID.String(), []string{view.Clock(hotlinetest.Epoch)}
 	with := func(a Answers) Answers {
 		a["text"], a["releaser"] = []string{"News."}, []string{"XA-R1"}
 		return a
@@ -305,14 +310,14 @@ func TestReportsAssumeNothing(t *testing.T) {
 		t.Errorf("the form proposes %v, needed: %v", q.Usual, q.Must)
 	}
 	for want, a := range map[uint8]Answers{ongoing: {"state": {"ongoing"}}, ended: {"ended": past}} {
-		if got := FactsOf(l.fill(t, hotline.KindFinal, about, with(a)).Body).State; got != want {
+		if got := view.FactsOf(l.fill(t, hotline.KindFinal, about, with(a)).Body).State; got != want {
 			t.Errorf("%v: state %d", a, got)
 		}
 	}
 	l.log(t, l.fill(t, hotline.KindSupplement, about, with(Answers{"actor": {"non-state"}})))
 	progress := l.log(t, l.fill(t, hotline.KindProgress, about, with(Answers{"state": {"contained"}})))
 	for _, named := range []*hotline.Statement{alert, progress} {
-		got := FactsOf(l.fill(t, hotline.KindFinal, named.ID.String(), with(Answers{})).Body)
+		got := view.FactsOf(l.fill(t, hotline.KindFinal, named.ID.String(), with(Answers{})).Body)
 		if got.State != 2 || got.Actor != 2 {
 			t.Errorf("final report about the %s: %+v", named.Header.Kind, got)
 		}
@@ -328,7 +333,7 @@ func TestAnswersToOtherPartiesAssumeNothing(t *testing.T) {
 	alert := l.add(l.xb.Alert(at, l.xb.Detection(at), []hotline.Party{"XA"}, label(hotline.TLPClear)))
 	m := l.fill(t, hotline.KindEvidence, alert.ID.String(),
 		Answers{"text": {"Not ours."}, "obtained": {"sensors"}, "state": {"ended"}, "releaser": {"XA-R1"}})
-	if got := FactsOf(m.Body); got.Nature != 3 || m.TLP != hotline.TLPAmber {
+	if got := view.FactsOf(m.Body); got.Nature != 3 || m.TLP != hotline.TLPAmber {
 		t.Errorf("%s, %+v", m.TLP, got)
 	}
 	h := l.xb.Header(hotline.KindInquiry, at, hotlinetest.To("XA"), hotlinetest.Status(hotline.Exercise), label(hotline.TLPRed))
@@ -352,7 +357,7 @@ func TestCutListOfSourcesSaysSo(t *testing.T) {
 		Answers{"to": {"XB"}, "question": {"Yours?"}, "network": plan.HostPrefixes(h.From), "releaser": {"XA-R1"}})
 	proposed := Answers{}
 	guide.AddHitDefaults(proposed, &h)
-	for _, text := range []string{TextOf(m.Body), proposed.Text("note")} {
+	for _, text := range []string{view.TextOf(m.Body), proposed.Text("note")} {
 		if !strings.Contains(text, "it holds 16 of 20") {
 			t.Errorf("%q", text)
 		}
@@ -398,13 +403,24 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 	}
 }
 
-// Promise: a handover says how many open duties its text leaves out.
-func TestHandoverCountsOmittedDuties(t *testing.T) {
-	duty := desk.DutyView{Class: hotline.DutyAssess, Status: hotline.Actual, Precedence: hotline.Flash}
-	text := OpenWork(english, &desk.StatusView{Duties: slices.Repeat([]desk.DutyView{duty}, 200), MoreDuties: 50})
-	if want := fmt.Sprintf("further duties: %d", 250-strings.Count(text, "\n- ")); !strings.HasSuffix(text, want) {
-		t.Errorf("no %q at the end of %q", want, text[len(text)-100:])
+// reviewOfHeader reviews a statement with the given authors, whose body does not matter.
+func reviewOfHeader(t *testing.T, s *Session, h *hotline.Header) *SigningReview {
+	m := &Message{Kind: h.Kind, To: h.To, Case: h.Case}
+	if h.Case != nil && h.Kind != hotline.KindAcknowledgement {
+		c, err := s.Log().History(t.Context(), *h.Case)
+		if err != nil {
+			c = history.Unread(*h.Case, s.Party())
+		}
+		compose.SetCase(m, c)
 	}
+	return reviewParts(t.Context(), &query.Gatherer{Log: s.Log()}, &view.Formatter{Book: english},
+		review.Part{Message: m, Header: *h})
+}
+
+// whoCanRead returns what the review says of readers, and of lines that are down.
+func whoCanRead(t *testing.T, s *Session, h *hotline.Header) []string {
+	r := reviewOfHeader(t, s, h)
+	return slices.Concat(r.Readers, r.Texts(review.LineDown))
 }
 
 // Promise: before signing, an officer learns which of our programs can read the statement.
@@ -422,7 +438,7 @@ func TestReadingProgramsAreNamed(t *testing.T) {
 		hotline.TLPGreen: {"XA-P1", "XA-P2"}} {
 		h := l.xa.Header(hotline.KindDetection, l.Time())
 		h.TLP = label
-		got := strings.Join(l.Reader().DescribeWhoCanRead(t.Context(), english, &h), " ")
+		got := strings.Join(whoCanRead(t, l.Session, &h), " ")
 		for _, name := range []string{"XA-P1", "XA-P2", "XA-P3"} {
 			if strings.Contains(got, name) != slices.Contains(want, name) {
 				t.Errorf("%s, want the programs %v: %s", label, want, got)

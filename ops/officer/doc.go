@@ -48,5 +48,5 @@
 //     [Warning] is one, and package bystate has another.
 //   - Something for other programs: package client, which is built on these parts.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package officer

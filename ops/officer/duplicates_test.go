@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: an officer hears of an earlier report of the same event before a second one leaves, and
@@ -22,9 +24,12 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	}
 	told := func(what string, s *Session, m *Message, want bool) {
 		t.Helper()
-		h := m.Header()
-		if err := s.Reader().CheckNotAlreadyReported(ctx, &h, m.Body); (err != nil) != want || want && Explain(err).Code != string(CodeRepeated) {
-			t.Errorf("%s: %v, want a failure: %t", what, err, want)
+		r, err := s.Composer().ReviewMessage(ctx, &view.Formatter{Book: english}, m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := r.Texts(review.Repeated); (len(got) > 0) != want {
+			t.Errorf("%s: %q, want a caution: %t", what, got, want)
 		}
 	}
 	worm := seen(hotline.Actual, "A worm leaves our networks")

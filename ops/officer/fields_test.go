@@ -138,7 +138,7 @@ func TestPlainNamesWhatIsCoded(t *testing.T) {
 	party := hotlinetest.NewParty("XA", "plain")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), party, hotlinetest.NewParty("XB", "plain"))
 	st := party.Detection(hotlinetest.Epoch + 1)
-	got := Plain(st.Header).(map[string]any)
+	got := view.JSONValue(st.Header).(map[string]any)
 	for name, want := range map[string]any{"kind": "detection", "status": "ACTUAL", "precedence": "IMMEDIATE",
 		"tlp": "TLP:AMBER", "from": "XA",
 		"issued": hotlinetest.Epoch + 1, "convention": party.Convention.ID.String()} {
@@ -150,12 +150,12 @@ func TestPlainNamesWhatIsCoded(t *testing.T) {
 	if !ok || len(authors) != 1 || authors[0] != party.Officer("O1").Public().ID().String() {
 		t.Errorf("authors: %v", got["authors"])
 	}
-	if b := Plain([]byte{1, 0xab}); b != "01ab" {
+	if b := view.JSONValue([]byte{1, 0xab}); b != "01ab" {
 		t.Errorf("bytes: %v", b)
 	}
 	facts := hotlinetest.Facts()
 	facts.Sectors = []uint16{1, 5}
-	body := PlainBody(&hotline.Alert{Facts: facts}).(map[string]any)["facts"].(map[string]any)
+	body := view.BodyJSONValue(&hotline.Alert{Facts: facts}).(map[string]any)["facts"].(map[string]any)
 	if body["category"] != "critical-infrastructure" || strings.Join(body["sectors"].([]string), " ") != "health energy" {
 		t.Errorf("facts: %v", body)
 	}

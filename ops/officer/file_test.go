@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: a courier carries the sealed file next to the envelope of its evidence, also from and to
@@ -50,7 +51,7 @@ func TestCourierCarriesTheFile(t *testing.T) {
 		t.Fatalf("%+v is saved without the courier", f)
 	}
 	list, _, err := liaison.Courier().ReadEnvelopes(ctx, []string{sent.Files[0].Sealed}, dir)
-	if err != nil || len(list) != 1 || list[0].Result != EnvelopeFile {
+	if err != nil || len(list) != 1 || list[0].Result != view.EnvelopeFile {
 		t.Fatalf("%+v, %v", list, err)
 	}
 	f, err := liaison.Courier().SaveFile(ctx, id, dir)

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/terminal"
 )
 
 const oneWeek = 7 * 24 * 3600_000
@@ -70,7 +71,7 @@ func TestUnreadablePictureIsNoSilence(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := NewSheet(io.Discard, codebook.Open(codebook.English))
+	p := terminal.NewSheet(io.Discard, codebook.Open(codebook.English))
 	for i, want := range []string{"XA  sent nothing", "this role does not read bodies", "rejected"} {
 		if line := p.PictureLine(&list[i]); !strings.Contains(line, want) {
 			t.Errorf("%q lacks %q", line, want)

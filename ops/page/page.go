@@ -15,8 +15,6 @@
 //
 // Each test notes when the certificates expire. In their last 14 days, a channel is also tested at
 // each start and reload, and when they expire.
-//
-// Public only because it was released.
 package page
 
 import (

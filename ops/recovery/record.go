@@ -2,8 +2,6 @@
 // node writes it, and people carry a copy to the root key ceremony and to an authority.
 //
 // It is not internal only because nodes, setup and both commands share it.
-//
-// Public only because it was released.
 package recovery
 
 import (

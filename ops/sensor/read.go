@@ -56,7 +56,7 @@
 //     networks and values without to_ids give no hit. Nor do revoked, deleted or older versions, or
 //     indicators that expired over 30 days ago.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package sensor
 
 import (

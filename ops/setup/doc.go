@@ -44,6 +44,4 @@
 //
 // A guided job (job.go) edits the directory's draft in memory and saves nothing before the root key
 // has signed. So a "no" leaves no trace, and one file tells a resumed job from a repeated one.
-//
-// Public only because it was released.
 package setup

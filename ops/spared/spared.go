@@ -3,8 +3,6 @@
 // servers and names that the DNS depends on, other members' networks, and whatever that team has
 // listed. An honest report can name such values: in a reflection attack, the traffic really comes
 // from innocent servers.
-//
-// Public only for this module.
 package spared
 
 import (

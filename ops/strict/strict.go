@@ -5,8 +5,6 @@
 // [Read] decodes a file into a struct. The returned [File] knows the line of each key, so callers
 // can add their own errors with [File.Fault]. [Duration], [Time], [ID], [Party] and [Network] parse
 // single values, including command line options. [Shell] quotes a value for a command.
-//
-// Public only because it was released.
 package strict
 
 import (

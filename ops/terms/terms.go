@@ -1,8 +1,6 @@
 // Package terms sums up a convention for the people who are about to sign it. The articles are too
 // many to read at a ceremony, so it gives the powers that a state hands over, and whatever the
 // drafter has changed.
-//
-// Public only for this module.
 package terms
 
 import (

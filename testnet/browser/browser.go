@@ -3,8 +3,6 @@
 //
 // [Start] launches a [Browser], and [Browser.Open] opens a [Page]. The driver is a small Node.js
 // program in testdata/driver.
-//
-// Public only because it was released.
 package browser
 
 import (

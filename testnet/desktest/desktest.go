@@ -1,7 +1,5 @@
 // Package desktest gives a test an officer's session at a node whose answers the test writes
 // itself. For real groups see package far.
-//
-// Public only for this module.
 package desktest
 
 import (

@@ -1,8 +1,6 @@
 // Package far counts the round trips of a desk that is far from its nodes. Unmodified nodes run in
 // the test's process, on virtual time, in which computing takes none. So the time that an act takes
 // is a count of round trips, with those of QUIC's handshake and congestion control.
-//
-// Public only for this module.
 package far
 
 import (

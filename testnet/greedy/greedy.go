@@ -1,7 +1,5 @@
 // Package greedy makes small files that ask their reader for much work, and checks what reading
 // them allocates.
-//
-// Public only for this module.
 package greedy
 
 import (

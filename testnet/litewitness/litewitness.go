@@ -1,6 +1,4 @@
 // Package litewitness runs the real witness of that name on loopback, for tests.
-//
-// Public only for this module.
 package litewitness
 
 import (

@@ -1,6 +1,4 @@
 // Package long lets slow tests be skipped in an ordinary run. Such a test starts by calling [Test].
-//
-// Public only because it was released.
 package long
 
 import (

@@ -1,6 +1,4 @@
 // Package posted helps the web servers with which tests receive pages.
-//
-// Public only for this module.
 package posted
 
 import (

@@ -5,8 +5,6 @@
 //
 // A sync of a file saves its content. A sync of a folder saves its names. Everything else may be
 // lost, or may have reached the disk by luck.
-//
-// Public only for this module.
 package powercut
 
 import (

@@ -5,8 +5,6 @@
 // garbage collection.
 //
 // Tests that measure the peak memory of a process must not import it.
-//
-// Public only for this module.
 package quick
 
 import (

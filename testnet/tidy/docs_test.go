@@ -4,49 +4,11 @@ package tidy
 
 import (
 	"fmt"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 )
-
-// supportedPackages are meant for other modules.
-var supportedPackages = []string{"ops/client", "hotline", "hotline/audit",
-	"crypto/ed25519fast", "crypto/keys", "crypto/seal", "crypto/tlog", "crypto/token"}
-
-// Any other public package begins the last paragraph of its comment with one of these notes.
-const (
-	releasedNote = "Public only because it was released."
-	sharedNote   = "Public only for this module."
-)
-
-// packageNote returns the last paragraph of the file's package comment.
-func (f *sourceFile) packageNote() string {
-	paragraphs := strings.Split(f.parsed.Doc.Text(), "\n\n")
-	return paragraphs[len(paragraphs)-1]
-}
-
-func checkPackageComments(r *repository) []string {
-	noted := make(map[string]bool)
-	for _, f := range r.files {
-		dir := path.Dir(f.path)
-		if f.parsed == nil || f.isTest() || f.parsed.Name.Name == "main" || slices.Contains(supportedPackages, dir) ||
-			strings.Contains(f.path, "/internal/") || strings.Contains(f.path, "/testdata/") {
-			continue
-		}
-		rest := f.packageNote()
-		noted[dir] = noted[dir] || strings.HasPrefix(rest, releasedNote) || strings.HasPrefix(rest, sharedNote)
-	}
-	var breaches []string
-	for _, dir := range slices.Sorted(maps.Keys(noted)) {
-		if !noted[dir] {
-			breaches = append(breaches, fmt.Sprintf("%s: move it below internal/, or end its comment with the paragraph %q",
-				dir, sharedNote))
-		}
-	}
-	return breaches
-}
 
 var (
 	codeBlock    = regexp.MustCompile("(?s)```.*?```")

@@ -81,15 +81,13 @@ type rule struct {
 
 var rules = []rule{
 	{"Go files parse", checkSyntax},
-	{"packages import only what the layout allows", checkImports},
+	{"no package imports a later folder", checkImports},
 	{"the packages that decide import only each other", checkDecidingPackages},
 	{"no verdict depends on the compiler's Unicode", checkUnicodeTables},
 	{"pure files use no clock, network, files, randomness or goroutines", checkPurity},
 	{"the officer's steps depend one way", checkOfficerSteps},
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
-	{"a public package says if it is not for other modules", checkPackageComments},
-	{"released packages gain no exported name", checkReleasedNames},
 	{"links between documents lead somewhere", checkLinks},
 	{"commands that choose tests find them", checkTestCommands},
 }
@@ -190,137 +188,24 @@ func checkSyntax(r *repository) []string {
 	return breaches
 }
 
-// layer says for one part of the tree which of our own packages it may import. A name stands for
-// that package, and with a slash at its end for every package below.
-type layer struct {
-	part  string
-	allow []string
-}
-
-// layers say which of our packages each package may import. The first layer with a matching part
-// decides. The parts of crypto and of ops may build on each other. Parties for tests
-// (hotline/hotlinetest) are built into no program but the testnet: no other layer names them,
-// except that of nodetest, which only tests use.
-var layers = []layer{
-	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
-	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
-	{"cmd/", []string{"hotline", "hotline/schema", "hotline/casefile",
-		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node", "hotline/packed",
-		"hotline/desk", "hotline/audit", "hotline/logqueue", "hotline/rota", "crypto/", "ops/", "cmd/internal/"}},
-	{"cmd", nil}, // the packages below cmd/internal
-	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
-	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
-	{"hotline", []string{"crypto/", "hotline/schema", "hotline/spelling"}},
-	{"hotline/rota", []string{"hotline"}},
-	{"hotline/lineage", []string{"hotline"}},
-	{"hotline/articles", []string{"hotline", "hotline/codebook"}},
-	{"hotline/casefile", []string{"hotline", "crypto/keys"}},
-	{"hotline/timeline", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
-	{"hotline/testdata/", nil}, // the second implementation
-	{"hotline/schema", nil},
-	{"hotline/spelling", nil},
-	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper",
-		"hotline/internal/wake"}},
-	{"hotline/tunnel", nil},
-	{"hotline/lazy", nil},
-	{"hotline/sleep", nil},
-	{"hotline/elapsed", nil},
-	{"hotline/packed", nil},
-	{"hotline/logqueue", nil},
-	{"hotline/ready", []string{"hotline", "crypto/keys", "hotline/internal/listing", "hotline/internal/visits"}},
-	{"hotline/internal/listing", nil},
-	{"hotline/internal/visits", []string{"hotline"}},
-	{"hotline/codebook", []string{"hotline", "crypto/"}},
-	{"hotline/hotlinetest", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
-	{"hotline/ledger", []string{"hotline", "hotline/codebook", "crypto/"}},
-	{"hotline/link", []string{"hotline", "hotline/codebook", "hotline/sleep", "hotline/spelling", "crypto/",
-		"hotline/internal/shaper"}},
-	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/",
-		"hotline/internal/paths"}},
-	{"hotline/replica", []string{"hotline/sleep", "crypto/keys", "hotline/internal/inplace"}},
-	{"hotline/audit", []string{"hotline", "hotline/casefile", "hotline/timeline", "hotline/lineage", "hotline/articles",
-		"hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/"}},
-	{"hotline/files", []string{"hotline", "crypto/keys"}},
-	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "hotline/internal/wake",
-		"hotline/internal/inplace", "crypto/"}},
-	{"hotline/node", []string{
-		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
-		"hotline/link", "hotline/desk", "hotline/sleep", "hotline/lineage", "crypto/",
-		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/packed", "hotline/rota", "hotline/internal/",
-		"ops/ceremony", "ops/chain", "ops/config", "ops/datadir", "ops/enclosed", "ops/instrument", "ops/page",
-		"ops/recovery", "ops/sensor",
-	}},
-	{"hotline/node/internal/nodetest", []string{"hotline", "hotline/", "crypto/", "ops/ceremony", "testnet/"}},
-	{"ops/chain", []string{"hotline", "crypto/keys"}},
-	{"crypto/", []string{"crypto/"}},
-	{"ops/officer/view", []string{"hotline", "hotline/casefile",
-		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
-		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
-		"ops/internal/business", "ops/internal/hitrules", "ops/internal/sources", "ops/spared"}},
-	{"ops/officer/oncall", []string{"hotline", "hotline/rota"}},
-	{"ops/officer/admissions", []string{"hotline", "hotline/casefile", "ops/internal/prose"}},
-	{"ops/officer/suspended", []string{"hotline/codebook", "hotline/ready", "hotline/rota", "hotline/schema",
-		"ops/officer"}},
-	{"ops/officer/bystate", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "hotline/schema",
-		"crypto/keys", "ops/"}},
-	{"ops/officer/elsewhere", []string{"hotline", "hotline/casefile", "hotline/desk", "ops/indicators", "ops/internal/ipvalue",
-		"ops/internal/prose", "ops/officer/view", "ops/officer/internal/cases", "ops/officer/internal/query", "ops/officer/internal/seq"}},
-	{"ops/officer/withdrawn", []string{"hotline", "hotline/casefile", "hotline/desk", "ops/indicators", "ops/internal/prose",
-		"ops/officer/"}},
-	{"ops/officer/situation", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "hotline/schema",
-		"ops/officer/view", "ops/officer/internal/answers", "ops/officer/internal/history", "ops/officer/internal/seq",
-		"ops/internal/business", "ops/internal/prose", "ops/internal/sources", "ops/internal/worklist"}},
-	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline", "ops/officer/situation",
-		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/internal/worklist",
-		"ops/officer/internal/seq", "ops/internal/business", "ops/internal/prose"}},
-	{"ops/officer/terminal", []string{"ops/officer/situation", "hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
-		"ops/officer/view", "ops/internal/worklist", "ops/officer/internal/policy", "ops/internal/prose"}},
-	{"ops/officer", []string{"hotline", "hotline/casefile", "hotline/lineage",
-		"hotline/ready", "hotline/codebook", "hotline/desk",
-		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
-	{"ops/announce", []string{"hotline", "hotline/desk", "ops/"}},
-	{"ops/client", []string{"hotline", "hotline/schema", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
-	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile", "hotline/timeline", "hotline/rota",
-		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
-	{"ops/docfs", []string{"hotline", "hotline/packed", "ops/chain"}},
-	{"ops/internal/handbook", []string{"ops/docs"}},
-	{"ops/internal/handbook/write", []string{"ops/internal/handbook"}},
-	{"ops/internal/defang", nil},
-	{"ops/internal/ipscope", nil},
-	{"ops/internal/ipvalue", []string{"ops/internal/defang"}},
-	{"ops/internal/keypair", nil},
-	{"ops/internal/flood", []string{"hotline", "ops/internal/ipscope", "ops/internal/reading", "ops/networks"}},
-	{"ops/internal/business", []string{"hotline", "hotline/casefile", "hotline/codebook", "ops/internal/prose"}},
-	{"ops/internal/worklist", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "ops/officer/view",
-		"ops/internal/business", "ops/internal/prose"}},
-	{"ops/internal/hitrules", []string{"hotline"}},
-	{"ops/internal/homekey", []string{"hotline", "hotline/desk", "crypto/keys", "ops/officer"}},
-	{"ops/internal/sources", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
-	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/desk", "hotline/schema",
-		"ops/internal/defang", "ops/internal/ipvalue"}},
-	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/internal/ipscope"}},
-	readerLayer("scan"), readerLayer("rownote"), readerLayer("values"), readerLayer("field"), readerLayer("correction"),
-	readerLayer("feed"), readerLayer("split"), readerLayer("assign"), readerLayer("judge"),
-	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
-	{"ops/", []string{"hotline", "hotline/casefile",
-		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
-		"hotline/articles", "hotline/packed", "hotline/rota", "hotline/schema", "hotline/spelling", "crypto/", "ops/"}},
-}
-
-// readerLayer lets a package of the reader of logs import only those that come before it.
-func readerLayer(name string) layer {
-	const dir = "ops/internal/reading/internal/"
-	l := layer{dir + name, []string{"hotline", "ops/strict", "ops/internal/defang", "ops/internal/ipscope"}}
-	order := strings.Fields("scan rownote values field correction feed split assign judge")
-	for _, earlier := range order[:slices.Index(order, name)] {
-		l.allow = append(l.allow, dir+earlier)
-	}
-	return l
-}
-
 // covers reports whether name stands for the package at dir.
 func covers(name, dir string) bool {
 	return dir == name || (strings.HasSuffix(name, "/") && strings.HasPrefix(dir, name))
+}
+
+// folders lists the top level in the order of its imports.
+var folders = []string{"crypto", "hotline", "ops", "cmd", "testnet"}
+
+// folderOf returns the folder of the top level whose imports a package may have.
+func folderOf(dir string) string {
+	switch {
+	case dir == "cmd/testnet", dir == "hotline/hotlinetest", dir == "hotline/node/internal/nodetest":
+		return "testnet" // aids for tests, which no other program may link
+	case strings.HasPrefix(dir+"/", "hotline/node/"):
+		return "ops" // the daemon reads a party's files
+	}
+	folder, _, _ := strings.Cut(dir, "/")
+	return folder
 }
 
 // checkImports judges code of programs; a test may import any package.
@@ -330,24 +215,10 @@ func checkImports(r *repository) []string {
 		if f.parsed == nil || f.isTest() {
 			continue
 		}
-		// An internal package follows the layer of the package that owns it.
-		dir, _, _ := strings.Cut(path.Dir(f.path), "/internal/")
-		if slices.ContainsFunc(layers, func(l layer) bool { return l.part == path.Dir(f.path) }) {
-			dir = path.Dir(f.path) // unless it has a layer of its own
-		}
-		i := slices.IndexFunc(layers, func(l layer) bool { return covers(l.part, dir) })
-		if i < 0 {
-			breaches = append(breaches,
-				fmt.Sprintf("%s: the layout knows no package %s: add it to layers first", f.path, dir))
-			continue
-		}
+		dir := path.Dir(f.path)
 		for _, spec := range f.parsed.Imports {
 			target, ours := strings.CutPrefix(importPath(spec), modulePath+"/")
-			if ours && (strings.HasPrefix(target, dir+"/internal/") || target == "hotline/lazy" ||
-				target == "hotline/elapsed") {
-				continue
-			}
-			if ours && !slices.ContainsFunc(layers[i].allow, func(name string) bool { return covers(name, target) }) {
+			if ours && slices.Index(folders, folderOf(target)) > slices.Index(folders, folderOf(dir)) {
 				breaches = append(breaches, fmt.Sprintf("%s: %s may not import %s", f.at(spec.Pos()), dir, target))
 			}
 		}

@@ -9,8 +9,6 @@
 // together, so a day costs about two seconds, and Raft and QUIC never see those hours. Package
 // invariants derives the duties a second time. Goroutines are not seeded, so two runs of one seed
 // may differ.
-//
-// Public only for this module.
 package virtual
 
 import (

@@ -1,7 +1,5 @@
 // Package xarftest checks abuse reports against the published schema of XARF 4. The schema is not
 // part of this repository: it lies beside it, in ../shared/data/xarf.
-//
-// Public only because it was released.
 package xarftest
 
 import (

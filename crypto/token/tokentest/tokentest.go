@@ -1,6 +1,4 @@
 // Package tokentest makes tokens in software (SoftHSM) for tests.
-//
-// Public only because it was released.
 package tokentest
 
 import (

@@ -1,7 +1,5 @@
 // Package admissions says, from our admissions in a case, what is still to be forwarded to an
 // adviser, and how.
-//
-// Public only for this module.
 package admissions
 
 import (

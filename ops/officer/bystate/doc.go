@@ -17,6 +17,4 @@
 //
 // An officer has room for about fifty drafts. What does not fit stays on the drafter's machine,
 // sealed; see [Unsent] and [Resume]. That file also lets a repeated act complete the first one.
-//
-// Public only for this module.
 package bystate

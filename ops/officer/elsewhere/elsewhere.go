@@ -4,8 +4,6 @@
 //
 // That is for the screen, and for our own handover under the labels of both cases. A report, a feed
 // or another statement would take it to readers who may not know of the other case.
-//
-// Public only for this module.
 package elsewhere
 
 import (

@@ -1,6 +1,4 @@
 // Package homes finds the folders of an officer whose party is in several conventions.
-//
-// Public only for this module.
 package homes
 
 import (

@@ -1,6 +1,4 @@
 // Package oncall tells a desk which of the colleagues who could sign second has a watch now.
-//
-// Public only for this module.
 package oncall
 
 import (

@@ -11,7 +11,7 @@
 //
 // The page has no script, so that it can be kept as a file.
 //
-// Public only for this module. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package report
 
 import (

@@ -13,7 +13,7 @@
 //
 // The package does no I/O.
 //
-// Public only for this module. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package situation
 
 import (

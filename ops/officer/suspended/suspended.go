@@ -1,7 +1,5 @@
 // Package suspended keeps suspended officers out of the choices that a desk offers. The directory
 // still lists them, and only the group's findings say that they can no longer sign.
-//
-// Public only for this module.
 package suspended
 
 import (

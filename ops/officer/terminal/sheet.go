@@ -1,7 +1,7 @@
 // Package terminal prints the models of package view as text, with columns, wrapping and colours.
 // It has no key and opens no connection.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package terminal
 
 import (
@@ -31,8 +31,6 @@ type Sheet struct {
 	Heading hotline.TLP    // see view.Formatter
 
 	widths map[string]int // cached column widths, by codebook group
-	// collects rows instead of printing them; set only by the deprecated function Rows
-	capture *[]view.Row
 }
 
 // NewSheet returns a sheet without colours.
@@ -60,10 +58,6 @@ func (p *Sheet) Field(label, value string) {
 
 // WriteRows prints names and values in two columns, and remarks with a bullet.
 func (p *Sheet) WriteRows(rows ...view.Row) {
-	if p.capture != nil {
-		*p.capture = append(*p.capture, rows...)
-		return
-	}
 	width := p.columnWidth("label", 24)
 	for _, r := range rows {
 		if r.Label == "" && r.Name == "" {
@@ -88,8 +82,7 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 
 // Formatter returns a formatter with the sheet's language and time zone.
 func (p *Sheet) Formatter() *view.Formatter {
-	return &view.Formatter{Book: p.Book, Zone: p.Zone, Compact: p.capture == nil, Plain: !p.Verbose && p.capture == nil,
-		NoAck: p.NoAck, Heading: p.Heading}
+	return &view.Formatter{Book: p.Book, Zone: p.Zone, Compact: true, Plain: !p.Verbose, NoAck: p.NoAck, Heading: p.Heading}
 }
 
 // Clock returns a time in UTC, followed by the reader's local time.

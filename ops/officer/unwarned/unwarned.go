@@ -1,8 +1,6 @@
 // Package unwarned says what follows if nobody warns the parties that a signed assessment names. An
 // officer who withdraws a warning's draft must learn that the group may still send the assessment,
 // as an automatic alert.
-//
-// Public only for this module.
 package unwarned
 
 import (

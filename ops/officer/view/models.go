@@ -5,7 +5,7 @@
 // A new field of a body needs no code here: its json tag names its label in the codebook. A field
 // of a new type needs a case in Fields.addValue.
 //
-// Public only because it was released. Other programs use [example.org/hotline/ops/client].
+// Other programs use [example.org/hotline/ops/client].
 package view
 
 import (

@@ -3,8 +3,6 @@
 //
 // No list of what is open has that. An officer may have acknowledged it at night on a telephone,
 // and the firewall still holds the addresses.
-//
-// Public only for this module.
 package withdrawn
 
 import (

@@ -1,7 +1,5 @@
 // Package kinds is the table of page channel kinds. Package page implements them; the table is
 // separate so that the readers of configurations and ladders need not import the implementations.
-//
-// Public only because it was released.
 package kinds
 
 import "slices"

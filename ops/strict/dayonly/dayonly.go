@@ -1,7 +1,5 @@
 // Package dayonly recognises a date without a time of day. As the end of a vote or a notice, such a
 // date means 00:00, which is a day sooner than most people intend.
-//
-// Public only for this module.
 package dayonly
 
 import (

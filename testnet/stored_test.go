@@ -1,4 +1,4 @@
-package released
+package testnet_test
 
 import (
 	"bytes"
@@ -23,13 +23,13 @@ import (
 	"example.org/hotline/testnet/internal/builds"
 )
 
-var checksStored = flag.Bool("released.stored", false, "build the last release, and open what it stores")
+var checksStored = flag.Bool("stored", false, "build the last release, and open what it stores")
 
 // releaseRow matches a row of the table of releases in UPGRADING, which has the newest first.
 var releaseRow = regexp.MustCompile("(?m)^\\| (\\d[\\d.]+) \\| `([0-9a-f]+)` \\|")
 
 func lastRelease(t *testing.T) (version, commit string) {
-	text, err := os.ReadFile("../../ops/docs/UPGRADING.md")
+	text, err := os.ReadFile("../ops/docs/UPGRADING.md")
 	if err != nil {
 		t.Fatal(err)
 	}
