@@ -10,8 +10,8 @@ import (
 // Cosigned names a party that cosigned a checkpoint with both its witness keys (SPEC §7.8). Seconds
 // is the Unix time of the later cosignature, by that party's clock.
 type Cosigned struct {
-	Party   Party
-	Seconds uint64
+	Party   Party  `json:"party"`
+	Seconds uint64 `json:"seconds"`
 }
 
 // CosignedBy returns the parties that cosigned c in a note, sorted. witnesses holds the directories

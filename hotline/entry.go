@@ -44,10 +44,10 @@ const (
 // Scope names the parties and the case that an entry concerns, so that a log can be shown in part
 // (SPEC §7.3). Parties are sorted; a common scope has none.
 type Scope struct {
-	_       struct{} `cbor:",toarray"`
-	Class   ScopeClass
-	Case    *CaseID
-	Parties []Party
+	_       struct{}   `cbor:",toarray"`
+	Class   ScopeClass `json:"class"`
+	Case    *CaseID    `json:"case"`
+	Parties []Party    `json:"parties"`
 }
 
 // Entry is the content of one leaf of a party's log.
@@ -84,8 +84,8 @@ const (
 // sender's log.
 type Sequence struct {
 	_  struct{} `cbor:",toarray"`
-	To Party
-	N  uint64
+	To Party    `json:"to"`
+	N  uint64   `json:"n"`
 }
 
 // Genesis is the content of a log's first entry.

@@ -14,24 +14,24 @@ import (
 // RFC 9942 signs only the root, and one proof can verify under several tree sizes, so the claims
 // also state the index and the time.
 type Claims struct {
-	Party      Party  `cbor:"1,keyasint"` // owner of the log
-	Generation uint64 `cbor:"2,keyasint"`
-	Statement  ID     `cbor:"3,keyasint"`
-	Index      uint64 `cbor:"4,keyasint"`
-	Time       Time   `cbor:"5,keyasint"`
-	Voters     uint64 `cbor:"6,keyasint"`
+	Party      Party  `cbor:"1,keyasint" json:"party"` // owner of the log
+	Generation uint64 `cbor:"2,keyasint" json:"generation"`
+	Statement  ID     `cbor:"3,keyasint" json:"statement"`
+	Index      uint64 `cbor:"4,keyasint" json:"index"`
+	Time       Time   `cbor:"5,keyasint" json:"time"`
+	Voters     uint64 `cbor:"6,keyasint" json:"voters"`
 	// identifies the receipted statement; nil in a tender
-	Of *Of `cbor:"7,keyasint,omitempty"`
+	Of *Of `cbor:"7,keyasint,omitempty" json:"of"`
 }
 
 // Of identifies the entry in the sender's log that a receipt confirms.
 type Of struct {
-	Party      Party    `cbor:"1,keyasint"`
-	Generation uint64   `cbor:"2,keyasint"`
-	Index      uint64   `cbor:"3,keyasint"`
-	Sequence   uint64   `cbor:"4,keyasint"`
-	Salt       [16]byte `cbor:"5,keyasint"` // salt of the receiver's leaf
-	Marks      Marks    `cbor:"6,keyasint,omitempty"`
+	Party      Party    `cbor:"1,keyasint" json:"party"`
+	Generation uint64   `cbor:"2,keyasint" json:"generation"`
+	Index      uint64   `cbor:"3,keyasint" json:"index"`
+	Sequence   uint64   `cbor:"4,keyasint" json:"sequence"`
+	Salt       [16]byte `cbor:"5,keyasint" json:"salt"` // salt of the receiver's leaf
+	Marks      Marks    `cbor:"6,keyasint,omitempty" json:"marks"`
 }
 
 // Receipt is a parsed tender or receipt.

@@ -202,54 +202,54 @@ func (d Disposition) Concludes() bool { return d != Interim && d != Pending }
 // the statement was made after the checkpoint.
 type PeerHead struct {
 	_      struct{} `cbor:",toarray"`
-	Origin string
-	Size   uint64
-	Root   [32]byte
+	Origin string   `json:"origin"`
+	Size   uint64   `json:"size"`
+	Root   [32]byte `json:"root"`
 }
 
 // Header is the signed, unencrypted part of a statement. Ledgers base their decisions on the
 // header, never on a sealed body (SPEC §3.2).
 type Header struct {
-	Kind       Kind       `cbor:"1,keyasint"`
-	Status     Status     `cbor:"2,keyasint"`
-	Precedence Precedence `cbor:"3,keyasint"`
-	TLP        TLP        `cbor:"4,keyasint"`
-	From       Party      `cbor:"5,keyasint"`
+	Kind       Kind       `cbor:"1,keyasint" json:"kind"`
+	Status     Status     `cbor:"2,keyasint" json:"status"`
+	Precedence Precedence `cbor:"3,keyasint" json:"precedence"`
+	TLP        TLP        `cbor:"4,keyasint" json:"tlp"`
+	From       Party      `cbor:"5,keyasint" json:"from"`
 	// the addressees, sorted, without duplicates
-	To []Party `cbor:"6,keyasint,omitempty"`
+	To []Party `cbor:"6,keyasint,omitempty" json:"to"`
 	// key ids of the signers, in the order of their signatures
-	Authors []keys.ID `cbor:"7,keyasint"`
+	Authors []keys.ID `cbor:"7,keyasint" json:"authors"`
 	// Convention is the convention's ID. It is zero only in version 1 of the convention itself.
-	Convention        ID     `cbor:"8,keyasint"`
-	ConventionVersion uint64 `cbor:"9,keyasint"`
+	Convention        ID     `cbor:"8,keyasint" json:"convention"`
+	ConventionVersion uint64 `cbor:"9,keyasint" json:"convention_version"`
 	// number of the sender's directory that the author used
-	Directory uint64 `cbor:"10,keyasint"`
+	Directory uint64 `cbor:"10,keyasint" json:"directory"`
 	// the statement's case; absent if the statement opens one
-	Case       *CaseID `cbor:"11,keyasint,omitempty"`
-	Re         *ID     `cbor:"12,keyasint,omitempty"` // the statement that this one refers to
-	Supersedes *ID     `cbor:"13,keyasint,omitempty"`
+	Case       *CaseID `cbor:"11,keyasint,omitempty" json:"case"`
+	Re         *ID     `cbor:"12,keyasint,omitempty" json:"re"` // the statement that this one refers to
+	Supersedes *ID     `cbor:"13,keyasint,omitempty" json:"supersedes"`
 	// Cause is 1 + the index of the entry in the sender's log that made its group sign this
 	// statement.
-	Cause    uint64    `cbor:"14,keyasint,omitempty"`
-	Issued   Time      `cbor:"15,keyasint"`
-	Detected Time      `cbor:"16,keyasint,omitempty"`
-	Assessed Time      `cbor:"17,keyasint,omitempty"`
-	Peer     *PeerHead `cbor:"18,keyasint,omitempty"`
+	Cause    uint64    `cbor:"14,keyasint,omitempty" json:"cause"`
+	Issued   Time      `cbor:"15,keyasint" json:"issued"`
+	Detected Time      `cbor:"16,keyasint,omitempty" json:"detected"`
+	Assessed Time      `cbor:"17,keyasint,omitempty" json:"assessed"`
+	Peer     *PeerHead `cbor:"18,keyasint,omitempty" json:"peer"`
 	// Commitment is the hash of a random blinding value followed by the plaintext of the sealed
 	// body.
-	Commitment [32]byte `cbor:"19,keyasint,omitzero"`
-	Verdict    Verdict  `cbor:"20,keyasint,omitempty"`
+	Commitment [32]byte `cbor:"19,keyasint,omitzero" json:"commitment"`
+	Verdict    Verdict  `cbor:"20,keyasint,omitempty" json:"verdict"`
 	// parties that an assessment wants notified; sorted
-	Notify []Party `cbor:"21,keyasint,omitempty"`
-	Reason Code    `cbor:"22,keyasint,omitempty"`
+	Notify []Party `cbor:"21,keyasint,omitempty" json:"notify"`
+	Reason Code    `cbor:"22,keyasint,omitempty" json:"reason"`
 
-	Disposition Disposition `cbor:"23,keyasint,omitempty"`
+	Disposition Disposition `cbor:"23,keyasint,omitempty" json:"disposition"`
 	// Answers holds the answers to the decision questions of the convention version in the header,
 	// in order.
-	Answers []bool `cbor:"24,keyasint,omitempty"`
+	Answers []bool `cbor:"24,keyasint,omitempty" json:"answers"`
 	// Always is 1 + the index of the convention's always-notifiable item that applies, or 0 if none
 	// does.
-	Always uint64 `cbor:"25,keyasint,omitempty"`
+	Always uint64 `cbor:"25,keyasint,omitempty" json:"always"`
 	// Seats names the addressees' points of contact, diplomatic or technical, that the statement is
 	// for. In an acknowledgement, a ladder or a handover it names the sender's own, for which the
 	// last signer acts (SPEC §6.15).

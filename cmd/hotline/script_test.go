@@ -35,7 +35,7 @@ func runScripts(t *testing.T, dir string, p testscript.Params) {
 	for _, name := range scriptVariables {
 		t.Setenv(name, os.Getenv(name))
 	}
-	p.Cmds["hotline"], p.Cmds["exits"] = typeCommand, exits
+	p.Cmds["hotline"], p.Cmds["exits"], p.Cmds["pinned"] = typeCommand, exits, pinned
 	if inSuite := p.Condition; inSuite != nil {
 		p.Condition = func(name string) (bool, error) {
 			if !regexp.MustCompile(`^suite[1-3]$`).MatchString(name) {
@@ -87,9 +87,16 @@ func (s *stream) String() string {
 
 // runInScript runs a command line with the directory, environment and input of a script.
 func runInScript(ts *testscript.TestScript, args []string) (exitCode int, stderr string) {
-	ts.Check(ts.Exec("cat")) // only a process can take what the script has set with "stdin"
 	var out, complaints stream
-	a := cli.NewApp(strings.NewReader(ts.ReadFile("stdout")), &out, &complaints)
+	exitCode = runWithStreams(ts, args, &out, &complaints)
+	fmt.Fprint(ts.Stdout(), &out)
+	fmt.Fprint(ts.Stderr(), &complaints)
+	return exitCode, complaints.String()
+}
+
+func runWithStreams(ts *testscript.TestScript, args []string, out, complaints *stream) (exitCode int) {
+	ts.Check(ts.Exec("cat")) // only a process can take what the script has set with "stdin"
+	a := cli.NewApp(strings.NewReader(ts.ReadFile("stdout")), out, complaints)
 	oneCommand.Lock()
 	defer oneCommand.Unlock()
 	err := os.Chdir(ts.MkAbs("."))
@@ -101,10 +108,7 @@ func runInScript(ts *testscript.TestScript, args []string) (exitCode int, stderr
 	root := newRootCmdOf(a)
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
-	exitCode = execute(a, root, args)
-	fmt.Fprint(ts.Stdout(), &out)
-	fmt.Fprint(ts.Stderr(), &complaints)
-	return exitCode, complaints.String()
+	return execute(a, root, args)
 }
 
 // hotline ARG... runs a command, which must succeed, or fail if the line begins with "!".

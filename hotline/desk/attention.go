@@ -47,9 +47,10 @@ const (
 // subject, the peer, the urgency and the time at which the item arose. It has a class then only
 // under the cause "answer-retracted": that of the duty which is owed again, without a deadline.
 type Item struct {
-	DutyRow
-	Cause Cause `cbor:"5,keyasint" json:"cause"`
-	Step  Step  `cbor:"6,keyasint" json:"step"`
+	// The cbor tag keeps the fields of DutyRow at this level; without it, the json tag would nest them.
+	DutyRow `cbor:"," json:"duty_row"`
+	Cause   Cause `cbor:"5,keyasint" json:"cause"`
+	Step    Step  `cbor:"6,keyasint" json:"step"`
 	// Reason is the code of a reject or of a readiness finding.
 	Reason hotline.Code `cbor:"7,keyasint,omitempty" json:"reason,omitempty"`
 	// Who names the officers who can take the step, and are paged for it now.

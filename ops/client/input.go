@@ -74,8 +74,8 @@ func (c *Client) submitDetection(ctx context.Context, d *Detection) (*view.Sent,
 // Receipt is the group's signed confirmation that it has queued some hits for triage. Keys has one
 // key for each hit.
 type Receipt struct {
-	hotline.HitReceipt
-	Raw []byte `json:"raw"` // the signed encoding
+	hotline.HitReceipt `json:"hit_receipt"`
+	Raw                []byte `json:"raw"` // the signed encoding
 }
 
 // hitBatchSize limits the hits per request. The group commits them one by one, and must finish

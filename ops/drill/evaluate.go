@@ -54,11 +54,11 @@ const (
 // Result says whether one event that the exercise expects, such as an acknowledgement, happened in
 // time.
 type Result struct {
-	Expectation
-	Statement hotline.ID   `json:"statement,omitzero"`
-	Outcome   Outcome      `json:"outcome"`
-	Due       hotline.Time `json:"due,omitempty"`
-	At        hotline.Time `json:"at,omitempty"`
+	Expectation `json:"expectation"`
+	Statement   hotline.ID   `json:"statement,omitzero"`
+	Outcome     Outcome      `json:"outcome"`
+	Due         hotline.Time `json:"due,omitempty"`
+	At          hotline.Time `json:"at,omitempty"`
 	// milliseconds past the deadline, if the event was late
 	LateBy int64  `json:"late_by_ms,omitempty"`
 	Why    string `json:"why,omitempty"`

@@ -110,8 +110,8 @@ const (
 
 // Problem is one unusable line.
 type Problem struct {
-	Line int
-	Text string
+	Line int    `json:"line"`
+	Text string `json:"text"`
 }
 
 // Report is the result of Read. Lines = Events + Skipped + Broken, and Events = len(Hits) + Merged

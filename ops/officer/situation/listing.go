@@ -17,73 +17,74 @@ import (
 // Listing is the situations for a program, through [view.JSONValue]. Its names are promised to
 // scripts, so it is apart from the model, which may change.
 type Listing struct {
-	Open          []listed
-	Complete      bool     // Open lacks nothing that the node has shown
-	Ended         []listed // the attacks that have ended since EndedSince
-	EndedSince    hotline.Time
-	EndedComplete bool
+	Open          []listed     `json:"open"`
+	Complete      bool         `json:"complete"` // Open lacks nothing that the node has shown
+	Ended         []listed     `json:"ended"`    // the attacks that have ended since EndedSince
+	EndedSince    hotline.Time `json:"ended_since"`
+	EndedComplete bool         `json:"ended_complete"`
 }
 
 type listed struct {
-	Kind       string // attack, flood, or the kind of the statement of other business
-	Section    worklist.Section
-	Status     hotline.Status
-	Precedence hotline.Precedence `json:",omitempty"`
-	TLP        hotline.TLP
-	Title      string `json:",omitempty"`
-	Cases      []hotline.CaseID
-	ActBy      hotline.Time `json:",omitempty"`
-	LifeAtRisk bool
-	Incomplete bool
-	Lines      []listedLine
-	Matters    []listedMatter
-	Others     []listedSaying
+	Kind       string             `json:"kind"` // attack, flood, or the kind of the statement of other business
+	Section    worklist.Section   `json:"section"`
+	Status     hotline.Status     `json:"status"`
+	Precedence hotline.Precedence `json:"precedence,omitempty"`
+	TLP        hotline.TLP        `json:"tlp"`
+	Title      string             `json:"title,omitempty"`
+	Cases      []hotline.CaseID   `json:"cases"`
+	ActBy      hotline.Time       `json:"act_by,omitempty"`
+	LifeAtRisk bool               `json:"life_at_risk"`
+	Incomplete bool               `json:"incomplete"`
+	Lines      []listedLine       `json:"lines"`
+	Matters    []listedMatter     `json:"matters"`
+	Others     []listedSaying     `json:"others"`
 }
 
 type listedLine struct {
-	State     hotline.Party
-	Role      Role `json:",omitempty"`
-	Case      hotline.CaseID
-	TLP       hotline.TLP
-	Traffic   casefile.Traffic
-	Turn      Turn `json:",omitempty"`
-	Sources   Sources
-	They, We  []listedSaying
-	Deadlines []listedDeadline
+	State     hotline.Party    `json:"state"`
+	Role      Role             `json:"role,omitempty"`
+	Case      hotline.CaseID   `json:"case"`
+	TLP       hotline.TLP      `json:"tlp"`
+	Traffic   casefile.Traffic `json:"traffic"`
+	Turn      Turn             `json:"turn,omitempty"`
+	Sources   Sources          `json:"sources"`
+	They      []listedSaying   `json:"they"`
+	We        []listedSaying   `json:"we"`
+	Deadlines []listedDeadline `json:"deadlines"`
 }
 
 type listedDeadline struct {
-	Class    hotline.Duty
-	Deadline hotline.Time
+	Class    hotline.Duty `json:"class"`
+	Deadline hotline.Time `json:"deadline"`
 }
 
 type listedSaying struct {
-	From      hotline.Party
-	Says      string
-	Statement hotline.ID    `json:",omitempty"`
-	Time      hotline.Time  `json:",omitempty"`
-	TLP       hotline.TLP   `json:",omitempty"` // of the statement
-	Further   hotline.Party `json:",omitempty"`
-	Ground    string        `json:",omitempty"`
-	Nature    string        `json:",omitempty"`
-	Actor     string        `json:",omitempty"`
+	From      hotline.Party `json:"from"`
+	Says      string        `json:"says"`
+	Statement hotline.ID    `json:"statement,omitempty"`
+	Time      hotline.Time  `json:"time,omitempty"`
+	TLP       hotline.TLP   `json:"tlp,omitempty"` // of the statement
+	Further   hotline.Party `json:"further,omitempty"`
+	Ground    string        `json:"ground,omitempty"`
+	Nature    string        `json:"nature,omitempty"`
+	Actor     string        `json:"actor,omitempty"`
 }
 
 type listedMatter struct {
-	Kind      hotline.Kind
-	Statement hotline.ID
-	From      hotline.Party
-	TLP       hotline.TLP
-	Answers   []listedAnswer
+	Kind      hotline.Kind   `json:"kind"`
+	Statement hotline.ID     `json:"statement"`
+	From      hotline.Party  `json:"from"`
+	TLP       hotline.TLP    `json:"tlp"`
+	Answers   []listedAnswer `json:"answers"`
 }
 
 type listedAnswer struct {
-	Party       hotline.Party
-	Statement   hotline.ID          `json:",omitempty"`
-	Disposition hotline.Disposition `json:",omitempty"`
-	Attendance  string              `json:",omitempty"`
-	Retracted   bool                `json:",omitempty"` // Statement is the retraction
-	HasLeft     bool                `json:",omitempty"`
+	Party       hotline.Party       `json:"party"`
+	Statement   hotline.ID          `json:"statement,omitempty"`
+	Disposition hotline.Disposition `json:"disposition,omitempty"`
+	Attendance  string              `json:"attendance,omitempty"`
+	Retracted   bool                `json:"retracted,omitempty"` // Statement is the retraction
+	HasLeft     bool                `json:"has_left,omitempty"`
 }
 
 // NewListing lists the situations of what is open, and the attacks that a report has as ended.

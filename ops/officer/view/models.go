@@ -88,16 +88,16 @@ type WrittenEnvelope struct {
 	To     hotline.Party `json:"to,omitempty"`
 	// the addressee's postal address for envelopes, "" if its directory names none; nil if it has
 	// nodes and will send a receipt
-	Post *string `json:"post,omitempty"`
-	desk.OutgoingView
+	Post              *string `json:"post,omitempty"`
+	desk.OutgoingView `json:"outgoing_view"`
 }
 
 // EnvelopeOutcome holds the result for one statement or receipt in an envelope.
 type EnvelopeOutcome struct {
-	File   string        `json:"file"`
-	Result string        `json:"result"` // one of the Envelope result constants
-	Party  hotline.Party `json:"party,omitempty"`
-	desk.EnvelopeItem
+	File              string        `json:"file"`
+	Result            string        `json:"result"` // one of the Envelope result constants
+	Party             hotline.Party `json:"party,omitempty"`
+	desk.EnvelopeItem `json:"envelope_item"`
 }
 
 // The results of importing an envelope.

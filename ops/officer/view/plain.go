@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"reflect"
@@ -12,7 +13,8 @@ import (
 
 // JSONValue converts a protocol value to maps, lists, numbers and strings for JSON output. Ids and
 // bytes become hexadecimal, codes become their names, and times stay Unix milliseconds. A field's
-// key is its json tag, or its name in snake case.
+// key is the name in its json tag, also for an embedded struct. A test in cmd/hotline checks that
+// each printed field has one.
 //
 // An unset code prints as, for example, "verdict(0)", which programs may rely on. The key "absent"
 // lists such fields.
@@ -83,9 +85,7 @@ func structToJSONValue(v reflect.Value) any {
 		if name == "-" || options != "" && value.IsZero() {
 			continue
 		}
-		if name == "" {
-			name = snakeCase(f.Name)
-		}
+		name = cmp.Or(name, f.Name)
 		out[name] = jsonValue(value)
 		if text, ok := out[name].(string); ok && value.IsZero() && strings.HasSuffix(text, "(0)") {
 			absent = append(absent, name)
@@ -95,19 +95,6 @@ func structToJSONValue(v reflect.Value) any {
 		out["absent"] = absent
 	}
 	return out
-}
-
-// snakeCase converts PeerHead to peer_head, and ID to id.
-func snakeCase(name string) string {
-	var b strings.Builder
-	for i, r := range name {
-		upper := r >= 'A' && r <= 'Z'
-		if upper && i > 0 && name[i-1] >= 'a' && name[i-1] <= 'z' {
-			b.WriteByte('_')
-		}
-		b.WriteString(strings.ToLower(string(r)))
-	}
-	return b.String()
 }
 
 // BodyJSONValue returns a body as JSONValue does, but with names in place of the numeric codes that

@@ -40,9 +40,9 @@ type Need struct {
 
 // probeReport is what the probe found as the service.
 type probeReport struct {
-	UID    int
-	Groups []int
-	Errors []syscall.Errno // for each need; 0 if it is met
+	UID    int             `json:"uid"`
+	Groups []int           `json:"groups"`
+	Errors []syscall.Errno `json:"errors"` // for each need; 0 if it is met
 }
 
 // maxProbeBytes limits the list of needs.

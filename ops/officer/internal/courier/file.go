@@ -99,10 +99,10 @@ func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, e
 
 // SavedFile is a file that was stored on this machine, with its author.
 type SavedFile struct {
-	*hotline.File
-	Statement hotline.ID    `json:"statement"`
-	From      hotline.Party `json:"from"`
-	Path      string        `json:"path"`
+	*hotline.File `json:"file"`
+	Statement     hotline.ID    `json:"statement"`
+	From          hotline.Party `json:"from"`
+	Path          string        `json:"path"`
 	// Retracted is set if the author has taken the statement back, so that the file may be wrong.
 	Retracted bool `json:"retracted,omitempty"`
 }
