@@ -24,6 +24,12 @@ if [ "$(id -u)" -eq 0 ] && [ -e /dev/loop-control ]; then
 	export HOTLINE_FAULTS_REQUIRED=1
 fi
 
+# Tests beside older releases build them from git's history. They are required wherever it reaches
+# back to the first release.
+if git cat-file -e 'fc86785^{commit}' 2>/dev/null; then
+	export HOTLINE_HISTORY_REQUIRED=1
+fi
+
 # Firewall tests build network namespaces. They are required wherever this process may create one.
 if [ "$(id -u)" -eq 0 ] && unshare --net --mount true 2>/dev/null; then
 	export HOTLINE_NAMESPACES_REQUIRED=1

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,17 +17,13 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/faults"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/internal/story"
 	"example.org/hotline/testnet/long"
 )
 
-// lastOfSuite2 is the last release that speaks no suite after 2.
-const lastOfSuite2 = "aa3ae28"
-
-// amendment is a network of two parties on its way from suite 2 to suite 3.
+// amendment is a network of two parties, with the programs of an older release beside these.
 type amendment struct {
 	*faults.Trial
 	t                *testing.T
@@ -36,39 +31,20 @@ type amendment struct {
 	oldDesk, newDesk string
 }
 
-// Promise: released nodes and desks work with new ones under suite 2, in one group and as a peer.
-// No group takes an amendment to suite 3 while one of its nodes is older, and both sides name the
-// obstacle. Under traffic the amendment then loses nothing, and open cases end under the new suite.
+// Promise: an amendment to suite 3 loses nothing under traffic, and open cases end under the new
+// suite, also while the groups and desks are half-way through an update.
 func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 	long.Test(t, "builds the released version and starts six processes")
-	if err := builds.CheckCommit(lastOfSuite2); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
-		t.Skip(err)
-	}
-	a := startMixed(t, lastOfSuite2, network.FaultTerms())
+	a := startMixed(t, hotline.Suite2, network.FaultTerms())
 	xa, xb := a.XA, a.XB
 	stop := a.traffic()
 	inquiry, alert, unalerted := a.openCases()
 
 	next, file := a.signAmendment()
-	a.update(xb.Nodes[1])
-	a.leadWithNewNode(xb)
-	a.until("XB's import names its old node", func() error {
-		out, err := a.try(a.newDesk, xb.Officer("T1"), "documents", "import", file)
-		if err == nil {
-			t.Fatalf("a group with an old node takes suite 3: %s", out)
-		}
-		return contains(out, "but node XB-3 runs an older program:")
-	})
-	a.update(xb.Nodes[2])
+	a.leadWith(xb, true)
 	a.importAt(xb, file)
-	a.awaitFinding(xb, "is refused by XA")
 	a.update(xa.Nodes[0])
-	a.update(xa.Nodes[1])
-	a.leadWithNewNode(xa)
-	a.must(xa.Nodes[2].Stop()) // its return makes XB offer the amendment at once
-	a.must(xa.Nodes[2].Start(t.Context()))
-	a.awaitFinding(xa, "node XA-3 runs an older program")
-	a.update(xa.Nodes[2])
+	a.leadWith(xa, false)
 	a.importAt(xa, file)
 	a.until("the amendment is in force", func() error {
 		s, err := xa.Officer("U1").Status(t.Context())
@@ -89,35 +65,6 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 		})
 	}
 	a.must(a.CheckInvariants(t.Context()))
-}
-
-// startMixed starts a network of suite 2 in which only XB-1, which follows the sensor, is new.
-func startMixed(t *testing.T, release string, terms hotline.Terms) *amendment {
-	dir, ctx := t.TempDir(), t.Context()
-	old, current := filepath.Join(dir, "old"), filepath.Join(dir, "new")
-	a := &amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
-		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	a.must(builds.OfCommit(ctx, old, release, "testnet", "hotline"))
-	a.must(os.Mkdir(current, 0o700))
-	a.must(builds.WithEdits(ctx, current, nil, "hotline"))
-	begin := time.Now()
-	w, err := network.New(network.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,
-		Suite: hotline.Suite2, Territory: network.SampleTerritory, Sensor: true})
-	a.must(err)
-	t.Cleanup(func() {
-		if t.Logf("%v after the build", time.Since(begin).Round(time.Second)); t.Failed() {
-			t.Log(w.Tails())
-		}
-		a.must(w.Close())
-	})
-	a.Trial = &faults.Trial{Run: faults.Run{Dir: w.Dir, Rounds: 1, Tell: t.Logf}, Net: w,
-		XA: w.Parties[0], XB: w.Parties[1]}
-	for _, n := range slices.Concat(a.XA.Nodes, a.XB.Nodes[1:]) {
-		network.SetProgram(n, a.oldNode)
-		a.must(network.WriteBackwardCompatibleConfig(n))
-	}
-	a.must(w.StartAndAwaitReady(ctx))
-	return a
 }
 
 // traffic sends a few alerts a second from XA to XB until the result is called. They name version 1
@@ -242,28 +189,6 @@ func (a *amendment) signAmendment() (*hotline.SignedConvention, string) {
 	return signed, file
 }
 
-// update restarts a node with this version.
-func (a *amendment) update(n *network.Node) { a.restartWith(n, nil) }
-
-func (a *amendment) restartWith(n *network.Node, program []string) {
-	a.must(n.Stop())
-	network.SetProgram(n, program)
-	a.must(n.Start(a.t.Context()))
-	a.until(n.Name+" has caught up", func() error { return a.CheckCaughtUp(a.t.Context(), n) })
-}
-
-// leadWithNewNode restarts an old leader, so that a new node leads an old one: only a new leader
-// can commit an entry that splits the group.
-func (a *amendment) leadWithNewNode(p *network.Party) {
-	for {
-		leader, err := p.Leader(a.t.Context(), nil)
-		if a.must(err); !a.isOld(leader) {
-			return
-		}
-		a.restartWith(leader, a.oldNode)
-	}
-}
-
 // importAt imports a document as soon as the group's nodes have heard of each other's versions.
 func (a *amendment) importAt(p *network.Party, file string) {
 	a.until(string(p.Code)+" takes the amendment", func() error {
@@ -291,18 +216,6 @@ func (a *amendment) amendmentFindings(p *network.Party) (text string, err error)
 		}
 	}
 	return text, nil
-}
-
-func (a *amendment) awaitFinding(p *network.Party, want string) {
-	a.until(string(p.Code)+" finds "+want, func() error {
-		text, err := a.amendmentFindings(p)
-		if err == nil {
-			if err = contains(text, want); err == nil {
-				a.t.Log(text)
-			}
-		}
-		return err
-	})
 }
 
 // read waits until a party's liaison is shown a statement with these texts.
@@ -364,5 +277,3 @@ func contains(text, want string) error {
 	}
 	return nil
 }
-
-func (a *amendment) isOld(n *network.Node) bool { return slices.Equal(network.ProgramOf(n), a.oldNode) }

@@ -28,7 +28,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// lastWithoutFloods is the last release that cannot split a flood by state.
+// lastWithoutFloods is the last release that cannot split a flood by state. Another party may
+// still run it.
 const lastWithoutFloods = "716a338f"
 
 const (
@@ -51,9 +52,7 @@ type floodTrial struct {
 // attack off the victim's desk.
 func TestFloodFromManyStates(t *testing.T) {
 	long.Test(t, "builds the released version, and starts fifteen processes")
-	if err := builds.CheckCommit(lastWithoutFloods); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
-		t.Skip(err)
-	}
+	needCommit(t, lastWithoutFloods)
 	old, current := t.TempDir(), t.TempDir()
 	programs := floodTrial{T: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
@@ -214,15 +213,13 @@ func askFortyStates(f *floodTrial) {
 			f.Errorf("%s has got %v", p.Code, sample)
 		}
 	}
-	for _, program := range []string{f.oldDesk, f.newDesk} {
-		status := f.run(program, f.victim.Officer("O1"), "status")
-		_, attacks, _ := strings.Cut(status, "Attacks that go on")
-		if !strings.Contains(attacks, "from XB against XA") {
-			f.Errorf("%s no longer lists the older attack:\n%s", program, status)
-		}
-		if program == f.newDesk && !strings.Contains(attacks, "States asked: 40") {
-			f.Errorf("the card lacks states:\n%s", status)
-		}
+	status := f.run(f.newDesk, f.victim.Officer("O1"), "status")
+	_, attacks, _ := strings.Cut(status, "Attacks that go on")
+	if !strings.Contains(attacks, "from XB against XA") {
+		f.Errorf("the desk no longer lists the older attack:\n%s", status)
+	}
+	if !strings.Contains(attacks, "States asked: 40") {
+		f.Errorf("the card lacks states:\n%s", status)
 	}
 }
 

@@ -33,9 +33,7 @@ type outvoted struct {
 // afterwards, also if it still runs release 0.9. Nobody is accused of what another may have signed.
 func TestOutvotedState(t *testing.T) {
 	long.Test(t, "builds the released version and starts networks of processes")
-	if err := builds.CheckCommit(release09); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
-		t.Skip(err)
-	}
+	needCommit(t, release09)
 	old, current := t.TempDir(), t.TempDir()
 	programs := amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}

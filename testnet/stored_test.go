@@ -25,34 +25,18 @@ import (
 
 var checksStored = flag.Bool("stored", false, "build the last release, and open what it stores")
 
-// releaseRow matches a row of the table of releases in UPGRADING, which has the newest first.
-var releaseRow = regexp.MustCompile("(?m)^\\| (\\d[\\d.]+) \\| `([0-9a-f]+)` \\|")
-
-func lastRelease(t *testing.T) (version, commit string) {
-	text, err := os.ReadFile("../ops/docs/UPGRADING.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	row := releaseRow.FindSubmatch(text)
-	if row == nil {
-		t.Fatal("UPGRADING has no table of releases")
-	}
-	return string(row[1]), string(row[2])
-}
-
 // Promise: what the last release has stored opens whole: keys, documents, data directories with a
 // snapshot, a backup, exports and a dossier.
 func TestStoredDataOfTheLastRelease(t *testing.T) {
-	version, commit := lastRelease(t)
 	if !*checksStored {
 		t.Skip("builds the last release from git's history: run .ci/run stored")
 	}
-	if err := builds.CheckCommit(commit); err != nil {
-		t.Fatalf("release %s cannot be built, so its data cannot be checked: %v", version, err)
+	if err := builds.CheckCommit(builds.LastRelease); err != nil {
+		t.Fatalf("the last release cannot be built, so its data cannot be checked: %v", err)
 	}
 	dir := t.TempDir()
 	old, current := programs{t, t.TempDir(), dir}, programs{t, t.TempDir(), dir}
-	old.must(builds.OfCommit(t.Context(), old.bin, commit, "testnet", "hotline", "hotlined", "hotline-audit"))
+	old.must(builds.OfCommit(t.Context(), old.bin, builds.LastRelease, "testnet", "hotline", "hotlined", "hotline-audit"))
 	current.must(builds.Programs(t.Context(), current.bin, "hotline", "hotlined", "hotline-audit"))
 
 	s := store(old)

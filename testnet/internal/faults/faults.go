@@ -52,7 +52,7 @@ var All = []Fault{
 		Rounds: 50, tune: useDefaultTiming, run: testReceiverFailover, single: singleFaults},
 	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
 		Rounds: 30, direct: true, tune: useDefaultTiming, run: testFailover},
-	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert",
+	{Name: "upgrade", Promise: "a group changes from the last release to this one and back, node by node under traffic, and loses no alert",
 		Rounds: 1, Needs: checkReleaseCommitExists, direct: true, run: testRollingUpgrade},
 }
 

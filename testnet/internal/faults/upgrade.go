@@ -12,32 +12,25 @@ import (
 	"example.org/hotline/testnet/internal/network"
 )
 
-// releasedCommit is the first released version. Its sources come from the history of this
-// repository.
-const releasedCommit = "fc86785"
-
 // checkReleaseCommitExists returns an error unless the repository's history holds the sources of
-// the released version.
-func checkReleaseCommitExists() error { return builds.CheckCommit(releasedCommit) }
+// the last release.
+func checkReleaseCommitExists() error { return builds.CheckCommit(builds.LastRelease) }
 
-// testRollingUpgrade tests a rolling upgrade and rollback. XA starts on the released version; under
+// testRollingUpgrade tests a rolling upgrade and rollback. XA starts on the last release; under
 // traffic each node is moved to this version, the leader last, and then back.
 func testRollingUpgrade(ctx context.Context, x *Trial) error {
 	released := filepath.Join(x.Dir, "released", "testnet")
-	if err := builds.OfCommit(ctx, filepath.Dir(released), releasedCommit, "testnet"); err != nil {
+	if err := builds.OfCommit(ctx, filepath.Dir(released), builds.LastRelease, "testnet"); err != nil {
 		return err
 	}
 	for _, n := range x.XA.Nodes {
 		network.SetProgram(n, []string{released, "node"})
-		if err := network.WriteBackwardCompatibleConfig(n); err != nil {
-			return err
-		}
 	}
 	return repeatRounds(func(ctx context.Context, x *Trial, round int) error {
 		for _, version := range []struct {
 			name    string
 			program []string
-		}{{"this version", nil}, {"the released version", []string{released, "node"}}} {
+		}{{"this version", nil}, {"the last release", []string{released, "node"}}} {
 			x.Tell("round %d: XA changes to %s", round+1, version.name)
 			if err := x.runUnderTraffic(ctx, func() error {
 				return x.rollingRestart(ctx, version.program)

@@ -9,6 +9,10 @@ import (
 	"path/filepath"
 )
 
+// LastRelease is the commit of 0.13.0, the only release whose nodes may share a group with this
+// version. .ci/systemd reads this line.
+const LastRelease = "ef771d81"
+
 // CheckCommit returns an error unless the repository's history holds the commit.
 func CheckCommit(commit string) error {
 	ctx := context.Background()
