@@ -133,13 +133,6 @@ func (a *Anchor) ValidCosignatures(directories func(Party) []*SignedDirectory) (
 	return list
 }
 
-// Borne returns the valid cosignatures.
-//
-// Deprecated: use ValidCosignatures.
-func (a *Anchor) Borne(directories func(Party) []*SignedDirectory) (list []tlog.Cosignature) {
-	return a.ValidCosignatures(directories)
-}
-
 // candidateCosigners returns every key with which the anchor's witnesses may have cosigned.
 func (a *Anchor) candidateCosigners(directories func(Party) []*SignedDirectory) (list []tlog.Cosigner) {
 	for _, p := range a.Witnesses {

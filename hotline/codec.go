@@ -51,12 +51,7 @@ func mustMode[M any](mode M, err error) M {
 }
 
 // Marshal returns the canonical encoding of v.
-func Marshal(v any) ([]byte, error) {
-	if c, ok := asCustomCoded(v); ok {
-		return marshalCoded(c), nil
-	}
-	return encoder.Marshal(v)
-}
+func Marshal(v any) ([]byte, error) { return encoder.Marshal(v) }
 
 // MustMarshal is like Marshal but panics on error. Use it for values that this program built, where
 // an error is a bug.
@@ -74,9 +69,6 @@ var scratchBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // Encodes reports whether b is the encoding of v.
 func Encodes(v any, b []byte) bool {
-	if c, ok := asCustomCoded(v); ok {
-		return bytes.Equal(marshalCoded(c), b)
-	}
 	own := scratchBuffers.Get().(*bytes.Buffer)
 	defer scratchBuffers.Put(own)
 	own.Reset()
@@ -88,9 +80,6 @@ func Encodes(v any, b []byte) bool {
 func Unmarshal(b []byte, v any, max int) error {
 	if len(b) > max {
 		return Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), max)
-	}
-	if c, ok := asCustomCoded(v); ok {
-		return unmarshalCoded(b, c)
 	}
 	if err := decoder.Unmarshal(b, v); err != nil {
 		return Refuse(CodeMalformed, "not strict cbor: %s", explainDecodeError(err, b, v))

@@ -130,12 +130,9 @@ var KindAssistanceDelivered = registerKind(Rules{
 	Body: newBody[Words],
 })
 
-// AssistanceForms lists the forms of help, by number from 1.
-var AssistanceForms = FactCodes["assistance"]
-
 // AssistanceRequest is the body of a request for help: the kinds of help wanted, and a text.
 type AssistanceRequest struct {
-	// codes from AssistanceForms, sorted, without duplicates
+	// codes from FactCodes["assistance"], sorted, without duplicates
 	Forms    []uint16 `cbor:"1,keyasint" json:"forms"`
 	Language string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string   `cbor:"3,keyasint" json:"text"`

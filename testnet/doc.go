@@ -2,7 +2,7 @@
 // process on loopback, with keys, documents and configuration as in production. Officers act only
 // through the desk protocol, with their own keys; nothing here reaches into a node.
 //
-// This package only gives the released names to the packages below internal/. Each verb of
+// This package only forwards to the packages below internal/. Each verb of
 // cmd/testnet has one:
 //
 //	story       up: the demonstration, its report, and the desks to practise at

@@ -34,7 +34,7 @@ func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 		f.Next = "see " + cmd.CommandPath() + " --help"
 	}
 	if signing.IsRequestOutcomeField(f.Field) {
-		f.Field = schema.Outcome // The --outcome-REQUEST flags are hidden, so name the documented one.
+		f.Field = schema.Outcome // A single request has no flag.
 	}
 	if f.Field == schema.Observation && cmd.Flags().Changed(signing.TrafficFileFlag) {
 		f.Field = signing.TrafficFileFlag

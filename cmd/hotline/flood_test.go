@@ -21,8 +21,7 @@ func newFlooded(t *testing.T) (*cli.Session, *desktest.Flood) {
 	return commandAt(s), f
 }
 
-// Promise: in status and inbox a flood is one row behind a third party's FLASH. An older node's
-// answer still shows that party first.
+// Promise: in status and inbox a flood is one row behind a third party's FLASH.
 func TestFloodIsOneRow(t *testing.T) {
 	s, f := newFlooded(t)
 	p := s.NewPrinter(io.Discard)
@@ -31,11 +30,6 @@ func TestFloodIsOneRow(t *testing.T) {
 	if err != nil || len(lines) != 3 || !strings.Contains(lines[0], "XC") ||
 		!strings.Contains(lines[2], "210; overdue: 0  (hotline ack --from XB)") {
 		t.Errorf("inbox: %q, %v", lines, err)
-	}
-	f.BeOlder()
-	v, err := s.Reader().StatusWithAllDuties(t.Context())
-	if err != nil || v.Rows.Rows[1].Duty.Peer != "XC" && v.Rows.Rows[0].Duty.Peer != "XC" || v.Rows.More == 0 {
-		t.Errorf("an older node: %+v, %v", v, err)
 	}
 }
 

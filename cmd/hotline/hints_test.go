@@ -41,7 +41,7 @@ var byHand = map[string]bool{
 	"name the directory, mail or archive that holds them":                          true, "its PIN comes from passphrase in ID": true,
 	"run hotlined recover on the node: it prints the next step": true,
 	"update hotlined on the nodes of your group":                true, "see ID --help": true,
-	"make the report without notes": true, "update every node: node ID runs an older program": true,
+	"make the report without notes": true,
 	"read the notes of the case before you write this one again":   true,
 	"ask an operator, releaser, liaison or authority":              true,
 	"tell the provider, if it has a report already":                true,

@@ -182,7 +182,7 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 		t.Errorf("healthz: %d %s", code, body)
 	}
 	wantNotReady(t, path, `"code": "line-down"`) // the other party was not started
-	wantNotReady(t, path, `"oldest_release": "e95e8a1"`)
+	wantNotReady(t, path, `"oldest_release": "ef771d81"`)
 	wantNotReady(t, path, "no recovery kit")
 	metrics, _ := get(t, "http://"+addr+"/metrics")
 	for _, want := range []string{`hotline_leader 1`, `hotline_ledger_entries [1-9]`, `hotline_build_info\{.*version="v`,
@@ -195,7 +195,7 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 	if out, _ := daemonCommand("ready", "--config", path).Output(); strings.Contains(string(out), "going back") {
 		t.Errorf("ready without an upgrade:\n%s", out)
 	}
-	wantWayBackAfterNewNodeKey(t, path)
+	wantWayBackAfterUpgrade(t, path)
 	wantReloadAdvice(t, path, string(text))
 	wantReloads(t, path)
 	wantEditsKeptApart(t, path)

@@ -25,7 +25,7 @@ func newReadyCmd(path *string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "ready", Short: "say whether a FLASH would work now, and still in 90 days", Args: cobra.NoArgs,
 		Long: "ready asks the node that runs on this machine about its whole party, and prints each finding with its fix.\n" +
-			"For 30 days after an upgrade, it also says which earlier releases could still start on the node's data.\n" +
+			"For 30 days after an upgrade, it also says to which release the node can go back.\n" +
 			"It needs no key. The exit code is 0 without findings, and 1 otherwise.",
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON value instead of text")
@@ -39,19 +39,12 @@ func newReadyCmd(path *string) *cobra.Command {
 			return err
 		}
 		instrument.InReport(report, cfg.Instrument)
-		rotatedKey := ""
-		if report.OldestRelease != "" { // only a running node names one
-			rotatedKey = rotatedTLSKeyFile(cfg)
-		}
-		if rotatedKey != "" {
-			report.OldestRelease = releaseWithNodeKeys
-		}
 		if *asJSON {
 			e := json.NewEncoder(c.OutOrStdout())
 			e.SetIndent("", "  ")
 			err = e.Encode(report)
 		} else {
-			_, err = fmt.Fprint(c.OutOrStdout(), describeReadiness(cfg, *report, rotatedKey))
+			_, err = fmt.Fprint(c.OutOrStdout(), describeReadiness(cfg, *report))
 		}
 		if err != nil || report.Ready {
 			return err
@@ -63,13 +56,9 @@ func newReadyCmd(path *string) *cobra.Command {
 }
 
 // describeReadiness returns the report for a terminal. It names the way back only after an upgrade.
-func describeReadiness(cfg *config.Config, report ready.Report, rotatedKey string) string {
-	upgraded := wasLatelyUpgraded(cfg.Data)
-	if !upgraded || rotatedKey != "" {
+func describeReadiness(cfg *config.Config, report ready.Report) string {
+	if !wasLatelyUpgraded(cfg.Data) {
 		report.OldestRelease = ""
-	}
-	if upgraded && rotatedKey != "" {
-		return report.String() + wayBackWithRotatedKey(cfg, rotatedKey)
 	}
 	return report.String()
 }

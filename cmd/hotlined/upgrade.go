@@ -3,23 +3,18 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/strict"
 )
 
 // versionFile, in the data directory, holds a versionRecord. Releases before 0.6 wrote none.
 const versionFile = "version.json"
 
-// goingBackPeriod is how long after an upgrade ready says which releases could start on the data.
+// goingBackPeriod is how long after an upgrade ready says to which release the node can go back.
 const goingBackPeriod = 30 * 24 * time.Hour
 
 // versionRecord says which program has last used a data directory.
@@ -66,45 +61,6 @@ func hasLog(data string) bool {
 
 func wasLatelyUpgraded(data string) bool {
 	return time.Since(readVersionRecord(data).Upgraded) < goingBackPeriod
-}
-
-// releaseWithNodeKeys is the commit of 0.7, the first release that looks for the node's TLS key in
-// the whole keyring. Earlier ones read only tls.key.
-const releaseWithNodeKeys = "6255d247"
-
-// rotatedTLSKeyFile returns the file of the TLS key that the directory lists for this node, unless
-// tls.key holds that key. It returns "" if files cannot be read, which hotlined check reports.
-func rotatedTLSKeyFile(cfg *config.Config) string {
-	docs, err := ceremony.OpenDocuments(cfg.Documents, cfg.Pin())
-	if err != nil {
-		return ""
-	}
-	d := docs.Directory(hotline.Party(cfg.Party))
-	if d == nil || d.Node(cfg.Node) == nil {
-		return ""
-	}
-	holdsListedKey := func(name string) bool {
-		k, _, err := ceremony.InspectKey(filepath.Join(cfg.Keys.Dir, name))
-		return err == nil && k.Signing == d.Node(cfg.Node).Key
-	}
-	if holdsListedKey(ceremony.TLSKeyFile) {
-		return ""
-	}
-	for _, pattern := range []string{"*/*", "*"} {
-		names, _ := fs.Glob(os.DirFS(cfg.Keys.Dir), pattern+ceremony.KeyExt) // the pattern is valid
-		if i := slices.IndexFunc(names, holdsListedKey); i >= 0 {
-			return filepath.Join(cfg.Keys.Dir, names[i])
-		}
-	}
-	return ""
-}
-
-// wayBackWithRotatedKey says how releases before 0.7 can start with the TLS key in file.
-func wayBackWithRotatedKey(cfg *config.Config, file string) string {
-	return fmt.Sprintf("\ngoing back: 0.7 and later can start on this data.\n"+
-		"  Earlier releases CANNOT, because they do not find the node's new TLS key.\n"+
-		"  To change that, run this command, and then hotlined ready again (UPGRADING.md, Go back):\n"+
-		"    sudo cp %s %s\n", strict.Shell(file), strict.Shell(filepath.Join(cfg.Keys.Dir, ceremony.TLSKeyFile)))
 }
 
 // warningsOfOtherProgram returns a warning if the node that wrote the report does not run this

@@ -7,10 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/strict"
 )
 
 // Promise: only data that another program has used count as upgraded, and not for ever.
@@ -37,34 +34,16 @@ func TestOnlyAnUpgradeOpensTheWayBack(t *testing.T) {
 	}
 }
 
-// wantWayBackAfterNewNodeKey gives a running node the key files that key rotate --node-key leaves.
-// ready must name 0.7 as the oldest release, and the copy after which older ones start again.
-func wantWayBackAfterNewNodeKey(t *testing.T, path string) {
+// wantWayBackAfterUpgrade marks the data of a running node as upgraded, so ready must name the way
+// back.
+func wantWayBackAfterUpgrade(t *testing.T, path string) {
 	t.Helper()
 	cfg, err := config.Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	retired, err := keys.Generate(keys.Ed25519)
-	if err != nil {
-		t.Fatal(err)
-	}
-	retiredFile, err := retired.Encrypt(keys.PurposeTLS, []byte("secret"), keys.TestnetCost())
-	if err != nil {
-		t.Fatal(err)
-	}
-	usual := filepath.Join(cfg.Keys.Dir, ceremony.TLSKeyFile)
-	added := filepath.Join(cfg.Keys.Dir, ceremony.KeyringDir, "tls-new.key")
-	writeFile(t, added, readFile(t, usual))
-	writeFile(t, usual, string(retiredFile))
 	writeFile(t, filepath.Join(cfg.Data, versionFile), fmt.Sprintf(`{"upgraded":%q}`, time.Now().Format(time.RFC3339)))
-
-	wantNotReady(t, path, `"oldest_release": "6255d247"`)
-	out, _ := daemonCommand("ready", "--config", path).Output()
-	if !strings.Contains(string(out), "cp "+strict.Shell(added)+" "+strict.Shell(usual)) ||
-		strings.Contains(string(out), "0.4 and later") {
-		t.Errorf("ready with a new TLS key:\n%s", out)
+	if out, _ := daemonCommand("ready", "--config", path).Output(); !strings.Contains(string(out), "return to 0.13") {
+		t.Errorf("ready after an upgrade:\n%s", out)
 	}
-	writeFile(t, usual, readFile(t, added))
-	wantNotReady(t, path, `"oldest_release": "e95e8a1"`)
 }

@@ -34,9 +34,6 @@ const (
 	mldsa44KeySize = mldsa.MLDSA44PublicKeySize
 )
 
-// MaxPublicBytes limits Public.Bytes: an ML-DSA-44 key with its prefix.
-const MaxPublicBytes = 6 + mldsa44KeySize
-
 var (
 	// ErrKey means that bytes are not a valid public or private key, or that a key is the zero
 	// value.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -93,7 +94,7 @@ func TestPageNamesTheCarrierOfAnEnvelope(t *testing.T) {
 	c.deliver(c.submit(word), "XA")
 	r := audited(t, w.at("XA").export())
 	var page strings.Builder
-	if err := r.WriteHTML(&page); err != nil {
+	if err := r.WritePage(&page, codebook.English); err != nil {
 		t.Fatal(err)
 	}
 	if want := "passed on by XC at 00:02:00"; !strings.Contains(page.String(), want) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/testnet/quick"
@@ -266,7 +267,7 @@ func TestBothPartiesAreShownEverywhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, err := range []error{r.WriteCSV(&table, "observations"), r.WriteHTML(&page), s.WriteText(&figures, Text{})} {
+	for _, err := range []error{r.WriteCSV(&table, "observations"), r.WritePage(&page, codebook.English), s.WriteText(&figures, Text{})} {
 		if err != nil {
 			t.Fatal(err)
 		}

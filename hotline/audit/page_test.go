@@ -251,7 +251,7 @@ func TestHostileTextIsText(t *testing.T) {
 	for i, bad := range hostile {
 		r := hostileReport(t, bad)
 		var b bytes.Buffer
-		if err := r.WriteHTML(&b); err != nil {
+		if err := r.WritePage(&b, codebook.English); err != nil {
 			t.Fatal(err)
 		}
 		s := b.String()

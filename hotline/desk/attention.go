@@ -114,7 +114,7 @@ func NewAttentionView(all []Item, maxBytes int) *AttentionView {
 }
 
 // TakeRequest says that the officer has telephoned a peer about what is late, or else about all
-// that we wait for from it. An older node refuses it with CodeMalformed.
+// that we wait for from it.
 type TakeRequest struct {
 	Peer hotline.Party `cbor:"1,keyasint"`
 	// Seen is the clock of the status that the officer saw. Later items are not taken.

@@ -43,11 +43,7 @@ func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.
 	if err := reuseEarlierBackup(f.tiles); err != nil {
 		return nil, err
 	}
-	err = f.download(ctx, c, f.tiles.Size())
-	if hotline.CodeOf(err) == hotline.CodeMalformed && f.tiles.Size() > 0 {
-		err = f.download(ctx, c, 0) // an older node cannot skip entries, so fetch them all
-	}
-	if err != nil {
+	if err := f.download(ctx, c); err != nil {
 		return nil, err
 	}
 	if b, err = f.verifyAgainstManifest(logKey); err != nil {
@@ -66,13 +62,9 @@ func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.
 	return b, keys.SyncPath(filepath.Dir(dir))
 }
 
-// Build returns the version of the program of the node that answers, or nil if the node is too old
-// to tell.
+// Build returns the version of the program of the node that answers.
 func (c *Client) Build(ctx context.Context) (*hotline.Build, error) {
 	r, err := c.Do(ctx, &Request{Build: &BuildRequest{}})
-	if hotline.CodeOf(err) == hotline.CodeMalformed {
-		return nil, nil
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -87,9 +79,9 @@ type backupFiles struct {
 	made                        map[string]bool // directories to sync
 }
 
-// download downloads the backup, starting with the entry at nextEntryIndex. It skips entries that
-// it already has.
-func (f *backupFiles) download(ctx context.Context, c *Client, nextEntryIndex uint64) error {
+// download downloads the backup, without the entries that it already has.
+func (f *backupFiles) download(ctx context.Context, c *Client) error {
+	nextEntryIndex := f.tiles.Size()
 	err := c.Stream(ctx, &Request{Backup: &BackupRequest{From: nextEntryIndex}}, func(r *Reply) error {
 		p := r.Backup
 		if p != nil && (len(p.Manifest) > 0 || p.Size < f.tiles.Size()) {
@@ -108,9 +100,8 @@ func (f *backupFiles) download(ctx context.Context, c *Client, nextEntryIndex ui
 		if len(p.Manifest) > 0 {
 			f.manifest, f.checkpoint = p.Manifest, p.Checkpoint
 		}
-		held := min(f.tiles.Size()-nextEntryIndex, uint64(len(p.Entries)))
 		nextEntryIndex += uint64(len(p.Entries))
-		return f.tiles.Append(p.Entries[held:]...)
+		return f.tiles.Append(p.Entries...)
 	})
 	if err == nil && f.manifest == nil {
 		err = fmt.Errorf("%w: the backup ends before its manifest", ErrAnswer)

@@ -53,19 +53,10 @@ type transport interface {
 	do(ctx context.Context, req *Request) (*Reply, error)
 	stream(ctx context.Context, req *Request, fn func(*Reply) error) error
 	nodeName() string
-	// isAtOlderNode reports whether the connected node surely knows no GatherRequest.
-	isAtOlderNode() bool
 	use(nodes []Node)
 	nodesInUse() []Node
 	leave()
 	close()
-}
-
-// Dial calls Connect.
-//
-// Deprecated: use Connect, which also accepts a key held outside this process.
-func Dial(ctx context.Context, key *keys.Private, nodes []Node) (*Client, error) {
-	return Connect(ctx, key, nodes)
 }
 
 // Connect connects to the first of nodes that answers and accepts this key. The error wraps

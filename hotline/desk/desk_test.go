@@ -81,17 +81,12 @@ func (s *deafSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 
 func startNode(t *testing.T, p *hotlinetest.Party, name string, host Host) *node {
 	t.Helper()
-	return startNodeSpeaking(t, p, name, host, ALPN2, ALPN)
-}
-
-func startNodeSpeaking(t *testing.T, p *hotlinetest.Party, name string, host Host, alpn ...string) *node {
-	t.Helper()
 	key := p.Nodes[name]
 	cert, err := key.Certificate()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := keys.ServerTLS(cert, alpn, func(_ tls.ConnectionState, peer keys.Public) error {
+	cfg := keys.ServerTLS(cert, []string{ALPN}, func(_ tls.ConnectionState, peer keys.Public) error {
 		if _, ok := officer(p, peer); !ok {
 			return errors.New("no officer")
 		}
@@ -162,7 +157,7 @@ func dial(t *testing.T, key *keys.Private, nodes ...*node) *Client {
 	for _, n := range nodes {
 		list = append(list, n.Node)
 	}
-	c, err := Dial(t.Context(), key, list)
+	c, err := Connect(t.Context(), key, list)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -285,7 +280,7 @@ func TestOnlyPinnedKeysTalk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := Dial(t.Context(), stranger, []Node{n.Node})
+	c, err := Connect(t.Context(), stranger, []Node{n.Node})
 	if err == nil { // in TLS 1.3 a client learns the refusal only with the first answer
 		_, err = c.Do(t.Context(), &Request{Status: &StatusRequest{}})
 		c.Close()
@@ -295,7 +290,7 @@ func TestOnlyPinnedKeysTalk(t *testing.T) {
 	}
 	wrong := n.Node
 	wrong.Key = p.Nodes["XA-2"].Public()
-	if c, err := Dial(t.Context(), p.Officer("O1"), []Node{wrong}); !errors.Is(err, ErrUnreachable) {
+	if c, err := Connect(t.Context(), p.Officer("O1"), []Node{wrong}); !errors.Is(err, ErrUnreachable) {
 		t.Errorf("a node with another key: %v, want unreachable", err)
 		if err == nil {
 			c.Close()
@@ -637,18 +632,5 @@ func TestAnswerOverTheBound(t *testing.T) {
 	err := c.Stream(t.Context(), requests()["export"], func(*Reply) error { return nil })
 	if hotline.CodeOf(err) != hotline.CodeInternal || <-told == nil {
 		t.Errorf("%v", err)
-	}
-}
-
-// Promise: an officer's machine works with a node of an older version, which knows no request for
-// its build.
-func TestOlderNodeNamesNoBuild(t *testing.T) {
-	t.Parallel()
-	p := hotlinetest.NewParty("XA", "desk")
-	n := startNode(t, p, "XA-1", &fakeHost{handle: func(context.Context, Officer, *Request, func(*Reply) error) error {
-		return hotline.Refuse(hotline.CodeMalformed, "unknown field")
-	}})
-	if b, err := dial(t, p.Officer("O1"), n).Build(t.Context()); b != nil || err != nil {
-		t.Errorf("%v, %v", b, err)
 	}
 }

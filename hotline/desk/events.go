@@ -1,7 +1,7 @@
 package desk
 
 // EventsRequest requests the events that follow a cursor. They are derived from the log, so every
-// node gives the same ones. An older node refuses the request with CodeMalformed.
+// node gives the same ones.
 type EventsRequest struct {
 	// After is the cursor of an event, or EventsView.Next; empty means the start of the log.
 	After string `cbor:"1,keyasint,omitempty"`

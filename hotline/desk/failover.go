@@ -28,7 +28,7 @@ var errMoved = errors.New("the node is not current")
 // current node is better then: any other may not have heard that the key was removed.
 func (c *quicTransport) exchange(ctx context.Context, conn *quic.Conn, req *Request,
 	mayMove bool, fn func(*Reply) error) error {
-	err := c.sendAndMarkReplies(ctx, conn, req, func(r *Reply) error {
+	err := sendAndStreamReplies(ctx, conn, req, func(r *Reply) error {
 		unfit := r.Stale != nil || r.Code == hotline.CodeNotLeader || r.Code == hotline.CodeBusy
 		if mayMove && unfit && !req.Changes() && c.moveToBetterNode(ctx, conn, r.Stale) {
 			return errMoved
@@ -61,11 +61,7 @@ func (c *quicTransport) exchange(ctx context.Context, conn *quic.Conn, req *Requ
 func (c *quicTransport) probe(ctx context.Context, conn *quic.Conn) (s *Stale, err error) {
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()
-	req := &Request{Build: &BuildRequest{}}
-	if !marksStale(conn) {
-		req = &Request{Status: &StatusRequest{}}
-	}
-	err = c.sendAndMarkReplies(ctx, conn, req, func(r *Reply) error {
+	err = sendAndStreamReplies(ctx, conn, &Request{Build: &BuildRequest{}}, func(r *Reply) error {
 		s = r.Stale
 		return nil
 	})

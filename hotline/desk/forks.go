@@ -6,8 +6,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// ForksRequest requests the proofs of forks (SPEC §7.11) that the answering node has saved. An older
-// node refuses it with CodeMalformed.
+// ForksRequest requests the proofs of forks (SPEC §7.11) that the answering node has saved.
 type ForksRequest struct{}
 
 // ForkPiece is the next bytes of a proof, which can be longer than a message.

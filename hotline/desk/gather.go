@@ -9,8 +9,8 @@ import (
 )
 
 // GatherRequest requests in one stream what would take an inbox request for each page and a show
-// request for each statement (SPEC §12.5). Exactly one of ID and Inbox is set. An older node
-// refuses it with CodeMalformed. Pass it to [Client.Expect], and then send those requests as usual.
+// request for each statement (SPEC §12.5). Exactly one of ID and Inbox is set. Pass it to
+// [Client.Expect], and then send those requests as usual.
 type GatherRequest struct {
 	// ID names a statement as in ShowRequest. Its case follows, as if Inbox were [InboxOfCase].
 	ID    string        `cbor:"1,keyasint,omitempty"`
@@ -64,9 +64,6 @@ func (g *GatherRequest) check() error {
 // gather sends g and returns the answer to its first request. It passes each other reply to keep,
 // with the request that it answers. If the stream breaks off later, the rest is simply not kept.
 func (c *Client) gather(ctx context.Context, g *GatherRequest, keep func(*Request, *Reply) error) (*Reply, error) {
-	if c.transport.isAtOlderNode() {
-		return c.transport.do(ctx, g.first())
-	}
 	var first *Reply
 	page := g.Inbox
 	err := c.transport.stream(ctx, &Request{Gather: g}, func(r *Reply) error {
@@ -93,5 +90,5 @@ func (c *Client) gather(ctx context.Context, g *GatherRequest, keep func(*Reques
 	case hotline.CodeOf(err) == hotline.CodeNotFound, errors.Is(err, ErrUnreachable), ctx.Err() != nil:
 		return nil, err
 	}
-	return c.transport.do(ctx, g.first()) // which older nodes know, and which is retried until a node can answer
+	return c.transport.do(ctx, g.first()) // which an archive knows, and which is retried until a node can answer
 }

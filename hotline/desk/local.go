@@ -23,12 +23,11 @@ func (c *Client) isLocal() bool {
 	return ok
 }
 
-func (*localTransport) nodeName() string    { return "" }
-func (*localTransport) isAtOlderNode() bool { return false }
-func (*localTransport) use([]Node)          {}
-func (*localTransport) nodesInUse() []Node  { return nil }
-func (*localTransport) leave()              {}
-func (*localTransport) close()              {}
+func (*localTransport) nodeName() string   { return "" }
+func (*localTransport) use([]Node)         {}
+func (*localTransport) nodesInUse() []Node { return nil }
+func (*localTransport) leave()             {}
+func (*localTransport) close()             {}
 
 // stream passes a request to the host, enforcing the same limits and rights as a node.
 func (l *localTransport) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {

@@ -5,10 +5,7 @@ import (
 )
 
 // ALPN is the name of the protocol between an officer's machine and a node.
-const ALPN = "hotline-desk/1"
-
-// ALPN2 is ALPN with Reply.Stale. Desks and nodes offer both, and prefer this one.
-const ALPN2 = "hotline-desk/2"
+const ALPN = "hotline-desk/2"
 
 // Request is one request of an officer's machine. Exactly one of the pointers is set.
 type Request struct {
@@ -61,12 +58,11 @@ type Request struct {
 
 // StatusRequest requests the state of the node, the group, its lines and its duties.
 type StatusRequest struct {
-	// Attention asks for Reply.Attention too. An older node refuses it with CodeMalformed.
+	// Attention asks for Reply.Attention too.
 	Attention bool `cbor:"50,keyasint,omitempty"`
-	// Steps adds the next steps of cases to it, which an older desk would misname. An older node
-	// refuses it too.
+	// Steps adds the next steps of cases to it, which an older desk would misname.
 	Steps bool `cbor:"51,keyasint,omitempty"`
-	// Attacks adds AttentionView.Live, and the step "relay-end". An older node refuses it too.
+	// Attacks adds AttentionView.Live, and the step "relay-end".
 	Attacks bool `cbor:"52,keyasint,omitempty"`
 }
 
@@ -77,8 +73,7 @@ type DocumentsRequest struct {
 	Convention uint64 `cbor:"1,keyasint"`
 	// directories the client has, sorted by party; at most hotline.MaxParties
 	Have []Directory `cbor:"2,keyasint,omitempty"`
-	// LongKnown asks for DocumentsView.LongKnown in place of documents. An older node refuses it
-	// with CodeMalformed.
+	// LongKnown asks for DocumentsView.LongKnown in place of documents.
 	LongKnown bool `cbor:"3,keyasint,omitempty"`
 }
 
@@ -92,15 +87,13 @@ type Directory struct {
 // PublishRequest submits a convention version or a directory to the group.
 type PublishRequest struct {
 	Document []byte `cbor:"1,keyasint"` // the signed document, at most hotline.MaxDocument bytes
-	// LockOut allows publishing a directory of our party that leaves no officer able to act. An
-	// older node accepts any such directory, but refuses this field with CodeMalformed.
+	// LockOut allows publishing a directory of our party that leaves no officer able to act.
 	LockOut bool `cbor:"2,keyasint,omitempty"`
-	// Reinstate allows publishing a directory of our party that brings back a key. An older node
-	// accepts any such directory, but refuses this field with CodeMalformed.
+	// Reinstate allows publishing a directory of our party that brings back a key.
 	Reinstate bool `cbor:"3,keyasint,omitempty"`
 }
 
-// SuspendRequest suspends an officer's key. An older node refuses it with CodeMalformed.
+// SuspendRequest suspends an officer's key.
 type SuspendRequest struct {
 	Officer string `cbor:"1,keyasint"` // the officer's role name
 }
@@ -112,7 +105,7 @@ type SubmitRequest struct {
 	// key of the hit that this detection takes out of triage
 	Adopts string `cbor:"2,keyasint,omitempty"`
 	// Once asks to log a detection only if the log has none with the same ticket; otherwise the
-	// reply names the existing one. An older node refuses the field with CodeMalformed.
+	// reply names the existing one.
 	Once bool `cbor:"3,keyasint,omitempty"`
 }
 
@@ -154,17 +147,14 @@ type InboxRequest struct {
 	Kinds []hotline.Kind `cbor:"3,keyasint,omitempty"`
 	Since hotline.Time   `cbor:"4,keyasint,omitempty"`
 	// NoLineTests leaves out line tests and their replies. InCases leaves out statements that
-	// belong to no case. An older node refuses both fields with CodeMalformed.
+	// belong to no case.
 	NoLineTests bool `cbor:"5,keyasint,omitempty"`
 	InCases     bool `cbor:"6,keyasint,omitempty"`
-	// Case limits the list to the statements of one case. An older node refuses the field with
-	// CodeMalformed.
+	// Case limits the list to the statements of one case.
 	Case *hotline.CaseID `cbor:"37,keyasint,omitempty"`
-	// Answers asks for the fields that tell how far requests are answered. An older node refuses
-	// it.
+	// Answers asks for the fields that tell how far requests are answered.
 	Answers bool `cbor:"38,keyasint,omitempty"`
-	// Phrases asks for the fields that tell a victim's word in a sealed statement. An older node
-	// refuses it.
+	// Phrases asks for the fields that tell a victim's word in a sealed statement.
 	Phrases bool `cbor:"39,keyasint,omitempty"`
 }
 
@@ -186,8 +176,7 @@ type ExportRequest struct {
 // BackupRequest requests a backup of the node at one moment: the entries, the state, and then the
 // signed manifest and checkpoint.
 type BackupRequest struct {
-	// From is the index of the first entry wanted. An older node refuses the field with
-	// CodeMalformed.
+	// From is the index of the first entry wanted.
 	From uint64 `cbor:"1,keyasint,omitempty"`
 }
 
@@ -195,8 +184,7 @@ type BackupRequest struct {
 // checkpoint. ID is as in ShowRequest.
 type ProofRequest struct {
 	ID string `cbor:"1,keyasint"`
-	// Outside asks for a checkpoint that a witness outside the convention has cosigned. An older
-	// node refuses it with CodeMalformed, and a node without such a witness with CodeNeed.
+	// Outside asks for a checkpoint that a witness outside the convention has cosigned.
 	Outside bool `cbor:"2,keyasint,omitempty"`
 }
 
@@ -206,13 +194,11 @@ type LadderRequest struct {
 	Seat hotline.Seats `cbor:"1,keyasint,omitempty"`
 }
 
-// BuildRequest requests the version of the node's program. An older node refuses the request with
-// CodeMalformed.
+// BuildRequest requests the version of the node's program.
 type BuildRequest struct{}
 
 // OutgoingRequest requests the statements that wait for a party's receipt and may travel in an
-// envelope, most urgent first, each with an envelope for the party. An older node refuses
-// OutgoingRequest and IncomingRequest with CodeMalformed.
+// envelope, most urgent first, each with an envelope for the party.
 type OutgoingRequest struct {
 	To hotline.Party `cbor:"1,keyasint"`
 	// ID, if set, selects one statement by a prefix of its id, even if it already has a receipt.

@@ -4,8 +4,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// NoteRequest gives a signed note to the group (SPEC §12.6). It is idempotent. An older node
-// refuses it, and NotesRequest, with CodeMalformed.
+// NoteRequest gives a signed note to the group (SPEC §12.6). It is idempotent.
 type NoteRequest struct {
 	Note []byte `cbor:"1,keyasint"` // at most hotline.MaxCaseNote bytes
 }
@@ -18,7 +17,7 @@ type NotesRequest struct {
 	ID string `cbor:"2,keyasint,omitempty"`
 	// Newest adds the newest text of each of the cases that were written in last.
 	Newest bool `cbor:"3,keyasint,omitempty"`
-	// All asks for every note of every case. An older node refuses it as malformed.
+	// All asks for every note of every case.
 	All bool `cbor:"4,keyasint,omitempty"`
 }
 

@@ -6,8 +6,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// PathsRequest asks how the answering node reaches the nodes of other parties. An older node
-// refuses it with CodeMalformed.
+// PathsRequest asks how the answering node reaches the nodes of other parties.
 type PathsRequest struct {
 	Party hotline.Party `cbor:"1,keyasint,omitempty"` // only the nodes of this party
 	// Test asks the node to test its unused paths too. A request a few seconds later shows the
@@ -49,8 +48,7 @@ const (
 	PathUntested PathState = "untested"
 )
 
-// Paths returns the paths to the nodes of other parties. The list is empty if the node that answers
-// is older and knows only UDP, or if our party has no nodes.
+// Paths returns the paths to the nodes of other parties. The list is empty if our party has no nodes.
 func (c *Client) Paths(ctx context.Context, req PathsRequest) (list []PathsView, err error) {
 	if c.isLocal() {
 		return nil, nil
@@ -62,8 +60,5 @@ func (c *Client) Paths(ctx context.Context, req PathsRequest) (list []PathsView,
 		list = append(list, *r.Paths)
 		return nil
 	})
-	if hotline.CodeOf(err) == hotline.CodeMalformed {
-		return nil, nil
-	}
 	return list, err
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/quic-go/quic-go"
@@ -45,7 +44,6 @@ type quicTransport struct {
 
 	searching      chan struct{} // holds a value during a search for a better node
 	searchedInVain time.Time     // when a search last found no current node; guarded by mu
-	leaderSeen     atomic.Pointer[leaderSeen]
 }
 
 func newQUICTransport(d Dialer, key keys.Signer, nodes []Node) (*quicTransport, error) {
@@ -326,7 +324,7 @@ func dialNode(ctx context.Context, so *socket, t dialTarget, use *keyUse) (*quic
 	line.KeepAlivePeriod = beat
 	line.HandshakeIdleTimeout = touchLimit // ctx ends sooner unless our key is signing
 	conn, err := so.dialer.Dial(ctx, paths.Target{Addr: t.addr, Key: t.at.Key, Cert: use.certificate(),
-		ALPN: []string{ALPN2, ALPN}, QUIC: line})
+		ALPN: []string{ALPN}, QUIC: line})
 	if err != nil && use.fault != nil {
 		return nil, use.fault
 	}

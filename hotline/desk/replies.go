@@ -45,7 +45,7 @@ type Reply struct {
 
 	Events *EventsView `cbor:"34,keyasint,omitempty"`
 	// Stale accompanies each reply to a read if the node is not current; an empty stream then has
-	// one reply with nothing else. It is sent only under ALPN2.
+	// one reply with nothing else.
 	Stale *Stale `cbor:"60,keyasint,omitempty"`
 }
 

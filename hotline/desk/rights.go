@@ -36,12 +36,6 @@ func (o *Officer) Ceiling() hotline.TLP {
 	return o.Roles[0].Ceiling()
 }
 
-// MaySee reports whether the statement's own label allows the officer to see it. Only the reader
-// roles are restricted by label. Nodes also apply the label of its subject; see [LabelOf].
-func (o *Officer) MaySee(st *hotline.Statement) bool {
-	return o.Ceiling() == 0 || st.Label() >= o.Ceiling()
-}
-
 // accessRule is one line of the table of SPEC §12: the roles that may send a request, and the
 // access mode of the request.
 type accessRule struct {

@@ -6,7 +6,7 @@ import (
 )
 
 // BodiesRequest requests statements with their opened bodies, newest first, for the search index on
-// an officer's machine (SPEC §12.3). An older node refuses it with CodeMalformed.
+// an officer's machine (SPEC §12.3).
 type BodiesRequest struct {
 	Kinds []hotline.Kind `cbor:"1,keyasint"`
 	From  uint64         `cbor:"2,keyasint,omitempty"` // only entries from this index on
@@ -30,11 +30,9 @@ type BodyView struct {
 	Blind []byte       `cbor:"5,keyasint,omitempty"`
 }
 
-// CacheKeyRequest requests the key of the officer's search cache. An older node refuses it with
-// CodeMalformed.
+// CacheKeyRequest requests the key of the officer's search cache.
 type CacheKeyRequest struct {
 	// Earlier asks instead for the key that went with an earlier signing key of the same officer.
-	// Nodes before 0.11 refuse it with CodeMalformed.
 	Earlier *keys.ID `cbor:"1,keyasint,omitempty"`
 }
 

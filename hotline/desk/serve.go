@@ -76,10 +76,6 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 	defer cancel()
 	defer func() { _ = conn.CloseWithError(CloseEnd, "") }()
 	places := make(chan struct{}, hotline.DeskStreams)
-	var older *olderDesk
-	if !marksStale(conn) {
-		older = new(olderDesk)
-	}
 	for {
 		select {
 		case places <- struct{}{}:
@@ -94,7 +90,7 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 		}
 		wg.Go(func() {
 			defer func() { <-places }()
-			x := requestStream{s: s, who: who, host: host, older: older}
+			x := requestStream{s: s, who: who, host: host}
 			x.serve(ctx)
 		})
 	}
@@ -102,10 +98,9 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 
 // requestStream is one request with its replies.
 type requestStream struct {
-	s     *quic.Stream
-	who   Officer
-	host  Host
-	older *olderDesk // nil if the desk knows Reply.Stale
+	s    *quic.Stream
+	who  Officer
+	host Host
 }
 
 func (x *requestStream) serve(ctx context.Context) {
@@ -141,15 +136,9 @@ func (x *requestStream) handleRequest(ctx context.Context) error {
 		ctx, cancel = context.WithTimeout(ctx, hotline.DeskExchange)
 		defer cancel()
 	}
-	if x.older != nil {
-		x.older.noteRequest(req)
-	}
 	var sendErr error
 	err = x.host.Handle(ctx, x.who, req, func(r *Reply) error {
-		if sendErr == nil && x.older != nil {
-			r, sendErr = x.older.adapt(req, r)
-		}
-		if sendErr == nil && r != nil {
+		if sendErr == nil {
 			sendErr = x.sendReply(redactBodies(&x.who, r))
 		}
 		return sendErr

@@ -7,11 +7,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"time"
 
-	"github.com/quic-go/quic-go"
-
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -24,16 +20,13 @@ type laggingHost struct {
 	events chan EventType
 }
 
-// joining is the asOf of a node that knows its leader, but is no voter yet.
-const joining = 100
-
-// startLagging starts a node. An older one shows that it lags only in its status.
-func startLagging(t *testing.T, p *hotlinetest.Party, name string, asOf hotline.Time, older bool) (*node, *laggingHost) {
+// startLagging starts a node.
+func startLagging(t *testing.T, p *hotlinetest.Party, name string, asOf hotline.Time) (*node, *laggingHost) {
 	h := &laggingHost{events: make(chan EventType)}
 	h.asOf.Store(int64(asOf))
 	h.handle = func(ctx context.Context, _ Officer, req *Request, send func(*Reply) error) error {
 		r, asOf := &Reply{Text: name}, hotline.Time(h.asOf.Load())
-		if asOf != 0 && !older {
+		if asOf != 0 {
 			r.Stale = NewStale(name, asOf, 1000)
 		}
 		switch {
@@ -41,13 +34,6 @@ func startLagging(t *testing.T, p *hotlinetest.Party, name string, asOf hotline.
 			return nil
 		case req.Drafts != nil:
 			r.Text = ""
-		case req.Status != nil:
-			r.Status = &StatusView{Node: name, Leader: "XA-3", Voters: []string{name}, Time: asOf, Clock: 1000}
-			if asOf == joining {
-				r.Status.Voters = nil
-			} else if asOf != 0 {
-				r.Status.Leader = ""
-			}
 		case req.Watch != nil:
 			for r.Event = (&Event{Type: EventBegin}); send(r) == nil; {
 				select {
@@ -60,18 +46,7 @@ func startLagging(t *testing.T, p *hotlinetest.Party, name string, asOf hotline.
 		}
 		return send(r)
 	}
-	if older {
-		return startNodeSpeaking(t, p, name, h, ALPN), h
-	}
 	return startNode(t, p, name, h), h
-}
-
-// forBothVersions runs a test against nodes of this version, and against older ones.
-func forBothVersions(t *testing.T, test func(t *testing.T, p *hotlinetest.Party, older bool)) {
-	t.Parallel()
-	for name, older := range map[string]bool{"current": false, "older": true} {
-		t.Run(name, func(t *testing.T) { test(t, hotlinetest.NewParty("XA", "desk"), older) })
-	}
 }
 
 // dialFirst returns a client of the nodes that is connected to the first.
@@ -88,145 +63,88 @@ func dialFirst(t *testing.T, p *hotlinetest.Party, nodes ...*node) *Client {
 // Promise: every read leaves a stale node for a current one. If there is none, it gets the newest
 // state, marked with its age; so does an empty list.
 func TestReadsLeaveAStaleNode(t *testing.T) {
-	forBothVersions(t, func(t *testing.T, p *hotlinetest.Party, older bool) {
-		for third, want := range map[hotline.Time]*Stale{0: nil, 300: {"XA-3", 300, 700}} {
-			a, _ := startLagging(t, p, "XA-1", 200, older)
-			b, _ := startLagging(t, p, "XA-2", joining, older)
-			c, _ := startLagging(t, p, "XA-3", third, older)
-			for name, req := range requests() {
-				if req.Changes() || req.Watch != nil {
-					continue
-				}
-				client, ctx := dialFirst(t, p, a, b, c), TrackStale(t.Context())
-				check := func(r *Reply) error {
-					if r.Text != "XA-3" {
-						t.Errorf("%s: the caller got the reply of %q", name, r.Text)
-					}
-					return nil
-				}
-				var err error
-				if req.accessMode() == streams {
-					err = client.Stream(ctx, req, check)
-				} else if r, failed := client.Do(ctx, req); failed == nil {
-					err = check(r)
-				} else {
-					err = failed
-				}
-				got := StaleAnswer(ctx)
-				if err != nil || client.Node() != "XA-3" || (got == nil) != (want == nil) || got != nil && *got != *want {
-					t.Errorf("%s: at %s with the mark %v instead of %v: %v", name, client.Node(), got, want, err)
-				}
-				client.Close()
+	t.Parallel()
+	p := hotlinetest.NewParty("XA", "desk")
+	for third, want := range map[hotline.Time]*Stale{0: nil, 300: {"XA-3", 300, 700}} {
+		a, _ := startLagging(t, p, "XA-1", 200)
+		b, _ := startLagging(t, p, "XA-2", 100)
+		c, _ := startLagging(t, p, "XA-3", third)
+		for name, req := range requests() {
+			if req.Changes() || req.Watch != nil {
+				continue
 			}
+			client, ctx := dialFirst(t, p, a, b, c), TrackStale(t.Context())
+			check := func(r *Reply) error {
+				if r.Text != "XA-3" {
+					t.Errorf("%s: the caller got the reply of %q", name, r.Text)
+				}
+				return nil
+			}
+			var err error
+			if req.accessMode() == streams {
+				err = client.Stream(ctx, req, check)
+			} else if r, failed := client.Do(ctx, req); failed == nil {
+				err = check(r)
+			} else {
+				err = failed
+			}
+			got := StaleAnswer(ctx)
+			if err != nil || client.Node() != "XA-3" || (got == nil) != (want == nil) || got != nil && *got != *want {
+				t.Errorf("%s: at %s with the mark %v instead of %v: %v", name, client.Node(), got, want, err)
+			}
+			client.Close()
 		}
-	})
+	}
 }
 
 // Promise: a program that does not track stale answers gets no stale backup or export, and nobody
 // gets a stale watch.
 func TestStaleCopiesAndWatchesAreRefused(t *testing.T) {
-	forBothVersions(t, func(t *testing.T, p *hotlinetest.Party, older bool) {
-		n, _ := startLagging(t, p, "XA-1", 200, older)
-		c := dialFirst(t, p, n)
-		for name, ctx := range map[string]context.Context{"backup": t.Context(), "export": t.Context(),
-			"watch": TrackStale(t.Context())} {
-			err := c.Stream(ctx, requests()[name], func(*Reply) error { return errors.New("a reply") })
-			if hotline.CodeOf(err) != hotline.CodeNotLeader {
-				t.Errorf("%s: %v", name, err)
-			}
+	t.Parallel()
+	p := hotlinetest.NewParty("XA", "desk")
+	n, _ := startLagging(t, p, "XA-1", 200)
+	c := dialFirst(t, p, n)
+	for name, ctx := range map[string]context.Context{"backup": t.Context(), "export": t.Context(),
+		"watch": TrackStale(t.Context())} {
+		err := c.Stream(ctx, requests()[name], func(*Reply) error { return errors.New("a reply") })
+		if hotline.CodeOf(err) != hotline.CodeNotLeader {
+			t.Errorf("%s: %v", name, err)
 		}
-	})
+	}
 }
 
 // Promise: a watch ends when its node is cut off, and the next one begins at a current node.
 func TestWatchEndsWhenItsNodeIsCutOff(t *testing.T) {
-	forBothVersions(t, func(t *testing.T, p *hotlinetest.Party, older bool) {
-		a, host := startLagging(t, p, "XA-1", 0, older)
-		b, _ := startLagging(t, p, "XA-2", 0, older)
-		c := dialFirst(t, p, a, b)
-		err := c.Stream(t.Context(), requests()["watch"], func(r *Reply) error {
-			if r.Event.Type == EventBegin {
-				host.asOf.Store(200)
-				host.events <- EventWake
-			}
-			return nil
-		})
-		if hotline.CodeOf(err) != hotline.CodeNotLeader {
-			t.Fatal(err)
+	t.Parallel()
+	p := hotlinetest.NewParty("XA", "desk")
+	a, host := startLagging(t, p, "XA-1", 0)
+	b, _ := startLagging(t, p, "XA-2", 0)
+	c := dialFirst(t, p, a, b)
+	err := c.Stream(t.Context(), requests()["watch"], func(r *Reply) error {
+		if r.Event.Type == EventBegin {
+			host.asOf.Store(200)
+			host.events <- EventWake
 		}
-		err = c.Stream(t.Context(), requests()["watch"], func(r *Reply) error { return errors.New(r.Text) })
-		if err.Error() != "XA-2" {
-			t.Errorf("the next watch: %v", err)
-		}
+		return nil
 	})
+	if hotline.CodeOf(err) != hotline.CodeNotLeader {
+		t.Fatal(err)
+	}
+	err = c.Stream(t.Context(), requests()["watch"], func(r *Reply) error { return errors.New(r.Text) })
+	if err.Error() != "XA-2" {
+		t.Errorf("the next watch: %v", err)
+	}
 }
 
 // Promise: a read at a current node is one request, and no other node is asked.
 func TestCurrentNodeIsAskedOnce(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
-	a, first := startLagging(t, p, "XA-1", 0, false)
-	b, second := startLagging(t, p, "XA-2", 0, false)
+	a, first := startLagging(t, p, "XA-1", 0)
+	b, second := startLagging(t, p, "XA-2", 0)
 	_, err := dialFirst(t, p, a, b).Do(t.Context(), requests()["inbox"])
 	if err != nil || !slices.Equal(first.calls(), []string{"inbox"}) || len(second.calls()) > 0 {
 		t.Errorf("%v, %v: %v", first.calls(), second.calls(), err)
-	}
-}
-
-// Promise: a stale node sends an older desk on to the next node, and answers one that has failed
-// over, without the field that it would refuse. It gives neither a backup.
-func TestOlderDeskIsTurnedAwayOnce(t *testing.T) {
-	t.Parallel()
-	p := hotlinetest.NewParty("XA", "desk")
-	n, _ := startLagging(t, p, "XA-1", 200, false)
-	cert, err := p.Officer("A1").Certificate()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, session := range [][][2]string{
-		{{"documents", "answered"}, {"status", "turned away"}, {"drafts", "turned away"}},
-		{{"status", "answered"}, {"ready", "answered"}, {"drafts", ""}, {"backup", "not-leader"}},
-	} {
-		conn, err := quic.DialAddr(t.Context(), n.Addr,
-			keys.ClientTLS(cert, ALPN, func(keys.Public) error { return nil }), QUICConfig())
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, step := range session {
-			got := ""
-			err := sendAndStreamReplies(t.Context(), conn, requests()[step[0]], func(r *Reply) error {
-				if got = string(r.Code); r.Code == "" && r.Stale == nil {
-					got = "answered"
-				}
-				return nil
-			})
-			if errors.Is(err, errSent) {
-				got = "turned away"
-			}
-			if got != step[1] {
-				t.Errorf("%s: %q instead of %q: %v", step[0], got, step[1], err)
-			}
-		}
-		_ = conn.CloseWithError(CloseEnd, "")
-	}
-}
-
-// Promise: a read at an older node asks for its status too, unless a recent one has named a leader.
-func TestRecentStatusVouchesForAnOlderNode(t *testing.T) {
-	t.Parallel()
-	p := hotlinetest.NewParty("XA", "desk")
-	for age, want := range map[time.Duration]int{-time.Hour: 2, olderNodeTrust: 3} {
-		n, host := startLagging(t, p, "XA-1", 0, true)
-		c := dialFirst(t, p, n)
-		if _, err := c.Do(t.Context(), requests()["status"]); err != nil {
-			t.Fatal(err)
-		}
-		// A status from the future stays recent, however slow the test is.
-		c.transport.(*quicTransport).leaderSeen.Load().at = time.Now().Add(-age)
-		_, err := c.Do(t.Context(), requests()["inbox"])
-		if calls := host.calls(); err != nil || len(calls) != want {
-			t.Errorf("at the age of %s, the requests are %v: %v", age, calls, err)
-		}
 	}
 }
 

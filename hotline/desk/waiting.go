@@ -43,8 +43,7 @@ type RungView struct {
 	Targets []string     `cbor:"3,keyasint,omitempty" json:"targets,omitempty"`
 }
 
-// DutiesRequest requests the open duties that a status has no room for. An older node refuses it
-// with CodeMalformed.
+// DutiesRequest requests the open duties that a status has no room for.
 type DutiesRequest struct {
 	// From asks for all duties to acknowledge statements from this party, one per row. If it is
 	// empty, the answer has the first hotline.MaxDeskDuties rows that GroupSimilarIntoRows returns.

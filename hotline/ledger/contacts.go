@@ -18,9 +18,6 @@ func (h *partyState) dutyList() dutyList { return dutyList{"~", &h.NextClock, &h
 // PartyDuties returns the open duties of this party that concern no peer and no case.
 func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties) }
 
-// Deprecated: use PartyDuties.
-func (s *State) House() []*Duty { return s.PartyDuties() }
-
 // openContactTestDuty opens the duty to test all our contact points again. Its term starts at the
 // last check recorded in our directory or, without one, when the convention began to require
 // checks. The duty is never overdue before the convention requires it, and gets no reminders dated

@@ -41,12 +41,3 @@ func (s *State) recordDutyChange(d *Duty, change TurnType) {
 			Unseen: isOwedByPeer(d) && !s.KeepsLog(d.Peer)})
 	}
 }
-
-// Turn is the former name of DutyChange.
-// Deprecated: use DutyChange.
-type Turn = DutyChange
-
-// Turns returns the changes of duties.
-//
-// Deprecated: use DutyChanges.
-func (r *Replay) Turns() []Turn { return r.changes }

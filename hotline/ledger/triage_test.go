@@ -48,14 +48,14 @@ func TestSettledHitDoesNotRingAgain(t *testing.T) {
 	}
 }
 
-// Promise: InTriage, and the released name Waits, report the hits in the queue and no others.
+// Promise: InTriage reports the hits in the queue and no others.
 func TestOnlyAQueuedHitIsInTriage(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)
 	queued := hit("1")
 	w.must(a, &ledger.Command{Type: ledger.Hit, Hit: queued})
 	for key, want := range map[string]bool{queued.Key: true, "another": false} {
-		if in, waits := a.state.InTriage(key), a.state.Waits(key); in != want || waits != want {
-			t.Errorf("hit %s: InTriage %v and Waits %v, want %v", key, in, waits, want)
+		if in := a.state.InTriage(key); in != want {
+			t.Errorf("hit %s: InTriage %v, want %v", key, in, want)
 		}
 	}
 }

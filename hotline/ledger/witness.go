@@ -51,9 +51,6 @@ func CallsForCheckpoint(t hotline.EntryType) bool {
 // forever.
 func (s *State) CheckpointSize() uint64 { return s.checkpointSize }
 
-// Deprecated: use CheckpointSize.
-func (s *State) Weighty() uint64 { return s.CheckpointSize() }
-
 // ToWitness returns the content of the next entry that lists the checkpoints we cosigned. It
 // returns nil if there are no new ones, or if the last such entry is too recent at t.
 func (s *State) ToWitness(t hotline.Time) *hotline.Witnessed {

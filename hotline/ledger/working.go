@@ -48,9 +48,6 @@ func (s *State) InTriage(hitKey string) bool {
 	return slices.ContainsFunc(s.working.Hits, func(h hotline.Hit) bool { return h.Key == hitKey })
 }
 
-// Deprecated: use InTriage.
-func (s *State) Waits(hitKey string) bool { return s.InTriage(hitKey) }
-
 // Lost returns how many hits were refused because the triage queue was full.
 func (s *State) Lost() uint64 { return s.working.Lost }
 

@@ -136,3 +136,31 @@ func TestDeskThatRefusesTheSuiteIsAFinding(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a group takes no amendment to a later suite while one of its nodes is not known to speak
+// that suite, because that node's log would diverge. The refusal and a finding name the node.
+func TestAmendmentWaitsForEveryNode(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		a.nodes = append(a.nodes, w.start(a.cfgs[0]), w.start(a.cfgs[1]))
+		a.submit(t, 0, a.Detection(now()))
+
+		next := a.Convention.Convention
+		next.Version, next.Previous, next.Suite, next.ValidFrom = 2, a.Convention.Hash, hotline.Suite3, now()+7*24*3600_000
+		amendment := hotlinetest.SignConvention(a.Convention, &next, a.Party, b.Party)
+		err := a.nodes[0].Import(t.Context(), amendment, false)
+		if hotline.CodeOf(err) != hotline.CodeVersion || !strings.Contains(err.Error(), "XA-3") {
+			t.Fatalf("without XA-3: %v", err)
+		}
+		until(t, "the finding", func() bool {
+			f := finding(a.nodes[0], ready.AmendmentWaits)
+			return f != nil && strings.Contains(f.Text, "XA-3")
+		})
+
+		a.nodes = append(a.nodes, w.start(a.cfgs[2]))
+		until(t, "the import", func() bool { return a.nodes[0].Import(t.Context(), amendment, false) == nil })
+		until(t, "the end of the finding", func() bool { return !hasFinding(a.nodes[0], ready.AmendmentWaits) })
+	})
+}

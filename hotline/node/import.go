@@ -54,7 +54,7 @@ func (n *Node) Import(ctx context.Context, document []byte, allowLockOut bool) e
 
 // Publish is like Import, with all that a request can allow.
 func (n *Node) Publish(ctx context.Context, r desk.PublishRequest) error {
-	// The leader makes these checks too, but not if it runs an older release.
+	// The leader makes these checks too. Here they also log what was overridden.
 	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: r.Document}}
 	if err := n.local.checker.CheckLockOut(r.Document); err != nil {
 		if !r.LockOut {
@@ -73,15 +73,7 @@ func (n *Node) Publish(ctx context.Context, r desk.PublishRequest) error {
 	if err := n.local.checker.CheckNodesSupportSuite(r.Document); err != nil {
 		return err
 	}
-	t := n.group.AskLeader(ctx, a)
-	// An older leader refuses a field that it does not know, and has no check to override.
-	for _, newestField := range []*bool{&a.Reinstate, &a.LockOut} {
-		if *newestField && t.Code == hotline.CodeMalformed {
-			*newestField = false
-			t = n.group.AskLeader(ctx, a)
-		}
-	}
-	return t.Err()
+	return n.group.AskLeader(ctx, a).Err()
 }
 
 // refusedDirectoryAlarm returns an alarm text if our newest directory in the documents folder is

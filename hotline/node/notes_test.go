@@ -168,8 +168,7 @@ func TestNotesFollowTheSealingKeys(t *testing.T) {
 	})
 }
 
-// Promise: a new node that has not started holds up neither the first call nor a later one, and
-// ready says when notes have closed the way back.
+// Promise: a new node that has not started holds up neither the first call nor a later one.
 func TestNotesDoNotWaitForANewNode(t *testing.T) {
 	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
@@ -185,16 +184,12 @@ func TestNotesDoNotWaitForANewNode(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if got := a.nodes[0].Ready().OldestRelease; got != "e95e8a1" {
-				t.Errorf("before any note, the oldest release is %q", got)
-			}
 			for range notesBefore {
 				note(hotline.NoteWrites)
 			}
 			w.listReplacement(a, 2, "127.0.0.1:9")
 			until(t, "the old node has left", func() bool { return len(a.status(t).Voters) == 2 })
 			note(hotline.NoteCalls)
-			until(t, "the way back is closed", func() bool { return a.nodes[0].Ready().OldestRelease == "dbb40289" })
 		})
 	}
 }

@@ -25,7 +25,7 @@ func (n *Node) serveConn(alpn string, conn *quic.Conn, who endpoint.Caller) {
 	switch alpn {
 	case link.ALPN, link.ALPN2:
 		n.peers.line.Serve(conn, who.Party, who.Name)
-	case desk.ALPN, desk.ALPN2:
+	case desk.ALPN:
 		n.local.desks.Serve(n.ctx, conn, who.Officer)
 	}
 }

@@ -53,12 +53,8 @@ func (r Report) String() string {
 		fmt.Fprintf(&b, "  %-8s %s\n", printableSingleLine(d.Officer), when)
 	}
 	if r.OldestRelease != "" {
-		earlier := "can too, unless an officer has tried a note that was refused"
-		if r.OldestRelease == releaseWithNotes {
-			earlier = "CANNOT, because the group has stored a note, an owner or a call"
-		}
-		fmt.Fprintf(&b, "\ngoing back: 0.4 and later can start on this data.\n  0.3 %s.\n"+
-			"  First remove newer keys from hotlined.toml (UPGRADING.md, Go back).\n", earlier)
+		fmt.Fprintf(&b, "\ngoing back: you can return to %s, but no further (UPGRADING.md, Go back).\n",
+			oldestRelease)
 	}
 	return b.String()
 }

@@ -106,7 +106,6 @@ type Facts struct {
 	// of which our log holds none.
 	NoContacts, NoNetworks []hotline.Party
 	MustSend               []string // the kinds of list that our party means to send
-	HasNotes               bool     // the group has stored a note
 
 	// OurDirectories holds those that the log remembers, oldest first.
 	OurDirectories []*hotline.Directory
@@ -249,11 +248,11 @@ const (
 	maxNamed    = 16
 )
 
-// The oldest releases to which a node can go back, by the commits that scripts know. A new Raft
-// command or snapshot field closes that way, so it needs a fact like Facts.HasNotes.
+// The oldest release to which a node can go back. Scripts know it by its commit. A new Raft command
+// or snapshot field closes that way once it is stored, and Check must then say so.
 const (
-	releaseWithNotes   = "dbb40289" // 0.4
-	releaseBeforeNotes = "e95e8a1"  // 0.3
+	oldestRelease       = "0.13"
+	oldestReleaseCommit = "ef771d81"
 )
 
 // doubtsClock reports whether a finding says that the time of our group may be wrong.
@@ -302,10 +301,7 @@ func Check(f *Facts) Report {
 		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceOnLeftOut(), c.adviceToEnableTCP(),
 			c.adviceOnBackups(), c.adviceOnKeys(), c.advice)}
 	if f.Self != "" {
-		r.OldestRelease = releaseBeforeNotes
-		if f.HasNotes {
-			r.OldestRelease = releaseWithNotes
-		}
+		r.OldestRelease = oldestReleaseCommit
 	}
 	for _, n := range f.Nodes {
 		if n.Suite != 0 {

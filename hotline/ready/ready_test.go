@@ -146,7 +146,7 @@ func TestFindings(t *testing.T) {
 		{"a sealing key of low order", func(f *ready.Facts) {
 			f.Others[0].Sealing, _ = keys.NewSealingPublic(make([]byte, 1216))
 		}, "broken bad-sealing-key", "XB"},
-		{"notes close the way back", func(f *ready.Facts) { f.HasNotes = true }, "", "0.3 CANNOT"},
+		{"the way back", func(*ready.Facts) {}, "", "return to 0.13"},
 		{"49 statements wait", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 49, "XC": 49} }, "", ""},
 		{"a flood", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 1400, "XC": 1} }, "degraded flood",
 			"1400 statements of XB wait"},

@@ -23,11 +23,6 @@ import (
 // sensor.MaxPrefixes networks.
 const maxSize = 8 << 20
 
-// MaxFile is the size up to which every release reads a configuration file.
-//
-// Deprecated: Load has its own limit.
-const MaxFile = 1 << 20
-
 // Config is the whole configuration of one node. A running node can reload Pages and Officers; any
 // other change takes effect after a restart.
 type Config struct {

@@ -266,7 +266,7 @@ func (g *group) startRelay(name string) *relay {
 	cert, err := b.XA.Nodes[name].Certificate()
 	b.must(err)
 	l, err := quic.Listen(b.socket(),
-		keys.ServerTLS(cert, []string{desk.ALPN2}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
+		keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
 	b.must(err)
 	r := &relay{node: g.node, addr: l.Addr().String()}
 	ctx, cancel := context.WithCancel(context.Background())

@@ -38,16 +38,16 @@ func TestNoteNeedsThePassphraseAndIsKeptOnce(t *testing.T) {
 	}
 }
 
-// Promise: at a node that knows no notes a case opens as before, and a note is refused in plain
-// words and stays in its box. A text that a node has changed is not shown.
-func TestNotesAtAnOlderOrLyingNode(t *testing.T) {
+// Promise: a note that the group cannot take yet is refused in plain words, and stays in its box. A
+// text that a node has changed is not shown.
+func TestNotesAtARefusingOrLyingNode(t *testing.T) {
 	t.Parallel()
 	b := newFaultyBed(t, "L1", "hotline")
 	page, notes := b.openCase()
 	form := []string{"do", "keep", "status", "ACTUAL", "note", "Do not answer."}
 	b.Group.Refuse(func(r *desk.Request) error {
-		if r.Note != nil || r.Notes != nil {
-			return hotline.Refuse(hotline.CodeMalformed, "unknown field")
+		if r.Note != nil {
+			return hotline.Refuse(hotline.CodeVersion, "node XA-3 has not said which it runs")
 		}
 		return nil
 	})

@@ -9,7 +9,6 @@ package enclosed
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"path"
@@ -57,17 +56,6 @@ func Read(name string) Content {
 		return Content{Faults: []error{err}}
 	}
 	return Find(raw)
-}
-
-// Envelopes returns the envelopes in a file. If there is none, the error says why.
-//
-// Deprecated: Use Read, which also reports damaged envelopes next to complete ones.
-func Envelopes(path string) ([][]byte, error) {
-	c := Read(path)
-	if len(c.Envelopes) > 0 {
-		return c.Envelopes, nil
-	}
-	return nil, errors.Join(append(c.Faults, c.None)...)
 }
 
 // Find returns the content of a file that has been read.

@@ -142,8 +142,8 @@ func TestEnvelopesComeOutUnchanged(t *testing.T) {
 			if strings.HasPrefix(name, "two") {
 				want = append(want, two)
 			}
-			if got, err := Envelopes(fileOf(t, []byte(content))); err != nil || !slices.EqualFunc(got, want, bytes.Equal) {
-				t.Errorf("%d envelopes, want %d; %v", len(got), len(want), err)
+			if c := Read(fileOf(t, []byte(content))); !slices.EqualFunc(c.Envelopes, want, bytes.Equal) {
+				t.Errorf("%d envelopes, want %d; %v", len(c.Envelopes), len(want), c.None)
 			}
 			if c := Find([]byte(content)); len(c.Faults) > 0 != strings.Contains(name, "cut off") {
 				t.Errorf("faults %v", c.Faults)
@@ -163,8 +163,9 @@ func TestRefusalNamesTheContent(t *testing.T) {
 		"an envelope is incomplete or damaged": head + multipart("mixed", "one", text,
 			attachment(bin, "base64", "attachment", half)),
 	} {
-		if list, err := Envelopes(fileOf(t, []byte(content))); len(list) > 0 || err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%d envelopes, %v, want %s", len(list), err, want)
+		c := Read(fileOf(t, []byte(content)))
+		if err := errors.Join(append(c.Faults, c.None)...); len(c.Envelopes) > 0 || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%d envelopes, %v, want %s", len(c.Envelopes), err, want)
 		}
 	}
 }

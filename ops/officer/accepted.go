@@ -91,7 +91,6 @@ func (s *Session) Update(ctx context.Context) (err error) {
 
 // noteLongKnownKeys notes which replaced root keys the desk need not mention: our own, because our
 // people have imported the directory under it, and those that a node reports as known for 90 days.
-// An older node reports none.
 func (s *Session) noteLongKnownKeys(ctx context.Context, askNode bool) {
 	known := map[hotline.Party]uint64{s.Party(): s.Documents.Convention().Version}
 	if askNode {

@@ -136,6 +136,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	if err != nil || len(waiting) != 1 || waiting[0].Subject != alert.Statement.ID {
 		t.Fatalf("waiting: %+v, %v", waiting, err)
 	}
+	wantAnswersLikeANode(t, liaison, alert.Statement)
 	then := liaison.Now
 	liaison.Now = func() time.Time { return then().Add(24 * time.Hour) }
 	late, err := liaison.Connection().Status(ctx)
@@ -264,5 +265,43 @@ func TestPartyWithoutNodesKnowsThatItHasLeft(t *testing.T) {
 	_, err = openHome(t, homes[0]).Composer().Prepare(t.Context(), text)
 	if err == nil || Explain(err).Code != string(hotline.CodeConvention) {
 		t.Errorf("a new statement: %v", err)
+	}
+}
+
+// wantAnswersLikeANode asks an archive for what it answers otherwise than a node, or not at all.
+// alert is its only statement, and waits for an acknowledgement.
+func wantAnswersLikeANode(t *testing.T, s *Session, alert *hotline.Statement) {
+	t.Helper()
+	ctx, c := t.Context(), s.connection()
+	if v, err := c.StatusWithAttention(ctx); err != nil || len(v.Attention.Items) != 1 || len(v.Rows.Rows) != 1 {
+		t.Errorf("status: %+v, %v", v, err)
+	}
+	if v, err := c.FetchOpenDuties(ctx, &desk.StatusView{MoreDuties: 1}, &desk.DutiesRequest{}); err != nil || len(v.Rows) != 1 {
+		t.Errorf("duties: %+v, %v", v, err)
+	}
+
+	for kind, want := range map[hotline.Kind]int{hotline.KindAlert: 1, hotline.KindText: 0} {
+		if v, err := c.List(ctx, &Filter{Kinds: []hotline.Kind{kind}}, 10, 0); err != nil || len(v.Items) != want {
+			t.Errorf("list of %s: %+v, %v", kind, v, err)
+		}
+	}
+	if list, err := c.FetchCase(ctx, *alert.InCase(), s.Party()); err != nil || len(list) != 1 || list[0].Body == nil {
+		t.Errorf("case: %+v, %v", list, err)
+	}
+	if list, err := s.Reader().NewestNotes(ctx); err != nil || list != nil {
+		t.Errorf("notes: %+v, %v", list, err)
+	}
+	if key, err := c.FetchSearchCacheKey(ctx); err != nil || key == nil {
+		t.Errorf("key of the search cache: %v", err)
+	}
+
+	if r, err := s.Client.Ready(ctx); err != nil || r.Party != s.Party() {
+		t.Errorf("ready: %+v, %v", r, err)
+	}
+	if b, err := s.Client.Build(ctx); err != nil || b == nil {
+		t.Errorf("build: %v, %v", b, err)
+	}
+	if list, err := s.Client.Paths(ctx, desk.PathsRequest{}); err != nil || list != nil {
+		t.Errorf("paths: %v, %v", list, err)
 	}
 }

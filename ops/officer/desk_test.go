@@ -29,7 +29,6 @@ type deskLog struct {
 	shortLog
 	*Session
 	xa, xb *hotlinetest.Party
-	old    bool            // refuses filters, as a node without suite 2 does
 	peers  []desk.PeerView // if set, the status holds only these
 }
 
@@ -55,9 +54,6 @@ func (l *deskLog) Handle(ctx context.Context, o desk.Officer, r *desk.Request, s
 	}
 	if r.Inbox == nil {
 		return l.shortLog.Handle(ctx, o, r, send)
-	}
-	if l.old && (r.Inbox.Kinds != nil || r.Inbox.Since != 0) {
-		return hotline.Refuse(hotline.CodeMalformed, "not strict cbor: unknown field")
 	}
 	v := new(desk.InboxView)
 	for _, x := range slices.Backward(l.list) {
@@ -384,15 +380,13 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 		l.list = append(l.list, &desk.ShowView{Item: desk.InboxItem{Index: uint64(len(l.list) + 1), Time: at + 1,
 			Kind: hotline.KindLineTest}})
 	}
-	for _, l.old = range []bool{false, true} {
-		list, err := l.Reader().Subjects(t.Context(), FormOf(hotline.KindSupplement))
-		var got []hotline.ID
-		for _, x := range list {
-			got = append(got, x.ID)
-		}
-		if want := []hotline.ID{fresh.ID, touched.ID, owed.ID}; err != nil || !slices.Equal(got, want) {
-			t.Errorf("old node %v: offered %v, want %v, error %v", l.old, got, want, err)
-		}
+	subjects, err := l.Reader().Subjects(t.Context(), FormOf(hotline.KindSupplement))
+	var got []hotline.ID
+	for _, x := range subjects {
+		got = append(got, x.ID)
+	}
+	if want := []hotline.ID{fresh.ID, touched.ID, owed.ID}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("offered %v, want %v, error %v", got, want, err)
 	}
 	v, _, err := l.Connection().Find(t.Context(), text.ID.String())
 	if err != nil {

@@ -18,8 +18,8 @@
 //	...
 //	sent, err := s.Signer().Deliver(ctx, m)
 //
-// This package holds the session and the released names, and calls the packages below internal in
-// their order. [Composer.Fill] and [Signer.Deliver] show it:
+// This package holds the session, and calls the packages below internal in their order.
+// [Composer.Fill] and [Signer.Deliver] show it:
 //
 //  1. form parses the answers. It alone knows them by name, and so also fills the body.
 //  2. query fetches all that the form builds on, as one value.

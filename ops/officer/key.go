@@ -55,9 +55,6 @@ func (s *Session) Suspend(ctx context.Context, name string) error {
 	}
 	_, err := s.Client.Do(ctx, &desk.Request{Suspend: &desk.SuspendRequest{Officer: name}})
 	switch code := hotline.CodeOf(err); {
-	case code == hotline.CodeMalformed && name != "":
-		return Refuse(hotline.CodeVersion, "upgrade it; or "+withRoot,
-			"node %s runs an older version, which cannot suspend a key", s.Client.Node())
 	case code == hotline.CodeNotFound:
 		return failure.WithHint(err, "hotline documents lists the officers")
 	case code == hotline.CodeDenied && s.Self.Has(hotline.Authority):

@@ -35,17 +35,10 @@ func (s *Session) Import(ctx context.Context, req desk.PublishRequest) (*ready.P
 	}
 	preview := s.previewDirectoryChanges(ctx, next, document)
 	if preview != nil && preview.LocksOut && !req.LockOut {
-		// Refuse the directory here, because an older node would accept it despite the lock-out.
+		// Refuse the directory here, because an archive would accept it despite the lock-out.
 		return preview, preview.Err()
 	}
 	_, err := s.Client.Do(ctx, &desk.Request{Publish: &req})
-	// An older node refuses a field that it does not know, and has no check to override.
-	for _, newestField := range []*bool{&req.Reinstate, &req.LockOut} {
-		if *newestField && hotline.CodeOf(err) == hotline.CodeMalformed {
-			*newestField = false
-			_, err = s.Client.Do(ctx, &desk.Request{Publish: &req})
-		}
-	}
 	after := *s
 	if after.Documents = next; err != nil && (desk.Decided(err) || !after.wasDocumentAccepted(ctx, document, err)) {
 		return preview, err

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// searchLog is a deskLog that sends bodies, two to a page. Without a key it refuses as a released
-// node does.
+// searchLog is a deskLog that sends bodies, two to a page. Without a key it refuses as it would an
+// officer who may not read all bodies.
 type searchLog struct {
 	*deskLog
 	key     []byte
@@ -30,7 +30,7 @@ func (l *searchLog) Handle(ctx context.Context, o desk.Officer, r *desk.Request,
 	case r.CacheKey == nil && r.Bodies == nil:
 		return l.deskLog.Handle(ctx, o, r, send)
 	case l.key == nil:
-		return hotline.Refuse(hotline.CodeMalformed, "not strict cbor: unknown field")
+		return hotline.Refuse(hotline.CodeDenied, "this role does not read bodies")
 	case r.CacheKey != nil:
 		return send(&desk.Reply{CacheKey: &desk.CacheKeyView{Key: l.key}})
 	}
@@ -53,7 +53,7 @@ func (l *searchLog) Handle(ctx context.Context, o desk.Officer, r *desk.Request,
 // now. A result that covers less than the whole log says so.
 func TestSearchCacheFollowsTheGroup(t *testing.T) {
 	l := &searchLog{deskLog: newDeskLog(t)}
-	l.Client, l.old, l.Settings.Home = desk.Local(desk.Officer{Name: "XA-O1", Roles: hotline.Roles}, l), true, t.TempDir()
+	l.Client, l.Settings.Home = desk.Local(desk.Officer{Name: "XA-O1", Roles: hotline.Roles}, l), t.TempDir()
 	at := hotlinetest.Epoch
 	write := func() {
 		at++
@@ -79,7 +79,7 @@ func TestSearchCacheFollowsTheGroup(t *testing.T) {
 	for range 5 {
 		write()
 	}
-	find("with a released node", new(Searcher), 5)
+	find("without a key", new(Searcher), 5)
 	if _, err := os.Stat(filepath.Join(l.Settings.Home, cacheFile)); !os.IsNotExist(err) {
 		t.Errorf("a cache was written without a key: %v", err)
 	}

@@ -30,11 +30,6 @@ const maxNetworkFile = 64 << 20
 // maxNetworkLine limits a line of such a file, in bytes.
 const maxNetworkLine = 64 << 10
 
-// ReadNetworks returns the networks of a list.
-//
-// Deprecated: Use ReadNetworksOf, which also reads the statistics of a registry.
-func ReadNetworks(name string) (list []netip.Prefix, err error) { return ReadNetworksOf(name, "") }
-
 // ReadNetworksOf reads a party's networks from a file. Each line is an entry for [strict.Networks],
 // or a row of a regional Internet registry's statistics; rows of other countries are skipped. # or
 // ; starts a comment. The error names the line.

@@ -76,7 +76,7 @@ func SessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotli
 	}
 	t.Cleanup(func() { _ = socket.Close() })
 	l, err := quic.Listen(socket,
-		keys.ServerTLS(cert, []string{desk.ALPN2}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
+		keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
 	if err != nil {
 		t.Fatal(err)
 	}

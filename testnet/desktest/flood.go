@@ -19,7 +19,6 @@ type Flood struct {
 	mu      sync.Mutex
 	waiting []*desk.ShowView
 	issued  hotline.Time
-	old     bool
 }
 
 // Flooded returns a session with one FLASH of XC, and then more of XB than a status holds.
@@ -64,13 +63,6 @@ func (f *Flood) Clear() {
 	f.waiting = nil
 }
 
-// BeOlder makes the node refuse a request for duties, as older nodes do.
-func (f *Flood) BeOlder() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.old = true
-}
-
 func (f *Flood) handle(_ context.Context, r *desk.Request, send func(*desk.Reply) error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -87,7 +79,7 @@ func (f *Flood) handle(_ context.Context, r *desk.Request, send func(*desk.Reply
 		v := &desk.StatusView{Party: "XA"}
 		v.SetDuties(duties)
 		return send(&desk.Reply{Status: v})
-	case r.Duties != nil && !f.old:
+	case r.Duties != nil:
 		return r.Duties.Answer(duties, send)
 	case r.Submit != nil:
 		st, err := hotline.Parse(r.Submit.Statement)

@@ -37,8 +37,7 @@ func Fetch(ctx context.Context, s *officer.Session, p Purpose) (*Key, error) {
 // maxEarlier limits the requests of FetchEarlier.
 const maxEarlier = 4
 
-// FetchEarlier returns the keys of the files that the officer left before getting a new key. A node
-// before 0.11 gives none.
+// FetchEarlier returns the keys of the files that the officer left before getting a new key.
 func FetchEarlier(ctx context.Context, s *officer.Session, p Purpose) (list []Key, _ error) {
 	former := FormerKeys(s)
 	for _, public := range former[:min(len(former), maxEarlier)] {
@@ -56,7 +55,7 @@ func FetchEarlier(ctx context.Context, s *officer.Session, p Purpose) (list []Ke
 func fetch(ctx context.Context, s *officer.Session, p Purpose, earlier *keys.ID) (*Key, error) {
 	r, err := s.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{Earlier: earlier}})
 	switch hotline.CodeOf(err) {
-	case hotline.CodeVersion, hotline.CodeMalformed, hotline.CodeDenied, hotline.CodeNotFound:
+	case hotline.CodeDenied, hotline.CodeNotFound:
 		return nil, nil
 	}
 	if err != nil {

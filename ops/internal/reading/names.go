@@ -148,8 +148,6 @@ func IsBenignTag(tag string) bool            { return values.IsBenignTag(tag) }
 func ZoneAtStart(text string) values.Zone    { return values.ZoneAtStart(text) }
 func ZoneOfTitle(text string) *time.Location { return values.ZoneOfTitle(text) }
 
-func Time(text string, now time.Time) (time.Time, Guess, *Problem) { return values.Time(text, now) }
-
 func MachineTime(text string, fallback *time.Location) (time.Time, Guess, error) {
 	return values.MachineTime(text, fallback)
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // memoryDesk is the desk of XA-O1 over a log in memory, which takes any statement without the
-// ledger's rules. Like an older node, it has no list of live cases.
+// ledger's rules. Like an archive, it has no list of live cases.
 type memoryDesk struct {
 	*testing.T
 	session *officer.Session

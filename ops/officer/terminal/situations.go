@@ -11,9 +11,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// This layout is here, and not with the commands, because the released WriteOverview, WriteList and
-// WriteAttacks must print something. A second layout beside theirs would drift apart from it.
-
 // WriteAttacks prints each attack of an overview with the commands of its tasks, and counts the
 // cases that were not read.
 func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command CommandFunc) {

@@ -98,18 +98,6 @@ func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowV
 	p.WriteNotice()
 }
 
-// WritePreSigningCautions prints the warnings about a hit and a body, for an officer who signs
-// without seeing the statement first.
-//
-// Deprecated: Use officer.Composer.ReviewMessage.
-func (p *Sheet) WritePreSigningCautions(h *hotline.Hit, body hotline.Body) {
-	for _, text := range p.Formatter().PreSigningCautions(h, body) {
-		if text != "" {
-			p.Line(text)
-		}
-	}
-}
-
 // InboxLines returns a line for each inbox row, followed by a summary line if the row aggregates
 // several statements.
 func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {

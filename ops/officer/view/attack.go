@@ -37,7 +37,6 @@ type Attack struct {
 	Move   CaseAction
 	Steps  []casefile.Step // the next steps, as this desk works them out; see holdsStep
 	Calm   bool            // we have done our part, and the asker has not objected
-	Count  int             // always 1; kept for programs written when a row could stand for several attacks
 	// Untold holds those of Cases in which we have still to tell the other party that the attack
 	// has ended.
 	Untold   []hotline.CaseID

@@ -49,14 +49,13 @@ type CaseSummary struct {
 type Case struct {
 	CaseSummary
 	Conversation
-	TLP        hotline.TLP // the strictest label in the case, at least AMBER
-	Milestones []Milestone // no screen shows them
-	Drafts     []Draft
-	Notebook   Notebook // our owner and internal notes
-	Questions  []Counted
-	Next       []CaseAction // what the case needs from our party, the most urgent first
-	Awaited    []desk.Item  // what we wait for without a deadline
-	More       []CaseAction // what else this officer may do
+	TLP       hotline.TLP // the strictest label in the case, at least AMBER
+	Drafts    []Draft
+	Notebook  Notebook // our owner and internal notes
+	Questions []Counted
+	Next      []CaseAction // what the case needs from our party, the most urgent first
+	Awaited   []desk.Item  // what we wait for without a deadline
+	More      []CaseAction // what else this officer may do
 	// AttackRows holds the attacks as the lists show them, the gravest first and the ended ones
 	// last. On a trail, a row joins this case with the linked one.
 	AttackRows []Attack `json:"-"`
@@ -159,14 +158,6 @@ func (e *Entry) Deliveries() (list []Delivery) {
 		}
 	}
 	return list
-}
-
-// Milestone is a point in the usual course of a case.
-type Milestone struct {
-	// Name is detected, assessed, warned, asked, acknowledged, answered, confirmed, final,
-	// closed or retracted.
-	Name    string
-	Reached hotline.Time // 0 if the case has not come this far
 }
 
 // CaseAction is something that an officer can do in a case.

@@ -2,10 +2,8 @@ package view
 
 import (
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/seq"
 )
@@ -86,56 +84,3 @@ func AttentionFromStatus(v *desk.StatusView) *desk.AttentionView {
 	duties := DutiesFromStatus(v)
 	return &desk.AttentionView{Items: seq.Map(duties.Rows, desk.ItemOfDuty), More: duties.More}
 }
-
-// OpenWork returns what needs a person as text for a handover, a line each, the most urgent first:
-// what our party has to do, then what we wait for. It leaves out what the groups do by themselves,
-// hits and findings. The text ends with the number of items that do not fit.
-func OpenWork(b *codebook.Book, v *desk.StatusView) (handoverText string) {
-	var lines []string
-	all := AttentionFromStatus(v)
-	size, omitted := 0, all.More
-	for _, side := range []Side{Ours, Theirs} {
-		heading := map[Side]codebook.Key{Ours: "console.we-owe", Theirs: "console.owed-to-us"}[side]
-		for i := range all.Items {
-			it := &all.Items[i]
-			if WhoOwes(it.Duty.Class) != side || it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() {
-				continue
-			}
-			line := "- " + strings.Join(strings.Fields(handoverLine(b, it)), " ")
-			if size += len(line) + 1; size > maxOpenWork {
-				omitted += it.Count
-				continue
-			}
-			if heading != "" {
-				lines, heading = append(lines, b.Text(heading)+":"), ""
-			}
-			lines = append(lines, line)
-		}
-	}
-	if omitted > 0 {
-		more := b.Say("more-duties", "count", decimal(omitted))
-		lines = append(lines, codebook.WithoutIsolates(more))
-	}
-	return strings.Join(lines, "\n")
-}
-
-func handoverLine(b *codebook.Book, it *desk.Item) string {
-	d, p := &it.Duty, &Formatter{Book: b}
-	parts := []string{b.Status(d.Status), b.Precedence(d.Precedence)}
-	switch it.Cause {
-	case desk.CauseDuty:
-		parts = append(parts, b.Duty(d.Class), string(d.Peer), d.Subject.Short(),
-			b.Say("by", "time", d.Deadline.Std().Format("2006-01-02 15:04")+" UTC"))
-	case desk.CauseDraft:
-		parts = append(parts, d.Subject.Short(), b.Text("attention.draft", "officers", strings.Join(it.Who, " ")))
-	default:
-		parts = append(parts, d.Subject.Short(), strings.TrimSuffix(p.Trouble(it), ".")+".")
-	}
-	if it.Count > 1 {
-		parts = append(parts, "("+p.FormatFoldedDutyCount(&it.DutyRow)+")")
-	}
-	return codebook.WithoutIsolates(strings.Join(append(parts, p.Advice(it)), " "))
-}
-
-// maxOpenWork limits the text of OpenWork in bytes, leaving room for the officer's own words.
-const maxOpenWork = 4000

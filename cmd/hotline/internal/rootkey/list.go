@@ -22,7 +22,7 @@ const unknown = "unknown"
 type groupFacts struct {
 	directory *hotline.SignedDirectory // ours, as it is in force
 	// status and report are nil if this key may read only the documents. report.Listing is nil
-	// from a node of 0.10 or older.
+	// at a party without nodes.
 	status *desk.StatusView
 	report *ready.Report
 }
@@ -43,15 +43,13 @@ func fetchGroupFacts(ctx context.Context, s *cli.Session) (*groupFacts, error) {
 		}
 	}
 	reply, err := s.Client.Do(ctx, &desk.Request{Ready: &desk.ReadyRequest{Desks: true, Listing: true}})
-	if err == nil && reply.Ready != nil {
-		g.report = reply.Ready
-		return g, nil
-	}
-	if err != nil && hotline.CodeOf(err) != hotline.CodeMalformed {
+	if err != nil {
 		return nil, err
 	}
-	g.report, err = s.Client.Ready(ctx) // an older node refuses a field that it does not know
-	return g, err
+	if g.report = reply.Ready; g.report == nil {
+		return nil, desk.ErrAnswer
+	}
+	return g, nil
 }
 
 // hasFinding reports whether the readiness check has a finding about a node or an officer.
@@ -61,13 +59,10 @@ func (g *groupFacts) hasFinding(code ready.Code, name string) bool {
 	})
 }
 
-// explainUnknown says why a column is unknown in every row, or returns "".
-func (g *groupFacts) explainUnknown(column string) string {
-	switch {
-	case g.report == nil:
+// explainUnknown says why some columns are unknown in every row, or returns "".
+func (g *groupFacts) explainUnknown() string {
+	if g.report == nil {
 		return "This key may read only the directory, so the rest is unknown."
-	case g.report.Listing == nil && g.directory.KeepsLog():
-		return fmt.Sprintf("%s runs an older version, which does not report %s.", g.status.Node, column)
 	}
 	return ""
 }

@@ -37,7 +37,7 @@ func newNodeListCmd(a *cli.App) *cobra.Command {
 			}
 			list := g.listNodes(s.Documents.Of(s.Party()))
 			return s.PrintJSONOrText(list, func(w io.Writer) {
-				list.write(w, g.explainUnknown("the lag, or which nodes are up"), describeWaitingDirectory(s, g))
+				list.write(w, g.explainUnknown(), describeWaitingDirectory(s, g))
 			})
 		}),
 	}

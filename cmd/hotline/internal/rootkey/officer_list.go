@@ -36,7 +36,7 @@ func newOfficerListCmd(a *cli.App) *cobra.Command {
 			}
 			list := g.listOfficers(s.Time())
 			return s.PrintJSONOrText(list, func(w io.Writer) {
-				list.write(w, g.explainUnknown("the channels"), describeWaitingDirectory(s, g))
+				list.write(w, g.explainUnknown(), describeWaitingDirectory(s, g))
 			})
 		}),
 	}

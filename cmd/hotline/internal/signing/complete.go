@@ -16,6 +16,9 @@ import (
 // the local convention and directories.
 func registerFormCompletions(a *cli.App, cmd *cobra.Command, f *officer.Form) {
 	for _, field := range f.Fields() {
+		if IsRequestOutcomeField(field.Name) {
+			continue
+		}
 		a.RegisterFlagCompletion(cmd, field.Name, func(s *officer.Session) (list []cobra.Completion) {
 			for _, q := range s.Composer().Choices(f, answersFromFlags(cmd)) {
 				for _, c := range q.Choices {

@@ -276,6 +276,7 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 	flags := cmd.Flags()
 	for _, x := range fields {
 		switch {
+		case IsRequestOutcomeField(x.Name): // --outcome gives them all
 		case x.Switch:
 			flags.Bool(x.Name, false, x.Help)
 		case x.Commas:
@@ -290,8 +291,6 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 			flags.StringArray(mapFlag, nil, "roles of the observations' fields, as source=FIELD,target=FIELD; also source-port, "+
 				"target-port, time, protocol, end, count; may be given again for other records")
 		}
-		// Users give all outcomes with --outcome, so the flag for each single request is hidden.
-		flags.Lookup(x.Name).Hidden = IsRequestOutcomeField(x.Name)
 	}
 }
 

@@ -57,7 +57,7 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 				fmt.Fprintf(w, "files that follow evidence: %d in %s\n", len(kept), filepath.Join(args[0], "files"))
 			}
 			if err != nil {
-				// Listing files fails for technicians, who may not do so, and on older nodes.
+				// Listing files fails for technicians, who may not do so.
 				fmt.Fprintln(w, "files that follow evidence are not in it: an authority can add them with --files")
 			} else if len(left) > 0 {
 				fmt.Fprintf(w, "files that follow evidence and are not in it: %d; --files adds each that has arrived in full\n",

@@ -27,12 +27,8 @@ func saveForkProofs(ctx context.Context, s *cli.Session, dir string) (savedForks
 	saved := savedForks{Files: []string{}, Unasked: []string{}}
 	proofs, failed := s.Client.Forks(ctx)
 	for _, node := range slices.Sorted(maps.Keys(failed)) {
-		why := failed[node].Error()
-		if hotline.CodeOf(failed[node]) == hotline.CodeMalformed {
-			why = "its version cannot send them"
-		}
 		fmt.Fprintf(s.Err, "hotline: warning: proofs on %s are missing (%s): copy forks/*.proof from its data directory\n",
-			node, hotline.Printable(why))
+			node, hotline.Printable(failed[node].Error()))
 		saved.Unasked = append(saved.Unasked, node)
 	}
 	for _, raw := range proofs {

@@ -301,7 +301,7 @@ func forgetEarlierWatches(climbs []ladder.Climb, before hotline.Time) {
 
 func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "submit FILE", Aliases: []string{"set"}, Short: "Sign a ladder, as an authority, and put it in force",
+		Use: "submit FILE", Short: "Sign a ladder, as an authority, and put it in force",
 		Args: cobra.ExactArgs(1),
 		Long: "Signs a ladder, as an authority, and puts it in force. A seat without a ladder of its own wakes all officers of the seat.\n\n" +
 			"The file replaces all watches, also covers that were entered at the desk. With a later from, it replaces only the\n" +

@@ -252,8 +252,6 @@ func (b *Book) exchangeWith(ctx context.Context, names []string) []string {
 		wg.Go(func() {
 			reply := b.Group.AskNode(ctx, name, request)
 			switch err := reply.Err(); {
-			case reply.Code == hotline.CodeMalformed:
-				faults[i] = name + " runs an older version, and pages by its hotlined.toml until it is upgraded"
 			case group.IsTransient(err):
 				faults[i] = name + " does not answer; it takes the change when it is back"
 			default:

@@ -186,7 +186,7 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 		}
 		return nil
 	}
-	tlsConf := keys.ServerTLS(e.cert, []string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN2, desk.ALPN}, allow)
+	tlsConf := keys.ServerTLS(e.cert, []string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow)
 	conf := &quic.Config{GetConfigForClient: e.configForCaller}
 	ln, err := e.transport.Listen(tlsConf, conf)
 	if err != nil {
@@ -299,7 +299,7 @@ func (e *Endpoint) Reauthorize() {
 		switch {
 		case ok:
 			code = desk.CloseEnd
-		case who.alpn == desk.ALPN || who.alpn == desk.ALPN2:
+		case who.alpn == desk.ALPN:
 			code = desk.CloseDenied
 		}
 		// Reauthorize may be called while a log entry is applied, so it must not block. The

@@ -172,7 +172,6 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		}
 		f.NoContacts = ch.lists.partiesWithout(s, f.Now, hotline.KindContacts)
 		f.NoNetworks = ch.lists.partiesWithout(s, f.Now, hotline.KindNetworks)
-		f.HasNotes = len(s.NodesKnowingNotes()) > 0
 		if c := s.Convention(f.Now); c != nil {
 			f.Convention = &c.Convention
 		}

@@ -31,7 +31,7 @@ func New(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
 	peers, officers := map[keys.ID]endpoint.Caller{}, map[keys.ID]endpoint.Caller{}
 	r := &Roster{
 		callers: map[string]map[keys.ID]endpoint.Caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},
-			desk.ALPN: officers, desk.ALPN2: officers},
+			desk.ALPN: officers},
 		Nodes: map[string]hotline.Node{},
 	}
 	for _, d := range directories {

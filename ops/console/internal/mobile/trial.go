@@ -62,7 +62,7 @@ func (s *Site) try(ctx context.Context, c *call) (*screen, error) {
 // each finding about the officer, even one that does no harm yet.
 func (s *State) checkWaking(ctx context.Context, b *codebook.Book) (remarks []string, canWake bool) {
 	r, err := s.Client.Do(ctx, &desk.Request{Ready: &desk.ReadyRequest{Desks: true, Listing: true}})
-	if err != nil || r.Ready == nil || r.Ready.Listing == nil { // as from a node of 0.10
+	if err != nil || r.Ready == nil || r.Ready.Listing == nil {
 		return []string{b.Text("mobile.trial-unknown")}, false
 	}
 	if !reaches(r.Ready, s.Self.Name) {

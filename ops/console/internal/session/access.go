@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 )
 
@@ -40,12 +39,10 @@ func (i *Session) currentAccess(ctx context.Context) access {
 	_, orders := i.Directory().SplitPrefixes()
 	if len(orders) > 0 && (&desk.Officer{Roles: i.Self.Roles}).MayRead() {
 		r, err := i.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{}})
-		switch {
-		case err == nil && r.CacheKey != nil:
-			sealingKeys = sha256.Sum256(r.CacheKey.Key)
-		case hotline.CodeOf(err) != hotline.CodeVersion: // for an older node, the order is the only sign
+		if err != nil || r.CacheKey == nil {
 			return ""
 		}
+		sealingKeys = sha256.Sum256(r.CacheKey.Key)
 	}
 	return access(fmt.Sprint(i.Self.Roles, len(orders), sealingKeys))
 }

@@ -98,7 +98,7 @@ func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 // newAttackRow returns the row of some attacks of one case that stand alike. It has only the
 // duties and steps that concern their parties.
 func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, alike []casefile.Attack) view.Attack {
-	row := view.Attack{First: alike[0], Cases: []hotline.CaseID{c.ID}, Count: 1, Listings: c}
+	row := view.Attack{First: alike[0], Cases: []hotline.CaseID{c.ID}, Listings: c}
 	concerns := map[hotline.Party]bool{"": true}
 	for _, a := range alike {
 		row.Victims = append(row.Victims, a.Victim)

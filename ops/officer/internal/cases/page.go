@@ -87,7 +87,6 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	summarizeCaseEntries(c, s.Party(), all)
 	c.Uncarried = courier.Uncarried(&s.Profile, &c.CaseSummary)
 	c.Unwarned = unwarned(c, past)
-	c.Milestones = milestonesOf(c, all)
 	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
 		return nil, err
 	}

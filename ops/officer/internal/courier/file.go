@@ -193,7 +193,7 @@ func (s *Courier) AttachmentDownloadProgress(ctx context.Context, body hotline.B
 	if !ok || e.File == nil || e.File.Sealed == nil {
 		return nil
 	}
-	// a node of an earlier version knows no files, and the statement is shown without them
+	// If the list cannot be read, the statement is shown without it.
 	if v, _ := s.findListedFile(ctx, e.File); v != nil {
 		return v
 	}
@@ -219,11 +219,8 @@ func (s *Courier) hasArrived(ctx context.Context, st *hotline.Statement, f *hotl
 	switch code := hotline.CodeOf(err); {
 	case v != nil:
 		return v.Whole, nil
-	case code == hotline.CodeDenied && s.Self.IsReader() && !errors.Is(err, desk.ErrKeyRefused):
-		// Only a node of 0.12 or earlier refuses a reader the list.
-		return false, failure.WithHint(err, "update hotlined on the nodes of your group")
 	case code == hotline.CodeDenied, code == hotline.CodeMalformed:
-		return false, group.ExplainUnsupportedRequest(err)
+		return false, err
 	case err == nil && s.Self.IsReader() && desk.StaleAnswer(ctx) == nil:
 		// A current node lists a file for a reader as soon as its statement is logged.
 		return false, failure.Say(hotline.CodeDenied, "ask an officer, who can run hotline file save "+st.ID.Short(),

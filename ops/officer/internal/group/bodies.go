@@ -17,7 +17,7 @@ import (
 )
 
 // FetchCase returns the accepted statements of a case in the order of the log. Within the limits
-// below they have their bodies. It takes one request, except at an older node.
+// below they have their bodies. It takes one request.
 func (s *Connection) FetchCase(ctx context.Context, id hotline.CaseID, self hotline.Party) ([]*history.Entry, error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
@@ -120,8 +120,8 @@ func (s *Connection) OpenEntries(ctx context.Context, entries []*history.Entry) 
 	return g.Wait()
 }
 
-// FetchSearchCacheKey returns the key of this officer's search cache. It returns nil if the node is
-// too old, or the officer may not read all bodies.
+// FetchSearchCacheKey returns the key of this officer's search cache. It returns nil if the
+// officer may not read all bodies.
 func (s *Connection) FetchSearchCacheKey(ctx context.Context) ([]byte, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{CacheKey: &desk.CacheKeyRequest{}},
 		func(r *desk.Reply) *desk.CacheKeyView { return r.CacheKey })
@@ -129,7 +129,7 @@ func (s *Connection) FetchSearchCacheKey(ctx context.Context) ([]byte, error) {
 		return v.Key, nil
 	}
 	switch hotline.Code(failure.Explain(err).Code) {
-	case hotline.CodeVersion, hotline.CodeDenied, hotline.CodeNotFound:
+	case hotline.CodeDenied, hotline.CodeNotFound:
 		return nil, nil
 	}
 	return nil, err
@@ -140,11 +140,11 @@ func (s *Connection) FetchBodies(ctx context.Context, r *desk.BodiesRequest) (*d
 	return SendRequest(ctx, s, &desk.Request{Bodies: r}, func(r *desk.Reply) *desk.BodiesView { return r.Bodies })
 }
 
-// showsAtOnce limits the concurrent requests to a node that cannot send bodies in bulk.
+// showsAtOnce limits the concurrent requests of FetchBodiesOneByOne.
 const showsAtOnce = 4
 
-// FetchBodiesOneByOne emulates a BodiesRequest with inbox and show requests, which every node
-// supports.
+// FetchBodiesOneByOne emulates a BodiesRequest with inbox and show requests, for an officer who
+// may not read all bodies.
 func (s *Connection) FetchBodiesOneByOne(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
 	page := new(desk.BodiesView)
 	var items []desk.InboxItem

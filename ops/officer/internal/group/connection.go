@@ -1,5 +1,4 @@
-// Package group sends the requests of the officer's side to our group, and knows what to ask an
-// older node instead.
+// Package group sends the requests of the officer's side to our group.
 package group
 
 import (
@@ -206,23 +205,9 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 	return s.FetchInboxPage(ctx, &desk.InboxRequest{Limit: limit, Before: before})
 }
 
-// FetchInboxPage returns one page of the log. It clears in r what the node is too old for.
+// FetchInboxPage returns one page of the log.
 func (s *Connection) FetchInboxPage(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
-	if err != nil && r.Phrases && failure.Explain(err).Code == string(hotline.CodeVersion) {
-		r.Phrases = false
-		return s.FetchInboxPage(ctx, r)
-	}
-	if err != nil && r.Answers && failure.Explain(err).Code == string(hotline.CodeVersion) {
-		r.Answers = false
-		return s.FetchInboxPage(ctx, r)
-	}
-	if err != nil && (r.NoLineTests || r.InCases || r.Case != nil) && failure.Explain(err).Code == string(hotline.CodeVersion) {
-		// An older node rejects the filters for line tests and cases. Ask without them; the caller
-		// must then filter the items itself.
-		r.NoLineTests, r.InCases, r.Case = false, false, nil
-		return s.FetchInboxPage(ctx, r)
-	}
 	if err == nil && uint64(len(v.Items)) > r.Limit {
 		return nil, failure.BadAnswer("%d statements instead of %d", len(v.Items), r.Limit)
 	}
@@ -236,17 +221,12 @@ func (s *Connection) ForEachStatement(ctx context.Context, visit func(*desk.Inbo
 }
 
 // ScanLog is ForEachStatement restricted by a request's filter. visit must check the filter again,
-// because older nodes ignore it.
+// because an archive ignores it.
 func (s *Connection) ScanLog(ctx context.Context, r desk.InboxRequest,
 	visit func(*desk.InboxItem) (more bool, err error)) error {
 	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // size of the first page
 	for seen := 0; seen < SearchDepth; {
 		v, err := s.FetchInboxPage(ctx, &r)
-		chooses := r.Kinds != nil || r.Since != 0
-		if err != nil && chooses && failure.Explain(err).Code == string(hotline.CodeVersion) {
-			r.Kinds, r.Since = nil, 0
-			continue
-		}
 		if err != nil {
 			return err
 		}
@@ -310,7 +290,7 @@ func (s *Connection) NewestPeerHead(ctx context.Context, to []hotline.Party) (*h
 }
 
 // FetchOpenDuties returns the open duties that r asks for. It takes them from the status v if that
-// lists them all, or if the node is too old for a DutiesRequest. Otherwise it asks the node.
+// lists them all. Otherwise it asks the node.
 func (s *Connection) FetchOpenDuties(ctx context.Context, v *desk.StatusView,
 	r *desk.DutiesRequest) (*desk.DutiesView, error) {
 	all := new(desk.DutiesView)
@@ -322,12 +302,8 @@ func (s *Connection) FetchOpenDuties(ctx context.Context, v *desk.StatusView,
 		return nil
 	}
 	if v.MoreDuties > 0 {
-		err := s.Client.Stream(ctx, &desk.Request{Duties: r}, add)
-		if hotline.CodeOf(err) != hotline.CodeMalformed {
-			return all, err
-		}
+		return all, s.Client.Stream(ctx, &desk.Request{Duties: r}, add)
 	}
-	all = &desk.DutiesView{More: v.MoreDuties}
 	return all, r.Answer(v.Duties, add)
 }
 
@@ -382,30 +358,20 @@ func (s *Connection) SendSubmission(ctx context.Context, req *desk.SubmitRequest
 	return r.Submit, nil
 }
 
-// StatusWithAttention returns the status with the list of what needs a person. An older node keeps
-// no such list, so it is made from the duties.
+// StatusWithAttention returns the status with the list of what needs a person. An archive keeps no
+// such list, so it is made from the duties.
 func (s *Connection) StatusWithAttention(ctx context.Context) (*desk.StatusView, error) {
 	r, err := s.Client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true, Attacks: true}})
-	if hotline.CodeOf(err) == hotline.CodeMalformed {
-		r, err = s.Client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true}})
-	}
-	if hotline.CodeOf(err) == hotline.CodeMalformed {
-		r, err = s.Client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
-	}
-	if err == nil && r.Status != nil && r.Attention != nil {
-		r.Status.Attention = r.Attention
-		return r.Status, nil
-	}
-	var v *desk.StatusView
-	switch {
-	case err == nil && r.Status != nil:
-		v = r.Status
-	case err != nil && hotline.CodeOf(err) != hotline.CodeMalformed:
+	if err != nil {
 		return nil, err
-	default:
-		if v, err = s.Status(ctx); err != nil {
-			return nil, err
-		}
+	}
+	v := r.Status
+	if v == nil {
+		return nil, failure.BadAnswer("no status")
+	}
+	if r.Attention != nil {
+		v.Attention = r.Attention
+		return v, nil
 	}
 	if v.Rows, err = s.FetchOpenDuties(ctx, v, &desk.DutiesRequest{}); err != nil {
 		return nil, err

@@ -39,7 +39,7 @@ func (s *Log) NewestNotes(ctx context.Context) ([]view.Notebook, error) {
 	return s.Notebooks(ctx, &desk.NotesRequest{Newest: true})
 }
 
-// Notebooks returns what r asks for. Only a request for all notes fails at an older node.
+// Notebooks returns what r asks for.
 func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) (list []view.Notebook, err error) {
 	if !s.MayKeepNotes() {
 		return nil, nil
@@ -58,9 +58,6 @@ func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) (list []view.
 		}
 		return nil
 	})
-	if hotline.CodeOf(err) == hotline.CodeMalformed && list == nil && !r.All {
-		return nil, nil // while one node is that old, the group takes no notes
-	}
 	return list, err
 }
 

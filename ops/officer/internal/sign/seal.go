@@ -350,15 +350,3 @@ func (u *Unsigned) AddRows(f *view.Fields, docs *ceremony.Documents) *view.Field
 	}
 	return f
 }
-
-// AddReviewRows is AddRows, with a row for some of the cautions.
-//
-// Deprecated: Use AddRows and officer.Composer.ReviewMessage.
-func (u *Unsigned) AddReviewRows(f *view.Fields, docs *ceremony.Documents) *view.Fields {
-	if u.AddRows(f, docs); u.message != nil {
-		for _, text := range slices.Concat(u.check.Cautions(f.Book), u.message.ObservationCautions(f.Book)) {
-			f.Rows = append(f.Rows, view.Row{Label: "mark", Name: f.Label("mark"), Value: text})
-		}
-	}
-	return f
-}

@@ -107,9 +107,6 @@ func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
 			s.Warn(failure.WithHint(err, "your text is kept as a note: hotline note "+n.Case.ID.Short()+" shows it"))
 		}
 		return b, failed
-	case code == hotline.CodeMalformed:
-		return nil, failure.Say(hotline.CodeVersion, "update every node: node "+s.Conn.Client.Node()+" runs an older program",
-			"notes-too-new")
 	case code == hotline.CodeVersion:
 		return nil, failure.Say(code, failure.Explain(err).Text, "notes-too-new")
 	case code == hotline.CodeLadder:

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 )
@@ -71,15 +70,6 @@ func CellTime(text string, fallback *time.Location, near time.Time) (time.Time, 
 		}
 	}
 	return time.Time{}, 0, cmp.Or(wrong, NewProblem(DayOrMonth, text))
-}
-
-// Time reads a text that holds one time and nothing else, by the rules for pasted rows.
-func Time(text string, now time.Time) (time.Time, Guess, *Problem) {
-	stamps, wrong := StampsOfCell(text)
-	if len(stamps) != 1 || !stamps[0].HasClock {
-		return time.Time{}, 0, cmp.Or(wrong, NewProblem(Unreadable, text))
-	}
-	return stamps[0].Resolve(0, Zone{}, now.Add(hotline.SkewMark))
 }
 
 var (

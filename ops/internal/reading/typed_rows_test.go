@@ -1,4 +1,4 @@
-package indicators
+package reading
 
 import (
 	"errors"
@@ -7,19 +7,33 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/hotline"
 )
 
-func newPaste() *Paste {
-	return &Paste{At: time.Date(2026, 1, 31, 1, 0, 0, 0, time.UTC), Now: time.Date(2026, 1, 31, 4, 0, 0, 0, time.UTC),
-		IsSource: netip.MustParsePrefix("198.51.100.0/24").Contains}
+// refusedAt names the part of a line that cannot be read.
+type refusedAt struct {
+	line       int
+	text       string
+	dayOrMonth bool
 }
 
-// Promise: nobody is warned about the note that the program itself adds to undated rows.
-func TestUndatedNoteIsNoUnrecognisedIndicator(t *testing.T) {
-	if got := FilterUnrecognised([]string{reading.UndatedNote(1772595067000), "a task"}); len(got) != 1 {
-		t.Errorf("unrecognised: %q", got)
+// readTyped reads a text in which nothing may stay open.
+func readTyped(t *testing.T, text string) (traffic hotline.Traffic, undated int, refused refusedAt) {
+	read, err := Read(Context{Detected: time.Date(2026, 1, 31, 1, 0, 0, 0, time.UTC),
+		Now: time.Date(2026, 1, 31, 4, 0, 0, 0, time.UTC), IsSource: netip.MustParsePrefix("198.51.100.0/24").Contains}, text)
+	wrong, _ := errors.AsType[*Problem](err)
+	switch {
+	case wrong != nil:
+	case err != nil:
+		t.Fatal(err)
+	case read.Unassigned != nil:
+		return traffic, 0, refusedAt{line: read.Unassigned.Line, text: read.Unassigned.Text}
+	case read.FirstOpen() != nil:
+		wrong = read.FirstOpen().Open
+	default:
+		return read.Traffic(), len(read.With(NoTime)), refused
 	}
+	return traffic, 0, refusedAt{wrong.Line, wrong.Text, wrong.Cause == DayOrMonth}
 }
 
 // Promise: a row reads the same in every ordinary form.
@@ -46,9 +60,8 @@ func TestPastedFormsReadAlike(t *testing.T) {
 		"\"target\";\"source\";\"time (UTC)\";\"protocol\"\n\"203.0.113.60:443\";\"198.51.100.77:51877\";\"" + at + "\";\"tcp\"",
 		"| time | proto | from | to |\n|---|---|---|---|\n| " + at + " | TCP | 198.51.100.77:51877 | 203.0.113.60:443 |",
 	} {
-		p := newPaste()
-		if err := p.Read(text); err != nil || p.Traffic.String() != want || p.Undated > 0 {
-			t.Errorf("%q: %v, %v", text, p.Traffic, err)
+		if got, undated, refused := readTyped(t, text); got.String() != want || undated > 0 {
+			t.Errorf("%q: %v, %v", text, got, refused)
 		}
 	}
 }
@@ -65,18 +78,17 @@ func TestPastedPartsAreKept(t *testing.T) {
 		"03:10-03:12 192.0.2.1 -> 192.0.2.2":                "03:10:00.000Z/2026-01-31T03:12:00.000Z 192.0.2.1 -> 192.0.2.2",
 		"last,first,dst\n03:40,03:31,192.0.2.2":             "03:31:00.000Z/2026-01-31T03:40:00.000Z * -> 192.0.2.2",
 	} {
-		p := newPaste()
-		err := p.Read(text)
-		got := strings.NewReplacer("observed 2026-01-31T", "", "\n", "|").Replace(p.Traffic.String())
-		if err != nil || got != want {
-			t.Errorf("%q: %s, %v", text, got, err)
+		traffic, _, refused := readTyped(t, text)
+		got := strings.NewReplacer("observed 2026-01-31T", "", "\n", "|").Replace(traffic.String())
+		if got != want {
+			t.Errorf("%q: %s, %v", text, got, refused)
 		}
 	}
 }
 
 // Promise: what cannot be read without guessing is refused with its line.
 func TestPasteRefusesWithTheLine(t *testing.T) {
-	for text, want := range map[string]PasteError{
+	for text, want := range map[string]refusedAt{
 		"192.0.2.1\n\n192.0.2.256":                      {3, "192.0.2.256", false},
 		"192.0.2.1:70000":                               {1, "192.0.2.1:70000", false},
 		"192.0.2.0/24":                                  {1, "192.0.2.0/24", false},
@@ -89,39 +101,8 @@ func TestPasteRefusesWithTheLine(t *testing.T) {
 		"src,dport\n192.0.2.1,web":                      {2, "web", false},
 		"03:31 192.0.2.1 192.0.2.2 -> 192.0.2.3 ::5 x2": {1, "03:31 192.0.2.1 192.0.2.2 -> 192.0.2.3 ::5 x2", false},
 	} {
-		var got *PasteError
-		if err := newPaste().Read(text); !errors.As(err, &got) || *got != want {
-			t.Errorf("%q: %v", text, err)
+		if _, _, got := readTyped(t, text); got != want {
+			t.Errorf("%q: %v", text, got)
 		}
 	}
-}
-
-// Promise: an address is found in a text in each spelling, and no other address is touched.
-func TestReplaceAddresses(t *testing.T) {
-	hide := func(a netip.Addr) bool { return a.String() == "192.0.2.9" || a.String() == "2001:db8::9" }
-	for text, want := range map[string]string{
-		"192.0.2.9, 192.0.2.90 and 192.0.2.9.": "X, 192.0.2.90 and X.",
-		"hxxp://192[.]0[.]2[.]9:80/a":          "hxxp://X:80/a",
-		"192.000.002.009":                      "X",
-		"[2001:DB8:0::9]:443 2001:db8::90":     "[X]:443 2001:db8::90",
-		"at 03:31:07 2001[:]db8[:][:]9":        "at 03:31:07 X",
-	} {
-		if got := ReplaceAddresses(text, "X", hide); got != want {
-			t.Errorf("%q: %q", text, got)
-		}
-	}
-}
-
-func FuzzPaste(f *testing.F) {
-	f.Add("time,src,dst\n2026-01-31 03:31:07,192.0.2.1:5,192.0.2.2")
-	f.Add("Jan 31 03:31:07 TCP 192.0.2.1 -> [2001:db8::1]:443 x2")
-	f.Fuzz(func(t *testing.T, text string) {
-		p := newPaste()
-		_ = p.Read(text)
-		for _, row := range p.Traffic.Rows {
-			if err := row.Validate(); err != nil {
-				t.Error(err)
-			}
-		}
-	})
 }

@@ -1,6 +1,0 @@
-package node
-
-// TuneMemory is Tune.
-//
-// Deprecated: call Tune.
-func TuneMemory() { Tune() }
