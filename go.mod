@@ -18,7 +18,7 @@ require (
 	github.com/go-webauthn/webauthn v0.18.2
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/raft v1.7.3 // 1.8.0 wants a go-metrics that raft-wal 0.4.2 does not build with
-	github.com/hashicorp/raft-wal v0.4.0
+	github.com/hashicorp/raft-wal v0.4.2
 	github.com/icholy/digest v1.2.0
 	github.com/jba/templatecheck v0.7.1
 	github.com/miekg/pkcs11 v1.1.2
