@@ -69,7 +69,7 @@ func addHelp(root *cobra.Command) {
 const exitCodesHelp = `An error is one line, "hotline: CODE: text; hint", or with --json one object.
 
     0    done
-    1    refused, or not confirmed: the code names the rule; nothing was done
+    1    refused, or not confirmed: the code names the rule; nothing was done, but for what the output of a flood lists
     2    the command line cannot be understood
     3    no node of the group was reached; nothing was done
     4    the outcome is unknown: hotline retry asks again with the same id

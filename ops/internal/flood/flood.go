@@ -62,6 +62,8 @@ type Log struct {
 	// Untargeted counts the events within the period whose lines name no target, as in the log of a
 	// web server. They count only if the officer names one.
 	Untargeted uint64
+	// OwnOfProxies has the proxies that have also made requests of their own, which do not count.
+	OwnOfProxies []netip.Addr
 
 	pairs  []pair
 	course course
@@ -117,6 +119,7 @@ func Read(ctx context.Context, file io.Reader, o Options) (*Log, error) {
 		return nil, err
 	}
 	c.log.Summary = *summary
+	c.log.leaveOutProxies()
 	c.log.sumTargets()
 	return c.log, nil
 }
@@ -180,6 +183,17 @@ func (c *counter) protocolNamed(name string) string {
 		}
 	}
 	return kept
+}
+
+func (l *Log) leaveOutProxies() {
+	l.pairs = slices.DeleteFunc(l.pairs, func(p pair) bool {
+		if l.Proxies[p.source] {
+			l.OwnOfProxies = append(l.OwnOfProxies, p.source)
+		}
+		return l.Proxies[p.source]
+	})
+	slices.SortFunc(l.OwnOfProxies, netip.Addr.Compare)
+	l.OwnOfProxies = slices.Compact(l.OwnOfProxies)
 }
 
 func (l *Log) sumTargets() {

@@ -1,6 +1,7 @@
 package flood
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
@@ -46,7 +47,7 @@ func TestForwardedAddressIsAskedAbout(t *testing.T) {
 			log := format[0] + linesOf(format[1], 3, proxy, client) + linesOf(format[1], 2, proxy, forged+", "+client) +
 				linesOf(format[1], 1, proxy, forged+", 2001:db8:f::1, "+client)
 			l := read(t, log, options("zone UTC"))
-			if l.Held != 6 || l.Unread != 0 || l.Doubts[0].Assumed != "" {
+			if l.Held != 6 || l.Unread != 0 {
 				t.Fatalf("got %+v", l.Summary)
 			}
 			for answer, want := range map[string]string{
@@ -94,15 +95,31 @@ func TestRefererIsNoForwardedAddress(t *testing.T) {
 	}
 }
 
-// Promise: one forged header stops no script, and blames nobody else.
-func TestRareForwardedAddressMayBeAssumed(t *testing.T) {
+// Promise: one forged header holds back only its own line, and blames nobody else.
+func TestForgedHeaderHoldsBackOneLine(t *testing.T) {
 	for name, format := range behindProxy {
 		log := format[0] + linesOf(format[1], 5, "198.51.100.7", "-") + linesOf(format[1], 1, "198.51.100.7", "192.0.2.9")
 		l := read(t, log, options("zone UTC"))
-		if len(l.Doubts) != 1 || l.Doubts[0].Assumed == "" {
-			t.Fatalf("%s: got %+v", name, l.Summary)
+		expect(t, name, l.Held, 1)
+		expect(t, name, sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.7*5")
+	}
+}
+
+// Promise: a proxy's own requests, such as its health checks, count only if the officer says that
+// it is no proxy.
+func TestProxyIsNotAccusedOfItsOwnRequests(t *testing.T) {
+	const proxy, outer, client = "192.0.2.80", "192.0.2.81", "198.51.100.7"
+	for name, format := range behindProxy {
+		log := format[0] + linesOf(format[1], 9, proxy, "-") + linesOf(format[1], 2, proxy, client+", "+outer) +
+			linesOf(format[1], 1, proxy, outer) + linesOf(format[1], 1, "198.51.100.8", "-")
+		for answer, want := range map[string]string{
+			"":                      "XA: 198.51.100.8*1",
+			"leave-out forwarded":   "XA: 198.51.100.8*1",
+			"second-last forwarded": "XA: 198.51.100.7*2 198.51.100.8*1",
+			"count forwarded":       "XA: 198.51.100.8*1; XC: 192.0.2.80*12",
+		} {
+			expect(t, name+": "+answer, sent(splitOf(t, read(t, log, options("zone UTC", answer)), 1, owners())), want)
 		}
-		expect(t, name, sent(splitOf(t, read(t, log, options("zone UTC", l.Doubts[0].Assumed)), 1, owners())), "XA: 198.51.100.7*6")
 	}
 }
 
@@ -205,20 +222,18 @@ func TestCourseCountsEachEvent(t *testing.T) {
 	}
 }
 
-// Promise: the answers that release 0.11 gave to a script still name the same fields.
-func TestAnswersOfOlderScriptsKeepTheirMeaning(t *testing.T) {
-	proxied := linesOf(nginx+` "$CHAIN"`, 2, "192.0.2.80", "198.51.100.7")
-	unknown := linesOf(`2026-03-20T10:00:00Z "GET /a/b HTTP/1.1" 503 $PEER 203.0.113.60`, 2, "198.51.100.7", "")
-	for _, c := range []struct{ log, answer, want string }{
-		{proxied, "map source=3,target=,time=2,layout=ef96f1f6b5", "XA: 198.51.100.7*2"},
-		{proxied, "map source=1,target=,time=2,layout=ef96f1f6b5", "XC: 192.0.2.80*2"},
-		{proxied, "leave-out ef96f1f6b5", ""},
-		{unknown, "map source=8,source-port=,target=9,target-port=,time=1,layout=188dc39f8d", "XA: 198.51.100.7*2"},
-	} {
-		l := read(t, c.log, options(c.answer))
-		expect(t, "doubts", len(l.Doubts), 0)
-		expect(t, c.answer, sent(splitOf(t, l, 1, owners())), c.want)
+// Promise: the numbers of a pasted text's fields, which are others in a log, choose no source.
+func TestMappingOfPastedTextIsRefused(t *testing.T) {
+	log := linesOf(`2026-03-20T10:00:00Z "GET /a/b HTTP/1.1" 503 $PEER 203.0.113.60`, 2, "198.51.100.7", "")
+	for _, answer := range []string{"map source=8,target=9,time=1,layout=188dc39f8d", "map source=5,time=1"} {
+		_, err := Read(t.Context(), strings.NewReader(log), options(answer))
+		if p, ok := errors.AsType[*reading.Problem](err); !ok || p.Cause != reading.WrongMapping {
+			t.Errorf("%s: got %v", answer, err)
+		}
 	}
+	named := linesOf(`{"when":"2026-03-20T10:00:00Z","near":"203.0.113.60","far":"$PEER"}`, 2, "198.51.100.7", "")
+	l := read(t, named, options("map source=far,target=near,time=when"))
+	expect(t, "by names", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.7*2")
 }
 
 // Promise: the officer is told of an hour that came twice.

@@ -27,10 +27,16 @@ type Doubt struct {
 	// Ways are the answers to offer. None is a default, and the last leaves the lines out. A person
 	// may also answer DoubtZone with [SetZone], and DoubtDay with [SetDate].
 	Ways []Way
-	// Assumed, unless it is empty, is the answer to use if nobody can be asked.
-	Assumed string
 
 	key string
+}
+
+// Name returns the word for the doubt's kind of line that manuals and answers use.
+func (d *Doubt) Name() string {
+	if d.key == forwardedKey {
+		return forwardedKey
+	}
+	return string(d.Kind)
 }
 
 // Way is one answer to a doubt.

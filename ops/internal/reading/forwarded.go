@@ -1,64 +1,62 @@
 package reading
 
 import (
+	"net/netip"
 	"slices"
 
-	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading/internal/assign"
+	"example.org/hotline/ops/internal/reading/internal/correction"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
 // forwardedKey names the one doubt about all lines with a forwarded address.
-const forwardedKey = "forwarded"
+const forwardedKey = correction.ForwardedLines
 
 // forwarding is what a stream knows about those lines.
 type forwarding struct {
-	shown     int  // how many forwarded addresses the doubt's line has, up to three
-	isForeign bool // one of the addresses is outside our networks
+	shown   int                // how many forwarded addresses the doubt's line has, up to three
+	linesOf map[netip.Addr]int // how many requests each address has passed on; at most two for a line
 }
 
 // settleForwarded gives a record with a forwarded address the source that a person has chosen. It
 // returns false if the record is held or left out instead.
 func (s *stream) settleForwarded(r *assign.Record) bool {
-	chain := r.Forwarded
-	if r.SourceIsChain && len(r.Sources) > 1 {
-		all := r.Sources
-		chain = slices.DeleteFunc(slices.Clone(all), func(e values.End) bool { return !ipscope.IsPublic(e.Addr) })
-		r.Sources = all[len(all)-1:]
-		if len(chain) > 0 {
-			r.Sources = chain[len(chain)-1:]
-		}
-	}
-	if len(r.Sources) != 1 || !slices.ContainsFunc(chain, func(e values.End) bool { return e.Addr != r.Sources[0].Addr }) {
+	chain := r.Chain()
+	if chain == nil {
 		return true
 	}
-	switch s.decided[forwardedKey] {
-	case CountThem:
-	case UseFirst:
-		r.Sources, r.SourcePort = chain[:1], 0 // The port is the proxy's.
-	case UseLast:
-		r.Sources, r.SourcePort = chain[len(chain)-1:], 0
-	case UseSecondLast:
-		r.Sources, r.SourcePort = []values.End{secondLast(chain)}, 0
-	case LeaveOut:
+	proxies, ok := r.Choose(correction.Forwarded(s.decided[forwardedKey]), chain)
+	for _, addr := range proxies {
+		s.linesOf[addr]++
+	}
+	switch {
+	case ok:
+	case s.decided[forwardedKey] == LeaveOut:
 		s.LeftOut++
-		return false
 	default:
 		s.holdForwarded(r, chain)
-		return false
 	}
-	return true
+	return ok
 }
 
-// secondLast returns the client of the outer of two proxies. A request that went straight to the
-// inner one has only its client in the chain.
-func secondLast(chain []values.End) values.End { return chain[max(len(chain)-2, 0)] }
+// proxies returns the addresses that have passed on requests. Unless a person has said that there
+// is a proxy, one line does not make one: it may be an attacker's forged header.
+func (s *stream) proxies() map[netip.Addr]bool {
+	isConfirmed := slices.Contains([]Action{UseFirst, UseLast, UseSecondLast}, s.decided[forwardedKey])
+	set := map[netip.Addr]bool{}
+	for addr, lines := range s.linesOf {
+		if isConfirmed || lines > 1 {
+			set[addr] = true
+		}
+	}
+	return set
+}
 
 // holdForwarded counts a record for the doubt. Its example is a long chain if the log has one,
 // because only that shows how the answers differ.
 func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
-	first, last := chain[0], chain[len(chain)-1]
+	last := chain[len(chain)-1]
 	d := s.doubtOf(forwardedKey)
 	if d == nil {
 		d = &Doubt{Kind: DoubtRoles, key: forwardedKey}
@@ -69,35 +67,46 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 		length = min(len(chain), 3)
 	}
 	if length > s.shown {
-		way := func(a Action, source values.End) Way {
+		way := func(a Action) Way {
 			w := d.decision(a)
+			source, _, _ := r.Chosen(correction.Forwarded(a), chain)
 			w.Source = source.Address()
 			return w
 		}
 		d.Line, d.Text, d.Ways = r.Line, scan.Shorten(r.Text), nil
 		if !r.SourceIsChain {
-			d.Ways = append(d.Ways, way(CountThem, r.Sources[0]))
+			d.Ways = append(d.Ways, way(CountThem))
 		}
-		d.Ways = append(d.Ways, way(UseLast, last))
+		d.Ways = append(d.Ways, way(UseLast))
 		if length > 1 {
-			d.Ways = append(d.Ways, way(UseSecondLast, secondLast(chain)), way(UseFirst, first))
+			d.Ways = append(d.Ways, way(UseSecondLast), way(UseFirst))
 		}
 		d.Ways = append(d.Ways, d.decision(LeaveOut))
 		s.shown = length
 	}
-	s.isForeign = s.isForeign || s.context.Territory().Side(last.Addr) >= 0
 	d.Lines++
 	s.Held++
 }
 
-// assumeForwarded lets a script go on if the log is not that of a server behind a proxy. One
-// forged header must stop nothing, and neither must a field with the server's own address.
-func (s *stream) assumeForwarded() {
-	d := s.doubtOf(forwardedKey)
-	if d == nil {
-		return
+// ForwardedOffers returns the choices that settle the first question of a pasted text, if that is
+// about a forwarded address. Unlike a mapping, each also serves the next text of the same server,
+// whatever chains its clients send.
+func ForwardedOffers(c Context, text string) (list []Offer) {
+	asked, err := Read(c, text)
+	if err != nil || asked.Unassigned == nil {
+		return nil
 	}
-	if isRare := 2*d.Lines <= s.Counted+s.Held+s.LeftOut; isRare || !s.isForeign {
-		d.Assumed = d.decision(CountThem).Answer
+	line := asked.Unassigned.Line
+	for _, choice := range []correction.Forwarded{correction.Connected, correction.Last, correction.SecondLast, correction.First} {
+		read, err := Read(c, Correct(text, choice.Correction()))
+		if err != nil || lineOf(read.Unassigned) == line {
+			break
+		}
+		i := slices.IndexFunc(read.Rows, func(row Row) bool { return row.Line == line })
+		isNew := i >= 0 && !slices.ContainsFunc(list, func(o Offer) bool { return o.Rows[0].Source == read.Rows[i].Source })
+		if isNew {
+			list = append(list, Offer{choice.Correction(), read.Rows[i : i+1]})
+		}
 	}
+	return list
 }

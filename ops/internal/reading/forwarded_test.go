@@ -12,13 +12,13 @@ const accessLine = `$A - - [14/Mar/2026:09:26:53 +0000] "GET / HTTP/1.1" 200 5 `
 // Promise: a client cannot raise a question with its Referer or its User-Agent.
 func TestClientsFieldsAreNotForwarded(t *testing.T) {
 	for _, rest := range []string{`"$C" "curl"`, `"-" "$C"`, `"$C" "$C, $D"`, `"a\" \"b" "$C"`} {
-		check(t, desk, [][2]string{{ForPerson(expand.Replace(accessLine + rest)), "03-14T09:26:53 A>*"}})
+		check(t, desk, [][2]string{{accessLine + rest, "03-14T09:26:53 A>*"}})
 	}
 	check(t, desk, [][2]string{{accessLine + `"-" "curl" "$C"`, "line 1 asked: fields"}})
 }
 
 // Promise: wherever a pasted line has a forwarded address, a person chooses the source, and can
-// choose any address of the chain. A script keeps the address that connected.
+// choose any address of the chain.
 func TestPastedChainIsAskedAbout(t *testing.T) {
 	for _, line := range []string{
 		accessLine + `"-" "curl" $B, $C, $D`,
@@ -27,14 +27,9 @@ func TestPastedChainIsAskedAbout(t *testing.T) {
 			`"http":{"xff":"$B, $C, $D"}}`,
 	} {
 		text := expand.Replace(line)
-		script, err := Read(desk, text)
-		if err != nil || len(script.Rows) != 1 || script.Rows[0].Source != expand.Replace("$A") {
-			t.Fatalf("%s: a script gets %s", line, summary(desk, text))
-		}
-		text = ForPerson(text)
 		asked, err := Read(desk, text)
 		if err != nil || asked.Unassigned == nil {
-			t.Fatalf("%s: a person gets %s", line, summary(desk, text))
+			t.Fatalf("%s: got %s", line, summary(desk, text))
 		}
 		sources := map[string]bool{}
 		for _, f := range asked.Unassigned.For("source") {
@@ -75,7 +70,7 @@ func TestOffersForWebRequests(t *testing.T) {
 		{json + `"$A","http_x_forwarded_for":"$B"}`, "B>"},
 		{json + `"$A","http_x_forwarded_for":"$B, $D"}`, "D> B> A>"},
 	} {
-		text := ForPerson(expand.Replace(x[0]))
+		text := expand.Replace(x[0])
 		for _, c := range []Context{desk, inquiry} {
 			var got []string
 			for _, offer := range Offers(c, text) {
@@ -124,4 +119,31 @@ func TestClientCannotMarkExercise(t *testing.T) {
 		{"EXERCISE\n" + accessLine + `"-" "curl"`, "03-14T09:26:53 A>* | EXERCISE"},
 		{accessLine + `"-" "curl" EXERCISE`, "03-14T09:26:53 A>* | EXERCISE"},
 	})
+}
+
+// Promise: one answer serves each text of a server, whatever chains it has, and the requests that a
+// proxy makes itself accuse nobody.
+func TestOneAnswerForForwardedAddresses(t *testing.T) {
+	const (
+		request = `$D - - [14/Mar/2026:09:26:53 +0000] "GET / HTTP/1.1" 200 5 "-" "curl" `
+		iis     = "#Fields: date time cs-method c-ip X-Forwarded-For\n2026-03-14 09:26:53 GET $D $A\n2026-03-14 09:26:53 GET $D "
+		log     = request + `"$A"` + "\n" + request + `"$B, $C"` + "\n" + request + `"-"` + "\n#! "
+		when    = "03-14T09:26:53 "
+	)
+	check(t, desk, [][2]string{
+		{log + "last forwarded", when + "A>* | " + when + "C>*"},
+		{log + "second-last forwarded", when + "A>* | " + when + "B>* ?a"},
+		{log + "count forwarded", when + "D>* ?a | " + when + "D>* ?a | " + when + "D>* ?a"},
+		{log + "leave-out forwarded\n" + accessLine, when + "A>*"},
+		{accessLine + "\n#! last forwarded", when + "A>*"},
+		{request + `"$A"` + "\n" + request + `"-"` + "\n#! map source=3,time=2", when + "A>*"},
+		{iis + "-\n#! map source=X-Forwarded-For,time=date_time", when + "A>* ?z"},
+		{`{"ts":"` + at + `","src_ip":"$D","xff":"$B, $A"}` + "\n#! map source=xff,time=ts", askedFields},
+		{`{"ts":"` + at + `","src_ip":"$D","xff":"$B, $A"}` + "\n#! map source=xff,time=ts\n#! last forwarded", when + "A>*"},
+	})
+}
+
+// Promise: an unsent form of release 0.13 still reads.
+func TestStoredLineAskIsRead(t *testing.T) {
+	check(t, desk, [][2]string{{phishingHead + "\nHello\n#! ask\n#! direction $A -> *", "03-14T09:26:53 A>*"}})
 }

@@ -163,7 +163,8 @@ func withNoise(r *rand.Rand, rows, zoneNote, source string) string {
 }
 
 // Promise: known rows come back exactly from every layout, spelling and zone, whatever surrounds
-// them. Only a date that can be read in two ways, and TCP from a server's port, are asked about.
+// them. Only a date that can be read in two ways, TCP from a server's port, and a mail's sentence
+// are asked about.
 func TestLayoutsAreReadBack(t *testing.T) {
 	for i, l := range layouts {
 		for seed := range *seeds {
@@ -179,7 +180,8 @@ func TestLayoutsAreReadBack(t *testing.T) {
 				break
 			}
 			open, got := read.FirstOpen(), read.Traffic().String()
-			if ambiguous && open != nil && open.Open.Cause == DayOrMonth {
+			isSentenceOfMail := l.name == "sentence" && open != nil && open.Open.Cause == InMail
+			if isSentenceOfMail || ambiguous && open != nil && open.Open.Cause == DayOrMonth {
 				continue
 			}
 			if open != nil && open.Open.Cause == Direction && open.Protocol == "TCP" && !strings.Contains(text, "[S]") &&

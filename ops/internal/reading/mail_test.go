@@ -74,7 +74,6 @@ const phishingHead = "Received: from relay.example (relay.example [10.0.0.3]) by
 func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []string) {
 	t.Helper()
 	for range 8 {
-		*text = ForPerson(*text)
 		read, err := Read(desk, *text)
 		if err != nil {
 			t.Fatal(err)
@@ -92,8 +91,8 @@ func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []st
 	return asked
 }
 
-// Promise: at a desk, an address in a mail's sentence or in a header Received is signed only if a
-// person keeps it. A script gets the sentence's row, and none of a header.
+// Promise: an address in a mail's sentence or in a header Received is signed only if a person keeps
+// it.
 func TestMailsAreQuestioned(t *testing.T) {
 	keepSender := func(row *Row) string {
 		if row.Source == expand.Replace("$A") {
@@ -110,9 +109,6 @@ func TestMailsAreQuestioned(t *testing.T) {
 			"Please confirm your account at http://$C/login as soon as you can.": "A C",
 		} {
 			text := expand.Replace(head + "\n" + body)
-			if script := summary(desk, text); strings.Contains(script, "A>") || strings.Contains(script, "asked") {
-				t.Errorf("%s: a script gets %s", body, script)
-			}
 			if got := strings.Join(answerAll(t, &text, keepSender), " "); got != want {
 				t.Errorf("%s: asked about %s, want %s", body, got, want)
 			}
@@ -126,13 +122,11 @@ func TestReportsByMailNeedNoAnswer(t *testing.T) {
 	for _, body := range []string{sshLine, at + "gw sshd[7]: Failed password for root from $C port 40112 ssh2",
 		"time,src_ip\n" + strings.Repeat(at+",$C\n", 20)} {
 		text := expand.Replace(phishingHead + "\nDear colleagues, we have seen this from your network:\n\n" + body)
-		if got, want := summary(desk, ForPerson(text)), summary(desk, text); got != want {
-			t.Errorf("got %s, want %s", got, want)
+		if got := summary(desk, text); strings.Contains(got, "asked") || !strings.HasPrefix(got, "03-14T09:26:53 ") {
+			t.Errorf("%s: got %s", body, got)
 		}
 	}
-	for _, text := range []string{sshLine, "X-Request-Id: 7\nWe have seen a scan from $A."} {
-		if ForPerson(text) != text {
-			t.Errorf("taken for a mail: %s", text)
-		}
+	if got := summary(desk, "X-Request-Id: 7\nWe have seen a scan from $A."); strings.Contains(got, "asked") {
+		t.Errorf("taken for a mail: %s", got)
 	}
 }

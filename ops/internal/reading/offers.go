@@ -89,6 +89,11 @@ func try(c Context, text string, line int, answer string, goOn bool) (_ Offer, o
 	}
 }
 
+// Answers returns the lines of an offer as values of --lines.
+func (o Offer) Answers() []string {
+	return strings.Split(strings.ReplaceAll(o.Correction, correction.Prefix+" ", ""), "\n")
+}
+
 // Mappings returns the lines of an offer as values of --map, or nil if they are no mappings. It
 // leaves out the empty roles and the layouts where the text is read alike without them.
 func (o Offer) Mappings(c Context, text string) (list []string) {

@@ -17,8 +17,8 @@
 //	a day, a zone or a direction is filled in wrongly       judge
 //
 // A person settles questions and problems with corrections, which are lines of the text.
-// [Offers] finds those that fit, and [NewBox] shows at a desk what was read. A desk first
-// passes a text through [ForPerson], because it asks more than a script can be asked.
+// [Offers] finds those that fit, and [NewBox] shows at a desk what was read. There is one
+// reading for all callers: one who cannot ask must refuse a text that leaves a question.
 //
 // [Stream] takes a long log through the same steps in batches. It works out the roles once for all
 // lines that differ only in their numbers and addresses (assign/layout.go). If such a log is read
@@ -135,20 +135,6 @@ func (r *Result) add(t judged) {
 	}
 }
 
-// ForPerson returns a text with the line that makes the reader ask about a mail's addresses, and
-// about forwarded ones, if the text has any. As a part of the text, that line also holds when the
-// statement is composed.
-func ForPerson(text string) string {
-	decoded, err := split.Decode(text)
-	if err != nil || decoded.Asks {
-		return text
-	}
-	if doc, wrong := assign.Read(decoded, split.MaxRows); wrong != nil || !doc.MayAsk {
-		return text
-	}
-	return Correct(decoded.Pasted, correction.Ask)
-}
-
 // Lines returns the lines of a text as the reader sees them, so with its mails decoded. A text that
 // cannot be decoded gives its lines as they are.
 func Lines(text string) []string {
@@ -160,8 +146,7 @@ func Lines(text string) []string {
 }
 
 // Addresses returns the first addresses that texts have anywhere, to say why they gave no row.
-// senders has those in a mail's headers Received about which nobody was asked.
-func Addresses(r *Result) (all, senders []string) {
+func Addresses(r *Result) []string {
 	found := values.Remarks{Unused: slices.Clone(r.Unused)}
 	for _, t := range r.texts {
 		for _, line := range slices.Concat(t.doc.Lines, strings.Split(t.pasted, "\n")) {
@@ -169,13 +154,8 @@ func Addresses(r *Result) (all, senders []string) {
 				found.NoteUnusedAddresses(line)
 			}
 		}
-		for _, sender := range t.doc.Mail.Senders {
-			if !t.doc.Asks {
-				values.AddName(&senders, sender.Sources[0].Address())
-			}
-		}
 	}
-	return found.Unused, senders
+	return found.Unused
 }
 
 // Unread returns the first problem of each cause for which rows lack a value.

@@ -3,6 +3,7 @@ package reading
 import (
 	"context"
 	"io"
+	"net/netip"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -39,6 +40,9 @@ type Summary struct {
 	// Places has the zones that were given as places, with their offsets. HourTwice has the hours
 	// among the times that came twice there.
 	Places, HourTwice []string
+	// Proxies has the addresses that pass on requests of others. Their own requests, such as health
+	// checks, have been yielded before that was known, and must not count.
+	Proxies map[netip.Addr]bool
 }
 
 // UnreadLine is a line that gave no observation.
@@ -54,9 +58,6 @@ const (
 	batchBytes     = 2 << 20
 	maxUnreadShown = 5
 )
-
-// isLayout tells a layout, as release 0.11 named it, from the other keys of doubts.
-var isLayout = scan.Anchored(`[0-9a-f]{10}`)
 
 // stream takes the batches of a log through the reader's steps.
 type stream struct {
@@ -83,16 +84,12 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 	if wrong != nil {
 		return nil, wrong
 	}
-	for key := range decided {
-		if isLayout().MatchString(key) {
-			records.ExpectLayout(key)
-		}
-	}
 	lines, err := split.NewLines(contextReader{ctx, log})
 	if err != nil {
 		return nil, err
 	}
 	s := &stream{records: records, judge: judge.NewStream(o.Context), context: o.Context, yield: yield, decided: decided}
+	s.linesOf = map[netip.Addr]int{}
 	var batch []string
 	var cut *UnreadLine
 	for ended := false; !ended; {
@@ -128,7 +125,7 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 		s.Samples = append(s.Samples, *cut)
 	}
 	s.Marks = records.Marks
-	s.assumeForwarded()
+	s.Proxies = s.proxies()
 	return &s.Summary, nil
 }
 

@@ -45,6 +45,8 @@ type act struct {
 	// Aliases are other addresses of the targets. If Public is set, they are those that it renames.
 	Aliases []string `json:"aliases,omitempty"`
 	Public  string   `json:"public,omitempty"`
+	// Told is only in the file with nameOfPartial.
+	Told []*told `json:"told,omitempty"`
 
 	name string // the hash of the status and the chosen rows, in hexadecimal
 }
@@ -59,6 +61,8 @@ type job struct {
 	NeedsList bool            `json:"needs_list,omitempty"` // the request holds only a sample of them
 	// FloodLabel is the widest label that a request in a new case may get by default, or 0.
 	FloodLabel hotline.TLP `json:"flood_label,omitempty"`
+	// Replaces is the draft of a partial act that is withdrawn for this request.
+	Replaces hotline.ID `json:"replaces,omitzero"`
 
 	// Request and ListID are set before the statement is submitted. Submitted says that the group
 	// has taken the request, and Done that nothing is left to sign.
@@ -78,13 +82,13 @@ func (a *act) jobOf(p hotline.Party) *job {
 // store holds the acts of one officer, sealed.
 type store struct {
 	dir     string
-	key     *homekey.Key  // nil if the group gives no key; nothing is kept then
-	earlier []homekey.Key // these only open
-	loaded  []byte        // the file of the act that load read last; nil if there was none
+	key     *homekey.Key      // nil if the group gives no key; nothing is kept then
+	earlier []homekey.Key     // these only open
+	loaded  map[string][]byte // the files that load has read, by name
 }
 
 func openStore(ctx context.Context, s *officer.Session) (st *store, err error) {
-	st = &store{dir: filepath.Join(s.Settings.Home, keptDir)}
+	st = &store{dir: filepath.Join(s.Settings.Home, keptDir), loaded: map[string][]byte{}}
 	if st.key, err = homekey.Fetch(ctx, s, homekey.Floods); st.key == nil {
 		return st, err
 	}
@@ -104,13 +108,13 @@ func (st *store) read(name string) ([]byte, error) {
 // hasChanged reports whether another attempt has stored an act since it was loaded.
 func (st *store) hasChanged(a *act) bool {
 	sealed, err := st.read(a.name)
-	return err == nil && !bytes.Equal(sealed, st.loaded)
+	return err == nil && !bytes.Equal(sealed, st.loaded[a.name])
 }
 
 // load returns the act with a name, or nil if there is none.
 func (st *store) load(name string) (*act, error) {
 	sealed, err := st.read(name)
-	st.loaded = sealed
+	st.loaded[name] = sealed
 	if errors.Is(err, fs.ErrNotExist) || st.key == nil {
 		return nil, nil
 	} else if err != nil {

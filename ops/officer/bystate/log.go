@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -20,6 +19,7 @@ import (
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -44,9 +44,6 @@ type Reading struct {
 	Open     func() (io.ReadCloser, error)
 	From, To End      // the period
 	Answers  []string // to the Questions of an earlier reading
-	// IsUnattended is set if nobody can answer. A few forwarded addresses then bring only a
-	// caution.
-	IsUnattended bool
 	// Progress, unless it is nil, is told the lines and bytes that have been read.
 	Progress func(lines int, bytes int64)
 }
@@ -54,9 +51,9 @@ type Reading struct {
 // Log holds the counts of a log, and none of its lines.
 type Log struct {
 	*flood.Log
-	reading Reading        // with the days of its period, and the assumed answer
-	assumed *reading.Doubt // the doubt that nobody could be asked about, or nil
-	recount *recount       // the last that Spread has needed, or nil
+	reading Reading          // with the days of its period
+	aside   []*reading.Doubt // see SetDoubtsAside
+	recount *recount         // the last that Spread has needed, or nil
 }
 
 // Read counts the sources of a log. It needs no network.
@@ -68,14 +65,6 @@ func Read(ctx context.Context, s *officer.Session, r Reading) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	var assumed *reading.Doubt
-	if i := slices.IndexFunc(l.Doubts, func(d *reading.Doubt) bool { return d.Assumed != "" }); i >= 0 && r.IsUnattended {
-		assumed = l.Doubts[i]
-		r.Answers = append(slices.Clip(r.Answers), assumed.Assumed)
-		if l, err = read(ctx, s, r, nil); err != nil {
-			return nil, err
-		}
-	}
 	if (r.From.IsClock || r.To.IsClock) && l.First != 0 {
 		r.From = r.From.within(l.Log, 0)
 		r.To = r.To.within(l.Log, r.From.Time)
@@ -86,7 +75,6 @@ func Read(ctx context.Context, s *officer.Session, r Reading) (*Log, error) {
 	if err := l.checkPeriod(); err != nil {
 		return nil, err
 	}
-	l.assumed = assumed
 	return l, nil
 }
 
@@ -132,6 +120,9 @@ func explainReading(err error) error {
 	if p, ok := errors.AsType[*reading.Problem](err); ok {
 		wrong := failure.Explain(form.PasteFailure(p))
 		wrong.Field = FieldLines
+		if p.Cause == reading.WrongMapping {
+			wrong.Next = "run the command without that answer, and give the --" + FieldLines + " that it then shows"
+		}
 		return wrong
 	}
 	return err
@@ -155,9 +146,15 @@ func (l *Log) Describe(f *view.Formatter) []string {
 	}
 	texts = appendCount(texts, f.Book, "write.flood-outside", l.Outside)
 	texts = appendCount(texts, f.Book, "write.flood-left-out", l.LeftOut)
+	if l.OwnOfProxies != nil {
+		texts = append(texts, f.Text("write.flood-proxies", "list", joinTargets(seq.Map(l.OwnOfProxies, netip.Addr.String))))
+	}
 	texts = appendCount(texts, f.Book, "write.flood-unread", l.Unread)
 	for _, x := range l.Samples {
 		texts = append(texts, quoteLine(f.Book, x.Line, x.Text))
+	}
+	for _, d := range l.aside {
+		texts = append(texts, f.Text("write.flood-aside", "count", strconv.Itoa(d.Lines))+" "+quoteLine(f.Book, d.Line, d.Text))
 	}
 	return texts
 }
@@ -264,13 +261,12 @@ func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
 	return f.Text("write.flood-count-from", "source", source)
 }
 
-// checkAnswered refuses a log with open questions. Its sources could not be added later, because a
-// later round counts only later traffic.
-func (l *Log) checkAnswered() error {
-	if len(l.Doubts) == 0 {
+// checkDoubts returns the refusal that says how to answer the first of some doubts, or nil.
+func checkDoubts(doubts []*reading.Doubt) error {
+	if len(doubts) == 0 {
 		return nil
 	}
-	d := l.Doubts[0]
+	d := doubts[0]
 	err := failure.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", view.OneLine(d.Text), "cause", doubtTexts[d.Kind])
 	return failure.WithHint(err, hintOfWays(d))
 }
@@ -324,7 +320,7 @@ func (l *Log) tally(t Targets) (*flood.Tally, error) {
 	}
 	tally, err := l.Tally(chosen)
 	if err == nil && len(tally.Sources) == 0 {
-		return nil, l.errNoTraffic()
+		return nil, cmp.Or(checkDoubts(l.aside), l.errNoTraffic())
 	}
 	return tally, err
 }

@@ -40,6 +40,7 @@ type Plan struct {
 	act      *act
 	items    []*item
 	isSent   atomic.Bool
+	completion
 }
 
 // item is a line with what Send needs for it.
@@ -51,6 +52,8 @@ type item struct {
 	// it.
 	sample    *hotline.Statement
 	isPending bool
+	// isReplacing is set if the draft that the job replaces still waits.
+	isReplacing bool
 }
 
 // newPlan also returns the context in which to review the plan.
@@ -263,13 +266,13 @@ func draftLimit(status hotline.Status, p hotline.Precedence) int {
 
 // shareRoom gives the room for drafts to the requests first, and marks what must wait.
 func (p *Plan) shareRoom() {
-	own := 0
-	for _, d := range p.drafts {
+	own, drafts := 0, p.withoutReplaced(p.drafts)
+	for _, d := range drafts {
 		if d.Statement.Header.Authors[0] == p.log.Self.Key.ID() {
 			own++
 		}
 	}
-	used := max(own, len(p.drafts)-draftsOfOthers)
+	used := max(own, len(drafts)-draftsOfOthers)
 	take := func(limit int) bool {
 		if used >= limit {
 			return false

@@ -68,7 +68,8 @@ func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log,
 	if err != nil {
 		return nil, err
 	}
-	d := &divider{Plan: p, Choice: c, counts: l, tally: tally}
+	p.counts = l
+	d := &divider{Plan: p, Choice: c, tally: tally}
 	if err := d.begin(status); err != nil {
 		return nil, err
 	}
@@ -82,13 +83,8 @@ func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log,
 	return p, p.cautionOfOtherTargets(ctx)
 }
 
-// cautionOfChoices says what was assumed for the officer, and which sources and requests go to
-// nobody.
+// cautionOfChoices says which sources and requests go to nobody.
 func (d *divider) cautionOfChoices() {
-	if x := d.counts.assumed; x != nil {
-		text := d.format.Text("write.flood-forwarded", "count", strconv.Itoa(x.Lines)) + " " + quoteLine(d.format.Book, x.Line, x.Text)
-		d.caution(review.Caution{Code: review.Input, Text: text, Next: hintOfWays(x)})
-	}
 	if count, states := d.stillSeen(); count > 0 {
 		text := d.format.Text("write.flood-still-seen", "parties", d.format.List(hotline.Strings(states)),
 			"count", strconv.Itoa(count), "least", decimal(d.Least))
@@ -149,7 +145,7 @@ func checkChoice(s *officer.Session, l *Log, c Choice) (status hotline.Status, e
 			}
 		}
 	}
-	if err := cmp.Or(l.checkAnswered(), form.ParseCodeInto(c.Answers, schema.Status, form.StatusWords, &status),
+	if err := cmp.Or(checkDoubts(l.Doubts), form.ParseCodeInto(c.Answers, schema.Status, form.StatusWords, &status),
 		profile.SparedList(s.Settings).Err()); err != nil {
 		return 0, err
 	}
@@ -167,8 +163,7 @@ func checkChoice(s *officer.Session, l *Log, c Choice) (status hotline.Status, e
 type divider struct {
 	*Plan
 	Choice
-	counts *Log
-	tally  *flood.Tally
+	tally *flood.Tally
 
 	owners flood.Owners
 	split  *flood.Split // of the whole period
@@ -229,6 +224,9 @@ func (d *divider) divide(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := d.findOwed(ctx, earlier); err != nil {
+		return err
+	}
 	d.unasked = map[hotline.Party][]hotline.Request{}
 	var later map[hotline.Party]*Later
 	for _, state := range d.statesWith(earlier) {
@@ -251,6 +249,7 @@ func (d *divider) divide(ctx context.Context) error {
 		if m.isDrafted(d.drafts, j.Party) {
 			j.Step = Drafted
 		}
+		rows = d.addOwed(j, c, rows)
 		if c == nil && d.Answers.Text(schema.TLP) == "" {
 			j.FloodLabel = m.label(earlier, d.drafts)
 		}

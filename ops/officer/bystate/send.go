@@ -55,10 +55,13 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 	if err := p.store.save(p.act); err != nil {
 		return err
 	}
+	p.log.Warn(p.keepTold())
 	var outage sign.Outage
 	for _, x := range p.items {
 		if raw := signed[x]; raw != nil {
-			x.Sent, x.Err = submit(ctx, signer, &outage, raw)
+			if x.Err = withdrawReplaced(ctx, signer, &outage, x); x.Err == nil {
+				x.Sent, x.Err = submit(ctx, signer, &outage, raw)
+			}
 			x.job.Submitted = x.Err == nil
 			x.job.Done = x.Err == nil && !x.HasList
 		}
@@ -84,6 +87,7 @@ func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 	if err != nil {
 		return err
 	}
+	drafts = p.withoutReplaced(drafts)
 	m := p.act.matter()
 	earlier, err := findEarlierCases(ctx, log, m)
 	if err != nil {

@@ -41,7 +41,10 @@ with only its own sources, and their list if they do not all fit. One hotline re
 
 --victim chooses the targets, and --to limits the states. At a terminal it asks for what is missing, and shows a review.
 If it is interrupted, run it again: it asks nobody twice. With a later log, it tells the states that we have asked of newer
-traffic. Without a log, it signs the lists for which the drafts had no room.`
+traffic. Without a log, it signs the lists for which the drafts had no room.
+
+It fails with the code incomplete if a part is not drafted. Without a terminal, it leaves out each kind of line that is in
+doubt, drafts the rest, and fails in that way. Run it again with the --lines that it shows.`
 
 // byStateOptions holds the flags that only inquire --by-state has.
 type byStateOptions struct {
@@ -51,7 +54,7 @@ type byStateOptions struct {
 	least                    uint64
 	from, until              string
 	server, notSent          string
-	lines, ignore            []string
+	ignore                   []string
 }
 
 // addByState gives the command inquire its second form.
@@ -61,7 +64,6 @@ func addByState(a *cli.App, cmd *cobra.Command) {
 	o.flags.StringVar(&o.from, "from", "", "count only the lines from this time on; 18:04 is on the day of the log, in UTC")
 	o.flags.StringVar(&o.until, "until", "", "count only the lines up to this time")
 	o.flags.StringVar(&o.server, bystate.FieldServer, "", "the public address of private targets, and of the lines that name none")
-	o.flags.StringArrayVar(&o.lines, bystate.FieldLines, nil, "your answer about a kind of line in doubt, as the refusal gives it")
 	o.flags.StringSliceVar(&o.ignore, bystate.FieldIgnore, nil, "a party whose list of networks counts for nothing")
 	o.flags.BoolVar(&o.newCases, "new-cases", false, "this is another attack than the one on the same targets before")
 	o.flags.StringVar(&o.notSent, "not-sent", "", "new file for the sources that reach the count and go to no state")
@@ -105,11 +107,7 @@ func (o *byStateOptions) run(a *cli.App, cmd *cobra.Command, args []string) (err
 	case o.discard:
 		return cli.NewUsageError("--discard takes no log")
 	}
-	r := bystate.Reading{Open: openLog(path, a.In), Answers: o.lines}
-	mappings, _ := cmd.Flags().GetStringArray(mapFlag)
-	for _, mapping := range mappings {
-		r.Answers = append(r.Answers, "map "+mapping)
-	}
+	r := bystate.Reading{Open: openLog(path, a.In), Answers: readerAnswers(cmd)}
 	if r.From, err = parseEnd(a, "from", o.from); err != nil {
 		return err
 	}
@@ -122,7 +120,6 @@ func (o *byStateOptions) run(a *cli.App, cmd *cobra.Command, args []string) (err
 	choice := o.choiceFrom(answersFromFlags(cmd))
 	return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 		d := &floodDialogue{Session: s, p: s.NewPrinter(s.Err), reading: r, choice: choice, mayAsk: s.IsInteractive() && path != "-"}
-		d.reading.IsUnattended = !d.mayAsk
 		return d.run(ctx, o.notSent)
 	})(cmd, args)
 }
@@ -212,6 +209,7 @@ func (d *floodDialogue) run(ctx context.Context, notSentPath string) error {
 	if d.mayAsk {
 		cli.WriteWrappedText(d.p, d.log.Describe(d.p.Formatter())...)
 	}
+	d.log.SetDoubtsAside() // A person has answered all of them.
 	if d.choice.Least == 0 && len(d.log.Doubts) == 0 {
 		if err := d.choose(ctx); err != nil {
 			return err

@@ -120,12 +120,13 @@ func signPlan(ctx context.Context, s *cli.Session, plan *bystate.Plan, mayAsk bo
 		}
 	}
 	if len(plan.Lines) == 0 {
-		return plan.Err()
+		return cmp.Or(plan.Incomplete(), plan.Err())
 	}
 	if err := plan.Send(ctx, s.Session, allowed...); err != nil {
 		return err
 	}
-	return showTable(s, &plan.Table, map[string]any{"not_sent": plan.NotSent})
+	result := map[string]any{"not_sent": plan.NotSent, "in_doubt": plan.InDoubt()}
+	return cmp.Or(showTable(s, &plan.Table, result), plan.Incomplete())
 }
 
 // releaseByState shows the drafts of an act, asks once unless yes is set, and releases them.

@@ -290,6 +290,7 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 			flags.String(TrafficFileFlag, "", "file with rows, addresses, log lines, a table or a mail; -: standard input")
 			flags.StringArray(mapFlag, nil, "roles of the observations' fields, as source=FIELD,target=FIELD; also source-port, "+
 				"target-port, time, protocol, end, count; may be given again for other records")
+			flags.StringArray(linesFlag, nil, "your answer about lines in doubt, as the refusal gives it, such as 'last forwarded'")
 		}
 	}
 }
@@ -309,6 +310,7 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 	// ReadObservationsFile has already copied the file's text to --observation.
 	delete(answers, TrafficFileFlag)
 	delete(answers, mapFlag)
+	delete(answers, linesFlag)
 	if list, ok := answers[cli.AllowFlag]; ok {
 		answers[cli.AllowFlag] = strings.Fields(list[0])
 	}

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/strict"
 )
 
@@ -59,22 +60,47 @@ func ReadObservationsFile(cmd *cobra.Command, in io.Reader) error {
 	return cmd.Flags().Set(schema.Observation, withFileName(text, path))
 }
 
-// mapFlag is the name of the flag that gives roles to the fields of observations.
-const mapFlag = "map"
+// The flags that answer the reader's questions. mapFlag gives roles to the fields of observations,
+// and linesFlag takes any answer.
+const (
+	mapFlag   = "map"
+	linesFlag = bystate.FieldLines
+)
 
-// AddMappings adds each --map to the texts of --observation, as the line that a desk would add.
+// readerAnswers returns the values of those flags, as the reader's corrections without their "#!".
+func readerAnswers(cmd *cobra.Command) (answers []string) {
+	given := func(name string) []string {
+		if !cmd.Flags().Changed(name) {
+			return nil
+		}
+		return cmd.Flags().Lookup(name).Value.(pflag.SliceValue).GetSlice()
+	}
+	for _, mapping := range given(mapFlag) {
+		answers = append(answers, "map "+mapping)
+	}
+	for _, answer := range given(linesFlag) {
+		answers = append(answers, strings.TrimPrefix(answer, "#!"))
+	}
+	return answers
+}
+
+// AddMappings adds each --map and --lines to the texts of --observation, as the line that a desk
+// would add.
 func AddMappings(cmd *cobra.Command) error {
-	if !cmd.Flags().Changed(mapFlag) || isByState(cmd) {
+	if cmd.Flags().Lookup(TrafficFileFlag) == nil || isByState(cmd) {
+		return nil
+	}
+	var lines strings.Builder
+	for _, answer := range readerAnswers(cmd) {
+		lines.WriteString("\n#! " + strings.Join(strings.Fields(answer), " "))
+	}
+	if lines.Len() == 0 {
 		return nil
 	}
 	given := cmd.Flags().Lookup(schema.Observation).Value.(pflag.SliceValue)
 	texts := given.GetSlice()
 	if len(texts) == 0 {
-		return errors.New("--map applies to observations: give --observations FILE")
-	}
-	var lines strings.Builder
-	for _, mapping := range cmd.Flags().Lookup(mapFlag).Value.(pflag.SliceValue).GetSlice() {
-		lines.WriteString("\n#! map " + strings.Join(strings.Fields(mapping), " "))
+		return errors.New("--map and --lines apply to observations: give --observations FILE")
 	}
 	for i := range texts {
 		plain, err := strict.Text([]byte(texts[i]))

@@ -288,7 +288,7 @@ func (r *request) postedAnswers(i *session.Session, fields []officer.Field) offi
 				text = memory.Correct(c, text, correction)
 			}
 		}
-		a[schema.Observation][n] = memory.Complete(c, reading.ForPerson(text))
+		a[schema.Observation][n] = memory.Complete(c, text)
 	}
 	return a
 }

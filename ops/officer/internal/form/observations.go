@@ -136,12 +136,10 @@ func ReadObservations(given []string, c reading.Context) (*reading.Result, error
 // explainNoRows returns the refusal of texts that gave no row.
 func explainNoRows(read *reading.Result) error {
 	join := func(list []string) string { return view.OneLine(strings.Join(list, ", ")) }
-	addresses, senders := reading.Addresses(read)
+	addresses := reading.Addresses(read)
 	switch {
 	case len(read.Attached) > 0:
 		return failure.SayWrong(schema.Observation, "rows-only-attached", "list", join(read.Attached))
-	case senders != nil:
-		return failure.SayWrong(schema.Observation, "no-rows-headers", "list", join(senders))
 	case len(addresses) > 0:
 		return failure.SayWrong(schema.Observation, "no-rows-unused", "list", join(addresses))
 	case reading.Links(read) != nil:
@@ -166,12 +164,17 @@ func ReadCertainObservations(given []string, c reading.Context) (*reading.Result
 	return nil, withOffers(err, given, c)
 }
 
-// withOffers adds to a refusal what a script can give to go on, and the row that each way gives.
+// withOffers adds to a refusal the options that answer its question, and the row that each gives.
 func withOffers(refusal error, given []string, c reading.Context) error {
 	for _, text := range given {
+		offers := reading.ForwardedOffers(c, text)
+		isForAll := len(given) == 1 || offers != nil
+		if offers == nil {
+			offers = reading.Offers(c, text)
+		}
 		var ways []string
-		for _, offer := range reading.Offers(c, text) {
-			ways = append(ways, describeOffer(offer, text, c))
+		for _, offer := range offers {
+			ways = append(ways, describeOffer(offer, optionOf(offer, text, isForAll, c), c))
 		}
 		if ways != nil {
 			hint := strings.Join(ways, "; or ")
@@ -181,11 +184,19 @@ func withOffers(refusal error, given []string, c reading.Context) error {
 	return refusal
 }
 
-func describeOffer(offer reading.Offer, text string, c reading.Context) string {
-	way := "the added line “" + strings.ReplaceAll(offer.Correction, "\n", "” with “") + "”"
+// optionOf says how to give an offer. An option applies to all texts of a command, so unless
+// isForAll is set, the answer goes into the one text.
+func optionOf(offer reading.Offer, text string, isForAll bool, c reading.Context) string {
 	if mappings := offer.Mappings(c, text); mappings != nil {
-		way = "--map " + strings.Join(mappings, " --map ")
+		return "--map " + strings.Join(mappings, " --map ")
 	}
+	if isForAll {
+		return "--lines " + strings.Join(seq.Map(offer.Answers(), strict.Shell), " --lines ")
+	}
+	return "the added line “" + strings.ReplaceAll(offer.Correction, "\n", "” with “") + "”"
+}
+
+func describeOffer(offer reading.Offer, way string, c reading.Context) string {
 	var rows []string
 	for _, row := range offer.Rows {
 		if c.IsSource != nil || row.Guessed&reading.GuessedRoles == 0 { // The networks may not be known yet.

@@ -29,7 +29,6 @@ type Dialogue struct {
 // as it is, for the form to refuse.
 func (d *Dialogue) Settle(text *string) (err error) {
 	for err == nil {
-		*text = reading.ForPerson(*text)
 		switch read, unread := reading.Read(d.Context, *text); {
 		case unread == nil && read.Unassigned != nil:
 			err = d.assign(text, read.Unassigned)

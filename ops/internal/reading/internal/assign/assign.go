@@ -54,6 +54,9 @@ type reader struct {
 	mappings []*mapping            // of a person
 	file     feed.ShadowserverFile // what the name of the text's file says
 
+	forwarded correction.Forwarded // a person's choice for a pasted text, or ""
+	proxies   addressSet           // what has forwarded the sources of its records
+
 	line         int
 	offset       int        // how many lines of a stream come before Lines
 	rows         int        // the most that the records can give
@@ -86,14 +89,16 @@ func Read(text *split.Text, room int) (*Document, *values.Problem) {
 			return nil, wrong
 		}
 	}
+	d.skipProxies()
 	return d.Document, nil
 }
 
 func newReader(text *split.Text) (*reader, *values.Problem) {
 	d := &reader{file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
-		Lines: text.Lines, Links: text.Links, Asks: text.Asks,
+		Lines: text.Lines, Links: text.Links,
 		Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
 	d.splitter = &split.Splitter{Names: d.Names}
+	d.forwarded, d.proxies = text.Forwarded, addressSet{}
 	for _, m := range text.Mappings {
 		if wrong := d.readMapping(m.Text); wrong != nil {
 			wrong.Line = m.Line
@@ -102,8 +107,6 @@ func newReader(text *split.Text) (*reader, *values.Problem) {
 	}
 	return d, nil
 }
-
-func (d *reader) isStream() bool { return d.filled != nil }
 
 // textOf returns the line with a number, or "" if a stream has left it behind.
 func (d *reader) textOf(line int) string {
@@ -124,7 +127,7 @@ func (d *reader) read(p split.Part) *values.Problem {
 	case split.Aside, split.MailHeader:
 		d.readAside(p)
 	case split.Correction:
-		d.Corrected = d.Corrected || p.Text != correction.Ask
+		d.Corrected = true
 		return d.Corrections.Read(p.Text)
 	case split.UndatedNote:
 		d.Undated = append(d.Undated, p.Text)
@@ -205,6 +208,10 @@ func (d *reader) add(r *Record, text string) {
 var repeated = lazy.Regexp(`^message repeated (\d{1,9}) times: \[`)
 
 func (d *reader) keep(r *Record) {
+	if !d.applyForwarded(r) {
+		d.Skip(r.Line)
+		return
+	}
 	header, message, _ := strings.Cut(r.Text, ": ")
 	if m := repeated().FindStringSubmatch(message); m != nil && r.Count == 0 && split.IsHeader(header) {
 		r.Count = uint64(scan.Number(m[1]))

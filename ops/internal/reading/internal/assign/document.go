@@ -23,19 +23,16 @@ type Document struct {
 	Undated     []string // that statement's notes on rows without a time
 
 	Assigned *Record         // the newest record that a person's mapping has read
-	Matched  map[string]bool // for each field in a script's mapping, whether a record has it
+	Matched  map[string]bool // for each field in a mapping without a layout, whether a record has it
 
-	Asks bool // see correction.Ask
-	// MayAsk is set if the text has something that is asked about only with Asks.
-	MayAsk bool
-	Mail   Mail
+	Mail Mail
 
 	Lines  []string
 	Links  []string     // as in split.Text
 	Asides map[int]bool // the numbers of the lines that can hold no record, such as a mail's head
 	Names  field.Names  // the words that were taken for names of fields
 
-	hasLogLayouts bool // see log.go
+	isStream bool // its fields are numbered as in log.go
 }
 
 // Mail is what the headers of a mail say.

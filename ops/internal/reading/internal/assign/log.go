@@ -15,14 +15,14 @@ import (
 //
 // The layout of a log's line lists the fields that hold an address, as in "at:1/9". An answer
 // serves each line that has its source and its time, and no address that the person has not seen.
-// Pasted texts, and the answers that release 0.11 gave to scripts, keep the layouts of layoutOf.
+// A pasted text is short enough for the stricter layouts of layoutOf.
 
 // partMark is in the name of a part of a field's text, as in "message.in.3".
 const partMark = ".in."
 
 // numbered returns the fields of a line without names.
 func (d *Document) numbered(line string) *split.Record {
-	if d.hasLogLayouts {
+	if d.isStream {
 		return split.Columns(line)
 	}
 	return split.Positions(line)
@@ -30,7 +30,7 @@ func (d *Document) numbered(line string) *split.Record {
 
 // offered returns the fields of a record that a person can give a role.
 func (d *Document) offered(v *split.Record) *split.Record {
-	if !d.hasLogLayouts {
+	if !d.isStream {
 		return withParts(v, d.Names)
 	}
 	all := withHeaderTime(v)

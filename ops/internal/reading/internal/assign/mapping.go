@@ -226,7 +226,7 @@ func (d *reader) mappingFor(v *split.Record) *mapping {
 
 // isOverruled reports whether a person's mapping goes before the format or the words of a line.
 func (d *reader) isOverruled(line string) bool {
-	if d.hasLogLayouts || !slices.ContainsFunc(d.mappings, func(m *mapping) bool { return m.chosen }) {
+	if d.isStream || !slices.ContainsFunc(d.mappings, func(m *mapping) bool { return m.chosen }) {
 		return false
 	}
 	layout := layoutOf(withParts(split.Positions(line), d.Names))

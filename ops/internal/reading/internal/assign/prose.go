@@ -98,7 +98,7 @@ func (d *reader) readSenders(header split.Part) {
 	if !split.IsOnlyInMails(header.Text) {
 		return
 	}
-	d.Mail.Line, d.MayAsk = cmp.Or(d.Mail.Line, header.Line), true
+	d.Mail.Line = cmp.Or(d.Mail.Line, header.Line)
 	from := split.ReceivedFrom(header.Text)
 	found, _ := values.FindAddresses(from)
 	for _, m := range found {

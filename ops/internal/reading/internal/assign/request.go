@@ -111,7 +111,7 @@ func (q *Question) markForwardedNames() {
 	})
 }
 
-// markForwarded marks the addresses that pass a test. One that a script has made the target is left
+// markForwarded marks the addresses that pass a test. One that a mapping has made the target is left
 // as it is, so that a sample shows it as its row does.
 func (q *Question) markForwarded(test func(Field) bool) {
 	for i, x := range q.Fields {

@@ -39,14 +39,13 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 	} else {
 		keepNear(roles, roles.First(field.Source), roles.First(field.Target))
 	}
-	if d.hasLogLayouts || d.isStream() && n >= 0 {
-		markForwarded(roles)
-	}
 	asks := false
-	if !d.isStream() {
+	if d.choosesForAll() {
+		markForwarded(roles)
+	} else {
 		all := &split.Record{Fields: slices.Clone(roles.Fields)}
 		markForwarded(all)
-		asks = d.asksAboutForwarded(all)
+		asks = hasForwarded(all)
 	}
 	r.readAlert(v, within)
 	certain, wrong := d.fill(r, roles)
@@ -110,7 +109,11 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 	if m == nil {
 		return false, nil
 	}
+	if d.leavesChainOpen(m, v) {
+		return false, nil
+	}
 	d.readSensorFormat(new(Record), v) // for its status
+	d.noteMappedProxy(m, v, r.formatted)
 	m.apply(v, "")
 	d.Assigned = r
 	r.formatted = r.formatted && !m.hasParts() // Otherwise quoted text is a part of the layout.
@@ -199,14 +202,13 @@ func (d *reader) isKnownFormat(line string) bool {
 func (d *reader) readFormatted(v *split.Record, f *lineFormat) *values.Problem {
 	r := &Record{ownText: cmp.Or(v.Get("packet"), "-"), formatted: true, Connection: v.Get("connection")}
 	r.Packet.Alert, r.InUTC = f.eitherWay, f.inUTC
-	if f.mayForward && (d.hasLogLayouts || d.isStream() && f.name != forwardedRequest) {
-		addForwarded(v)
-	}
 	asks := false
-	if f.mayForward && !d.isStream() && f.name != forwardedRequest {
+	if f.mayForward && d.choosesForAll() {
+		addForwarded(v)
+	} else if f.mayForward && f.name != forwardedRequest {
 		all := &split.Record{Text: v.Text, Around: v.Around, Fields: slices.Clone(v.Fields)}
 		addForwarded(all)
-		if asks = d.asksAboutForwarded(all); asks {
+		if asks = hasForwarded(all); asks {
 			v = all
 		}
 	}
@@ -254,7 +256,7 @@ func keepNear(v *split.Record, ends ...int) {
 // were of no use. certain is false if two of them contradict each other.
 func (d *reader) fill(r *Record, v *split.Record) (certain bool, wrong *values.Problem) {
 	d.readZoneInFields(v)
-	if d.isStream() {
+	if d.isStream {
 		*d.filled = filling{r, r.Facts, split.Record{Fields: slices.Clone(v.Fields), Around: v.Around, Table: v.Table}}
 	}
 	return d.setValues(r, v)

@@ -42,20 +42,15 @@ func NewStream(corrections []string) (*Stream, *values.Problem) {
 		return nil, wrong
 	}
 	d.Corrections, d.filled = set, new(filling)
-	d.hasLogLayouts, d.splitter.WithoutClientText = true, true
-	s := &Stream{reader: d, layouts: map[string]*layout{}}
-	for _, m := range d.mappings {
-		s.ExpectLayout(m.layout)
-	}
-	return s, nil
-}
+	d.isStream, d.splitter.WithoutClientText = true, true
 
-// ExpectLayout makes the stream number the fields as it did when it named a layout. Call it before
-// Read, for each layout that an answer names. A mapping without one is as for a pasted text.
-func (s *Stream) ExpectLayout(layout string) {
-	if !isLogLayout(layout) {
-		s.hasLogLayouts, s.splitter.WithoutClientText = false, false
+	// A log numbers its fields otherwise than a pasted text, so the numbers would name other fields.
+	for _, m := range d.mappings {
+		if !isLogLayout(m.layout) && (m.chosen || m.hasPositions()) {
+			return nil, values.NewProblem(values.WrongMapping, m.text)
+		}
 	}
+	return &Stream{reader: d, layouts: map[string]*layout{}}, nil
 }
 
 // Read reads the parts that begin in the first n lines, and returns how many lines they have. The

@@ -33,9 +33,42 @@ const (
 // WithoutTime is the correction that leaves out each time that is in doubt.
 const WithoutTime = Prefix + " no time"
 
-// Ask is the line by which a desk says that a person is there. The reader then also asks about what
-// scripts have always been given unasked, such as an address in a mail's sentence.
-const Ask = Prefix + " ask"
+// storedAsk says nothing. The texts in unsent forms of release 0.13 may have it.
+const storedAsk = Prefix + " ask"
+
+// Forwarded says which address is the source of a line in which a proxy has forwarded some.
+type Forwarded string
+
+// The choices for such lines.
+const (
+	Connected  Forwarded = "count" // the address that connected
+	Last       Forwarded = "last"
+	SecondLast Forwarded = "second-last"
+	First      Forwarded = "first"
+	Neither    Forwarded = "leave-out"
+)
+
+// ForwardedLines is the word for those lines in a correction.
+const ForwardedLines = "forwarded"
+
+// Correction returns the line that makes the choice.
+func (f Forwarded) Correction() string { return Prefix + " " + string(f) + " " + ForwardedLines }
+
+// ForwardedIn returns the choice that a line makes, or "".
+func ForwardedIn(line string) Forwarded {
+	rest, ok := strings.CutPrefix(strings.TrimSpace(line), Prefix)
+	if !ok {
+		return ""
+	}
+	words := strings.Fields(rest)
+	if len(words) != 2 || words[1] != ForwardedLines {
+		return ""
+	}
+	if f := Forwarded(words[0]); slices.Contains([]Forwarded{Connected, Last, SecondLast, First, Neither}, f) {
+		return f
+	}
+	return ""
+}
 
 // LinksOffered is the line by which a terminal remembers that it has offered the text's links.
 const LinksOffered = Prefix + " links offered"
@@ -103,7 +136,7 @@ func (c *Set) Read(line string) *values.Problem {
 	}
 	words := strings.Fields(strings.TrimPrefix(line, Prefix))
 	switch plain := Prefix + " " + strings.Join(words, " "); {
-	case plain == Ask, plain == LinksOffered: // They say nothing about a row.
+	case plain == storedAsk, plain == LinksOffered: // They say nothing about a row.
 	case plain == DayFirst:
 		c.Order = values.DayFirst
 	case plain == MonthFirst:
@@ -123,7 +156,8 @@ func (c *Set) Read(line string) *values.Problem {
 			return values.NewProblem(values.UnknownZone, words[1])
 		}
 		c.Zone = values.ZoneAtStart(words[1])
-	case strings.HasPrefix(line, MapPrefix), strings.HasPrefix(line, SkipPrefix) && len(words) == 2 && scan.Number(words[1]) > 0:
+	case strings.HasPrefix(line, MapPrefix), ForwardedIn(line) != "",
+		strings.HasPrefix(line, SkipPrefix) && len(words) == 2 && scan.Number(words[1]) > 0:
 		// These were read before the records.
 	case len(words) > 0 && scan.HasWord("use ignore", words[0]):
 		c.Times[strings.Join(words[1:], " ")] = words[0] == "use"

@@ -3,7 +3,7 @@
 // What a record lacks, it supplies from the other lines, the territory and the clock, and marks as
 // a guess. What is there and was not understood, it leaves out (unread.go). Where two readings
 // remain, the row has a problem for a person to settle. Prose around records gives no row
-// (prose.go). At a desk, what a mail only claims is a question (mail.go).
+// (prose.go). What a mail only claims is a question (mail.go).
 //
 // If the record does not state a value and the row has a wrong one, fix it here: time.go for a day,
 // a year or a zone, ends.go for a direction or the side of a port, replies.go for a victim's

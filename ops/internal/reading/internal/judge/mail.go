@@ -17,11 +17,16 @@ const maxLooseClaims = 8
 // isClaimOfMail reports whether a person must confirm a record, because it is a mail's sentence or
 // a line such as "IP address: 192.0.2.44".
 func (j *judge) isClaimOfMail(r *assign.Record) bool {
-	if head := j.doc.Mail.Line; !j.doc.Asks || head == 0 || r.Line < head || r.IsFormatted() {
+	if head := j.doc.Mail.Line; head == 0 || r.Line < head || r.IsFormatted() {
 		return false
 	}
-	isConnection := !r.Wordy && r.Has(field.Source) && r.Has(field.Target)
+	isConnection := (!r.Wordy || isLogged(r)) && r.Has(field.Source) && r.Has(field.Target)
 	return r.Prose || isSentence(r) || !isConnection && len(j.Records) <= maxLooseClaims
+}
+
+// isLogged reports whether a record has a time and a source port, as a firewall's line does.
+func isLogged(r *assign.Record) bool {
+	return r.First.HasClock && (r.SourcePort != 0 || len(r.Sources) == 1 && r.Sources[0].Port != 0)
 }
 
 // isDecided reports whether a person has said which end of a row is its source.
@@ -44,9 +49,6 @@ func (j *judge) doubtClaims(rows []Row, r *assign.Record) {
 // rowsOfSenders returns a row for each address in the headers Received. If the mail brings evidence
 // such as a log, its sender is the one who reports, and only the rows that a person has kept stay.
 func (j *judge) rowsOfSenders(hasEvidence bool) (all []Row) {
-	if !j.doc.Asks {
-		return nil
-	}
 	for _, r := range j.doc.Mail.Senders {
 		rows, wrong := j.rowsOf(r)
 		if wrong != nil { // A forged time must not hide the address.

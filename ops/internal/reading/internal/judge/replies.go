@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
-// typedRow matches a row as the help writes it. Its arrow is its author's word, as scripts expect.
+// typedRow matches a row as the help writes it. Its arrow is its author's word.
 var typedRow = lazy.Regexp(`(?i)^[\d\s:.+/TZ-]*TCP \S+ -> \S+(?: x\d+)?\s*$`)
 
 func isTyped(line string) bool { return strings.Contains(line, " -> ") && typedRow().MatchString(line) }

@@ -16,7 +16,7 @@ type Row struct {
 	Guessed values.Guess
 	Open    *values.Problem // what a person must settle, or nil
 	// Unread has the causes for which the row lacks a time or a port that the text may have. A desk
-	// asks about them, and a script goes on.
+	// offers to complete the row. It is true without an answer too, so it may be signed.
 	Unread []*values.Problem
 
 	answer  bool // the line shows an answer, and nobody has said which end is the source

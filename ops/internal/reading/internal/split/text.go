@@ -74,9 +74,9 @@ type Text struct {
 	Remarks values.Remarks // from decoding
 	Links   []string       // the targets of the links in HTML, which Lines do not show
 	// The corrections that count for the whole text, wherever they stand.
-	File     string // the name of the file from which the text comes
-	Mappings []MappingLine
-	Asks     bool // see correction.Ask
+	File      string // the name of the file from which the text comes
+	Mappings  []MappingLine
+	Forwarded correction.Forwarded
 }
 
 // MappingLine is a correction that gives fields their roles, without its prefix.
@@ -124,8 +124,8 @@ func Decode(pasted string) (*Text, error) {
 			lines[scan.Number(n)-1] = ""
 		} else if text, ok := strings.CutPrefix(strings.TrimSpace(line), correction.MapPrefix); ok {
 			t.Mappings = append(t.Mappings, MappingLine{i + 1, text})
-		} else if strings.TrimSpace(line) == correction.Ask {
-			t.Asks = true
+		} else if choice := correction.ForwardedIn(line); choice != "" {
+			t.Forwarded = choice
 		}
 	}
 	t.Lines = lines
