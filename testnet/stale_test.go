@@ -122,10 +122,10 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 	const age = "min old"
 	expect("L1", "ack", 1, "not-leader", age)
 	expect("L1", "ack --from XA", 1, "not-leader", age)
-	expect("L1", "inbox", 0, flash.ID.Short(), age)
-	expect("L1", "inbox --json", 0, `"stale"`, `"age_ms"`)
-	expect("R1", "release", 0, age)
-	expect("L1", "status", 0, "XB-", age)
+	expect("L1", "inbox", 1, "old-answer", flash.ID.Short(), age)
+	expect("L1", "inbox --json --despite old-answer", 0, `"stale"`, `"age_ms"`)
+	expect("R1", "release", 1, age)
+	expect("L1", "status", 1, "XB-", age)
 	expect("L1", "ready", 1, "no-leader")
 	for _, name := range []string{"backup", "export"} {
 		expect("T1", name+" "+name, 1, "is not current", age)
@@ -137,5 +137,5 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 	check(t, xb.Nodes[1].Stop())
 	check(t, xb.Nodes[2].Stop())
 	expect("L1", "ack", 1, "XB-1 holds nothing yet")
-	expect("L1", "status", 0, "XB-1 holds nothing yet")
+	expect("L1", "status", 1, "XB-1 holds nothing yet")
 }

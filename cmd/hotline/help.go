@@ -69,7 +69,9 @@ func addHelp(root *cobra.Command) {
 const exitCodesHelp = `An error is one line, "hotline: CODE: text; hint", or with --json one object.
 
     0    done
-    1    refused, or not confirmed: the code names the rule; nothing was done, but for what the output of a flood lists
+    1    refused, or not confirmed: the code names the rule; nothing was done, but for what the output of a flood lists.
+         With the code old-answer, the command has printed an answer that may
+         be out of date; --despite old-answer accepts it
     2    the command line cannot be understood
     3    no node of the group was reached; nothing was done
     4    the outcome is unknown: hotline retry asks again with the same id

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"io"
 	"slices"
@@ -54,7 +55,9 @@ func TestObserverIsShownAsOne(t *testing.T) {
 	} {
 		var out strings.Builder
 		s := observedSeat(t, codebook.English, v.observers...)
-		s.Out = &out
+		s.Out, s.Self = &out, s.Directory().OfficerByName("XB-L1")
+		noNews := func(context.Context, *desk.Request, func(*desk.Reply) error) error { return nil }
+		s.Client = desk.Local(desk.Officer{Roles: s.Self.Roles}, hostFunc(noNews))
 		must(t, runAt(t.Context(), s, "documents"))
 		if !strings.Contains(out.String(), v.want) || strings.Count(out.String(), "(observer)") != len(v.observers) {
 			t.Errorf("with observers %v the documents say %s", v.observers, out.String())

@@ -28,6 +28,9 @@ var errMoved = errors.New("the node is not current")
 // current node is better then: any other may not have heard that the key was removed.
 func (c *quicTransport) exchange(ctx context.Context, conn *quic.Conn, req *Request,
 	mayMove bool, fn func(*Reply) error) error {
+	if req.Changes() {
+		noteChange(ctx)
+	}
 	err := sendAndStreamReplies(ctx, conn, req, func(r *Reply) error {
 		unfit := r.Stale != nil || r.Code == hotline.CodeNotLeader || r.Code == hotline.CodeBusy
 		if mayMove && unfit && !req.Changes() && c.moveToBetterNode(ctx, conn, r.Stale) {

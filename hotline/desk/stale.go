@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -44,15 +45,33 @@ func (s *Stale) refusal() error {
 type staleRecord struct {
 	mu     sync.Mutex
 	oldest *Stale
+
+	parent  *staleRecord // of the enclosing context, or nil
+	changed atomic.Bool
 }
 
 type staleRecordKey struct{}
 
 // TrackStale returns a context that records the stale answers to the requests made with it, for
 // [StaleAnswer]. Use one for all the requests behind one result, such as a command's output. Its
-// records do not reach a parent context.
+// stale answers do not reach a parent context.
 func TrackStale(ctx context.Context) context.Context {
-	return context.WithValue(ctx, staleRecordKey{}, new(staleRecord))
+	parent, _ := ctx.Value(staleRecordKey{}).(*staleRecord)
+	return context.WithValue(ctx, staleRecordKey{}, &staleRecord{parent: parent})
+}
+
+// MayHaveChanged reports whether a request that changes the group was sent with ctx, or with a
+// context made from it. ctx must come from [TrackStale].
+func MayHaveChanged(ctx context.Context) bool {
+	r, tracked := ctx.Value(staleRecordKey{}).(*staleRecord)
+	return tracked && r.changed.Load()
+}
+
+// noteChange records for [MayHaveChanged] that a change is about to be sent.
+func noteChange(ctx context.Context) {
+	for r, _ := ctx.Value(staleRecordKey{}).(*staleRecord); r != nil; r = r.parent {
+		r.changed.Store(true)
+	}
 }
 
 // StaleAnswer returns the mark of the oldest stale answer that ctx has recorded since the group

@@ -25,7 +25,7 @@ type Statement struct {
 	Facts        *hotline.Facts  // the coded facts and indicators, or nil
 	Observations hotline.Traffic // the observed traffic
 	Retracted    time.Time       // when the author retracted the statement, or zero
-	// Stale is set if no node within reach was current, so that a retraction may be missing.
+	// Stale says how old the answer is, if [Client.Read] has failed with the code "old-answer".
 	Stale *desk.Stale
 
 	documents *ceremony.Documents
@@ -35,16 +35,17 @@ type Statement struct {
 // Read returns the statement with an id, or with at least its first 8 digits. It does not trust the
 // node: the error has the code "bad-signature" if the signatures do not verify under the signed
 // directories, and "unreadable" if the content is missing or is not what the author signed.
+//
+// If no node within reach is current, a retraction may be missing. Read then returns the statement
+// together with an error of the code "old-answer".
 func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
 	ctx = desk.TrackStale(ctx)
 	st, err := c.readAndVerify(ctx, officer.PlainID(id))
 	if err != nil {
 		return nil, toClientError(ctx, officer.DoubtIfStale(ctx, err))
 	}
-	if st.Stale = desk.StaleAnswer(ctx); st.Stale != nil {
-		c.reportNonFatalError(officer.CheckCurrent(ctx))
-	}
-	return st, nil
+	st.Stale = desk.StaleAnswer(ctx)
+	return st, officer.CheckAge(ctx)
 }
 
 func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, error) {

@@ -11,7 +11,7 @@ import (
 const DespiteFlag = "despite"
 
 // OldAnswer is the doubt that the nodes' answer may be out of date.
-const OldAnswer = "old-answer"
+const OldAnswer = officer.CodeOldAnswer
 
 // DespiteCodes lists the doubts that DespiteFlag can pass. There is no code for all of them: a
 // script would then also pass the doubts that its author has never seen.

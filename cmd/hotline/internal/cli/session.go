@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -93,18 +94,31 @@ func (a *App) SetRecord(s *officer.Session) {
 }
 
 // runAndReportStale runs a command. If its result rests on a stale answer, the last line on
-// standard error says so.
+// standard error says so, and a command that has only read fails.
 func (s *Session) runAndReportStale(ctx context.Context, run func(context.Context) error) error {
 	ctx = desk.TrackStale(ctx)
 	s.staleAnswer = func() *desk.Stale { return desk.StaleAnswer(ctx) }
 	if err := run(ctx); err != nil {
 		return officer.Explain(officer.DoubtIfStale(ctx, err))
 	}
-	// A command that runs until it is interrupted has reported each outage at its time.
-	if err := officer.CheckCurrent(ctx); err != nil && ctx.Err() == nil {
-		s.PrintWarning(err)
+
+	old := officer.CheckAge(ctx)
+	if old == nil || ctx.Err() != nil {
+		return nil // a command that runs until it is interrupted has reported each outage at its time
 	}
-	return nil
+	// After a failure, a script would repeat the change, and so sign twice.
+	if desk.MayHaveChanged(ctx) || s.MayRelyOnAnswers(ctx) {
+		s.PrintWarning(old)
+		return nil
+	}
+	return officer.Refuse(OldAnswer, "hotline ready names the cause; hotline card has the numbers to call "+
+		"meanwhile; to accept this answer, give --despite "+OldAnswer, "%s", officer.Explain(old).Text)
+}
+
+// MayRelyOnAnswers reports whether the command's answers so far are current, or DespiteFlag accepts
+// old ones. If not, the command must not let them replace what this machine has stored.
+func (s *Session) MayRelyOnAnswers(ctx context.Context) bool {
+	return desk.StaleAnswer(ctx) == nil || slices.Contains(s.Despite, OldAnswer)
 }
 
 // PrintWarning prints a non-fatal error of a session. The review tells what is withheld from an

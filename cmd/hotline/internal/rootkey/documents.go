@@ -20,7 +20,13 @@ func newDocumentsCmd(a *cli.App) *cobra.Command {
 		Use:   "documents",
 		Short: "Get newer documents from the group, verify them, and show those in force and what each amendment changes",
 		Args:  cobra.NoArgs,
-		RunE: a.WithSession(func(_ context.Context, s *cli.Session, _ []string) error {
+		RunE: a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
+			// Opening the session has fetched them too, but does not tell the age of that answer.
+			if !s.Self.Has(hotline.Reporter) { // nodes send a reporter no documents
+				if err := s.Update(ctx); err != nil {
+					return err
+				}
+			}
 			return s.PrintJSONOrText(documentsJSON(s), func(w io.Writer) { writeDocuments(s, w) })
 		}),
 	}

@@ -27,7 +27,7 @@ func newNodeListCmd(a *cli.App) *cobra.Command {
 			"    leaving  it has left the directory, but is still in the group: keep it running\n" +
 			"    silent   it is a voter, but does not answer\n\n" +
 			"A node that the group has removed is not shown. What the node does not say is unknown, or null\n" +
-			"with --json. The exit code does not depend on the nodes' health; that of hotline ready does.",
+			"with --json. A silent node does not change the exit code; hotline ready fails for it.",
 		Example: "  hotline node list\n  hotline node list --json",
 		Args:    cobra.NoArgs,
 		RunE: a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {

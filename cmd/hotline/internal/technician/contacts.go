@@ -57,7 +57,11 @@ func newContactsFetchCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		list, err := card.Keep(a.Home, found)
+		newer := found
+		if !s.MayRelyOnAnswers(ctx) {
+			newer = nil // the card may have newer numbers, and is needed most in such an outage
+		}
+		list, err := card.Keep(a.Home, newer)
 		if err != nil {
 			return err
 		}
@@ -67,7 +71,7 @@ func newContactsFetchCmd(a *cli.App) *cobra.Command {
 			}
 			if s.Convention().Member(s.Party()) != nil && !s.Profile().Exchanges(hotline.KindContacts, hotline.Actual) {
 				fmt.Fprintf(w, "no party can send its numbers to %s: write them into %s\n", s.Party(), card.ContactsFile)
-			} else if len(list) == 0 {
+			} else if len(list)+len(found) == 0 {
 				fmt.Fprintf(w, "no party has sent its numbers: %s still holds your own list\n", card.ContactsFile)
 			}
 		})

@@ -96,6 +96,10 @@ func newNetworksFetchCmd(a *cli.App) *cobra.Command {
 		}
 		left := map[hotline.Party]string{}
 		for p, list := range found {
+			if !s.MayRelyOnAnswers(ctx) {
+				left[p] = "this answer is old, and the directory may have a newer list"
+				continue
+			}
 			if left[p], err = sensor.KeepNetworks(args[0], p, view.Clock(list.Sent), list.Networks); err != nil {
 				return err
 			}

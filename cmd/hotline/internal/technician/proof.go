@@ -47,6 +47,12 @@ func newProofCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "ask again until a cosigned checkpoint covers the entry")
 	cmd.Flags().BoolVar(&f.outside, "outside", false, "use a checkpoint that a witness outside the convention has cosigned")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+		if f.wait {
+			// An old answer during the wait does not make the result old.
+			if _, err := fetchProof(desk.TrackStale(ctx), s, args[0], &f); err != nil {
+				return err
+			}
+		}
 		v, err := fetchProof(ctx, s, args[0], &f)
 		if err != nil {
 			return err

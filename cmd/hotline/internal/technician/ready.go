@@ -54,7 +54,9 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 				CheckAmendments(ctx, report, s, v.ConventionVersion)
 				return nil
 			})(cmd, args)
-			if err != nil {
+			if err != nil && officer.Explain(err).Code == cli.OldAnswer {
+				doubtReadiness(report, err)
+			} else if err != nil {
 				if report = reportForUnreachableGroup(a, err); report == nil {
 					return err
 				}
@@ -72,6 +74,14 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 			return officer.Refuse("not-ready", "fix the first, then run hotline ready again",
 				"findings: %d", len(report.Findings))
 		},
+	}
+}
+
+// doubtReadiness adds a finding to a report that is an old answer, unless it has one already.
+func doubtReadiness(report *ready.Report, oldAnswer error) {
+	if report.Ready {
+		report.Ready = false
+		report.Findings = append(report.Findings, ready.NoLeader.Finding(officer.Explain(oldAnswer).Text))
 	}
 }
 

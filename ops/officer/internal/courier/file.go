@@ -231,6 +231,7 @@ func (s *Courier) hasArrived(ctx context.Context, st *hotline.Statement, f *hotl
 
 // AwaitFile waits until the file of a statement has arrived, or our group refuses it.
 func (s *Courier) AwaitFile(ctx context.Context, id string) error {
+	ctx = desk.TrackStale(ctx) // an old answer during the wait does not make the file old
 	st, f, err := s.findAttachedFile(ctx, id)
 	for whole := false; err == nil; {
 		whole, err = s.hasArrived(ctx, st, f)
