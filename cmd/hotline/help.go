@@ -91,8 +91,8 @@ Paths begin in that directory. These keys are required:
 These are optional:
 
     passphrase = "prompt"                # or file:PATH or credential:NAME
-    sitting = "12h"                      # how long it opens a key file; 0s: one command,
-                                         # so a watch stays open until hotline lock
+    sitting = "12h"                      # how long it opens a key file, or a watch with a token;
+                                         # 0s: each command, and each act in a watch, asks
     documents = "documents"              # directory of signed documents
     prefixes = ["198.51.100.0/24"]       # the party's own networks
     reporter = "CERT XA <abuse@cert.example>" # named in reports to providers

@@ -347,6 +347,36 @@ func TestWarnLeadsToARequest(t *testing.T) {
 	s.start("lock")()
 }
 
+// Promise: without a sitting, a watch asks for the passphrase before each act, and still rings.
+func TestWatchWithoutASittingAsksEachTime(t *testing.T) {
+	quick.Omit(t, "runs commands as processes at a terminal")
+	t.Parallel()
+	w := startParties(t, 2)
+	o := w.Party("XB").Officer("L1")
+	settings := filepath.Join(o.Home, "profile.toml")
+	text, err := os.ReadFile(settings)
+	must(t, err)
+	must(t, os.WriteFile(settings, append([]byte("sitting = '0s'\n"), text...), 0o600))
+	program := filepath.Join(t.TempDir(), "hotline")
+	must(t, os.Symlink(os.Args[0], program))
+	s := newTerminalSession(t, program, o)
+	end := s.start("watch")
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	for _, text := range []string{"The first.", "The second."} {
+		send := exec.Command(program, "--home", w.Party("XA").Officer("L1").Home, "send", "text", "--to", "XB", "--text", text)
+		if out, err := send.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		s.press(text, "a")
+		s.press("I, XB-L1, have the text", "\r")
+		s.press("Passphrase of XB-L1", testnet.Passphrase+"\r")
+		s.see("Done: ")
+	}
+	s.press("Nothing waits", "q")
+	s.press("rings no more", "\r")
+	end()
+}
+
 // Promise: at a terminal the officer picks the fields of an unknown format once, and sees the rows
 // of a detection before it is signed.
 func TestFieldsAreAssignedAtATerminal(t *testing.T) {

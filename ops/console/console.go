@@ -25,7 +25,7 @@ type Options struct {
 	Closed   []error
 	Language codebook.Language // default language, until the reader chooses another
 	Port     int               // loopback port to listen on; 0 picks a free one
-	Lock     time.Duration     // idle time after which signing needs the passphrase again
+	Lock     time.Duration     // idle time after which a change needs the passphrase again
 	Now      func() time.Time
 	Warn     func(error) // receives non-fatal errors
 	// Ring, if set, rings the terminal's bell while something waits and no window can ring. line

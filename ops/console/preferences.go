@@ -18,7 +18,7 @@ func handleSetLanguage(r *web.Request) (*web.Response, error) {
 	return v, nil
 }
 
-// handleLockNow makes the next signature ask for the passphrase.
+// handleLockNow makes the next change ask for the passphrase.
 func handleLockNow(r *web.Request) (*web.Response, error) {
 	r.Site.Lock.LockAllConventions()
 	return web.Redirect(returnPath(r)), nil

@@ -44,6 +44,7 @@ func Open(o Options) (*Console, error) {
 				"two instruments have the name %s", name)
 		}
 		names[name] = true
+		c.site.Lock.Follow(name, s.NewLockMark())
 		c.site.Lock.UnlockForConvention(name)
 		c.site.Sessions = append(c.site.Sessions, session.New(s, c.subscribers.Notify))
 	}
@@ -134,7 +135,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show web.View)
 	in := &web.Request{Request: r.WithContext(ctx), Book: c.codebookFor(r), Site: c.site, Act: act,
 		Forgotten: c.forgotten.Load()}
 	c.fetchAhead(in)
-	v, err := show(in)
+	v, err := guardLock(in, show)
 	if err != nil {
 		v = web.ErrorView(in, officer.DoubtIfStale(in.Context(), err), "")
 	}

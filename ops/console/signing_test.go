@@ -251,6 +251,11 @@ func TestEveryActIsSignedOneWay(t *testing.T) {
 				s.desk.Browser.Post("/lock")
 				page := s.press().Has(`name="passphrase"`)
 				got.expect(t, "at a locked desk", 0, page)
+				if strings.Contains(page.Text, isLockedPage) { // a form is unlocked first, and leads to a review
+					page = s.desk.answerLock(page, passphrase)
+					got.expect(t, "after the unlocking", 0, page)
+					s.desk.Browser.Post("/lock")
+				}
 				page = signOnPage(s, page, "passphrase", "a wrong one")
 				got.expect(t, "with a wrong passphrase", 0, page)
 				got.expect(t, "with the passphrase", a.signs, signOnPage(s, page, "passphrase", passphrase))

@@ -55,9 +55,9 @@ func TestLockedDeskRecordsNoCall(t *testing.T) {
 	now := b.Until("/", "I have telephoned XB")
 	b.Console.site.Lock.LockAllConventions()
 	asked := b.Browser.Post(action(now.Text)).Has(`id="passphrase"`)
-	asked = b.Browser.Post(action(asked.Text), "passphrase", "a guess").Has(`id="passphrase"`)
+	asked = b.answerLock(asked, "a guess").Has(`id="passphrase"`)
 	b.Browser.Get("/").Has(`data-ring="flash"`).Lacks("has telephoned")
-	b.Browser.Post(action(asked.Text), "passphrase", passphrase)
+	b.answerLock(asked, passphrase)
 	b.Browser.Get("/").Has(`data-ring=""`, "XA-O1 has telephoned XB")
 	if b.Console.site.Lock.IsLocked() {
 		t.Error("the desk asks again for the passphrase that the officer has just typed")

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/agent"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/unlock"
 	"example.org/hotline/ops/officer/view"
@@ -15,6 +16,17 @@ import (
 // CheckPassphrase refuses a passphrase or PIN that does not open the officer's key. If the sitting
 // has ended, the right one unlocks this session again.
 func (s *Session) CheckPassphrase(pass []byte) error { return unlock.Again(s.Key, s.Settings, pass) }
+
+// LimitToSitting is for a command that stays open, such as a watch. A typed secret then unlocks the
+// key no longer than the sitting. Call it at the start, and after each act that
+// [Session.CheckPassphrase] has allowed.
+func (s *Session) LimitToSitting() { unlock.LimitToSitting(s.Key, s.Settings) }
+
+// LockMark tells a desk that [Lock] has run.
+type LockMark = agent.Mark
+
+// NewLockMark returns the mark of the session's home directory.
+func (s *Session) NewLockMark() *LockMark { return agent.NewMark(s.Settings.Home) }
 
 // explainKeyRefusal adds the cause to a node's refusal of the key, if the local documents show one.
 // The node itself tells such a key nothing.

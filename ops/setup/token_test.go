@@ -176,3 +176,28 @@ func TestTokensLockInARunningCommand(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a watch whose key is in a token follows the sitting, and a single command does not.
+func TestWatchWithATokenFollowsTheSitting(t *testing.T) {
+	home := homeWithToken(t, tokentest.New(t))
+	settings := filepath.Join(home, officer.SettingsFile)
+	text, err := os.ReadFile(settings)
+	if err := errors.Join(err, os.WriteFile(settings, append([]byte("sitting = '0s'\n"), text...), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	s, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
+		Ask:  func(string) ([]byte, error) { return []byte(tokentest.PIN), nil },
+		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+
+	if _, err := s.Key.Sign([]byte("statement")); err != nil {
+		t.Errorf("a command: %v", err)
+	}
+	s.LimitToSitting()
+	if _, err := s.Key.Sign([]byte("statement")); err == nil {
+		t.Error("a watch signs after its sitting")
+	}
+}

@@ -16,7 +16,7 @@ var notCrawled = byWay(map[string]string{
 	"opens no body": `POST /language, POST /lock, POST /listening, GET /events, GET /files/, POST /hits,
 		POST /search, POST /hits/filter, GET /files/timeline.css, GET /help/{file...}, GET /mobile, POST /mobile/{instrument},
 		POST /withdraw/{instrument}/{id}, POST /telephoned/{instrument}/{party}, POST /test/{instrument},
-		hotline version,
+		POST /unlock/{instrument}, hotline version,
 		hotline codebook, hotline man, hotline lock, hotline line, hotline ready, hotline withdraw, hotline triage dismiss,
 		hotline-audit man, hotline-audit version, hotlined man, hotlined version, hotlined address, hotlined check,
 		hotlined found, hotlined import, hotlined ready, hotlined reload, hotlined test-page`,

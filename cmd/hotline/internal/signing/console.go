@@ -33,11 +33,12 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 			"an address and a password instead.\n\n" +
 			"While something waits and no window with sound is open, this terminal rings.\n\n" +
 			"One console serves every convention of your party: the settings in --home, and those in each directory below.\n\n" +
-			"The passphrase is asked for once. After --lock without a signature the next signature asks again; alarms ring all the time.",
+			"The passphrase is asked for once. The desk locks after --lock without a change, and at hotline lock. It then asks again before it\n" +
+			"signs or changes anything. Alarms ring all the time.",
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.Flags().IntVar(&port, "port", 0, "port on 127.0.0.1 and [::1]; 0: any free one")
-	cmd.Flags().DurationVar(&lock, "lock", 8*time.Hour, "time without a signature after which signing is locked")
+	cmd.Flags().DurationVar(&lock, "lock", 8*time.Hour, "time without a signature or other change after which the desk locks")
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "only print the path of the entry file")
 	cmd.Flags().BoolVar(&byAddress, "by-address", false, "print an address and a password instead of the entry file")
 	cmd.PreRunE = func(*cobra.Command, []string) error {

@@ -1,49 +1,88 @@
 package signing
 
 import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/homes"
 	"example.org/hotline/ops/officer/view"
 )
 
-// deskIsNotLocked is needed because a console holds the key itself, and not in the agent.
-const deskIsNotLocked = "This does not lock a desk in the browser: choose Lock signing there."
+// codeNotLocked is the code of a lock after which a key may still sign without a person.
+const codeNotLocked = "not-locked"
 
 // newLockCmd returns the command that ends the sitting of the unlocked key.
 func newLockCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "lock",
 		Short: "Lock your key: the next command asks for the passphrase again",
-		Long: "A typed passphrase opens the key for one sitting: 12 hours, or the time of sitting in profile.toml. lock ends the sitting. A hotline watch that\n" +
-			"runs goes on ringing, and its next signature asks for the passphrase, or for the PIN of a token.\n\n" +
-			"With a token, or with sitting = \"0s\", a watch never locks by itself: run lock when you leave.\n" +
-			"A command that reads its passphrase or PIN from a file is never locked.\n" + deskIsNotLocked + "\n\n" +
-			"With --json, locked is false if the settings cannot be read, or if they name such a file. The exit code is 0 even then.",
+		Long: "A typed passphrase opens the key for one sitting: 12 hours, or the time of sitting in profile.toml. lock ends the sitting, under each of\n" +
+			"your conventions. It also locks a running hotline watch, and the desk in the browser. They go on ringing, and ask for the passphrase\n" +
+			"or PIN before they change anything. A paired telephone still signs with its passkey.\n\n" +
+			"lock fails with the code " + codeNotLocked + " if --home is no officer's folder, or if a key stays unlocked. That is so if profile.toml\n" +
+			"names a file with the passphrase or PIN. It locks all that it can even then.",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			a.NameOtherConventions(cmd)
-			open, err := officer.Lock(a.Home)
-			if err != nil {
-				return err
+		RunE: func(*cobra.Command, []string) error {
+			var wasOpen bool
+			var locked []string
+			var faults error
+			for _, home := range homesToLock(a.Home) {
+				open, err := lockHome(home)
+				if wasOpen, faults = wasOpen || open, errors.Join(faults, err); err == nil {
+					locked = append(locked, home)
+				}
 			}
-			locked, text := lockResult(a.Home)
-			return a.PrintJSONOrTextf(map[string]bool{"was_open": open, "locked": locked}, "%s\n%s\n", text, deskIsNotLocked)
+
+			err := a.PrintJSONOrText(map[string]bool{"was_open": wasOpen, "locked": faults == nil}, func(w io.Writer) {
+				for _, home := range locked {
+					fmt.Fprintf(w, "the key is locked for the folder %s\n", view.OneLine(home))
+				}
+			})
+			if faults != nil {
+				return officer.Refuse(codeNotLocked, "correct the cause that the text names, then try again",
+					"a key may still be UNLOCKED: %s", view.OneLine(faults.Error()))
+			}
+			return err
 		},
 	}
 }
 
-// lockResult reports whether the next signature in a terminal will need a typed secret.
-func lockResult(home string) (locked bool, text string) {
-	settings, _, _ := officer.Load(home) // a fault in the documents does not matter here
+// homesToLock returns the folders of all the officer's conventions, in and around the given one.
+func homesToLock(given string) []string {
+	if absolute, err := filepath.Abs(given); err == nil {
+		given = absolute
+	}
+	list, err := officer.Homes(given)
+	if err != nil {
+		return []string{given} // locking it names the fault
+	}
+
+	_, others := homes.Around(given)
+	for _, h := range others {
+		if !slices.Contains(list, h.Dir) {
+			list = append(list, h.Dir)
+		}
+	}
+	return list
+}
+
+// lockHome locks the key of one folder. It fails unless the next signature needs a typed secret.
+func lockHome(home string) (wasOpen bool, err error) {
+	// Lock first: the settings may have been damaged after the key was unlocked.
+	wasOpen, err = officer.Lock(home)
+	settings, _, unread := officer.Load(home) // a fault in the documents does not matter here
 	switch {
 	case settings == nil:
-		return false, "your key may still be UNLOCKED: the settings in " + view.OneLine(home) + " cannot be read.\n" +
-			"Run hotline --home FOLDER lock, with the folder that your watch uses."
-	case settings.Passphrase != "prompt":
-		return false, "commands can still sign, because profile.toml says where they read the passphrase or PIN."
+		return wasOpen, fmt.Errorf("--home must name your folder, and its settings must be readable: %w", unread)
+	case err == nil && settings.Passphrase != "prompt":
+		return wasOpen, fmt.Errorf("%s in %s says where commands read the passphrase or PIN", officer.SettingsFile, home)
 	}
-	return true, "the key is locked for commands in a terminal that use the folder " + view.OneLine(home) + ".\n" +
-		"If your watch uses a copy of that folder, lock the copy too, with --home."
+	return wasOpen, err
 }

@@ -95,6 +95,7 @@ type selection struct {
 
 // NewScreen makes the watch show frames of the size of a terminal, in place of lines.
 func (w *Watch) NewScreen(out *os.File) *Screen {
+	w.LimitToSitting()
 	w.screen = &Screen{Watch: w, out: out, keys: make(chan string)}
 	return w.screen
 }
@@ -365,6 +366,7 @@ func (s *Screen) handlePassphraseInput(ctx context.Context, typed string) {
 			}
 			s.lastResult = ""
 			s.unlocked(ctx)
+			s.LimitToSitting()
 			return
 		case '\x1b':
 			clear(s.pass)

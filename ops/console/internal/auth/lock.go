@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/elapsed"
 )
 
-// IdleLock makes the console ask for the passphrase again after a time without a signature. The key
+// IdleLock makes the console ask for the passphrase again after a time without a change. The key
 // stays in memory, because the connection needs it: the lock protects an unattended desk, not the
 // machine's memory.
 //
@@ -19,20 +19,36 @@ type IdleLock struct {
 	mu   sync.Mutex
 	used time.Time
 	open map[string]bool // whether the key is unlocked, by convention name
+	// marks close the lock from outside, by convention name.
+	marks map[string]Mark
 	// lockings counts how often the lock has closed.
 	lockings uint64
 }
 
-// NewIdleLock returns a lock that closes after a time without a signature. It starts closed.
+// Mark is what the command "hotline lock" removes.
+type Mark interface {
+	Renew() error
+	IsRemoved() bool
+}
+
+// NewIdleLock returns a lock that closes after a time without a change. It starts closed.
 func NewIdleLock(after time.Duration, now func() time.Time) *IdleLock {
-	return &IdleLock{after: after, now: now, used: now(), open: map[string]bool{}}
+	return &IdleLock{after: after, now: now, used: now(), open: map[string]bool{},
+		marks: map[string]Mark{}}
+}
+
+// Follow makes the lock close when the mark of an unlocked convention is removed.
+func (l *IdleLock) Follow(conventionName string, mark Mark) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.marks[conventionName] = mark
 }
 
 // IsLocked reports whether every signature needs a passphrase.
 func (l *IdleLock) IsLocked() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.lockIfIdle()
+	l.lockIfDue()
 	return len(l.open) == 0
 }
 
@@ -40,7 +56,7 @@ func (l *IdleLock) IsLocked() bool {
 func (l *IdleLock) IsLockedForConvention(conventionName string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.lockIfIdle()
+	l.lockIfDue()
 	return !l.open[conventionName]
 }
 
@@ -49,7 +65,10 @@ func (l *IdleLock) IsLockedForConvention(conventionName string) bool {
 func (l *IdleLock) UnlockForConvention(conventionName string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.lockIfIdle()
+	l.lockIfDue()
+	if mark := l.marks[conventionName]; mark != nil && !l.open[conventionName] {
+		_ = mark.Renew() // an officer must be able to sign, and hotline lock reports this fault itself
+	}
 	l.used, l.open[conventionName] = l.now(), true
 }
 
@@ -64,7 +83,7 @@ func (l *IdleLock) LockAllConventions() {
 func (l *IdleLock) Lockings() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.lockIfIdle()
+	l.lockIfDue()
 	return l.lockings
 }
 
@@ -73,9 +92,13 @@ func (l *IdleLock) lock() {
 	l.lockings++
 }
 
-// lockIfIdle closes a lock that has been idle for too long. The caller holds mu.
-func (l *IdleLock) lockIfIdle() {
-	if len(l.open) > 0 && elapsed.Between(l.used, l.now()) >= l.after {
+// lockIfDue closes a lock that has been idle for too long, or has lost a mark. The caller holds mu.
+func (l *IdleLock) lockIfDue() {
+	due := len(l.open) > 0 && elapsed.Between(l.used, l.now()) >= l.after
+	for name, mark := range l.marks {
+		due = due || l.open[name] && mark.IsRemoved()
+	}
+	if due {
 		l.lock()
 	}
 }

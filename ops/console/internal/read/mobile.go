@@ -57,8 +57,8 @@ func renderMobile(r *web.Request, failure *officer.Failure) *web.Response {
 }
 
 // handleMobile changes what the officer's telephones may do. Whatever gives access asks for the
-// passphrase, even at an unlocked desk, and does not unlock the desk. Taking access away never
-// asks.
+// passphrase, even at an unlocked desk, and does not unlock the desk. Taking access away asks only
+// at a locked desk, and stopping the telephones never does.
 func handleMobile(r *web.Request, i *session.Session) (*web.Response, error) {
 	site, do := r.Site.Mobile[i.Name], r.PostFormValue("do")
 	if site == nil {

@@ -148,15 +148,9 @@ func handleNote(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Site.Lock.IsLockedForConvention(i.Name) {
-		if !r.PostForm.Has("passphrase") {
-			return renderHeldNote(r, i, &n, nil), nil
-		}
-		if err := i.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
-			return renderHeldNote(r, i, &n, officer.Explain(err)), nil
-		}
+	if open, failure := r.Unlock(i); !open {
+		return renderHeldNote(r, i, &n, failure), nil
 	}
-	r.Site.Lock.UnlockForConvention(i.Name)
 	posted := maps.Clone(r.PostForm)
 	delete(posted, "passphrase")
 	sum := sha256.Sum256([]byte(r.URL.Path + "?" + posted.Encode()))

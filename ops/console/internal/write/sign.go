@@ -112,8 +112,8 @@ func (fromReview) revise(r *request, c *confirmation) (*web.Response, error) {
 }
 
 func (fromReview) askPassphrase(r *request, c *confirmation) (*web.Response, error) {
-	if err := c.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
-		return r.showConfirmation(c, officer.Explain(err)), nil
+	if open, failure := r.Unlock(c.in); !open {
+		return r.showConfirmation(c, failure), nil
 	}
 	return nil, nil
 }

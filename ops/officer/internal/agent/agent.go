@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/profile"
 )
 
 // locked returns the failure of a key that the agent no longer signs with.
@@ -259,19 +260,42 @@ func (k *Key) IsLocked() bool {
 // Close ends the connection. The agent continues.
 func (k *Key) Close() error { return k.conn.Close() }
 
-// StopSigning locks the key of a home directory, in its agent and in each running command. It
-// reports whether an agent held the key.
+// StopSigning locks the key of a home directory, in its agent and in each running command or desk.
+// It reports whether an agent held the key. After an error, the key may still be unlocked.
 func StopSigning(home string) (wasUnlocked bool, _ error) {
+	if !mayHaveUnlockedKey(home) {
+		return false, nil
+	}
 	wasUnlocked, err := lockAgent(home)
-	return wasUnlocked, errors.Join(err, removeMark(home))
+	return wasUnlocked, errors.Join(err, NewMark(home).remove())
+}
+
+// mayHaveUnlockedKey keeps a lock from making files in a folder that is no officer's.
+func mayHaveUnlockedKey(home string) bool {
+	exists := func(name string) bool {
+		_, err := os.Lstat(filepath.Join(home, name))
+		return !errors.Is(err, os.ErrNotExist)
+	}
+	return exists(agentDir) || exists(profile.SettingsFile)
 }
 
 func lockAgent(home string) (wasUnlocked bool, _ error) {
 	k, err := DialSigner(home)
-	if err != nil {
-		return false, nil // no agent answers
+	if err == nil {
+		defer k.Close()
+		if _, err = k.callAgent(agentRequest{Lock: true}); err == nil {
+			return true, nil
+		}
 	}
-	defer k.Close()
-	_, err = k.callAgent(agentRequest{Lock: true})
-	return err == nil, err
+
+	// An agent that has ended, even just now, takes no connection.
+	conn, err := dial(filepath.Join(home, agentDir, agentName))
+	switch {
+	case err == nil:
+		_ = conn.Close()
+		return true, fmt.Errorf("the process that holds the key of %s does not answer", home)
+	case errors.Is(err, os.ErrPermission):
+		return false, err
+	}
+	return false, nil
 }

@@ -1,85 +1,64 @@
 package agent
 
 import (
-	"bytes"
-	"crypto/rand"
-	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"sync/atomic"
 	"time"
 
 	"example.org/hotline/crypto/keys"
 )
 
-// markName is a file beside the socket. It holds random text, and exists from an unlocking until
-// the next lock. It is hidden, because installing an officer's folder skips hidden files.
-const markName = ".unlocked"
-
 // Held is a key that a command holds in its own process, such as one in a token. It locks as a key
-// in an agent does: [StopSigning] removes the mark that it saw when it was unlocked. That keeps a
-// passer-by from signing in a running watch. It does not stop a program of the same user.
+// in an agent does, by way of a [Mark].
 type Held struct {
 	key     keys.Signer
-	path    string        // of the mark
-	period  time.Duration // of each sitting; 0 if only a lock ends it
+	mark    *Mark
+	period  time.Duration // of each sitting; 0 if only a lock or [Held.Limit] ends it
 	sitting atomic.Pointer[sitting]
 }
 
+// sitting holds times by wallClock.
 type sitting struct {
-	mark  []byte
-	until time.Time // by wallClock
+	since time.Time
+	until time.Time // zero if no time ends it
 }
 
-// Hold returns key, unlocked until the next lock. A period other than 0 also limits that time.
+// Hold returns key, unlocked until the next lock. A period other than 0 also limits that time. An
+// error means that no lock reaches the key, which is returned all the same.
 func Hold(home string, key keys.Signer, period time.Duration) (*Held, error) {
-	h := &Held{key: key, path: markPath(home), period: period}
-	if err := h.Unlock(); err != nil {
-		return nil, err
-	}
-	return h, nil
+	h := &Held{key: key, mark: NewMark(home), period: period}
+	h.beginSitting()
+	return h, h.mark.Renew()
 }
-
-func markPath(home string) string { return filepath.Join(home, agentDir, markName) }
 
 // Unlock begins a new sitting. The caller has checked the passphrase or PIN.
-func (h *Held) Unlock() error {
-	mark, err := readOrMakeMark(h.path)
-	if err != nil {
-		return fmt.Errorf("hotline lock could not reach this command: %w", err)
-	}
-	h.sitting.Store(&sitting{mark: mark, until: wallClock().Add(h.period)})
-	return nil
+func (h *Held) Unlock() {
+	h.beginSitting()
+	_ = h.mark.Renew() // an officer must be able to sign, and a lock reports this fault itself
 }
 
-// readOrMakeMark returns the mark that all unlocked commands share. If two make it at the same
-// moment, one of them only asks for its passphrase again.
-func readOrMakeMark(path string) ([]byte, error) {
-	if mark, _ := os.ReadFile(path); len(mark) > 0 {
-		return mark, nil
+func (h *Held) beginSitting() {
+	s := &sitting{since: wallClock()}
+	if h.period > 0 {
+		s.until = s.since.Add(h.period)
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, err
-	}
-	mark := []byte(rand.Text())
-	return mark, os.WriteFile(path, mark, 0o600)
+	h.sitting.Store(s)
 }
 
-// removeMark locks each [Held] of a home directory.
-func removeMark(home string) error {
-	if _, err := os.Lstat(markPath(home)); err != nil {
-		return nil // no command can read a mark either
+// Limit ends the current sitting a period after it began. A period of 0 ends it now.
+func (h *Held) Limit(period time.Duration) {
+	s := *h.sitting.Load()
+	if s.until = s.since.Add(period); period == 0 {
+		s.until = time.Unix(0, 0) // even if the clock is set back
 	}
-	return os.Remove(markPath(home))
+	h.sitting.Store(&s)
 }
 
 // IsLocked reports whether the next statement needs the passphrase or PIN.
 func (h *Held) IsLocked() bool {
-	s := h.sitting.Load()
-	mark, _ := os.ReadFile(h.path)
-	expired := h.period > 0 && wallClock().After(s.until)
-	return expired || !bytes.Equal(mark, s.mark)
+	until := h.sitting.Load().until
+	expired := !until.IsZero() && wallClock().After(until)
+	return expired || h.mark.IsRemoved()
 }
 
 func (h *Held) Public() keys.Public { return h.key.Public() }

@@ -1,9 +1,11 @@
 package agent
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -29,6 +31,19 @@ func TestHeldKeyLocks(t *testing.T) {
 			s.until = s.until.Add(-2 * time.Hour)
 			return nil
 		},
+		"a watch without a sitting": func(_ string, h *Held) error {
+			h.Limit(0)
+			return nil
+		},
+		"the end of a watch's sitting": func(_ string, h *Held) error {
+			if h.Limit(time.Minute); h.IsLocked() {
+				return errors.New("the key is locked before its time")
+			}
+			s := h.sitting.Load()
+			s.since = s.since.Add(-2 * time.Minute)
+			h.Limit(time.Minute)
+			return nil
+		},
 	} {
 		home := t.TempDir()
 		watch, err := Hold(home, key, time.Hour)
@@ -50,9 +65,7 @@ func TestHeldKeyLocks(t *testing.T) {
 		if _, err := watch.Sign(handshake); err != nil {
 			t.Errorf("after %s, a running watch loses its node: %v", name, err)
 		}
-		if err := watch.Unlock(); err != nil {
-			t.Fatal(err)
-		}
+		watch.Unlock()
 		if _, err := watch.Sign(statement); err != nil {
 			t.Errorf("after %s, the key does not unlock: %v", name, err)
 		}
@@ -99,5 +112,29 @@ func TestLockWithoutAHome(t *testing.T) {
 	}
 	if _, err := os.Stat(home); err == nil {
 		t.Error("the lock has made a folder")
+	}
+}
+
+// Promise: a lock fails if the agent takes no order, as when it serves too many commands.
+func TestLockFailsIfTheAgentDoesNotAnswer(t *testing.T) {
+	home := t.TempDir()
+	path, err := prepareSocketPath(home)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := listen(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	defer l.Close()
+	serving.Go(func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			_ = conn.Close()
+		}
+	})
+	if _, err := StopSigning(home); err == nil {
+		t.Error("the lock succeeds")
 	}
 }

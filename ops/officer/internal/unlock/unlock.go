@@ -75,7 +75,6 @@ func (o Prompts) lockable(settings *profile.Settings, key keys.Signer, period ti
 	held, err := agent.Hold(settings.Home, key, period)
 	if err != nil {
 		o.warn(err)
-		return key
 	}
 	return held
 }
@@ -222,7 +221,7 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 	}
 	switch inUse := inUse.(type) {
 	case *agent.Held:
-		return inUse.Unlock()
+		inUse.Unlock()
 	case *agent.Key:
 		held, err := agent.Hold(settings.Home, key, profile.SittingOf(settings))
 		if err != nil {
@@ -231,4 +230,12 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 		inUse.Local.Store(held)
 	}
 	return nil
+}
+
+// LimitToSitting makes a key that was unlocked for one command lock at the end of the sitting in
+// the settings, as a key in an agent does. Without a sitting it locks now.
+func LimitToSitting(inUse keys.Signer, settings *profile.Settings) {
+	if held, ok := inUse.(*agent.Held); ok {
+		held.Limit(profile.SittingOf(settings))
+	}
 }
