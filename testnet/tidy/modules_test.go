@@ -33,7 +33,6 @@ var daemonModules = []string{
 	"github.com/gaissmai/bart",
 	"github.com/go-json-experiment/json",
 	"github.com/gobwas/httphead",
-	"github.com/gobwas/pool",
 	"github.com/gobwas/ws",
 	"github.com/google/uuid",
 	"github.com/hashicorp/go-hclog",
