@@ -262,7 +262,7 @@ func TestOldCopyOfAListIsNoticed(t *testing.T) {
 }
 
 // Promise: a person can refuse a ladder's changes, and an amendment with a distant date. A script
-// that has inherited a terminal and an unlocked key is not asked.
+// that has inherited a terminal and an unlocked key is not asked, and signs no such date.
 func TestOnlyPeopleAreAskedBeforeSigning(t *testing.T) {
 	authority := startParties(t, 2).Party("XA").Officer("A1")
 	s := openSession(t, authority)
@@ -292,7 +292,7 @@ func TestOnlyPeopleAreAskedBeforeSigning(t *testing.T) {
 	run(0, "", "convention", "new", "--amends=XA/public", "-o", "distant", "--valid-from=2099-01-01")
 	run(1, "no\n", "convention", "sign", "distant", "--key=XA/root.key")
 	run(0, "yes\n", "convention", "sign", "distant", "--key=XA/root.key")
-	run(0, "", "convention", "sign", "distant", "--key=XB/root.key", "--before=XA/public", "--passphrase=file:passphrase")
+	run(1, "yes\n", "convention", "sign", "distant", "--key=XB/root.key", "--before=XA/public", "--passphrase=file:passphrase")
 }
 
 // Promise: an officer's folder is installed from a ZIP file, and no copy of the key stays behind.

@@ -135,9 +135,9 @@ func (x *exchange) showChanges() {
 }
 
 // dateConfirmer is implemented by People who check from when a draft is valid, as they do before
-// hotline convention sign.
+// hotline convention sign. givenDay is the value of --valid-from.
 type dateConfirmer interface {
-	ConfirmDate(*hotline.Convention) error
+	ConfirmDate(c *hotline.Convention, givenDay string) error
 }
 
 // signDraft signs the draft and, in the same sitting, the party's first directory. future holds the
@@ -149,7 +149,7 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 			"still complete that draft. If you sign this one, this folder will refuse the other.", x.party, d.Convention.Version)
 	}
 	if p, ok := x.People.(dateConfirmer); ok {
-		if err := p.ConfirmDate(&d.Convention); err != nil {
+		if err := p.ConfirmDate(&d.Convention, x.Given.ValidFrom); err != nil {
 			return err
 		}
 	}
@@ -178,7 +178,7 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 		return err
 	}
 	if directory != nil {
-		if err := x.onlyWarnScripts(x.signEarlyDirectory(directory, future)); err != nil {
+		if err := x.signEarlyDirectory(directory, future); err != nil {
 			return err
 		}
 	}
@@ -186,9 +186,9 @@ func (x *exchange) signDraft(future *ceremony.Documents) error {
 	return errors.Join(x.save(), os.RemoveAll(x.pathInFolder(receivedDraftFile)))
 }
 
-// scriptWarner is implemented by a People that can show text outside its normal output, which a
-// script may be parsing.
-type scriptWarner interface{ TellAside(text string) }
+// asideTeller is implemented by People that can show text outside their normal output. So an
+// operator still sees it if a script captures that output.
+type asideTeller interface{ TellAside(text string) }
 
 // showTerms sums up the draft that the root key is about to sign.
 func (x *exchange) showTerms() {
@@ -196,7 +196,7 @@ func (x *exchange) showTerms() {
 	for _, line := range terms.Summary(codebook.Open(codebook.English), &x.draft.Convention) {
 		text += "\n    " + hotline.Printable(line)
 	}
-	if p, ok := x.People.(scriptWarner); ok && !x.asksBriefly() {
+	if p, ok := x.People.(asideTeller); ok && !x.asksBriefly() {
 		p.TellAside(text)
 		return
 	}
@@ -229,15 +229,14 @@ func (x *exchange) askToSign(withDirectory bool) error {
 // draftEarlyDirectory shows the directory to sign together with the draft, or returns nil. Answers
 // through a pipe go by position, so they get the directory's question where it has always been.
 func (x *exchange) draftEarlyDirectory(future *ceremony.Documents) (*hotline.Directory, error) {
-	if future == nil || !x.asksBriefly() && !x.asksNothing() {
+	if !x.asksBriefly() && !x.asksNothing() {
 		return nil, nil
 	}
 	addFirstDirectories(future, x.pending)
 	if future.Directory(x.party) != nil {
 		return nil, nil
 	}
-	d, err := x.signer.previewDirectory(future)
-	return d, x.onlyWarnScripts(err) // a script may correct party.toml later
+	return x.signer.previewDirectory(future)
 }
 
 func (x *exchange) signEarlyDirectory(d *hotline.Directory, future *ceremony.Documents) error {

@@ -111,8 +111,8 @@ func TestPartyWithoutNodesGivesItsAddress(t *testing.T) {
 	}
 }
 
-// Promise: people who run setup inside their party's folder make no second root key. A script still
-// can.
+// Promise: people who run setup inside their party's folder make no second root key. Nor does a
+// script.
 func TestNoPartyBeginsInsideAnother(t *testing.T) {
 	outer := filepath.Join(t.TempDir(), "XA")
 	run(t, outer, Answers{Party: "XA"}, false)
@@ -120,7 +120,7 @@ func TestNoPartyBeginsInsideAnother(t *testing.T) {
 		c := Ceremony{Dir: filepath.Join(outer, "XA-O1", "XA"), Given: Answers{Party: "XA", NoStart: true},
 			People: &typists{fakePeople: fakePeople{t: t}, terminal: terminal}, Now: time.Now, Cost: keys.TestnetCost()}
 		_, err := c.Run(t.Context())
-		if made, _ := exists(c.Dir); made == terminal || (err != nil) != terminal {
+		if made, _ := exists(c.Dir); made || err == nil {
 			t.Errorf("at a terminal: %v; made: %v, %v", terminal, made, err)
 		}
 	}

@@ -53,6 +53,11 @@ func (x *exchange) takeRootKeys() error {
 	for _, k := range x.receivedKeys() {
 		var err error
 		switch held := x.roots[hotline.Party(k.Name)]; {
+		case held == nil && !x.asksBriefly() && x.isTooLate(k):
+			err = officer.Refuse(officer.CodeStopped,
+				"to complete that draft, leave the file of "+k.Name+" out of --from; for a new draft, call the other "+
+					"parties, and remove "+x.draftPath(),
+				"the key of %s has come after the draft that %s has signed", k.Name, x.party)
 		case held == nil && (founds || !x.asksBriefly()):
 			err = x.takeRootKey(k)
 		case held == nil || held.Signing == k.Signing || x.isSignedKey(k):
@@ -64,6 +69,12 @@ func (x *exchange) takeRootKeys() error {
 		}
 	}
 	return nil
+}
+
+// isTooLate reports whether people must choose between a key and our signed founding draft.
+func (x *exchange) isTooLate(k *ceremony.PublicKey) bool {
+	isFounder := x.docs.Convention() == nil && x.draft != nil && x.drafter == x.party
+	return isFounder && !isUnsigned(x.draft) && !namesKey(&x.draft.Convention, k)
 }
 
 func (x *exchange) takeRootKey(k *ceremony.PublicKey) error {
@@ -134,18 +145,17 @@ func (x *exchange) omittedFrom(c *hotline.Convention) (omitted []hotline.Party) 
 
 // checkDraft must pass before a draft's hash is shown, because whoever reads out the hash vouches
 // for its own key in the draft. It returns the documents as they will be with that draft.
-// For a script, which may bring the earlier versions later, that can be nil.
 func (x *exchange) checkDraft(d *ceremony.ConventionDraft) (*ceremony.Documents, error) {
 	if err := x.checkRootKeys(&d.Convention); err != nil {
 		return nil, err
 	}
-	if x.asksBriefly() && d.Convention.Member(x.party) != nil && !namesKey(&d.Convention, x.roots[x.party]) {
+	if d.Convention.Member(x.party) != nil && !namesKey(&d.Convention, x.roots[x.party]) {
 		return nil, officer.Refuse(hotline.CodeDocument,
 			"if you did not ask for that, call the other parties at once; otherwise follow KEYS.md, Root key",
 			"the draft replaces the root key of %s", x.party)
 	}
 	isOurs := d == x.draft && x.drafter == x.party
-	if omitted := x.omittedFrom(&d.Convention); len(omitted) > 0 && x.asksBriefly() && !isOurs && !x.hasSigned(d) {
+	if omitted := x.omittedFrom(&d.Convention); len(omitted) > 0 && !isOurs && !x.hasSigned(d) {
 		hint := "send your keys to the drafter, and ask for a new draft"
 		if !slices.Contains(omitted, x.party) {
 			hint = "ask the drafter for a new one; if all have agreed on this, remove " +
@@ -153,11 +163,7 @@ func (x *exchange) checkDraft(d *ceremony.ConventionDraft) (*ceremony.Documents,
 		}
 		return nil, officer.Refuse(hotline.CodeDocument, hint, "the draft leaves out %s", listParties(omitted))
 	}
-	future, err := x.docs.IfSigned(d)
-	if hotline.CodeOf(err) == hotline.CodeNeed && !x.asksBriefly() {
-		return nil, nil
-	}
-	return future, err
+	return x.docs.IfSigned(d)
 }
 
 // compareDraft leads people at a terminal through the comparisons before a signature. The drafter

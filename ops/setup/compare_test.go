@@ -206,14 +206,14 @@ func TestEditAfterAnEarlyDirectory(t *testing.T) {
 	}
 }
 
-// Promise: at a terminal both proposed officers can acknowledge, and the passphrases on the screen
-// open their keys, and are in no file. A script keeps its officers.
+// Promise: both proposed officers can acknowledge, also those of a script. The passphrases on the
+// screen open their keys, and are in no file.
 func TestProposedOfficers(t *testing.T) {
 	_, all := newWorld(t, 1)
 	a := all[0]
 	a.run()
-	for dir, want := range map[string]bool{a.dir: true, filepath.Dir(impostor(t, "XB")): false} {
-		if roles := must(ceremony.LoadPage(filepath.Join(dir, PageFile))).Officers[1].Roles; slices.Contains(roles, "liaison") != want {
+	for _, dir := range []string{a.dir, filepath.Dir(impostor(t, "XB"))} {
+		if roles := must(ceremony.LoadPage(filepath.Join(dir, PageFile))).Officers[1].Roles; !slices.Contains(roles, "liaison") {
 			t.Errorf("%s: the second officer has %v", dir, roles)
 		}
 	}

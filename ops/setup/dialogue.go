@@ -33,16 +33,6 @@ func (d *dialogue) asksNothing() bool {
 	return ok && p.AgreesToAll()
 }
 
-// onlyWarnScripts returns err to people at a terminal. A script gets a warning, because earlier
-// releases let it go on.
-func (d *dialogue) onlyWarnScripts(err error) error {
-	if err == nil || d.asksBriefly() {
-		return err
-	}
-	d.People.Tell("    WARNING: %v", err)
-	return nil
-}
-
 // givenAnswerOrAsk returns the given answer, or asks.
 func (d *dialogue) givenAnswerOrAsk(given string, q Question) (string, error) {
 	if given == "" {

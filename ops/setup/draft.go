@@ -18,13 +18,13 @@ func (x *exchange) writeDraftIfDue() error {
 	switch {
 	case x.isMember():
 		return x.draftAdmission()
-	case len(x.Given.Admit) > 0 || x.Given.ValidFrom != "":
+	case len(x.Given.Admit) > 0 || x.Given.ValidFrom != "" && x.draft == nil:
 		return officer.Wrong("", "only a party of a complete convention admits another: leave out --admit and --valid-from")
 	case x.docs.Convention() != nil:
 		return nil
 	case x.draft == nil && len(x.otherRootKeys()) > 0:
 		return x.draftFirstVersion()
-	case x.draft != nil && x.drafter == x.party && x.asksBriefly():
+	case x.draft != nil && x.drafter == x.party && (isUnsigned(x.draft) || x.asksBriefly()): // see isTooLate
 		return x.redraftForNewKeys()
 	}
 	return nil

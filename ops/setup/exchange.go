@@ -17,8 +17,8 @@ import (
 
 // exchange is a party's side of founding or amending a convention.
 //
-// It works on a copy of the public folder in memory. At a terminal, a draft from another party is
-// saved only once people have compared and signed it, so a false one leaves nothing behind.
+// It works on a copy of the public folder in memory. A draft from another party is saved only once
+// people have compared and signed it, so a false one leaves nothing behind.
 type exchange struct {
 	*folder
 	signer   *signer
@@ -30,7 +30,7 @@ type exchange struct {
 
 	parcels         []*parcel.Parcel // what this run has received
 	below           []*parcel.Parcel // those of them that were searched for, and not named as a folder
-	mayLackParties  bool             // a search has skipped files that could be a party's
+	setAside        []*parcel.Parcel // what a search has left out, since it lies deep in a folder
 	lateDirectories []string         // first directories of other parties that came after our setup
 	// arrived is set if the draft came with this run. If drafter is not empty, that party sent it.
 	arrived  bool

@@ -87,38 +87,26 @@ func TestLastWordsNameTheFolderThatIsStillNeeded(t *testing.T) {
 	}
 }
 
-// Promise: if a party's folder arrives after the draft, everybody who has its root key learns that
-// the draft leaves it out, and the advice brings it in.
-func TestDraftWithoutALatePartyIsNamed(t *testing.T) {
+// Promise: if a party's keys come after the signed draft, a script stops, and its advice brings that
+// party in.
+func TestScriptStopsForALateParty(t *testing.T) {
 	a, b, _ := beginTwo(t)
-	late := filepath.Join(t.TempDir(), "XC")
-	run(t, late, Answers{Party: "XC", Nodes: []string{"192.0.2.3"}}, false)
-	warns := func(dir, other string) bool {
-		c, people := staying(t, dir, from(other)), &listeningPeople{fakePeople: fakePeople{t: t}}
-		c.People = people
-		if _, err := c.Run(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		return strings.Contains(strings.Join(people.told, "\n"), "leaves out")
+	late := impostor(t, "XC")
+	must(runWithYes(t, a, from(b)))
+	refusesScript(t, a, officer.CodeStopped, late)
+
+	draft := filepath.Join(a, PublicDir, DraftFile)
+	if err := os.Remove(draft); err != nil {
+		t.Fatal(err)
 	}
-	if warns(a, b) {
-		t.Error("a draft with all known parties gets a warning")
-	}
-	if !warns(a, late) || !warns(late, a) {
-		t.Error("XC is left out without a warning")
-	}
-	for _, dir := range []string{a, late} {
-		if err := os.Remove(filepath.Join(dir, PublicDir, DraftFile)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if warns(a, late) || warns(late, a) {
+	must(runWithYes(t, a, from(late)))
+	if must(loadDraft(draft)).Convention.Member("XC") == nil {
 		t.Error("the new draft still leaves XC out")
 	}
 }
 
-// Promise: a script that polls a folder signs nothing with keys that it has put aside in there, and
-// is not stopped by them.
+// Promise: a script that polls a folder signs nothing with keys that it has put aside in there. It
+// fails if it cannot tell which keys count.
 func TestScriptTakesNoKeysFromDeepInAFolder(t *testing.T) {
 	quick.Omit(t, "runs setup or its jobs many times")
 	a, b := filepath.Dir(impostor(t, "XA")), impostor(t, "XB")
@@ -174,15 +162,14 @@ func TestScriptTakesNoKeysFromDeepInAFolder(t *testing.T) {
 		}
 		writeFiles(t, inbox, c.files)
 		_, err := runWithYes(t, ours, from(inbox))
-		if drafts := must(exists(filepath.Join(ours, PublicDir, DraftFile))); err != nil || drafts != c.drafts {
+		if drafts := must(exists(filepath.Join(ours, PublicDir, DraftFile))); (err == nil) != c.drafts || drafts != c.drafts {
 			t.Errorf("%s: drafted: %t, %v", name, drafts, err)
 		}
 	}
 }
 
-// Promise: a script takes a complete convention that its party has signed without setup. It still
-// refuses one that it has given up.
-func TestScriptTakesAConventionSignedElsewhere(t *testing.T) {
+// Promise: a script takes no complete convention but the one that it has signed last.
+func TestScriptRefusesASecondSignedConvention(t *testing.T) {
 	quick.Omit(t, "runs setup or its jobs many times")
 	a, b := filepath.Dir(impostor(t, "XA")), filepath.Dir(impostor(t, "XB"))
 	twinOf := func(dir string) string { return (&state{world: &world{t: t}, dir: dir}).twin().dir }
@@ -200,7 +187,5 @@ func TestScriptTakesAConventionSignedElsewhere(t *testing.T) {
 		t.Errorf("a convention that was given up: %v", err)
 	}
 	must(runWithYes(t, b, from(a)))
-	if r, err := runWithYes(t, b, from(otherA)); err != nil || r.Waits != "" {
-		t.Errorf("a convention that was signed elsewhere: %+v, %v", r, err)
-	}
+	refusesScript(t, b, hotline.CodeConvention, otherA)
 }

@@ -78,7 +78,7 @@ func newWorld(t *testing.T, n int) (*world, []*state) {
 
 func (s *state) AtTerminal() bool { return true }
 
-func (s *state) ConfirmDate(*hotline.Convention) error { return s.dateError }
+func (s *state) ConfirmDate(*hotline.Convention, string) error { return s.dateError }
 
 func (s *state) Tell(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
@@ -468,14 +468,7 @@ func TestMailFilterRemovesTheKey(t *testing.T) {
 	a.run()
 	keys := filtered(b.run())
 	ofOlderProgram := w.saved(zipOf(map[string]string{"version.json": keys["version.json"]}))
-	a.refuses(hotline.CodeNeed, ofOlderProgram)
-	// In a folder, it may be a person or a script that has taken the key away.
-	for _, from := range []string{ofOlderProgram, writeFiles(t, t.TempDir(), keys)} {
-		r, err := runWithYes(t, a.dir, Answers{From: []string{from}})
-		if err != nil || !strings.Contains(r.Next, "XA-keys.zip") {
-			t.Errorf("a script: %+v, %v", r, err)
-		}
-	}
+	a.refusesAll(hotline.CodeNeed, ofOlderProgram)
 	draft := filtered(a.run(w.saved(zipOf(keys))))
 	signed := filtered(b.run(w.saved(zipOf(draft))))
 	a.run(w.saved(zipOf(signed)))

@@ -73,12 +73,11 @@ func (j *nodeJobs) chooseConfigToCopy(preferred, given string, withoutChannels b
 
 // foldersWithSettings returns the folders that may hold the settings of the nodes, in the order in
 // which to suggest them. Files that a person has put into the kit count as newer than those in the
-// party's folder. A script gets only a warning of them, so that its new nodes get the same settings
-// as with earlier releases.
+// party's folder.
 func (j *nodeJobs) foldersWithSettings(nodes []string) (dirs []string) {
 	kit := loadKitSettings(j.pathInFolder(kitDir))
 	for _, name := range nodes {
-		if j.asksBriefly() && len(kit.filesOfPeople(j.Dir, name)) > 0 {
+		if len(kit.filesOfPeople(j.Dir, name)) > 0 {
 			dirs = append(dirs, j.pathInFolder(kitDir, name))
 		}
 		dirs = append(dirs, j.pathInFolder(name))

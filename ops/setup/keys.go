@@ -311,14 +311,9 @@ func roleNameFromPath(public string) string {
 }
 
 // defaultOfficers returns the default staff: the fewest officers who can do everything, given that
-// an alert needs two. At a terminal both can acknowledge, because the ladder wakes both. Scripts
-// keep the roles that they have always got.
+// an alert needs two. Both can acknowledge, because the ladder wakes both.
 func (k *keyMaker) defaultOfficers() (namesAndRoles string) {
-	second := "releaser,authority,auditor"
-	if k.asksBriefly() {
-		second = "releaser,liaison,authority,auditor"
-	}
-	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=%[2]s", k.party, second)
+	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=releaser,liaison,authority,auditor", k.party)
 }
 
 const nodesQuestion = "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"

@@ -186,9 +186,9 @@ func TestKitKeepsSecretsOfANodeThatLeaves(t *testing.T) {
 	}
 }
 
-// Promise: at a terminal, the settings that a person has put into the kit are proposed for a new
-// node. A script gets those of the party's folder, as in earlier releases.
-func TestKitsSettingsAreProposedAtATerminal(t *testing.T) {
+// Promise: the settings that a person has put into the kit are proposed for a new node, also to a
+// script.
+func TestKitsSettingsAreProposed(t *testing.T) {
 	a, _ := setUp(t, false)
 	kit := filepath.Join(a, kitDir)
 	proposes := func(terminal bool, want string) {
@@ -211,7 +211,7 @@ func TestKitsSettingsAreProposedAtATerminal(t *testing.T) {
 	proposes(true, a)
 	writeFiles(t, kit, map[string]string{"XA-1/hook": "of the machine"})
 	proposes(true, kit)
-	proposes(false, a)
+	proposes(false, kit)
 	writeFiles(t, kit, map[string]string{"XA-1/" + ConfigFile: "damaged"})
 	proposes(true, a)
 }

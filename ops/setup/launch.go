@@ -17,7 +17,6 @@ type launch struct {
 	*folder
 	next           []Step // what people do after the run
 	desksSendLists bool   // next says that the first desk sends the party's lists
-	amends         bool   // the run takes in an amendment, so next omits the first installation
 }
 
 func (l *launch) advise(text, command string) {
@@ -46,9 +45,6 @@ func (l *launch) startSingleNode(ctx context.Context, r *Result) error {
 		}
 		dir := l.pathInFolder(node.Name)
 		if l.Given.NoStart || len(l.directoryFile.Nodes) > 1 || !slices.Contains(localIPs(), addr.Addr()) {
-			if l.amends && !l.isNodeAddedLater(node.Name) {
-				continue
-			}
 			l.advise(fmt.Sprintf("Unless node %s has run before, copy %s to the disk of the machine at %s. "+
 				"It holds secret keys. Run there, once:", node.Name, dir, addr.Addr()), l.nodeStartCommandLine(node.Name))
 			continue
@@ -77,7 +73,7 @@ func (l *launch) adviseImport() {
 	signed := l.summarizeSignedDirectory()
 	step := signed.Next[0]
 	l.advise(fmt.Sprintf("Import directory %d, unless you have done so. %s", signed.Number, step.Text), step.Command)
-	if len(l.directoryFile.Nodes) > 1 && !l.amends {
+	if len(l.directoryFile.Nodes) > 1 {
 		l.People.Tell("    A group that has never run needs no import. Start each of its nodes once with: hotline node start NODE --new-group")
 	}
 }
@@ -99,7 +95,7 @@ func (l *launch) adviseFirstDesks() {
 			homes = append(homes, l.pathInFolder(name))
 		}
 	}
-	if len(homes) > 0 && !l.amends {
+	if len(homes) > 0 {
 		l.desksSendLists = true
 		l.advise("When the nodes run, give each officer their folder ("+strings.Join(homes, ", ")+"), and keep no copy. "+
 			"Hand over its passphrase separately. The first desk offers to send your number, your networks and a TEST. "+

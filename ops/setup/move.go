@@ -123,9 +123,6 @@ func (j *nodeJobs) confirmUnlikelyAddress(name string, listed hotline.Node, addr
 		return nil
 	}
 	j.People.Tell("    WARNING: other parties probably cannot reach %s at %s. Behind NAT, give the outer address.", name, addr)
-	if !j.asksBriefly() {
-		return nil
-	}
 	return j.requireConsent("Is that address right?")
 }
 

@@ -31,7 +31,9 @@ func (x *exchange) receive() error {
 	if err := x.checkKeysHaveArrived(); err != nil {
 		return err
 	}
-	x.dropKeysInDoubt()
+	if err := x.checkNoKeysInDoubt(); err != nil {
+		return err
+	}
 	if err := x.takeDocuments(); err != nil {
 		return err
 	}
@@ -51,7 +53,7 @@ func (x *exchange) receive() error {
 		x.People.Tell("    root key of %s: %s", k.Name, k.Fingerprint())
 		x.printPeerProgram(hotline.Party(k.Name))
 	}
-	if x.asksBriefly() && x.awaitsComparison() {
+	if x.awaitsComparison() {
 		return nil
 	}
 	return x.save()
@@ -76,9 +78,9 @@ func (x *exchange) findParcels(from string) error {
 		return err
 	}
 	search := parcel.Search{Skip: func(info fs.FileInfo) bool { return os.SameFile(info, own) || info.Name() == kitDir }}
-	// A script that names a public folder gets only that, and so does anybody who names a party's.
+	// Of a party's whole folder, only the public one counts.
 	whole, _ := exists(filepath.Join(from, PageFile))
-	if info, err := os.Stat(public); err == nil && info.IsDir() && (whole || !x.asksBriefly()) {
+	if info, err := os.Stat(public); err == nil && info.IsDir() && whole {
 		if _, err := search.Folder(public); err != nil {
 			return err
 		}
@@ -93,9 +95,14 @@ func (x *exchange) findParcels(from string) error {
 	}
 	x.warnOfSkipped(&search)
 	if len(search.Found) == 0 {
-		return x.reportNothingFound(from)
+		if len(search.Deep) > 0 {
+			return errSetAside(search.Deep[0])
+		}
+		return officer.Refuse(hotline.CodeMalformed,
+			"save the attachment of the mail, and name that ZIP file or its folder; unpack any other kind of archive first",
+			"%s holds no file of another party", from)
 	}
-	if x.asksBriefly() && !slices.ContainsFunc(search.Found, func(p *parcel.Parcel) bool { return !x.isOurs(p) }) {
+	if !slices.ContainsFunc(search.Found, func(p *parcel.Parcel) bool { return !x.isOurs(p) }) {
 		return errOurs
 	}
 	for _, p := range search.Found {
@@ -141,13 +148,12 @@ func (x *exchange) warnOfSkipped(search *parcel.Search) {
 	if search.MoreSkipped > 0 {
 		x.People.Tell("    WARNING: skipped %d more.", search.MoreSkipped)
 	}
-	x.mayLackParties = x.mayLackParties || search.IsDamaged
 	// A party's whole folder has copies of its files for each node and officer.
 	for _, p := range search.Deep {
 		if slices.ContainsFunc(search.Found, func(found *parcel.Parcel) bool { return found.Covers(p) }) {
 			continue
 		}
-		x.mayLackParties = true
+		x.setAside = append(x.setAside, p)
 		x.People.Tell("    WARNING: skipped %s, which lies deep in the folder. To use it, name it with --from.", p.Path)
 	}
 }
@@ -161,30 +167,27 @@ func (x *exchange) checkKeysHaveArrived() error {
 		if sender == "" || !p.HasOnlyKeys() || slices.ContainsFunc(append(x.rootKeys(), x.receivedKeys()...), isSenders) {
 			continue
 		}
-		err := x.onlyWarnScripts(officer.Refuse(hotline.CodeNeed,
+		return officer.Refuse(hotline.CodeNeed,
 			"name the ZIP file as it came; if that fails too, ask for the key on a stick, or renamed to end in .txt, "+
 				"and add it with --from under its old name",
-			"%s lacks %s%s, which a mail filter may have removed", p.Path, sender, ceremony.PublicExt))
-		if err != nil {
-			return err
-		}
+			"%s lacks %s%s, which a mail filter may have removed", p.Path, sender, ceremony.PublicExt)
 	}
 	return nil
 }
 
-// dropKeysInDoubt ignores the keys that a search has found, if that search has also skipped files.
+// checkNoKeysInDoubt refuses the keys that a search has found, if it has also set a parcel aside.
 // A script could otherwise sign a draft that lacks some of the intended parties, and a signature
 // cannot be withdrawn.
-func (x *exchange) dropKeysInDoubt() {
-	if !x.mayLackParties {
-		return
+func (x *exchange) checkNoKeysInDoubt() error {
+	if len(x.setAside) > 0 && slices.ContainsFunc(x.below, (*parcel.Parcel).HasOnlyKeys) {
+		return errSetAside(x.setAside[0])
 	}
-	for _, p := range x.below {
-		if p.HasOnlyKeys() {
-			x.parcels = slices.DeleteFunc(x.parcels, func(q *parcel.Parcel) bool { return q == p })
-			x.People.Tell("    WARNING: %s is not used, because other files were skipped. Name each party's files with --from.", p.Path)
-		}
-	}
+	return nil
+}
+
+func errSetAside(p *parcel.Parcel) error {
+	return officer.Refuse(officer.CodeStopped, "name the file of each party with a --from of its own",
+		"%s lies deep in the folder, and nobody can be asked whether it counts", p.Path)
 }
 
 // isOurs reports whether a parcel is one that this folder has sent.
@@ -192,17 +195,6 @@ func (x *exchange) isOurs(p *parcel.Parcel) bool {
 	return p.Sender.Party == x.party && slices.ContainsFunc(p.Roots, func(k *ceremony.PublicKey) bool {
 		return k.Signing == x.roots[x.party].Signing
 	})
-}
-
-// reportNothingFound refuses, unless a script names a folder: it may wait for that to fill.
-func (x *exchange) reportNothingFound(from string) error {
-	refusal := officer.Refuse(hotline.CodeMalformed,
-		"save the attachment of the mail, and name that ZIP file or its folder; unpack any other kind of archive first",
-		"%s holds no file of another party", from)
-	if info, err := os.Stat(from); err == nil && info.IsDir() {
-		return x.onlyWarnScripts(refusal)
-	}
-	return refusal
 }
 
 // publicFolderOf returns dir, or its public subfolder if the user has named a party's whole folder.
@@ -239,15 +231,9 @@ func (x *exchange) takeDocuments() error {
 		if beforeUs || !x.notes.signedAnother(v.Version, v.Hash) {
 			continue
 		}
-		// An amendment binds us even without our signature. Version 1 does so only if it lists us.
-		bindsUs := v.Version > 1 || v.Member(x.party) != nil
-		if x.asksBriefly() || !bindsUs || slices.Contains(x.notes.GivenUp, v.Hash.String()) {
-			return officer.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",
-				"version %d arrived complete with the hash %s, but the draft that %s signed last has %s",
-				v.Version, v.Hash, x.party, x.notes.SignedHash)
-		}
-		x.People.Tell("    WARNING: version %d arrived complete, but %s has also signed the draft %s. Two signed versions "+
-			"may exist: call the other parties (CONVENTION.md, Two drafts).", v.Version, x.party, x.notes.SignedHash)
+		return officer.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",
+			"version %d arrived complete with the hash %s, but the draft that %s signed last has %s",
+			v.Version, v.Hash, x.party, x.notes.SignedHash)
 	}
 	for _, p := range all.Parties() {
 		if x.wasSetUp && x.docs.Directory(p) == nil {
@@ -304,7 +290,7 @@ func (x *exchange) takeDraft() error {
 		x.People.Tell("    The draft in %s is refused.", source.Path)
 		return err
 	}
-	if x.asksBriefly() && !x.mustSign(other) && !x.hasSigned(other) {
+	if !x.mustSign(other) && !x.hasSigned(other) {
 		return officer.Refuse(hotline.CodeNotOwed, "to read it, unpack it and run hotline convention show "+DraftFile,
 			"the draft in %s needs no signature of %s", source.Path, x.party)
 	}
@@ -325,16 +311,14 @@ func (x *exchange) checkOvertaken(d *ceremony.ConventionDraft) error {
 	if err != nil || v.Hash == hashOf(d) || d.Issued <= st.Header.Issued || x.notes.gaveUp(d) || x.hasSigned(d) {
 		return err
 	}
-	return x.onlyWarnScripts(officer.Refuse(hotline.CodeConvention,
+	return officer.Refuse(hotline.CodeConvention,
 		"call the sender (CONVENTION.md, Two drafts); if that draft was given up, leave its file out",
-		"a later draft of version %d has arrived, but %s has completed another, and cannot change that", v.Version, x.party))
+		"a later draft of version %d has arrived, but %s has completed another, and cannot change that", v.Version, x.party)
 }
 
 // isGivenUp reports whether a late mail brings a draft that we or our drafter have given up.
 func (x *exchange) isGivenUp(p *parcel.Parcel, d *ceremony.ConventionDraft) bool {
 	switch {
-	case !x.asksBriefly(): // a script that has removed its draft may go back to any
-		return x.draft != nil && x.notes.gaveUp(d)
 	case x.notes.gaveUp(d):
 		return true
 	case x.draft == nil: // the drafter has removed its own draft

@@ -74,7 +74,7 @@ type Answers struct {
 	KeepGeneration bool
 
 	Admit     []string // parties for which to draft an amendment; From brings their keys
-	ValidFrom string   // their first day; defaults to 14 days from now
+	ValidFrom string   // their first day; defaults to 14 days from now. A signer confirms it so
 }
 
 // Ceremony is the setup of one party.

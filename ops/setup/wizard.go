@@ -100,8 +100,7 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 	// A party that only takes part in an amendment has started its nodes long ago.
 	unlessRunning := func(step func(context.Context, *Result) error) func() error {
 		return func() error {
-			w.launch.amends = w.exchange.wasSetUp && len(w.Given.From) > 0 && !w.isNewMember(w.party)
-			if w.launch.amends && w.asksBriefly() {
+			if w.exchange.wasSetUp && len(w.Given.From) > 0 && !w.isNewMember(w.party) {
 				w.People.Tell("    An amendment changes nothing here.")
 				return nil
 			}
@@ -160,8 +159,7 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 }
 
 // checkNotInsideAParty stops people who mean to go on with a party, but run setup inside its
-// folder, from making a second root key. A script is only warned, because it may rely on such a
-// folder.
+// folder, from making a second root key.
 func (w *wizard) checkNotInsideAParty() error {
 	dir, err := filepath.Abs(w.Dir)
 	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -169,13 +167,9 @@ func (w *wizard) checkNotInsideAParty() error {
 		if public, _ := exists(filepath.Join(dir, PublicDir)); noKey != nil || !public {
 			continue
 		}
-		fault := fmt.Sprintf("%s would be a new party inside the folder of %s", w.Dir, root.Name)
-		next := "to go on with " + root.Name + ", run hotline setup " + strict.Shell(dir)
-		if w.asksBriefly() {
-			return officer.Refuse(hotline.CodeDuplicate, next+"; a new party needs a folder outside it", "%s", fault)
-		}
-		w.People.Tell("    WARNING: %s: %s", fault, next)
-		break
+		return officer.Refuse(hotline.CodeDuplicate,
+			"to go on with "+root.Name+", run hotline setup "+strict.Shell(dir)+"; a new party needs a folder outside it",
+			"%s would be a new party inside the folder of %s", w.Dir, root.Name)
 	}
 	return err
 }

@@ -103,9 +103,9 @@ XB-L1 show $ALERT --format misp
 XB-L1 show $MORE --format csv
 XB-L1 show $MORE --format stix --case
 ?XB-L1 show $ALERT --format xarf --reporter CERT<abuse@cert.example>
-XB-L1 show $ALERT --disclose alert.json
+XB-L1 show $ALERT --disclose alert.json --yes
 XB-L1 show --disclosed alert.json
-XB-L1 question show $QUESTION --disclose positions
+XB-L1 question show $QUESTION --disclose positions --yes
 XB-L1 file save $EVIDENCE saved --wait
 XB-O1 contacts fetch
 XB-O1 card --html

@@ -255,21 +255,37 @@ func distantDateWarning(c *hotline.Convention, now hotline.Time) string {
 		"version: check the date first", c.Version, view.Clock(c.ValidFrom))
 }
 
-// ConfirmDate has people agree to a distant date before they sign a draft. A script is only warned.
-func (p *prompter) ConfirmDate(c *hotline.Convention) error {
+// ConfirmDate has people agree to a distant date before they sign a draft.
+func (p *prompter) ConfirmDate(c *hotline.Convention, givenDay string) error {
+	return p.confirmDate(c, givenDay, p.AtTerminal())
+}
+
+// confirmDate takes givenDay, the value of --valid-from, as the answer. --yes is none: another party
+// may have chosen the date, and the script's author has never seen it.
+func (p *prompter) confirmDate(c *hotline.Convention, givenDay string, mayAsk bool) error {
+	const earlier = "ask the drafter for a draft with an earlier date: hotline convention new --help"
+	day := c.ValidFrom.Std().UTC().Format(time.DateOnly)
+	if givenDay != "" {
+		given, err := ceremony.ParseTime(givenDay)
+		if err == nil && given.Std().UTC().Format(time.DateOnly) != day {
+			err = officer.Refuse(hotline.CodeDocument, "ask the drafter which day was agreed",
+				"the draft is valid from %s in UTC, and not from the day of --valid-from", day)
+		}
+		return err
+	}
+
 	text := distantDateWarning(c, p.NowMillis())
 	if text == "" {
 		return nil
 	}
-	fmt.Fprintln(p.Err, p.wrapToTerminal("    WARNING: "+text+"."))
-	if !p.AtTerminal() {
-		return nil
+	if !mayAsk {
+		return officer.Refuse(officer.CodeStopped, "if that day was agreed, add --valid-from "+day+"; or else "+earlier, "%s", text)
 	}
+	fmt.Fprintln(p.Err, p.wrapToTerminal("    WARNING: "+text+"."))
 	if yes, err := p.Agree("Hold back all other amendments until then?"); err != nil || yes {
 		return err
 	}
-	return officer.Refuse(officer.CodeStopped,
-		"ask the drafter for a draft with an earlier date: hotline convention new --help", "nothing is signed")
+	return officer.Refuse(officer.CodeStopped, earlier, "nothing is signed")
 }
 
 func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {
@@ -341,6 +357,7 @@ func newConventionSignCmd(a *cli.App) *cobra.Command {
 	}
 	key := cmd.Flags().String("key", "", "the root key file of the party")
 	markFlagsRequired(cmd, "key")
+	day := cmd.Flags().String("valid-from", "", "the day from which the draft is valid: agrees to a distant one without a question")
 	f.register(cmd)
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		d, err := loadConventionDraft(args[0])
@@ -364,10 +381,8 @@ func newConventionSignCmd(a *cli.App) *cobra.Command {
 		if a.Passphrase == "prompt" {
 			showTerms()
 		}
-		if a.IsAttended() {
-			if err := (&prompter{App: a}).ConfirmDate(&d.Convention); err != nil {
-				return err
-			}
+		if err := (&prompter{App: a}).confirmDate(&d.Convention, *day, a.IsAttended()); err != nil {
+			return err
 		}
 		root, err := openRootKey(a, *key)
 		if err != nil {

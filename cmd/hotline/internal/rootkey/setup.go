@@ -29,8 +29,9 @@ All files go through one party, the drafter: the one that runs setup with the ke
 a folder of these. A party of a complete convention gives it the keys of a newcomer, and so drafts the amendment that admits it.
 
 For scripts, --yes asks nothing: it takes the flags, the usual answer of each question that has no flag, and says yes to every signature.
-The checklist then says that no key was compared. At a terminal, setup proposes the officers, their first passphrases and ntfy's topics.
-Answers that come through a pipe get a question for each.
+The checklist then says that no key was compared. Setup refuses a script whatever it refuses people. It also stops if a key comes after
+its signed draft, and before it signs an amendment with a distant date that --valid-from does not name.
+At a terminal, setup proposes the first passphrases and ntfy's topics. Answers that come through a pipe get a question for each.
 
 Before the root key signs a convention, setup sums up its terms; scripts get that on standard error. Only a drafter at a terminal is asked
 to choose them. For other terms in a script, write DIR/public/convention.toml with hotline convention new.
@@ -64,7 +65,8 @@ func newSetupCmd(a *cli.App) *cobra.Command {
 	flags.StringArrayVar(&given.Officers, "officer", nil, "NAME=ROLE,ROLE: an officer with their roles (repeat)")
 	flags.StringArrayVar(&given.From, "from", nil, "file or folder that another party has sent (repeat)")
 	flags.StringArrayVar(&given.Admit, "admit", nil, "CODE: draft the amendment that admits this party (repeat)")
-	flags.StringVar(&given.ValidFrom, "valid-from", "", "first day of an admitted party; without it, in 14 days")
+	flags.StringVar(&given.ValidFrom, "valid-from", "",
+		"first day of an admitted party; without it, in 14 days. A signer agrees to a distant day with it")
 	flags.StringVar(&given.Name, "name", "", "name of a new convention")
 	flags.StringVar(&given.Instrument, "instrument", "",
 		"for a second convention: its short name in your own pages and commands, like nuclear")

@@ -306,9 +306,11 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 		Long: "Signs a ladder, as an authority, and puts it in force. A seat without a ladder of its own wakes all officers of the seat.\n\n" +
 			"The file replaces all watches, also covers that were entered at the desk. With a later from, it replaces only the\n" +
 			"watches of its own days; rungs and channels still change at once. Without --json, the changes are listed on standard error.\n" +
-			"If you type your passphrase, the command lists them first, and asks before it signs.",
+			"If you type your passphrase, the command lists them first, and asks before it signs. Otherwise it needs --yes to\n" +
+			"undo a cover.",
 	}
 	name := addSeatFlag(cmd, "the ladder of this seat alone: diplomatic or technical")
+	yes := cmd.Flags().Bool("yes", false, "do not ask, even if the file undoes a cover")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		seat := hotline.SeatsByName(*name)
 		now := s.Time()
@@ -333,14 +335,20 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 		if changes.Len() > 0 && len(l.Rotas) > 0 {
 			fmt.Fprintf(&changes, "every export of our log will show who is on call, and when, up to %s\n", view.Clock(l.Until))
 		}
-		if changes.Len() > 0 && a.IsAttended() {
+		mayAsk := !*yes && a.IsAttended()
+		if !*yes && !mayAsk && errBefore == nil {
+			if err := checkCoversStay(before, l, now); err != nil {
+				return err
+			}
+		}
+		if changes.Len() > 0 && mayAsk {
 			if err := a.PromptForYes(changes.String() + "Sign this ladder? [y/N] "); err != nil {
 				return err
 			}
 		}
 		err = signing.SignAndSend(ctx, s, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
 			Precedence: hotline.Routine, Seats: seat, Body: l})
-		if err == nil && !a.IsAttended() && !a.JSON { // for a script, a refusal stays one line
+		if err == nil && !mayAsk && !a.JSON { // for a script, a refusal stays one line
 			fmt.Fprint(a.Err, changes.String())
 		}
 		return err

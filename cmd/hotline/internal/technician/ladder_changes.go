@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -49,4 +51,23 @@ func writeLadderChanges(w io.Writer, before, after *hotline.Ladder, now hotline.
 	if added > maxNewWatches {
 		fmt.Fprintf(w, "further new watches: %d; hotline ladder show FILE --watches lists them\n", added-maxNewWatches)
 	}
+}
+
+// checkCoversStay refuses a ladder that undoes a cover from the desk. The file's author may not know
+// of the cover, and the absent officer would be paged.
+func checkCoversStay(before, after *hotline.Ladder, now hotline.Time) error {
+	from := now - now%rota.Minute
+	rotas := rota.Unpack(after, from)
+	for _, old := range rota.Unpack(before, from) {
+		next := rota.Find(rotas, old.Name)
+		for _, w := range old.Watches {
+			isDropped := next == nil || w.Until > after.Until
+			if w.Covered && (isDropped || slices.ContainsFunc(next.Between(w.From, w.Until), w.LosesCoverTo)) {
+				return officer.Refuse(officer.CodeStopped, "put that watch into the file, or add --yes to drop it",
+					"the file undoes a cover in rota %s: %s from %s until %s", old.Name, strings.Join(w.Officers, " "),
+					view.Clock(w.From), view.Clock(w.Until))
+			}
+		}
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package viewing
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
@@ -16,12 +17,18 @@ import (
 )
 
 // ConfirmDisclosure names the author and the label of each statement whose body is about to be
-// written to path, and returns the strictest label. At a terminal the officer must confirm; a
-// script only gets the warning.
+// written to path, and returns the strictest label. At a terminal the officer must confirm. A
+// script needs yes for another state's words under a label that forbids passing them on: its
+// command line names the statement, but that state has chosen the label.
 func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.Statement) (label hotline.TLP, err error) {
 	p := s.NewPrinter(s.Err)
 	var lines []string
 	for _, st := range list {
+		isRestricted := st.Header.From != s.Party() && !cmp.Or(st.Label(), hotline.TLPAmber).MayPassOn()
+		if isRestricted && !yes && !s.IsInteractive() {
+			return 0, officer.Refuse(officer.CodeStopped, "if "+string(st.Header.From)+" agrees to the disclosure, add --yes",
+				"%s wrote %s under %s, so nothing was written", st.Header.From, st.ID.Short(), st.Label())
+		}
 		label = hotline.StrictestTLP(label, st.Label())
 		if line := describeLabel(s.App, st.Header.From, st.Label()); !slices.Contains(lines, line) {
 			lines = append(lines, line)

@@ -22,7 +22,8 @@ const showHelp = "ID is the whole id, or at least 8 of its first digits if no ot
 	"--report writes a report about the statement's case for a director: what happened, who said what, what is disputed or\n" +
 	"late, and what must be decided. Each sheet bears the strictest label of the case.\n\n" +
 	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
-	"key. It names the author and the label first, and asks at a terminal.\n" +
+	"key. It names the author and the label first, and asks at a terminal. Elsewhere, another party's RED or\n" +
+	"AMBER+STRICT statement needs --yes.\n" +
 	"--disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
 	"the author signed it. It asks no node and needs no key. Under suite 3, --withhold leaves parts out of the file: the\n" +
 	"observations (traffic, indicators, networks, files), the text (with title and ticket number), or both.\n\n" +

@@ -34,13 +34,12 @@ const (
 type Search struct {
 	// Skip reports whether to leave out a folder or file that lies below the searched one.
 	Skip func(fs.FileInfo) bool
-	// Unattended is set if no person sees what is found before it is used. The search then goes on
-	// past damaged parcels, and sets aside those that lie deep in a folder.
+	// Unattended is set if no person sees what is found before it is used. The search then sets
+	// aside the parcels that lie deep in a folder.
 	Unattended bool
 
 	Found       []*Parcel
 	Deep        []*Parcel // see isDeep
-	IsDamaged   bool      // Skipped has an archive or a folder that could hold a parcel
 	Skipped     []error   // unreadable files that no parcel depends on
 	MoreSkipped int       // how many of those are not listed
 
@@ -158,10 +157,7 @@ func (s *Search) walk(in place, dir string) error {
 		case isZIP(name):
 			err = s.walkArchive(in, name)
 		}
-		if err != nil && s.Unattended && in.nesting == 0 {
-			s.IsDamaged = true
-			s.skip(err)
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 	}
