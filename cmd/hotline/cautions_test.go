@@ -44,10 +44,12 @@ func TestEveryCautionIsShownEverywhere(t *testing.T) {
 	}
 	// A flood takes several pages in the browser, so each side has a test of its own.
 	floodAtTerminal, floodInBrowser := read("testdata/by_state/rounds.txt"), read("../../ops/console/flood_log_test.go")
+	lists := read("firstday_linux_test.go") // only commands send them
 	for _, m := range codes {
 		inScript := regexp.MustCompile(`(?m)^(! )?cautioned (\S+,)?` + m[1] + `[, ]`).MatchString(script)
 		inFlood := strings.Contains(floodAtTerminal, `"code": "`+m[1]+`"`) && strings.Contains(floodInBrowser, `"data-code=`+m[1]+`"`)
-		if !inScript && !inFlood || !strings.Contains(manual, "`"+m[1]+"`") {
+		inLists := strings.Contains(lists, `"--despite=`+m[1]+`"`)
+		if !inScript && !inFlood && !inLists || !strings.Contains(manual, "`"+m[1]+"`") {
 			t.Errorf("the script or the manual lacks the code %s", m[1])
 		}
 	}
@@ -61,9 +63,16 @@ func TestEveryCautionIsShownEverywhere(t *testing.T) {
 
 // cautioned CODE,... HOME ARGS... looks at the review of a command in the browser, and then runs the
 // command. Both must show these codes, and no code that the other lacks. With ! the command is
-// refused.
+// refused. If it ends with --despite, just those doubts must stop it without that option.
 func cautioned(ts *testscript.TestScript, refused bool, args []string) {
-	page, inBrowser := reviewInBrowser(ts, strings.TrimPrefix(args[1], "--home="), args[2:]), []string{}
+	plain := args
+	if n := slices.Index(args, "--despite"); n >= 0 {
+		plain = args[:n]
+	}
+	page, inBrowser := reviewInBrowser(ts, strings.TrimPrefix(args[1], "--home="), plain[2:]), []string{}
+	if len(plain) < len(args) {
+		expectStop(ts, plain[1:], strings.Split(args[len(args)-1], ","))
+	}
 	shown := regexp.MustCompile(`data-code="([a-z-]+)">(?:<b>)?([^<]+)`).FindAllStringSubmatch(page, -1)
 	for _, m := range shown {
 		inBrowser = append(inBrowser, m[1])
@@ -99,6 +108,22 @@ func cautioned(ts *testscript.TestScript, refused bool, args []string) {
 	if !refused && !slices.Equal(sorted(inBrowser), sorted(inTerminal)) {
 		ts.Fatalf("the browser shows %v, and the terminal %v", inBrowser, inTerminal)
 	}
+}
+
+func expectStop(ts *testscript.TestScript, args, doubts []string) {
+	var result struct{ Error officer.Failure }
+	if err := ts.Exec("hotline", append(slices.Clip(args), "--json")...); err == nil {
+		ts.Fatalf("the command goes on despite %v", doubts)
+	}
+	ts.Check(json.Unmarshal([]byte(lastLine(ts.ReadFile("stderr"))), &result))
+	if !slices.Equal(result.Error.Despite, doubts) || result.Error.Code != doubts[0] {
+		ts.Fatalf("the command stops with %+v, want %v", result.Error, doubts)
+	}
+}
+
+func lastLine(text string) string {
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	return lines[len(lines)-1]
 }
 
 // reviewInBrowser gives a console the answers of a command line, and returns the page on which the

@@ -76,11 +76,11 @@ func TestOptionSurvivesTheQuestions(t *testing.T) {
 	s.In = strings.NewReader("First?\n")
 	given := officer.Answers{"text": {"Second?"}, "to": {"XB"}, "status": {"TEST"}, "precedence": {"ROUTINE"}}
 	p := s.NewPrinter(s.Err)
-	u, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
+	act, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := u.Body.(*hotline.Inquiry).Questions; !slices.Contains(got, "Second?") {
+	if got := act.Parts[0].Unsigned.Body.(*hotline.Inquiry).Questions; !slices.Contains(got, "Second?") {
 		t.Errorf("questions %q", got)
 	}
 }

@@ -224,7 +224,7 @@ func personAtTerminal(t *testing.T, answers string) *cli.App {
 }
 
 // Promise: an old copy of a list does not undo a colleague's change in silence. A person is asked,
-// even one who may not read the list, and a script is told.
+// even one who may not read the list, and a script stops.
 func TestOldCopyOfAListIsNoticed(t *testing.T) {
 	xa := startParties(t, 2).Party("XA")
 	log := openSession(t, xa.Officer("O1"))
@@ -247,17 +247,19 @@ func TestOldCopyOfAListIsNoticed(t *testing.T) {
 		}
 		send(personAtTerminal(t, ""), "L1", old, 0, prompted)
 		send(personAtTerminal(t, ""), "A1", old, 0, prompted)
-		send(personAtTerminal(t, ""), "A1", current, 0, prompted)
+		send(personAtTerminal(t, "y\n"), "A1", current, 0, prompted)
 		send(personAtTerminal(t, "\n"), "L1", old, 1, prompted)
 		send(personAtTerminal(t, "\n"), "T1", old, 1, prompted)
-		wantLogged(t, log, 3, kind)
 		var out, told strings.Builder
-		send(cli.NewApp(strings.NewReader(""), &out, &told), "L1", old, 0)
-		if !strings.Contains(told.String(), current) || !strings.Contains(told.String(), "XA-A1") {
-			t.Errorf("%s: a script is told %q", kind, &told)
+		send(cli.NewApp(strings.NewReader(""), &out, &told), "L1", old, 1)
+		for _, word := range []string{"undoes-list", current, "XA-A1"} {
+			if !strings.Contains(told.String(), word) {
+				t.Errorf("%s: a script is told %q", kind, &told)
+			}
 		}
-		send(personAtTerminal(t, "y\n"), "A1", current, 0, prompted)
-		send(appAtTerminal(t, ""), "L1", old, 0, prompted) // a script has inherited a terminal and an unlocked key
+		wantLogged(t, log, 3, kind)
+		send(cli.NewApp(strings.NewReader(""), &out, &told), "L1", old, 0, "--despite=undoes-list")
+		wantLogged(t, log, 4, kind)
 	}
 }
 

@@ -31,11 +31,11 @@ func TestWhoWillLeaveIsAPartyUntilThen(t *testing.T) {
 	}
 	text := &officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
 		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "words"}}
-	if _, err := s.Signer().PrepareAndSign(t.Context(), text); err != nil {
+	if _, err := s.PrepareMessages(t.Context(), text); err != nil {
 		t.Errorf("before the party leaves: %v", err)
 	}
 	text.To = []hotline.Party{"XD"}
-	if _, err := s.Signer().PrepareAndSign(t.Context(), text); err == nil || officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
+	if _, err := s.PrepareMessages(t.Context(), text); err == nil || officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
 		t.Errorf("to a stranger: %v", err)
 	}
 }

@@ -157,7 +157,7 @@ func TestSameCommandGoesOn(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if _, err := s.Signer().Release(t.Context(), d); err != nil {
+				if err := s.PrepareRelease(d).Sign(t.Context(), officer.Consent{}); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -249,7 +249,7 @@ func TestOneReleaseReachesEveryParty(t *testing.T) {
 	if n := len(d.Whole().Header.To); n != 59 {
 		t.Errorf("the releaser reads %d addressees", n)
 	}
-	if _, err := s.Signer().Release(t.Context(), d); err != nil {
+	if err := s.PrepareRelease(d).Sign(t.Context(), officer.Consent{}); err != nil {
 		t.Fatal(err)
 	}
 	c.check(t)

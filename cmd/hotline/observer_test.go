@@ -85,7 +85,7 @@ func TestNothingIsComposedForAnObserver(t *testing.T) {
 	s.Self = s.Directory().OfficerByName("XB-L1")
 	m := &officer.Message{Kind: hotline.KindText, To: []hotline.Party{"XC"}, Status: hotline.Actual, Body: &hotline.Note{Text: "words"}}
 	var f *officer.Failure
-	if _, err := s.Composer().Prepare(t.Context(), m); !errors.As(err, &f) || f.Code != string(hotline.CodeObserver) {
+	if _, err := s.PrepareMessages(t.Context(), m); !errors.As(err, &f) || f.Code != string(hotline.CodeObserver) {
 		t.Errorf("a body for an observer: %v", err)
 	}
 	d := &card.Deck{Self: "XB", Docs: s.Documents, Now: hotlinetest.Epoch}

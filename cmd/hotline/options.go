@@ -29,7 +29,7 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 		}
 		isEnd := f.Name == schema.Closes || f.Name == schema.Until && cmd.Name() == hotline.KindAdvanceNotice.String()
 		if isEnd && dayonly.Date(f.Value.String()) != "" {
-			return // the form must see it as typed, to give its caution
+			return // the form must see it as typed, because it means the end of that day
 		}
 		if err := normalizeFlagValue(f, canonicalize, stdin, warnings); err != nil {
 			all = append(all, fmt.Errorf("--%s: %w", f.Name, err))

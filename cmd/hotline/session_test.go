@@ -145,10 +145,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	raw, err := s.Signer().PrepareAndSign(t.Context(), m)
-	if err != nil {
-		t.Fatal(err)
-	}
+	raw := signedElsewhere(t, &desk.StatusView{Party: "XA"}, m)
 	send := func(ctx context.Context) error {
 		_, err := s.Signer().Send(ctx, raw, "")
 		return err
@@ -282,14 +279,12 @@ func TestRefusedSubmissionIsForgotten(t *testing.T) {
 // the addressee's log.
 func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	head := &hotline.PeerHead{Origin: "hotline/XB/1", Size: 77}
+	status := &desk.StatusView{Party: "XA", Peers: []desk.PeerView{{Party: "XB", Head: head}}}
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
-		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Peers: []desk.PeerView{{Party: "XB", Head: head}}}})
+		return send(&desk.Reply{Status: status})
 	}))
-	raw, err := s.Signer().PrepareAndSign(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	raw := signedElsewhere(t, status, &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "hello"}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		t.Fatal(err)
@@ -312,7 +307,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	if _, _, err := st.OpenSealed(hotlinetest.NewParty("XC", "seat").Sealing); err == nil {
 		t.Error("a third party reads it")
 	}
-	if _, err := s.Signer().PrepareAndSign(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	if _, err := s.PrepareMessages(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "hello"}}); hotline.CodeOf(err) == "" ||
 		officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
 		t.Errorf("to a party without a directory: %v", err)
@@ -354,4 +349,23 @@ func TestNodeThatShowsAnotherStatementIsNotBelieved(t *testing.T) {
 	if _, _, err := s.Connection().Find(t.Context(), other); !errors.Is(err, desk.ErrAnswer) {
 		t.Errorf("%v", err)
 	}
+}
+
+// signedElsewhere returns m as it is signed at a desk whose group takes everything, and has this
+// status.
+func signedElsewhere(t *testing.T, status *desk.StatusView, m *officer.Message) []byte {
+	t.Helper()
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if req.Submit == nil {
+			return send(&desk.Reply{Status: status})
+		}
+		st, err := hotline.Parse(req.Submit.Statement)
+		if err != nil {
+			return err
+		}
+		return send(&desk.Reply{Submit: &desk.SubmitView{ID: st.ID, Index: 1}})
+	}))
+	sent, err := s.Signer().Deliver(t.Context(), m)
+	must(t, err)
+	return sent.Statement.Raw
 }

@@ -75,7 +75,7 @@ func runWarning(ctx context.Context, s *officer.Session, given officer.Answers) 
 	}
 	w, err := s.Composer().PlanWarning(ctx, "", given)
 	if err == nil {
-		_, err = s.Signer().Warn(ctx, w)
+		err = w.Sign(ctx, officer.Consent{})
 	}
 	return w, err
 }
@@ -147,7 +147,7 @@ func TestWarningResumesAfterEachStep(t *testing.T) {
 	must(t, err)
 	_, err = runWarning(ctx, s, given)
 	must(t, err)
-	if _, err := s.Signer().Warn(ctx, stale); err == nil {
+	if err := stale.Sign(ctx, officer.Consent{}); err == nil {
 		t.Error("an overtaken plan was signed")
 	}
 	check("overtaken", given)

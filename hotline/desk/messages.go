@@ -156,6 +156,13 @@ type InboxRequest struct {
 	Answers bool `cbor:"38,keyasint,omitempty"`
 	// Phrases asks for the fields that tell a victim's word in a sealed statement.
 	Phrases bool `cbor:"39,keyasint,omitempty"`
+	// Strict lists only the statements under RED or AMBER+STRICT. A node of 0.13 refuses it.
+	Strict bool `cbor:"40,keyasint,omitempty"`
+}
+
+// TakesLabel reports whether the request lists a statement with a label, which may be zero.
+func (r *InboxRequest) TakesLabel(label hotline.TLP) bool {
+	return !r.Strict || label != 0 && !label.MayPassOn()
 }
 
 // ShowRequest requests one statement. ID is a prefix of its id, 8 to 64 lower-case hexadecimal

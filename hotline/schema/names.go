@@ -80,8 +80,17 @@ const (
 	WholeBody = "body"
 
 	// What a desk says about the other answers. Own names those that the officer has typed whole.
-	// Quoted is the label of a proposed text. AllowAddress lists what others may read.
+	// Quoted is the label of what a desk has shown or proposed, which no default is wider than.
+	// AllowAddress lists what others may read.
 	Own          = "own"
 	Quoted       = "quoted"
 	AllowAddress = "allow-address"
+	// LogFile says that the observations are a file of a log, and so were not typed. RolesShown says
+	// that the officer has seen which end of each is the attacker's. OfAttack says that a message is
+	// a step in an attack.
+	LogFile    = "log-file"
+	RolesShown = "roles-shown"
+	OfAttack   = "of-attack"
+	// Pasted holds the text from which an earlier statement of the same act has taken its rows.
+	Pasted = "pasted"
 )

@@ -64,11 +64,14 @@ func (c *Client) submitDetection(ctx context.Context, d *Detection) (*view.Sent,
 	if err != nil {
 		return nil, err
 	}
-	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", given)
+	act, err := s.PrepareDetection(ctx, given, d.Key)
 	if err != nil {
 		return nil, err
 	}
-	return s.Signer().SubmitDetectionOnce(ctx, m, d.Key)
+	if err := act.Sign(ctx, officer.Consent{}); err != nil {
+		return nil, err
+	}
+	return act.Sent(), nil
 }
 
 // Receipt is the group's signed confirmation that it has queued some hits for triage. Keys has one

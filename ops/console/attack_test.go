@@ -61,9 +61,7 @@ func (b *farBrowser) send(k hotline.Kind, about *hotline.Statement, pairs ...str
 	if about != nil {
 		id = about.ID.String()
 	}
-	a, err := s.Composer().FillDefaultAnswers(b.Context(), form, id, answersOf(pairs...))
-	b.must(err)
-	m, err := s.Composer().Fill(b.Context(), form, id, a)
+	m, err := s.Composer().Fill(b.Context(), form, id, answersOf(pairs...))
 	b.must(err)
 	sent, err := s.Signer().Deliver(b.Context(), m)
 	b.must(err)

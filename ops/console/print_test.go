@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -27,10 +28,10 @@ func (s *twoOfficers) release(k hotline.Kind, about *hotline.Statement, pairs ..
 	st := s.send(k, about, append(pairs, "status=ACTUAL", "releaser="+r.Self.Name)...)
 	draft, err := r.Reader().Draft(s.Context(), st.ID.String())
 	s.must(err)
-	sent, err := r.Signer().Release(s.Context(), draft)
-	s.must(err)
+	act := r.PrepareRelease(draft)
+	s.must(act.Sign(s.Context(), officer.Consent{}))
 	time.Sleep(5 * time.Second)
-	return sent.Statement
+	return act.Sent().Statement
 }
 
 // Promise: the page of a day keeps a refusal and its decision, and an older attack that goes on,

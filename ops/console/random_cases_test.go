@@ -308,9 +308,9 @@ func (c *playedCase) correctAtTheDesk(wrong string) {
 	defer release.End()
 	draft, err := c.releaser.Reader().Draft(ctx, sent.Statement.ID.String())
 	c.must(err)
-	sent, err = c.releaser.Signer().Release(ctx, draft)
-	c.must(err)
-	for _, part := range append([]*view.Sent{sent}, sent.Further...) {
+	released := c.releaser.PrepareRelease(draft)
+	c.must(released.Sign(ctx, officer.Consent{}))
+	for _, part := range released.Sent().All() {
 		c.note(part.Statement)
 		c.Group.Receipt(part.Statement.ID)
 	}

@@ -46,7 +46,7 @@ func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 				answers[name] = []string{wrong}
 				m, err := i.Composer().Fill(t.Context(), f, about, answers)
 				if err == nil {
-					_, err = i.Composer().Prepare(t.Context(), m)
+					_, err = i.PrepareMessages(t.Context(), m)
 				}
 				if err != nil {
 					readAlike(t, officer.Explain(err), known)
@@ -134,9 +134,10 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // faceless lists the files that may refuse in English only, because the console never shows their
 // text.
 var faceless = map[string]string{
-	"config.go": "the settings of the mobile desk are read before the console has a screen",
-	"signer.go": "only programs and the command line give a detection a key",
-	"server.go": "before the console opens", "agent.go": "commands alone use the agent",
+	"config.go":         "the settings of the mobile desk are read before the console has a screen",
+	"act_statements.go": "only programs and the command line give a detection a key",
+	"incomplete.go":     "only a script leaves out a part of a flood without being asked",
+	"server.go":         "before the console opens", "agent.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
 	"instruments.go": "before the console opens",
 	"report.go":      "the console offers notes only to those who can read them",
@@ -152,7 +153,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 	named := map[string]bool{"other": true} // the fallback for codes without a text
 	for _, code := range []string{"choose", "unreachable", "bad-answer", "passphrase", "locked", "usage", "needed", "no-answer",
 		"token-pin", "token-gone", "token-touch", "unfit", "too-long", "hidden-character", "no-language", "few-options",
-		"flood-damaged", "flood-not-text", "flood-sources"} {
+		"flood-damaged", "flood-not-text", "flood-sources", "new-doubt"} {
 		named[code] = true // package officer sets these names without calling Say
 	}
 	for _, pattern := range []string{"*.go", "internal/*/*.go", "../officer/*.go", "../officer/bystate/*.go", "../officer/internal/*/*.go"} {

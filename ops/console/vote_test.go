@@ -139,7 +139,7 @@ func TestVoteLeadsWithItsVerdict(t *testing.T) {
 }
 
 // Promise: the form of a question proposes its options, and the review says how many votes are
-// needed. A date alone ends neither a vote nor a notice: the officer is asked for the time.
+// needed. A date alone ends a vote or a notice at the end of that day.
 func TestQuestionIsProposedAndReviewed(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "A1")
@@ -148,11 +148,11 @@ func TestQuestionIsProposedAndReviewed(t *testing.T) {
 		return b.Browser.Post("/write/hotline/question", "do", "review", "to", "XB", "matter", "other", "text", "Do we meet?",
 			"option", "Yes\nNo\nAbstain", "share", "2/3", "closes", closes)
 	}
-	ask("2090-01-01").Has("2090-01-01 23:59").Lacks("/sheet/")
+	ask("2090-01-01").Has("/sheet/", "23:59")
 	ask("2090-01-01 00:00").Has("/sheet/", "Abstain", "Votes needed for “Yes”: 2 of 2").Lacks("23:59")
 	b = newBed(t, "O1")
 	b.Browser.Post("/write/hotline/advance-notice", "do", "review", "to", "XB", "activity", "scan", "text", "A scan.",
-		"begins", "2089-01-01", "until", "2090-01-01").Has("2090-01-01 23:59").Lacks("/sheet/")
+		"begins", "2089-01-01", "until", "2090-01-01").Has("/sheet/", "23:59")
 }
 
 // Promise: a Persian word keeps its joiner on screens and on paper. In an address it is marked.

@@ -186,13 +186,13 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	if err != nil || len(drafts) != 1 || drafts[0].Body == nil {
 		t.Fatalf("drafts: %+v, %v", drafts, err)
 	}
-	if sent, err = releaser.Signer().Release(ctx, &drafts[0]); err != nil || len(sent.Files) != 1 {
+	if sent, err = releaser.PrepareRelease(&drafts[0]).signUnseen(ctx); err != nil || len(sent.Files) != 1 {
 		t.Fatalf("%+v, %v", sent, err)
 	}
 	if st := opened(t, a, sent.Files[0].File); !st.Complete() || st.Verify(d.Keys) != nil {
 		t.Errorf("the file holds %+v", st.Header)
 	}
-	if again, err := releaser.Signer().Release(ctx, &drafts[0]); err != nil || again.Statement.ID != sent.Statement.ID {
+	if again, err := releaser.PrepareRelease(&drafts[0]).signUnseen(ctx); err != nil || again.Statement.ID != sent.Statement.ID {
 		t.Errorf("the same release again, as after a lost answer: %+v, %v", again, err)
 	}
 	if _, err := releaser.Reader().Draft(ctx, sent.Statement.ID.String()); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {
@@ -262,7 +262,7 @@ func TestPartyWithoutNodesKnowsThatItHasLeft(t *testing.T) {
 	}
 	text := &Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
 		To: []hotline.Party{"XA"}, Body: &hotline.Note{Text: "words"}}
-	_, err = openHome(t, homes[0]).Composer().Prepare(t.Context(), text)
+	_, err = openHome(t, homes[0]).PrepareMessages(t.Context(), text)
 	if err == nil || Explain(err).Code != string(hotline.CodeConvention) {
 		t.Errorf("a new statement: %v", err)
 	}

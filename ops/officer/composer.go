@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
@@ -30,14 +30,15 @@ import (
 // Composer turns an officer's answers into unsigned statements. It has no key.
 type Composer struct {
 	Profile
-	query  query.Gatherer
-	sealer sign.Sealer
+	session *Session
+	query   query.Gatherer
+	sealer  sign.Sealer
 }
 
 // Composer returns the part that drafts statements.
 func (s *Session) Composer() *Composer {
 	log := s.Log()
-	return &Composer{*s.Profile(), query.Gatherer{Log: log, Record: s.Record}, sign.Sealer{Log: log}}
+	return &Composer{*s.Profile(), s, query.Gatherer{Log: log, Record: s.Record}, sign.Sealer{Log: log}}
 }
 
 // compose gives the pure step the present time and its randomness.
@@ -52,8 +53,15 @@ func (s *Composer) guide(from history.Material) *guide.Asker {
 }
 
 // Fill makes the message of a form. subjectID names the statement, case or hit that the form is
-// about. For a follow-up to a party that we have not warned, the message is of another kind.
-func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answers) (*Message, error) {
+// about. A question without an answer gets the form's proposal. The message may be of another kind:
+// see [guide.Asker.InsteadOf].
+func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, given Answers) (*Message, error) {
+	ctx, reads := desk.BeginAct(ctx)
+	defer reads.End()
+	a, err := s.complete(ctx, f, subjectID, given)
+	if err != nil {
+		return nil, err
+	}
 	in, err := form.Parse(f, subjectID, a, s.Convention(), s.Time())
 	if err != nil {
 		return nil, err
@@ -62,6 +70,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answer
 	if err != nil {
 		return nil, err
 	}
+
 	switch other, answers, err := s.guide(from).InsteadOf(f, a); {
 	case err != nil:
 		return nil, err
@@ -72,25 +81,103 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answer
 		}
 		return m, err
 	}
-	m, err := s.compose(from).Compose(in)
+
+	composer := s.compose(from)
+	m, err := composer.Compose(in)
 	if err != nil {
 		return nil, err
 	}
-	_, err = s.Check(ctx, m) // which gives the message its final label
+	composer.LeaveCaseOfOthers(m)
+	s.joinEarlierRequest(ctx, m, from.Report)
+	_, err = s.check(ctx, m) // which gives the message its final label
 	for _, note := range compose.NotPassed(m) {
 		s.query.Warn(note)
 	}
 	return m, err
 }
 
-// Check compares a message with its case; [Composer.ReviewMessage] shows the result. It takes out
-// the copies of values that their owner's label keeps from a reader, and narrows a default label to
-// that of the strictest value in the message. Prepare calls it too.
-func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
-	if !compose.SaysSomethingAbroad(m) {
+// complete returns the answers with the defaults of package guide.
+func (s *Composer) complete(ctx context.Context, f *Form, subjectID string, given Answers) (Answers, error) {
+	if err := form.CheckSuiteAllowsRequests(s.Convention(), f, given); err != nil {
+		return nil, err
+	}
+	given, err := form.Normalized(given)
+	if err != nil {
+		return nil, err
+	}
+	if subjectID, given, err = s.addressWord(ctx, f, subjectID, given); err != nil {
+		return nil, err
+	}
+	from, err := s.query.ForQuestions(ctx, f, form.ReferencesOf(subjectID, given))
+	if err != nil {
+		return nil, err
+	}
+	if f.Kind == hotline.KindInquiry && from.Hit != nil {
+		if err := s.checkMayAskAbout(ctx, from.Hit, given); err != nil {
+			return nil, err
+		}
+	}
+	return s.guide(from).Complete(f, given)
+}
+
+// addressWord adds to a victim's word on the traffic whom it goes to, and what it is about. It
+// returns the subject that is left for the form. Other answers stay as they are.
+func (s *Composer) addressWord(ctx context.Context, f *Form, subjectID string, a Answers) (string, Answers, error) {
+	about := cmp.Or(subjectID, a.Text(schema.Re))
+	if a.Text(schema.Traffic) == "" || about == "" {
+		return subjectID, a, nil
+	}
+	from, replier, err := s.query.ForWord(ctx, about)
+	if err != nil {
+		return "", nil, err
+	}
+	if f.About == "" {
+		subjectID = ""
+	}
+	return subjectID, s.guide(from).AddressWord(f, a, from.InCase, replier), nil
+}
+
+// checkMayAskAbout refuses a second inquiry about a hit, and one that could go to several parties.
+func (s *Composer) checkMayAskAbout(ctx context.Context, h *hotline.Hit, a Answers) error {
+	if d := s.query.FindDraftInquiries(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
+		id := d.Statement.ID.Short()
+		return Say(hotline.CodeDuplicate, "hotline withdraw "+id+" takes the question back", "asked-already", "id", id)
+	}
+	if from := h.SeenFrom(); len(from) > 1 && a.Text(schema.To) == "" {
+		return SayWrong(schema.To, "claimed", "parties", view.JoinParties(from))
+	}
+	return nil
+}
+
+// joinEarlierRequest puts a request that was made from a third state's report into the case in
+// which we already ask its addressee to stop one of the sources. In a second case, the answer to
+// the first request would stay on the lists of both states, and in the audit. report may be nil.
+func (s *Composer) joinEarlierRequest(ctx context.Context, m *Message, report *history.Entry) {
+	followsReport := report != nil && report.Kind == hotline.KindThirdPartyReport
+	opensCase := m.Case == nil && m.Re == nil && len(m.To) == 1
+	if followsReport && opensCase && slices.Contains(m.Requests, hotline.RequestStop) {
+		m.Case = s.query.CaseAskingToStop(ctx, m.To[0], m.Status, casefile.Listed(m.Body))
+	}
+}
+
+// RolesOfCase returns the answers to a form of kind k about subjectID, with the attackers that the
+// case already knows. A form that shows them adds the answer [schema.RolesShown].
+func (s *Composer) RolesOfCase(ctx context.Context, k hotline.Kind, subjectID string, a Answers) (Answers, error) {
+	from, err := s.query.ForQuestions(ctx, FormOf(hotline.KindSupplement), form.References{Subject: subjectID})
+	if err != nil {
+		return nil, err
+	}
+	return s.guide(from).KeepRoles(k, a), nil
+}
+
+// check compares a message with what we know; the review shows the result. It takes out the copies
+// of values that their owner's label keeps from a reader, and narrows a default label to that of
+// the strictest value in the message.
+func (s *Composer) check(ctx context.Context, m *Message) (*Check, error) {
+	if !compose.NeedsCheck(m) {
 		return nil, nil
 	}
-	if err := s.survey(ctx, m); err != nil {
+	if err := s.survey(ctx, m, nil); err != nil {
 		return nil, err
 	}
 	var drafts []view.Draft
@@ -105,8 +192,8 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 }
 
 // survey is the second query, for the check. What it fetches depends on the addresses that the
-// finished message names, and stays with the message.
-func (s *Composer) survey(ctx context.Context, m *Message) error {
+// finished message names, and stays with the message. d is its draft, or nil.
+func (s *Composer) survey(ctx context.Context, m *Message, d *view.Draft) error {
 	if compose.KnownOf(m) == nil {
 		c, err := s.query.CaseOf(ctx, m.Case, m.Hit)
 		if err != nil {
@@ -114,30 +201,43 @@ func (s *Composer) survey(ctx context.Context, m *Message) error {
 		}
 		compose.SetCase(m, c)
 	}
-	known := compose.KnownOf(m)
-	if err := s.query.Survey(ctx, known, new(m.Header()), compose.Bodies(m)...); err != nil {
+	known, bodies := compose.KnownOf(m), compose.Bodies(m)
+	if d != nil {
+		known.Written, known.Logged = draft.WrittenAt(d), draft.LoggedRows(d)
+	} else {
+		known.Logged = compose.LoggedRows(m)
+	}
+	known.Detection, _ = m.Body.(*hotline.Detection)
+	known.Reconsider()
+
+	// A flood's list is our own log, and has a check of its own.
+	e, isEvidence := m.Body.(*hotline.Evidence)
+	hasFile := isEvidence && e.File != nil && (m.File != "" || d != nil && e.File.Sealed != nil && !draft.IsList(d))
+	if hasFile && known.Attached == nil {
+		known.Attached = s.query.ReadAttachment(ctx, e.File, m.File)
+	}
+
+	if err := s.query.Survey(ctx, known, new(m.Header()), bodies...); err != nil {
 		return err
 	}
-	if !known.HasOwners && compose.MayHoldRestricted(m) {
+	if file := known.InFile(); file != nil {
+		bodies = append(bodies, file)
+	}
+	if !known.HasOwners && (compose.MayHoldRestricted(m) || known.OwesToOthers(bodies...)) {
 		s.query.SurveyOwners(ctx, known)
 	}
 	return nil
 }
 
-// CheckDraft runs the check before signing on a draft and its further parts, for the officer who
-// releases it. For a draft that is out of date it returns an error, and a Check that says so.
-func (s *Composer) CheckDraft(ctx context.Context, d *view.Draft) (*Check, error) {
-	found, _, err := s.checkDraft(ctx, messageOfDraft(d), d)
-	return found, err
-}
-
-// checkDraft also reports whether the draft is one that a correction can overtake. m is its message.
+// checkDraft is check for the officer who releases a draft, whose message is m. For a draft that is
+// out of date it returns an error, and a Check that says so. It also reports whether the draft is
+// one that a correction can overtake.
 func (s *Composer) checkDraft(ctx context.Context, m *Message, d *view.Draft) (found *Check, ordered bool, err error) {
 	h := &d.Statement.Header
-	if !compose.SaysSomethingAbroad(m) {
+	if !compose.NeedsCheck(m) {
 		return nil, false, nil
 	}
-	if err := s.survey(ctx, m); err != nil {
+	if err := s.survey(ctx, m, d); err != nil {
 		return nil, false, err
 	}
 	var drafts []view.Draft
@@ -155,11 +255,11 @@ func (s *Composer) checkDraft(ctx context.Context, m *Message, d *view.Draft) (f
 	return found, ordered, err
 }
 
-// Prepare builds the unsigned statement for a message, and encrypts its body to our party, the
+// Seal builds the unsigned statement for a message, and encrypts its body to our party, the
 // addressees and the parties to notify. If an earlier attempt was interrupted, the result addresses
-// only the parties that it did not reach. Every statement passes [Composer.Check] here.
-func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
-	found, err := s.Check(ctx, m)
+// only the parties that it did not reach. Every statement passes its check here.
+func (s *Composer) Seal(ctx context.Context, m *Message) (*Unsigned, error) {
+	found, err := s.check(ctx, m)
 	if err != nil {
 		return nil, err
 	}
@@ -204,105 +304,6 @@ func (s *Composer) WithFallbackHit(h *hotline.Hit) *Composer {
 // Everybody.
 func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 	return s.compose(history.Material{}).NewRoutinePrecedenceMessage(hotline.KindPicture, to, p)
-}
-
-// FillDefaultAnswers fills in defaults for the missing answers of three forms: an inquiry about a
-// sensor hit or a third state's report, an inquiry that forwards another, and a confirmation. In a
-// follow-up it adds the given indicators and networks to the earlier ones. For other forms it
-// returns answers unchanged.
-func (s *Composer) FillDefaultAnswers(ctx context.Context, f *Form, subjectID string,
-	answers Answers) (Answers, error) {
-	if err := form.CheckSuiteAllowsRequests(s.Convention(), f, answers); err != nil {
-		return nil, err
-	}
-	switch {
-	case answers.Text(schema.Traffic) != "" && subjectID+answers.Text(schema.Re) != "":
-		return s.addOutcomeConfirmationDefaults(ctx, f, cmp.Or(subjectID, answers.Text(schema.Re)), answers)
-	case f.Kind == hotline.KindInquiry && answers.Text(schema.Onward) != "":
-		return s.answersWithDefaults(ctx, f, subjectID, answers)
-	case form.IsFollowUp(f.Kind) && answers.Text(schema.Indicator)+answers.Text(schema.Network) != "":
-		from, err := s.query.ForQuestions(ctx, f, form.References{Subject: subjectID})
-		if err != nil {
-			return answers, err
-		}
-		return s.guide(from).AddToEarlierLists(f, answers)
-	case f.Kind != hotline.KindInquiry || subjectID == "":
-		return answers, nil
-	}
-	h, err := s.query.Hit(ctx, subjectID)
-	if err != nil {
-		if from, _ := s.query.ForQuestions(ctx, f, form.ReferencesOf(subjectID, answers)); from.Report != nil {
-			return s.answersWithDefaults(ctx, f, subjectID, answers)
-		}
-		return nil, err
-	}
-	if d := s.query.FindDraftInquiries(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
-		return nil, Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes the question back",
-			"asked-already", "id", d.Statement.ID.Short())
-	}
-	if from := h.SeenFrom(); len(from) > 1 && answers.Text(schema.To) == "" {
-		return nil, SayWrong(schema.To, "claimed", "parties", view.JoinParties(from))
-	}
-	return s.answersWithDefaults(ctx, f, subjectID, answers)
-}
-
-// answersWithDefaults returns the given answers, with the default for each unanswered question.
-func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, subjectID string,
-	answers Answers) (Answers, error) {
-	g, err := s.Guide(ctx, f, subjectID, answers)
-	if err != nil {
-		return nil, err
-	}
-	all := Answers{}
-	for _, q := range g.Questions {
-		all[q.Name] = q.Usual
-	}
-	all[schema.Precedence] = []string{g.Message.Precedence.String()} // a desk may propose a higher one
-	if questions := all[schema.Question]; questions != nil {         // and pass on that life is at risk
-		all[schema.Question] = seq.Without(questions, casefile.PhraseLives)
-	}
-	maps.Copy(all, answers)
-	return all, nil
-}
-
-// addOutcomeConfirmationDefaults adds the inquiry and the asked party to the answers of a
-// confirmation. inquiryOrReplyID names our inquiry or a reply to it. Any other statement, such as a
-// warning, only gives its case and party. The same holds if f is a supplement and the inquiry has
-// no reply yet. The ledger would refuse a confirmation then, so a fixed phrase says whether the
-// traffic continues.
-func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, f *Form, inquiryOrReplyID string,
-	a Answers) (Answers, error) {
-	_, st, err := s.query.FindNamed(ctx, inquiryOrReplyID)
-	if err != nil {
-		return nil, err
-	}
-	if h := &st.Header; h.Kind == hotline.KindReply {
-		a = form.WithDefault(a, schema.To, string(h.From))
-		if _, st, err = s.query.Conn.Find(ctx, h.Re.String()); err != nil {
-			return nil, err
-		}
-	}
-	h := &st.Header
-	switch {
-	case h.From != s.Party():
-		a = form.WithDefault(a, schema.To, string(h.From))
-	case len(h.To) == 1:
-		a = form.WithDefault(a, schema.To, string(h.To[0]))
-	}
-	confirms := profile.IsOwnInquiry(&s.identity, st)
-	if confirms && f.Kind == hotline.KindSupplement {
-		q, err := s.query.ReadInquiry(ctx, st.ID)
-		if err != nil {
-			return nil, err
-		}
-		confirms = slices.ContainsFunc(q.Case.File.RequestsOf(st.ID, s.Party()), func(x *casefile.Request) bool { return x.Answers != nil })
-	}
-	// The case of a third party's report may hold its reports of other attacks.
-	isOfReport := h.Kind == hotline.KindThirdPartyReport && h.From != s.Party() && f.Kind == hotline.KindInformation
-	if !confirms && !isOfReport {
-		return form.WithDefault(a, schema.Case, st.ID.String()), nil
-	}
-	return form.WithDefault(a, schema.Re, st.ID.String()), nil
 }
 
 // PastedRows is what the field "observation" was understood to say, with the guesses in each row.
@@ -368,4 +369,14 @@ func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answer
 // Typed returns the text that an officer has typed into a form, with the line ends of the protocol.
 func Typed(formInput string) string {
 	return strings.TrimSpace(strings.ReplaceAll(formInput, "\r\n", "\n"))
+}
+
+// GuideToWord is Guide for a victim's word on the traffic, about any statement of the attack.
+func (s *Composer) GuideToWord(ctx context.Context, subjectID string, answers Answers) (*Guide, error) {
+	f := FormOf(hotline.KindInformation)
+	subjectID, answers, err := s.addressWord(ctx, f, subjectID, answers)
+	if err != nil {
+		return nil, err
+	}
+	return s.Guide(ctx, f, subjectID, answers)
 }

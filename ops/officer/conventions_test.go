@@ -73,7 +73,9 @@ func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 		t.Helper()
 		plan, err := w.plan(d, "", a)
 		w.must(err)
-		return d.Composer().ReviewWarning(t.Context(), p, plan)
+		r, err := plan.Review(t.Context(), p)
+		w.must(err)
+		return r
 	}
 	expect(reviewOf(answers(ofXB, ofXC)), review.Targets, "--home "+nuclear.Settings.Home) // no copy of its lists yet
 
@@ -92,17 +94,17 @@ func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 	m, err := w.fill(d, hotline.KindInquiry, "", Answers{"to": {"XB"}, "request": {"stop"}, "question": {"Stop it."},
 		"observation": {"TCP 192.0.2.88:50731 -> 198.51.100.23:22"}})
 	w.must(err)
-	r, err := d.Composer().ReviewMessage(t.Context(), p, m)
+	r, err := d.Composer().reviewMessage(t.Context(), p, m)
 	w.must(err)
 	expect(r, review.ForeignAddress, named...)
 
-	proposes := func(ctx context.Context, a Answers, field string) bool {
-		plan, _ := d.Composer().PlanWarning(ctx, "", a) // the questions are there despite a refusal
+	proposes := func(plans func(context.Context, string, Answers) (*Warning, error), a Answers, field string) bool {
+		plan, _ := plans(t.Context(), "", a) // the questions are there despite a refusal
 		return slices.ContainsFunc(plan.Questions, func(q Question) bool { return q.Name == field && len(q.Usual) > 0 })
 	}
 	for field, a := range map[string]Answers{"to": answers(ofXC), "target": a} {
-		if !proposes(t.Context(), a, field) || proposes(d.Log().Attended(t.Context()), a, field) {
-			t.Errorf("%s: XB must be the default of a script, and of no person", field)
+		if proposes(d.Composer().PlanWarning, a, field) || proposes(d.Composer().PlanWarningToAsk, a, field) {
+			t.Errorf("%s: the victim in another convention is a default", field)
 		}
 	}
 }

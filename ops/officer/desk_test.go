@@ -104,8 +104,16 @@ func (l *deskLog) fill(t *testing.T, k hotline.Kind, about string, a Answers) *M
 // log signs and logs a message.
 func (l *deskLog) log(t *testing.T, m *Message) *hotline.Statement {
 	t.Helper()
-	raw, err := l.Signer().PrepareAndSign(t.Context(), m)
-	if err == nil && m.Cosigner != nil {
+	u, err := l.Composer().Seal(t.Context(), m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	signed, err := l.Signer().sign.Sign(u, Consent{Despite: review.Doubts})
+	if err != nil {
+		t.Fatal(err)
+	}
+	raw := signed[0]
+	if m.Cosigner != nil {
 		raw, err = hotline.Countersign(raw, l.xa.Officer("R1"))
 	}
 	if err != nil {

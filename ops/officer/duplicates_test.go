@@ -24,7 +24,7 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	}
 	told := func(what string, s *Session, m *Message, want bool) {
 		t.Helper()
-		r, err := s.Composer().ReviewMessage(ctx, &view.Formatter{Book: english}, m)
+		r, err := s.Composer().reviewMessage(ctx, &view.Formatter{Book: english}, m)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
 	_ "example.org/hotline/testnet/quick"
 )
@@ -123,7 +124,7 @@ func (w *parties) sendForm(d *partyDesk, k hotline.Kind, about string, given Ans
 }
 
 func (w *parties) send(d *partyDesk, m *Message) error {
-	u, err := d.Composer().Prepare(w.Context(), m)
+	u, err := d.Composer().Seal(w.Context(), m)
 	if err != nil {
 		return err
 	}
@@ -142,15 +143,15 @@ func (w *parties) plan(d *partyDesk, about string, given Answers) (*Warning, err
 
 func (w *parties) warn(d *partyDesk, about string, given Answers) error {
 	plan, err := w.plan(d, about, given)
-	for i := 0; err == nil && i < len(plan.unsigned); i++ {
-		err = w.sign(d, plan.unsigned[i].Unsigned)
+	for i := 0; err == nil && i < len(plan.Parts); i++ {
+		err = w.sign(d, plan.Parts[i].Unsigned)
 	}
 	return err
 }
 
 // sign has a statement signed and released, and logs it with its author and its addressees.
 func (w *parties) sign(d *partyDesk, u *Unsigned) error {
-	signed, err := d.Signer().SignAll(u)
+	signed, err := d.Signer().sign.Sign(u, Consent{Despite: review.Doubts})
 	w.now += 1000
 	for i, raw := range signed {
 		if len(u.Header.Authors) > 1 {

@@ -46,13 +46,13 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 				"the line to %s is down, and no test was sent", to)
 		}
 	}
-	m, err := s.composer.Fill(ctx, FormOf(hotline.KindText), "",
+	m, err := s.session.Composer().Fill(ctx, FormOf(hotline.KindText), "",
 		Answers{schema.To: {string(to)}, schema.Status: {"TEST"}, schema.Precedence: {"ROUTINE"},
 			schema.Text: {"Test of the line. Please acknowledge."}})
 	if err != nil {
 		return nil, err
 	}
-	begin := s.clock()
+	begin := s.session.Now()
 	sent, err := s.Deliver(ctx, m)
 	if err != nil {
 		return nil, err
@@ -65,14 +65,14 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		}
 		for i := range v.Receipts {
 			if v.Receipts[i].Party == to {
-				t.Receipt, t.Took = v.Receipts[i].Index, s.clock().Sub(begin)
+				t.Receipt, t.Took = v.Receipts[i].Index, s.session.Now().Sub(begin)
 				return t, nil
 			}
 		}
 		// The pause inflates the measured time, so keep it a small fraction of the time so far.
 		// Waiting for an event would be less exact: a follower emits it only after the leader's
 		// next heartbeat.
-		if !sleep.For(ctx, min(max(s.clock().Sub(begin)/20, time.Millisecond), trialPause)) {
+		if !sleep.For(ctx, min(max(s.session.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
 			return nil, Refuse(failure.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)
 		}

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -13,15 +14,19 @@ import (
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
 // Warning is the plan for going from a hit, an inquiry or the officer's own observation to an
 // alert. It consists of a detection, an assessment and an alert, except those already in the log.
-// [Composer.PlanWarning] makes it, and [Signer.Warn] carries it out.
+// [Composer.PlanWarning] makes it.
+//
+// Its act is refused if the case has changed since the plan was made. If a doubt or a missing
+// addressee stops it, it still signs the detection, whose ladder then wakes a person.
 type Warning struct {
+	*Act
 	Case *hotline.CaseID // nil until the detection can be made
 	// Questions holds every question of the remaining steps, in the order in which to ask them.
 	Questions []Question
@@ -58,13 +63,6 @@ type Warning struct {
 	source   *guide.Source
 	from     history.Material // with the planned Steps in its case
 	proposed bool             // made by PlanWarningWithDefaults
-	unsigned []prepared
-}
-
-// prepared is the sealed statement of one form, with its message.
-type prepared struct {
-	*Unsigned
-	message *Message
 }
 
 // Err returns a failure that names the missing answers without which there are no steps, or nil.
@@ -79,6 +77,12 @@ func (s *Composer) PlanWarning(ctx context.Context, sourceID string, answers Ans
 	return s.planWarning(ctx, sourceID, &guide.Planner{Given: answers})
 }
 
+// PlanWarningToAsk is PlanWarning for a desk that puts each question of Missing to a person. These
+// may have a default that is only a guess.
+func (s *Composer) PlanWarningToAsk(ctx context.Context, sourceID string, answers Answers) (*Warning, error) {
+	return s.planWarning(ctx, sourceID, &guide.Planner{Given: answers, Attended: true})
+}
+
 // PlanWarningWithDefaults is like PlanWarning, for a form that shows all questions at once. Since
 // the officer sees every default there, it also proposes neutral coded facts, such as "not
 // assessed", and DefaultReleaser as the releaser. The plan has all its questions even if an answer
@@ -91,7 +95,7 @@ func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string,
 		// the form no longer shows that field.
 		delete(answers, schema.Verdict)
 	}
-	return s.planWarning(ctx, sourceID, &guide.Planner{Given: answers, Proposes: true,
+	return s.planWarning(ctx, sourceID, &guide.Planner{Given: answers, Proposes: true, Attended: true,
 		DefaultReleaser: defaultReleaser})
 }
 
@@ -99,7 +103,7 @@ func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string,
 // whose id is known once it is sealed.
 func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Planner) (w *Warning, err error) {
 	w = &Warning{profile: &s.query.Profile, proposed: p.Proposes}
-	p.Attended = p.Proposes || query.IsAttended(ctx)
+	w.Act = s.session.newAct(warningSteps{w})
 	if err := s.Restriction(s.Party()); err != nil && !s.Exchanges(hotline.KindAlert, 0) {
 		return w, err
 	}
@@ -135,14 +139,17 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Pl
 	w.Questions, w.Missing, w.Below = p.Questions, p.Missing, p.Below
 	w.Hit, w.Traffic, w.Victims = p.Hit, p.Traffic, p.Victims
 	if p.Refused != nil || w.Err() != nil {
-		w.Steps, w.unsigned = nil, nil
+		w.Steps, w.Parts = nil, w.detectionOnly()
+	}
+	if p.Refused != nil || w.Err() != nil && !guide.LacksOnlyAddressee(w.Missing) {
+		w.Parts = nil
 	}
 	return w, p.Refused
 }
 
 // addStep fills a form and adds its statements to the plan.
 func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) error {
-	in, err := form.Parse(f, w.source.About, a, s.Convention(), s.Time())
+	in, err := form.Parse(f, w.source.About, s.guide(w.from).KeepRoles(f.Kind, a), s.Convention(), s.Time())
 	if err != nil {
 		return err
 	}
@@ -150,7 +157,7 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) 
 	if err != nil {
 		return err
 	}
-	u, err := s.Prepare(ctx, m)
+	u, err := s.Seal(ctx, m)
 	if err != nil {
 		return err
 	}
@@ -163,7 +170,8 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) 
 		w.Case, w.from.Case = st.InCase(), w.from.Case.With(st, part.Body)
 	}
 	w.from.Own = compose.OwnOf(m)
-	if w.unsigned = append(w.unsigned, prepared{u, m}); m.Kind == hotline.KindDetection {
+	w.Parts = append(w.Parts, &Part{Message: m, Unsigned: u})
+	if m.Kind == hotline.KindDetection {
 		if asked := w.from.Subject; asked != nil && asked.Case != nil {
 			w.from.Case.Origins = []*history.Case{history.New(*asked.Case, s.Party(), []*history.Entry{asked})}
 		}
@@ -215,45 +223,82 @@ func (s *Composer) readWarningProgress(ctx context.Context, src *guide.Source, i
 	return src.FindProgress(s.Directory(), drafts)
 }
 
-// Warn signs and sends the steps of a warning in order. It returns what has reached the group, even
-// after an error; a new plan then holds the rest. It refuses the plan if the case has changed since
-// the plan was made.
-func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err error) {
-	if err := w.Err(); err != nil {
-		return nil, err
+// detectionOnly returns the part that is the detection, or nil if that is signed already.
+func (w *Warning) detectionOnly() []*Part {
+	if len(w.Parts) == 0 || w.Parts[0].Message.Kind != hotline.KindDetection {
+		return nil
 	}
-	now, err := s.composer.WithFallbackHit(w.Hit).findWarningToResume(ctx, w.source.About, w.source.Given)
+	return w.Parts[:1]
+}
+
+// warningSteps holds the steps of the act of a warning.
+type warningSteps struct{ *Warning }
+
+func (warningSteps) expires(bool) bool { return true }
+
+// review reviews all statements together. [Warning.EffectsOfSigning] tells of their readers in the
+// order of time.
+func (w warningSteps) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+	var parts []review.Part
+	for _, x := range a.Parts {
+		u := x.Unsigned
+		parts = append(parts, review.Part{Message: x.Message, Header: u.Whole().Header, Check: u.Check(), ShowsOwners: w.proposed})
+	}
+	return reviewParts(ctx, &a.session.Composer().query, p, parts...), nil
+}
+
+func (w warningSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+	parts, stop := a.Parts, cmp.Or(w.Err(), r.Admit(given))
+	if stop != nil {
+		parts = w.detectionOnly()
+	}
+	if parts != nil {
+		if err := w.checkUnchanged(ctx); err != nil {
+			return err
+		}
+	}
+
+	for _, part := range parts {
+		if part.Err = w.signPart(ctx, part, given); part.Err != nil {
+			return part.Err
+		}
+	}
+	if stop != nil && (parts != nil || w.Done != nil) {
+		return failure.InOpenCase(stop, *w.Case)
+	}
+	return stop
+}
+
+// checkUnchanged refuses the plan if a step has been signed since it was made.
+func (w *Warning) checkUnchanged(ctx context.Context) error {
+	now, err := w.session.Composer().WithFallbackHit(w.Hit).findWarningToResume(ctx, w.source.About, w.source.Given)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if !slices.EqualFunc(now.Done, w.Done, func(a, b WarningStep) bool { return a.Statement.ID == b.Statement.ID }) {
-		return nil, Say(hotline.CodeDuplicate, "hotline warn CASE goes on from there", "case-changed")
+		return Say(hotline.CodeDuplicate, "hotline warn CASE goes on from there", "case-changed")
 	}
-	for _, u := range w.unsigned { // before the first signature, so that a refusal leaves no half
-		if err := s.Admit(u.Check()); err != nil {
-			return nil, err
+	return nil
+}
+
+func (w *Warning) signPart(ctx context.Context, p *Part, given Consent) (err error) {
+	signer := w.session.Signer().sign
+	if err := p.sign(signer, given); err != nil {
+		return err
+	}
+
+	var hitKey string
+	switch m := p.Message; {
+	case m.Kind != hotline.KindDetection:
+	case m.Hit != nil:
+		hitKey = m.Hit.Key
+	default:
+		if err := w.session.Composer().sealer.SaveDetectionID(w.source.Given, p.signed); err != nil {
+			return err
 		}
 	}
-	for _, u := range w.unsigned {
-		signed, err := s.SignAll(u.Unsigned)
-		if err != nil {
-			return list, err
-		}
-		hit := ""
-		if m := u.message; m.Kind == hotline.KindDetection && m.Hit != nil {
-			hit = m.Hit.Key
-		} else if m.Kind == hotline.KindDetection {
-			if err := s.composer.sealer.SaveDetectionID(w.source.Given, signed); err != nil {
-				return list, err
-			}
-		}
-		sent, err := s.SendAll(ctx, signed, hit)
-		if err != nil {
-			return list, err
-		}
-		list = append(append(list, sent), sent.Further...)
-	}
-	return list, nil
+	p.Sent, err = signer.SendAll(ctx, p.signed, hitKey)
+	return err
 }
 
 // GroupTrafficByVictim splits observations by the parties' lists of networks. sourceHit is the hit
@@ -271,6 +316,6 @@ func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.
 func NeedsOfWarning(about string) Needs {
 	// The case is left out, because it must be read after the drafts: a draft that is released in
 	// between is then found in the log.
-	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Notices: true, Statements: []string{about},
+	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Strict: true, Notices: true, Statements: []string{about},
 		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
 }

@@ -33,8 +33,11 @@ func (w *Warning) DescribeWhoIsWarned(p *view.Formatter) []string {
 
 func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, sentencesOnWhoIsWarned []string) {
 	say := func(text codebook.Key, args ...string) { sentences = append(sentences, p.Text(text, args...)) }
-	for _, u := range w.unsigned {
-		h := &u.Whole().Header
+	if len(w.Steps) == 0 {
+		return nil, nil
+	}
+	for _, part := range w.Parts {
+		h := &part.Unsigned.Whole().Header
 		to := joinPartyNames(p, h.To)
 		switch last := w.Steps[len(w.Steps)-1]; {
 		case h.Kind == hotline.KindDetection:
@@ -90,14 +93,6 @@ func (w *Warning) DescribeAutomaticDelivery(p *view.Formatter) string {
 // joinPartyNames lists parties by name. A review leaves none of them out.
 func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
 	return p.List(seq.Map(history.SortedParties(parties), p.PartyName))
-}
-
-// Addresses returns those of [Check.Addresses] for all steps.
-func (w *Warning) Addresses() (list []netip.Addr) {
-	for _, u := range w.unsigned {
-		list = append(list, u.Check().Addresses()...)
-	}
-	return list
 }
 
 // WarningText is one statement in the review of a warning.

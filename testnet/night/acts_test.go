@@ -362,7 +362,9 @@ func (d *atDesk) release(id hotline.ID) error {
 	if err != nil {
 		return err
 	}
-	return d.noteSent(d.Signer().Release(d.ctx, draft))
+	act := d.PrepareRelease(draft)
+	err = act.Sign(d.ctx, officer.Consent{})
+	return d.noteSent(act.Sent(), err)
 }
 
 func (n *night) acknowledgeAll(p *world.Party) {
@@ -375,8 +377,8 @@ func (d *atDesk) acknowledgeAll(peer hotline.Party) error {
 	if err != nil {
 		return unlessNotOwed(err)
 	}
-	ids, err := d.Signer().AcknowledgeAll(d.ctx, r)
-	d.n.note("%s acknowledges %d statements of %s", d.Self.Name, len(ids), peer)
+	err = r.Sign(d.ctx, officer.Consent{})
+	d.n.note("%s acknowledges %d statements of %s", d.Self.Name, len(r.Acknowledged), peer)
 	return err
 }
 

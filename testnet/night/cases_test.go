@@ -70,9 +70,11 @@ func (n *night) warnAtOnce(p *world.Party, source string, given officer.Answers)
 					given[w.Missing[0].Name] = d.answer(&w.Missing[0])
 					continue
 				}
-				list, err := d.Signer().Warn(d.ctx, w)
-				for _, sent := range list {
-					_ = d.noteSent(sent, nil)
+				err = w.Sign(d.ctx, officer.Consent{})
+				for _, part := range w.Parts {
+					if part.Sent != nil {
+						_ = d.noteSent(part.Sent, nil)
+					}
 				}
 				return err
 			}

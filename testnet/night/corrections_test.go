@@ -3,11 +3,11 @@ package night
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/internal/world"
 )
 
@@ -62,35 +62,32 @@ func (d *atDesk) sendPlain(kind hotline.Kind, subject string, given officer.Answ
 	return d.noteSent(d.Signer().Deliver(d.ctx, m))
 }
 
-// cautionedOfRelisting reports whether the desk says that m lists a value which was taken back. An
-// officer may send it on purpose, but those of the game do not.
-func (d *atDesk) cautionedOfRelisting(m *officer.Message) bool {
-	check, err := d.Composer().Check(d.ctx, m)
-	book := codebook.Open(codebook.English)
-	return err == nil && slices.ContainsFunc(check.Cautions(book), func(line string) bool {
-		return strings.Contains(line, "lists again what we have taken back")
-	})
-}
-
 // releaseAtOneInstant checks and signs each draft before the first one reaches the log, as desks do
 // that release at the same time.
 func (n *night) releaseAtOneInstant(p *world.Party, drafts []hotline.ID) {
-	var acts [][][]byte
+	var signed [][]byte
 	for _, id := range drafts {
 		n.as(p, "R1", "countersign", func(d *atDesk) error {
 			draft, err := d.Reader().Draft(d.ctx, id.String())
 			if err != nil {
 				return err
 			}
-			signed, err := d.Signer().CountersignAll(draft)
-			if err == nil {
-				acts = append(acts, signed)
+			r := d.Composer().ReviewDraft(d.ctx, &view.Formatter{Book: codebook.Open(codebook.English)}, draft)
+			if r.Texts("not-releasable") != nil || r.Admit(officer.Consent{}) != nil {
+				return errNothingToDo
 			}
-			return err
+			for _, part := range append([]*view.Draft{draft}, draft.Further...) {
+				raw, err := hotline.Countersign(part.Statement.Raw, d.Key)
+				if err != nil {
+					return err
+				}
+				signed = append(signed, raw)
+			}
+			return nil
 		})
 	}
-	for _, signed := range acts {
-		n.as(p, "R1", "release", func(d *atDesk) error { return d.noteSent(d.Signer().SendAll(d.ctx, signed, "")) })
+	for _, raw := range signed {
+		n.as(p, "R1", "release", func(d *atDesk) error { return d.noteSent(d.Signer().Send(d.ctx, raw, "")) })
 	}
 }
 

@@ -61,16 +61,9 @@ func (d *atDesk) sendForm(f *officer.Form, subject string, given officer.Answers
 		return err
 	}
 	maps.DeleteFunc(answers, func(_ string, list []string) bool { return len(list) == 0 })
-	answers, err := d.Composer().FillDefaultAnswers(d.ctx, f, subject, answers)
-	if err != nil {
-		return err
-	}
 	m, err := d.Composer().Fill(d.ctx, f, subject, answers)
 	if err != nil {
 		return err
-	}
-	if d.cautionedOfRelisting(m) {
-		return errNothingToDo
 	}
 	sent, err := d.Signer().Deliver(d.ctx, m)
 	if err == nil && f.Kind == hotline.KindAlert && given["to"] == nil {

@@ -92,7 +92,7 @@ func (p *Plan) Incomplete() error {
 // isHeldBack reports whether an earlier request surely lacks some of an item's sources. The list of
 // a draft is sealed, so it is taken to hold as many of them as it can.
 func (p *Plan) isHeldBack(x *item) bool {
-	if x.Step == Asked && !x.job.Replaces.IsZero() && x.unsigned != nil {
+	if x.Step == Asked && !x.job.Replaces.IsZero() && x.request != nil {
 		return true // The draft that it was to replace has just been released.
 	}
 	lacking, m := uint64(x.undrafted), p.act.matter()

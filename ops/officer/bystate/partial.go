@@ -230,7 +230,7 @@ func withdrawReplaced(ctx context.Context, signer *officer.Signer, outage *sign.
 func (p *Plan) keepTold() error {
 	var added []*told
 	for _, x := range p.items {
-		if !x.Ticked || x.unsigned == nil || p.counts == nil || p.counts.aside == nil && p.named[x.Party] == nil {
+		if !x.Ticked || x.request == nil || p.counts == nil || p.counts.aside == nil && p.named[x.Party] == nil {
 			continue
 		}
 		t := &told{Party: x.Party, Status: p.act.Status, Targets: slices.Concat(p.act.Targets, p.act.Aliases),

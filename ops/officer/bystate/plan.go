@@ -39,6 +39,7 @@ type Plan struct {
 	store    *store
 	act      *act
 	items    []*item
+	made     time.Time
 	isSent   atomic.Bool
 	completion
 }
@@ -46,8 +47,8 @@ type Plan struct {
 // item is a line with what Send needs for it.
 type item struct {
 	*Line
-	job      *job
-	unsigned *officer.Unsigned // nil if the request has been signed before
+	job     *job
+	request *officer.Act // nil if the request has been signed before
 	// sample is the statement that the list follows. If isPending is set, our group may not have
 	// it.
 	sample    *hotline.Statement
@@ -58,7 +59,7 @@ type item struct {
 
 // newPlan also returns the context in which to review the plan.
 func newPlan(ctx context.Context, s *officer.Session, f *view.Formatter) (_ context.Context, p *Plan, err error) {
-	p = &Plan{session: s, log: s.Log(), format: f}
+	p = &Plan{session: s, log: s.Log(), format: f, made: s.Now()}
 	p.log.Expect(ctx, needs.Needs{Status: true, Drafts: true, Networks: true})
 	if ctx, p.snapshot, err = query.TakeSnapshot(ctx, p.log); err != nil {
 		return nil, nil, err
@@ -183,7 +184,7 @@ func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
 		if !x.Ticked || x.sample != nil {
 			continue
 		}
-		err := p.build(ctx, dated.Composer(), x)
+		err := p.build(ctx, &dated, x)
 		if err != nil && !concernsOneState(err) {
 			return err
 		} else if err != nil {
@@ -207,26 +208,30 @@ func concernsOneState(err error) bool {
 }
 
 // build makes the request of an item as its form would, so that it passes the same checks.
-func (p *Plan) build(ctx context.Context, c *officer.Composer, x *item) error {
+func (p *Plan) build(ctx context.Context, s *officer.Session, x *item) error {
 	kind := hotline.KindInquiry
 	if x.Step == GoesOn {
 		kind = hotline.KindInformation
 	}
-	m, err := c.Fill(ctx, officer.FormOf(kind), "", x.job.Answers)
+	m, err := s.Composer().Fill(ctx, officer.FormOf(kind), "", x.job.Answers)
 	if err != nil {
 		return err
 	}
 	compose.KeepFloodLabel(m, x.job.FloodLabel)
-	r, err := c.ReviewMessage(query.WithWholeList(ctx, x.Rows), p.format, m)
+
+	request, err := s.PrepareMessages(ctx, m)
 	if err != nil {
 		return err
 	}
-	if x.unsigned, err = c.Prepare(ctx, m); err != nil {
+	request.IsOfFlood = true
+	r, err := request.Review(query.WithWholeList(ctx, x.Rows), p.format)
+	if err != nil {
 		return err
 	}
-	if x.sample, err = sign.Planned(x.unsigned); err != nil {
+	if x.sample, err = sign.Planned(request.Parts[0].Unsigned); err != nil {
 		return err
 	}
+	x.request = request
 	x.Request, x.Body, x.reviews = x.sample, m.Body, []*officer.SigningReview{r}
 	x.HasList = hotline.TrafficOf(m.Body).Omitted > 0
 	return nil
@@ -234,6 +239,11 @@ func (p *Plan) build(ctx context.Context, c *officer.Composer, x *item) error {
 
 // findReleaser refuses an act whose lists nobody could release.
 func (p *Plan) findReleaser() error {
+	for _, x := range p.items {
+		if p.act.Releaser == "" && x.request != nil && x.request.Parts[0].Message.Cosigner != nil {
+			p.act.Releaser = x.request.Parts[0].Message.Cosigner.Name // the one that the form proposes
+		}
+	}
 	if name := p.act.Releaser; name != "" {
 		p.Releaser = p.log.Directory().OfficerByName(name)
 		return p.session.Composer().CheckChoices(officer.FormOf(hotline.KindInquiry), officer.Answers{schema.Releaser: {name}})
@@ -281,8 +291,8 @@ func (p *Plan) shareRoom() {
 		return true
 	}
 	for _, x := range p.items {
-		if x.unsigned != nil && len(x.unsigned.Header.Authors) > 1 {
-			x.RequestWaits = !take(draftLimit(p.act.Status, x.unsigned.Header.Precedence) - sparedByRequests)
+		if x.request != nil && len(x.sample.Header.Authors) > 1 {
+			x.RequestWaits = !take(draftLimit(p.act.Status, x.sample.Header.Precedence) - sparedByRequests)
 		}
 	}
 	for _, x := range p.items {

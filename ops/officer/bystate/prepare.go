@@ -530,7 +530,7 @@ func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) 
 	}
 	a[schema.To] = []string{string(j.Party)}
 	a[schema.Language] = []string{language}
-	a[schema.Observation] = []string{d.asObservations(sample)}
+	a[schema.Observation], a[schema.LogFile] = []string{d.asObservations(sample)}, []string{"yes"}
 	// Naming the victims keeps the form from doubting the direction, which the officer has settled.
 	a[schema.Victim] = seq.Unique(seq.Map(sample.Rows, func(row hotline.TrafficRow) string { return row.Target }))
 	return a

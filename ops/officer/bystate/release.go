@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/netip"
 	"reflect"
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -27,6 +27,9 @@ import (
 type Release struct {
 	Table
 	drafts map[*Line][]*view.Draft // the request before its list
+	act    *officer.Act
+	lineOf []*Line // for each part of act
+	made   time.Time
 }
 
 // Drafts returns the drafts of a line: its request, its list, or both in that order.
@@ -132,7 +135,12 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	r := &Release{Table: Table{Status: drafts[0].Statement.Header.Status}, drafts: map[*Line][]*view.Draft{}}
 	lines := map[hotline.ID]*Line{} // by the id of the statement with the sample
 	slices.SortStableFunc(drafts, func(a, b *view.Draft) int { return cmp.Compare(a.Statement.Header.Kind, b.Statement.Header.Kind) })
-	reviews := reviewDrafts(ctx, s, f, drafts)
+	r.act, r.made = s.PrepareRelease(drafts...), s.Now()
+	r.act.IsOfFlood = true
+	reviewed, err := r.act.Review(ctx, f)
+	if err != nil {
+		return nil, err
+	}
 	for n, d := range drafts {
 		sample := d.Statement.ID
 		if draft.IsList(d) {
@@ -145,7 +153,8 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 			r.Lines = append(r.Lines, l)
 		}
 		r.drafts[l] = append(r.drafts[l], d)
-		l.take(d, reviews[n])
+		r.lineOf = append(r.lineOf, l)
+		l.take(d, reviewed.Each[n])
 	}
 	for _, l := range r.Lines {
 		l.ListWaits = !l.HasList && view.TrafficOf(l.Body).Omitted > 0
@@ -153,20 +162,6 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	}
 	r.complete(ctx, f, log, c)
 	return r, nil
-}
-
-// reviewDrafts reviews drafts in which each list follows its request. It begins at the end, so that
-// the review of a request has the rows of its list.
-func reviewDrafts(ctx context.Context, s *officer.Session, f *view.Formatter, drafts []*view.Draft) []*officer.SigningReview {
-	reviews := make([]*officer.SigningReview, len(drafts))
-	listed := map[hotline.ID][]hotline.TrafficRow{}
-	for n, d := range slices.Backward(drafts) {
-		reviews[n] = s.Composer().ReviewDraft(query.WithWholeList(ctx, listed[d.Statement.ID]), f, d)
-		if draft.IsList(d) {
-			listed[*d.Statement.Header.Re] = reviews[n].Listed
-		}
-	}
-	return reviews
 }
 
 // take adds a reviewed draft to a line.
@@ -184,29 +179,31 @@ func (l *Line) take(d *view.Draft, r *officer.SigningReview) {
 	l.setRows(view.TrafficOf(d.Body).Rows)
 }
 
-// Send releases the drafts of the ticked lines, the requests first. Each state succeeds or fails by
-// itself: see its line, and [Table.Err]. allowed is as in [Plan.Send].
-func (r *Release) Send(ctx context.Context, s *officer.Session, allowed ...netip.Addr) {
-	var drafts []*view.Draft
-	var lines []*Line
-	for _, l := range r.Ticked() {
-		l.Err = nil
-		for _, d := range r.drafts[l] {
-			drafts = append(drafts, d)
-			lines = append(lines, l)
-		}
+// Send releases the drafts of the ticked lines, the requests first. After an error nothing has been
+// signed. Otherwise each state has succeeded or failed by itself: see its line, and [Table.Err].
+func (r *Release) Send(ctx context.Context, s *officer.Session, given officer.Consent) error {
+	if err := officer.CheckAge(r.made, s.Now()); err != nil {
+		return err
 	}
-	sent, failed := s.Signer().Allowing(allowed...).ReleaseAll(ctx, drafts)
-	for i, l := range lines {
-		switch {
-		case failed[i] != nil:
-			l.Err = cmp.Or(l.Err, failed[i])
-		case draft.IsList(drafts[i]):
-			l.ListSent = sent[i]
+	for n, part := range r.act.Parts {
+		part.Skipped, r.lineOf[n].Err = !r.lineOf[n].Ticked, nil
+	}
+	if err := r.act.Sign(ctx, given); errors.Is(err, officer.ErrOutdated) {
+		return err
+	}
+
+	for n, part := range r.act.Parts {
+		switch l := r.lineOf[n]; {
+		case part.Skipped:
+		case part.Err != nil:
+			l.Err = cmp.Or(l.Err, part.Err)
+		case draft.IsList(part.Draft):
+			l.ListSent = part.Sent
 		default:
-			l.Sent = sent[i]
+			l.Sent = part.Sent
 		}
 	}
+	return nil
 }
 
 // Withdraw withdraws all drafts of the act to which the draft with an id belongs, and returns their

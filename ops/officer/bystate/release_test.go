@@ -86,8 +86,7 @@ func TestListWaitsWhileItsSampleIsCorrected(t *testing.T) {
 			}
 			d, err := b.releaser.Reader().Draft(b.Context(), waiting.Statement.ID.String())
 			b.must(err)
-			_, err = b.releaser.Signer().Release(b.Context(), d)
-			b.must(err)
+			b.must(b.releaser.PrepareRelease(d).Sign(b.Context(), officer.Consent{}))
 		}
 		again := b.prepare(b.drafter, target, log).Lines[0]
 		if again.Step != bystate.ListOnly || again.Sources != sourcesOfEach-1 || strings.Contains(string(again.List()), wrong+",") {

@@ -103,7 +103,7 @@ func (b *flooded) prepare(s *officer.Session, target, log string) *bystate.Plan 
 
 func (b *flooded) send(plan *bystate.Plan) {
 	b.Helper()
-	b.must(plan.Send(b.Context(), b.drafter))
+	b.must(plan.Send(b.Context(), b.drafter, officer.Consent{}))
 	b.must(plan.Err())
 }
 
@@ -120,7 +120,7 @@ func (b *flooded) release(id hotline.ID) {
 	r, err := bystate.FindRelease(b.Context(), b.releaser, b.format, id.String())
 	b.must(err)
 	if r != nil {
-		r.Send(b.Context(), b.releaser)
+		b.must(r.Send(b.Context(), b.releaser, officer.Consent{}))
 		b.must(r.Err())
 	}
 }
@@ -256,7 +256,7 @@ func (b *flooded) repeatAtEachStop(kind hotline.Kind, hasLog bool) {
 		log := logOfNow()
 		b.interrupt(b.drafter, how, func(s *officer.Session) {
 			plan := b.prepare(s, target, log)
-			b.must(plan.Send(b.Context(), s))
+			b.must(plan.Send(b.Context(), s, officer.Consent{}))
 			if failed := plan.Err() != nil; failed != how.happened {
 				b.Errorf("%+v: the act reports %v", *how, plan.Err())
 			}
@@ -291,7 +291,7 @@ func TestActIsRepeatedDuringItsRelease(t *testing.T) {
 			b.interrupt(b.releaser, how, func(s *officer.Session) {
 				r, err := bystate.FindRelease(b.Context(), s, b.format, id.String())
 				b.must(err)
-				r.Send(b.Context(), s)
+				b.must(r.Send(b.Context(), s, officer.Consent{}))
 				if failed := r.Err() != nil; failed != how.happened {
 					b.Errorf("%+v: the release reports %v", *how, r.Err())
 				}
@@ -310,7 +310,7 @@ func TestReleaseOvertakesARepeatedAct(t *testing.T) {
 		eachStop(ways[:1], func(how *stop) {
 			target, log := b.newTarget(), logOfNow()
 			b.interrupt(b.drafter, how, func(s *officer.Session) {
-				b.must(b.prepare(s, target, log).Send(b.Context(), s))
+				b.must(b.prepare(s, target, log).Send(b.Context(), s, officer.Consent{}))
 			})
 			again := b.prepare(b.drafter, target, log)
 			b.releaseOnce()
@@ -331,11 +331,11 @@ func TestTwoRepetitionsSignOnce(t *testing.T) {
 			b.wantEachGot(hotline.KindInquiry, "the first round")
 			log := logOfNow()
 			b.interrupt(b.drafter, how, func(s *officer.Session) {
-				b.must(b.prepare(s, target, log).Send(b.Context(), s))
+				b.must(b.prepare(s, target, log).Send(b.Context(), s, officer.Consent{}))
 			})
 			first, second := b.prepare(b.drafter, target, log), b.prepare(b.drafter, target, log)
 			b.send(first)
-			if err := second.Send(b.Context(), b.drafter); err != nil && officer.Explain(err).Code != string(hotline.CodeDuplicate) {
+			if err := second.Send(b.Context(), b.drafter, officer.Consent{}); err != nil && officer.Explain(err).Code != string(hotline.CodeDuplicate) {
 				b.Fatal(err)
 			}
 			b.releaseOnce()

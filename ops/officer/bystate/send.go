@@ -2,7 +2,6 @@ package bystate
 
 import (
 	"context"
-	"net/netip"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -14,12 +13,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Send signs the ticked requests and then their lists, and gives them to our group. allowed holds
-// the addresses to which the officer has consented. After an error nothing has been submitted.
-// Otherwise each state has succeeded or failed by itself: see its line, and [Table.Err].
+// Send signs the ticked requests and then their lists, and gives them to our group. After an error
+// nothing has been submitted. Otherwise each state has succeeded or failed by itself: see its line,
+// and [Table.Err]. So a doubt about one state holds back no other.
 //
 // A plan is sent only once. To complete an act, prepare or resume it again.
-func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Addr) (err error) {
+func (p *Plan) Send(ctx context.Context, s *officer.Session, given officer.Consent) (err error) {
+	if err := officer.CheckAge(p.made, s.Now()); err != nil {
+		return err
+	}
 	if p.isSent.Swap(true) {
 		return errSentMeanwhile()
 	}
@@ -30,8 +32,8 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 	if len(p.Ticked()) > 0 && p.store.hasChanged(p.act) { // as by the same review in another window
 		return errSentMeanwhile()
 	}
-	signer := s.Signer().Allowing(allowed...)
-	signed := map[*item][]byte{}
+
+	var leaving []*item
 	for _, x := range p.items {
 		if !x.Ticked || x.Step == Barred {
 			if j := p.act.jobOf(x.Party); j != nil && !x.Step.MayTick() {
@@ -39,14 +41,14 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 			}
 			continue
 		}
-		if x.isPending {
-			signed[x] = x.sample.Raw
-		} else if x.unsigned != nil && !x.RequestWaits {
-			raw, err := signer.Sign(x.unsigned)
-			if err != nil {
-				return err
+		if x.request != nil {
+			if x.Err = x.reviews[0].Admit(given); x.Err != nil {
+				continue
 			}
-			signed[x], x.job.Request = raw, x.sample.ID
+		}
+		if x.isPending || x.request != nil && !x.RequestWaits {
+			leaving = append(leaving, x)
+			x.job.Request = x.sample.ID
 		}
 		x.job.NeedsList, x.job.Done = x.job.NeedsList || x.HasList, false
 		p.act.Jobs = append(slices.DeleteFunc(p.act.Jobs, func(j *job) bool { return j.Party == x.Party }), x.job)
@@ -57,14 +59,12 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, allowed ...netip.Ad
 	}
 	p.log.Warn(p.keepTold())
 	var outage sign.Outage
-	for _, x := range p.items {
-		if raw := signed[x]; raw != nil {
-			if x.Err = withdrawReplaced(ctx, signer, &outage, x); x.Err == nil {
-				x.Sent, x.Err = submit(ctx, signer, &outage, raw)
-			}
-			x.job.Submitted = x.Err == nil
-			x.job.Done = x.Err == nil && !x.HasList
+	for _, x := range leaving {
+		if x.Err = withdrawReplaced(ctx, s.Signer(), &outage, x); x.Err == nil {
+			x.Sent, x.Err = submit(ctx, s, &outage, outgoing{x.request, x.sample}, given)
 		}
+		x.job.Submitted = x.Err == nil
+		x.job.Done = x.Err == nil && !x.HasList
 	}
 	p.sendLists(ctx, s, &outage)
 	p.log.Warn(p.store.save(p.act))
@@ -95,7 +95,7 @@ func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 	}
 	for _, x := range p.items {
 		switch {
-		case x.unsigned == nil:
+		case x.request == nil:
 		case m.isDrafted(drafts, x.Party):
 			x.Step, x.Ticked = Drafted, false
 			x.undrafted = m.countUndrafted(drafts, x.Party, x.Rows)
@@ -108,44 +108,54 @@ func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 
 // sendLists drafts the list of each state whose request our group has.
 func (p *Plan) sendLists(ctx context.Context, s *officer.Session, outage *sign.Outage) {
-	sealer, signer := &sign.Sealer{Log: s.Log()}, s.Signer()
-	signed := map[*item][]byte{}
+	lists := map[*item]outgoing{}
 	for _, x := range p.items {
 		if !x.Ticked || !x.HasList || x.ListWaits || x.Err != nil {
 			continue
 		}
 		x.job.Submitted = true
-		if pending := sign.Pending(&sealer.Profile, x.job.ListID); pending != nil {
-			signed[x] = pending.Raw
+		if pending := sign.Pending(&p.log.Profile, x.job.ListID); pending != nil {
+			lists[x] = outgoing{statement: pending}
 			continue
 		}
 		x.Err = outage.Try(func() error {
-			u, err := sealer.SealList(ctx, x.sample, x.Rows, p.Releaser, p.act.Issued)
+			list, err := s.PrepareList(ctx, x.sample, x.Rows, p.Releaser, p.act.Issued)
 			if err != nil {
 				return err
 			}
-			var st *hotline.Statement
-			if st, err = sign.Planned(u); err == nil {
-				x.job.ListID = st.ID
-				signed[x], err = signer.Sign(u)
+			st, err := sign.Planned(list.Parts[0].Unsigned)
+			if err == nil {
+				x.job.ListID, lists[x] = st.ID, outgoing{list, st}
 			}
 			return err
 		})
 	}
-	if len(signed) > 0 {
+
+	if len(lists) > 0 {
 		p.log.Warn(p.store.save(p.act))
 	}
 	for _, x := range p.items {
-		if raw := signed[x]; raw != nil {
-			x.ListSent, x.Err = submit(ctx, signer, outage, raw)
+		if list, ok := lists[x]; ok {
+			x.ListSent, x.Err = submit(ctx, s, outage, list, officer.Consent{})
 			x.job.Done = x.Err == nil
 		}
 	}
 }
 
-func submit(ctx context.Context, signer *officer.Signer, outage *sign.Outage, raw []byte) (sent *view.Sent, err error) {
+// outgoing is a statement with the act that signs it. act is nil if an earlier attempt has signed it.
+type outgoing struct {
+	act       *officer.Act
+	statement *hotline.Statement
+}
+
+func submit(ctx context.Context, s *officer.Session, outage *sign.Outage, x outgoing, given officer.Consent) (sent *view.Sent, err error) {
 	err = outage.Try(func() (err error) {
-		sent, err = signer.Send(ctx, raw, "")
+		if x.act == nil {
+			sent, err = s.Signer().Send(ctx, x.statement.Raw, "")
+			return err
+		}
+		err = x.act.Sign(ctx, given)
+		sent = x.act.Sent()
 		return err
 	})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -65,9 +66,7 @@ func TestReasonInOwnWordsIsNotDroppedSilently(t *testing.T) {
 		answering(onward, hotline.ResultRefused))
 	m := d.fillForm(hotline.KindReply, received,
 		officer.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
-	check, err := d.session.Composer().Check(d.Context(), m)
-	d.must(err)
-	cautions := strings.Join(check.Cautions(inEnglish().Book), " ")
+	cautions := strings.Join(textsOf(d.review(m).Cautions), " ")
 	if !holds(m, inEnglish().Text("write.reason-not-passed")) || holds(m, "embassy") ||
 		!strings.Contains(cautions, inEnglish().Text("write.check-further-reason")) {
 		t.Errorf("%+v, with the cautions %q", m.Body, cautions)
@@ -136,16 +135,13 @@ func TestOwnWordsMustSayWhoseAnswerItIs(t *testing.T) {
 		for _, typed := range [][]string{nil, {"We are sorry."}} {
 			ours["text"], ours["releaser"] = typed, []string{"XA-R1"}
 			m := d.fillForm(hotline.KindReply, received, ours)
-			check, err := d.session.Composer().Check(d.Context(), m)
-			d.must(err)
-			cautions := strings.Join(check.Cautions(inEnglish().Book), " ")
+			cautions := strings.Join(textsOf(d.review(m).Cautions), " ")
 			if strings.Contains(cautions, inEnglish().Text("write.check-further-whose")) != (typed != nil) ||
 				strings.Contains(cautions, inEnglish().Text("write.check-further-unsaid")) {
 				t.Errorf("%s, with the words %q: the cautions are %q", theirs, typed, cautions)
 			}
-			r, err := d.session.Composer().ReviewMessage(d.Context(), inEnglish(), m)
-			d.must(err)
-			if theirs == hotline.ResultNotFound && r.Asks() {
+			r := d.review(m)
+			if theirs == hotline.ResultNotFound && r.Asks(review.Consent{}) {
 				t.Errorf("a script at a terminal would meet a new question: %v", r.Cautions)
 			}
 			if got := hotline.AsReply(m.Body).Text; typed != nil && got != typed[0] {
@@ -162,9 +158,7 @@ func TestRepeatedAnswerGetsNoCaution(t *testing.T) {
 	received, onward := d.passOn()
 	d.answer(onward, hotline.ResultNotOurs)
 	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=not-our-network"}, "releaser": {"XA-R1"}})
-	check, err := d.session.Composer().Check(d.Context(), m)
-	d.must(err)
-	if cautions := check.Cautions(inEnglish().Book); len(cautions) > 0 {
+	if cautions := textsOf(d.review(m).Cautions); len(cautions) > 0 {
 		t.Errorf("the cautions are %q", cautions)
 	}
 }
@@ -265,15 +259,14 @@ func TestHitProposesNothingThatWasTakenBack(t *testing.T) {
 	}
 }
 
-// Promise: the answer to a request for help is proposed as urgent as the request. A script keeps
-// the lower default.
+// Promise: the answer to a request for help is as urgent as the request.
 func TestAnswerToARequestForHelpIsAsUrgent(t *testing.T) {
 	d := newMemoryDesk(t)
 	request := d.say("XB", "XA", hotline.KindAssistanceRequest, &hotline.AssistanceRequest{Forms: []uint16{1}, Text: "Help."},
 		hotlinetest.Precedence(hotline.Flash))
 	proposed := d.proposed(hotline.KindAssistanceResponse, request, "precedence")
 	m := d.fillForm(hotline.KindAssistanceResponse, request, officer.Answers{"disposition": {"approved"}, "text": {"Yes."}})
-	if proposed != "FLASH" || m.Precedence != hotline.Priority {
+	if proposed != "FLASH" || m.Precedence != hotline.Flash {
 		t.Errorf("a form proposes %s, and a script sends %s", proposed, m.Precedence)
 	}
 }
@@ -293,21 +286,25 @@ func TestFollowUpRepeatsNoFactThatAStricterOneReplaced(t *testing.T) {
 		a["text"] = []string{"More."}
 		a["releaser"] = []string{"XA-R1"}
 		m := d.fillForm(hotline.KindSupplement, alert, a)
-		r, err := d.session.Composer().ReviewMessage(d.Context(), inEnglish(), m)
-		d.must(err)
+		r := d.review(m)
 		return view.FactsOf(m.Body), r
 	}
 	says := func(texts []string, word string) bool { return strings.Contains(strings.Join(texts, " "), word) }
 
-	got, r := follow(officer.Answers{"tlp": {"AMBER"}})
+	unstated := officer.Answers{"tlp": {"AMBER"}, "text": {"More."}, "releaser": {"XA-R1"}}
+	if _, err := d.session.Composer().Fill(d.Context(), officer.FormOf(hotline.KindSupplement), alert.ID.String(), unstated); err == nil {
+		t.Error("the AMBER follow-up has a state, although the newest is RED and none is given")
+	}
+	got, r := follow(officer.Answers{"tlp": {"AMBER"}, "state": {"ongoing"}})
 	if got.Nature != notAssessed || got.Title != "" || !slices.Equal(got.Sectors, []uint16{2}) || got.State == contained ||
 		got.Relation != facts.Relation {
 		t.Errorf("the AMBER follow-up signs %+v", got)
 	}
-	if told := r.Texts("left-out"); !says(told, "nature") || !says(told, "state") || says(told, "accident") {
+	if told := r.Texts("left-out"); !says(told, "nature") || says(told, "accident") {
 		t.Errorf("its author is told %q", told)
 	}
-	if _, r = follow(officer.Answers{"tlp": {"AMBER"}, "nature": {"accident"}}); !says(r.Texts("stricter-value"), "nature") {
+	_, r = follow(officer.Answers{"tlp": {"AMBER"}, "state": {"ongoing"}, "nature": {"accident"}})
+	if !says(r.Texts("stricter-value"), "nature") {
 		t.Errorf("the RED word goes out as AMBER with the cautions %+v", r.Cautions)
 	}
 	if got, _ = follow(officer.Answers{}); got.Nature != casefile.NatureAccident {

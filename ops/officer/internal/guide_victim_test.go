@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/seq"
 )
 
@@ -21,10 +22,6 @@ func (d *memoryDesk) tryForm(k hotline.Kind, about *hotline.Statement, a officer
 	subject := ""
 	if about != nil {
 		subject = about.ID.String()
-	}
-	a, err := d.session.Composer().FillDefaultAnswers(d.Context(), officer.FormOf(k), subject, a)
-	if err != nil {
-		return nil, err
 	}
 	return d.session.Composer().Fill(d.Context(), officer.FormOf(k), subject, a)
 }
@@ -179,8 +176,7 @@ func TestCorrectionUnblocksNoOtherSource(t *testing.T) {
 // expectRetracted checks that the review tells of exactly one retraction.
 func (d *memoryDesk) expectRetracted(m *officer.Message, text string) {
 	d.Helper()
-	r, err := d.session.Composer().ReviewMessage(d.Context(), inEnglish(), m)
-	d.must(err)
+	r := d.review(m)
 	told := slices.DeleteFunc(r.Texts("retracts"), func(s string) bool { return strings.Contains(s, "XA-R1") })
 	if len(told) != 1 || !strings.Contains(told[0], text) {
 		d.Errorf("the review says %q, want %q", told, text)
@@ -245,4 +241,18 @@ func TestRequestFollowsADenial(t *testing.T) {
 	d := newMemoryDesk(t)
 	denial := d.answer(d.ask("XA", "XB", firstSource), hotline.ResultNotOurs)
 	d.expectListed(d.fillForm(hotline.KindInquiry, denial, officer.Answers{"to": {"XC"}, "releaser": {"XA-R1"}}), hotline.KindInquiry, firstSource)
+}
+
+// review returns what the author of m is shown.
+func (d *memoryDesk) review(m *officer.Message) *officer.SigningReview {
+	d.Helper()
+	act, err := d.session.PrepareMessages(d.Context(), m)
+	d.must(err)
+	r, err := act.Review(d.Context(), inEnglish())
+	d.must(err)
+	return r
+}
+
+func textsOf(list []review.Caution) []string {
+	return seq.Map(list, func(c review.Caution) string { return c.Text })
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/review"
@@ -59,10 +58,10 @@ func TestOnlyAnotherPartysVictimNeedsLeave(t *testing.T) {
 		{"XB", "It hit " + victim + ".", false},
 	} {
 		found := checkText(t, hotline.TLPAmber, c.to, c.text, nil)
-		if err := review.Admit(found, nil); (err != nil) != c.stops {
+		if err := review.Admit(found, review.Consent{}); (err != nil) != c.stops {
 			t.Errorf("%q to %s: %v", c.text, c.to, err)
 		}
-		if err := review.Admit(found, []netip.Addr{history.Addr(victim)}); err != nil {
+		if err := review.Admit(found, review.Consent{Addresses: []netip.Addr{history.Addr(victim)}}); err != nil {
 			t.Errorf("%q to %s, once allowed: %v", c.text, c.to, err)
 		}
 	}
@@ -71,12 +70,11 @@ func TestOnlyAnotherPartysVictimNeedsLeave(t *testing.T) {
 // Promise: the officer is told of a value that the case has under a stricter label, and a harmless
 // text has no caution.
 func TestStricterValueIsNamed(t *testing.T) {
-	english := codebook.Open(codebook.English)
-	got := fmt.Sprint(checkText(t, hotline.TLPRed, "XB", "Block "+source+".", nil).Cautions(english))
+	got := fmt.Sprint(review.Admit(checkText(t, hotline.TLPRed, "XB", "Block "+source+".", nil), review.Consent{}))
 	if !strings.Contains(got, source) || !strings.Contains(got, "TLP:RED") {
 		t.Errorf("under a RED detection: %s", got)
 	}
-	if got := checkText(t, hotline.TLPAmber, "XB", "Block "+source+".", nil).Cautions(english); got != nil {
+	if got := review.Admit(checkText(t, hotline.TLPAmber, "XB", "Block "+source+".", nil), review.Consent{}); got != nil {
 		t.Errorf("under an AMBER one: %s", got)
 	}
 }
@@ -85,11 +83,11 @@ func TestStricterValueIsNamed(t *testing.T) {
 // address that is not ours then counts as a victim's.
 func TestUnreadCaseIsNoAllClear(t *testing.T) {
 	for blind, want := range map[bool]string{false: "[]", true: "[192.0.2.1]"} {
-		found := checkText(t, hotline.TLPAmber, "XC", source+" and 192.0.2.1", func(k *history.Known) {
-			k.Case, k.Blind = history.Unread(k.Case.ID, "XA"), blind
-		})
-		if got := fmt.Sprint(found.Addresses()); got != want || found.Cautions(codebook.Open(codebook.English)) == nil {
-			t.Errorf("blind %v: addresses %s, want %s and a caution", blind, got, want)
+		x := newScene(t)
+		x.say("XC", source+" and 192.0.2.1")
+		x.known().Case, x.known().Blind = history.Unread(*x.Case, "XA"), blind
+		if r := x.review(t); fmt.Sprint(r.Consent) != want || r.Cautions == nil {
+			t.Errorf("blind %v: addresses %s, want %s and a caution", blind, r.Consent, want)
 		}
 	}
 }
@@ -99,7 +97,7 @@ func TestUnreadListStillGuardsItsVictims(t *testing.T) {
 	found := checkText(t, hotline.TLPAmber, "XC", victim, func(k *history.Known) {
 		k.Owners = &history.Owners{Unread: []hotline.Party{"XB"}}
 	})
-	if review.Admit(found, nil) == nil {
+	if review.Admit(found, review.Consent{}) == nil {
 		t.Error("the address leaves unasked")
 	}
 }

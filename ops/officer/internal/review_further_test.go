@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/review"
 )
 
 // Promise: an officer who tells a victim that the traffic is stopped learns of a further state that
@@ -39,9 +40,8 @@ func TestStoppedSpeaksForTheFurtherStateToo(t *testing.T) {
 			}
 			check := func(k hotline.Kind, answers officer.Answers, want bool) {
 				m := d.fillForm(k, received, answers)
-				r, err := d.session.Composer().ReviewMessage(d.Context(), inEnglish(), m)
-				d.must(err)
-				if (r.Texts("further-open") != nil) != want || c.theirs == 0 && r.Asks() {
+				r := d.review(m)
+				if (r.Texts("further-open") != nil) != want || c.theirs == 0 && r.Asks(review.Consent{}) {
 					t.Errorf("%v has the cautions %v", answers, r.Cautions)
 				}
 			}

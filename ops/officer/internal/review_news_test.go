@@ -1,12 +1,14 @@
 package internal_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
 )
@@ -42,10 +44,13 @@ func TestReleaserHearsTheVictimsNews(t *testing.T) {
 		if got != c.want || (after.Label == hotline.TLPRed) != isNews || before.Label != hotline.TLPAmber {
 			t.Errorf("%s: %q under %s, want %q", name, got, after.Label, c.want)
 		}
-		if err := composer.ReviewAgain(t.Context(), before); (err != nil) != isNews {
-			t.Errorf("%s, during the review: %v", name, err)
+		for shown, want := range map[*officer.SigningReview]bool{before: isNews, after: false} {
+			act := d.session.PrepareRelease(draft)
+			act.Parts[0].Skipped = true // only the look for news is of interest
+			if err := act.Sign(t.Context(), officer.Consent{Shown: shown}); errors.Is(err, officer.ErrOutdated) != want {
+				t.Errorf("%s, during the review: %v", name, err)
+			}
 		}
-		d.must(composer.ReviewAgain(t.Context(), after))
 	}
 }
 
@@ -57,9 +62,8 @@ func TestReviewHasTheLabelOfItsCautions(t *testing.T) {
 		"tells a third state": func(x *scene) { x.say("XC", "See pump.example.org.") },
 		"quotes it in a handover": func(x *scene) {
 			x.Kind, x.To = hotline.KindHandover, nil
-			x.Around.Quotable = x.Around.Case.Entries
+			x.Around.Quotable = history.Quote(x.Around.Case.Entries)
 			x.Body = &hotline.Words{Text: "Open: pump.example.org"}
-			x.Check = new(review.Check)
 		},
 	} {
 		x := newScene(t)
@@ -71,15 +75,20 @@ func TestReviewHasTheLabelOfItsCautions(t *testing.T) {
 	}
 }
 
-// Promise: a victim who types a phrase learns that auditors cannot see it, and what they could see.
-func TestPhraseIsCalledSealed(t *testing.T) {
+// Promise: a victim's phrase leaves in a form that auditors see. If it stays a message, its author
+// learns that they cannot see it, and what they could see.
+func TestPhraseReachesAuditorsOrIsCalledSealed(t *testing.T) {
 	d := newMemoryDesk(t)
-	request := d.ask("XA", "XB", firstSource)
+	request, phrase := d.ask("XA", "XB", firstSource), casefile.Phrase(hotline.TrafficEnded)
 	d.answer(request, hotline.ResultDone)
-	m := d.fillForm(hotline.KindText, nil,
-		officer.Answers{"to": {"XB"}, "re": {request.ID.String()}, "text": {casefile.Phrase(hotline.TrafficEnded)}})
-	r, err := d.session.Composer().ReviewMessage(t.Context(), inEnglish(), m)
-	d.must(err)
+	m := d.fillForm(hotline.KindText, nil, officer.Answers{"to": {"XB"}, "re": {request.ID.String()}, "text": {phrase}})
+	if h := m.Header(); h.Kind != hotline.KindInformation || h.Confirms != hotline.TrafficEnded {
+		t.Errorf("the phrase leaves as %+v", h)
+	}
+
+	m = d.fillForm(hotline.KindText, nil, officer.Answers{"to": {"XB"}, "re": {request.ID.String()}, "text": {"Words."}})
+	m.Body = &hotline.Note{Text: phrase}
+	r := d.review(m)
 	if len(r.Cautions) != 1 || r.Cautions[0].Code != review.SealedWord || !strings.Contains(r.Cautions[0].Next, request.ID.Short()) {
 		t.Errorf("%+v", r.Cautions)
 	}

@@ -101,20 +101,20 @@ func TestEachMistakeHasItsCode(t *testing.T) {
 		"victim, assessed": {func(x *scene) {
 			x.Precedence = hotline.Immediate
 			x.Kind, x.To, x.Notify, x.Body = hotline.KindAssessment, nil, []hotline.Party{"XC"}, &hotline.Words{Text: victim}
-		}, "victim-address", true},
+		}, "misdirected victim-address", true},
 		"third's host":  {func(x *scene) { x.say("XC", "203.0.113.99") }, "foreign-address", true},
-		"label unknown": {func(x *scene) { x.Around.Unanswered = true }, "wider-label", true},
+		"label unknown": {func(x *scene) { x.Around.Unanswered = true }, "unchecked", true},
 		"RED for sure":  {func(x *scene) { x.TLP, x.Around.Unanswered = hotline.TLPRed, true }, "", false},
 		"handover, labels unknown": {func(x *scene) {
 			x.Kind, x.To, x.Around.Unanswered = hotline.KindHandover, nil, true
-		}, "wider-label", true},
+		}, "unchecked", true},
 		"line down":     {func(x *scene) { x.Around.Down = x.To }, "line-down", false},
 		"another line":  {func(x *scene) { x.Around.Down = []hotline.Party{"XC"} }, "", false},
 		"one signature": {func(x *scene) { x.Kind, x.Body = hotline.KindInquiry, new(hotline.Inquiry) }, "alone", true},
 		"stale draft":   {func(x *scene) { x.Check = review.Refused(errors.New("stale")) }, "not-releasable", true},
 		"right alert":   {func(x *scene) { x.alert("XB") }, "", false},
 		"wrong alert":   {func(x *scene) { x.alert("XC"); x.Precedence = hotline.Routine }, "misdirected less-urgent", true},
-		"no lists":      {func(x *scene) { x.alert("XB"); x.Around.Owners = nil }, "misdirected", true},
+		"no lists":      {func(x *scene) { x.alert("XB"); x.Around.Owners = nil }, "unchecked", true},
 		"slower alert":  {func(x *scene) { x.alert("XB"); x.Precedence = hotline.Routine }, "less-urgent", true},
 		"no source":     {func(x *scene) { x.alert("XB"); x.Body = new(hotline.Alert) }, "sources-missing", false},
 		"not assessed":  {func(x *scene) { x.alert("XC"); x.To = []hotline.Party{"XB"} }, "unassessed", true},
@@ -140,7 +140,7 @@ func TestEachMistakeHasItsCode(t *testing.T) {
 				To: []hotline.Party{"XA"}, TLP: hotline.TLPRed}}
 			x.known().Elsewhere = history.OfHit("XA", nil).With(st, &hotline.Inquiry{Indicators: []string{"198.18.0.9"}}).Entries
 			x.say("XC", "See 198.18.0.9.")
-		}, "passed-on", true},
+		}, "passed-on stricter-value", true},
 		"RED to its owner": {func(x *scene) {
 			x.toldInConfidence(hotline.TLPRed)
 			x.TLP = hotline.TLPRed
@@ -149,7 +149,7 @@ func TestEachMistakeHasItsCode(t *testing.T) {
 		"AMBER to a third": {func(x *scene) { x.toldInConfidence(hotline.TLPAmber); x.say("XC", "See pump.example.org.") }, "", false},
 		"RED in a handover": {func(x *scene) {
 			x.toldInConfidence(hotline.TLPRed)
-			x.Kind, x.To, x.Around.Quotable = hotline.KindHandover, nil, x.Around.Case.Entries
+			x.Kind, x.To, x.Around.Quotable = hotline.KindHandover, nil, history.Quote(x.Around.Case.Entries)
 			x.Body = &hotline.Words{Text: "Open: pump.example.org"}
 		}, "stricter-value", true},
 	} {
@@ -159,8 +159,8 @@ func TestEachMistakeHasItsCode(t *testing.T) {
 		for _, caution := range r.Cautions {
 			got = append(got, string(caution.Code))
 		}
-		if strings.Join(got, " ") != c.want || r.Asks() != c.asks {
-			t.Errorf("%s: %v, asks %v; want %s, %v", name, r.Cautions, r.Asks(), c.want, c.asks)
+		if strings.Join(got, " ") != c.want || r.Asks(review.Consent{}) != c.asks {
+			t.Errorf("%s: %v, asks %v; want %s, %v", name, r.Cautions, r.Asks(review.Consent{}), c.want, c.asks)
 		}
 	}
 }
@@ -170,8 +170,8 @@ func TestConsentIsWhatTheSignerDemands(t *testing.T) {
 	x := newScene(t)
 	x.say("XC", victim+" and 203.0.113.99")
 	r := x.review(t)
-	if fmt.Sprint(r.Consent) != "["+victim+"]" || r.Admit(r.Consent) != nil || r.Admit([]netip.Addr{history.Addr(source)}) == nil {
-		t.Errorf("consent for %v; without it: %v", r.Consent, r.Admit(nil))
+	if fmt.Sprint(r.Consent) != "["+victim+"]" || r.Admit(review.Consent{Shown: r}) != nil || r.Admit(review.Consent{Addresses: []netip.Addr{history.Addr(source)}}) == nil {
+		t.Errorf("consent for %v; without it: %v", r.Consent, r.Admit(review.Consent{}))
 	}
 }
 

@@ -142,3 +142,11 @@ type InboxRow struct {
 	Item   *desk.InboxItem
 	Folded *desk.DutyRow // set if Item represents many similar statements
 }
+
+// All returns the statement and the further ones. It returns nil for a nil Sent.
+func (s *Sent) All() []*Sent {
+	if s == nil {
+		return nil
+	}
+	return append([]*Sent{s}, s.Further...)
+}

@@ -1,5 +1,5 @@
 // Package dayonly recognises a date without a time of day. As the end of a vote or a notice, such a
-// date means 00:00, which is a day sooner than most people intend.
+// date means the end of that day.
 package dayonly
 
 import (

@@ -59,9 +59,6 @@ func submitForm(ctx context.Context, o *network.Officer, kind hotline.Kind, subj
 	}
 	defer s.Close()
 	f := officer.FormOf(kind)
-	if a, err = s.Composer().FillDefaultAnswers(ctx, f, subjectID, a); err != nil {
-		return nil, err
-	}
 	m, err := s.Composer().Fill(ctx, f, subjectID, a)
 	if err != nil {
 		return nil, err

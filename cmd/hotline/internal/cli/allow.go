@@ -3,9 +3,11 @@ package cli
 import (
 	"fmt"
 	"net/netip"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
@@ -39,8 +41,21 @@ func (a *App) AddAllowFlag(cmd *cobra.Command) {
 		"address of a victim, or under another party's strict label, that others may read here; may be given again")
 }
 
-// AllowingSigner returns the signer for a statement that may show the addresses of the command
-// line, and those that the officer has seen and confirmed.
-func (s *Session) AllowingSigner(confirmed ...netip.Addr) *officer.Signer {
-	return s.Signer().Allowing(s.Allowed...).Allowing(confirmed...)
+// Consent returns what the command line agrees to.
+func (a *App) Consent() officer.Consent {
+	given := officer.Consent{Addresses: a.Allowed}
+	for _, code := range a.Despite {
+		given.Despite = append(given.Despite, officer.CautionCode(code))
+	}
+	return given
+}
+
+// ConsentAfter is Consent once a question about a review has got a yes. Only a yes from a keyboard
+// passes the doubts: a script that pipes one has read nothing.
+func (a *App) ConsentAfter(shown *officer.SigningReview) officer.Consent {
+	given := a.Consent()
+	if f, ok := a.In.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+		given.Shown = shown
+	}
+	return given
 }

@@ -15,7 +15,7 @@ const OldAnswer = officer.CodeOldAnswer
 
 // DespiteCodes lists the doubts that DespiteFlag can pass. There is no code for all of them: a
 // script would then also pass the doubts that its author has never seen.
-var DespiteCodes = []string{OldAnswer}
+var DespiteCodes = append([]string{OldAnswer}, officer.Doubts()...)
 
 // CheckDespite normalises the codes in a.Despite, and refuses those that DespiteCodes lacks.
 func (a *App) CheckDespite() error {

@@ -25,7 +25,7 @@ type Desk struct {
 	Session  *officer.Session
 	Progress func(line string)
 	// Confirm asks the officer before a step is signed. If it is nil, nobody is asked.
-	Confirm func(context.Context, *drill.Step, *officer.Message) error
+	Confirm func(context.Context, *drill.Step, *officer.Act) (officer.Consent, error)
 }
 
 // player performs our party's steps of a scripted exercise.
@@ -33,7 +33,7 @@ type player struct {
 	record
 	announcement *announcement
 	progress     func(line string)
-	confirm      func(context.Context, *drill.Step, *officer.Message) error
+	confirm      func(context.Context, *drill.Step, *officer.Act) (officer.Consent, error)
 	announced    map[string]bool // steps of other officers that were already announced
 	played       map[string]bool // steps already submitted, which the log may not show yet
 
@@ -183,22 +183,38 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
 			"the window ends at %s, before the last step", view.Clock(p.announcement.until))
 	}
-	if p.confirm != nil {
-		if err := p.confirm(ctx, x, p.buildStepMessage(x)); err != nil {
-			return err
-		}
+	given, err := p.askOfficer(ctx, x)
+	if err != nil {
+		return err
 	}
 	// Check consent again: another party may have objected while the officer was at the prompt.
 	if err := p.consent(ctx); err != nil {
 		return err
 	}
-	sent, err := p.Signer().Deliver(ctx, p.buildStepMessage(x))
+
+	// The step is timed by its statement, so that is made after the prompt.
+	act, err := p.PrepareMessages(ctx, p.buildStepMessage(x))
 	if err != nil {
 		return err
 	}
+	if err := act.Sign(ctx, given); err != nil {
+		return err
+	}
+	sent := act.Sent()
 	p.played[x.ID] = true
 	p.logf("%s: %s %s is entry %d of the log", x.ID, x.Do, sent.Place.ID.Short(), sent.Place.Index)
 	return nil
+}
+
+func (p *player) askOfficer(ctx context.Context, x *drill.Step) (officer.Consent, error) {
+	if p.confirm == nil {
+		return officer.Consent{}, nil
+	}
+	act, err := p.PrepareMessages(ctx, p.buildStepMessage(x))
+	if err != nil {
+		return officer.Consent{}, err
+	}
+	return p.confirm(ctx, x, act)
 }
 
 // buildStepMessage builds the message for one step of an exercise. Its text carries a marker that

@@ -107,13 +107,20 @@ func acknowledgeCase(ctx context.Context, s *cli.Session, statement string, note
 	return confirmReview(ctx, s, r)
 }
 
-func confirmReview(ctx context.Context, s *cli.Session, r *officer.Review) error {
+func confirmReview(ctx context.Context, s *cli.Session, r *officer.BulkAck) error {
 	p := s.NewPrinter(s.Err)
-	p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
-	if err := s.PromptForYes(p.Say("review-confirm") + " "); err != nil {
+	confirm := func(_ *officer.Act, shown *officer.SigningReview) error {
+		p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
+		writeCautions(p, shown)
+		return s.PromptForYes(p.Say("review-confirm") + " ")
+	}
+	prepare := func() (*officer.Act, error) { return r.Act, nil }
+	tried, _, err := consent{prepare: prepare, confirm: confirm, alwaysAsks: true}.sign(ctx, s)
+	if tried == nil {
 		return err
 	}
-	ids, err := s.AllowingSigner().AcknowledgeAll(ctx, r)
+
+	ids := r.Acknowledged
 	if err != nil {
 		p.Line(formatAcknowledgedCount(s, r, ids))
 		return err
@@ -122,7 +129,7 @@ func confirmReview(ctx context.Context, s *cli.Session, r *officer.Review) error
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) { p.Line(formatAcknowledgedCount(s, r, ids)) })
 }
 
-func formatAcknowledgedCount(s *cli.Session, r *officer.Review, ids []hotline.ID) string {
+func formatAcknowledgedCount(s *cli.Session, r *officer.BulkAck, ids []hotline.ID) string {
 	return s.ReaderCodebook().Say("review-done", "party", view.JoinParties(r.Senders()), "count", strconv.Itoa(len(ids)))
 }
 
@@ -141,27 +148,21 @@ func acknowledge(ctx context.Context, s *cli.Session, id string, note *hotline.N
 	}
 	m.Seats = cmp.Or(seats, m.Seats)
 	h := &st.Header
-	r, err := review(ctx, s, m)
-	if err != nil {
-		return err
-	}
-	p, signer := s.NewPrinter(s.Err), s.AllowingSigner()
-	if confirmFirst {
-		p.WriteStatement(s.Documents, st, body)
-		p.WriteMeaning(h, body, nil)
-	}
-	if confirmFirst || s.IsInteractive() && len(r.Consent) > 0 {
-		if err := confirmSigning(s, p, m, r); err != nil {
-			return err
+	p := s.NewPrinter(s.Err)
+	confirm := func(_ *officer.Act, r *officer.SigningReview) error {
+		if confirmFirst {
+			p.WriteStatement(s.Documents, st, body)
+			p.WriteMeaning(h, body, nil)
 		}
-		signer = s.AllowingSigner(r.Consent...)
-	} else {
-		writeCautions(p, r)
+		return confirmSigning(s, p, m, r)
 	}
-	sent, err := signer.Deliver(ctx, m)
+	prepare := func() (*officer.Act, error) { return s.PrepareMessages(ctx, m) }
+	a, r, err := consent{prepare: prepare, confirm: confirm, alwaysAsks: confirmFirst}.sign(ctx, s)
 	if err != nil {
 		return err
 	}
+
+	sent := a.Sent()
 	result := viewing.SentStatementJSON(sent)
 	result["cautions"] = viewing.CautionsJSON(r)
 	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.JSONValue(h.Kind),

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -92,7 +91,7 @@ func confirmTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table, mayUntick
 func signPlan(ctx context.Context, s *cli.Session, plan *bystate.Plan, mayAsk bool,
 	replan func(ticked []hotline.Party) (*bystate.Plan, error)) error {
 	p := s.NewPrinter(s.Err)
-	allowed := []netip.Addr(s.Allowed)
+	given := s.Consent()
 	for {
 		if s.JSON {
 			writeCautions(p, plan.Review)
@@ -107,32 +106,43 @@ func signPlan(ctx context.Context, s *cli.Session, plan *bystate.Plan, mayAsk bo
 			return err
 		}
 		if toggled == nil {
-			allowed = slices.Concat(allowed, plan.Review.Consent)
+			given = s.ConsentAfter(plan.Review)
 			break
 		}
 		toggled.Ticked = !toggled.Ticked
-		ticked := []hotline.Party{}
-		for _, l := range plan.Ticked() {
-			ticked = append(ticked, l.Party)
-		}
-		if plan, err = replan(ticked); err != nil {
+		if plan, err = replan(tickedStates(&plan.Table)); err != nil {
 			return err
 		}
 	}
 	if len(plan.Lines) == 0 {
 		return cmp.Or(plan.Incomplete(), plan.Err())
 	}
-	if err := plan.Send(ctx, s.Session, allowed...); err != nil {
+	err := plan.Send(ctx, s.Session, given)
+	if replan != nil && needsNewReview(p, given, err) {
+		if plan, err = replan(tickedStates(&plan.Table)); err == nil {
+			return signPlan(ctx, s, plan, mayAsk, replan)
+		}
+	}
+	if err != nil {
 		return err
 	}
 	result := map[string]any{"not_sent": plan.NotSent, "in_doubt": plan.InDoubt()}
 	return cmp.Or(showTable(s, &plan.Table, result), plan.Incomplete())
 }
 
+// tickedStates returns a list that is not nil, which would tick all.
+func tickedStates(t *bystate.Table) []hotline.Party {
+	ticked := []hotline.Party{}
+	for _, l := range t.Ticked() {
+		ticked = append(ticked, l.Party)
+	}
+	return ticked
+}
+
 // releaseByState shows the drafts of an act, asks once unless yes is set, and releases them.
 func releaseByState(ctx context.Context, s *cli.Session, r *bystate.Release, yes bool) error {
 	p := s.NewPrinter(s.Err)
-	allowed := []netip.Addr(s.Allowed)
+	given := s.Consent()
 	writeTable(s, p, &r.Table)
 	for !yes {
 		toggled, err := confirmTable(s, p, &r.Table, true)
@@ -140,13 +150,15 @@ func releaseByState(ctx context.Context, s *cli.Session, r *bystate.Release, yes
 			return err
 		}
 		if toggled == nil {
-			allowed = slices.Concat(allowed, r.Review.Consent)
+			given = s.ConsentAfter(r.Review)
 			break
 		}
 		toggled.Ticked = !toggled.Ticked
 		writeGrid(p, r.Grid(p.Formatter()))
 	}
-	r.Send(ctx, s.Session, allowed...)
+	if err := r.Send(ctx, s.Session, given); err != nil {
+		return err
+	}
 	return showTable(s, &r.Table, map[string]any{})
 }
 

@@ -58,12 +58,7 @@ func askWhatIsStillSeen(ctx context.Context, s *cli.Session, subjectID string, g
 		!strings.EqualFold(given.Text(schema.Traffic), hotline.TrafficContinues.String()) {
 		return nil
 	}
-	f := officer.FormOf(hotline.KindInformation)
-	answers, err := s.Composer().FillDefaultAnswers(ctx, f, subjectID, given)
-	if err != nil {
-		return err
-	}
-	g, err := s.Composer().Guide(ctx, f, "", answers)
+	g, err := s.Composer().GuideToWord(ctx, subjectID, given)
 	if err != nil {
 		return err
 	}

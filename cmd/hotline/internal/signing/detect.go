@@ -96,25 +96,14 @@ func submitDetectionOnce(ctx context.Context, s *cli.Session, idempotencyKey str
 			return err
 		}
 	}
-	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", answers)
+	prepare := func() (*officer.Act, error) { return s.PrepareDetection(ctx, answers, idempotencyKey) }
+	asks := showsPastedRows(s, officer.FormOf(hotline.KindDetection), answers)
+	a, r, err := consent{prepare: prepare, confirm: confirmStatement(ctx, s), alwaysAsks: asks}.sign(ctx, s)
 	if err != nil {
 		return err
 	}
-	r, err := review(ctx, s, m)
-	if err != nil {
-		return err
-	}
-	if s.IsInteractive() && answers.Text(schema.Observation) != "" {
-		if _, err := confirmStatement(ctx, s, m, r); err != nil {
-			return err
-		}
-	} else {
-		writeCautions(s.NewPrinter(s.Err), r)
-	}
-	sent, err := s.Signer().SubmitDetectionOnce(ctx, m, idempotencyKey)
-	if err != nil {
-		return err
-	}
+
+	sent := a.Sent()
 	if sent.Place.Existing && !s.JSON {
 		fmt.Fprintln(s.Err, "hotline: this key has a case already, and nothing was added to it")
 	}

@@ -175,14 +175,15 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 			d := player.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
 			if !yes {
-				d.Confirm = func(ctx context.Context, step *drill.Step, m *officer.Message) error {
-					r, err := review(ctx, s, m)
+				d.Confirm = func(ctx context.Context, step *drill.Step, act *officer.Act) (officer.Consent, error) {
+					p := s.NewPrinter(s.Err)
+					r, err := act.Review(ctx, p.Formatter())
 					if err != nil {
-						return err
+						return officer.Consent{}, err
 					}
-					writeReview(s.NewPrinter(s.Err), r)
-					return s.PromptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", step.ID,
-						step.Do, x.Name, s.Self.Name))
+					writeReview(p, r)
+					return s.ConsentAfter(r), s.PromptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ",
+						step.ID, step.Do, x.Name, s.Self.Name))
 				}
 			}
 			v, err := player.Play(ctx, d, x)

@@ -3,7 +3,6 @@ package signing
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -177,71 +176,13 @@ func sendOrPrompt(ctx context.Context, s *cli.Session, f *officer.Form, subjectI
 
 // SendForm makes the statement of a form, signs and sends it.
 func SendForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID string, answers officer.Answers) error {
-	answers, err := s.Composer().FillDefaultAnswers(ctx, f, subjectID, answers)
-	if err != nil {
-		return err
-	}
-	m, err := s.Composer().Fill(ctx, f, subjectID, answers)
-	assumed := f.Kind == hotline.KindAssessment && answers.Text(schema.State) == ""
-	if !s.IsInteractive() && mayAssumeOngoingState(f, answers, err) {
-		answers[schema.State], assumed = []string{"ongoing"}, true
-		m, err = s.Composer().Fill(ctx, f, subjectID, answers)
-	}
-	if err != nil {
-		return err
-	}
-	r, err := review(ctx, s, m)
-	if err != nil {
-		return err
-	}
-	if m.Kind == f.Kind {
-		reportKeptRows(ctx, s, f, subjectID, answers, m.Body)
-	}
-	pasted := f.Kind == hotline.KindDetection && answers.Text(schema.Observation) != ""
-	if s.IsInteractive() && (pasted || r.Asks()) {
-		u, err := confirmStatement(ctx, s, m, r)
-		if err != nil {
-			return err
-		}
-		return sendConfirmedStatement(ctx, s, u)
-	}
-	writeCautions(s.NewPrinter(s.Err), r)
-	if err := SignAndSend(ctx, s, m, r); err != nil {
-		return err
-	}
-	if assumed {
-		fmt.Fprintln(s.Err, "hotline: no --state was given, so the facts say ongoing: give --state")
-	}
-	return nil
+	prepare := func() (*officer.Act, error) { return s.Prepare(ctx, f, subjectID, answers) }
+	return consent{prepare: prepare, confirm: confirmStatement(ctx, s), alwaysAsks: showsPastedRows(s, f, answers)}.send(ctx, s)
 }
 
-// confirmStatement shows the statement of a message with its review, and fails unless the officer
-// agrees.
-func confirmStatement(ctx context.Context, s *cli.Session, m *officer.Message, r *officer.SigningReview) (*reviewed, error) {
-	u, err := prepare(ctx, s, m, r)
-	if err != nil {
-		return nil, err
-	}
-	p := s.NewPrinter(s.Err)
-	writeStatement(ctx, s, p, u)
-	return u, confirmSigning(s, p, m, r)
-}
-
-// mayAssumeOngoingState reports whether err is only about a missing --state, in a command for
-// which earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning
-// instead of a refusal.
-func mayAssumeOngoingState(f *officer.Form, answers officer.Answers, err error) bool {
-	var wrong *officer.Failure
-	if !errors.As(err, &wrong) || wrong.Field != schema.State || answers.Text(schema.State) != "" {
-		return false
-	}
-	switch f.Kind {
-	case hotline.KindThirdPartyReport:
-		return true
-	case hotline.KindInformation, hotline.KindEvidence:
-		return answers.Text(schema.Nature)+answers.Text(schema.Category)+answers.Text(schema.Relation) != ""
-	}
-	return false
+// showsPastedRows reports whether a person is to see what a detection has made of their text.
+func showsPastedRows(s *cli.Session, f *officer.Form, answers officer.Answers) bool {
+	return s.IsInteractive() && f.Kind == hotline.KindDetection && answers.Text(schema.Observation) != ""
 }
 
 // isMissingAnswer reports whether err is about a missing answer, which an officer at a terminal can
@@ -308,6 +249,9 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 		}
 	})
 	// ReadObservationsFile has already copied the file's text to --observation.
+	if answers[TrafficFileFlag] != nil && len(answers[schema.Observation]) == 1 {
+		answers[schema.LogFile] = []string{"yes"}
+	}
 	delete(answers, TrafficFileFlag)
 	delete(answers, mapFlag)
 	delete(answers, linesFlag)

@@ -33,78 +33,30 @@ func promptForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID 
 	}
 	viewing.WriteMarksAtHandover(ctx, s, p, f.Kind)
 	fromFlags := maps.Clone(answers)
-	for askOptional := false; ; {
-		u, err := PromptAnswers(ctx, s, p, f, subjectID, fromFlags, answers, askOptional)
-		if err != nil {
-			return err
-		}
-		writeStatement(ctx, s, p, u)
-		writeReview(p, u.review)
-		answer, err := s.PromptLine(questionToSign(s, p.Book, u.message) + "  " + p.Text("terminal.more") + " ")
+	askOptional := false
+	prepare := func() (*officer.Act, error) {
+		return PromptAnswers(ctx, s, p, f, subjectID, fromFlags, answers, askOptional)
+	}
+	confirm := func(a *officer.Act, r *officer.SigningReview) error {
+		writeStatement(ctx, s, p, a.Parts[0].Unsigned)
+		writeReview(p, r)
+		answer, err := s.PromptLine(questionToSign(s, p.Book, a.Parts[0].Message) + "  " + p.Text("terminal.more") + " ")
 		if err != nil {
 			return err
 		}
 		if askOptional = answer == "+"; askOptional {
-			continue
+			return errChange
 		}
-		if err := cli.RequireYes(answer); err != nil {
-			return err
-		}
-		return sendConfirmedStatement(ctx, s, u)
+		return cli.RequireYes(answer)
 	}
-}
-
-// reviewed is a statement that waits for the officer's consent.
-type reviewed struct {
-	*officer.Unsigned
-	message *officer.Message
-	review  *officer.SigningReview
-}
-
-// prepare builds the statement of a reviewed message. Its file goes ahead.
-func prepare(ctx context.Context, s *cli.Session, m *officer.Message, r *officer.SigningReview) (*reviewed, error) {
-	if err := s.Courier().SendFile(ctx, m); err != nil {
-		return nil, err
-	}
-	u, err := s.Composer().Prepare(ctx, m)
-	return &reviewed{u, m, r}, err
-}
-
-// writeStatement prints a statement before the question whether to sign it.
-func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *reviewed) {
-	st := u.Whole()
-	fmt.Fprintln(p)
-	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)
-	p.WriteMeaning(&st.Header, u.Body, nil)
-	writeRetracted(ctx, s, p, &st.Header)
-}
-
-// sendConfirmedStatement signs and sends a statement that the officer has agreed to.
-func sendConfirmedStatement(ctx context.Context, s *cli.Session, u *reviewed) error {
-	question := questionToSign(s, s.ReaderCodebook(), u.message)
-	if err := confirmAgain(ctx, s, u.review, question, true); err != nil {
-		return err
-	}
-	signed, err := s.AllowingSigner(u.review.Consent...).SignAll(u.Unsigned)
-	if err != nil {
-		return err
-	}
-	key := ""
-	if hit := u.message.Hit; hit != nil {
-		key = hit.Key
-	}
-	sent, err := s.Signer().SendAll(ctx, signed, key)
-	if err != nil {
-		return err
-	}
-	return viewing.ShowSentStatements(s, sent, u.review)
+	return consent{prepare: prepare, confirm: confirm, alwaysAsks: true}.send(ctx, s)
 }
 
 // PromptAnswers prompts until the answers make a valid statement. If askOptional is set, it also
 // asks the optional questions. fromFlags holds the answers from the command line; afterPrompts
 // holds those and the ones typed at prompts.
 func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *officer.Form, subjectID string,
-	fromFlags, afterPrompts officer.Answers, askOptional bool) (*reviewed, error) {
+	fromFlags, afterPrompts officer.Answers, askOptional bool) (*officer.Act, error) {
 	asked, refused := map[string]bool{}, ""
 	for {
 		if err := settleObservations(s, f.Kind, afterPrompts); err != nil {
@@ -134,9 +86,9 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 			}
 			continue
 		}
-		u, err := buildStatement(ctx, s, g, subjectID, fromFlags, afterPrompts)
+		a, err := s.Prepare(ctx, f, subjectID, answersToSign(g, fromFlags, afterPrompts))
 		if promptsToRepeat(g.Questions, err) == nil {
-			return u, err
+			return a, err
 		}
 		wrong := officer.Explain(err)
 		fmt.Fprintln(p, wrong.Text)
@@ -144,29 +96,22 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 	}
 }
 
-// buildStatement builds the statement from the answers, using the default for each unanswered
-// question. It passes on flags for which the form has no question, so that they are used or
-// refused, never dropped.
-func buildStatement(ctx context.Context, s *cli.Session, g *officer.Guide, subjectID string,
-	fromFlags, afterPrompts officer.Answers) (*reviewed, error) {
+// answersToSign returns the answers to the present questions. It passes on flags for which the form
+// has no question, so that they are used or refused, never dropped.
+func answersToSign(g *officer.Guide, fromFlags, afterPrompts officer.Answers) officer.Answers {
 	merged := officer.Answers{}
 	maps.Copy(merged, fromFlags)
 	for _, q := range g.Questions {
-		if list, ok := afterPrompts[q.Name]; ok {
+		list, isAnswered := afterPrompts[q.Name]
+		switch {
+		case q.Name == schema.TLP && slices.Equal(list, q.Usual): // a value may still raise it
+		case isAnswered:
 			merged[q.Name] = list
-		} else if len(q.Usual) > 0 {
+		case q.Guessed, q.Name == schema.Option: // the review shows the first; the second is in our language
 			merged[q.Name] = q.Usual
 		}
 	}
-	m, err := s.Composer().Fill(ctx, g.Form, subjectID, merged)
-	if err != nil {
-		return nil, err
-	}
-	r, err := review(ctx, s, m)
-	if err != nil {
-		return nil, err
-	}
-	return prepare(ctx, s, m, r)
+	return merged
 }
 
 // isAlwaysAsked reports whether the officer is prompted for q even when optional questions are
@@ -290,7 +235,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 }
 
 // isEndDate reports whether an answer ends a vote or a notice with a date alone. The form must see
-// that as typed, to give its caution.
+// that as typed, because it means the end of that day.
 func isEndDate(q *officer.Question, answer string) bool {
 	return (q.Name == schema.Closes || q.Name == schema.Until) && dayonly.Date(answer) != ""
 }

@@ -58,14 +58,11 @@ func newPictureSendCmd(a *cli.App, week *string) *cobra.Command {
 		p := s.NewPrinter(s.Err)
 		writeOurCounts(p, of)
 		m := s.Composer().Share(of, cli.PartyCodes(*to)...)
-		r, err := review(ctx, s, m)
-		if err == nil {
-			err = confirmSigning(s, p, m, r)
-		}
-		if err != nil {
-			return err
-		}
-		return SignAndSend(ctx, s, m, r)
+		return consent{
+			prepare:    func() (*officer.Act, error) { return s.PrepareMessages(ctx, m) },
+			confirm:    func(_ *officer.Act, r *officer.SigningReview) error { return confirmSigning(s, p, m, r) },
+			alwaysAsks: true,
+		}.send(ctx, s)
 	})
 	return cmd
 }

@@ -3,7 +3,6 @@ package signing
 import (
 	"cmp"
 	"context"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,7 +36,7 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 		}
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask; a doubt then stops the release, unless --despite names its code")
 	a.AddAllowFlag(cmd)
 	cmd.ValidArgsFunction = a.NewIDCompleter(draftIDs)
 	needs := func([]string) officer.Needs { return officer.Needs{Drafts: true} }
@@ -81,8 +80,7 @@ func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, 
 	return nil, err
 }
 
-// releaseDrafts shows drafts, asks for one confirmation unless yes is set, and countersigns and
-// sends them.
+// releaseDrafts shows drafts, asks for one confirmation unless yes is set, and releases them.
 func releaseDrafts(ctx context.Context, s *cli.Session, list []*view.Draft, yes bool) error {
 	expect := func() {
 		for _, d := range list {
@@ -91,55 +89,52 @@ func releaseDrafts(ctx context.Context, s *cli.Session, list []*view.Draft, yes 
 			s.Reader().Expect(ctx, needs)
 		}
 	}
-	expect()
-	p := s.NewPrinter(s.Err)
-	var confirmed []netip.Addr
-	var reviews []*officer.SigningReview
-	for i, d := range list {
-		if i > 0 {
-			p.Line()
-		}
-		if reviews = append(reviews, writeDraftForReview(ctx, s, p, d)); !yes {
-			confirmed = append(confirmed, reviews[i].Consent...)
-		}
+	prepare := func() (*officer.Act, error) {
+		expect()
+		return s.PrepareRelease(list...), nil
 	}
+
+	p := s.NewPrinter(s.Err)
 	question := p.Say("confirm", "kind", p.Kind(list[0].Statement.Header.Kind), "officer", s.Self.Name)
 	if len(list) > 1 && list[0].Statement.Header.Kind == hotline.KindAlert {
 		question = p.Text("write.release-all", "officer", s.Self.Name)
 	}
-	if !yes {
-		if err := s.PromptForYes(question + " "); err != nil {
-			return err
+	confirm := func(a *officer.Act, r *officer.SigningReview) error {
+		writeRelease(ctx, s, p, a, r)
+		if yes {
+			return nil
+		}
+		defer expect() // a question ends the earlier answers
+		return s.PromptForYes(question + " ")
+	}
+
+	a, r, err := consent{prepare: prepare, confirm: confirm, alwaysAsks: true, isUnread: yes}.sign(ctx, s)
+	if a == nil {
+		return err
+	}
+	for _, part := range a.Parts {
+		if part.Err != nil && part.Err != err {
+			s.Warn(part.Err)
 		}
 	}
-	expect() // a question ends the earlier answers
-	for _, r := range reviews {
-		if err := confirmAgain(ctx, s, r, question, !yes && s.IsInteractive()); err != nil {
-			return err
+	if a.Sent() == nil {
+		return err
+	}
+	return cmp.Or(viewing.ShowSentStatements(s, a.Sent(), r), err)
+}
+
+// writeRelease prints the drafts of an act, each with its review.
+func writeRelease(ctx context.Context, s *cli.Session, p *terminal.Sheet, a *officer.Act, r *officer.SigningReview) {
+	for n, part := range a.Parts {
+		if n > 0 {
+			p.Line()
 		}
+		writeDraftForReview(ctx, s, p, part.Draft, r.Each[n])
 	}
-	var all []*view.Sent
-	var failed error
-	released, errs := s.AllowingSigner(confirmed...).ReleaseAll(ctx, list)
-	for i, sent := range released {
-		if errs[i] != nil {
-			if failed != nil {
-				s.Warn(failed)
-			}
-			failed = errs[i]
-			continue
-		}
-		all = append(append(all, sent), sent.Further...)
-	}
-	if len(all) == 0 {
-		return failed
-	}
-	all[0].Further = all[1:]
-	return cmp.Or(viewing.ShowSentStatements(s, all[0], reviews...), failed)
 }
 
 // writeDraftForReview prints a draft with its review, before the officer releases it.
-func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft) *officer.SigningReview {
+func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft, r *officer.SigningReview) {
 	st := d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
@@ -150,10 +145,8 @@ func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet,
 		p.WriteStatement(s.Documents, part.Statement, part.Body)
 	}
 	viewing.WriteMarksAtHandover(ctx, s, p, st.Header.Kind)
-	r := s.Composer().ReviewDraft(ctx, p.Formatter(), d)
 	writeReview(p, r)
 	viewing.WriteHandoverNotes(ctx, s, p, &st.Header)
-	return r
 }
 
 // storedDrafts returns the drafts that the group holds, and names those that cannot be released.

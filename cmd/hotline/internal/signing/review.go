@@ -2,6 +2,7 @@ package signing
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
@@ -12,16 +13,88 @@ import (
 	"example.org/hotline/ops/officer/terminal"
 )
 
-// This file shows the review before signing. What is in it is decided in package officer alone.
+// This file takes an act through its review to its signature. What is in the review, and what stops
+// the act, is decided in package officer alone.
 
-// review reviews a message. A script cannot be asked for consent, so it is refused before anything
-// is printed or uploaded.
-func review(ctx context.Context, s *cli.Session, m *officer.Message) (*officer.SigningReview, error) {
-	r, err := s.Composer().ReviewMessage(ctx, s.NewPrinter(s.Err).Formatter(), m)
-	if err == nil && !s.IsInteractive() {
-		err = r.Admit(s.Allowed)
+// consent is how a command gets the officer's consent to an act.
+type consent struct {
+	prepare func() (*officer.Act, error)
+	// confirm shows the act with its review, and fails unless the officer agrees. It returns
+	// errChange to have the act prepared again.
+	confirm func(*officer.Act, *officer.SigningReview) error
+	// alwaysAsks is set if the officer must confirm an act that has no serious caution too.
+	alwaysAsks bool
+	isUnread   bool // confirm asks nothing, as with --yes
+}
+
+var errChange = errors.New("the officer wants to change an answer")
+
+// sign prepares, reviews and signs an act. If that is out of date once a person has agreed, it says
+// why and asks again. After an error the act is nil unless it was tried.
+func (c consent) sign(ctx context.Context, s *cli.Session) (*officer.Act, *officer.SigningReview, error) {
+	p := s.NewPrinter(s.Err)
+	for {
+		a, err := c.prepare()
+		if err != nil {
+			return nil, nil, err
+		}
+		r, err := a.Review(ctx, p.Formatter())
+		if err != nil {
+			return nil, nil, err
+		}
+
+		given := s.Consent()
+		if c.alwaysAsks || s.IsInteractive() && r.Asks(given) {
+			if err := c.confirm(a, r); errors.Is(err, errChange) {
+				continue
+			} else if err != nil {
+				return nil, nil, err
+			}
+			if !c.isUnread {
+				given = s.ConsentAfter(r)
+			}
+		} else if r.Admit(given) == nil { // a refusal stays one line
+			writeCautions(p, r)
+		}
+
+		err = a.Sign(ctx, given)
+		if a.Sent() != nil || !needsNewReview(p, given, err) {
+			return a, r, err
+		}
 	}
-	return r, err
+}
+
+// needsNewReview reports whether a person has signed something that has changed since they read it,
+// and then tells them so.
+func needsNewReview(p *terminal.Sheet, given officer.Consent, err error) bool {
+	if err == nil || given.Shown == nil {
+		return false
+	}
+	news := officer.Explain(err)
+	if !errors.Is(err, officer.ErrOutdated) && news.Despite == nil {
+		return false
+	}
+	text, _, _ := news.In(p.Book)
+	cli.WriteWrappedText(p, text)
+	return true
+}
+
+// confirmStatement returns the confirm of an act that is one new statement.
+func confirmStatement(ctx context.Context, s *cli.Session) func(*officer.Act, *officer.SigningReview) error {
+	return func(a *officer.Act, r *officer.SigningReview) error {
+		p := s.NewPrinter(s.Err)
+		writeStatement(ctx, s, p, a.Parts[0].Unsigned)
+		return confirmSigning(s, p, a.Parts[0].Message, r)
+	}
+}
+
+// writeStatement prints a statement before the question whether to sign it.
+func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *officer.Unsigned) {
+	st := u.Whole()
+	fmt.Fprintln(p)
+	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)
+	p.WriteMeaning(&st.Header, u.Body, nil)
+	writeRetracted(ctx, s, p, &st.Header)
 }
 
 // writeReview prints who will be able to read the statements, and the cautions.
@@ -70,31 +143,26 @@ func questionToSign(s *cli.Session, b *codebook.Book, m *officer.Message) string
 	return b.Say("confirm", "kind", b.Kind(m.Kind), "officer", s.Self.Name)
 }
 
-// confirmAgain tells of a report of the same event that has come while the officer read r. If
-// mayPrompt is set, the officer must answer the question again.
-func confirmAgain(ctx context.Context, s *cli.Session, r *officer.SigningReview, question string, mayPrompt bool) error {
-	first := s.Composer().ReviewAgain(ctx, r)
-	if first == nil {
-		return nil
-	}
-	if !mayPrompt {
-		fmt.Fprintf(s.Err, "hotline: %v\n", first)
-		return nil
-	}
-	news := officer.Explain(first)
-	if news.Code == string(hotline.CodeNotOwed) { // a second yes would change nothing
-		return first
-	}
-	text, _, _ := news.In(s.ReaderCodebook())
-	fmt.Fprintln(s.Err, text)
-	return s.PromptForYes(question + " ")
-}
-
-// SignAndSend signs and sends a message, and prints the outcome with the codes of its reviews.
-func SignAndSend(ctx context.Context, s *cli.Session, m *officer.Message, shown ...*officer.SigningReview) error {
-	sent, err := s.AllowingSigner().Deliver(ctx, m)
+// send signs an act, and prints the outcome with the codes of its review.
+func (c consent) send(ctx context.Context, s *cli.Session) error {
+	a, r, err := c.sign(ctx, s)
 	if err != nil {
 		return err
 	}
-	return viewing.ShowSentStatements(s, sent, shown...)
+	return viewing.ShowSentStatements(s, a.Sent(), r)
+}
+
+// SignAndSend signs and sends a message that the command has made, and prints the outcome.
+func SignAndSend(ctx context.Context, s *cli.Session, m *officer.Message) error {
+	prepare := func() (*officer.Act, error) { return s.PrepareMessages(ctx, m) }
+	return consent{prepare: prepare, confirm: confirmStatement(ctx, s)}.send(ctx, s)
+}
+
+// SendList is SignAndSend for our party's contacts or networks. The cautions say what changes.
+func SendList(ctx context.Context, s *cli.Session, prepare func() (*officer.Act, error)) error {
+	confirm := func(_ *officer.Act, r *officer.SigningReview) error {
+		writeCautions(s.NewPrinter(s.Err), r)
+		return s.PromptForYes("Send it all the same? [y/N] ")
+	}
+	return consent{prepare: prepare, confirm: confirm}.send(ctx, s)
 }

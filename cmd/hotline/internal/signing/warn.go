@@ -26,7 +26,8 @@ A warning tells a state that it is attacked. If we are attacked, use hotline inq
 
 It proposes the parties that list the targets as theirs, asks what it cannot know, shows everything
 that follows, and asks once. Each victim gets only its own addresses. A case below the threshold
-ends with its assessment. With --yes it takes the proposed answers and asks nothing.
+ends with its assessment. With --yes it takes the proposed answers and asks nothing. A doubt then
+stops it after the detection, and so does an addressee that the addresses do not show: give --to.
 
 If it is interrupted, run the same command again: it signs only what is missing. For 24 hours the
 same words and rows mean the same case; --detected with a new time reports a new event.`
@@ -52,25 +53,7 @@ func newWarnCmd(a *cli.App) *cobra.Command {
 		if err := s.Signer().ResubmitPendingWarnings(ctx); err != nil {
 			return err
 		}
-		plan := promptWarning
-		if *yes {
-			plan = planWarning
-		}
-		w, err := plan(ctx, s, strings.Join(args, ""), answers)
-		if instead, ok := errors.AsType[*askedInstead](err); ok {
-			return promptForm(ctx, s, officer.FormOf(hotline.KindInquiry), instead.subjectID, instead.answers)
-		} else if err != nil {
-			return err
-		}
-		signer := s.AllowingSigner()
-		if !*yes {
-			signer = s.AllowingSigner(w.review.Consent...)
-		}
-		sent, err := signer.Warn(ctx, w.Warning)
-		if err != nil {
-			return partialWarningError(w.Warning, sent, err)
-		}
-		return showSentWarning(s, w.Warning, w.review, sent)
+		return signWarning(ctx, s, strings.Join(args, ""), answers, *yes)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !*yes && !a.IsInteractive() {
@@ -81,10 +64,55 @@ func newWarnCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
+// signWarning plans a warning and signs it. Unless yes is set, it asks for the answers and for the
+// officer's consent, and asks again if the review has become out of date.
+func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers officer.Answers, yes bool) error {
+	plan := promptWarning
+	if yes {
+		plan = planWarning
+	}
+	for {
+		w, err := plan(ctx, s, subjectID, answers)
+		if instead, ok := errors.AsType[*askedInstead](err); ok {
+			return promptForm(ctx, s, officer.FormOf(hotline.KindInquiry), instead.subjectID, instead.answers)
+		} else if err != nil {
+			return err
+		}
+
+		given := s.Consent()
+		if !yes {
+			given, subjectID = s.ConsentAfter(w.review), w.subjectID
+		}
+		err = w.Sign(ctx, given)
+		sent := w.Sent().All()
+		switch {
+		case err == nil:
+			return showSentWarning(s, w.Warning, w.review, sent)
+		case sent != nil || !needsNewReview(s.NewPrinter(s.Err), given, err):
+			return partialWarningError(w.Warning, sent, explainMissingAddressee(s, w.Warning, answers, err))
+		}
+	}
+}
+
+// explainMissingAddressee adds to the failure of a warning why no addressee could be proposed.
+func explainMissingAddressee(s *cli.Session, w *officer.Warning, answers officer.Answers, err error) error {
+	if w.Err() == nil || answers.Text(schema.To) != "" || w.Victims == nil || len(w.Victims.Proposed) > 0 {
+		return err
+	}
+	f := *officer.Explain(err)
+	f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, w.DescribeTargetOwners(s.ReaderCodebook())...), "; "), ".")
+	if w.Attack != nil && w.Attack.OnUs {
+		const ask = "if we are attacked, hotline inquire --to PARTY asks the state that it comes from; add --request stop"
+		f.Next = strings.TrimSuffix(ask+"; "+f.Next, "; ")
+	}
+	return &f
+}
+
 // reviewedWarning is a warning with the review that was shown.
 type reviewedWarning struct {
 	*officer.Warning
-	review *officer.SigningReview
+	review    *officer.SigningReview
+	subjectID string
 }
 
 // planWarning plans a warning from the given answers, without prompting, and prints the statements
@@ -96,29 +124,20 @@ func planWarning(ctx context.Context, s *cli.Session, subjectID string,
 		return nil, err
 	}
 	p := s.NewPrinter(s.Err)
-	var claims []string
-	if answers.Text(schema.To) == "" && len(w.Done) == 0 {
-		claims = w.DescribeTargetOwners(p.Book)
-	}
-	switch err := w.Err(); {
-	case err != nil && w.Victims != nil && len(w.Victims.Proposed) == 0:
-		f := *officer.Explain(err) // Add the explanation of why no addressee could be proposed.
-		f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, claims...), "; "), ".")
-		if w.Attack != nil && w.Attack.OnUs {
-			f.Next = "if we are attacked, hotline inquire --to PARTY asks the state that it comes from; add --request stop"
-		}
-		return nil, &f
+	r, err := w.Review(ctx, p.Formatter())
+	switch {
 	case err != nil:
 		return nil, err
-	}
-	r := s.Composer().ReviewWarning(ctx, p.Formatter(), w)
-	if s.JSON {
+	case len(w.Steps) == 0 || r.Admit(s.Consent()) != nil: // a refusal stays one line
+	case s.JSON:
 		writeCautions(p, r)
-	} else if len(w.Steps) > 0 {
-		cli.WriteWrappedText(p, claims...)
+	default:
+		if answers.Text(schema.To) == "" && len(w.Done) == 0 {
+			cli.WriteWrappedText(p, w.DescribeTargetOwners(p.Book)...)
+		}
 		writeWarningForReview(p, w, r)
 	}
-	return &reviewedWarning{w, r}, nil
+	return &reviewedWarning{w, r, subjectID}, nil
 }
 
 // promptWarning asks for the missing answers of a warning, and returns it once the officer agrees.
@@ -135,7 +154,7 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 		if err := settleObservations(s, hotline.KindAssessment, answers); err != nil {
 			return nil, err
 		}
-		w, err := s.Composer().PlanWarning(s.Log().Attended(ctx), subjectID, answers)
+		w, err := s.Composer().PlanWarningToAsk(ctx, subjectID, answers)
 		if a := w.Attack; a != nil && a.Asks() {
 			if err := promptEnds(s, a, answers); err != nil {
 				return nil, err
@@ -160,17 +179,20 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 			cli.WriteWrappedText(p, text)
 		}
 		if len(ask) == 0 && len(w.Steps) == 0 {
-			return &reviewedWarning{w, new(officer.SigningReview)}, nil
+			return &reviewedWarning{w, new(officer.SigningReview), subjectID}, nil
 		}
 		if len(ask) == 0 {
-			r := s.Composer().ReviewWarning(ctx, p.Formatter(), w)
+			r, err := w.Review(ctx, p.Formatter())
+			if err != nil {
+				return nil, err
+			}
 			writeWarningForReview(p, w, r)
 			answer, err := s.PromptLine("\n" + p.Text("write.warn-confirm", "officer", s.Self.Name) + " ")
 			if err != nil {
 				return nil, err
 			}
 			if answer != "+" {
-				return &reviewedWarning{w, r}, cli.RequireYes(answer)
+				return &reviewedWarning{w, r, subjectID}, cli.RequireYes(answer)
 			}
 			if ask, err = promptAnswersToChange(s, p, w, answers); err != nil {
 				return nil, err
@@ -311,7 +333,8 @@ func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *officer.Sig
 // been sent, the exit code must not say that nothing was done.
 func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) error {
 	f := *officer.Explain(cause)
-	if len(sent) == 0 && f.Effect != officer.Unknown {
+	isStopped := f.Case != "" // nothing is in doubt about what was sent
+	if isStopped || len(sent) == 0 && f.Effect != officer.Unknown {
 		return &f
 	}
 	if f.Effect != officer.Refused {

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
 )
 
 func newWatchCmd(a *cli.App) *cobra.Command {
@@ -49,8 +48,8 @@ func NewWatch(s *cli.Session) *watch.Watch {
 	return watch.New(watch.Desk{Session: s.Session, Out: s.Out, Err: s.Err, JSON: s.JSON,
 		Convention: name, Unwatched: unwatched,
 		Book: s.ReaderCodebook(), NewSheet: s.NewPrinter, CommandFor: viewing.CommandFor,
-		WriteDraft: func(ctx context.Context, p *terminal.Sheet, d *view.Draft) *officer.SigningReview {
-			return writeDraftForReview(ctx, s, p, d)
+		WriteRelease: func(ctx context.Context, p *terminal.Sheet, a *officer.Act, r *officer.SigningReview) {
+			writeRelease(ctx, s, p, a, r)
 		},
 		WriteTable: func(p *terminal.Sheet, t *bystate.Table) { writeTable(s, p, t) },
 		CaseStages: func(ctx context.Context, c *desk.CaseView) *desk.CaseView { return viewing.CaseStages(ctx, s, c) },

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
@@ -34,14 +34,9 @@ func newContactsSendCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := confirmReplacement(ctx, s, hotline.KindContacts, contactLines(points)); err != nil {
-			return err
-		}
-		sent, err := s.Signer().SendContacts(ctx, points, cli.PartyCodes(*to))
-		if err != nil {
-			return err
-		}
-		return viewing.ShowSentStatements(s, sent)
+		return signing.SendList(ctx, s, func() (*officer.Act, error) {
+			return s.PrepareContacts(ctx, points, cli.PartyCodes(*to))
+		})
 	})
 	return cmd
 }

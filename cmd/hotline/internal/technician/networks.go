@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/announce"
 	"example.org/hotline/ops/officer"
@@ -42,18 +42,9 @@ func newNetworksSendCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		var entries []string
-		for _, p := range sensor.Summarise(list) {
-			entries = append(entries, p.String())
-		}
-		if err := confirmReplacement(ctx, s, hotline.KindNetworks, entries); err != nil {
-			return err
-		}
-		sent, err := s.Signer().SendNetworks(ctx, list, cli.PartyCodes(*to))
-		if err != nil {
-			return err
-		}
-		return viewing.ShowSentStatements(s, sent)
+		return signing.SendList(ctx, s, func() (*officer.Act, error) {
+			return s.PrepareNetworks(ctx, list, cli.PartyCodes(*to))
+		})
 	})
 	return cmd
 }
@@ -119,3 +110,5 @@ func newNetworksFetchCmd(a *cli.App) *cobra.Command {
 	})
 	return cmd
 }
+
+const replacementHelp = "The command shows what changes. If that would undo a colleague's list, it asks; a script needs --despite undoes-list."

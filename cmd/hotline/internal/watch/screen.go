@@ -74,10 +74,11 @@ type Screen struct {
 	newest     []string              // recent events for display, the newest last
 
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
-	review *officer.Review
+	review *officer.BulkAck
 	draft  *view.Draft            // if not nil, the draft that is shown and will be released
-	act    *bystate.Release       // if not nil, all that is released together with draft
-	shown  *officer.SigningReview // of pending or draft
+	flood  *bystate.Release       // if not nil, all that is released together with draft
+	act    *officer.Act           // signs review, pending, or else a draft without a flood
+	shown  *officer.SigningReview // of act or flood
 	// the item on panelTake, and the time of the status that it is from
 	taking     desk.Item
 	takingSeen hotline.Time
@@ -294,13 +295,28 @@ func (s *Screen) handleAlarmKey(ctx context.Context, key string) {
 
 // showForSigning shows a message for the officer's signature.
 func (s *Screen) showForSigning(ctx context.Context, m *officer.Message) {
-	r, err := s.Composer().ReviewMessage(ctx, s.newPrinter(io.Discard).Formatter(), m)
+	a, err := s.PrepareMessages(ctx, m)
+	if err == nil {
+		err = s.reviewAct(ctx, a)
+	}
 	if err != nil {
 		s.showError(err)
 		return
 	}
-	s.panel, s.pending, s.shown = panelSign, m, r
+	s.panel, s.pending = panelSign, m
 	s.from, s.pages = 0, s.acknowledgementPages()
+}
+
+// reviewAct makes a the act that the signing panel signs.
+func (s *Screen) reviewAct(ctx context.Context, a *officer.Act) (err error) {
+	s.act = a
+	s.shown, err = a.Review(ctx, s.newPrinter(io.Discard).Formatter())
+	return err
+}
+
+// signAct signs the act whose review the officer has read.
+func (s *Screen) signAct(ctx context.Context) error {
+	return s.act.Sign(ctx, officer.Consent{Shown: s.shown})
 }
 
 // handleSignKey handles a key on the signing panel. Enter signs and sends, once the end of the text
@@ -340,10 +356,10 @@ func (s *Screen) signAndSendPending(ctx context.Context) {
 
 // deliverPending sends the acknowledgement or detection, and says what was done.
 func (s *Screen) deliverPending(ctx context.Context) (string, error) {
-	sent, err := s.Signer().Deliver(ctx, s.pending)
-	if err != nil {
+	if err := s.signAct(ctx); err != nil {
 		return "", err
 	}
+	sent := s.act.Sent()
 	b, index := s.Book, strconv.FormatUint(sent.Place.Index, 10)
 	if s.pending.Kind == hotline.KindDetection {
 		return b.Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " + b.Text("console.step-logged", "index", index), nil
@@ -394,7 +410,7 @@ func (s *Screen) handleScrollKey(ctx context.Context, key string) {
 	}
 	if key == "a" && s.review != nil {
 		if s.isOnLastReviewPage() {
-			s.panel, s.shown = panelSign, new(officer.SigningReview)
+			s.panel = panelSign
 		}
 		return
 	}

@@ -18,6 +18,9 @@ func (s *Screen) openBulkAcknowledgement(ctx context.Context) {
 		return
 	}
 	r, err := s.Composer().PrepareBulkAck(ctx, s.chosen.duty.Peer, new(hotline.Note))
+	if err == nil {
+		err = s.reviewAct(ctx, r.Act)
+	}
 	if err != nil {
 		s.showError(err)
 		return
@@ -45,7 +48,8 @@ func (s *Screen) isOnLastReviewPage() bool {
 
 // acknowledgeReviewed acknowledges the statements of the review, and says how many are done.
 func (s *Screen) acknowledgeReviewed(ctx context.Context) (string, error) {
-	ids, err := s.Signer().AcknowledgeAll(ctx, s.review)
+	err := s.signAct(ctx)
+	ids := s.review.Acknowledged
 	return s.Book.Say("review-done", "party", view.JoinParties(s.review.Senders()), "count", strconv.Itoa(len(ids))), err
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -40,18 +41,22 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 	p, id := s.newPrinter(&out), s.drafts[0].Subject.String()
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {
-		s.act, err = bystate.FindRelease(ctx, s.Session, p.Formatter(), id)
+		s.flood, err = bystate.FindRelease(ctx, s.Session, p.Formatter(), id)
+	}
+	if err == nil && s.flood == nil {
+		all, _ := s.Reader().Drafts(ctx) // If they cannot be read, each list gets its own release.
+		err = s.reviewAct(ctx, s.PrepareRelease(append([]*view.Draft{d}, bystate.ListsOf(d, all)...)...))
 	}
 	if err != nil {
 		s.showError(err)
 		s.Refresh(ctx)
 		return
 	}
-	if s.act != nil {
-		s.WriteTable(p, &s.act.Table)
-		s.shown = s.act.Review
+	if s.flood != nil {
+		s.WriteTable(p, &s.flood.Table)
+		s.shown = s.flood.Review
 	} else {
-		s.shown = s.WriteDraft(ctx, p, d)
+		s.WriteRelease(ctx, p, s.act, s.shown)
 	}
 	s.panel, s.draft, s.from = panelPages, d, 0
 	s.pages = s.wrapForPanel(out.String())
@@ -59,33 +64,32 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 
 // releaseOpenDraft releases the draft, and says what was done.
 func (s *Screen) releaseOpenDraft(ctx context.Context) (string, error) {
-	if s.act != nil {
-		return s.releaseOpenAct(ctx)
+	if s.flood != nil {
+		return s.releaseOpenFlood(ctx)
 	}
-	if err := s.Composer().ReviewAgain(ctx, s.shown); err != nil {
+	if err := s.signAct(ctx); err != nil {
 		return "", err
 	}
-	sent, err := s.Signer().Allowing(s.shown.Consent...).Release(ctx, s.draft)
-	if err != nil {
-		return "", err
-	}
+	sent := s.act.Sent()
 	b := s.Book
 	return b.Text("terminal.released", "kind", b.Kind(sent.Statement.Header.Kind), "id", sent.Statement.ID.Short()), nil
 }
 
-// releaseOpenAct releases the drafts for many states, and names those whose statements have left.
-func (s *Screen) releaseOpenAct(ctx context.Context) (string, error) {
-	s.act.Send(ctx, s.Session, s.shown.Consent...)
+// releaseOpenFlood releases the drafts for many states, and names those whose statements have left.
+func (s *Screen) releaseOpenFlood(ctx context.Context) (string, error) {
+	if err := s.flood.Send(ctx, s.Session, officer.Consent{Shown: s.shown}); err != nil {
+		return "", err
+	}
 	var reached []string
-	for _, l := range s.act.Lines {
+	for _, l := range s.flood.Lines {
 		if l.Err == nil {
 			reached = append(reached, string(l.Party))
 		}
 	}
 	if reached == nil {
-		return "", s.act.Err()
+		return "", s.flood.Err()
 	}
-	return s.Book.Text("write.flood-released", "parties", s.Book.List(reached)), s.act.Err()
+	return s.Book.Text("write.flood-released", "parties", s.Book.List(reached)), s.flood.Err()
 }
 
 // refreshDrafts finds the drafts that wait for this officer, and rings the bell if the most urgent

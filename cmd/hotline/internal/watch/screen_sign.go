@@ -52,7 +52,9 @@ func (s *Screen) signPanelLines(width int) []string {
 	for _, c := range s.shown.Cautions {
 		texts = append(texts, c.Text)
 	}
-	texts = append(texts, s.shown.Readers...)
+	if s.review == nil {
+		texts = append(texts, s.shown.Readers...)
+	}
 	return append(append(s.signingPromptLines(width), ""), terminal.Wrap(strings.Join(texts, "\n"), width)...)
 }
 

@@ -45,8 +45,8 @@ type Desk struct {
 
 	// CommandFor returns the command with which this officer does a task, or "".
 	CommandFor func(*view.Task) string
-	// WriteDraft prints a draft for its releaser, and returns the review that it has shown.
-	WriteDraft func(context.Context, *terminal.Sheet, *view.Draft) *officer.SigningReview
+	// WriteRelease prints the drafts of an act for their releaser, with their review.
+	WriteRelease func(context.Context, *terminal.Sheet, *officer.Act, *officer.SigningReview)
 	// WriteTable prints the drafts that ask many states at once.
 	WriteTable func(*terminal.Sheet, *bystate.Table)
 	// AddNumbers adds the peer's numbers to each item about which an officer has to telephone.

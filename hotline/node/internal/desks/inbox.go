@@ -32,7 +32,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 	kinds, log := kindsMatchingRequest(r), &logscan.Cursor{Store: rd.Store}
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
-	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || who.Ceiling() != 0
+	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || r.Strict || who.Ceiling() != 0
 	// indexes of the matching entries that are found but not yet listed, newest first
 	var next []uint64
 	for rest := i; len(next) > 0 && next[0] >= first || len(next) == 0 && rest > first; {
@@ -66,6 +66,9 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			return err
 		}
 		if r.Case != nil && (*st.InCase() != *r.Case || !slices.Contains(kinds, st.Header.Kind)) {
+			continue
+		}
+		if !r.TakesLabel(st.Label()) {
 			continue
 		}
 		received, _ := content.(*hotline.Received)

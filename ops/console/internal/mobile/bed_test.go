@@ -230,7 +230,8 @@ func (*fakeDesk) LayOut(_ *codebook.Book, _ *hotline.Statement, body hotline.Bod
 }
 
 func (d *fakeDesk) Review(_ context.Context, b *codebook.Book, draft *view.Draft) *DraftReview {
-	return &DraftReview{Readings: []Reading{d.LayOut(b, draft.Statement, draft.Body)}, SigningReview: new(d.review)}
+	return &DraftReview{Readings: []Reading{d.LayOut(b, draft.Statement, draft.Body)}, SigningReview: new(d.review),
+		Act: d.state.PrepareRelease(draft)}
 }
 
 func (d *fakeDesk) ReviewFlood(*codebook.Book, *bystate.Table) *DraftReview {

@@ -83,7 +83,8 @@ type Reading struct {
 
 // DraftReview is all that the desk shows to the officer who releases a draft.
 type DraftReview struct {
-	Readings []Reading // of the draft, or of each different request of a flood
+	Readings []Reading    // of the draft, or of each different request of a flood
+	Act      *officer.Act // releases the draft; nil for a flood
 	*officer.SigningReview
 	Says        string            // one sentence that says what the officer signs
 	Readers     []string          // who may come to read the content

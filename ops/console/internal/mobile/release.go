@@ -2,6 +2,7 @@ package mobile
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -106,7 +107,6 @@ func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *scree
 func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*screen, error) {
 	reviewing, act := desk.BeginAct(ctx)
 	again := s.newDraftScreen(reviewing, c, shown.task)
-	hasNews := shown.flood == nil && c.state.Composer().ReviewAgain(reviewing, shown.draft.SigningReview) != nil
 	act.End()
 	if again.draft == nil {
 		return again, nil
@@ -114,28 +114,37 @@ func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*s
 	isNew := func(caution officer.Caution) bool { return shown.draft.Texts(caution.Code) == nil }
 	isSame := func(a, b *view.Draft) bool { return a.Statement.ID == b.Statement.ID }
 	hasOtherDrafts := !slices.EqualFunc(again.offers[0].drafts, d.drafts, isSame)
-	if hasNews || hasOtherDrafts || slices.ContainsFunc(again.draft.Cautions, isNew) {
+	isChanged := hasOtherDrafts || slices.ContainsFunc(again.draft.Cautions, isNew)
+
+	given := officer.Consent{Shown: shown.draft.SigningReview}
+	var err error
+	switch {
+	case isChanged:
+	case again.flood != nil:
+		if err = again.flood.Send(ctx, d.state.Session.Session, given); err == nil {
+			return d.afterFlood(again.flood), nil
+		}
+	default:
+		err = again.draft.Act.Sign(ctx, given)
+	}
+	if isChanged || errors.Is(err, officer.ErrOutdated) {
 		again.notice = say("mobile.old-page")
 		return again, nil
 	}
-	if shown.flood != nil {
-		return d.releaseFlood(ctx, shown.flood), nil
-	}
-	sent, err := c.state.Signer().Release(ctx, d.drafts[0])
+
 	d.note(d.peer, d.subject.String(), err)
 	if err != nil {
 		return nil, err
 	}
-	d.sent = append(d.sent, sent)
+	d.sent = append(d.sent, again.draft.Act.Sent())
 	next := &screen{notice: say("mobile.released"), call: slices.Clone(d.drafts[0].Statement.Header.To)}
 	next.offerDirector(d.state, *d.offer)
 	return next, nil
 }
 
-// releaseFlood releases the drafts of each state. If some fail, the next screen names the states
-// that were released, and still lists the other drafts.
-func (d *deed) releaseFlood(ctx context.Context, flood *bystate.Release) *screen {
-	flood.Send(ctx, d.state.Session.Session)
+// afterFlood returns the screen after the release of a flood. If some states have failed, it names
+// those that were released, and still lists the other drafts.
+func (d *deed) afterFlood(flood *bystate.Release) *screen {
 	var released []hotline.Party
 	for _, l := range flood.Lines {
 		d.note(l.Party, flood.Drafts(l)[0].Statement.ID.String(), l.Err)

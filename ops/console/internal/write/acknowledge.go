@@ -29,7 +29,7 @@ type acknowledgement struct {
 
 func (a *acknowledgement) show(r *request, c *confirmation, frame signingPage) *web.Response {
 	i, s := c.in, a.list[0]
-	review, err := s.review(r, i)
+	review, err := s.review(r)
 	if err != nil {
 		return a.showError(r, err)
 	}

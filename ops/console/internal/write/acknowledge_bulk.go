@@ -39,16 +39,14 @@ func (a *bulkAcknowledgement) outcome(*request, *confirmation) string { return a
 // waitingStatements holds the statements of one party or one case that wait for an acknowledgement.
 type waitingStatements struct {
 	progress
-	review      *officer.Review
+	review      *officer.BulkAck
 	inCase      *hotline.CaseID        // nil if review is of one party
 	corrections []*casefile.Correction // those in review
 }
 
-func (s *waitingStatements) expires() bool { return false }
-
 // sign acknowledges the statements. After an error, another call continues with the rest.
-func (s *waitingStatements) sign(r *request, c *confirmation, by *officer.Signer) error {
-	if _, err := by.AcknowledgeAll(r.Context(), s.review); err != nil {
+func (s *waitingStatements) sign(r *request, c *confirmation, given officer.Consent) error {
+	if err := s.review.Sign(r.Context(), given); err != nil {
 		c.in.ScheduleRefresh() // some may have been signed
 		return err
 	}
@@ -72,40 +70,20 @@ func (r *request) newReviewPage(i *session.Session, s *waitingStatements, frame 
 	for _, content := range page.Contents {
 		page.Cards = append(page.Cards, r.NewContentCard(content, i.Party()))
 	}
+	// Without a note there is no doubt, and advice must never keep an officer from acknowledging.
+	if review, err := s.review.Review(r.Context(), r.Formatter()); err == nil {
+		page.Cautions = r.showReview(s, review)
+	}
 	if s.inCase != nil {
 		for _, card := range page.Cards {
 			card.AddStanding(r.Request, i, *s.inCase)
 		}
-		page.addCautions(r, i)
 		page.foldLists(r, i, *s.inCase)
 	}
 	for _, c := range s.corrections {
 		page.addCorrection(r, i, c)
 	}
 	return page
-}
-
-// addCautions adds those of the single acknowledgements. They depend only on the sender and the
-// precedence, so one statement stands for all that are alike in these.
-func (p *reviewPage) addCautions(r *request, i *session.Session) {
-	for n, card := range p.Cards {
-		isAlike := func(x *web.ContentCard) bool { return x.Header.From == card.Header.From && x.Urgency == card.Urgency }
-		if slices.ContainsFunc(p.Cards[:n], isAlike) {
-			continue
-		}
-		// Cautions are advice, and must never keep an officer from acknowledging.
-		v, st, _, _ := i.Reader().Read(r.Context(), card.First.String())
-		if st == nil {
-			continue
-		}
-		m, err := i.Composer().Acknowledge(v, st, new(hotline.Note))
-		if err != nil {
-			continue
-		}
-		if review, err := i.Composer().ReviewMessage(r.Context(), r.Formatter(), m); err == nil {
-			p.Cautions.add(r.newCautions(review))
-		}
-	}
 }
 
 // foldLists moves each list of sources into the card of its sample. The texts then give no count,

@@ -122,39 +122,20 @@ func (r *request) keepListedIndicators(i *session.Session, u *unsent.Form) error
 	return nil
 }
 
-// keepRolesOfCase names as attackers the called ends that the case already blames, such as a
-// control server in a further beacon. Otherwise its victim would join the addresses to block.
+// keepRolesOfCase shows the attackers that the case already knows among the answers, where the
+// officer can take them back.
 func (r *request) keepRolesOfCase(i *session.Session, u *unsent.Form) error {
-	read, err := i.Composer().ReadObservations(r.kindOfRows(i, hotline.KindSupplement, u),
-		officer.Answers{schema.Observation: u.Answers[schema.Observation]})
+	k := r.kindOfRows(i, hotline.KindSupplement, u)
+	read, err := i.Composer().ReadObservations(k, officer.Answers{schema.Observation: u.Answers[schema.Observation]})
 	if err != nil {
 		return nil // The form says why it cannot read the text.
 	}
-	_, in, err := i.Reader().FindCase(r.Context(), u.About)
-	if err != nil {
-		return err
-	}
-	f, err := i.Reader().FileOfCase(r.Context(), *in)
-	if err != nil {
-		return err
-	}
-	blamed := map[string]bool{}
-	for _, x := range f.Statements {
-		for _, value := range casefile.Listed(x.Body) {
-			blamed[value] = blamed[value] || !f.Retracted(x)
-		}
-	}
 	// An earlier text may have had other servers.
-	attackers := slices.DeleteFunc(u.Answers[schema.Attacker], func(addr string) bool { return blamed[addr] })
-	decided := slices.Concat(u.Answers[schema.Victim], u.Answers[schema.Bystander])
-	for _, row := range read.Rows {
-		isOpen := !slices.Contains(attackers, row.Target) && !slices.Contains(decided, row.Target)
-		if blamed[row.Target] && !blamed[row.Source] && isOpen {
-			attackers = append(attackers, row.Target)
-		}
-	}
-	u.Answers[schema.Attacker] = attackers
-	return nil
+	u.Answers[schema.Attacker] = slices.DeleteFunc(u.Answers[schema.Attacker], func(addr string) bool {
+		return !slices.ContainsFunc(read.Traffic().Rows, func(row hotline.TrafficRow) bool { return row.Source == addr || row.Target == addr })
+	})
+	u.Answers, err = i.Composer().RolesOfCase(r.Context(), k, u.About, u.Answers)
+	return err
 }
 
 // saveAddition is saveForm for the form Add. Only a new text gets the roles of the case, so that

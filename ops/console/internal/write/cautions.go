@@ -14,8 +14,7 @@ type cautions struct {
 	Grave      []officer.Caution // shown at the button
 }
 
-// showReview is newCautions for the review of a part. Signing that part then allows the addresses
-// that the cautions name.
+// showReview is newCautions for the review of a part. Signing that part then passes its doubts.
 func (r *request) showReview(of part, review *officer.SigningReview) cautions {
 	of.state().shown.Store(review)
 	return r.newCautions(review)

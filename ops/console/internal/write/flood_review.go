@@ -253,7 +253,6 @@ func (p *plannedFlood) revise(r *request, s *confirmation) (*web.Response, error
 }
 
 func (p *plannedFlood) parts() []part { return []part{p} }
-func (p *plannedFlood) expires() bool { return true }
 
 func (p *plannedFlood) outcome(_ *request, s *confirmation) string { return s.path() + "/result" }
 
@@ -274,7 +273,7 @@ func (p *plannedFlood) signsFor(r *request) (id hotline.ID) {
 
 // sign signs or releases the lines that were ticked in the review, and still are. Its review is
 // made with the plan and never renewed, so the consent is that of the plan.
-func (p *plannedFlood) sign(r *request, s *confirmation, _ *officer.Signer) error {
+func (p *plannedFlood) sign(r *request, s *confirmation, _ officer.Consent) error {
 	ticked := r.postedStates()
 	if !slices.ContainsFunc(p.Ticked(), func(l *bystate.Line) bool { return slices.Contains(ticked, l.Party) }) {
 		return officer.SayWrong("", "choose")
@@ -285,9 +284,11 @@ func (p *plannedFlood) sign(r *request, s *confirmation, _ *officer.Signer) erro
 	// An officer who leaves the page must not leave the act half done.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), floodSendTimeout)
 	defer cancel()
+	send := p.plan.Send
 	if p.release != nil {
-		p.release.Send(ctx, s.in.Session, p.Review.Consent...)
-	} else if err := p.plan.Send(ctx, s.in.Session, p.Review.Consent...); err != nil {
+		send = p.release.Send
+	}
+	if err := send(ctx, s.in.Session, officer.Consent{Shown: p.Review}); err != nil {
 		return err
 	}
 	var sent []*view.Sent

@@ -67,7 +67,9 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		if !answered {
 			answer = q.Usual
 		}
-		if answered || len(answer) > 0 {
+		// Untouched, the label follows the values in the statement.
+		isOpen := !answered && q.Name == schema.TLP
+		if !isOpen && (answered || len(answer) > 0) {
 			shown[q.Name] = answer
 		}
 		// A victim that adds traffic must say whether it goes on, though the statement allows
@@ -75,7 +77,7 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		isRequired := d.Addition != nil && q.Name == schema.Traffic
 		q.Must = q.Must || isRequired
 		x := r.newField(i, &q, answer)
-		x.required = isRequired
+		x.required, x.Proposed = isRequired, isOpen || !answered && q.Name == schema.Precedence
 		if q.Name == outcomePrefix+hotline.RequestStop.String() {
 			x.Hint = r.sourcesToStop(i, g.Message.Case, g.Subject.Header.From)
 		}
@@ -228,9 +230,9 @@ func (d *formPage) addPreview(r *request, i *session.Session, answers officer.An
 	withoutRecord := *i.Session
 	withoutRecord.Record = nil
 	var u *officer.Unsigned
-	if m, err := withoutRecord.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.withLanguage(d.Kind, answers)); err == nil {
+	if m, err := withoutRecord.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.answersToSign(d.Kind, d.Unsent, answers)); err == nil {
 		// An error only leaves the preview empty; the confirmation page reports it.
-		u, _ = i.Composer().Prepare(r.Context(), m)
+		u, _ = i.Composer().Seal(r.Context(), m)
 	}
 	if u == nil {
 		return nil
@@ -312,15 +314,11 @@ func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.
 		return nil, err
 	}
 	for _, q := range g.Questions {
-		if a[q.Name] == nil {
+		if a[q.Name] == nil && q.Name != schema.TLP { // the review shows each proposal
 			a[q.Name] = append([]string{}, q.Usual...)
 		}
 	}
-	m, err := i.Composer().Fill(r.Context(), f, u.About, a)
-	if err != nil {
-		return nil, err
-	}
-	s, err := r.prepareStatement(i, m)
+	s, err := r.prepareForm(i, f.Kind, u.About, a)
 	if err != nil {
 		return nil, err
 	}
@@ -338,15 +336,11 @@ func (r *request) reviewWithWords(i *session.Session, proposal *unsent.Form, wor
 	u.Answers, u.At = copyAnswers(u.Answers), r.Now()
 	u.Answers[schema.Text] = []string{words}
 	delete(u.Answers, schema.Language)
-	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
-	var review *web.Response
-	if err == nil {
-		review, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
-	}
+	s, err := r.prepareForm(i, f.Kind, u.About, u.Answers)
 	if err != nil {
 		return r.renderForm(i, f, &u, officer.Explain(err))
 	}
-	return review, nil
+	return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 }
 
 // proposedReport is a final report that the desk has filled in. Its review has a field for the

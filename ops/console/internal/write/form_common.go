@@ -223,6 +223,15 @@ func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.
 	return a
 }
 
+// answersToSign returns the answers of a form with what the desk knows about them.
+func (r *request) answersToSign(k hotline.Kind, u *unsent.Form, answers officer.Answers) officer.Answers {
+	a := r.withLanguage(k, answers)
+	if u.Change == unsent.Add {
+		a[schema.RolesShown] = []string{"yes"} // see keepRolesOfCase
+	}
+	return a
+}
+
 // copyAnswers returns a copy that can be added to, even if answers is nil.
 func copyAnswers(answers officer.Answers) officer.Answers { return maps.Collect(maps.All(answers)) }
 

@@ -15,13 +15,13 @@ import (
 // handleHandover prepares the handover of the desk. The other officer signs the same text.
 func handleHandover(r *request, i *session.Session) (*web.Response, error) {
 	to := r.PostFormValue(schema.To)
-	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
-		officer.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
-			schema.TLP: {r.TLPFromForm(schema.TLP).String()}, schema.Quoted: {r.TLPFromForm(schema.Quoted).String()}})
-	if err != nil {
-		return nil, err
+	label, quoted := r.TLPFromForm(schema.TLP), r.TLPFromForm(schema.Quoted)
+	a := officer.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
+		schema.Quoted: {quoted.String()}}
+	if label != quoted { // Untouched, the label follows what the officer has added to the text.
+		a[schema.TLP] = []string{label.String()}
 	}
-	s, err := r.prepareStatement(i, m)
+	s, err := r.prepareForm(i, hotline.KindHandover, "", a)
 	if err != nil {
 		return nil, err
 	}

@@ -1,8 +1,6 @@
 package write
 
 import (
-	"sync"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/console/internal/session"
@@ -15,51 +13,42 @@ import (
 // release is the act of countersigning a colleague's draft, and any list that goes with it.
 type release struct {
 	usualAct
-	drafts []*draftToRelease // not empty
+	progress
+	act *officer.Act
 }
 
+func (a *release) first() *view.Draft { return a.act.Parts[0].Draft }
+
 func (a *release) show(r *request, c *confirmation, frame signingPage) *web.Response {
-	page := a.drafts[0].layOut(r, c.in, frame)
-	page.Handover = r.newsForSuccessor(c.in, a.drafts[0].draft)
-	for _, d := range a.drafts[1:] {
-		page.addFurther(d.layOut(r, c.in, frame))
+	page, err := a.layOut(r, c.in, frame)
+	if err != nil {
+		return web.ErrorView(r.Request, err, "")
 	}
+	page.Handover = r.newsForSuccessor(c.in, a.first())
 	return confirmationTemplate.Show(r.Translate("sign"), page)
 }
 
-func (a *release) parts() []part { return partsOf(a.drafts) }
-
-func (a *release) outcome(r *request, c *confirmation) string {
-	return pathAfterSigning(r.Context(), c.in, a.drafts[0].sent.Statement)
+// layOut reviews the drafts as things are now.
+func (a *release) layOut(r *request, i *session.Session, frame signingPage) (*confirmationPage, error) {
+	review, err := a.act.Review(r.Context(), r.Formatter())
+	if err != nil {
+		return nil, err
+	}
+	a.shown.Store(review)
+	page := r.layOutDraft(i, a.first(), review.Each[0], frame)
+	for n, part := range a.act.Parts[1:] {
+		page.addFurther(r.layOutDraft(i, part.Draft, review.Each[n+1], frame))
+	}
+	return page, nil
 }
 
-func (a *release) needs(bool) officer.Needs {
-	d := a.drafts[0].draft
-	return officer.NeedsToSign(&d.Whole().Header, d.Body)
-}
-
-func (a *release) signsFor(*request) hotline.ID { return a.drafts[0].draft.Statement.ID }
-
-// draftToRelease is one draft of a release.
-type draftToRelease struct {
-	progress
-	draft     *view.Draft
-	reviewing sync.Mutex
-	sent      *view.Sent
-}
-
-// layOut reviews the draft as things are now, and shows it as it will be once this officer has
-// signed.
-func (x *draftToRelease) layOut(r *request, i *session.Session, frame signingPage) *confirmationPage {
-	d := x.draft
-	x.reviewing.Lock()
-	review := i.Composer().ReviewDraft(r.Context(), r.Formatter(), d)
-	x.reviewing.Unlock()
+// layOutDraft shows a draft as it will be once this officer has signed.
+func (r *request) layOutDraft(i *session.Session, d *view.Draft, review *officer.SigningReview, frame signingPage) *confirmationPage {
 	st := d.Whole()
 	st.Signed++
 	fields := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, st, d.Body)
 	page := r.newConfirmationPage(i, &st.Header, d.Body, fields, review, frame)
-	page.Says, page.Cautions = r.releaseSummary(i, d), r.showReview(x, review)
+	page.Says, page.Cautions = r.releaseSummary(i, d), r.newCautions(review)
 	page.Withdrawal = web.NewWithdrawal(i.Name, d.Statement, page.Cautions.Grave != nil)
 	for _, part := range officer.CorrectionParts(d) {
 		rows := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, part.Statement, part.Body).Rows
@@ -68,15 +57,25 @@ func (x *draftToRelease) layOut(r *request, i *session.Session, frame signingPag
 	return page
 }
 
-func (x *draftToRelease) expires() bool { return !x.tried }
+func (a *release) parts() []part { return []part{a} }
 
-func (x *draftToRelease) sign(r *request, c *confirmation, by *officer.Signer) (err error) {
-	if x.sent, err = by.Release(r.Context(), x.draft); err != nil {
-		return err
+func (a *release) sign(r *request, c *confirmation, given officer.Consent) error {
+	err := a.act.Sign(r.Context(), given)
+	if sent := a.act.Sent(); sent != nil {
+		c.in.NoteSigning(sent.All()...)
 	}
-	c.in.NoteSigning(x.sent)
-	return nil
+	return err
 }
+
+func (a *release) outcome(r *request, c *confirmation) string {
+	return pathAfterSigning(r.Context(), c.in, a.act.Sent().Statement)
+}
+
+func (a *release) needs(bool) officer.Needs {
+	return officer.NeedsToSign(&a.first().Whole().Header, a.first().Body)
+}
+
+func (a *release) signsFor(*request) hotline.ID { return a.first().Statement.ID }
 
 // releaseSummary names the act of releasing a draft in one sentence.
 func (r *request) releaseSummary(i *session.Session, d *view.Draft) string {
@@ -89,9 +88,10 @@ func (r *request) releaseSummary(i *session.Session, d *view.Draft) string {
 
 // MobileReview returns what the desk's page for a release shows, for a telephone.
 func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.DraftReview {
-	x := &draftToRelease{draft: d}
-	page := x.layOut(&request{Request: in}, i, signingPage{})
-	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, SigningReview: x.shown.Load(),
+	r, a := &request{Request: in}, i.PrepareRelease(d)
+	review, _ := a.Review(r.Context(), r.Formatter()) // that of a release never fails
+	page := r.layOutDraft(i, d, review, signingPage{})
+	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, Act: a, SigningReview: review,
 		Says: page.Says, Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
 }
 

@@ -115,11 +115,11 @@ func (p *plannedRota) prepare(r *request, i *session.Session) (err error) {
 		}
 		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
 			Seats: c.Seat, Body: c.Ladder.Ladder}
-		u, err := i.Composer().Prepare(r.Context(), m)
+		a, err := i.PrepareMessages(r.Context(), m)
 		if err != nil {
 			return err
 		}
-		p.ladders = append(p.ladders, &newStatement{message: m, unsigned: u})
+		p.ladders = append(p.ladders, newStatementOf(a))
 	}
 	return nil
 }

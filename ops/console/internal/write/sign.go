@@ -4,36 +4,18 @@ import (
 	"maps"
 	"slices"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/view"
 )
 
 // What is signed is what was shown. An act is prepared once and kept in a confirmation. Its review
 // shows the kept act, and [request.sign] signs the kept act. A post only names it: words or ticks
 // that differ lead to a new act with its own review. Nothing else makes a part sign itself.
 //
-// The acts differ in these points:
-//
-//	act                   a post can change  too old after 15 minutes  a retry
-//	newStatements         nothing            until it is tried         sends the same bytes
-//	acknowledgement       nothing            until it is tried         sends the same bytes
-//	proposedReport        the words          until it is tried         sends the same bytes
-//	plannedRota           nothing            until it is tried         sends the same bytes
-//	release               nothing            until it is tried         releases the same draft
-//	bulkAcknowledgement   nothing            never                     goes on with the rest
-//	plannedWarning        its form           always                    goes on from its form
-//	plannedFlood          the ticks          always                    goes on from its result
-//
-// A statement that was tried may be in the log already, and only the same statement settles that.
-// A warning and a flood plan what is missing anew instead. Acknowledgements in bulk get their time
-// of issue when they are signed.
-//
-// A part is checked for news at its button if its page has stored a review in [progress]. A rota,
-// a flood and acknowledgements in bulk store none.
+// A post can change only these: the words of a proposedReport, the form of a plannedWarning, and the
+// ticks of a plannedFlood. officer.Act says when an act is too old, and what a retry sends.
 
 // sign signs and sends an act, and redirects to the result. Posting twice does so once.
 func (r *request) sign(c *confirmation, from entrance) (*web.Response, error) {
@@ -55,8 +37,8 @@ func (r *request) sign(c *confirmation, from entrance) (*web.Response, error) {
 	return r.leadToOutcome(c), nil
 }
 
-// signParts signs the parts that are not signed yet, and stores the outcome. It stops at a part
-// that is too old, or if a colleague's report or a victim's news has come since the review.
+// signParts signs the parts that are not signed yet, and stores the outcome. It stops at the first
+// that fails.
 func (r *request) signParts(c *confirmation) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -65,20 +47,7 @@ func (r *request) signParts(c *confirmation) error {
 		if p.done {
 			continue
 		}
-		if x.expires() && c.isOld(r.Site.Now()) {
-			return officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
-		}
-		signer, seen := c.in.Signer(), p.shown.Load()
-		if seen != nil {
-			signer = signer.Allowing(seen.Consent...)
-		}
-		if seen != nil && !p.tried { // a retry would find our own statement
-			if err := c.in.Composer().ReviewAgain(r.Context(), seen); err != nil {
-				return err
-			}
-		}
-		p.tried = true
-		if err := x.sign(r, c, signer); err != nil {
+		if err := x.sign(r, c, officer.Consent{Shown: p.shown.Load()}); err != nil {
 			return err
 		}
 		p.done = true
@@ -137,7 +106,7 @@ func (fromButton) revise(r *request, c *confirmation) (*web.Response, error) {
 		if !isNew {
 			return web.Redirect(c.path()), nil
 		}
-		if review, err := s.review(r, c.in); err != nil || review.Asks() {
+		if review, err := s.review(r); err != nil || review.Asks(officer.Consent{}) {
 			return web.Redirect(c.path()), nil
 		}
 	}
@@ -159,7 +128,7 @@ type fromWarningForm struct {
 
 func (e fromWarningForm) revise(r *request, c *confirmation) (*web.Response, error) {
 	isAsShown := e.shown.URL() == e.postedURL && maps.EqualFunc(e.shown.Answers, e.postedAnswers, slices.Equal)
-	if isAsShown && !c.isOld(r.Site.Now()) {
+	if isAsShown && officer.CheckAge(c.made, r.Site.Now()) == nil {
 		return nil, nil
 	}
 	return e.planAgain()

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
@@ -82,10 +81,8 @@ type act interface {
 // the mutex of the confirmation.
 type part interface {
 	state() *progress
-	// expires reports whether the part must not be signed once its confirmation is old.
-	expires() bool
 	// sign signs and sends the part. It is not called again after it has succeeded.
-	sign(r *request, c *confirmation, by *officer.Signer) error
+	sign(r *request, c *confirmation, given officer.Consent) error
 }
 
 func partsOf[P part](list []P) (parts []part) {
@@ -97,10 +94,9 @@ func partsOf[P part](list []P) (parts []part) {
 
 // progress says how far a part has come.
 type progress struct {
-	// shown is the review that the officer last saw, or nil. Signing allows the addresses that it
-	// names.
-	shown       atomic.Pointer[officer.SigningReview]
-	tried, done bool
+	// shown is the review that the officer last saw, or nil. Signing passes its doubts.
+	shown atomic.Pointer[officer.SigningReview]
+	done  bool
 }
 
 func (p *progress) state() *progress { return p }
@@ -121,11 +117,7 @@ type signButton struct {
 	Status     hotline.Status  // of a statement that the officer writes or releases, or zero
 }
 
-const (
-	maxConfirmations = 64 // most pending confirmations; a new one evicts the oldest
-	// A confirmation expires after this time, because its statement carries the time of issue.
-	confirmationLifetime = 15 * time.Minute
-)
+const maxConfirmations = 64 // most pending confirmations; a new one evicts the oldest
 
 // confirmation keeps an act from its review until the officer has signed it.
 type confirmation struct {
@@ -142,10 +134,6 @@ type confirmation struct {
 }
 
 func (c *confirmation) path() string { return "/sheet/" + c.Key }
-
-func (c *confirmation) isOld(now time.Time) bool {
-	return elapsed.Between(c.made, now) > confirmationLifetime
-}
 
 // confirmations holds the newest confirmations, the oldest first.
 type confirmations struct {

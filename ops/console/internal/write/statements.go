@@ -2,7 +2,6 @@ package write
 
 import (
 	"cmp"
-	"sync"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console/internal/session"
@@ -15,48 +14,48 @@ import (
 type newStatement struct {
 	progress
 	says     string // one sentence that says what the officer is about to sign
+	act      *officer.Act
 	message  *officer.Message
 	unsigned *officer.Unsigned
 	onSent   func() // if set, runs once when the statement is sent
+}
 
-	reviewing sync.Mutex // a review adds to what its message knows
-	raw       [][]byte   // the signed statements, kept for retries
-	sent      *view.Sent
+// newStatementOf returns the statement of an act that has only one.
+func newStatementOf(a *officer.Act) *newStatement {
+	return &newStatement{act: a, message: a.Parts[0].Message, unsigned: a.Parts[0].Unsigned}
 }
 
 // prepareStatement prepares a message for signing, under the usual summary.
 func (r *request) prepareStatement(i *session.Session, m *officer.Message) (*newStatement, error) {
-	u, err := i.Composer().Prepare(r.Context(), m)
+	a, err := i.PrepareMessages(r.Context(), m)
 	if err != nil {
 		return nil, err
 	}
-	return &newStatement{says: r.signingSummary(i, m), message: m, unsigned: u}, nil
+	s := newStatementOf(a)
+	s.says = r.signingSummary(i, m)
+	return s, nil
 }
 
-// redirectToConfirmation prepares a message and redirects to its confirmation page. summary
-// describes the act in one sentence. onSent, if not nil, runs once when the statement is sent.
-func (r *request) redirectToConfirmation(i *session.Session, m *officer.Message, summary string,
-	onSent func()) (*web.Response, error) {
-	if err := i.Courier().SendFile(r.Context(), m); err != nil {
-		return nil, err
-	}
-	u, err := i.Composer().Prepare(r.Context(), m)
+// prepareForm is prepareStatement for the answers to a form.
+func (r *request) prepareForm(i *session.Session, k hotline.Kind, about string, answers officer.Answers) (*newStatement, error) {
+	f := officer.FormOf(k)
+	i.Reader().Expect(r.Context(), f.Needs(about, answers))
+	a, err := i.Prepare(r.Context(), f, about, answers)
 	if err != nil {
 		return nil, err
 	}
-	s := &newStatement{says: summary, message: m, unsigned: u, onSent: onSent}
-	return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
+	s := newStatementOf(a)
+	s.says = r.signingSummary(i, s.message)
+	return s, nil
 }
 
 // review reviews the statement as things are now.
-func (s *newStatement) review(r *request, i *session.Session) (*officer.SigningReview, error) {
-	s.reviewing.Lock()
-	defer s.reviewing.Unlock()
-	return i.Composer().ReviewMessage(r.Context(), r.Formatter(), s.message)
+func (s *newStatement) review(r *request) (*officer.SigningReview, error) {
+	return s.act.Review(r.Context(), r.Formatter())
 }
 
 func (s *newStatement) layOut(r *request, i *session.Session, frame signingPage) (*confirmationPage, error) {
-	review, err := s.review(r, i)
+	review, err := s.review(r)
 	if err != nil {
 		return nil, err
 	}
@@ -69,25 +68,14 @@ func (s *newStatement) layOut(r *request, i *session.Session, frame signingPage)
 	return page, nil
 }
 
-func (s *newStatement) expires() bool { return !s.tried }
-
-func (s *newStatement) sign(r *request, c *confirmation, by *officer.Signer) (err error) {
-	if s.raw == nil {
-		if s.raw, err = by.SignAll(s.unsigned); err != nil {
-			return err
-		}
-	}
-	hitKey := ""
-	if h := s.message.Hit; h != nil {
-		hitKey = h.Key
-	}
-	if s.sent, err = by.SendAll(r.Context(), s.raw, hitKey); err != nil {
+func (s *newStatement) sign(r *request, c *confirmation, given officer.Consent) error {
+	if err := s.act.Sign(r.Context(), given); err != nil {
 		return err
 	}
 	if s.onSent != nil {
 		s.onSent()
 	}
-	c.in.NoteSigning(s.sent)
+	c.in.NoteSigning(s.act.Sent())
 	return nil
 }
 
@@ -135,7 +123,7 @@ func (a *newStatements) showError(r *request, err error) *web.Response {
 func (a *newStatements) parts() []part { return partsOf(a.list) }
 
 func (a *newStatements) outcome(r *request, c *confirmation) string {
-	return cmp.Or(a.back, pathAfterSigning(r.Context(), c.in, a.list[0].sent.Statement))
+	return cmp.Or(a.back, pathAfterSigning(r.Context(), c.in, a.list[0].act.Sent().Statement))
 }
 
 func (a *newStatements) needs(signing bool) officer.Needs {

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/view"
 )
 
 // prepareAcknowledgement prepares the acknowledgement of a statement. A post signs it at once, if
@@ -92,14 +93,12 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &release{drafts: []*draftToRelease{{draft: d}}}
+	released := []*view.Draft{d}
 	if d.Statement.Header.Kind == hotline.KindInquiry { // A corrected request of a flood has new lists.
 		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, each list gets its own release.
-		for _, list := range bystate.ListsOf(d, drafts) {
-			a.drafts = append(a.drafts, &draftToRelease{draft: list})
-		}
+		released = append(released, bystate.ListsOf(d, drafts)...)
 	}
-	return r.storeConfirmationAndRedirect(i, a), nil
+	return r.storeConfirmationAndRedirect(i, &release{act: i.PrepareRelease(released...)}), nil
 }
 
 // withdrawDraft takes a draft out of the group. It goes to the draft's case, which says what is

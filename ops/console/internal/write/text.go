@@ -3,16 +3,13 @@ package write
 import (
 	"crypto/rand"
 	"crypto/sha256"
-	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 )
 
@@ -23,6 +20,9 @@ func handleSendText(r *request, i *session.Session) (*web.Response, error) {
 		if value := r.PostFormValue(name); value != "" {
 			a[name] = []string{value}
 		}
+	}
+	if a.Text(schema.Precedence) == hotline.Priority.String() {
+		delete(a, schema.Precedence) // The box begins with it, and a phrase has its own urgency.
 	}
 	s, err := r.prepareText(i, a)
 	if err != nil {
@@ -49,54 +49,9 @@ func (r *request) digestOfPost(i *session.Session) string {
 }
 
 func (r *request) prepareText(i *session.Session, a officer.Answers) (*newStatement, error) {
-	f := officer.FormOf(hotline.KindText)
-	i.Reader().Expect(r.Context(), f.Needs("", a))
-	m, err := i.Composer().Fill(r.Context(), f, "", a)
-	if err != nil {
-		return nil, err
-	}
-	m, err = r.sayAsButtonDoes(i, m, a)
-	if err == nil && prose.AsksForAction(a.Text(schema.Text)) {
-		err = r.makeAsUrgentAsAttack(i, m)
-	}
-	if err != nil {
-		return nil, err
-	}
 	// The box showed the strictest label of the whole case, which the officer relies on.
-	m.TLP = hotline.StrictestTLP(m.TLP, r.TLPFromForm(schema.TLP))
-	return r.prepareStatement(i, m)
-}
-
-// sayAsButtonDoes turns a victim's message with a phrase about the traffic into what the button for
-// that phrase signs, so that auditors see it where they can. Other messages stay as they are.
-func (r *request) sayAsButtonDoes(i *session.Session, text *officer.Message, a officer.Answers) (*officer.Message, error) {
-	says := casefile.PhraseIn(text.Kind, text.Body)
-	if says == 0 || text.Case == nil || i.Convention().Suite < hotline.Suite3 || !i.MaySignKind(hotline.KindInformation) {
-		return text, nil
-	}
-	f, err := i.Reader().FileOfCase(r.Context(), *text.Case)
-	if err != nil {
-		return nil, err
-	}
-	words := f.Words(i.Party())
-	n := slices.IndexFunc(words, func(w casefile.Attack) bool { return w.Victim == i.Party() && slices.Contains(text.To, w.Other) })
-	if n < 0 {
-		return text, nil
-	}
-	word := officer.Answers{schema.To: {string(words[n].Other)}, schema.Case: {words[n].About.ID.String()}, schema.Traffic: {says.String()}}
-	rest := slices.DeleteFunc(strings.Split(a.Text(schema.Text), "\n"), func(line string) bool {
-		return strings.TrimSpace(line) == casefile.Phrase(says)
-	})
-	if others := strings.TrimSpace(strings.Join(rest, "\n")); others != "" {
-		word[schema.Text] = []string{others}
-	}
-	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindInformation), "", word)
-	if err != nil {
-		return nil, err
-	}
-	m.Precedence = min(m.Precedence, text.Precedence)
-	m.TLP = hotline.StrictestTLP(m.TLP, text.TLP)
-	return m, nil
+	a[schema.Quoted] = []string{r.TLPFromForm(schema.TLP).String()}
+	return r.prepareForm(i, hotline.KindText, "", a)
 }
 
 var refusedTextTemplate = web.NewTemplate[*web.ComposeBox]("talk")

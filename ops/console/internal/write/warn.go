@@ -345,7 +345,10 @@ func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Wa
 	if len(w.Steps) == 0 {
 		return nil
 	}
-	review := i.Composer().ReviewWarning(r.Context(), r.Formatter(), w)
+	review, err := w.Review(r.Context(), r.Formatter())
+	if err != nil {
+		return err
+	}
 	d.Cautions.Grave, d.Sources = r.newCautions(review).Grave, review.Sources
 	// The form can serve as the review only for a detection, an assessment and an alert to one
 	// state. Anything larger, or probably wrong, gets a review page.

@@ -2,7 +2,6 @@ package write
 
 import (
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"example.org/hotline/hotline"
@@ -21,8 +20,7 @@ type plannedWarning struct {
 	usualAct
 	progress
 	*officer.Warning
-	form      atomic.Pointer[unsent.Form] // replaced if signing stops after the case was opened
-	reviewing sync.Mutex                  // a review adds to what its messages know
+	form atomic.Pointer[unsent.Form] // replaced if signing stops after the case was opened
 }
 
 func newPlannedWarning(w *officer.Warning, form *unsent.Form) *plannedWarning {
@@ -32,9 +30,10 @@ func newPlannedWarning(w *officer.Warning, form *unsent.Form) *plannedWarning {
 }
 
 func (w *plannedWarning) show(r *request, c *confirmation, frame signingPage) *web.Response {
-	w.reviewing.Lock()
-	review := c.in.Composer().ReviewWarning(r.Context(), r.Formatter(), w.Warning)
-	w.reviewing.Unlock()
+	review, err := w.Review(r.Context(), r.Formatter())
+	if err != nil {
+		return web.ErrorView(r.Request, err, w.form.Load().TypedText())
+	}
 	return warningReviewTemplate.Show(r.TranslateFormText("warn-review"), r.newWarningReview(c.in, w, review, frame))
 }
 

@@ -72,16 +72,16 @@ func (r *request) saveWarning(i *session.Session, u *unsent.Form) (*web.Response
 }
 
 func (w *plannedWarning) parts() []part            { return []part{w} }
-func (w *plannedWarning) expires() bool            { return true }
 func (w *plannedWarning) needs(bool) officer.Needs { return officer.NeedsOfWarning("") }
 
 func (w *plannedWarning) outcome(_ *request, c *confirmation) string { return c.in.CaseURL(*w.Case) }
 
-func (w *plannedWarning) sign(r *request, c *confirmation, by *officer.Signer) error {
-	if err := by.ResubmitPendingWarnings(r.Context()); err != nil {
+func (w *plannedWarning) sign(r *request, c *confirmation, given officer.Consent) error {
+	if err := c.in.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
 		return err
 	}
-	sent, err := by.Warn(r.Context(), w.Warning)
+	err := w.Sign(r.Context(), given)
+	sent := w.Sent().All()
 	c.in.NoteSigning(sent...)
 	switch form := w.form.Load(); {
 	case err == nil:

@@ -2,6 +2,7 @@ package write
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -78,29 +79,15 @@ func (r *request) addRequestUnlessDrafted(i *session.Session, list []*newStateme
 // prepareWord prepares a list of one statement about an attack. It is as urgent as that attack,
 // unless it says that the traffic has ended. Its label is no wider than label, which may be zero.
 func (r *request) prepareWord(i *session.Session, kind hotline.Kind, a officer.Answers, label hotline.TLP) ([]*newStatement, error) {
-	f := officer.FormOf(kind)
-	i.Reader().Expect(r.Context(), f.Needs("", a))
-	m, err := i.Composer().Fill(r.Context(), f, "", a)
-	if err == nil && cmp.Or(m.Confirms, casefile.PhraseIn(m.Kind, m.Body)) != hotline.TrafficEnded {
-		err = r.makeAsUrgentAsAttack(i, m)
+	a = maps.Clone(a)
+	hasEnded := a.Text(schema.Traffic) == hotline.TrafficEnded.String() ||
+		casefile.PhraseIn(hotline.KindText, &hotline.Note{Text: a.Text(schema.Text)}) == hotline.TrafficEnded
+	if !hasEnded {
+		a[schema.OfAttack] = []string{"yes"}
 	}
-	if err != nil {
-		return nil, err
+	if label != 0 {
+		a[schema.Quoted] = []string{label.String()}
 	}
-	m.TLP = hotline.StrictestTLP(m.TLP, label)
-	s, err := r.prepareStatement(i, m)
+	s, err := r.prepareForm(i, kind, "", a)
 	return []*newStatement{s}, err
-}
-
-// makeAsUrgentAsAttack raises the precedence of a message for one state to that of the attack. A
-// form would propose this precedence, but a message that is sent with a button has no form.
-func (r *request) makeAsUrgentAsAttack(i *session.Session, m *officer.Message) error {
-	if m.Case == nil || len(m.To) != 1 {
-		return nil
-	}
-	f, err := i.Reader().FileOfCase(r.Context(), *m.Case)
-	if err == nil {
-		m.Precedence = min(m.Precedence, f.Urgency(m.To[0]))
-	}
-	return err
 }

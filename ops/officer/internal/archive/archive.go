@@ -472,7 +472,8 @@ func (a *archive) listInbox(r *desk.InboxRequest) *desk.InboxView {
 			v.More = true
 			break
 		}
-		if a.list[i-1].st.Raw != nil { // skip statements whose file is damaged
+		st := a.list[i-1].st
+		if st.Raw != nil && r.TakesLabel(st.Label()) { // without Raw, its file is damaged
 			v.Items = append(v.Items, a.inboxItem(i))
 		}
 	}

@@ -78,6 +78,8 @@ func (m *Message) take(in *form.Input) {
 	}
 	if in.TLP != 0 {
 		m.TLP, m.defaultTLP = in.TLP, 0
+	} else {
+		m.setDefaultTLP(hotline.StrictestTLP(m.TLP, in.Quoted))
 	}
 	m.Status, m.Precedence = cmp.Or(in.Status, m.Status), cmp.Or(in.Precedence, m.Precedence)
 	m.Notify, m.Verdict, m.Answers, m.Always = in.Notify, in.Verdict, in.Answers, in.Always

@@ -275,7 +275,7 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 		m.Status = st.Header.Status
 	}
 	if in.TLP == 0 {
-		m.setDefaultTLP(hotline.StrictestTLP(st.Header.TLP, hotline.TLPAmber))
+		m.setDefaultTLP(hotline.StrictestTLP(st.Header.TLP, hotline.TLPAmber, in.Quoted))
 	}
 	q.Incident, q.Severity = cmp.Or(q.Incident, asked.Incident), cmp.Or(q.Severity, asked.Severity)
 	if len(hotline.TrafficOf(q).Rows) == 0 {

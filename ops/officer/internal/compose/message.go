@@ -58,6 +58,7 @@ type Message struct {
 	typedMarks   reading.Marks   // the label and the status that the author's words name
 	quoted       hotline.TLP     // the label of the text that the desk proposed, or zero
 	remarks      []remark
+	logged       []hotline.TrafficRow // the entered rows that come from a log
 
 	own       *history.Own // nil unless the program has helped to write the body
 	withheld  []Withholding
@@ -84,12 +85,20 @@ func (m *Message) Header() hotline.Header {
 		Digest: m.digest}
 }
 
-// SaysSomethingAbroad reports whether a message has readers in other parties and anything to check.
-// An acknowledgement without a note has nothing, and so never waits for the case to be fetched.
-func SaysSomethingAbroad(m *Message) bool {
-	return len(m.To)+len(m.Notify) > 0 && m.Kind != hotline.KindNetworks &&
-		(m.Kind != hotline.KindAcknowledgement || view.TextOf(m.Body) != "")
+// NeedsCheck reports whether a message has anything that an officer could have repeated. An
+// acknowledgement without a note has nothing, and so never waits for the case to be fetched.
+func NeedsCheck(m *Message) bool {
+	switch m.Kind {
+	case hotline.KindNetworks, hotline.KindLadder:
+		return false
+	case hotline.KindAcknowledgement:
+		return view.TextOf(m.Body) != ""
+	}
+	return true
 }
+
+// LoggedRows returns the rows of a message that the officer has entered from a log.
+func LoggedRows(m *Message) []hotline.TrafficRow { return m.logged }
 
 // Message is a released type, so what the later steps need of it are functions, and no methods.
 
@@ -164,12 +173,15 @@ func Bodies(m *Message) (list []hotline.Body) {
 }
 
 // NarrowLabel narrows a label that the officer has not chosen to that of the strictest value in the
-// message.
+// message. No doubt stops a detection, so its label is narrowed even if the officer has chosen it.
 func NarrowLabel(m *Message) {
-	if m.TLP != m.defaultTLP {
+	if m.TLP != m.defaultTLP && m.Kind != hotline.KindDetection {
 		return
 	}
 	bodies := Bodies(m)
+	if file := m.known.InFile(); file != nil {
+		bodies = append(bodies, file)
+	}
 	label := m.known.Label(m.TLP, bodies...)
 	if label < m.known.Label(m.TLP) {
 		m.raise = nil
@@ -186,7 +198,7 @@ type Raise struct {
 	Label hotline.TLP
 	// Values are what Cases have under the label. Both are nil if the label is that of a flood.
 	Values []string
-	Cases  []hotline.CaseID
+	Cases  []hotline.ID // or statements outside any case
 }
 
 // RaiseOf returns why other cases have given a message its label, or nil if they have not.
@@ -291,4 +303,19 @@ func SplitByAddressees(m *Message) (list []*Message) {
 		list = append(list, &part)
 	}
 	return list
+}
+
+// LeaveCaseOfOthers lets a request for help open a case of its own, if it goes to a state outside a
+// case that another party has opened. Only that party could bring the state in. The request keeps
+// the status and the label of the case.
+func (s *Composer) LeaveCaseOfOthers(m *Message) {
+	if m.Kind != hotline.KindAssistanceRequest || m.Case == nil || m.Case.Party == s.Party() {
+		return
+	}
+	for _, p := range m.To {
+		takesPart := func(e *history.Entry) bool { return e.From == p || slices.Contains(e.To, p) }
+		if !slices.ContainsFunc(s.From.Case.Entries, takesPart) {
+			m.Case, m.Re = nil, nil
+		}
+	}
 }

@@ -17,9 +17,6 @@ import (
 // record of duties and a file's TLP label. It refuses a position on an option that does not exist,
 // and a question that fails checkAndSaltQuestion.
 func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotline.Body) error {
-	if in.EndDate != "" {
-		m.addRemark("date-alone", "date", in.EndDate, "time", in.EndDate+" 23:59")
-	}
 	switch b := m.Body.(type) {
 	case *hotline.Question:
 		b.Record = cmp.Or(s.From.Record, b.Record)

@@ -302,6 +302,11 @@ func (s *Composer) enteredTraffic(m *Message, in *form.Input) (_ hotline.Traffic
 	}
 	m.addPastedRowsRemarks(p)
 	m.addFutureRowsRemark(plan.Merge(p.Traffic(), c.Traffic), s.Time())
+	for _, row := range p.Rows {
+		if in.IsLog && row.Guessed&reading.NoTime == 0 {
+			m.logged = append(m.logged, row.TrafficRow)
+		}
+	}
 	m.undated = c.Undated()
 	for _, row := range p.With(reading.NoTime) {
 		m.undated.Add(row.TrafficRow)

@@ -221,3 +221,18 @@ func TakenBack(cases ...*history.Case) (wrong plan.Values) {
 // Observed returns the rows of our detection without what our corrections have taken back. The
 // detection itself is never corrected, since it stays in our log.
 func Observed(c *history.Case) hotline.Traffic { return TakenBack(c).TakeBackFromTraffic(c.Traffic) }
+
+// WrittenAt returns the time up to which the author of a draft can have read our log.
+func WrittenAt(d *view.Draft) hotline.Time {
+	issued := d.Whole().Header.Issued
+	return min(issued, cmp.Or(d.Since, issued)) // the author's clock may be ahead
+}
+
+// LoggedRows returns the rows of a draft that its author's desk has taken for lines of a log. A
+// draft does not say that. But a typed row with another state's secret would have made it strict.
+func LoggedRows(d *view.Draft) []hotline.TrafficRow {
+	if d.Statement.Header.TLP.MayPassOn() || sources.IsRound(d.Body) {
+		return view.TrafficOf(d.Body).Rows
+	}
+	return nil
+}

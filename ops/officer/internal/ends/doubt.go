@@ -228,3 +228,23 @@ func (d *Doubt) Answers(b *codebook.Book, suite uint64) []Answer {
 	}
 	return slices.Concat(accusing, sparing)
 }
+
+// Blamed is what the standing statements of a case say about its attackers.
+type Blamed struct {
+	Values    []string // sources, indicators and networks
+	Rows      []hotline.TrafficRow
+	Incidents []string
+}
+
+// IsCalledIn reports whether a new row is a call to an attacker's server. Other traffic to a blamed
+// address may be an attack on a relay, and stays as it is.
+func (b Blamed) IsCalledIn(row hotline.TrafficRow) bool {
+	if !slices.Contains(b.Values, row.Target) || slices.Contains(b.Values, row.Source) {
+		return false
+	}
+	attacks := slices.DeleteFunc(slices.Clone(b.Rows), func(x hotline.TrafficRow) bool { return x.Source != row.Target })
+	isSameService := func(x hotline.TrafficRow) bool { return x.SourcePort != 0 && x.SourcePort == row.TargetPort }
+	isFromVictim := func(x hotline.TrafficRow) bool { return x.Target == row.Source }
+	return len(attacks) == 0 || seq.Overlap(b.Incidents, calledTypes) ||
+		slices.ContainsFunc(attacks, isSameService) || slices.ContainsFunc(b.Rows, isFromVictim)
+}

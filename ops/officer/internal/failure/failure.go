@@ -39,6 +39,10 @@ type Failure struct {
 	Code   string `json:"code"`
 	Text   string `json:"text"`
 	Next   string `json:"next,omitempty"`
+	// Despite holds the codes of all doubts that have stopped an act. Code is the first.
+	Despite []string `json:"despite,omitempty"`
+	// Case is the id of the case that a stopped warning has opened all the same.
+	Case string `json:"case,omitempty"`
 
 	name string // key in the codebook's group "failure"; if "", the text of Code is used
 	args []any
@@ -63,7 +67,7 @@ func (f *Failure) Error() string {
 func (f *Failure) Write(w io.Writer, asJSON bool) {
 	if asJSON {
 		line, err := json.Marshal(map[string]*Failure{"error": {Code: f.Code, Text: hotline.Printable(f.Text),
-			Next: hotline.Printable(f.Next)}})
+			Next: hotline.Printable(f.Next), Despite: f.Despite, Case: f.Case}})
 		if err == nil {
 			fmt.Fprintf(w, "%s\n", line)
 			return
@@ -92,6 +96,21 @@ func SayWrong(formField, textKey string, args ...any) error {
 	f := &Failure{Effect: Invalid, Field: formField, Code: CodeUsage, name: textKey, args: args}
 	f.Text = f.localize(codebook.Open(codebook.English))
 	return f
+}
+
+// Stop returns the failure of an act that has doubts with these codes. text tells of them all. A
+// person meets it only for a doubt that has come since the review, and then sees the new review.
+func Stop(codes []string, text, hint string) error {
+	return &Failure{Code: codes[0], Text: text, Next: hint, Despite: codes, name: "new-doubt"}
+}
+
+// InOpenCase returns the failure of a warning that was stopped after its detection.
+func InOpenCase(stop error, in hotline.CaseID) error {
+	f, id := *Explain(stop), in.ID.Short()
+	f.Effect, f.Case = Refused, in.ID.String()
+	f.Text = "case " + id + " is open, but the warning has stopped: " + f.Text
+	f.Next = strings.TrimPrefix(f.Next+"; hotline warn "+id+" goes on with this case", "; ")
+	return &f
 }
 
 // WithHint returns err as a failure whose hint is next.
@@ -174,7 +193,7 @@ func (f *Failure) localize(b *codebook.Book) string {
 func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 	switch {
 	case f.name != "":
-		if text = f.localize(b); f.Text != f.localize(codebook.Open(codebook.English)) {
+		if text = f.localize(b); f.Despite == nil && f.Text != f.localize(codebook.Open(codebook.English)) {
 			detail = f.Text
 		}
 	case f.Field != "" && f.Code == string(hotline.CodeMalformed):

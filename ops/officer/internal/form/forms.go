@@ -374,6 +374,7 @@ func (f *Form) Needs(subject string, a Answers) needs.Needs {
 		n.Hits, n.Networks = subject != "", true
 	}
 	n.Networks = n.Networks || history.Decides(f.Kind)
+	n.Strict = n.Strict || history.Decides(f.Kind)
 	return n
 }
 

@@ -27,7 +27,6 @@ import (
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict/dayonly"
 )
 
 // Input is a filled form, parsed. Nothing after [Parse] looks up an answer by its name.
@@ -42,6 +41,8 @@ type Input struct {
 	// how many the officer has entered, there or in the body.
 	Observations  []string
 	Rows          int
+	IsLog         bool           // they are lines of a log, and not rows that somebody has typed
+	Pasted        []string       // see schema.Pasted
 	Targets       []netip.Prefix // what the officer says is the addressee's
 	Wrong, Remove []string       // what a follow-up takes out
 	// StillSeen holds the addresses that we see although they were taken back. It is nil unless the
@@ -59,7 +60,6 @@ type Input struct {
 	Attendance                  uint8         // the chosen one of AttendanceWords, from 1; or 0
 	Withhold                    []hotline.BodyPart
 	Attached                    string // path of the file that follows evidence
-	EndDate                     string // the end of a vote or a notice, if it has no time of day
 	WholeBody                   bool   // the officer gave the body as JSON
 
 	answers    Answers
@@ -81,7 +81,6 @@ func ReferencesOf(subjectID string, a Answers) References {
 
 // Parse reads the answers to a form about subjectID, under the convention in force at now.
 func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, now hotline.Time) (*Input, error) {
-	endDate := dayonly.Date(cmp.Or(a.Text(schema.Closes), a.Text(schema.Until)))
 	a, err := Normalized(a)
 	if err != nil {
 		return nil, err
@@ -91,7 +90,8 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 		ReplaceObservations: a.isYes(schema.ReplaceObservations), WholeBody: a.Text(schema.WholeBody) != "",
 		answers: f.withAnswersFromOutcomes(f.withAttendance(a)), convention: c}
 	in.Kind = in.Form.Kind
-	in.EndDate = endDate
+	in.Pasted = a[schema.Pasted]
+	in.IsLog = a.isYes(schema.LogFile) || !slices.ContainsFunc(a[schema.Observation], hasTypedRow)
 	if seen, answered := a[schema.StillSeen]; answered {
 		in.StillSeen = append([]string{}, seq.Without(seen, "", NoRows)...)
 	}

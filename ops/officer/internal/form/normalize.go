@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/strict/dayonly"
 )
 
 // Normalized returns a copy of the answers with party codes, ids, times and networks converted to
@@ -64,6 +65,8 @@ func normalizerFor(fieldName string) func(string) ([]string, error) {
 		return one(needs.PlainID)
 	case fieldName == schema.Language:
 		return one(func(text string) string { return strings.ReplaceAll(strict.Bare(text), "_", "-") })
+	case fieldName == schema.Closes, fieldName == schema.Until:
+		return one(normalizeEnd)
 	case WhenOf(fieldName) != 0:
 		return one(normalizeTime)
 	}
@@ -78,6 +81,14 @@ func normalizeTime(text string) string {
 		return text
 	}
 	return t.UTC().Format("2006-01-02T15:04:05.999Z")
+}
+
+// normalizeEnd is normalizeTime for the end of a vote or a notice. A date alone includes that day.
+func normalizeEnd(text string) string {
+	if date := dayonly.Date(text); date != "" {
+		return date + "T23:59:59Z"
+	}
+	return normalizeTime(text)
 }
 
 // splitList splits a text at the separators of a list in any of the desk's languages.

@@ -211,3 +211,16 @@ func describeOffer(offer reading.Offer, way string, c reading.Context) string {
 	}
 	return way + " gives " + strings.Join(rows, ", ")
 }
+
+// hasTypedRow reports whether a text has a row as people type one: an arrow, and little else. Such
+// a row may repeat what another state has told us.
+func hasTypedRow(text string) bool {
+	const mostWords = 8
+	for line := range strings.Lines(text) {
+		hasArrow := strings.Contains(line, "->") || strings.Contains(line, "→")
+		if hasArrow && !strings.HasPrefix(line, "#!") && len(strings.Fields(line)) <= mostWords {
+			return true
+		}
+	}
+	return false
+}

@@ -124,17 +124,31 @@ func (s *Asker) awaitsOurAnswer(victim hotline.Party) bool {
 }
 
 // proposedPrecedence makes whatever asks for action or reports traffic as urgent as the attack, and
-// an answer as urgent as its request. Scripts keep the lower default in g.Message.
+// an answer as urgent as its request. That the traffic has ended need not wake anybody.
 func (s *Asker) proposedPrecedence(g *Guide, answers form.Answers) hotline.Precedence {
-	asks := g.Kind == hotline.KindInquiry || g.Kind == hotline.KindAssistanceRequest ||
-		answers.Text(schema.Traffic) == hotline.TrafficContinues.String() || form.IsFollowUp(g.Kind) && reportsTraffic(answers)
-	switch c := cmp.Or(s.From.Earlier, s.From.Case); {
-	case (g.Kind == hotline.KindReply || g.Kind == hotline.KindAssistanceResponse) && g.Subject != nil:
+	usual, text := g.Message.Precedence, answers.Text(schema.Text)
+	isAnswer := g.Kind == hotline.KindReply || g.Kind == hotline.KindAssistanceResponse
+	if isAnswer && g.Subject != nil {
 		return g.Subject.Header.Precedence
-	case asks && c != nil:
-		return min(g.Message.Precedence, c.File.Urgency(s.Party()))
 	}
-	return g.Message.Precedence
+
+	says := casefile.PhraseIn(hotline.KindText, &hotline.Note{Text: text})
+	_ = form.ParseCodeInto(answers, schema.Traffic, form.TrafficWords, &says) // the form refuses a bad one
+	isMessage := g.Kind == hotline.KindText || g.Kind == hotline.KindInformation
+	isStep := prose.AsksForAction(text) || answers.Text(schema.OfAttack) != "" ||
+		says != hotline.TrafficEnded && (reportsTraffic(answers) || answers.Text(schema.Onward) != "")
+	asks := g.Kind == hotline.KindInquiry || g.Kind == hotline.KindAssistanceRequest
+	isUrgent := asks || says == hotline.TrafficContinues || isMessage && isStep || form.IsFollowUp(g.Kind) && reportsTraffic(answers)
+	c := cmp.Or(s.From.Earlier, s.From.Case)
+	if c == nil || !isUrgent {
+		return usual
+	}
+
+	concerned := s.Party()
+	if to := answers[schema.To]; isMessage && len(to) == 1 && s.From.Earlier == nil {
+		concerned = hotline.Party(to[0]) // a case may hold attacks on several states
+	}
+	return min(usual, c.File.Urgency(concerned))
 }
 
 // dropRestrictedCodes removes the proposed codes whose source some of the readers may not see.
@@ -243,9 +257,12 @@ func passBackDefaults(r *view.ReplyState) form.Answers {
 	return a
 }
 
-// AddToEarlierLists returns the answers of a command line with the indicators and networks that the
-// addressees of a follow-up have already. A form shows these for editing, but a flag only adds.
-func (s *Asker) AddToEarlierLists(f *form.Form, a form.Answers) (form.Answers, error) {
+// addToEarlierLists returns the answers with the indicators and networks that the addressees of a
+// follow-up have already. A form shows these for editing, but an option only adds.
+func (s *Asker) addToEarlierLists(f *form.Form, a form.Answers) (form.Answers, error) {
+	if !form.IsFollowUp(f.Kind) {
+		return a, nil
+	}
 	var chosen hotline.TLP
 	_ = form.ParseTLPInto(a, &chosen) // the form refuses a bad label
 	m, _, err := s.CopyHeaderFromSubject(f, chosen)
@@ -255,7 +272,7 @@ func (s *Asker) AddToEarlierLists(f *form.Form, a form.Answers) (form.Answers, e
 	}
 	a = maps.Clone(a)
 	for name, earlier := range (form.Answers{schema.Indicator: told.Facts.Indicators, schema.Network: told.Facts.Networks}) {
-		if given := form.NonEmptyValues(a, name); len(given) > 0 {
+		if given := form.NonEmptyValues(a, name); len(given) > 0 && isOption(a, name) {
 			a[name] = seq.Union(earlier, given)
 		}
 	}

@@ -20,19 +20,24 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Question is a field of a form with all that an officer needs to answer it.
 type Question struct {
 	form.Field
-	Label     codebook.Key  // the question in words
-	Choices   []form.Choice // possible answers that fit the other answers; nil means free text
-	Usual     []string      // the answers offered as defaults
-	Must      bool          // the statement needs an answer
-	Prominent bool          // the answer is optional, but the officer is always asked for it
-	Time      bool          // the answer is a time
-	Words     int           // word limit; 0 means none
-	Asks      []string      // the convention's decision questions, for the field "answer"
+	Label   codebook.Key  // the question in words
+	Choices []form.Choice // possible answers that fit the other answers; nil means free text
+	Usual   []string      // the answers offered as defaults
+	// Guessed is set if Usual is no safe default. It counts only once a person has seen it.
+	Guessed   bool
+	Must      bool     // the statement needs an answer
+	Prominent bool     // the answer is optional, but the officer is always asked for it
+	Time      bool     // the answer is a time
+	Words     int      // word limit; 0 means none
+	Asks      []string // the convention's decision questions, for the field "answer"
+
+	isInherited bool // Compose takes Usual from the subject by itself
 }
 
 // Guide holds the questions of a form, with choices and defaults, for interactive use.
@@ -148,6 +153,11 @@ func (s *Asker) ReadRows(k hotline.Kind, a form.Answers) (*reading.Result, error
 // BuildQuestions sets g.Questions. The defaults for the coded facts come from subject.
 func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answers) {
 	usual := s.defaultAnswers(g, subject, answers)
+	inherited := form.Answers{}
+	if facts := view.FactsOf(subject); facts != nil {
+		inherited = form.AnswersFromFacts(facts)
+	}
+	inherited[schema.To] = hotline.Strings(g.Message.To)
 	maps.Copy(usual, g.onward)
 	maps.Copy(usual, g.request)
 	maps.Copy(usual, g.passBack)
@@ -178,8 +188,12 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 			s.setLimits(g, &q, answers)
 			s.setChoices(g, &q, answers)
 		}
+		q.isInherited = len(q.Usual) > 0 && slices.Equal(q.Usual, inherited[q.Name])
+		_, isPassedBack := g.passBack[q.Name] // our own part of the traffic may go on
+		revives := q.Name == schema.State && !q.isInherited && slices.Contains(q.Usual, "ongoing")
+		q.Guessed = isPassedBack || revives
 		if q.Must && len(q.Choices) == 1 {
-			q.Usual = s.proposeOnlyChoice(g, &q)
+			s.proposeOnlyChoice(g, &q)
 		}
 		if q.Must || q.Choices == nil || len(q.Choices) > 0 {
 			g.Questions = append(g.Questions, q)
@@ -187,26 +201,41 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 	}
 }
 
-// proposeOnlyChoice returns the default of a question with one choice.
-func (s *Asker) proposeOnlyChoice(g *Guide, q *Question) []string {
+// proposeOnlyChoice sets the default of a question with one choice. That only one party can be
+// addressed does not show that it is the right one.
+func (s *Asker) proposeOnlyChoice(g *Guide, q *Question) {
 	only := q.Choices[0].Answer
-	if q.Name == schema.To && !slices.Contains(q.Usual, only) && s.mayMeanAnother(g, hotline.Party(only)) {
-		return nil
+	isAddressee := q.Name == schema.To || q.Name == schema.Notify
+	isShown := !isAddressee || slices.Contains(q.Usual, only) || s.listsSourceOfHit(g, hotline.Party(only))
+	if !isShown && q.Name == schema.To && s.mayMeanAnother(g, hotline.Party(only)) {
+		q.Usual = nil
+		return
 	}
-	return []string{only}
+	q.Usual, q.Guessed = []string{only}, !isShown
 }
 
-// mayMeanAnother reports whether the only party that can be addressed need not be the one that is
-// meant: a report may name another, or that one has left. Scripts ask about a hit without naming
-// the party, so only its own list can rule it out there.
+// listsSourceOfHit reports whether a party lists a source of the hit that an inquiry is about.
+func (s *Asker) listsSourceOfHit(g *Guide, p hotline.Party) bool {
+	h, owners := g.Message.Hit, s.From.Owners
+	if h == nil || owners == nil || g.Kind != hotline.KindInquiry {
+		return false
+	}
+	return slices.ContainsFunc(ends.Origins(h), func(source string) bool { return slices.Contains(owners.Of(history.Addr(source)), p) })
+}
+
+// mayMeanAnother reports whether something speaks against the only party that can be addressed: a
+// report may name another, that one may have left, or a state of another convention lists the
+// sources.
 func (s *Asker) mayMeanAnother(g *Guide, only hotline.Party) bool {
 	h, owners := g.Message.Hit, s.From.Owners
 	if h == nil || g.Kind != hotline.KindInquiry {
 		return g.request != nil || profile.HasAnyLeft(&s.Profile)
 	}
-	isListed := func(source string) bool { return slices.Contains(owners.Of(history.Addr(source)), only) }
-	return profile.HasAnyLeft(&s.Profile) && owners != nil && owners.HasList(only) &&
-		!slices.ContainsFunc(ends.Origins(h), isListed)
+	if owners == nil {
+		return false
+	}
+	return profile.HasAnyLeft(&s.Profile) && owners.HasList(only) ||
+		owners.BelongElsewhere([]hotline.Party{only}, seq.Map(ends.Origins(h), history.Addr)...)
 }
 
 // hasRowsToTurn reports whether a statement of kind k has observations of our own that are new to

@@ -131,8 +131,13 @@ func (s *Asker) correctable(to ...hotline.Party) *history.Told {
 }
 
 // InsteadOf returns the form and the answers that take the place of a follow-up to a party that we
-// have not warned. The form is nil if f needs no other.
+// have not warned, or of a victim's phrase. The form is nil if f needs no other.
 func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.Answers, error) {
+	if f.Kind == hotline.KindText {
+		if a := s.insteadOfText(given); a != nil {
+			return form.Of(hotline.KindInformation), a, nil
+		}
+	}
 	var to hotline.Party
 	readers, about := s.unwarnedAddressees(f), s.From.Subject
 	if readers != nil {

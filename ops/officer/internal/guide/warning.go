@@ -64,16 +64,26 @@ func WarningFormSection(fieldName string) (heading codebook.Key) {
 
 // Unanswered returns a failure that names the required questions without a default, or nil.
 func Unanswered(missing []Question) error {
-	var names []string
-	for _, q := range missing {
-		if q.Must && len(q.Usual) == 0 {
-			names = append(names, "--"+q.Name)
-		}
-	}
-	if names == nil {
+	names := seq.Map(unanswered(missing), func(name string) string { return "--" + name })
+	if len(names) == 0 {
 		return nil
 	}
 	return failure.SayWrong("", "warning-needs", "list", strings.Join(names, ", "))
+}
+
+func unanswered(missing []Question) (names []string) {
+	for _, q := range missing {
+		if q.Must && len(q.Usual) == 0 {
+			names = append(names, q.Name)
+		}
+	}
+	return names
+}
+
+// LacksOnlyAddressee reports whether a warning lacks nothing but its addressee. A script may rely on
+// the lists of networks for that, which another state can change at any time.
+func LacksOnlyAddressee(missing []Question) bool {
+	return slices.Equal(unanswered(missing), []string{schema.To})
 }
 
 // Planner divides the answers of a warning among its three forms. A form that lacks an answer
@@ -84,8 +94,9 @@ type Planner struct {
 	Given  form.Answers
 	// Proposes is set for a desk that shows every default. It gets all questions even after a
 	// refusal.
-	Proposes        bool
-	Attended        bool   // a person answers the questions, at a terminal or in a form
+	Proposes bool
+	// Attended is set if a person answers the questions, and so sees a default that is a guess.
+	Attended        bool
 	DefaultReleaser string // the releaser to propose, or ""
 
 	// The results so far, as in officer.Warning.
@@ -196,6 +207,7 @@ func (p *Planner) givenAnswersForForm(f *form.Form) form.Answers {
 	if f.Kind != hotline.KindDetection && !p.Source.Named {
 		// The observed traffic goes only into the detection. Later statements take from there the
 		// rows that concern their addressee.
+		a[schema.Pasted] = p.Given[schema.Observation] // its words may contradict their direction
 		delete(a, schema.Observation)
 	}
 	if f.Kind != hotline.KindDetection && p.targets != nil {
@@ -260,12 +272,8 @@ func (p *Planner) chooseAddressees() error {
 	q := Question{Field: form.Field{Name: schema.To, Many: true, Commas: true}, Label: "write.warn-ask-to",
 		Usual:   hotline.Strings(history.SortedParties(slices.Concat(proposed, src.notified))),
 		Choices: profile.AddresseeChoices(&p.Profile, m.Kind, p.statusSoFar(m, p.Given))}
-	mayMeanAnother := p.Proposes && profile.HasAnyLeft(&p.Profile) // the victim may be the one that left
-	if len(q.Choices) == 1 && p.isRuledOut(hotline.Party(q.Choices[0].Answer), history.Targets(p.Hit, p.Traffic.Rows)...) {
-		mayMeanAnother = true
-	}
-	if len(q.Choices) == 1 && !mayMeanAnother {
-		q.Usual = []string{q.Choices[0].Answer}
+	if len(q.Choices) == 1 && len(q.Usual) == 0 && p.mayGuess(hotline.Party(q.Choices[0].Answer)) {
+		q.Usual, q.Guessed = []string{q.Choices[0].Answer}, true
 	} else if len(q.Choices) > 2 {
 		q.Choices = append(q.Choices, form.Choice{Answer: form.Everybody, Text: "write.everybody"})
 	}
@@ -292,10 +300,16 @@ func (p *Planner) chooseAddressees() error {
 	return nil
 }
 
+// mayGuess reports whether to propose the only other state, although no address shows that it is the
+// victim. The victim may also be a state that has left, or one of another convention.
+func (p *Planner) mayGuess(only hotline.Party) bool {
+	return p.Attended && !profile.HasAnyLeft(&p.Profile) && !p.isRuledOut(only, history.Targets(p.Hit, p.Traffic.Rows)...)
+}
+
 // isRuledOut reports whether targets are not to be proposed as those of a party, because states of
-// another convention list them. A script keeps its defaults.
+// another convention list them.
 func (p *Planner) isRuledOut(party hotline.Party, targets ...netip.Addr) bool {
-	return p.Attended && p.From.Owners != nil && p.From.Owners.BelongElsewhere([]hotline.Party{party}, targets...)
+	return p.From.Owners != nil && p.From.Owners.BelongElsewhere([]hotline.Party{party}, targets...)
 }
 
 // proposeParties returns the parties that list a target as theirs, and the party whose inquiry the
@@ -404,7 +418,7 @@ func (p *Planner) planAssessment() (form.Answers, error) {
 		return nil, err
 	}
 	for _, q := range g.Questions {
-		if p.Proposes && q.Must && len(q.Usual) == 0 {
+		if p.Proposes && q.Must && len(q.Usual) == 0 { // these decide the case, so nobody signs them unseen
 			q.Usual = p.neutralDefaultAnswer(q.Name)
 		}
 		usual := q.Usual

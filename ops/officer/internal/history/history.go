@@ -3,8 +3,8 @@
 // signing all ask it. It is pure.
 //
 // A row, indicator or network belongs to the party that first named it in our log. It is ours if
-// our own detection has it too. Other cases are searched for its owner only if the statement names
-// a host, a hash, or an address that is neither ours nor in this case's rows.
+// our own detection has it too. Addresses, host names and hashes are also looked up in the recent
+// strict statements of all cases, and outside any; see provenance.go.
 //
 // A new statement takes the strictest label of these:
 //   - the case, and a report or inquiry that the case has adopted;

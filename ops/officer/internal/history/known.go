@@ -114,7 +114,7 @@ type Circumstances struct {
 	Down       []hotline.Party // for an urgent statement: the parties whose lines are down
 	Drafts     []view.Draft
 	Reported   []*Entry  // for a report of an event: our recent ones of its kind
-	Quotable   []*Entry  // for a handover: the recent statements of all parties
+	Quotable   []Quoted  // for a handover: the recent strict statements of all parties
 	Announced  Announced // for a statement that calls some traffic an attack
 }
 
@@ -133,18 +133,31 @@ type Known struct {
 	// statement that seems to hold another party's restricted value; HasOwners is then set.
 	Seen      []*Entry
 	HasOwners bool
-	// Elsewhere holds the newest statements of all parties, once HasRecent is set.
+	// Elsewhere holds the newest statements of all parties, and Hits those that wait in triage.
+	// They are fetched with Seen, as further sources of a value.
 	Elsewhere []*Entry
+	Hits      []hotline.Hit
+
+	// Strict holds the recent statements under RED and AMBER+STRICT, once HasStrict is set.
+	Strict    []Quoted
+	HasStrict bool
+
+	Detection *hotline.Detection   // the body of the statement, if it is a detection
+	Logged    []hotline.TrafficRow // its rows that come from a log
+	Attached  *Attachment          // nil without a file
+	// Written is the time of a draft, or zero. Its author cannot have repeated what came later.
+	Written hotline.Time
 
 	trail   []*Case
 	victims [][]netip.Addr // of each of cases(), as far as they have been worked out
 	labels  map[string]labelled
+	origins map[string]*provenance
 }
 
-// labelled is the strictest label of a value, and the first of the known cases that gives it.
+// labelled is the label of a word, and the case that gives it. Outside a case, in is a statement.
 type labelled struct {
 	label hotline.TLP
-	in    *Case
+	in    hotline.ID
 }
 
 func (k *Known) cases() []*Case { return append([]*Case{k.Case}, k.Linked...) }
@@ -164,7 +177,7 @@ func (k *Known) Find(id hotline.ID) *Entry {
 func (k *Known) Label(floor hotline.TLP, bodies ...hotline.Body) hotline.TLP {
 	label := hotline.StrictestTLP(hotline.TLPAmber, floor, k.Case.Label(), k.PassedBack())
 	for _, b := range bodies {
-		for _, word := range Words(b) {
+		for _, word := range WordsAndValues(b) {
 			label = hotline.StrictestTLP(label, k.LabelOf(word))
 		}
 	}
@@ -179,30 +192,39 @@ func (k *Known) allLabels() map[string]labelled {
 		return k.labels
 	}
 	k.labels = map[string]labelled{}
-	for _, c := range k.cases() {
-		for value, label := range c.Labels() {
-			// Another case shares sentences by chance, but no addresses or host names.
-			counts := c == k.Case || slices.Contains(k.trail, c) || Addr(value).IsValid() || isName(value)
-			if had := k.labels[value].label; counts && hotline.StrictestTLP(had, label) != had {
-				k.labels[value] = labelled{label, c}
-			}
+	narrow := func(word string, x labelled) {
+		if had := k.labels[word].label; hotline.StrictestTLP(had, x.label) != had {
+			k.labels[word] = x
 		}
+	}
+	isSeen := func(word string) bool { return k.provenance()[word] != nil && k.provenance()[word].isSeen }
+	for _, c := range k.Trail() {
+		for word, label := range c.labelsExcept(isSeen) {
+			narrow(word, labelled{label, c.ID.ID})
+		}
+	}
+	// Another case shares sentences by chance, but no values.
+	for value, p := range k.provenance() {
+		narrow(value, labelled{p.Label, p.in})
 	}
 	return k.labels
 }
 
+// Reconsider must be called after a change of what is known.
+func (k *Known) Reconsider() { k.labels, k.origins = nil, nil }
+
 // OnlyElsewhere returns the values of some bodies that other cases have under a label, and those
 // cases. It returns nil if the statement's own case has one of the values under that label.
-func (k *Known) OnlyElsewhere(label hotline.TLP, bodies ...hotline.Body) (values []string, cases []hotline.CaseID) {
+func (k *Known) OnlyElsewhere(label hotline.TLP, bodies ...hotline.Body) (values []string, cases []hotline.ID) {
 	for _, b := range bodies {
-		for _, word := range Words(b) {
+		for _, word := range WordsAndValues(b) {
 			switch x := k.allLabels()[word]; {
 			case x.label != label:
-			case x.in == k.Case:
+			case x.in == k.Case.ID.ID:
 				return nil, nil
 			default:
 				values = append(values, word)
-				cases = append(cases, x.in.ID)
+				cases = append(cases, x.in)
 			}
 		}
 	}
@@ -210,7 +232,10 @@ func (k *Known) OnlyElsewhere(label hotline.TLP, bodies ...hotline.Body) (values
 }
 
 // Link adds cases to compare with.
-func (k *Known) Link(cases ...*Case) { k.Linked, k.labels = append(k.Linked, cases...), nil }
+func (k *Known) Link(cases ...*Case) {
+	k.Linked = append(k.Linked, cases...)
+	k.Reconsider()
+}
 
 // LinkTrail adds a case that passes on an inquiry of Case, or whose inquiry Case passes on.
 func (k *Known) LinkTrail(c *Case) {
@@ -225,14 +250,20 @@ func (k *Known) Trail() []*Case { return append([]*Case{k.Case}, k.trail...) }
 // that we passed on, if it is stricter than AMBER. Even an outcome's code tells of such an answer.
 func (k *Known) PassedBack() (label hotline.TLP) {
 	for _, c := range k.trail {
-		if c.Origin() == nil || k.Case.Find(*c.Origin()) == nil {
-			continue
-		}
-		for _, e := range c.Entries {
-			isAnswer := e.From != c.Self && e.Kind != hotline.KindAcknowledgement
-			if isAnswer && !cmp.Or(e.Label(), hotline.TLPAmber).MayPassOn() {
-				label = hotline.StrictestTLP(label, e.Label())
-			}
+		label = hotline.StrictestTLP(label, k.StrictAnswerIn(c))
+	}
+	return label
+}
+
+// StrictAnswerIn is PassedBack for one case of the trail.
+func (k *Known) StrictAnswerIn(c *Case) (label hotline.TLP) {
+	if c.Origin() == nil || k.Case.Find(*c.Origin()) == nil {
+		return 0
+	}
+	for _, e := range c.Entries {
+		isAnswer := e.From != c.Self && e.Kind != hotline.KindAcknowledgement
+		if isAnswer && !cmp.Or(e.Label(), hotline.TLPAmber).MayPassOn() {
+			label = hotline.StrictestTLP(label, e.Label())
 		}
 	}
 	return label
@@ -282,4 +313,11 @@ func (k *Known) SharedWith(p hotline.Party) []netip.Addr {
 		list = append(list, c.Shared(p)...)
 	}
 	return list
+}
+
+// SentList is a list of contacts or of networks that our party has sent.
+type SentList struct {
+	Author string
+	Time   hotline.Time
+	Bodies []hotline.Body // of its parts; nil if this officer cannot read them
 }

@@ -60,6 +60,11 @@ func (c *Case) StrictestLabel() hotline.TLP {
 // sentence. Its keys are spelled as by Words. Once a report has named a value, repeating or quoting
 // it under a stricter label makes no secret of it.
 func (c *Case) Labels() map[string]hotline.TLP {
+	return c.labelsExcept(func(string) bool { return false })
+}
+
+// labelsExcept ignores the labels that other parties give to the words for which isSeen is true.
+func (c *Case) labelsExcept(isSeen func(word string) bool) map[string]hotline.TLP {
 	labels, reported := map[string]hotline.TLP{}, map[string]bool{}
 	for _, e := range c.Entries {
 		label := e.Label()
@@ -67,7 +72,7 @@ func (c *Case) Labels() map[string]hotline.TLP {
 			continue
 		}
 		visitWords(e.Body, func(word string, telling bool) {
-			if telling && !reported[word] {
+			if telling && !reported[word] && (e.From == c.Self || !isSeen(word)) {
 				labels[word], reported[word] = hotline.StrictestTLP(labels[word], label), casefile.IsReport(e.Kind)
 			}
 		})

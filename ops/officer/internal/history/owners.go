@@ -181,23 +181,6 @@ func (k *Known) Restricted(readers []hotline.Party) Restricted {
 	return r
 }
 
-// RestrictedAnywhere is Restricted with the values of other recent cases, which only an officer can
-// have brought into this one.
-func (k *Known) RestrictedAnywhere(readers []hotline.Party) Restricted {
-	wide := Known{Case: k.Case, Owners: k.Owners, Seen: k.Seen, trail: slices.Clip(k.trail)}
-	for _, c := range k.Linked {
-		wide.Seen = append(slices.Clip(wide.Seen), c.Ours(hotline.KindDetection)...)
-	}
-	others := slices.DeleteFunc(slices.Clone(k.Elsewhere), func(e *Entry) bool {
-		return e.Case == nil || slices.ContainsFunc(k.Trail(), func(c *Case) bool { return c.ID == *e.Case })
-	})
-	slices.SortFunc(others, func(a, b *Entry) int { return cmp.Compare(a.Index, b.Index) })
-	for _, list := range seq.Group(others, func(e *Entry) hotline.CaseID { return *e.Case }) {
-		wide.trail = append(wide.trail, New(*list[0].Case, k.Case.Self, list))
-	}
-	return wide.Restricted(readers)
-}
-
 // mayRestrict spares most statements the search for owners.
 func (k *Known) mayRestrict() bool {
 	strict := func(e *Entry) bool {
@@ -233,8 +216,7 @@ func (r Restricted) Except(o Own) Restricted {
 		delete(r.Codes, word)
 	}
 	for word := range r.Words {
-		// An allowed address is so in each spelling, such as a network of one.
-		if in := addressesIn(word); len(in) > 0 && seq.Covers(o.Allowed, in) {
+		if IsAllowed(word, o.Allowed) {
 			delete(r.Words, word)
 		}
 	}
@@ -246,6 +228,12 @@ func (r Restricted) Except(o Own) Restricted {
 		}
 	}
 	return r
+}
+
+// IsAllowed reports whether a value is an allowed address in any spelling, such as a network of one.
+func IsAllowed(value string, allowed []netip.Addr) bool {
+	in := addressesIn(value)
+	return len(in) > 0 && seq.Covers(allowed, in)
 }
 
 // isCopyOf reports whether a row is another, perhaps without its target.

@@ -125,12 +125,6 @@ func isName(word string) bool {
 		len(indicators.FilterUnrecognised([]string{word})) == 0
 }
 
-// HasNames reports whether a body holds a host name, a hash or the like.
-func HasNames(b hotline.Body) (found bool) {
-	visitWords(b, func(word string, telling bool) { found = found || telling && isName(word) })
-	return found
-}
-
 // Texts returns every text of a body.
 func Texts(b hotline.Body) (list []string) {
 	visitTexts(reflect.ValueOf(b), false, func(text string, _ bool) { list = append(list, text) })
@@ -150,4 +144,13 @@ func ReadUndated(u *reading.Undated, b hotline.Body) {
 	if rows := view.TrafficOf(b).Rows; len(rows) > 0 {
 		u.Read(rows, Texts(b))
 	}
+}
+
+// WordsAndValues is [Words] with those of [Values] that no text spells.
+func WordsAndValues(b hotline.Body) []string {
+	list := Words(b)
+	if e, ok := b.(*hotline.Evidence); ok && e.File != nil {
+		list = append(list, e.File.Hash.String())
+	}
+	return list
 }

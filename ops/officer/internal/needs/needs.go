@@ -26,6 +26,7 @@ type Needs struct {
 	Drafts    bool
 	Hits      bool
 	Networks  bool // the newest list of each party
+	Strict    bool // the recent statements under RED and AMBER+STRICT
 	Notices   bool // the newest advance notices; query.Log adds the request
 	// Inbox is the length of an unfiltered list of the newest statements, whose texts are read too.
 	Inbox uint64
@@ -42,9 +43,8 @@ type Needs struct {
 	// case adopts.
 	Origins bool
 
-	quotable bool
-	inCase   *hotline.CaseID // our log may lack the statement that gave this case its id
-	lists    []*desk.Request
+	inCase *hotline.CaseID // our log may lack the statement that gave this case its id
+	lists  []*desk.Request
 }
 
 // ToSign returns what the checks before signing a statement read. If only its kind is known so
@@ -58,7 +58,7 @@ func ToSign(h *hotline.Header, body hotline.Body) Needs {
 	n.Networks = n.Networks || h.Kind == hotline.KindAlert
 	n.Notices = slices.Contains(Accusations, h.Kind)
 	n.Drafts = n.Drafts || casefile.IsReport(h.Kind)
-	n.quotable = h.Kind == hotline.KindHandover && body != nil
+	n.Strict = h.Kind == hotline.KindHandover || body != nil && len(history.Values(body)) > 0
 	if h.Re != nil {
 		n.Statements = []string{h.Re.String()}
 	}
@@ -148,7 +148,7 @@ func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
 		add(true, Ours(k, now-RepeatSpan))
 	}
 	add(n.Origins, &desk.Request{Inbox: OnwardInquiriesSince(max(0, now-RecentSpan))})
-	add(n.quotable, InHandover(now))
+	add(n.Strict, Strict(now))
 	add(n.Networks, Gather(ofKind(hotline.KindNetworks, 0), desk.OnlyLatest, 0))
 	return append(list, n.lists...)
 }
@@ -158,15 +158,25 @@ func Ours(k hotline.Kind, since hotline.Time) *desk.Request {
 	return Gather(ofKind(k, max(0, since)), desk.OnlyOurs, MostReports)
 }
 
-// InHandover returns the request for the newest statements whose words a handover may repeat.
-func InHandover(now hotline.Time) *desk.Request {
-	return Quotable(now, hotline.KindAdvanceNotice, hotline.KindSuspension, hotline.KindAdmission)
+// OurLists returns the request for our newest lists of contacts or of networks.
+func OurLists(k hotline.Kind) *desk.Request { return Ours(k, 0) }
+
+// Strict returns the request for the recent statements under RED and AMBER+STRICT that can hold an
+// officer's words.
+func Strict(now hotline.Time) *desk.Request {
+	r := desk.InboxRequest{Since: max(0, now-RecentSpan), Strict: true}
+	for _, rules := range hotline.Kinds() {
+		isList := slices.Contains([]hotline.Kind{hotline.KindContacts, hotline.KindNetworks, hotline.KindPicture}, rules.Kind)
+		if rules.Sealed && !isList || rules.Kind == hotline.KindAutomaticAlert {
+			r.Kinds = append(r.Kinds, rules.Kind)
+		}
+	}
+	return Gather(r, 0, 0)
 }
 
-// Quotable returns the request for the newest statements about attacks and requests, and of more
-// kinds.
-func Quotable(now hotline.Time, more ...hotline.Kind) *desk.Request {
-	kinds := slices.Concat(history.DecidingKinds, more, []hotline.Kind{hotline.KindText, hotline.KindQuestion, hotline.KindConsult,
+// Quotable returns the request for the newest statements about attacks and requests.
+func Quotable(now hotline.Time) *desk.Request {
+	kinds := slices.Concat(history.DecidingKinds, []hotline.Kind{hotline.KindText, hotline.KindQuestion, hotline.KindConsult,
 		hotline.KindAssistanceRequest})
 	return Gather(desk.InboxRequest{Kinds: kinds, Since: max(0, now-RecentSpan)}, 0, MostReports)
 }

@@ -22,7 +22,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 	known = cmp.Or(known, &history.Known{Case: history.OfHit(s.Party(), nil)})
 	c, rules := known.Case, h.Kind.Rules()
 	urgent := (h.Precedence == hotline.Flash || h.Precedence == hotline.Immediate) && rules.Delivered && !s.Offline()
-	hasVictims := h.Kind == hotline.KindAlert && c.Traffic.HasTargets()
+	hasVictims := (h.Kind == hotline.KindAlert || len(h.Notify) > 0) && c.Traffic.HasTargets()
 	n := needs.ToFindRepetition(h)
 	n.Status, n.Drafts, n.Networks = urgent, n.Drafts || hasVictims, hasVictims && known.Owners == nil
 	s.Expect(ctx, n)
@@ -43,9 +43,8 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 		x.Drafts, _ = s.Drafts(ctx)
 	}
 	if h.Kind == hotline.KindHandover && h.TLP != hotline.TLPRed {
-		var err error
-		x.Quotable, err = OpenNewest(ctx, s.Log, needs.InHandover(s.Time()))
-		x.Unanswered = x.Unanswered || err != nil && !failure.IsSingleStatementError(err)
+		found := s.ReadStrict(ctx)
+		x.Quotable, x.Unanswered = found.List, x.Unanswered || found.Partial
 	}
 	if urgent {
 		x.Down = s.linesDown(ctx)

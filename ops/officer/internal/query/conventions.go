@@ -77,14 +77,3 @@ func readNetworksCopy(dir string) *history.Owners {
 	}
 	return o
 }
-
-type attendedKey struct{}
-
-// Attended marks the work of a command that asks a person each question. It may then go without a
-// default on which a script relies.
-func (*Log) Attended(ctx context.Context) context.Context {
-	return context.WithValue(ctx, attendedKey{}, true)
-}
-
-// IsAttended reports whether ctx comes from [Log.Attended].
-func IsAttended(ctx context.Context) bool { return ctx.Value(attendedKey{}) != nil }

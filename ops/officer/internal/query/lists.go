@@ -16,10 +16,21 @@ import (
 // maxList limits the bytes of a list of sources that a desk reads into memory.
 const maxList = 128 << 20
 
-// ReadList fetches the file of a list of sources from our group, and parses it strictly. Only its
-// sealed form touches the disk.
+// ReadList fetches the file of a list of sources from our group, and parses it strictly.
 func ReadList(ctx context.Context, s *Log, list hotline.Body) ([]hotline.TrafficRow, error) {
-	f := list.(*hotline.Evidence).File
+	text, err := s.fetchFile(ctx, list.(*hotline.Evidence).File)
+	if err != nil {
+		return nil, err
+	}
+	parsed, err := flood.ParseList(text)
+	if err != nil {
+		return nil, err
+	}
+	return parsed.Sources.Rows(), nil
+}
+
+// fetchFile returns the content of a file that our group has. Only its sealed form touches the disk.
+func (s *Log) fetchFile(ctx context.Context, f *hotline.File) ([]byte, error) {
 	sealed, err := os.CreateTemp(s.Settings.Home, "sealed-*")
 	if err != nil {
 		return nil, err
@@ -40,11 +51,7 @@ func ReadList(ctx context.Context, s *Log, list hotline.Body) ([]hotline.Traffic
 	if uint64(len(text)) != f.Size || sha256.Sum256(text) != f.Hash {
 		return nil, failure.Say(hotline.CodeMalformed, "", "file-differs")
 	}
-	parsed, err := flood.ParseList(text)
-	if err != nil {
-		return nil, err
-	}
-	return parsed.Sources.Rows(), nil
+	return text, nil
 }
 
 // AddLists fills in [history.Entry.Listed] for our statements in a case. A list that cannot be read

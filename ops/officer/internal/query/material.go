@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -84,6 +85,9 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 	id, err := s.addSubject(ctx, &from, f, r)
 	if err == nil && f.About == "" && from.Hit == nil && from.Report == nil && r.Subject != "" {
 		v, st, body, failed := s.ReadNamed(ctx, r.Subject)
+		if f.Kind == hotline.KindInquiry && failure.IsNotFound(failed) {
+			_, failed = s.Hit(ctx, r.Subject) // most requests are about a hit
+		}
 		if st == nil {
 			return from, failed
 		}
@@ -94,7 +98,7 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 			// Or the form would default to the victim's case and party.
 			from.Subject, id = nil, nil
 		}
-		if from.Hit != nil && profile.HasAnyLeft(&s.Profile) { // the sources may be that party's
+		if from.Hit != nil && len(from.Hit.SeenFrom()) == 0 { // only the lists can show whose it is
 			from.Owners, from.OwnersErr = s.ReadAddressOwners(ctx)
 		}
 	}
@@ -396,4 +400,45 @@ func (s *Gatherer) fetchRecord(ctx context.Context, q *hotline.Question) (*hotli
 		return nil, failure.SayWrong(schema.Record, "future", "time", view.Clock(from))
 	}
 	return s.Record(ctx, q.Concerned[0], from, until)
+}
+
+// ForWord fetches the statement that a victim's word on the traffic is about, and its case. If id
+// names a reply, that is the inquiry, and replier is the party that has replied.
+func (s *Gatherer) ForWord(ctx context.Context, id string) (from history.Material, replier hotline.Party, err error) {
+	_, st, err := s.FindNamed(ctx, id)
+	if err == nil && st.Header.Kind == hotline.KindReply {
+		replier = st.Header.From
+		_, st, err = s.Conn.Find(ctx, st.Header.Re.String())
+	}
+	if err != nil {
+		return from, "", err
+	}
+	from.InCase = st
+	from.Case, err = s.CaseOf(ctx, st.InCase(), nil)
+	return from, replier, err
+}
+
+// CaseAskingToStop returns the case in which we already ask a party to stop one of some sources, and
+// that attack goes on. It returns nil if there is none, or the log cannot be read.
+func (s *Gatherer) CaseAskingToStop(ctx context.Context, p hotline.Party, status hotline.Status, sources []string) *hotline.CaseID {
+	ours, _ := OpenNewest(ctx, s.Log, needs.Ours(hotline.KindInquiry, s.Time()-needs.RecentSpan))
+	var cases []hotline.CaseID
+	for _, e := range ours {
+		if e.Status == status && e.Case != nil && slices.Contains(e.To, p) {
+			cases = append(cases, *e.Case)
+		}
+	}
+	for _, id := range seq.Unique(cases) {
+		c, err := s.History(ctx, id)
+		if err != nil {
+			return nil
+		}
+		for _, a := range c.File.AttacksFor(profile.Viewpoint(&s.Profile), true) {
+			isOpen := a.GoesOn() && a.Stop != nil && !a.PassedOn && !a.MustAskAnew(s.Party())
+			if isOpen && a.Other == p && seq.Overlap(a.Sources(), sources) {
+				return &id
+			}
+		}
+	}
+	return nil
 }

@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"sync"
 
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
@@ -13,6 +14,15 @@ type Snapshot struct {
 	Owners *history.Owners
 	Drafts []view.Draft // expired ones too
 	bad    []*BadDraft
+
+	readStrict sync.Once
+	strictOnes StrictStatements
+}
+
+// strict reads the strict statements when they are first needed.
+func (x *Snapshot) strict(ctx context.Context, s *Log) StrictStatements {
+	x.readStrict.Do(func() { x.strictOnes = s.readStrict(ctx) })
+	return x.strictOnes
 }
 
 type snapshotKey struct{}

@@ -4,10 +4,12 @@ import (
 	"context"
 	"net/netip"
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -17,20 +19,46 @@ import (
 // Survey fetches what the bodies of a message must be compared with. The lists of networks and
 // other cases are needed only if the bodies hold addresses or host names.
 func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.Header, bodies ...hotline.Body) error {
-	if err := s.linkTrail(ctx, known, h); err != nil {
-		return err
+	goesAbroad := len(h.To)+len(h.Notify) > 0
+	if goesAbroad {
+		if err := s.linkTrail(ctx, known, h); err != nil {
+			return err
+		}
 	}
-	c, rows, mentions := known.Case, known.Case.Rows(), false
 	known.Blind = !(&desk.Officer{Roles: s.Self.Roles}).MayRead()
+	hasValues := slices.ContainsFunc(bodies, func(b hotline.Body) bool { return len(history.Values(b)) > 0 })
+	if hasValues && !known.HasStrict && !known.Blind {
+		ctx, cancel := context.WithTimeout(ctx, lookupTimeout(h.Kind))
+		defer cancel()
+		found := s.ReadStrict(ctx)
+		known.Strict, known.HasStrict, known.Partial = found.List, true, known.Partial || found.Partial
+		known.Reconsider()
+	}
+	if !goesAbroad {
+		return nil
+	}
+	return s.surveyVictims(ctx, known, h, bodies)
+}
+
+// lookupTimeout limits the search for the labels of a statement's values. A slow node must not hold
+// up a warning for long. Anything else can wait rather than go unchecked.
+func lookupTimeout(k hotline.Kind) time.Duration {
+	if slices.Contains(form.WarningKinds, k) {
+		return AdvisoryTimeout
+	}
+	return 5 * AdvisoryTimeout
+}
+
+// surveyVictims fetches what shows whose the addresses in the bodies are.
+func (s *Gatherer) surveyVictims(ctx context.Context, known *history.Known, h *hotline.Header, bodies []hotline.Body) error {
+	hasFile := known.Attached != nil && len(known.Attached.Words) > 0
+	c, rows, mentions, hasNames := known.Case, known.Case.Rows(), hasFile, hasFile
 	var addresses []netip.Addr
 	for _, b := range bodies {
 		more, networks := history.Mentions(b)
 		addresses, rows = append(addresses, more...), append(rows, view.TrafficOf(b).Rows...)
 		mentions = mentions || len(more)+len(networks) > 0
-	}
-	hasNames := slices.ContainsFunc(bodies, history.HasNames)
-	if !mentions && !hasNames {
-		return nil
+		hasNames = hasNames || slices.ContainsFunc(history.Values(b), func(v string) bool { return !history.Addr(v).IsValid() })
 	}
 	if known.Owners == nil && mentions {
 		var err error
@@ -40,37 +68,39 @@ func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.
 			return err
 		}
 	}
+
 	observed := slices.Concat(c.Sources(rows...), history.Targets(c.Hit, c.Rows()))
 	newInquiry := h.Case == nil && h.Re == nil && h.Kind == hotline.KindInquiry
 	if newInquiry {
 		observed = c.Sources() // typed rows may come out of another case, with its label
 	}
-	if !known.HasRecent && (hasNames || slices.ContainsFunc(addresses, func(addr netip.Addr) bool {
+	isUnknown := func(addr netip.Addr) bool {
 		return !slices.Contains(observed, addr) && !known.Owners.Only(addr, s.Party())
-	})) {
-		// Other cases are a second line of defence, which must not hold up a warning.
-		ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
-		defer cancel()
-		all := needs.Quotable(s.Time())
-		s.Conn.Client.Expect(ctx, all)
-		recent, err := s.recentCases(ctx, c.ID, newInquiry)
-		if known.Link(recent...); err == nil {
-			known.Elsewhere, err = OpenNewest(ctx, s.Log, all)
-		}
-		known.HasRecent, known.Partial = true, known.Partial || err != nil
 	}
+	if known.HasRecent || !hasNames && !slices.ContainsFunc(addresses, isUnknown) {
+		return nil
+	}
+	// Other cases are a second line of defence, which must not hold up a warning.
+	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
+	defer cancel()
+	recent, err := s.recentCases(ctx, c.ID, newInquiry)
+	known.Link(recent...)
+	known.HasRecent, known.Partial = true, known.Partial || err != nil
 	return nil
 }
 
 // SurveyOwners fetches what could show that a value is ours after all, or that its owner lets it go
-// on: our detections, and the inquiry that the case adopts. What it cannot fetch stays withheld.
+// on: our detections and hits, the newest statements, and the inquiry that the case adopts. What it
+// cannot fetch stays withheld.
 func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 	defer cancel()
 	seen := needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan)
-	s.Conn.Client.Expect(ctx, seen)
+	newest := needs.Quotable(s.Time())
+	s.Conn.Client.Expect(ctx, seen, newest)
+	s.Expect(ctx, needs.Needs{Hits: s.MayTriage()})
 	var err error
 	if c := known.Case; c.Adopts() != "" && c.Origins == nil {
 		err = addAdoptedCase(ctx, s.Log, c, true)
@@ -78,7 +108,14 @@ func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
 	if err == nil {
 		known.Seen, err = OpenNewest(ctx, s.Log, seen)
 	}
+	if err == nil {
+		known.Elsewhere, err = OpenNewest(ctx, s.Log, newest)
+	}
+	if err == nil && s.MayTriage() {
+		known.Hits, _, err = s.Hits(ctx)
+	}
 	known.HasOwners, known.Partial = true, known.Partial || err != nil
+	known.Reconsider()
 }
 
 // linkTrail adds to what is known of a message the case whose inquiry it passes on, and the cases
@@ -118,7 +155,8 @@ func (s *Gatherer) linkTrail(ctx context.Context, known *history.Known, h *hotli
 	return nil
 }
 
-// maxRecentStatements limits the statements of other cases in which the check looks for victims.
+// maxRecentStatements limits the statements of other cases in which the check looks for victims. It
+// holds for each party, so that one that sends very many hides no victim of the others.
 const maxRecentStatements = 64
 
 // recentCases returns the cases other than except, each with only its recent statements that may
@@ -128,12 +166,15 @@ func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, recei
 		hotline.KindAssessment, hotline.KindAlert, hotline.KindSupplement, hotline.KindInquiry}}
 	s.Conn.Client.Expect(ctx, needs.Gather(r, desk.OnlyOurs, maxRecentStatements))
 	var entries []*history.Entry
+	counts := map[hotline.Party]int{}
 	err = s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
-		if slices.Contains(r.Kinds, it.Kind) && it.Code == "" && it.Case != nil && *it.Case != except &&
-			it.Time >= r.Since && ((it.From == s.Party()) != (it.Kind == hotline.KindInquiry) || received && it.From != s.Party()) {
+		isOfOtherCase := slices.Contains(r.Kinds, it.Kind) && it.Code == "" && it.Case != nil && *it.Case != except
+		namesVictims := (it.From == s.Party()) != (it.Kind == hotline.KindInquiry) || received && it.From != s.Party()
+		if isOfOtherCase && namesVictims && it.Time >= r.Since && counts[it.From] < maxRecentStatements {
+			counts[it.From]++
 			entries = append(entries, &history.Entry{InboxItem: *it})
 		}
-		return it.Time >= r.Since && len(entries) < maxRecentStatements, nil
+		return it.Time >= r.Since, nil
 	})
 	if err == nil {
 		err = s.Conn.OpenEntries(ctx, entries)

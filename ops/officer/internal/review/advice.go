@@ -34,6 +34,9 @@ type adviser struct {
 
 func (x *adviser) advise() {
 	h, rules := &x.Header, x.Header.Kind.Rules()
+	if len(h.Notify) > 0 { // our group may send it as an automatic alert
+		x.addMisdirected()
+	}
 	if x.Header.Kind == hotline.KindAlert && x.Case != nil {
 		x.addMisdirected()
 		x.addOvertaken()
@@ -282,28 +285,32 @@ func IsAlone(h *hotline.Header) bool {
 	return len(h.Authors) < 2 && len(rules.Authors) > 1 && rules.Delivered
 }
 
-// addMisdirected names the readers of an alert who get no targets, while a party that lists those
-// of the case is not warned.
+// addMisdirected names the readers of a warning who get no targets, while a party that lists those
+// of the case is not warned. A reader that has sent no list may own them too.
 func (x *adviser) addMisdirected() {
 	c := x.Around.Case
 	var uninformed []hotline.Party
 	for _, part := range compose.SplitByAddressees(x.Message) {
 		if !view.TrafficOf(part.Body).HasTargets() {
-			uninformed = append(uninformed, part.To...)
+			uninformed = slices.Concat(uninformed, part.To, part.Notify)
 		}
 	}
 	if uninformed == nil || x.Body == nil || !c.Traffic.HasTargets() {
 		return
 	}
 	if x.Around.Owners == nil {
-		x.say(Misdirected, "write.check-owners-unknown")
+		x.say(Unchecked, "write.check-owners-unknown")
 		return
 	}
 	warned := slices.Concat(x.Header.To, draft.Warned(c, x.Around.Drafts))
+	if len(x.Header.Notify) > 0 {
+		warned = slices.Concat(warned, x.Header.Notify, c.Notified())
+	}
 	victims := guide.GroupByVictim(c.Self, x.Around.Owners.Unsettled(), c.Traffic, c.Hit).Proposed
 	if owners := seq.Without(seq.Map(victims, func(v guide.Victim) hotline.Party { return v.Party }), warned...); len(owners) > 0 {
 		x.say(Misdirected, "write.check-misdirected", "parties", x.format.PartyNames(uninformed),
 			"owners", x.format.PartyNames(owners))
+		x.doubtIf(slices.ContainsFunc(uninformed, x.Around.Owners.HasList))
 	}
 }
 
@@ -350,7 +357,7 @@ func (x *adviser) addWiderLabel() {
 	own, source := x.label(), compose.QuotedLabel(x.Message)
 	if x.Header.Kind.Rules().Delivered && x.Header.Kind != hotline.KindAcknowledgement && own != hotline.TLPRed {
 		if source = x.Around.Case.SourceLabel(x.Hit, x.Around.Re); x.Around.Unanswered {
-			x.say(WiderLabel, "write.wider-unknown", "tlp", own.String())
+			x.say(Unchecked, "write.wider-unknown", "tlp", own.String())
 			return
 		}
 	}
@@ -362,8 +369,8 @@ func (x *adviser) addWiderLabel() {
 
 func (x *Part) label() hotline.TLP { return cmp.Or(x.Header.TLP, hotline.TLPAmber) }
 
-// addQuoted finds what a handover repeats of stricter statements: their values, or the first words
-// by which the desk names them.
+// addQuoted finds the words that a handover repeats of stricter statements: their sentences, or the
+// first words by which the desk names them. The check finds their values.
 func (x *adviser) addQuoted() {
 	const shortest = 4
 	var quoted []string
@@ -373,8 +380,9 @@ func (x *adviser) addQuoted() {
 		if e.Body == nil || e.Label() == 0 || e.Label() >= x.label() {
 			continue
 		}
-		labels, before := history.New(hotline.CaseID{}, x.signer.Party(), []*history.Entry{e}).Labels(), len(quoted)
-		quoted = append(quoted, slices.DeleteFunc(slices.Clone(words), func(word string) bool { return labels[word] == 0 })...)
+		labels, before := history.New(hotline.CaseID{}, x.signer.Party(), []*history.Entry{e.Entry}).Labels(), len(quoted)
+		isOther := func(word string) bool { return labels[word] == 0 || history.IsValue(word) }
+		quoted = append(quoted, slices.DeleteFunc(slices.Clone(words), isOther)...)
 		if first := strings.TrimSuffix(codebook.WithoutIsolates(x.format.FirstWords(e.Body)), "…"); len(first) >= shortest &&
 			view.TitleOf(e.Body)+prose.OwnWords(view.TextOf(e.Body)) != "" && strings.Contains(text, first) {
 			quoted = append(quoted, first)
@@ -384,7 +392,7 @@ func (x *adviser) addQuoted() {
 		}
 	}
 	if x.Header.Kind == hotline.KindHandover && x.Around.Unanswered {
-		x.say(WiderLabel, "write.wider-unknown", "tlp", x.label().String())
+		x.say(Unchecked, "write.wider-unknown", "tlp", x.label().String())
 	}
 	if strictest != 0 {
 		x.drawOn(strictest)
@@ -463,7 +471,7 @@ func (x *adviser) addRaise() {
 	}
 	text := x.Text("write.check-raised-flood", "tlp", r.Label.String())
 	if r.Values != nil {
-		cases := seq.Map(r.Cases, func(c hotline.CaseID) string { return c.ID.Short() })
+		cases := seq.Map(r.Cases, hotline.ID.Short)
 		text = x.Text("write.check-raised", "tlp", r.Label.String(), "cases", quoteSome(cases), "list", quoteSome(r.Values))
 	}
 	x.list = append(x.list, Caution{Code: RaisedLabel, Text: text,
@@ -475,6 +483,7 @@ func (x *adviser) addRemarks() {
 	for name, args := range compose.EachRemark(x.Message) {
 		if next := endsHints[name]; next != "" {
 			x.list = append(x.list, Caution{Code: AttackerEnd, Text: x.Say(name, args...), Next: next})
+			x.doubtIf(len(x.Header.To)+len(x.Header.Notify) > 0) // our own log accuses nobody
 		} else if name == "not-relisted" {
 			x.list = append(x.list, Caution{Code: Input, Text: x.Say(name, args...),
 				Next: "hotline confirm ID with --still-seen ADDRESS lists it"})

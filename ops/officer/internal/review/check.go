@@ -16,34 +16,34 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // Check is the part of a review that comes before every signature. A nil Check has found nothing.
 type Check struct {
-	found      Result
-	label      hotline.TLP          // the widest label of the statements
-	retracts   []*history.Entry     // what a correction retracts
-	takesAlong []*history.Entry     // see compose.RetractedWith
-	elsewhere  []*history.Entry     // our statements that go on naming what it takes back
-	lost       []hotline.TrafficRow // whose targets it takes back with their wrong sources
-	waiting    []hotline.ID         // drafted reports that a new one does not build on
-	withheld   []compose.Withholding
-	missing    []compose.Withholding // withheld, as far as a releaser can tell
-	refusal    error                 // why a draft cannot be released
-	relisted   []string              // values that we have taken back as wrong
-	draft      *view.Draft           // what was checked, if it is a draft
-	news       []news                // from victims, since a draft was written
-	later      []laterWord
-	relists    bool     // a correction sends a list of sources anew
-	earlier    bool     // and those of earlier rounds, apart
-	wrong      []string // what it takes back from a round, whose rows may be folded
-	listsAgain bool     // see compose.UnsaidBy
+	found       Result
+	isDetection bool                 // which no doubt stops
+	label       hotline.TLP          // the widest label of the statements
+	retracts    []*history.Entry     // what a correction retracts
+	takesAlong  []*history.Entry     // see compose.RetractedWith
+	elsewhere   []*history.Entry     // our statements that go on naming what it takes back
+	lost        []hotline.TrafficRow // whose targets it takes back with their wrong sources
+	waiting     []hotline.ID         // drafted reports that a new one does not build on
+	withheld    []compose.Withholding
+	missing     []compose.Withholding // withheld, as far as a releaser can tell
+	refusal     error                 // why a draft cannot be released
+	relisted    []string              // values that we have taken back as wrong
+	draft       *view.Draft           // what was checked, if it is a draft
+	news        []news                // from victims, since a draft was written
+	later       []laterWord
+	relists     bool     // a correction sends a list of sources anew
+	earlier     bool     // and those of earlier rounds, apart
+	wrong       []string // what it takes back from a round, whose rows may be folded
+	listsAgain  bool     // see compose.UnsaidBy
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
 // in a case that the officer cannot read. The signer refuses to sign unless the officer has allowed
-// each; see officer.Signer.Allowing.
+// each; see [Consent].
 func (c *Check) Addresses() (list []netip.Addr) {
 	if c == nil {
 		return nil
@@ -60,13 +60,6 @@ func (c *Check) Addresses() (list []netip.Addr) {
 // maxCautioned limits the values that one caution quotes. Victims' addresses are all named, because
 // the officer answers for each.
 const maxCautioned = 5
-
-// Cautions returns the words of what the check has found. A [Review] has them with the rest.
-func (c *Check) Cautions(b *codebook.Book) (list []string) {
-	all := &cautions{Book: b}
-	c.addTo(all)
-	return seq.Map(all.list, func(x Caution) string { return x.Text })
-}
 
 // Refused returns the check of a draft that cannot be released.
 func Refused(why error) *Check { return &Check{refusal: why} }
@@ -93,6 +86,7 @@ func (c *Check) addTo(all *cautions) {
 	all.drawOn(c.found.PassedBack)
 	if c.found.PassedBack != 0 {
 		all.say(PassedBack, "write.check-passed-back", "source", c.found.PassedBack.String())
+		all.doubtIf(c.found.CarriesAnswer)
 	}
 	for _, x := range c.found.Further {
 		all.add(x.code, describeFurtherAnswer(all.Book, x))
@@ -143,6 +137,9 @@ func (c *Check) addTo(all *cautions) {
 		all.say(Unchecked, "write.check-unchecked", "list", strings.Join(unchecked, ", "))
 	} else if c.found.Partial {
 		all.say(Unchecked, "write.check-partial")
+	}
+	if c.found.FilePartial {
+		all.say(Unchecked, "write.check-file-unread")
 	}
 }
 
@@ -233,19 +230,6 @@ func quoteSome(values []string) string {
 	return strings.Join(list, ", ")
 }
 
-// Admit refuses a statement with a victim's address that is not among those allowed.
-func Admit(c *Check, allowed []netip.Addr) error {
-	refused := seq.Map(seq.Without(c.Addresses(), allowed...), netip.Addr.String)
-	if refused == nil {
-		return nil
-	}
-	err := failure.SayWrong("", "victim-address", "list", strings.Join(refused, ", "))
-	if c.found.CaseUnread {
-		err = failure.SayWrong("", "unchecked-address", "list", strings.Join(refused, ", "))
-	}
-	return failure.WithHint(err, "leave it out, or send it on purpose with --allow-address "+strict.Shell(strings.Join(refused, ",")))
-}
-
 // OfMessage compares a message with what is known of it. drafts are those that wait, if it is a
 // follow-up.
 func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
@@ -253,7 +237,7 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 	if err := cmp.Or(checkStatus(known.Case, m), checkAnswerIsOwed(known.Case, m), checkSubjectStands(known.Case, m)); err != nil {
 		return nil, err
 	}
-	c := &Check{label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
+	c := &Check{isDetection: m.Kind == hotline.KindDetection, label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
 		retracts: slices.Concat(x.Retract, x.Lists), takesAlong: compose.RetractedWith(m), relists: len(x.Relist) > 0,
 		listsAgain: compose.UnsaidBy(m) != nil, withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
 	if x.Round != nil {

@@ -29,15 +29,18 @@ type Result struct {
 	Stricter []string
 	Label    hotline.TLP
 	// PassedBack is the label of a further party's answer, if that is stricter than AMBER.
-	PassedBack hotline.TLP
+	// CarriesAnswer is set if the statement repeats that answer.
+	PassedBack    hotline.TLP
+	CarriesAnswer bool
 	// Further holds the answers of further parties that the officer must know of.
 	Further []FurtherAnswer
 	// Assessed is the precedence of the assessment, if the statement is a less urgent alert.
 	Assessed hotline.Precedence
 	// PassedOn holds the values of other parties whose label keeps them from some readers.
 	PassedOn []compose.Withholding
-	// Partial is set if a part of the case could not be compared.
-	Partial bool
+	// Partial is set if a part of the case could not be compared, and FilePartial if a part of the
+	// attached file could not.
+	Partial, FilePartial bool
 	// Unchecked holds the addresses in a statement of an officer who reads no bodies. CaseUnread is
 	// set if its own case may name victims, and not only some other case.
 	Unchecked  []netip.Addr
@@ -47,26 +50,45 @@ type Result struct {
 // Compare checks one statement, and adds to r what it finds.
 func (r *Result) Compare(k *history.Known, h *hotline.Header, body hotline.Body) {
 	readers := slices.Concat(h.To, h.Notify)
+	r.Partial = r.Partial || k.Partial
+	r.compareValues(k, h, body)
+	if file := k.InFile(); file != nil {
+		r.FilePartial = k.Attached.Partial
+		r.compareValues(k, h, file)
+	}
 	if len(readers) == 0 {
 		return
 	}
-	r.Partial = r.Partial || k.Partial || k.Case.Partial
+
+	r.Partial = r.Partial || k.Case.Partial
 	r.PassedBack, r.Further = k.PassedBack(), furtherAnswers(k, h, body)
-	own := cmp.Or(h.TLP, hotline.TLPAmber)
-	for _, word := range history.Words(body) {
-		if label := k.LabelOf(word); label != 0 && label < own && !slices.Contains(r.Stricter, word) {
-			r.Stricter, r.Label = append(r.Stricter, word), hotline.StrictestTLP(r.Label, label)
-		}
-	}
-	if found := k.RestrictedAnywhere(readers).In(body); found != nil {
-		r.PassedOn = append(r.PassedOn, compose.Withholding{Readers: readers, Found: found})
-	}
+	r.CarriesAnswer = r.CarriesAnswer || r.PassedBack != 0 && repeatsStrictAnswer(k, h, body)
 	for _, p := range h.To {
 		if e := k.Case.AssessmentFor(p); e != nil && h.Kind == hotline.KindAlert && e.Precedence < h.Precedence &&
 			!slices.ContainsFunc(k.Case.Alerts(), func(alert *history.Entry) bool { return slices.Contains(alert.To, p) }) {
 			r.Assessed = e.Precedence
 		}
 	}
+}
+
+// compareValues compares the values in a body with the labels under which we have them, and with
+// the parties whose they are.
+func (r *Result) compareValues(k *history.Known, h *hotline.Header, body hotline.Body) {
+	own := cmp.Or(h.TLP, hotline.TLPAmber)
+	for _, word := range history.WordsAndValues(body) {
+		if label := k.LabelOf(word); label != 0 && label < own && !slices.Contains(r.Stricter, word) {
+			r.Stricter, r.Label = append(r.Stricter, word), hotline.StrictestTLP(r.Label, label)
+		}
+	}
+
+	readers := slices.Concat(h.To, h.Notify)
+	if len(readers) == 0 {
+		return
+	}
+	if found := k.PassedOn(body, readers); found != nil {
+		r.PassedOn = append(r.PassedOn, compose.Withholding{Readers: readers, Found: found})
+	}
+
 	if k.Owners == nil {
 		return
 	}

@@ -45,6 +45,7 @@ func (x *adviser) addOtherConventions() {
 		text := c.Describe(x.Book, party, quoteSome(c.Addresses)) + " " +
 			x.Text("write.check-other-convention", "parties", party, "instrument", c.Under.Name)
 		x.list = append(x.list, Caution{Code: code, Text: text, Next: next})
+		x.doubtIf(code == Misdirected && slices.ContainsFunc(h.To, owners.HasList))
 	}
 	for _, other := range owners.Others {
 		if other.Owners == nil && slices.ContainsFunc(all, owners.IsUnlisted) {

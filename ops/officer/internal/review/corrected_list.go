@@ -34,5 +34,5 @@ func (r *Review) AddCorrectedSources(p *view.Formatter, drafts []view.Draft) {
 	}
 	text := p.Text("write.check-list-corrected", "parties", view.JoinParties(x.Header.To), "list", quoteSome(wrong))
 	r.Cautions = append(r.Cautions, Caution{Code: Relisted, Text: text})
-	slices.SortStableFunc(r.Cautions, func(a, b Caution) int { return a.rank() - b.rank() })
+	r.sortCautions()
 }

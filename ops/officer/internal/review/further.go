@@ -49,7 +49,7 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 				case differs || refused:
 					x.code = FurtherAnswers
 				case x.Unattributed && o.Result == hotline.ResultNotFound:
-					x.code = LeftOut // asks no question, because existing scripts expect none here
+					x.code = LeftOut // the codes are right, so it is worth no question
 				default:
 					continue
 				}
@@ -58,6 +58,34 @@ func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (lis
 		}
 	}
 	return list
+}
+
+// repeatsStrictAnswer reports whether a statement tells a victim a result that a further state has
+// given us, in a case where it answers under RED or AMBER+STRICT.
+func repeatsStrictAnswer(k *history.Known, h *hotline.Header, body hotline.Body) bool {
+	ours := h.Outcomes
+	if x := casefile.Of(&hotline.Statement{Header: *h}, 0, body); x.SaysStopped() {
+		ours = append(slices.Clip(ours), hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultDone})
+	}
+	isRepeated := func(theirs view.Outcome) bool {
+		return slices.ContainsFunc(ours, func(o hotline.Outcome) bool {
+			isSame := o.Result == theirs.Result || o.Result == casefile.PassedBackAs(theirs.Result)
+			return o.Request == theirs.Request && theirs.Result != 0 && isSame
+		})
+	}
+
+	for _, c := range k.Trail()[1:] {
+		onward := history.Forwarded(c)
+		if onward == nil || onward.Statement == nil || k.StrictAnswerIn(c) == 0 {
+			continue
+		}
+		for _, theirs := range c.Progress(onward.Statement) {
+			if slices.ContainsFunc(theirs.Outcomes, isRepeated) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // compareWith sets Unsaid and Unattributed for a reply of ours. It reports whether the reply gives

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -58,18 +59,13 @@ func (n news) isPartOf(other news) bool {
 		len(seq.Without(n.sources, other.sources...)) == 0
 }
 
-func writtenAt(d *view.Draft) hotline.Time {
-	issued := d.Whole().Header.Issued
-	return min(issued, cmp.Or(d.Since, issued)) // the author's clock may be ahead
-}
-
 // newsSince returns the news from each addressee of a draft that answers their traffic.
 func newsSince(f *casefile.File, d *view.Draft) (list []news) {
 	h := &d.Whole().Header
 	if !answersTraffic(h) {
 		return nil
 	}
-	written := writtenAt(d)
+	written := draft.WrittenAt(d)
 	for _, victim := range h.To {
 		a, n := f.Between(victim, h.From), news{draft: d.Statement.ID, victim: victim}
 		if a.Traffic != casefile.Seen {
@@ -114,6 +110,7 @@ func (c *cautions) addNews(n news) {
 	c.drawOn(n.label)
 	c.list = append(c.list, Caution{Code: VictimNews, Text: strings.Join(append(sentences, c.Text("next.victim-news")), " "),
 		Next: "hotline withdraw " + n.draft.Short() + " removes the draft"})
+	c.doubtIf(true) // only an answer has such news
 }
 
 // laterWord is news that may have made a draft untrue, other than a victim's complaint.
@@ -128,7 +125,7 @@ type laterWord struct {
 // statement that the traffic has ended or was stopped. For an answer, it is a further state's
 // retraction of its own answer.
 func laterWords(known *history.Known, d *view.Draft) (list []laterWord) {
-	h, written := &d.Whole().Header, writtenAt(d)
+	h, written := &d.Whole().Header, draft.WrittenAt(d)
 	if slices.Contains(h.Requests, hotline.RequestStop) {
 		for _, to := range h.To {
 			switch w := cmp.Or(known.Case.File.Between(h.From, to).LastWords...); {

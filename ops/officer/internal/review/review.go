@@ -3,16 +3,16 @@
 // result, to the author and to the releaser. It is pure.
 //
 // It looks at the finished body for each reader, not at how that came about. It walks every text by
-// reflection, so a new field cannot be missed. It reads the names of files, and not their content.
+// reflection, so a new field cannot be missed. It also reads an attached file, if that is text.
 // A technician reads no bodies, so it finds no victim for one: it says so, and in a case treats
 // each address that is not ours as a victim's.
 //
-// A [Check] is the part of a review that every signature passes, also a program's. The rest is
-// advice: it never stops a signature, and goes without what a slow node does not tell in time.
+// A [Check] compares the values of a statement with what we know of them. The rest of a review goes
+// without what a slow node does not tell in time, and then says so. Some cautions of both are
+// doubts, which stop the act without the signer's [Consent].
 package review
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -57,6 +57,7 @@ const (
 	Alone          Code = "alone"
 	Repeated       Code = "repeated"
 	OtherTarget    Code = "other-target"
+	UndoesList     Code = "undoes-list"
 
 	NotPassed      Code = "not-passed"
 	AskedTwice     Code = "asked-twice"
@@ -82,7 +83,8 @@ const (
 	RaisedLabel    Code = "raised-label"
 )
 
-// notes lists the codes that are worth no question. A person is asked after any other.
+// notes lists the codes that are worth no question, unless a caution is a doubt. A person is asked
+// after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
 	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen, OtherSources,
 	Announced, WakesNobody, NoFacts, RaisedLabel}
@@ -94,6 +96,8 @@ type Caution struct {
 	Next string `json:"next,omitempty"` // what helps on a command line, in English
 	// Notice is the id of the advance notice that the caution tells of, or "".
 	Notice string `json:"notice,omitempty"`
+
+	stops bool // see IsDoubt
 }
 
 // Grave reports whether the statement should probably not leave as it is.
@@ -114,6 +118,8 @@ type Review struct {
 	Label hotline.TLP
 	// Listed holds the rows of a drafted list of sources, as this desk has read them from its file.
 	Listed []hotline.TrafficRow
+	// Each holds the review of each statement, if this one joins several that a page shows apart.
+	Each []*Review
 
 	parts []Part
 }
@@ -151,58 +157,65 @@ func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
 	if r.Sources = seq.Unique(r.Sources); r.Sources != nil {
 		all.add(SourcesMissing, p.Text("write.check-no-sources")+" "+p.Isolate(quoteSome(r.Sources)))
 	}
-	r.Readers, r.Cautions = seq.Unique(r.Readers), seq.Unique(all.list)
+	r.Readers = seq.Unique(r.Readers)
+	r.Cautions = slices.DeleteFunc(seq.Unique(all.list), func(c Caution) bool {
+		asDoubt := c
+		asDoubt.stops = true
+		return c != asDoubt && slices.Contains(all.list, asDoubt) // another part says the same
+	})
 	r.Label = all.strictest
-	slices.SortStableFunc(r.Cautions, func(a, b Caution) int { return a.rank() - b.rank() })
+	r.sortCautions()
 	return r
 }
 
-// Join returns one review for the statements of an act, each of which goes to a single state. It
-// says once what each of the reviews says of its own state.
-func Join(p *view.Formatter, s *profile.Profile, reviews []*Review) *Review {
-	all := &Review{Instrument: s.Settings.Name}
-	var widest hotline.TLP
+// Concat returns one review for statements that are signed together.
+func Concat(s *profile.Profile, reviews []*Review) *Review {
+	all := &Review{Instrument: s.Settings.Name, Each: reviews}
 	for _, r := range reviews {
+		all.Readers = append(all.Readers, r.Readers...)
+		all.Cautions = append(all.Cautions, r.Cautions...)
 		all.Consent = append(all.Consent, r.Consent...)
 		all.parts = append(all.parts, r.parts...)
 		all.Label = hotline.StrictestTLP(all.Label, r.Label)
-		widest = max(widest, r.parts[0].label())
-		for _, c := range r.Cautions {
-			if c.Code == NoSourcePort {
-				c.Text = p.Text("write.flood-no-ports")
-			}
-			all.Cautions = append(all.Cautions, c)
+	}
+	all.Readers, all.Consent, all.Cautions = seq.Unique(all.Readers), seq.Unique(all.Consent), seq.Unique(all.Cautions)
+	all.sortCautions()
+	return all
+}
+
+// Join is Concat for the statements of a flood, each of which goes to a single state. It says once
+// what each of the reviews says of its own state.
+func Join(p *view.Formatter, s *profile.Profile, reviews []*Review) *Review {
+	all := Concat(s, reviews)
+	for i, c := range all.Cautions {
+		if c.Code == NoSourcePort {
+			all.Cautions[i].Text = p.Text("write.flood-no-ports")
 		}
+	}
+	all.Cautions = seq.Unique(all.Cautions)
+
+	var widest hotline.TLP
+	for _, part := range all.parts {
+		widest = max(widest, part.label())
 	}
 	if len(reviews) > 0 {
 		all.Readers = append([]string{p.Text("write.flood-readers")}, OwnReaders(s, p.Book, widest, widest)...)
 	}
-	all.Consent, all.Cautions = seq.Unique(all.Consent), seq.Unique(all.Cautions)
-	slices.SortStableFunc(all.Cautions, func(a, b Caution) int { return a.rank() - b.rank() })
 	return all
+}
+
+func (r *Review) sortCautions() {
+	slices.SortStableFunc(r.Cautions, func(a, b Caution) int { return a.rank() - b.rank() })
 }
 
 func (c Caution) rank() int {
 	switch {
 	case c.Grave():
 		return 0
-	case slices.Contains(notes, c.Code):
+	case slices.Contains(notes, c.Code) && !c.IsDoubt():
 		return 2
 	}
 	return 1
-}
-
-// Asks reports whether a person should see the statement and agree before it is signed.
-func (r *Review) Asks() bool {
-	return slices.ContainsFunc(r.Cautions, func(c Caution) bool { return !slices.Contains(notes, c.Code) })
-}
-
-// Admit refuses unless each address that needs consent is among those allowed.
-func (r *Review) Admit(allowed []netip.Addr) (err error) {
-	for _, part := range r.parts {
-		err = cmp.Or(err, Admit(part.Check, allowed))
-	}
-	return err
 }
 
 // Texts returns the words of the cautions with a code.

@@ -79,6 +79,9 @@ func (x *adviser) addOtherSources() {
 		}
 	}
 	add("write.check-sources-shared", shared)
+	if shared != nil {
+		x.doubtIf(true) // one state would read another's sources
+	}
 	add("write.check-sources-ours", ours)
 	add("write.check-sources-unlisted", unlisted)
 }

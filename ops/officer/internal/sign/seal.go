@@ -71,9 +71,7 @@ func (s *Sealer) Seal(ctx context.Context, m *compose.Message, found *review.Che
 		return nil, err
 	}
 	u.Further = slices.Concat(u.Further, again, more, lists)
-	for _, part := range append([]*Unsigned{u}, u.Further...) {
-		part.check = found
-	}
+	u.check = found
 	return u, nil
 }
 

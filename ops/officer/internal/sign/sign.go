@@ -2,7 +2,6 @@ package sign
 
 import (
 	"context"
-	"net/netip"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -20,32 +19,21 @@ type Signer struct {
 	*query.Log
 	Key     keys.Signer
 	Courier *courier.Courier
-	Allowed []netip.Addr // victims' addresses that the officer lets other parties see
 }
 
-// Admit refuses a statement with a victim's address that the officer has not allowed. Signing does
-// so too.
-func (s *Signer) Admit(c *review.Check) error { return review.Admit(c, s.Allowed) }
-
-// Sign signs a statement with this officer's key, unless its check has found a victim's address
-// that the officer has not allowed.
-func (s *Signer) Sign(u *Unsigned) ([]byte, error) {
-	if u.signed != nil {
-		return u.signed, nil
-	}
-	if err := s.Admit(u.check); err != nil {
+// Sign signs a statement and its further parts, unless its check has found something to which the
+// officer has not consented. It records a batch on disk, so that preparing the same message again
+// resumes it.
+func (s *Signer) Sign(u *Unsigned, given review.Consent) (signed [][]byte, err error) {
+	if err := review.Admit(u.check, given); err != nil {
 		return nil, err
 	}
-	return hotline.Sign(u.Header, u.payload, s.Key)
-}
-
-// SignAll signs a statement and its copies for further addressees. It records the batch on disk, so
-// that preparing the same message again resumes it.
-func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
-		raw, err := s.Sign(part)
-		if err != nil {
-			return nil, err
+		raw := part.signed
+		if raw == nil {
+			if raw, err = hotline.Sign(part.Header, part.payload, s.Key); err != nil {
+				return nil, err
+			}
 		}
 		signed = append(signed, raw)
 	}
@@ -56,8 +44,8 @@ func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
 }
 
 // Countersign is Sign for a draft with all its parts. found is the result of its check.
-func (s *Signer) Countersign(d *view.Draft, found *review.Check) (signed [][]byte, err error) {
-	if err := s.Admit(found); err != nil {
+func (s *Signer) Countersign(d *view.Draft, found *review.Check, given review.Consent) (signed [][]byte, err error) {
+	if err := review.Admit(found, given); err != nil {
 		return nil, err
 	}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {

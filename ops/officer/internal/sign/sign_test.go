@@ -89,9 +89,9 @@ func (b *bed) signed(to hotline.Party, text string) *hotline.Statement {
 	b.Helper()
 	u, err := b.seal(to, text)
 	b.must(err)
-	raw, err := b.Sign(u)
+	signed, err := b.Sign(u, review.Consent{})
 	b.must(err)
-	st, err := hotline.Parse(raw)
+	st, err := hotline.Parse(signed[0])
 	b.must(err)
 	return st
 }
@@ -134,9 +134,9 @@ func TestBadSealingKeyStopsNobodyElse(t *testing.T) {
 	u, err := (&Sealer{Log: b.Signer.Log}).Seal(t.Context(), m, found)
 	b.must(err)
 	var told []hotline.Party
-	for _, part := range append([]*Unsigned{u}, u.Further...) {
-		raw, err := b.Sign(part)
-		b.must(err)
+	signed, err := b.Sign(u, review.Consent{})
+	b.must(err)
+	for _, raw := range signed {
 		st, err := hotline.Parse(raw)
 		b.must(err)
 		told = append(told, st.Header.To...)
@@ -170,11 +170,10 @@ func TestEverySignatureNeedsConsent(t *testing.T) {
 	raw, err := hotline.Sign(u.Header, u.payload, b.Key)
 	b.must(err)
 	for _, allowed := range []string{"203.0.113.2", victim} {
-		b.Allowed = []netip.Addr{netip.MustParseAddr(allowed)}
-		_, one := b.Sign(u)
-		_, all := b.SignAll(u)
-		_, second := (&Signer{Key: releaser, Allowed: b.Allowed}).Countersign(&view.Draft{Statement: &hotline.Statement{Raw: raw}}, u.Check())
-		for i, err := range []error{one, all, second} {
+		given := review.Consent{Addresses: []netip.Addr{netip.MustParseAddr(allowed)}}
+		_, first := b.Sign(u, given)
+		_, second := (&Signer{Key: releaser}).Countersign(&view.Draft{Statement: &hotline.Statement{Raw: raw}}, u.Check(), given)
+		for i, err := range []error{first, second} {
 			if (err == nil) != (allowed == victim) {
 				t.Errorf("way %d, allowing %s: %v", i, allowed, err)
 			}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/group"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -24,11 +25,12 @@ const (
 	maxCauses = 5
 )
 
-// Review holds the waiting statements of one party or one case, grouped by content, so that an
+// BulkAck holds the waiting statements of one party or one case, grouped by content, so that an
 // officer can acknowledge them all at once. Statements that arrive later are not included, because
 // the officer has not read them. Each statement still gets its own acknowledgement, so senders and
 // auditors see no difference.
-type Review struct {
+type BulkAck struct {
+	*Act
 	From hotline.Party // "" if they come from several parties
 
 	senders  []hotline.Party
@@ -36,6 +38,9 @@ type Review struct {
 	contents []*contentGroup // in the order in which they are read
 	later    uint64          // number of waiting statements that the review does not show
 	causes   []error         // why some statements are left out of the review
+
+	// Acknowledged holds the statements that Sign has acknowledged, also after an error.
+	Acknowledged []hotline.ID
 }
 
 // contentGroup groups the statements of a review that have identical content.
@@ -55,10 +60,10 @@ type ack struct {
 }
 
 // Senders returns the parties whose statements the review shows.
-func (r *Review) Senders() []hotline.Party { return slices.Clone(r.senders) }
+func (r *BulkAck) Senders() []hotline.Party { return slices.Clone(r.senders) }
 
 // statementCount returns the number of statements that the review shows.
-func (r *Review) statementCount() (n int) {
+func (r *BulkAck) statementCount() (n int) {
 	for _, c := range r.contents {
 		n += len(c.acks)
 	}
@@ -68,7 +73,7 @@ func (r *Review) statementCount() (n int) {
 // PrepareBulkAck reads every statement of a party that waits for this officer's acknowledgement. It
 // leaves out those whose body cannot be read or whose signatures fail. ackNote goes into each
 // acknowledgement.
-func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNote *hotline.Note) (*Review, error) {
+func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNote *hotline.Note) (*BulkAck, error) {
 	v, err := s.query.Conn.Status(ctx)
 	if err != nil {
 		return nil, err
@@ -83,7 +88,7 @@ func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNo
 
 // PrepareCaseAck is like PrepareBulkAck for the statements of one case, from any party. They keep
 // the order of the conversation.
-func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNote *hotline.Note) (*Review, error) {
+func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNote *hotline.Note) (*BulkAck, error) {
 	v, err := (&agenda.Reader{Log: s.query.Log}).StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
@@ -127,7 +132,7 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 // prepareReview reads the statements of the duties that this officer can do. If there are
 // no such duties, it returns the error none.
 func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, ackNote *hotline.Note,
-	order func(a, b *contentGroup) int, none error) (*Review, error) {
+	order func(a, b *contentGroup) int, none error) (*BulkAck, error) {
 	var duties []desk.DutyView
 	seen := map[hotline.ID]bool{} // a statement to two seats has two duties
 	for _, row := range waiting.Rows {
@@ -155,7 +160,8 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 	}
 	read, causes = seq.Without(read, nil), seq.Without(causes, nil)
 	s.query.Warn(s.setRetractedFlags(ctx, read))
-	r := &Review{contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
+	r := &BulkAck{contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
+	r.Act = s.session.newAct(bulkSteps{r})
 	slices.SortStableFunc(r.contents, order)
 	r.contents = r.contents[:min(len(r.contents), maxContents)]
 	r.later = waiting.More + uint64(len(duties)-r.statementCount())
@@ -257,44 +263,98 @@ func rarestFirst(a, b *contentGroup) int {
 	return cmp.Or(urgency(a).Compare(urgency(b)), cmp.Compare(len(a.acks), len(b.acks)))
 }
 
-// AcknowledgeAll signs and sends an acknowledgement for each statement of a review, and for no
-// other. It returns the statements that this call has acknowledged, also after an error. Another
-// call continues with the rest.
-func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, error) {
-	var acks []*ack
-	for _, c := range r.contents {
-		acks = append(acks, c.acks...)
+// bulkSteps holds the steps of the act of a BulkAck.
+type bulkSteps struct{ *BulkAck }
+
+func (bulkSteps) expires(bool) bool { return false }
+
+// review reviews one acknowledgement for all that are alike. Without a note, their cautions depend
+// only on the sender and the urgency, and must never keep an officer from acknowledging.
+func (b bulkSteps) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+	type alike struct {
+		from    hotline.Party
+		urgency hotline.Urgency
+		label   hotline.TLP
+		in      hotline.CaseID
 	}
-	acks = slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
-	heads := map[hotline.Party]*hotline.PeerHead{} // fetched once: a status is costly during a flood
-	for _, p := range r.senders {
-		head, err := s.log.Conn.NewestPeerHead(ctx, []hotline.Party{p})
+	keyOf := func(x *ack) alike {
+		m := x.message
+		key := alike{from: m.To[0], urgency: hotline.Urgency{Status: m.Status, Precedence: m.Precedence}}
+		if view.TextOf(m.Body) != "" {
+			key.label, key.in = m.TLP, *cmp.Or(m.Case, new(hotline.CaseID))
+		}
+		return key
+	}
+
+	ctx, reads := desk.BeginAct(ctx)
+	defer reads.End()
+	c := a.session.Composer()
+	var each []*SigningReview
+	for _, same := range seq.Group(b.waiting(), keyOf) {
+		r, err := c.reviewMessage(ctx, p, same[0].message)
 		if err != nil {
 			return nil, err
 		}
-		heads[p] = head
+		each = append(each, r)
 	}
-	signer := *s
-	signer.composer.sealer.Heads = heads
+	return review.Concat(&c.identity, each), nil
+}
+
+// waiting returns the acknowledgements that are not sent yet.
+func (r *BulkAck) waiting() (acks []*ack) {
+	for _, c := range r.contents {
+		acks = append(acks, c.acks...)
+	}
+	return slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
+}
+
+// sign acknowledges each statement of the review, and no other.
+func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+	if err := r.Admit(given); err != nil {
+		return err
+	}
+
+	composer, signer := a.session.Composer(), a.session.Signer().sign
+	composer.sealer.Heads = map[hotline.Party]*hotline.PeerHead{}
+	for _, p := range b.senders { // fetched once: a status is costly during a flood
+		head, err := signer.Conn.NewestPeerHead(ctx, []hotline.Party{p})
+		if err != nil {
+			return err
+		}
+		composer.sealer.Heads[p] = head
+	}
+	send := func(m *Message) error {
+		u, err := composer.Seal(ctx, m)
+		if err != nil {
+			return err
+		}
+		signed, err := signer.Sign(u, given)
+		if err == nil {
+			_, err = signer.SendAll(ctx, signed, "")
+		}
+		return err
+	}
+
 	workers := group.ReviewWorkers
-	if s.Offline() {
+	if signer.Offline() {
 		workers = 1 // all write envelopes into one folder
 	}
-	signed, err := group.ChangeEach(ctx, workers, acks, func(a *ack) (bool, error) {
-		_, err := signer.Deliver(ctx, a.message)
+	signed, err := group.ChangeEach(ctx, workers, b.waiting(), func(x *ack) (bool, error) {
+		err := send(x.message)
 		// If it is not owed, another officer acknowledged the statement first.
 		if err != nil && hotline.CodeOf(err) != hotline.CodeNotOwed {
 			return false, err
 		}
-		a.done = true
+		x.done = true
 		return err == nil, nil
 	})
-	return seq.Map(signed, func(a *ack) hotline.ID { return *a.message.Re }), err
+	b.Acknowledged = append(b.Acknowledged, seq.Map(signed, func(x *ack) hotline.ID { return *x.message.Re })...)
+	return err
 }
 
 // DescribeBulkAck returns, in the language of p, the texts that an officer reads before
 // acknowledging all statements of a review at once.
-func (s *Profile) DescribeBulkAck(p view.Formatter, r *Review) *view.ReviewText {
+func (s *Profile) DescribeBulkAck(p view.Formatter, r *BulkAck) *view.ReviewText {
 	p.Compact = false
 	count, from := strconv.Itoa(r.statementCount()), p.List(hotline.Strings(r.senders))
 	text := &view.ReviewText{

@@ -1,0 +1,179 @@
+package officer
+
+import (
+	"context"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Prepare returns the act of signing a form. subjectID and the answers are as in [Composer.Fill].
+func (s *Session) Prepare(ctx context.Context, f *Form, subjectID string, answers Answers) (*Act, error) {
+	m, err := s.Composer().Fill(ctx, f, subjectID, answers)
+	if err != nil {
+		return nil, err
+	}
+	return s.PrepareMessages(ctx, m)
+}
+
+// PrepareMessages returns the act of signing messages in turn. It stops at the first that fails. An
+// attached file goes to our group at once, because the statement names its sealed form.
+func (s *Session) PrepareMessages(ctx context.Context, list ...*Message) (*Act, error) {
+	a := s.newAct(newStatements{})
+	for _, m := range list {
+		if err := s.courier().SendFile(ctx, m); err != nil {
+			return nil, err
+		}
+		u, err := s.Composer().Seal(ctx, m)
+		if err != nil {
+			return nil, err
+		}
+		a.Parts = append(a.Parts, &Part{Message: m, Unsigned: u})
+	}
+	return a, nil
+}
+
+// PrepareDetection is Prepare for a detection that is logged only if the log has none with the same
+// ticket and status. The leader decides that, so it holds for concurrent calls and for different
+// officers. If the ticket is known, the result names the earlier detection, and has Place.Existing
+// set.
+func (s *Session) PrepareDetection(ctx context.Context, answers Answers, ticket string) (*Act, error) {
+	m, err := s.Composer().Fill(ctx, FormOf(hotline.KindDetection), "", answers)
+	if err != nil {
+		return nil, err
+	}
+	if s.Profile().Offline() {
+		return nil, Wrong("key", "%s has no nodes, which would remember the key: leave it out", s.Party())
+	}
+	if err := m.Body.(*hotline.Detection).SetTicket(strings.TrimSpace(ticket)); err != nil {
+		return nil, Wrong("key", "%s", Explain(err).Text)
+	}
+
+	a, err := s.PrepareMessages(ctx, m)
+	if err == nil {
+		a.steps = newStatements{once: true}
+	}
+	return a, err
+}
+
+// PrepareList returns the act of signing the list of all rows of a sample, which may still be a
+// draft. The file goes to our group at once.
+func (s *Session) PrepareList(ctx context.Context, sample *hotline.Statement, rows []hotline.TrafficRow,
+	cosigner *hotline.Officer, issued hotline.Time) (*Act, error) {
+	u, err := (&sign.Sealer{Log: s.Log()}).SealList(ctx, sample, rows, cosigner, issued)
+	if err != nil {
+		return nil, err
+	}
+	a := s.newAct(newStatements{}, &Part{Unsigned: u})
+	a.review.Store(new(SigningReview)) // that of the sample covers the list
+	return a, nil
+}
+
+// Deliver signs and sends a message that a program has made, and that no person reviews. So every
+// doubt stops it.
+func (s *Signer) Deliver(ctx context.Context, m *Message) (*view.Sent, error) {
+	a, err := s.session.PrepareMessages(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	return a.signUnseen(ctx)
+}
+
+func (a *Act) signUnseen(ctx context.Context) (*view.Sent, error) {
+	if err := a.Sign(ctx, Consent{}); err != nil {
+		return nil, err
+	}
+	return a.Sent(), nil
+}
+
+// newStatements are the steps of an act that signs this officer's own statements.
+type newStatements struct {
+	once bool // see PrepareDetection
+}
+
+func (newStatements) expires(tried bool) bool { return !tried }
+
+func (newStatements) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+	c := a.session.Composer()
+	var each []*SigningReview
+	for _, part := range a.Parts {
+		r, err := c.reviewMessage(ctx, p, part.Message)
+		if err != nil {
+			return nil, err
+		}
+		each = append(each, r)
+	}
+	if len(each) == 1 {
+		return each[0], nil
+	}
+	return review.Concat(&c.identity, each), nil
+}
+
+func (x newStatements) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+	if !a.tried { // before the first signature, so that a refusal leaves no half
+		if err := r.Admit(given); err != nil {
+			return err
+		}
+	}
+	signer := a.session.Signer().sign
+	for _, part := range a.Parts {
+		if part.Sent != nil {
+			continue
+		}
+		if part.Err = part.sign(signer, given); part.Err == nil {
+			part.Sent, part.Err = x.send(ctx, signer, part)
+		}
+		if part.Err != nil {
+			return part.Err
+		}
+	}
+	return nil
+}
+
+// sign signs a new statement, unless an earlier attempt has.
+func (p *Part) sign(by *sign.Signer, given Consent) (err error) {
+	if p.signed == nil {
+		p.signed, err = by.Sign(p.Unsigned, given)
+	}
+	return err
+}
+
+func (x newStatements) send(ctx context.Context, by *sign.Signer, p *Part) (*view.Sent, error) {
+	if x.once {
+		return by.SendOnce(ctx, p.signed[0])
+	}
+	var hitKey string
+	if p.Message != nil && p.Message.Hit != nil {
+		hitKey = p.Message.Hit.Key
+	}
+	return by.SendAll(ctx, p.signed, hitKey)
+}
+
+// reviewMessage reviews a message for its author.
+func (s *Composer) reviewMessage(ctx context.Context, p *view.Formatter, m *Message) (*SigningReview, error) {
+	found, err := s.check(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	h := m.Header()
+	h.Authors = []keys.ID{s.Self.Key.ID()}
+	if m.Cosigner != nil {
+		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
+	}
+	return reviewParts(ctx, &s.query, p, review.Part{Message: m, Header: h, Check: found}), nil
+}
+
+func reviewParts(ctx context.Context, g *query.Gatherer, p *view.Formatter, parts ...review.Part) *SigningReview {
+	for i := range parts {
+		x := &parts[i]
+		x.Around = g.Circumstances(ctx, compose.KnownOf(x.Message), &x.Header)
+		x.Around.Announced = query.AnnouncedIn(ctx, g.Log, &x.Header, x.Body, x.Around.Owners)
+	}
+	return review.Of(p, &g.Profile, parts...)
+}

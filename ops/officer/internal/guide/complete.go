@@ -1,0 +1,165 @@
+package guide
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/ends"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Complete returns the answers with what the form would propose for the others. So the same answers
+// make the same statement in a browser, at a terminal and in a script. It refuses if a proposal
+// that is only a guess must be answered.
+func (s *Asker) Complete(f *form.Form, given form.Answers) (form.Answers, error) {
+	g, err := s.Guide(f, given)
+	if err != nil {
+		return nil, err
+	}
+	a := form.Answers{}
+	maps.Copy(a, given)
+	hasWords := given.Text(schema.Text)+given.Text(schema.Question) != ""
+	for _, q := range g.Questions {
+		_, isAnswered := given[q.Name]
+		lacksState := q.Name == schema.State && form.IsFollowUp(f.Kind) && (q.Guessed || len(q.Usual) == 0)
+		switch {
+		case q.Body && given.Text(schema.WholeBody) != "":
+		case isAnswered:
+			a[q.Name] = keepLifeAtRisk(&q, given)
+		case lacksState && f.Kind != hotline.KindFinal:
+			return nil, failure.SayWrong(schema.State, "no-state")
+		case lacksState:
+			return nil, failure.SayWrong(schema.State, "final-state")
+		case q.Name == schema.Status, q.Name == schema.TLP:
+			// Compose sets these. An answer would keep it from refusing a pasted exercise, and from
+			// raising the label.
+		case q.Name == schema.Language && hasWords: // that of the proposed words
+		case !q.Guessed && !q.isInherited && len(q.Usual) > 0:
+			a[q.Name] = q.Usual
+		}
+	}
+
+	if s.unwarnedAddressees(f) == nil { // or else the form that takes its place does this
+		a = s.KeepRoles(f.Kind, a)
+	}
+	return s.addToEarlierLists(f, a)
+}
+
+// keepLifeAtRisk returns the answer to q. A command line replaces a proposal unseen, so it must not
+// take out that life is at risk.
+func keepLifeAtRisk(q *Question, given form.Answers) []string {
+	if isOption(given, q.Name) && slices.Contains(q.Usual, casefile.PhraseLives) {
+		return seq.Union(given[q.Name], []string{casefile.PhraseLives})
+	}
+	return given[q.Name]
+}
+
+// isOption reports whether an answer was given without seeing its proposal, as on a command line.
+func isOption(a form.Answers, name string) bool { return slices.Contains(a[schema.Own], name) }
+
+// KeepRoles returns the answers with the called ends as attackers that the case already blames as
+// servers, as in one more call to a control server. Otherwise exports would block its victim.
+func (s *Asker) KeepRoles(k hotline.Kind, given form.Answers) form.Answers {
+	c := s.From.Case
+	if c == nil || len(c.Entries) == 0 || given.Text(schema.Observation) == "" || given.Text(schema.RolesShown) != "" {
+		return given
+	}
+	read, err := s.ReadRows(k, form.Answers{schema.Observation: given[schema.Observation]})
+	said, unread := form.ParseEnds(given)
+	if err != nil || unread != nil {
+		return given // the form says what it cannot read
+	}
+
+	blamed := blamedIn(c)
+	var servers []string
+	for _, row := range read.Rows {
+		isOpen := !slices.Contains(said.Named(), row.Source) && !slices.Contains(said.Named(), row.Target)
+		if isOpen && blamed.IsCalledIn(row.TrafficRow) {
+			servers = append(servers, row.Target)
+		}
+	}
+	if servers == nil {
+		return given
+	}
+	a := maps.Clone(given)
+	a[schema.Attacker] = seq.Union(a[schema.Attacker], servers)
+	return a
+}
+
+func blamedIn(c *history.Case) (b ends.Blamed) {
+	for _, x := range c.File.Statements {
+		if x.Body == nil || c.File.Retracted(x) {
+			continue
+		}
+		b.Values = append(b.Values, casefile.Listed(x.Body)...)
+		b.Rows = append(b.Rows, view.TrafficOf(x.Body).Rows...)
+		if facts := view.IncidentFactsOf(x.Body); facts != nil {
+			b.Incidents = append(b.Incidents, form.AnswersFromFacts(facts).Text(schema.Incident))
+		}
+	}
+	return b
+}
+
+// AddressWord returns the answers of a victim's word on the traffic, with its addressee and with the
+// statement or case that it is about. about is our inquiry, a warning or another statement of the
+// attack, and replier the party whose reply the officer has named in its place, or "".
+//
+// The ledger takes a confirmation only after a reply. Before that, a supplement goes to the case,
+// and a fixed phrase says whether the traffic continues.
+func (s *Asker) AddressWord(f *form.Form, a form.Answers, about *hotline.Statement, replier hotline.Party) form.Answers {
+	h := &about.Header
+	switch {
+	case replier != "":
+		a = form.WithDefault(a, schema.To, string(replier))
+	case h.From != s.Party():
+		a = form.WithDefault(a, schema.To, string(h.From))
+	case len(h.To) == 1:
+		a = form.WithDefault(a, schema.To, string(h.To[0]))
+	}
+
+	confirms := h.Kind == hotline.KindInquiry && h.From == s.Party()
+	if confirms && f.Kind == hotline.KindSupplement {
+		isAnswered := func(x *casefile.Request) bool { return x.Answers != nil }
+		confirms = slices.ContainsFunc(s.From.Case.File.RequestsOf(about.ID, s.Party()), isAnswered)
+	}
+	// The case of a third party's report may hold its reports of other attacks.
+	isOfReport := h.Kind == hotline.KindThirdPartyReport && h.From != s.Party() && f.Kind == hotline.KindInformation
+	if !confirms && !isOfReport {
+		return form.WithDefault(a, schema.Case, about.ID.String())
+	}
+	return form.WithDefault(a, schema.Re, about.ID.String())
+}
+
+// insteadOfText turns a victim's message with a phrase about the traffic into a word that auditors
+// can see, if this officer may sign one. It returns nil for any other message.
+func (s *Asker) insteadOfText(given form.Answers) form.Answers {
+	says := casefile.PhraseIn(hotline.KindText, &hotline.Note{Text: given.Text(schema.Text)})
+	if says == 0 || s.Convention().Suite < hotline.Suite3 || !s.MaySign(form.Of(hotline.KindInformation)) {
+		return nil
+	}
+	words := s.From.Case.File.Words(s.Party())
+	n := slices.IndexFunc(words, func(w casefile.Attack) bool {
+		return w.Victim == s.Party() && string(w.Other) == given.Text(schema.To)
+	})
+	if n < 0 {
+		return nil
+	}
+
+	a := maps.Clone(given)
+	a[schema.Case], a[schema.Traffic] = []string{words[n].About.ID.String()}, []string{says.String()}
+	delete(a, schema.Re)
+	delete(a, schema.Text)
+	rest := slices.DeleteFunc(strings.Split(given.Text(schema.Text), "\n"), func(line string) bool {
+		return strings.TrimSpace(line) == casefile.Phrase(says)
+	})
+	setUnlessEmpty(a, schema.Text, strings.TrimSpace(strings.Join(rest, "\n")))
+	return a
+}

@@ -1,0 +1,59 @@
+package query
+
+import (
+	"context"
+	"io"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/strict"
+)
+
+// maxSearchedFile limits the bytes of an attached file that the check before signing reads.
+const maxSearchedFile = 64 << 20
+
+// ReadAttachment returns what the file of some evidence names. It reads path on this machine, or
+// else fetches the file from our group. It never fails: the review says what was not read.
+func (s *Log) ReadAttachment(ctx context.Context, f *hotline.File, path string) *history.Attachment {
+	var content []byte
+	var err error
+	switch {
+	case path != "":
+		content, err = readBeginning(path)
+	case f.Size <= maxSearchedFile:
+		content, err = s.fetchFile(ctx, f)
+	}
+	a := &history.Attachment{Words: map[string]bool{}, Partial: err != nil || f.Size > maxSearchedFile}
+
+	// A log in an older encoding still spells its addresses in ASCII.
+	text, err := strict.Text(content)
+	if err != nil {
+		text, a.Partial = content, true
+	}
+	searched := map[string]bool{}
+	for word := range strings.FieldsSeq(string(text)) {
+		mayBeValue := strings.ContainsAny(word, ".:-_") || len(word) >= shortestHash
+		if !mayBeValue || searched[word] {
+			continue
+		}
+		searched[word] = true
+		for _, found := range history.Words(&hotline.Note{Text: word}) {
+			a.Words[found] = true
+		}
+	}
+	return a
+}
+
+// shortestHash is the length of an MD5 in hexadecimal.
+const shortestHash = 32
+
+func readBeginning(path string) ([]byte, error) {
+	file, err := form.OpenRegularFile(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, maxSearchedFile))
+}
