@@ -96,8 +96,8 @@ const ActLifetime = 15 * time.Minute
 // anew: it is too old, or there is news. Nothing was signed.
 var ErrOutdated = errors.New("the review is out of date")
 
-// CheckAge refuses what was prepared at made, if that is longer ago than [ActLifetime].
-func CheckAge(made, now time.Time) error {
+// CheckActAge refuses what was prepared at made, if that is longer ago than [ActLifetime].
+func CheckActAge(made, now time.Time) error {
 	if elapsed.Between(made, now) <= ActLifetime {
 		return nil
 	}
@@ -127,7 +127,7 @@ func (a *Act) Sign(ctx context.Context, given Consent) error {
 	a.signing.Lock()
 	defer a.signing.Unlock()
 	if a.steps.expires(a.tried) {
-		if err := CheckAge(a.made, a.session.Now()); err != nil {
+		if err := CheckActAge(a.made, a.session.Now()); err != nil {
 			return err
 		}
 	}

@@ -182,7 +182,7 @@ func (l *Line) take(d *view.Draft, r *officer.SigningReview) {
 // Send releases the drafts of the ticked lines, the requests first. After an error nothing has been
 // signed. Otherwise each state has succeeded or failed by itself: see its line, and [Table.Err].
 func (r *Release) Send(ctx context.Context, s *officer.Session, given officer.Consent) error {
-	if err := officer.CheckAge(r.made, s.Now()); err != nil {
+	if err := officer.CheckActAge(r.made, s.Now()); err != nil {
 		return err
 	}
 	for n, part := range r.act.Parts {

@@ -19,7 +19,7 @@ import (
 //
 // A plan is sent only once. To complete an act, prepare or resume it again.
 func (p *Plan) Send(ctx context.Context, s *officer.Session, given officer.Consent) (err error) {
-	if err := officer.CheckAge(p.made, s.Now()); err != nil {
+	if err := officer.CheckActAge(p.made, s.Now()); err != nil {
 		return err
 	}
 	if p.isSent.Swap(true) {

@@ -128,7 +128,7 @@ type fromWarningForm struct {
 
 func (e fromWarningForm) revise(r *request, c *confirmation) (*web.Response, error) {
 	isAsShown := e.shown.URL() == e.postedURL && maps.EqualFunc(e.shown.Answers, e.postedAnswers, slices.Equal)
-	if isAsShown && officer.CheckAge(c.made, r.Site.Now()) == nil {
+	if isAsShown && officer.CheckActAge(c.made, r.Site.Now()) == nil {
 		return nil, nil
 	}
 	return e.planAgain()
