@@ -58,8 +58,13 @@ readonly TOOLS_DIR=${XDG_CACHE_HOME:-~/.cache}/hotline
 readonly NTFY_DIR=$TOOLS_DIR/ntfy
 PATH=$PATH:$NTFY_DIR/bin
 
+# Debian's Node.js is too old. Unless the machine has a newer one, .ci/tools installs it here.
+readonly NODE_MAJOR=26 NODE_DIR=$TOOLS_DIR/nodejs
+PATH=$NODE_DIR/bin:$PATH
+has_node() { node -e "process.exit(parseInt(process.versions.node) >= $NODE_MAJOR ? 0 : 1)" 2>/dev/null; }
+
 # A real outside witness, which .ci/tools builds here.
-readonly TORCHWOOD=v0.9.0
+readonly TORCHWOOD=v0.11.0
 readonly WITNESS_DIR=$TOOLS_DIR/torchwood-$TORCHWOOD
 PATH=$PATH:$WITNESS_DIR
 export HOTLINE_WITNESS_REQUIRED=1

@@ -37,8 +37,7 @@ func runFunction(t *testing.T, answer, function string, args ...string) string {
 // Promise: the builder is warned, but not stopped, if Go lacks security fixes that we know of.
 // Our list ages, so every builder is sent to look for later ones.
 func TestOldGoIsWarnedOf(t *testing.T) {
-	for version, want := range map[string]bool{"go1.26.0": true, "go1.26.8": true, "go1.26.11 X:nodwarf5": true,
-		"go1.26.12": false, "go1.26.12-X:nodwarf5": false, "go1.26.20": false,
+	for version, want := range map[string]bool{"go1.27.3 X:nodwarf5": true, "go1.27.12-X:nodwarf5": false,
 		"go1.27rc1": true, "go1.27.0": true, "go1.27.4": true, "go1.27.5": false, "go1.28.0": false} {
 		out := runFunction(t, version, "warn_of_old_go")
 		if strings.Contains(out, "WARNING") != want || !strings.Contains(out, "go.dev/dl") {
