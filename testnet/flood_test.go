@@ -194,7 +194,11 @@ func askFortyStates(f *floodTrial) {
 	send(warner, alert)
 	f.run(f.newDesk, f.victim.Officer("L1"), "ack", alert.ID.String())
 
-	f.run(f.newDesk, f.victim.Officer("O1"), f.writeLog(states, func(int) int { return 100 })...)
+	// Every request has room among the drafts, but not every list.
+	out, err := f.command(f.newDesk, f.victim.Officer("O1"), f.writeLog(states, func(int) int { return 100 })...).CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "hotline: incomplete: ") {
+		f.Fatalf("a flood without room for its lists ends with %v:\n%s", err, out)
+	}
 	draft, _ := f.firstDraft()
 	f.run(f.newDesk, f.victim.Officer("R1"), "release", "--yes", draft)
 	f.must(network.PollUntil(ctx, "one release has asked every state", func() error {
