@@ -41,7 +41,8 @@ func TestStoredDataOfTheLastRelease(t *testing.T) {
 
 	s := store(old)
 	t.Log("the exports and the dossier")
-	for _, args := range [][]string{{"replay", "exports/XA", "exports/XB"}, {"dossier", "--check", "dossier"}} {
+	for _, args := range [][]string{{"replay", "exports/XA", "exports/XB"},
+		{"dossier", "--check", "dossier", "--html", filepath.Join(t.TempDir(), "verified.html")}} {
 		if was, is := old.audit(args...), current.audit(args...); is != was {
 			t.Errorf("hotline-audit %s exits with %d, and the release's with %d", args[0], is, was)
 		}

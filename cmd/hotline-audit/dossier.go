@@ -18,17 +18,19 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
+const exitCodeOfCheck = "dossier --check without --html: 4 a text of the dossier is not verified."
+
 // dossierFlags holds the flags and arguments of the command dossier.
 type dossierFlags struct {
 	auditFlags
-	out, check string
-	html, lang string
-	withhold   []string
-	despite    bool
-	asJSON     bool
-	packed     string   // the dossier's folder in the archive that --check names, if it names one
-	beside     []string // the files of that archive outside the folder
-	reworded   bool     // see checkResult
+	out, check  string
+	html, lang  string
+	withhold    []string
+	despite     bool
+	asJSON      bool
+	packed      string   // the dossier's folder in the archive that --check names, if it names one
+	beside      []string // the files of that archive outside the folder
+	textsDiffer bool     // a text or a count of the checked dossier is not verified
 }
 
 func newDossierCmd(code *int) *cobra.Command {
@@ -41,16 +43,17 @@ func newDossierCmd(code *int) *cobra.Command {
 			"CASE is PARTY/ID, or the id of a statement in it, with at least 8 digits if no other begins so. --disclose takes\n" +
 			"files that `hotline show --disclose` wrote. The export of a party without a part in the case is left out,\n" +
 			"unless a proof rests on it, because every export shows the rota of its party's officers.\n\n" +
-			"--check makes a dossier again from its exports, and compares. Other facts, or other words in bodies/, are refused. Any\n" +
-			"other text that differs is named as not verified, and leaves the exit code as it is. That includes the dossier's own page, and\n" +
-			"the statements that it quotes. With --html the check writes the page anew from what it has verified.\n\n" +
+			"--check makes a dossier again from its exports, and compares. Other facts, or other words in bodies/, are refused. If any\n" +
+			"other text differs, such as the dossier's own page, the check names it and exits with 4: an edit looks like the wording of\n" +
+			"an earlier release. With --html it writes the page anew from what it has verified, and vouches only for that page.\n\n" +
 			"--withhold observations leaves traffic, indicators, networks and files out of every disclosed body, and refuses a text that\n" +
 			"seems to hold an address; --withhold text leaves out what people typed. The dossier says what it withholds.\n\n" +
-			exitCodes,
+			exitCodes + "\n" + exitCodeOfCheck,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := r.unpackAndRun(cmd, args, code)
-			return r.writeBanner(cmd, r.lang, checkResult{err: err, exit: *code, reworded: r.reworded})
+			reworded := r.textsDiffer || len(r.beside) > 0
+			return r.writeBanner(cmd, r.lang, checkResult{err: err, exit: *code, reworded: reworded})
 		},
 	}
 	f := c.Flags()
@@ -99,8 +102,12 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 	if err != nil {
 		return err
 	}
-	*code, r.check, sum.Beside = sum.Exit, shown, len(r.beside)
-	r.reworded = sum.Reworded != "" || sum.Outdated || sum.OutdatedVerdicts || sum.Beside > 0
+
+	r.textsDiffer = sum.Reworded != "" || sum.Outdated || sum.OutdatedVerdicts
+	if *code = sum.Exit; r.textsDiffer && r.html == "" {
+		*code = audit.ExitReworded
+	}
+	r.check, sum.Beside = shown, len(r.beside)
 	return r.printSummary(cmd.OutOrStdout(), sum)
 }
 
@@ -249,7 +256,7 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 	}
 	if sum.OutdatedVerdicts {
 		b.WriteString("THE VERDICTS IN THIS DOSSIER ARE OUTDATED. An earlier release wrote them, which under --own-program left out\n" +
-			"ratifications, and lapses that the party's log records itself. The exit code and --html cover them.\n")
+			"ratifications, and lapses that the party's log records itself. The page of --html has them.\n")
 	}
 	switch {
 	case r.check == "":
@@ -258,8 +265,8 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 		b.WriteString("The rest of " + r.check + " follows from its exports and bodies: it shows")
 	case sum.Reworded != "" || sum.Outdated:
 		fmt.Fprintf(&b, "NOT VERIFIED: the words of %s.\nThis program writes them otherwise. Another version may have written them, "+
-			"or somebody has changed them: do not rely on them,\nnot even where they quote a statement. "+
-			"The exit code does not cover them.\nThe rest of %s follows from its exports and bodies: it shows",
+			"or somebody has changed them: do not rely on them,\nnot even where they quote a statement.\n"+
+			"The rest of %s follows from its exports and bodies: it shows",
 			cmp.Or(sum.Reworded, audit.FileQuestions), r.check)
 	default:
 		b.WriteString(r.check + " is whole and follows from its exports and bodies: it shows")
@@ -324,8 +331,8 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 	}
 	switch {
 	case r.html != "":
-		return append(lines, "Read "+r.html+": it was written from what was verified.")
-	case sum.Page == "" || slices.Contains(strings.Fields(sum.Reworded), sum.Page):
+		return append(lines, "Read "+r.html+": it was written from what was verified. The check vouches only for that page.")
+	case sum.Page == "" || r.textsDiffer:
 		return append(lines, "For a page that holds only what was verified, check again with --html FILE.")
 	case r.packed != "":
 		return append(lines, "Unpack "+r.check+", and read "+filepath.Join(r.packed, sum.Page)+".")

@@ -107,8 +107,8 @@ func TestDossierWarnsOfDirectories(t *testing.T) {
 	}
 }
 
-// Promise: the check never calls a dossier whole whose page was changed, and does not send the
-// reader to that page. The page that it writes lacks the change.
+// Promise: the check of a dossier whose page was changed fails, and does not send the reader to that
+// page. With --html it passes, and the page that it writes lacks the change.
 func TestCheckApprovesNoChangedWords(t *testing.T) {
 	var id string
 	dir, _ := writeTestExport(t, func(j *hotlinetest.Journal) {
@@ -117,7 +117,7 @@ func TestCheckApprovesNoChangedWords(t *testing.T) {
 		j.Send(st, hotlinetest.Epoch)
 	})
 	t.Chdir(t.TempDir())
-	runCommand("dossier", id, "--out", "d", dir)
+	codeOfWhole, _, _ := runCommand("dossier", id, "--out", "d", dir)
 	page, err := os.ReadFile("d/REPORT.en.html")
 	manifest, err2 := os.ReadFile("d/MANIFEST")
 	forged := append(slices.Clone(page), "We did it."...)
@@ -125,19 +125,19 @@ func TestCheckApprovesNoChangedWords(t *testing.T) {
 	if err := errors.Join(err, err2, os.WriteFile("d/REPORT.en.html", forged, 0o600), os.WriteFile("d/MANIFEST", manifest, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	_, stdout, stderr := runCommand("dossier", "--check", "d")
+	code, stdout, stderr := runCommand("dossier", "--check", "d")
 	if !strings.HasPrefix(stdout, "NOT VERIFIED: the words of REPORT.en.html.") || strings.Contains(stdout, "whole") ||
-		strings.Contains(stdout, "Read ") || !strings.Contains(stdout, "The exit code does not cover them.") {
-		t.Errorf("%s%s", stdout, stderr)
+		strings.Contains(stdout, "Read ") || code != audit.ExitReworded {
+		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
 	}
 	var packed bytes.Buffer
 	z := zip.NewWriter(&packed)
 	if err := errors.Join(z.AddFS(os.DirFS(".")), z.Close(), os.WriteFile("d.zip", packed.Bytes(), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if _, stdout, stderr = runCommand("dossier", "--check", "d.zip", "--html", "verified.html"); !strings.Contains(stdout,
-		"The rest of d.zip follows") {
-		t.Errorf("packed: %s%s", stdout, stderr)
+	code, stdout, stderr = runCommand("dossier", "--check", "d.zip", "--html", "verified.html")
+	if code != codeOfWhole || !strings.Contains(stdout, "The rest of d.zip follows") {
+		t.Errorf("packed: exit code %d: %s%s", code, stdout, stderr)
 	}
 	if verified, err := os.ReadFile("verified.html"); !bytes.Equal(verified, page) {
 		t.Errorf("the page of the check is not the genuine one: %v", err)

@@ -17,5 +17,5 @@ func addHelp(root *cobra.Command) {
 		{Title: "Single proofs", Commands: []string{"inclusion", "proof"}},
 		{Title: "For programs", Commands: []string{"json", "csv", "version", "completion", "man"}},
 	}...)
-	root.AddCommand(help.Topic("exit-codes", "what the exit codes mean", exitCodes))
+	root.AddCommand(help.Topic("exit-codes", "what the exit codes mean", exitCodes+"\n"+exitCodeOfCheck))
 }

@@ -145,7 +145,7 @@ func TestLateWarningWithholdsTheAllClear(t *testing.T) {
 		"its case":   {Selection{Case: late.InCase().Key()}, 2, false},
 		"its day":    {Selection{From: w.now, Until: w.now + 1}, 3, false},
 		"the before": {Selection{Until: w.now}, 3, true},
-		"the after":  {Selection{From: w.now + 400*oneDay}, 3, true},
+		"the after":  {Selection{From: w.now + 400*oneDay}, 3, false}, // no export reaches it
 	} {
 		view, err := r.Select(x.Selection)
 		if err != nil {

@@ -128,7 +128,7 @@ func TestLostLogWithholdsTheAllClear(t *testing.T) {
 	} {
 		r := audited(t, append(given, a.export(), c.export())...)
 		wantText(t, wantConduct(t, r, ExitClean, "", want, ""), lost, "A log is missing, old or incomplete.")
-		if got := conductIn(t, r, Selection{From: recovered + 1}); !got.AllClear {
+		if got := conductIn(t, r, Selection{From: recovered + 1}); !got.Faultless {
 			t.Errorf("the time after the loss: %+v", got)
 		}
 		if got := conductIn(t, r, Selection{Until: backedUp}); got.AllClear != (len(given) == 2) {

@@ -36,6 +36,9 @@ const (
 	ExitTerms    = judge.ExitTerms    // the audit found only missed deadlines
 	ExitUnusable = judge.ExitUnusable // the input cannot be judged
 	ExitProtocol = judge.ExitProtocol // a rule or a proof is broken
+	// ExitReworded ends the check of a dossier whose own texts are not verified. An edit looks like
+	// the wording of an earlier release.
+	ExitReworded = 4
 )
 
 // Replay audits the exports in dirs. An error wraps ErrUnusable if an export cannot be judged; any

@@ -119,8 +119,8 @@ func withoutText(t *testing.T, file string) string {
 }
 
 // Promise: whichever bodies are disclosed, an audit shows no end that the victim's newest word
-// contradicts, unless it says what it could not read. A body can withhold the all-clear and never
-// grants it, and a text that uses one bears its label.
+// contradicts, unless it says what it could not read. A body lifts only the doubt of being unread,
+// and a text that uses one bears its label.
 func TestAuditShowsNoEndThatTheVictimContradicts(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(32) {
@@ -128,7 +128,12 @@ func TestAuditShowsNoEndThatTheVictimContradicts(t *testing.T) {
 		p := playAttack(t, random)
 		dirs := []string{p.attacker.export(), p.victim.export()}
 		r, inCase := audited(t, dirs...), Selection{Case: p.opening.InCase().Key()}
-		clearOnRecord := conductIn(t, r, inCase).AllClear
+		clearOnRecord := true
+		for _, party := range conductIn(t, r, inCase).Parties {
+			for _, f := range slices.Concat(party.Findings, party.AttackFindings) {
+				clearOnRecord = clearOnRecord && (!f.Withholds || f.Code == "unread-messages")
+			}
+		}
 		p.check(t, r, nil)
 		for range 4 {
 			files, read := p.disclose(t, random)
@@ -193,6 +198,9 @@ func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 	}
 	continues, ended := phrase(hotline.TrafficContinues), phrase(hotline.TrafficEnded)
 	allClear := codebook.Open(codebook.English).Text("audit.kept")
+	if c := conductIn(t, audited(t, a.export(), b.export()), Selection{Case: q.InCase().Key()}); c.AllClear {
+		t.Error("all_clear is set beside sealed messages of the victim")
+	}
 	for _, c := range []struct {
 		bodies []string
 		want   string

@@ -177,8 +177,10 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 			}
 			// The table has the duties in time. In a large convention, most parties have given no log.
 			if f.Code != tally.InTime && (f.Code != tally.NoExport || len(findings) > 1) {
+				// What the audit cannot read is nobody's fault, and so gets no mark.
+				isUnread := tally.IsUnconfirmable(f) || f.Code == tally.UnreadMessages
 				s.Findings = append(s.Findings, findingText{Text: w.describeFinding(p.Party, f),
-					Withholds: f.Withholds && !tally.IsUnconfirmable(f), Proved: broken || tally.IsProvedLapse(f),
+					Withholds: f.Withholds && !isUnread, Proved: broken || tally.IsProvedLapse(f),
 					Grave: broken || isLeftUndone(f), Unended: unended})
 			}
 		}

@@ -91,20 +91,14 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 	return list
 }
 
-// isAllClear reports whether a text may give the all-clear. A victim's unread message may be a
-// complaint. Conduct.AllClear ignores those, because programs rely on its released meaning.
-func isAllClear(c *tally.Conduct) bool {
-	return c.AllClear && tally.PartiesWith(c, tally.UnreadMessages) == nil
-}
-
 // headline returns the result, and the sentences that must be quoted with it.
 func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest string) {
 	result = w.joinSentences(append(w.sentences(c, brokenLeads), w.contradictionLead(c))...)
 	switch {
-	case isAllClear(c) && c.EmptyPeriod: // old exports must not clear a later period
-		result = w.book.Text("audit.lead-empty")
-	case isAllClear(c):
+	case c.AllClear:
 		result = w.book.Text("audit.kept")
+	case c.Faultless:
+		result = w.book.Text("audit.lead-empty")
 	case result == "":
 		result = w.joinSentences(w.book.Text("audit.lead-unbroken"), w.book.Text("audit.lead-open"))
 	}
@@ -119,7 +113,7 @@ func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest str
 	}{
 		{"audit.lead-disputed", c.Disputed > 0}, {"audit.lead-timers", c.Timers > 0}, {"audit.note-gaps", gaps},
 		{"audit.note-own-program", own && !inDossier}, {"audit.note-own-program-dossier", own && inDossier},
-		{"audit.lead-empty", c.EmptyPeriod && !isAllClear(c)}, {"audit.lead-one-case", c.OneCase},
+		{"audit.lead-empty", c.EmptyPeriod && !c.Faultless}, {"audit.lead-one-case", c.OneCase},
 	} {
 		if note.holds {
 			list = append(list, w.book.Text(note.key))

@@ -143,7 +143,7 @@ func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 }
 
 func writeObservations(r *judge.Report, b *bufio.Writer, conduct *tally.Conduct, options TextOptions) {
-	if r.ExitCode() == judge.ExitClean && !isAllClear(conduct) {
+	if r.ExitCode() == judge.ExitClean && !conduct.Faultless {
 		fmt.Fprintf(b, "\nNo log given here calls its own party late, and no rule is broken. That is no all-clear: see above.\n")
 		return
 	}

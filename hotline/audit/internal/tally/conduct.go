@@ -11,8 +11,11 @@ import (
 // Conduct is the conclusion of an audit, party by party: facts with their source, and no score
 // (SPEC §10.8). Every output takes it from NewConduct, so they all agree.
 type Conduct struct {
-	// AllClear is set if no finding withholds the all-clear, and Timers and Disputed are 0.
-	AllClear   bool           `json:"all_clear"`
+	// AllClear is set if the headline gives the all-clear: Faultless, in a period that is not empty.
+	AllClear bool `json:"all_clear"`
+	// Faultless is set if no finding withholds the all-clear, and Timers and Disputed are 0.
+	Faultless bool `json:"-"`
+
 	Parties    []PartyConduct `json:"parties"`
 	Amendments []Amendment    `json:"amendments,omitempty"`
 	// Timers counts the time limits for delivery, line tests and contact data that ran out.
@@ -244,8 +247,14 @@ const (
 	InTime           FindingCode = "in-time"
 )
 
-// withholding lists the findings that withhold the all-clear, and FindingCodes all findings, in the
-// order of a report.
+// withholds reports whether a finding withholds the all-clear. A victim's unread message may be a
+// complaint.
+func withholds(code FindingCode) bool {
+	return code == UnreadMessages || slices.Contains(withholding, code)
+}
+
+// withholding lists the findings that a report marks and puts first, and FindingCodes all findings,
+// in the order of a report.
 var (
 	withholding = []FindingCode{Broken, BrokenByEither, ClockSetBack, ForkLeftOut, NotDone, Late, Automatic,
 		AnswerRetracted, Unreadable, RejectedWarning, SlowWarning, Continues, ContinuesUnasked, ContinuesWithdrawn,

@@ -100,7 +100,7 @@ func (c *conductCounter) findingsOf(p hotline.Party) map[findingKey]*Finding {
 func (c *conductCounter) add(p hotline.Party, key findingKey, other hotline.Party, inCase string) *Finding {
 	all := c.findingsOf(p)
 	if all[key] == nil {
-		all[key] = &Finding{Code: key.code, Withholds: slices.Contains(withholding, key.code), Status: key.status,
+		all[key] = &Finding{Code: key.code, Withholds: withholds(key.code), Status: key.status,
 			Duty: key.duty, Precedence: key.precedence, Before: key.before, Source: key.source}
 	}
 	f := all[key]
@@ -560,7 +560,7 @@ func isStale(r *judge.Report, p hotline.Party, until hotline.Time) bool {
 }
 
 func (c *conductCounter) conclude() *Conduct {
-	c.AllClear, c.Parties = c.Timers == 0 && c.Disputed == 0, []PartyConduct{}
+	c.Faultless, c.Parties = c.Timers == 0 && c.Disputed == 0, []PartyConduct{}
 	for _, party := range slices.Sorted(maps.Keys(c.findings)) {
 		p := PartyConduct{Party: party, Clear: true, Findings: []Finding{}}
 		if left := c.report.LeftBy(party, EndOfSelection(c.report)-1); left != nil {
@@ -583,8 +583,9 @@ func (c *conductCounter) conclude() *Conduct {
 				p.Findings = append(p.Findings, *f)
 			}
 		}
-		c.Parties, c.AllClear = append(c.Parties, p), c.AllClear && p.Clear
+		c.Parties, c.Faultless = append(c.Parties, p), c.Faultless && p.Clear
 	}
+	c.AllClear = c.Faultless && !c.EmptyPeriod // old exports must not clear a later period
 	slices.SortFunc(c.Exports, func(a, b Reach) int { return cmp.Compare(a.Party, b.Party) })
 	return &c.Conduct
 }
