@@ -176,6 +176,9 @@ func (f *Feed) Discard() { f.tail.close() }
 // stops counting when a rotation would have replaced it.
 func (f *Feed) Living() bool { return !f.presence.gone && (f.presence.seen || f.tail.hasCurrentFile()) }
 
+// LostFile names a file of the feed's pattern for whose lack it is not [Feed.Living], or returns "".
+func (f *Feed) LostFile() string { return f.presence.lost }
+
 // Stats returns the feed's counters since it was opened.
 func (f *Feed) Stats() Stats { return f.stats }
 

@@ -218,7 +218,7 @@ func TestStateWithOneHeaderOpens(t *testing.T) {
 	}
 }
 
-// Promise: the state holds nothing of a file that is no longer followed.
+// Promise: the state holds nothing of a removed file once another has begun.
 func TestRemovedFileIsForgotten(t *testing.T) {
 	t.Parallel()
 	for _, running := range []bool{true, false} {
@@ -236,6 +236,7 @@ func TestRemovedFileIsForgotten(t *testing.T) {
 		if !running {
 			s.restart()
 		}
+		s.append(filepath.Join(s.dir, "notice.next.log"), zeekHeader)
 		s.catchUp()
 		s.restart()
 		if data, err := os.ReadFile(s.cfg.State); err != nil || strings.Contains(string(data), "notice.gone") {

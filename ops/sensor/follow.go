@@ -232,6 +232,8 @@ func (t *fileTailer) openFile(name string, p *Position) error {
 
 func (t *fileTailer) readOffsets() tailState { return tailState{Position: t.position()} }
 
+func (t *fileTailer) lostFiles() []string { return nil }
+
 func (t *fileTailer) followed() map[string]*fileTailer { return map[string]*fileTailer{t.path: t} }
 
 func (t *fileTailer) takeLineLossCount() int {

@@ -38,6 +38,7 @@ type tailer interface {
 	resume(p tailState) error
 	takeLineLossCount() int           // times that lines may have been lost since the last call
 	hasCurrentFile() bool             // whether a file is open, and the sensor's path names one
+	lostFiles() []string              // of several files, those that left while the sensor wrote them
 	followed() map[string]*fileTailer // by the name that marks their lines
 	close()
 }
@@ -47,10 +48,13 @@ type tailer interface {
 type tailState struct {
 	Position Position            `json:"position"`
 	Files    map[string]Position `json:"files,omitempty"`
+	// Begun and Written are those of [writtenFiles].
+	Begun   time.Time `json:"begun,omitzero"`
+	Written []string  `json:"written,omitempty"`
 }
 
 func (p tailState) equal(q tailState) bool {
-	return p.Position == q.Position && maps.Equal(p.Files, q.Files)
+	return p.Position == q.Position && maps.Equal(p.Files, q.Files) && slices.Equal(p.Written, q.Written)
 }
 
 // globTailer tails all files that match a glob, such as per-thread or timestamped logs. It
@@ -62,6 +66,7 @@ type globTailer struct {
 	// removed is the last change of the newest file that has vanished. If no other has changed
 	// since, it was the one that the sensor writes.
 	removed time.Time
+	written writtenFiles
 }
 
 func newGlobTailer(paths ...string) *globTailer {
@@ -129,12 +134,13 @@ func (p *globTailer) filesChangedSince(after time.Time) (found []fileWithModTime
 // read calls take for each new line of every matching file, including files that have just
 // appeared. Beyond MaxFiles files it stops following the least recently modified one.
 func (p *globTailer) read(maxBytes int64, take lineSink) (more bool, err error) {
-	found, err := p.filesChangedSince(p.since)
+	found, err := p.filesChangedSince(time.Time{})
 	if err != nil {
 		return false, err
 	}
+	p.written.note(found, p.since)
 	for _, m := range found {
-		if p.files[m.name] == nil {
+		if p.files[m.name] == nil && m.changed.After(p.since) {
 			p.files[m.name] = newFileTailer(m.name)
 			p.files[m.name].alone = true
 		}
@@ -172,6 +178,7 @@ func (p *globTailer) dropOldestFile(take lineSink) {
 	}
 	p.files[oldest].close()
 	delete(p.files, oldest)
+	delete(p.written.names, oldest)
 	take(fileEnds, []byte(oldest))
 	if at.After(p.since) {
 		p.since = at
@@ -179,7 +186,8 @@ func (p *globTailer) dropOldestFile(take lineSink) {
 }
 
 func (p *globTailer) readOffsets() tailState {
-	list := tailState{Position: Position{Since: p.since}, Files: map[string]Position{}}
+	list := tailState{Position: Position{Since: p.since}, Files: map[string]Position{},
+		Begun: p.written.begun, Written: slices.Sorted(maps.Keys(p.written.names))}
 	for name, f := range p.files {
 		list.Files[name] = f.position()
 	}
@@ -190,6 +198,7 @@ func (p *globTailer) readOffsets() tailState {
 // remove old files.
 func (p *globTailer) resume(old tailState) error {
 	p.since = old.Position.Since
+	p.written.resume(old)
 	for name, place := range old.Files {
 		f := newFileTailer(name)
 		f.alone = true
@@ -203,6 +212,8 @@ func (p *globTailer) resume(old tailState) error {
 	}
 	return nil
 }
+
+func (p *globTailer) lostFiles() []string { return p.written.lost() }
 
 func (p *globTailer) followed() map[string]*fileTailer { return p.files }
 

@@ -20,13 +20,22 @@ type presence struct {
 	seen         bool      // the file was there at some poll
 	missingSince time.Time // zero while it is there
 	gone         bool
+	lost         string // a missing file of a pattern
 }
 
 // notePresence looks for the feed's file after a read.
 func (f *Feed) notePresence(now time.Time) {
 	p := &f.presence
 	wasThere := p.seen || f.saved.Position.Offset > 0
-	if f.tail.hasCurrentFile() || f.cfg.Source == SourceZeek && zeekAwaitsNotice(f.cfg.Path, wasThere, now) {
+	isZeek := f.cfg.Source == SourceZeek
+	p.lost = ""
+	for _, name := range f.tail.lostFiles() {
+		if !isZeek || !zeekAwaitsNotice(name, true, now) {
+			p.lost = name
+		}
+	}
+
+	if p.lost == "" && (f.tail.hasCurrentFile() || isZeek && zeekAwaitsNotice(f.cfg.Path, wasThere, now)) {
 		*p = presence{seen: true}
 		return
 	}

@@ -73,7 +73,6 @@ func TestFeedNoticesThatItsFileIsGone(t *testing.T) {
 		{"renamed", "eve.json", func(s *rotation) { must(os.Rename(s.path, s.path+".away")) }, false, 0},
 		{"rotated without a successor", "eve.json", func(s *rotation) { must(os.Rename(s.path, s.path+".1")) }, false, 0},
 		{"newest of a pattern removed", "*.json", remove, false, 0},
-		{"older of a pattern removed", "*.json", func(s *rotation) { must(os.Remove(s.dir + "/older.json")) }, true, 0},
 		{"rotated", "eve.json", (*rotation).rename, true, 0},
 		{"rotated slowly", "eve.json", func(s *rotation) {
 			must(os.Rename(s.path, s.path+".1"))
@@ -117,6 +116,60 @@ func TestFeedNoticesThatItsFileIsGone(t *testing.T) {
 		}
 		if c.gaps == 0 {
 			s.check()
+		}
+	}
+}
+
+// Promise: the loss of one file of a pattern is noticed although the others go on, also across a
+// restart, and until the file is back. The removal of a finished file is no loss.
+func TestFeedNoticesOneLostFileOfAPattern(t *testing.T) {
+	for _, c := range []struct {
+		name, pattern, first, second string
+		together, isLost             bool
+	}{
+		{"threads", "eve.*.json", "eve.1.json", "eve.2.json", true, true},
+		{"threads of a single name", "eve.json", "eve.1.json", "eve.2.json", true, true},
+		{"named by time", "eve-%Y-%m-%d.json", "eve-2026-11-19.json", "eve-2026-11-20.json", false, false},
+		{"named by time, at the start", "eve-*.json", "eve-2026-11-19.json", "eve-2026-11-20.json", true, false},
+		{"numbered", "eve-*.json", "eve-1.json", "eve-2.json", false, false},
+	} {
+		for _, whileStopped := range []bool{false, true} {
+			s := newRotation(t)
+			first, second := filepath.Join(s.dir, c.first), filepath.Join(s.dir, c.second)
+			s.path = filepath.Join(s.dir, c.pattern)
+			if s.append(first, s.alerts(2)); c.together {
+				s.append(second, s.alerts(2))
+			}
+			s.start()
+			s.settle()
+			expect := func(when string, isLost bool) {
+				t.Helper()
+				for range 2 {
+					s.tick(time.Minute)
+					s.append(second, s.alerts(1))
+					s.settle()
+				}
+				if s.feed.Living() == isLost || (s.feed.LostFile() == first) != isLost {
+					t.Errorf("%s, %s: living %t, lost %q", c.name, when, s.feed.Living(), s.feed.LostFile())
+				}
+			}
+			expect("at first", false)
+
+			if whileStopped {
+				s.stop(true)
+			}
+			if err := os.Remove(first); err != nil {
+				t.Fatal(err)
+			}
+			if whileStopped {
+				s.start()
+			}
+			expect("after the removal", c.isLost)
+			s.stop(true)
+			s.start()
+			expect("after a restart", c.isLost)
+			s.append(first, "")
+			expect("after its return", false)
 		}
 	}
 }

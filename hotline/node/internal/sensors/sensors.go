@@ -80,6 +80,9 @@ func (f *sensorFile) describeReadFailure(readErr error) string {
 	switch {
 	case readErr != nil:
 		return fmt.Sprintf("sensor %s: %s; %s", f.name, strings.ReplaceAll(readErr.Error(), "\n", "; "), check)
+	case !f.file.Living() && f.file.LostFile() != "":
+		return fmt.Sprintf("sensor %s has lost its file %q: make the sensor reopen its logs; "+
+			"if it no longer writes that file, put an empty one in its place", f.name, f.file.LostFile())
 	case !f.file.Living():
 		return "sensor " + f.name + " has no file: start or restart the sensor, or correct its file in hotlined.toml; " +
 			"if the file is there, " + check
