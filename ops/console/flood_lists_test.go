@@ -102,6 +102,10 @@ func TestListBelongsToItsSample(t *testing.T) {
 			t.Errorf("the name %s of the earlier list does not sort before %s", earlier, name)
 		}
 		list := xa.open(strings.Replace(links[0].attr("href"), "/file/", "/statement/", 1), nil)
+		_, exact := xa.download(list.first("id=exact-file"))
+		if !strings.Contains(newest, ",count,spared\n") || !strings.Contains(exact, ",count\n") {
+			t.Errorf("the list begins with %.80q, and the exact one with %.80q", newest, exact)
+		}
 		if list.first("id=before-blocking").Node == nil {
 			t.Errorf("the page of a list has no caution about blocking: %s", list.text())
 		}

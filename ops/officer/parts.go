@@ -156,6 +156,7 @@ type carrying interface {
 	BackUpFiles(ctx context.Context, dir string, copyFiles bool) (copied, notCopied []desk.FileView, err error)
 	BackUpNewFiles(ctx context.Context, dir, previousDir string, copyFiles bool) (copied, notCopied []desk.FileView, err error)
 	ReadEnvelopes(ctx context.Context, paths []string, answers string) (list []view.EnvelopeOutcome, files []string, err error)
+	SaveExactFile(ctx context.Context, id, path string) (*SavedFile, error)
 	SaveFile(ctx context.Context, id, path string) (*SavedFile, error)
 	SendFile(ctx context.Context, m *Message) error
 	WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error)
@@ -165,7 +166,13 @@ type carrying interface {
 // Courier returns the part that moves envelopes and files.
 func (s *Session) Courier() *Courier { return &Courier{*s.Profile(), s.courier()} }
 
-func (s *Session) courier() *courier.Courier { return &courier.Courier{Log: s.Log(), Update: s.Update} }
+func (s *Session) courier() *courier.Courier {
+	log := s.Log()
+	return &courier.Courier{Log: log, Update: s.Update,
+		MarkSpared: func(ctx context.Context, st *hotline.Statement, list []byte) ([]byte, error) {
+			return cases.MarkSpared(ctx, &cases.Reader{Log: log}, st, list)
+		}}
+}
 
 // Cases lists the cases in our log with their statements, without bodies. Read fills the list; it
 // is safe for concurrent use. Package cases documents what is done with it.

@@ -72,6 +72,37 @@ func ParseList(list []byte) (*Tally, error) {
 	return &Tally{Sources: sourcesOf(pairs)}, nil
 }
 
+// SparedColumn is the column that [MarkList] adds.
+const SparedColumn = "spared"
+
+// ListSources returns the source of each row of a list. The error is a *ListError.
+func ListSources(list []byte) (sources []netip.Addr, _ error) {
+	rest, ok := bytes.CutPrefix(list, []byte(ListHeader+"\n"))
+	if !ok {
+		return nil, &ListError{1}
+	}
+	for line := range bytes.Lines(rest) {
+		p, ok := parseRow(line)
+		if !ok || len(sources) == MaxRows {
+			return nil, &ListError{len(sources) + 2}
+		}
+		sources = append(sources, p.source)
+	}
+	return sources, nil
+}
+
+// MarkList returns a list that [ListSources] accepts, with a last column that holds a word for each
+// row.
+func MarkList(list []byte, words []string) (marked []byte) {
+	words = append([]string{SparedColumn}, words...)
+	for line := range bytes.Lines(list) {
+		marked = append(marked, bytes.TrimSuffix(line, []byte("\n"))...)
+		marked = append(marked, ","+words[0]+"\n"...)
+		words = words[1:]
+	}
+	return marked
+}
+
 // parseRow ignores the errors of single cells, because it writes the row again and compares.
 func parseRow(line []byte) (p pair, ok bool) {
 	const longest = 256

@@ -55,3 +55,12 @@ func FuzzParseList(f *testing.F) {
 		}
 	})
 }
+
+// Promise: a list with a row that could hide a source, or a mark of its own, is not marked.
+func TestOnlyAPlainListIsMarked(t *testing.T) {
+	for _, text := range []string{"", ListHeader + ",spared\n", list + "8.8.8.8\n", strings.TrimSuffix(list, "\n")} {
+		if _, err := ListSources([]byte(text)); err == nil {
+			t.Errorf("%q is accepted", text)
+		}
+	}
+}

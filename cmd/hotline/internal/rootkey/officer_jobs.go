@@ -2,14 +2,10 @@ package rootkey
 
 import (
 	"context"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/setup"
 	"example.org/hotline/ops/strict"
 )
@@ -70,41 +66,33 @@ func newOfficerRenewCmd(a *cli.App) *cobra.Command {
 	})
 }
 
-// renewedLately returns when an officer's key replaced another, or 0 if that is over a week ago. A
-// script that is repeated, or late, means the old key.
-func renewedLately(directories []*hotline.SignedDirectory, name string, now hotline.Time) hotline.Time {
-	const week = 7 * 24 * time.Hour
-	for i := len(directories) - 1; i > 0 && now.Std().Sub(directories[i].Issued.Std()) < week; i-- {
-		before, after := directories[i-1].OfficerByName(name), directories[i].OfficerByName(name)
-		if before != nil && after != nil && before.Key != after.Key {
-			return directories[i].Issued
-		}
-	}
-	return 0
-}
-
 func newOfficerSuspendCmd(a *cli.App) *cobra.Command {
 	var yes bool
+	var key string
 	cmd := &cobra.Command{
 		Use:   "suspend NAME",
 		Short: "Bar a lost key at once, as an authority",
 		Long: "Closes the officer's desks, drops the drafts that name the key, and refuses all that it signs. It needs\n" +
 			"no root key. Deadlines run on, and all authorities are paged. The last holder of a role cannot be\n" +
 			"suspended. It cannot be undone: it ends when a directory replaces or removes the key.\n\n" +
-			"Without a terminal, it needs --yes for a key that has replaced another within the last week.",
+			"If the officer has got a new key in the last 30 days, the lost key may be the old one, which is dead already.\n" +
+			"A person is told so. With --yes, or without a terminal, the command fails unless --key names the new key.",
 		Example: "  hotline officer suspend XA-L2",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		name := strict.Party(args[0])
-		renewed := renewedLately(s.Documents.Of(s.Party()), name, s.Time())
-		switch {
-		case yes:
-		case !s.IsInteractive() && renewed != 0:
-			return officer.Refuse(officer.CodeStopped, "if the new key is lost too, add --yes",
-				"%s has had a new key since %s, and the old one no longer works", name, view.Clock(renewed))
-		case s.IsInteractive():
+		isAsked := !yes && s.IsInteractive()
+		replaced, err := checkKeyToSuspend(ctx, s, name, key, isAsked)
+		if err != nil {
+			return err
+		}
+
+		if isAsked {
 			p := s.NewPrinter(s.Err)
+			if replaced != 0 {
+				cli.WriteWrappedText(p, p.Say("suspend-new-key", "officer", name, "time", p.Clock(replaced)))
+			}
 			cli.WriteWrappedText(p, p.Say("suspend-means", "officer", name))
 			if err := s.PromptForYes(p.Say("suspend-confirm") + " "); err != nil {
 				return err
@@ -120,5 +108,6 @@ func newOfficerSuspendCmd(a *cli.App) *cobra.Command {
 			name, suspensionsElsewhere(s, name))
 	})
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().StringVar(&key, "key", "", "suspend only the key with this id; the first 8 digits are enough")
 	return cmd
 }

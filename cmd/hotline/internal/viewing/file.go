@@ -84,18 +84,25 @@ func newFileSaveCmd(a *cli.App) *cobra.Command {
 		Short: "Save the file that a statement names on this machine",
 		Long: "The saved bytes have the size and the SHA-256 that the signed statement names, or nothing is saved. No file is ever replaced. The file may\n" +
 			"still do harm: open it on a machine that may be lost.\n\n" +
+			"Another party's list of a flood then gets a last column, spared. It says why you must not block a source, and is empty for the others.\n" +
+			"--exact saves the list as it was signed.\n\n" +
 			"PATH is a new file or a directory. In a directory, and without PATH in the working directory, the file gets a harmless form of its name.",
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.NewIDCompleter(cli.NewestIDs),
 		PreRunE: func(cmd *cobra.Command, args []string) error { return cli.NormalizeAndCheckIDs(cmd, args[:1]) },
 	}
 	wait := save.Flags().Bool("wait", false, "wait until the whole file has arrived")
+	exact := save.Flags().Bool("exact", false, "save the list of a flood as it was signed, without the column spared")
 	save.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		if *wait {
 			if err := s.Reader().AwaitFile(ctx, args[0]); err != nil {
 				return err
 			}
 		}
-		f, err := s.Courier().SaveFile(ctx, args[0], strings.Join(args[1:], ""))
+		saveFile := s.Courier().SaveFile
+		if *exact {
+			saveFile = s.Courier().SaveExactFile
+		}
+		f, err := saveFile(ctx, args[0], strings.Join(args[1:], ""))
 		if err != nil {
 			return err
 		}
@@ -103,6 +110,9 @@ func newFileSaveCmd(a *cli.App) *cobra.Command {
 			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", view.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 			fmt.Fprintln(p, describeLabel(s.App, f.From, f.TLP)) // the signed bytes cannot bear it
+			if f.Marked {
+				cli.WriteWrappedText(p, p.Text("console.list-spared"))
+			}
 		})
 	})
 	return save

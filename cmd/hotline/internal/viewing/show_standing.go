@@ -118,7 +118,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 		fmt.Fprintf(p, "  %s %s\n", codebook.Command(p.Book, "hotline file save"), s.List.Short())
 		name = p.Text("console.list-older")
 	}
-	cli.WriteWrappedText(p, p.Text("console.list-unspared"))
+	cli.WriteWrappedText(p, p.Text("console.list-spared"))
 }
 
 // writeTakenOffLists names the wrong addresses that were only in a list of sources. The rows of the

@@ -27,7 +27,11 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	saved, err := i.Courier().SaveFile(r.Context(), r.PathValue("id"), dir)
+	save := i.Courier().SaveFile
+	if r.URL.Query().Has("exact") {
+		save = i.Courier().SaveExactFile
+	}
+	saved, err := save(r.Context(), r.PathValue("id"), dir)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}

@@ -26,6 +26,8 @@ import (
 type Courier struct {
 	*query.Log
 	Update func(context.Context) error // fetches newer documents
+	// MarkSpared adds to another party's list of sources which of them we must not block.
+	MarkSpared func(ctx context.Context, st *hotline.Statement, list []byte) ([]byte, error)
 }
 
 // Envelopes carry statements and receipts when there is no network line (SPEC §9.7). The group

@@ -105,12 +105,25 @@ type SavedFile struct {
 	Path          string        `json:"path"`
 	// Retracted is set if the author has taken the statement back, so that the file may be wrong.
 	Retracted bool `json:"retracted,omitempty"`
+	// Marked is set for a list of sources with our own last column. Size and Hash are those of the
+	// list without it.
+	Marked bool `json:"marked,omitempty"`
 }
 
-// SaveFile stores the file of a statement at path, or under a harmless form of its name if path is
-// a directory or "". An existing file stays. The bytes are those that the signed statement names,
-// or nothing is stored.
+// SaveFile is like [Courier.SaveExactFile], but another party's list of sources gets a last column
+// that marks our spared addresses.
 func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, error) {
+	return s.saveFile(ctx, id, path, true)
+}
+
+// SaveExactFile stores the file of a statement at path, or under a harmless form of its name if
+// path is a directory or "". An existing file stays. The bytes are those that the signed statement
+// names, or nothing is stored.
+func (s *Courier) SaveExactFile(ctx context.Context, id, path string) (*SavedFile, error) {
+	return s.saveFile(ctx, id, path, false)
+}
+
+func (s *Courier) saveFile(ctx context.Context, id, path string, marksLists bool) (*SavedFile, error) {
 	st, f, err := s.findAttachedFile(ctx, id)
 	if err != nil {
 		return nil, err
@@ -142,7 +155,40 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	if saved.Retracted {
 		s.Warn(failure.Say(hotline.CodeStale, "hotline show "+st.ID.Short()+" says why", "file-retracted", "party", saved.From))
 	}
-	return saved, decryptSealedFile(sealed, f, path)
+
+	// Scripts find a list by its name alone.
+	saved.Marked = marksLists && f.Name == sources.FileName && saved.From != s.Party()
+	return saved, writeNewFile(path, func(to io.Writer) error {
+		if saved.Marked {
+			return s.writeMarkedList(ctx, to, sealed, st, f)
+		}
+		return decryptSealedFile(to, sealed, f)
+	})
+}
+
+func (s *Courier) writeMarkedList(ctx context.Context, to io.Writer, sealed io.Reader, st *hotline.Statement,
+	f *hotline.File) error {
+	var list bytes.Buffer
+	if err := decryptSealedFile(&list, sealed, f); err != nil {
+		return err
+	}
+	marked, err := s.MarkSpared(ctx, st, list.Bytes())
+	if err == nil {
+		_, err = to.Write(marked)
+	}
+	return err
+}
+
+// writeNewFile makes a file, and removes it again if write fails.
+func writeNewFile(path string, write func(io.Writer) error) error {
+	to, err := keys.CreatePrivate(path)
+	if err != nil {
+		return err
+	}
+	if err = errors.Join(write(to), to.Close()); err != nil {
+		return errors.Join(err, os.Remove(path))
+	}
+	return nil
 }
 
 // checkPathFree returns an error unless a new file can be created at path.
@@ -242,14 +288,9 @@ func (s *Courier) AwaitFile(ctx context.Context, id string) error {
 	return errors.Join(err, ctx.Err())
 }
 
-// decryptSealedFile decrypts a sealed file to a new path. It removes the result if size or hash
-// differ from those signed.
-func decryptSealedFile(sealed io.Reader, f *hotline.File, path string) (err error) {
+// decryptSealedFile decrypts a sealed file. It fails if size or hash differ from those signed.
+func decryptSealedFile(to io.Writer, sealed io.Reader, f *hotline.File) error {
 	plain, err := seal.OpenFile(sealed, f.Sealed.Key)
-	if err != nil {
-		return err
-	}
-	to, err := keys.CreatePrivate(path)
 	if err != nil {
 		return err
 	}
@@ -258,10 +299,7 @@ func decryptSealedFile(sealed io.Reader, f *hotline.File, path string) (err erro
 	if err == nil && (uint64(size) != f.Size || hotline.ID(h.Sum(nil)) != f.Hash) {
 		err = failure.Say(hotline.CodeMalformed, "hotline send text tells the author", "file-differs")
 	}
-	if err = errors.Join(err, to.Close()); err != nil {
-		return errors.Join(err, os.Remove(path))
-	}
-	return nil
+	return err
 }
 
 // longestName limits, in characters, the part of a saved file's name that comes from its author.
