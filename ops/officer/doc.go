@@ -9,25 +9,35 @@
 //   - [Reader] queries the log and builds the models of package view.
 //   - [Courier] moves envelopes and sealed files.
 //   - [Composer] turns the [Answers] to a [Form] into an [Unsigned] statement.
-//   - [Signer] signs and submits. It is the only part that has the key.
+//   - [Signer] does what needs no review, such as a note or the withdrawal of a draft.
 //
-// A part is cheap to make and reflects the session at that moment, so don't store one. To send a
-// text:
+// A part is cheap to make and reflects the session at that moment, so don't store one.
 //
-//	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindText), "", answers)
+// # Signing
+//
+// An [Act] is the only way to sign a statement, so the same answers sign the same statement in a
+// browser, at a terminal and in a script. To send a text:
+//
+//	act, err := s.Prepare(ctx, officer.FormOf(hotline.KindText), "", answers)
 //	...
-//	sent, err := s.Signer().Deliver(ctx, m)
+//	review, err := act.Review(ctx, formatter) // show it, and ask
+//	...
+//	err = act.Sign(ctx, officer.Consent{Shown: review})
 //
-// This package holds the session, and calls the packages below internal in their order.
-// [Composer.Fill] and [Signer.Deliver] show it:
+// A doubt is a caution that stops the act until the [Consent] passes it: a person has read it, or
+// a script names its code.
 //
-//  1. form parses the answers. It alone knows them by name, and so also fills the body.
-//  2. query fetches all that the form builds on, as one value.
-//  3. compose makes the message from these two.
-//  4. review compares it with its case, and says who reads it and what looks like a mistake.
-//  5. sign seals it, signs it and submits it. An attached file goes ahead, through courier.
+// This package calls the packages below internal in their order. [Composer.Fill] and [Act.Sign]
+// show it:
 //
-// The third and the fourth are pure, as is guide, which says what is still to be asked.
+//  1. query fetches all that the form builds on, as one value.
+//  2. guide says what is still to be asked, and is the only source of proposed answers.
+//  3. form parses the answers, and fills the body.
+//  4. compose makes the message from the answers and what was fetched.
+//  5. review compares it with what we know, and says who reads it and what looks like a mistake.
+//  6. sign seals it, signs it and submits it. An attached file goes ahead, through courier.
+//
+// Packages guide, compose and review are pure.
 //
 // [Explain] turns any error into a [Failure], which has a code and a hint.
 //
@@ -40,12 +50,14 @@
 //   - An answer that is no field of a body: its name in package schema, and a field of form.Input.
 //   - Something that compose must know: a field of history.Material, which query.Gatherer fills.
 //   - Something that follows from the statements of a case: a method of history.Case.
-//   - A caution before signing: a code in package review. Every desk then shows it.
+//   - A caution before signing: a code in package review. Every desk then shows it. One that must
+//     stop a script also goes into review.Doubts.
+//   - A default: package guide, and never a command or a page.
 //   - A desk request: a method of group.Connection.
 //   - A screen: its model in package view, a method in package agenda or cases that builds it, its
 //     line in parts.go, and its rendering in package terminal or console.
-//   - An act of several statements: Composer prepares them all for review, then Signer sends them.
-//     [Warning] is one, and package bystate has another.
+//   - An act of several statements: [Session.PrepareMessages], or steps of its own if it must go on
+//     after a stop or a failure, as [Warning] and [Session.PrepareRelease] have.
 //   - Something for other programs: package client, which is built on these parts.
 //
 // Other programs use [example.org/hotline/ops/client].

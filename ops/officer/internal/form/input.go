@@ -235,8 +235,8 @@ func (f *Form) checkAnswers(subjectID string, a Answers) error {
 	case f.Kind == hotline.KindDetection && subjectID == "" && a.Text(schema.Text) == "" && a.Text(schema.Observation) == "":
 		return failure.SayWrong("", "no-observation")
 	case f.Kind == hotline.KindInquiry && subjectID+a.Text(schema.Onward) != "" && a.Text(schema.To) == "":
-		// FillDefaultAnswers will take the addressee from the hit or from our reply, so a missing
-		// one is no error yet.
+		// Package guide proposes the addressee from the hit or from our reply, so a missing one is
+		// no error yet.
 		return f.setRequestedActionCodes(new(hotline.Header), a)
 	}
 	if f.Kind == hotline.KindHandover && (a.Text(schema.Case) == "") != (a.Text(schema.Seat) == "") {
