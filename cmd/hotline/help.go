@@ -69,7 +69,9 @@ func addHelp(root *cobra.Command) {
 const exitCodesHelp = `An error is one line, "hotline: CODE: text; hint", or with --json one object.
 
     0    done
-    1    refused, or not confirmed: the code names the rule; nothing was done, but for what the output of a flood lists.
+    1    refused, or not confirmed: the code names the rule. Nothing was done,
+         but for the detection of a stopped warn, and what the output lists.
+         After a doubt, the hint names the --despite that passes it.
          With the code old-answer, the command has printed an answer that may
          be out of date; --despite old-answer accepts it
     2    the command line cannot be understood

@@ -45,7 +45,7 @@ var Table = withDefaults([]*Field{
 	{Name: "cause", Help: "cause of the event"},
 	{Name: Activity, Codes: []string{"scan", "takedown", "exercise", "maintenance", "other"}},
 	{Name: "from", Flag: "begins", Help: "when it begins, as 2026-03-01T12:00:00Z", When: AnyTime},
-	{Name: "until", Help: "when it ends", When: Coming},
+	{Name: "until", Help: "when it ends; a date alone includes that day, in UTC", When: Coming},
 	{Name: Concerned, Help: "party that it concerns, may be given again"},
 
 	// Requests and replies. A reply's details are asked for together with its outcomes.
@@ -63,7 +63,7 @@ var Table = withDefaults([]*Field{
 	{Name: "matter", Codes: []string{"joint-assessment", "repeated-lapses", "authorisation", "other"}},
 	{Name: "options", Flag: Option, Help: "a possible answer, may be given again; the first one is the proposal",
 		Phrases: true},
-	{Name: "closes", Help: "latest time of a position that counts, as 2026-03-01T12:00:00Z", When: Coming},
+	{Name: "closes", Help: "latest time of a position that counts, as 2026-03-01T12:00:00Z; a date alone includes that day, in UTC", When: Coming},
 	{Name: Share, Help: "share of all parties that the proposal needs, as 2/3"},
 	{Name: Record, Help: "begin of the record of duties, as 2026-01-31T12:00:00Z; default: 90 days ago",
 		When: AnyTime},

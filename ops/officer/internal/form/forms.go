@@ -77,7 +77,7 @@ var Forms = []Form{
 	{hotline.KindInformation, "", "A notice without obligation; opens a case, or says more in one", "", Chosen},
 	{hotline.KindAdvanceNotice, "",
 		"Announce an activity that looks like an attack: a scan, a takedown, an exercise, with its window", "", Chosen},
-	{hotline.KindThirdPartyReport, "", "Report an observation that concerns others", "", Chosen},
+	{hotline.KindThirdPartyReport, "", "Report an observation that concerns others", "It needs --state.", Chosen},
 	{hotline.KindAssistanceRequest, "", "Ask for technical, legal or financial help, or for training", "", Chosen},
 	{hotline.KindAssistanceResponse, "REQUEST", "Approve or deny a request for assistance, or say that it is pending",
 		"The disposition is approved, denied or pending; after pending another term begins.", Sender},
@@ -122,7 +122,8 @@ var Forms = []Form{
 	{hotline.KindEvidence, "STATEMENT",
 		"Show facts, indicators or the hash of a file to the parties that have a statement",
 		"The evidence names a file by its SHA-256, its size and its TLP label. An attached file follows, sealed to the\n" +
-			"readers of the evidence: hotline file list shows the arrived part. A file under --named stays on this machine.",
+			"readers of the evidence: hotline file list shows the arrived part. A file under --named stays on this machine.\n" +
+			"An attached text file is searched like typed text, for victims' addresses and stricter values. A packed file is not.",
 		Everyone},
 	{hotline.KindAdmission, "STATEMENT", "Let an adviser read one case and give a finding on it",
 		"The adviser gets the statements of the case that all parties of STATEMENT have read, without their observations unless\n" +
@@ -179,7 +180,7 @@ func (f *Form) Fields() []Field {
 		"parts that the adviser does not get: observations (the default), text, both, or nothing")
 	add(chosen, schema.Status, "", status+"; default: that of the case, or ACTUAL")
 	add(f.To != OwnLog, schema.TLP, "AMBER",
-		"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case replaces the default")
+		"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case or of a value replaces the default")
 	switch {
 	case f.Kind == hotline.KindDetection:
 		add(true, schema.Status, "ACTUAL", status)
@@ -189,9 +190,9 @@ func (f *Form) Fields() []Field {
 		add(true, schema.Detected, "",
 			"time of the first sight, as 2026-01-31T12:00:00Z; default: the earliest observation, or now")
 	case f.Kind == hotline.KindHandover:
-		add(true, schema.TLP, "AMBER", "RED, AMBER+STRICT or AMBER: the strictest label of what the text quotes")
+		add(true, schema.TLP, "AMBER", "RED, AMBER+STRICT or AMBER; a stricter label of a value in the text replaces the default")
 	case f.Kind == hotline.KindText:
-		add(true, schema.Precedence, "PRIORITY", precedence)
+		add(true, schema.Precedence, "PRIORITY", precedence+"; a phrase that asks for action is as urgent as the attack")
 	case f.To != OwnLog || judges:
 		add(true, schema.Precedence, "", precedence+"; default: "+f.describeDefaultPrecedence())
 	}
@@ -202,7 +203,7 @@ func (f *Form) Fields() []Field {
 	add(f.Kind != hotline.KindHandover && rules.Seats != hotline.Never, schema.Seat, "",
 		"seat that it addresses: diplomatic, technical or both; default: the party as a whole")
 	add(chosen && rules.Re == hotline.May, schema.Re, "", "id of the statement it answers")
-	add(len(rules.Authors) == 2, schema.Releaser, "", "role name of the officer who signs after you")
+	add(len(rules.Authors) == 2, schema.Releaser, "", "role name of the officer who signs after you; default: the only one, if one is needed")
 	add(rules.Reason == hotline.Must, schema.Reason, "", "one of "+strings.Join(ReasonChoices(f.Kind), ", "))
 	list = append(list, requestFields(f.Kind)...)
 	if f.Kind == hotline.KindReply {
@@ -252,8 +253,16 @@ func (f *Form) describeDefaultPrecedence() string {
 		return "that of the detection"
 	case f.Kind == hotline.KindAlert:
 		return "that of the assessment"
-	case f.Kind == hotline.KindInquiry:
-		return "PRIORITY, or for requests in a case that of the case if higher"
+	case f.Kind == hotline.KindReply, f.Kind == hotline.KindAssistanceResponse:
+		return "that of the request"
+	case f.Kind == hotline.KindInquiry, f.Kind == hotline.KindAssistanceRequest:
+		return "PRIORITY, or that of the attack if higher"
+	case f.Kind == hotline.KindInformation:
+		return "PRIORITY, or with news of traffic that of the attack if higher"
+	case f.Kind == hotline.KindSupplement:
+		return "PRIORITY, or that of the statement named if lower; with new traffic, that of the attack"
+	case f.Kind == hotline.KindFinal:
+		return "ROUTINE; with new traffic, that of the attack"
 	case f.To == Chosen:
 		return hotline.Priority.String()
 	case usual == hotline.Flash:

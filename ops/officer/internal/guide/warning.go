@@ -31,7 +31,7 @@ func WarningFields() (list []form.Field) {
 		schema.Note:     "words of an automatic alert; default: those of --text",
 		schema.Releaser: "officer who releases the alert; default: the only one; '' sends alone where that is allowed",
 		schema.Verdict:  "notifiable or below-threshold; default: what the answers make it by the convention",
-		schema.TLP:      "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the source",
+		schema.TLP:      "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the source or of a value",
 	}
 	for _, k := range form.WarningKinds {
 		for _, f := range form.Of(k).Fields() {
