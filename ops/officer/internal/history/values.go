@@ -91,6 +91,11 @@ func sortedAddresses(list []netip.Addr) []netip.Addr {
 // set if meeting the same again is no accident, as it would be for a greeting.
 func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 	const shortestItem, shortestName, shortestSentence = 4, 6, 16
+	visitWord := func(word string) {
+		word = strings.Trim(word, ".-")
+		visit(word, len(word) >= shortestName && strings.ContainsFunc(word, unicode.IsLetter) &&
+			strings.ContainsAny(word, "0123456789.@_"))
+	}
 	visitTexts(reflect.ValueOf(b), false, func(text string, item bool) {
 		for _, addr := range addressesIn(text) {
 			visit(addr.String(), true)
@@ -100,9 +105,13 @@ func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 			length := utf8.RuneCountInString(line)
 			visit(line, length >= shortestSentence || item && length >= shortestItem)
 			for word := range strings.FieldsFuncSeq(line, isSeparator) {
-				word = strings.Trim(word, ".-")
-				visit(word, len(word) >= shortestName && strings.ContainsFunc(word, unicode.IsLetter) &&
-					strings.ContainsAny(word, "0123456789.@_"))
+				visitWord(word)
+				if !strings.ContainsFunc(word, needsNoSpace) {
+					continue
+				}
+				for inner := range strings.FieldsFuncSeq(word, needsNoSpace) {
+					visitWord(inner)
+				}
 			}
 		}
 	})
@@ -110,6 +119,14 @@ func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 
 func isSeparator(r rune) bool {
 	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".-_@", r)
+}
+
+// needsNoSpace reports whether a letter is of a script that may touch a host name or a hash. Chinese
+// has no spaces, and Arabic joins "and" and "to" to the next word, also with a tatweel.
+func needsNoSpace(r rune) bool {
+	const tatweel = '\u0640'
+	return r == tatweel || r > unicode.MaxLatin1 &&
+		unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai, unicode.Arabic)
 }
 
 // Words returns the addresses, lines and words of a body, as the keys of Labels spell them.
