@@ -1,9 +1,12 @@
 package query
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/form"
@@ -32,9 +35,11 @@ func (s *Log) ReadAttachment(ctx context.Context, f *hotline.File, path string) 
 	if err != nil {
 		text, a.Partial = content, true
 	}
+	a.Partial = a.Partial || bytes.IndexByte(text, 0) >= 0 // valid UTF-8, but no text has it
+
 	searched := map[string]bool{}
-	for word := range strings.FieldsSeq(string(text)) {
-		mayBeValue := strings.ContainsAny(word, ".:-_") || len(word) >= shortestHash
+	for word := range strings.FieldsFuncSeq(string(text), endsWord) {
+		mayBeValue := len(word) >= shortestValue && strings.ContainsAny(word, ".:-_") || len(word) >= shortestHash
 		if !mayBeValue || searched[word] {
 			continue
 		}
@@ -46,8 +51,13 @@ func (s *Log) ReadAttachment(ctx context.Context, f *hotline.File, path string) 
 	return a
 }
 
-// shortestHash is the length of an MD5 in hexadecimal.
-const shortestHash = 32
+const (
+	shortestValue = len("a.b.cd")
+	shortestHash  = 32 // an MD5 in hexadecimal
+)
+
+// endsWord is also true of what is no text, so that little of a binary file is worth a search.
+func endsWord(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) || r == utf8.RuneError }
 
 func readBeginning(path string) ([]byte, error) {
 	file, err := form.OpenRegularFile(path)
