@@ -170,3 +170,42 @@ func TestDesksAskOnePlaceForLabels(t *testing.T) {
 		}
 	}
 }
+
+// Promise: on request, the inbox lists only the statements under RED and AMBER+STRICT, page by page.
+// A reader gets none above its ceiling that way.
+func TestInboxListsOnlyStrictStatements(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		var texts []*hotline.Statement
+		for _, label := range []hotline.TLP{hotline.TLPRed, hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPGreen, hotline.TLPClear} {
+			text := a.Text(now(), "XB", "Words.", func(h *hotline.Header) { h.TLP = label })
+			a.submit(t, 0, text)
+			texts = append(texts, text)
+		}
+		w.settled("XA", "XB")
+
+		red, amberStrict := texts[0].ID, texts[2].ID
+		for role, want := range map[hotline.Role][]hotline.ID{hotline.Operator: {amberStrict, red},
+			hotline.ReaderAmberStrict: {amberStrict}, hotline.ReaderAmber: nil} {
+			for _, p := range []*party{a, b} {
+				var got []hotline.ID
+				for r := (&desk.InboxRequest{Limit: 1, Strict: true}); r != nil; {
+					reply, err := p.askAs(t, role, &desk.Request{Inbox: r})
+					if err != nil {
+						t.Fatal(err)
+					}
+					for _, it := range reply.Inbox.Items {
+						got = append(got, it.ID)
+					}
+					r = r.Next(reply.Inbox)
+				}
+				if !slices.Equal(got, want) {
+					t.Errorf("%s of %s gets %v, want %v", role, p.Code, got, want)
+				}
+			}
+		}
+	})
+}

@@ -110,6 +110,7 @@ func (d *memoryDesk) list(r *desk.InboxRequest) *desk.InboxView {
 	for _, v := range slices.Backward(d.log) {
 		switch it := v.Item; {
 		case it.Time < r.Since, r.Before != 0 && it.Index >= r.Before, r.Kinds != nil && !slices.Contains(r.Kinds, it.Kind):
+		case r.Strict && !r.TakesLabel(labelOf(v)):
 		case uint64(len(page.Items)) == r.Limit:
 			page.More = true
 		default:
@@ -117,6 +118,14 @@ func (d *memoryDesk) list(r *desk.InboxRequest) *desk.InboxView {
 		}
 	}
 	return page
+}
+
+func labelOf(v *desk.ShowView) hotline.TLP {
+	st, err := hotline.Parse(v.Raw)
+	if err != nil {
+		return 0
+	}
+	return st.Label()
 }
 
 // sign returns a statement that is a second later than the last.
