@@ -26,6 +26,11 @@
 //
 // The game has no seats, advisers, sensors, bridge or parties without nodes. No flood fills a
 // limit, no party loses its log, and every party lists its networks.
+//
+// Beside the game, short seeded stories without faults follow marks from case to case. Scripts act
+// in them (scripts_test.go), and HOTLINE_LONG=1 plays more seeds:
+//   - labels_test.go: a value that we have only under a strict label leaves no wider, in any act.
+//   - silenced_test.go: no statement of another party keeps our warning from a person.
 package night
 
 import (
