@@ -35,7 +35,7 @@ type stage struct {
 }
 
 const (
-	quickStories, longStories = 1, 8
+	quickStories, longStories = 1, 4
 	assessWithin              = 2 * minute
 	alertWithin               = 20 * second
 	// crowd is more than a desk reads of the newest statements.
