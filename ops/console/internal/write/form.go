@@ -67,8 +67,8 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 		if !answered {
 			answer = q.Usual
 		}
-		// Untouched, the label follows the values in the statement.
-		isOpen := !answered && q.Name == schema.TLP
+		// Untouched, the label follows the values in the statement, and the language its words.
+		isOpen := !answered && (q.Name == schema.TLP || q.Name == schema.Language)
 		if !isOpen && (answered || len(answer) > 0) {
 			shown[q.Name] = answer
 		}

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -209,16 +208,12 @@ func (r *request) rememberedHit(i *session.Session, u *unsent.Form) *hotline.Hit
 }
 
 // withLanguage returns answers whose language is no guess. The language of the desk says nothing
-// about the officer's own words; it is that of a text which the program writes from outcomes. A
-// proposed text comes with its language, which lapses if the officer rewrites it in another script.
+// about the officer's own words; it is that of a text which the program writes from outcomes.
 func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.Answers {
 	a := copyAnswers(answers)
-	words := strings.Join(slices.Concat(a[schema.Text], a[schema.Question]), "\n")
-	switch tag := a.Text(schema.Language); {
-	case tag == "" && words == "" && (k == hotline.KindReply || k == hotline.KindInformation):
+	isWrittenByProgram := a.Text(schema.Text) == "" && (k == hotline.KindReply || k == hotline.KindInformation)
+	if isWrittenByProgram && a.Text(schema.Language) == "" {
 		a[schema.Language] = []string{string(r.Language())}
-	case prose.LanguageOf(words, tag) != tag:
-		delete(a, schema.Language)
 	}
 	return a
 }

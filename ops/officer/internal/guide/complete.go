@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -26,7 +27,6 @@ func (s *Asker) Complete(f *form.Form, given form.Answers) (form.Answers, error)
 	}
 	a := form.Answers{}
 	maps.Copy(a, given)
-	hasWords := given.Text(schema.Text)+given.Text(schema.Question) != ""
 	for _, q := range g.Questions {
 		_, isAnswered := given[q.Name]
 		lacksState := q.Name == schema.State && form.IsFollowUp(f.Kind) && (q.Guessed || len(q.Usual) == 0)
@@ -41,7 +41,8 @@ func (s *Asker) Complete(f *form.Form, given form.Answers) (form.Answers, error)
 		case q.Name == schema.Status, q.Name == schema.TLP:
 			// Compose sets these. An answer would keep it from refusing a pasted exercise, and from
 			// raising the label.
-		case q.Name == schema.Language && hasWords: // that of the proposed words
+		case q.Name == schema.Language && wordsIn(given) != "":
+			setUnlessEmpty(a, schema.Language, s.languageOfProposal(f, given))
 		case !q.Guessed && !q.isInherited && len(q.Usual) > 0:
 			a[q.Name] = q.Usual
 		}
@@ -51,6 +52,30 @@ func (s *Asker) Complete(f *form.Form, given form.Answers) (form.Answers, error)
 		a = s.KeepRoles(f.Kind, a)
 	}
 	return s.addToEarlierLists(f, a)
+}
+
+// languageOfProposal returns the language in which the form proposes the given words. It returns ""
+// for an officer's own words, whose language only the officer can say.
+func (s *Asker) languageOfProposal(f *form.Form, given form.Answers) string {
+	a := maps.Clone(given)
+	for _, l := range codebook.Languages {
+		a[schema.Language] = []string{string(l)}
+		g, err := s.Guide(f, a)
+		if err != nil || !g.proposesWords {
+			return ""
+		}
+		n := slices.IndexFunc(g.Questions, func(q Question) bool { return q.Name == schema.Language })
+		if n >= 0 && len(g.Questions[n].Usual) > 0 {
+			return g.Questions[n].Usual[0]
+		}
+	}
+	return ""
+}
+
+// wordsIn returns the free text of some answers, without its layout.
+func wordsIn(a form.Answers) string {
+	all := strings.Join(slices.Concat(a[schema.Question], a[schema.Text]), " ")
+	return strings.Join(strings.Fields(codebook.WithoutIsolates(all)), " ")
 }
 
 // keepLifeAtRisk returns the answer to q. A command line replaces a proposal unseen, so it must not

@@ -54,6 +54,8 @@ type Guide struct {
 	onward   form.Answers   // default answers for an inquiry that forwards a received one; otherwise nil
 	request  form.Answers   // likewise for a request that follows a third state's report
 	passBack form.Answers   // likewise for a reply that passes a further party's result back
+
+	proposesWords bool // the form has words of its own, with their language
 }
 
 // Asker works out the questions of forms from the material of its composer.
@@ -161,6 +163,10 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 	maps.Copy(usual, g.onward)
 	maps.Copy(usual, g.request)
 	maps.Copy(usual, g.passBack)
+	g.proposesWords = usual.Text(schema.Language) != ""
+	if words := wordsIn(answers); words != "" && words != wordsIn(usual) {
+		delete(usual, schema.Language) // it is that of the proposed words
+	}
 	// While a further party may still answer, a last reply would leave no way to report its result.
 	awaitsFurther := g.passBack.Text(schema.Disposition) == "interim"
 	if word := form.DispositionOf(answers); word != "" && !awaitsFurther {
