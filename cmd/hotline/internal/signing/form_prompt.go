@@ -58,6 +58,7 @@ func promptForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID 
 func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *officer.Form, subjectID string,
 	fromFlags, afterPrompts officer.Answers, askOptional bool) (*officer.Act, error) {
 	asked, refused := map[string]bool{}, ""
+	var takenUrgency []string // the proposed precedence, if the officer has agreed to it
 	for {
 		if err := settleObservations(s, f.Kind, afterPrompts); err != nil {
 			return nil, err
@@ -75,7 +76,9 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 		}
 		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
 			_, known := afterPrompts[q.Name]
-			return q.Name == refused || !asked[q.Name] && (askOptional || !known && isAlwaysAsked(g, &q))
+			// Later answers can make a statement more urgent, such as that the traffic continues.
+			isOutdated := q.Name == schema.Precedence && takenUrgency != nil && !slices.Equal(takenUrgency, q.Usual)
+			return q.Name == refused || isOutdated || !asked[q.Name] && (askOptional || !known && isAlwaysAsked(g, &q))
 		})
 		if i >= 0 {
 			q := &g.Questions[i]
@@ -83,6 +86,12 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 			describeReleasers(ctx, s, q)
 			if afterPrompts[q.Name], err = promptQuestion(s, p, q); err != nil {
 				return nil, err
+			}
+			if q.Name == schema.Precedence {
+				takenUrgency = nil
+				if slices.Equal(afterPrompts[q.Name], q.Usual) {
+					takenUrgency = q.Usual
+				}
 			}
 			continue
 		}
