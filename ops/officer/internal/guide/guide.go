@@ -462,6 +462,9 @@ func (s *Asker) CheckChoices(f *form.Form, answers form.Answers) error {
 			continue
 		}
 		words := seq.Map(q.Choices, func(c form.Choice) string { return c.Answer })
+		if q.Many && (q.Name == schema.To || q.Name == schema.Notify) {
+			words = seq.Union(words, []string{form.Everybody}) // a short list does not offer it
+		}
 		for _, answer := range answers[q.Name] {
 			plain := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(answer)), "TLP:")
 			if plain != "" && !slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, plain) }) {
