@@ -43,6 +43,8 @@ func (s *Asker) Complete(f *form.Form, given form.Answers) (form.Answers, error)
 			// raising the label.
 		case q.Name == schema.Language && wordsIn(given) != "":
 			setUnlessEmpty(a, schema.Language, s.languageOfProposal(f, given))
+		case q.Name == schema.Incident && q.isInherited && reportsTraffic(given):
+			a[q.Name] = q.Usual // it says whether a called end may be the attacker's server
 		case !q.Guessed && !q.isInherited && len(q.Usual) > 0:
 			a[q.Name] = q.Usual
 		}
