@@ -27,7 +27,8 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 		if canonicalize == nil || f.Name == "from" && cmd.Name() == "detect" {
 			return
 		}
-		isEnd := f.Name == schema.Closes || f.Name == schema.Until && cmd.Name() == hotline.KindAdvanceNotice.String()
+		isOfForm := f.Name != schema.Until || cmd.Name() == hotline.KindAdvanceNotice.String() // other verbs have an --until
+		isEnd := isOfForm && schema.ByFlag(f.Name).IsEnd
 		if isEnd && dayonly.Date(f.Value.String()) != "" {
 			return // the form must see it as typed, because it means the end of that day
 		}

@@ -35,6 +35,7 @@ type Field struct {
 	Feature string // what a refusal under an earlier suite calls the field
 
 	When    When   // for a time, on which side of now it lies
+	IsEnd   bool   // a date alone includes that day
 	Phrases bool   // the values of a list may contain commas
 	Heading string // in STIX and MISP, the field is a paragraph with this heading
 }

@@ -243,10 +243,10 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 	return list, ""
 }
 
-// isEndDate reports whether an answer ends a vote or a notice with a date alone. The form must see
-// that as typed, because it means the end of that day.
+// isEndDate reports whether an answer ends a period with a date alone. The form must see that as
+// typed, because it means the end of that day.
 func isEndDate(q *officer.Question, answer string) bool {
-	return (q.Name == schema.Closes || q.Name == schema.Until) && dayonly.Date(answer) != ""
+	return schema.ByFlag(q.Name).IsEnd && dayonly.Date(answer) != ""
 }
 
 // promptOptions reads the further options of a question, up to an empty line.

@@ -65,7 +65,7 @@ func normalizerFor(fieldName string) func(string) ([]string, error) {
 		return one(needs.PlainID)
 	case fieldName == schema.Language:
 		return one(func(text string) string { return strings.ReplaceAll(strict.Bare(text), "_", "-") })
-	case fieldName == schema.Closes, fieldName == schema.Until:
+	case schema.ByFlag(fieldName).IsEnd:
 		return one(normalizeEnd)
 	case WhenOf(fieldName) != 0:
 		return one(normalizeTime)
@@ -83,7 +83,7 @@ func normalizeTime(text string) string {
 	return t.UTC().Format("2006-01-02T15:04:05.999Z")
 }
 
-// normalizeEnd is normalizeTime for the end of a vote or a notice. A date alone includes that day.
+// normalizeEnd is normalizeTime for the end of a period. A date alone includes that day.
 func normalizeEnd(text string) string {
 	if date := dayonly.Date(text); date != "" {
 		return date + "T23:59:59Z"

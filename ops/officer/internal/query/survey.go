@@ -80,12 +80,23 @@ func (s *Gatherer) surveyVictims(ctx context.Context, known *history.Known, h *h
 	if known.HasRecent || !hasNames && !slices.ContainsFunc(addresses, isUnknown) {
 		return nil
 	}
-	// Other cases are a second line of defence, which must not hold up a warning.
-	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
+
+	isOfThirdState := func(addr netip.Addr) bool {
+		return len(seq.Without(known.Owners.Of(addr), slices.Concat(h.To, h.Notify, []hotline.Party{s.Party()})...)) > 0
+	}
+	mayNameVictim := known.Owners != nil && (hasFile || slices.ContainsFunc(addresses, func(addr netip.Addr) bool {
+		return isUnknown(addr) && isOfThirdState(addr)
+	}))
+	most := fewRecentStatements
+	if mayNameVictim {
+		most = maxRecentStatements
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout(h.Kind))
 	defer cancel()
-	recent, err := s.recentCases(ctx, c.ID, newInquiry)
+	recent, isCut, err := s.recentCases(ctx, c.ID, newInquiry, most)
 	known.Link(recent...)
-	known.HasRecent, known.Partial = true, known.Partial || err != nil
+	known.HasRecent, known.Partial = true, known.Partial || err != nil || isCut && mayNameVictim
 	return nil
 }
 
@@ -155,24 +166,33 @@ func (s *Gatherer) linkTrail(ctx context.Context, known *history.Known, h *hotli
 	return nil
 }
 
-// maxRecentStatements limits the statements of other cases in which the check looks for victims. It
-// holds for each party, so that one that sends very many hides no victim of the others.
-const maxRecentStatements = 64
+// These limit the statements of other cases in which the check looks for victims. They hold for each
+// party, so that one that sends very many hides no victim of the others. The search is short unless
+// a third state lists one of the addresses.
+const (
+	fewRecentStatements = 64
+	maxRecentStatements = 1000
+)
 
 // recentCases returns the cases other than except, each with only its recent statements that may
-// name victims. With received it adds the warnings of others, for their labels.
-func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, received bool) (list []*history.Case, err error) {
+// name victims. With received it adds the warnings of others, for their labels. isCut is set if a
+// party has more than most.
+func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, received bool,
+	most int) (list []*history.Case, isCut bool, err error) {
 	r := desk.InboxRequest{Since: max(0, s.Time()-needs.RecentSpan), Kinds: []hotline.Kind{hotline.KindDetection,
 		hotline.KindAssessment, hotline.KindAlert, hotline.KindSupplement, hotline.KindInquiry}}
-	s.Conn.Client.Expect(ctx, needs.Gather(r, desk.OnlyOurs, maxRecentStatements))
+	s.Conn.Client.Expect(ctx, needs.Gather(r, desk.OnlyOurs, fewRecentStatements))
 	var entries []*history.Entry
 	counts := map[hotline.Party]int{}
 	err = s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		isOfOtherCase := slices.Contains(r.Kinds, it.Kind) && it.Code == "" && it.Case != nil && *it.Case != except
 		namesVictims := (it.From == s.Party()) != (it.Kind == hotline.KindInquiry) || received && it.From != s.Party()
-		if isOfOtherCase && namesVictims && it.Time >= r.Since && counts[it.From] < maxRecentStatements {
-			counts[it.From]++
-			entries = append(entries, &history.Entry{InboxItem: *it})
+		if isOfOtherCase && namesVictims && it.Time >= r.Since {
+			if counts[it.From]++; counts[it.From] > most {
+				isCut = true
+			} else {
+				entries = append(entries, &history.Entry{InboxItem: *it})
+			}
 		}
 		return it.Time >= r.Since, nil
 	})
@@ -183,5 +203,5 @@ func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, recei
 		slices.Reverse(inCase)
 		list = append(list, history.New(*inCase[0].Case, s.Party(), inCase))
 	}
-	return list, err
+	return list, isCut, err
 }
