@@ -35,6 +35,16 @@ type unpacker struct {
 	left    int64
 }
 
+// Unpack returns the files in gzip, ZIP or tar, or else the input as the only file.
+func Unpack(in io.Reader) ([][]byte, error) {
+	files, err := unpack(in)
+	var contents [][]byte
+	for _, f := range files {
+		contents = append(contents, f.data)
+	}
+	return contents, err
+}
+
 func unpack(in io.Reader) ([]reportFile, error) {
 	u := unpacker{left: MaxDocument}
 	err := u.readOrUnpack("", in, 0)

@@ -208,6 +208,7 @@ func (s *Composer) survey(ctx context.Context, m *Message, d *view.Draft) error 
 		known.Logged = compose.LoggedRows(m)
 	}
 	known.Detection, _ = m.Body.(*hotline.Detection)
+	known.Status = m.Status
 	known.Reconsider()
 
 	// A flood's list is our own log, and has a check of its own.

@@ -147,6 +147,9 @@ func ParsePartsToWithhold(partNames []string) (parts []hotline.BodyPart, err err
 // ParsePrecedence calls [form.ParsePrecedence].
 func ParsePrecedence(word string) (hotline.Precedence, error) { return form.ParsePrecedence(word) }
 
+// FieldsAfterDetection calls [guide.FieldsAfterDetection].
+func FieldsAfterDetection() []string { return guide.FieldsAfterDetection() }
+
 // WarningFields calls [guide.WarningFields].
 func WarningFields() (list []Field) { return guide.WarningFields() }
 

@@ -61,6 +61,7 @@ func (c consent) sign(ctx context.Context, s *cli.Session) (*officer.Act, *offic
 		if a.Sent() != nil || !needsNewReview(p, given, err) {
 			return a, r, err
 		}
+		c.alwaysAsks = true // the officer has just read that nothing was signed
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 const warnHelp = `Signs the detection, the assessment and the draft of the alert in one act. A releaser then sends the
@@ -89,9 +90,27 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 		case err == nil:
 			return showSentWarning(s, w.Warning, w.review, sent)
 		case sent != nil || !needsNewReview(s.NewPrinter(s.Err), given, err):
-			return partialWarningError(w.Warning, sent, explainMissingAddressee(s, w.Warning, answers, err))
+			err = addWayOn(explainMissingAddressee(s, w.Warning, answers, err), answers)
+			return partialWarningError(w.Warning, sent, err)
 		}
 	}
+}
+
+// addWayOn adds to the failure of a stopped warning the command that goes on with its case. That
+// repeats the answers which the detection does not keep, or the warning would leave without them.
+func addWayOn(err error, answers officer.Answers) error {
+	f := *officer.Explain(err)
+	if f.Case == "" {
+		return err
+	}
+	command := []string{"hotline", "warn", f.Case[:len(hotline.ID{}.Short())]}
+	for _, name := range officer.FieldsAfterDetection() {
+		for _, value := range answers[name] {
+			command = append(command, "--"+name+"="+strict.Shell(value))
+		}
+	}
+	f.Next = strings.TrimPrefix(f.Next+"; to go on with this case: "+strings.Join(command, " "), "; ")
+	return &f
 }
 
 // explainMissingAddressee adds to the failure of a warning why no addressee could be proposed.

@@ -109,7 +109,6 @@ func InOpenCase(stop error, in hotline.CaseID) error {
 	f, id := *Explain(stop), in.ID.Short()
 	f.Effect, f.Case = Refused, in.ID.String()
 	f.Text = "case " + id + " is open, but the warning has stopped: " + f.Text
-	f.Next = strings.TrimPrefix(f.Next+"; hotline warn "+id+" goes on with this case", "; ")
 	return &f
 }
 

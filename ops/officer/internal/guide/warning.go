@@ -44,6 +44,19 @@ func WarningFields() (list []form.Field) {
 	return list
 }
 
+// FieldsAfterDetection returns the names of the answers that go into the assessment or the alert of
+// a warning. It leaves out the addressee, which may be why the warning has stopped.
+func FieldsAfterDetection() (names []string) {
+	for _, f := range WarningFields() {
+		isOfDetection := slices.ContainsFunc(form.Of(hotline.KindDetection).Fields(), func(x form.Field) bool { return x.Name == f.Name })
+		isRepeated := slices.Contains([]string{schema.Text, schema.Language, schema.TLP}, f.Name)
+		if f.Name != schema.To && (isRepeated || !isOfDetection) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
 // WarningTopics lists the headings under which a desk folds the less common questions of a warning.
 var WarningTopics = []codebook.Key{"write.topic-event", "write.topic-advice", "write.topic-handling"}
 

@@ -142,6 +142,7 @@ type Known struct {
 	Strict    []Quoted
 	HasStrict bool
 
+	Status    hotline.Status       // of the statement
 	Detection *hotline.Detection   // the body of the statement, if it is a detection
 	Logged    []hotline.TrafficRow // its rows that come from a log
 	Attached  *Attachment          // nil without a file
@@ -185,7 +186,17 @@ func (k *Known) Label(floor hotline.TLP, bodies ...hotline.Body) hotline.TLP {
 }
 
 // LabelOf returns the strictest label under which a word of [Words] is known, or zero.
-func (k *Known) LabelOf(word string) hotline.TLP { return k.allLabels()[word].label }
+func (k *Known) LabelOf(word string) hotline.TLP { return k.labelled(word).label }
+
+// labelled returns the label of a word, or else that of a host name which it spells out.
+func (k *Known) labelled(word string) labelled {
+	for name := range namesWithin(word) {
+		if x, isKnown := k.allLabels()[name]; isKnown || k.provenance()[name] != nil {
+			return x
+		}
+	}
+	return labelled{}
+}
 
 func (k *Known) allLabels() map[string]labelled {
 	if k.labels != nil {
@@ -218,7 +229,7 @@ func (k *Known) Reconsider() { k.labels, k.origins = nil, nil }
 func (k *Known) OnlyElsewhere(label hotline.TLP, bodies ...hotline.Body) (values []string, cases []hotline.ID) {
 	for _, b := range bodies {
 		for _, word := range WordsAndValues(b) {
-			switch x := k.allLabels()[word]; {
+			switch x := k.labelled(word); {
 			case x.label != label:
 			case x.in == k.Case.ID.ID:
 				return nil, nil

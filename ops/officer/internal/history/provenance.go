@@ -2,8 +2,10 @@ package history
 
 import (
 	"cmp"
+	"iter"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/policy"
@@ -23,13 +25,29 @@ import (
 type Quoted struct {
 	*Entry
 	values []string
+	// InFile holds the words of its file, if that was read.
+	InFile map[string]bool
+}
+
+// Among returns the statement with those of some values too that its file names.
+func (q Quoted) Among(values iter.Seq[string]) Quoted {
+	if q.InFile == nil {
+		return q
+	}
+	q.values = slices.Clone(q.values)
+	for value := range values {
+		if q.InFile[value] && IsValue(value) {
+			q.values = append(q.values, value)
+		}
+	}
+	return q
 }
 
 // Quote returns the statements that can be read, with their values.
 func Quote(entries []*Entry) (list []Quoted) {
 	for _, e := range entries {
 		if e.Body != nil {
-			list = append(list, Quoted{e, Values(e.Body)})
+			list = append(list, Quoted{Entry: e, values: Values(e.Body)})
 		}
 	}
 	return list
@@ -59,6 +77,7 @@ type provenance struct {
 	toldByUs   []hotline.Party
 	mayForward bool // its owner allows passing it on
 	isSeen     bool // our sensor, our detection or this act's log shows it
+	isActual   bool // its first statement is neither an exercise nor a test
 }
 
 func (p *provenance) isStrict() bool { return p.Label != 0 && !p.Label.MayPassOn() }
@@ -67,15 +86,46 @@ func (p *provenance) isStrict() bool { return p.Label != 0 && !p.Label.MayPassOn
 type provenances struct {
 	self hotline.Party
 	of   map[string]*provenance
+	// theirRows holds the rows of other parties so far. We have not observed what repeats one.
+	theirRows map[rowKey]bool
+}
+
+type rowKey struct {
+	source string
+	second hotline.Time
+}
+
+func keyOf(row hotline.TrafficRow) rowKey { return rowKey{row.Source, row.First / 1000} }
+
+// originOf returns the provenance of a value, or else that of a host name which it spells out, as
+// www.host.example does host.example. It returns nil for an unknown value.
+func (k *Known) originOf(value string) *provenance {
+	for name := range namesWithin(value) {
+		if p := k.provenance()[name]; p != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+// namesWithin yields a word, and then the domains of which it is a part, the longest first.
+func namesWithin(word string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for name := word; yield(name) && !strings.ContainsFunc(word, isSeparator); {
+			n := strings.IndexAny(name, ".@")
+			if name = name[n+1:]; n < 0 || !strings.Contains(name, ".") {
+				return
+			}
+		}
+	}
 }
 
 func (k *Known) provenance() map[string]*provenance {
 	if k.origins != nil {
 		return k.origins
 	}
-	all := provenances{k.Case.Self, map[string]*provenance{}}
-	statements := k.statements()
-	for _, q := range statements {
+	all := provenances{k.Case.Self, map[string]*provenance{}, map[rowKey]bool{}}
+	for _, q := range k.statements() {
 		all.addStatement(q)
 	}
 
@@ -83,15 +133,12 @@ func (k *Known) provenance() map[string]*provenance {
 		all.see(valuesOfHit(&k.Hits[i]), policy.HitLabel(&k.Hits[i]))
 	}
 	if k.Detection != nil {
-		all.addDetection(k.Detection, 0, hotline.ID{})
+		all.addDetection(k.Detection, k.Status, 0, hotline.ID{})
 	}
 	if h := k.Case.Hit; h != nil && h.Source != sensor.SourceInquiry {
 		all.claim(valuesOfHit(h))
 	}
-	isCopy := func(row hotline.TrafficRow) bool {
-		return slices.ContainsFunc(statements, func(q Quoted) bool { return q.From != all.self && hasRowLike(q.Body, row) })
-	}
-	all.claim(valuesOfRows(slices.DeleteFunc(slices.Clone(k.Logged), isCopy)))
+	all.claim(all.observedIn(k.Logged, k.Status))
 
 	k.origins = all.of
 	return k.origins
@@ -111,10 +158,13 @@ func (k *Known) statements() []Quoted {
 	return slices.CompactFunc(list, func(a, b Quoted) bool { return a.ID == b.ID })
 }
 
-// hasRowLike reports whether a body has a row with the source and the second of another.
-func hasRowLike(b hotline.Body, row hotline.TrafficRow) bool {
-	return slices.ContainsFunc(view.TrafficOf(b).Rows, func(x hotline.TrafficRow) bool {
-		return x.Source == row.Source && x.First/1000 == row.First/1000
+// observedIn returns the values that some rows of ours prove us to have seen. A copy of another
+// party's row proves nothing, and an exercise proves nothing about a real event.
+func (all provenances) observedIn(rows []hotline.TrafficRow, status hotline.Status) []string {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row hotline.TrafficRow) bool { return all.theirRows[keyOf(row)] })
+	return slices.DeleteFunc(valuesOfRows(rows), func(value string) bool {
+		p := all.of[value]
+		return p != nil && p.isActual && (status == hotline.Exercise || status == hotline.Test)
 	})
 }
 
@@ -125,16 +175,19 @@ func (all provenances) addStatement(q Quoted) {
 	}
 	if q.From != all.self {
 		label = cmp.Or(label, hotline.TLPAmber) // early suites have statements without a label
+		for _, row := range view.TrafficOf(q.Body).Rows {
+			all.theirRows[keyOf(row)] = true
+		}
 	}
 	if d, ok := q.Body.(*hotline.Detection); ok {
-		all.addDetection(d, label, in)
+		all.addDetection(d, q.Status, label, in)
 	}
 
 	request, _ := q.Body.(*hotline.Inquiry)
 	for _, value := range q.values {
 		p := all.of[value]
 		if p == nil {
-			p = &provenance{Source: Source{q.From, label}, in: in}
+			p = &provenance{Source: Source{q.From, label}, in: in, isActual: q.Status == hotline.Actual}
 			all.of[value] = p
 		}
 		isIndependent := q.From != all.self && !slices.Contains(p.toldByUs, q.From)
@@ -150,8 +203,8 @@ func (all provenances) addStatement(q Quoted) {
 }
 
 // addDetection adds what a detection has observed. Its words may quote anything, and prove nothing.
-func (all provenances) addDetection(d *hotline.Detection, label hotline.TLP, in hotline.ID) {
-	rows := valuesOfRows(hotline.TrafficOf(d).Rows)
+func (all provenances) addDetection(d *hotline.Detection, status hotline.Status, label hotline.TLP, in hotline.ID) {
+	rows := all.observedIn(hotline.TrafficOf(d).Rows, status)
 	if d.Hit == nil || d.Hit.Source != sensor.SourceInquiry {
 		for _, p := range all.see(slices.Concat(rows, valuesOfHit(d.Hit)), label) {
 			p.in = cmp.Or(p.in, in)
@@ -210,7 +263,7 @@ func valuesOfHit(h *hotline.Hit) []string {
 // the bodies, by what has been fetched so far.
 func (k *Known) OwesToOthers(bodies ...hotline.Body) bool {
 	isOwed := func(value string) bool {
-		p := k.provenance()[value]
+		p := k.originOf(value)
 		return p != nil && p.Party != k.Case.Self && p.isStrict()
 	}
 	return slices.ContainsFunc(bodies, func(b hotline.Body) bool { return slices.ContainsFunc(Values(b), isOwed) })
@@ -220,7 +273,7 @@ func (k *Known) OwesToOthers(bodies ...hotline.Body) bool {
 // statement, and that one of the readers does not have.
 func (k *Known) PassedOn(b hotline.Body, readers []hotline.Party) []Found {
 	isWithheld := func(value string) bool {
-		p := k.provenance()[value]
+		p := k.originOf(value)
 		isOurHost := k.Owners != nil && Addr(value).IsValid() && k.Owners.Only(Addr(value), k.Case.Self)
 		return p != nil && p.Party != k.Case.Self && p.isStrict() && !p.mayForward && !isOurHost &&
 			!seq.Covers(p.knows, readers)
@@ -233,7 +286,7 @@ func (k *Known) PassedOn(b hotline.Body, readers []hotline.Party) []Found {
 	for _, value := range Values(b) {
 		isFound := slices.ContainsFunc(found, func(x Found) bool { return x.Value == value })
 		if isWithheld(value) && !isFound {
-			found = append(found, Found{Source: k.provenance()[value].Source, Value: value})
+			found = append(found, Found{Source: k.originOf(value).Source, Value: value})
 		}
 	}
 	if len(found) == 0 {
@@ -264,7 +317,7 @@ func (k *Known) InFile() hotline.Body {
 	var known, foreign []string
 	for word := range k.Attached.Words {
 		switch addr := Addr(word); {
-		case k.provenance()[word] != nil, addr.IsValid() && isVictim(addr):
+		case k.originOf(word) != nil, addr.IsValid() && isVictim(addr):
 			known = append(known, word)
 		case addr.IsValid() && k.Owners != nil && len(seq.Without(k.Owners.Of(addr), k.Case.Self)) > 0:
 			foreign = append(foreign, word)

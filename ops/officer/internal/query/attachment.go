@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/strict"
@@ -29,7 +30,17 @@ func (s *Log) ReadAttachment(ctx context.Context, f *hotline.File, path string) 
 		content, err = s.fetchFile(ctx, f)
 	}
 	a := &history.Attachment{Words: map[string]bool{}, Partial: err != nil || f.Size > maxSearchedFile}
+	files, err := indicators.Unpack(bytes.NewReader(content))
+	if err != nil {
+		files, a.Partial = append(files, content), true
+	}
+	for _, file := range files {
+		searchFile(a, file)
+	}
+	return a
+}
 
+func searchFile(a *history.Attachment, content []byte) {
 	// A log in an older encoding still spells its addresses in ASCII.
 	text, err := strict.Text(content)
 	if err != nil {
@@ -48,7 +59,6 @@ func (s *Log) ReadAttachment(ctx context.Context, f *hotline.File, path string) 
 			a.Words[found] = true
 		}
 	}
-	return a
 }
 
 const (

@@ -2,7 +2,10 @@ package query
 
 import (
 	"context"
+	"net/netip"
 	"slices"
+	"strings"
+	"unicode"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -40,7 +43,48 @@ func (s *Log) readStrict(ctx context.Context) StrictStatements {
 	}
 
 	entries = slices.DeleteFunc(entries, func(e *history.Entry) bool { return e.Label() == 0 || e.Label().MayPassOn() })
-	return StrictStatements{history.Quote(entries), isCut || err != nil}
+	list := history.Quote(entries)
+	s.readStrictFiles(ctx, list)
+	return StrictStatements{list, isCut || err != nil || ctx.Err() != nil}
+}
+
+// mostStrictBytesPerParty limits the files of one party that a check reads, the newest first.
+const mostStrictBytesPerParty = 8 << 20
+
+// readStrictFiles adds the words of the files that other parties have sent, such as the list of a
+// flood. A file that has not arrived cannot have been quoted.
+func (s *Log) readStrictFiles(ctx context.Context, list []history.Quoted) {
+	read := map[hotline.Party]uint64{}
+	for i, q := range list {
+		e, _ := q.Body.(*hotline.Evidence)
+		if e == nil || e.File == nil || e.File.Sealed == nil || q.From == s.Party() ||
+			e.File.Size > mostStrictBytesPerParty-read[q.From] {
+			continue
+		}
+		read[q.From] += e.File.Size
+		if content, err := s.fetchFile(ctx, e.File); err == nil {
+			list[i].InFile = plainWords(content)
+		}
+	}
+}
+
+// plainWords returns the words of a file that may be values. Every act that names a value reads
+// these files, so it is quicker than [history.Words], and knows no disguised spelling.
+func plainWords(content []byte) map[string]bool {
+	words := map[string]bool{}
+	endsValue := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".:-_", r)
+	}
+	for word := range strings.FieldsFuncSeq(strings.ToLower(string(content)), endsValue) {
+		if addr, err := netip.ParseAddr(word); err == nil {
+			words[addr.Unmap().String()] = true
+			continue
+		}
+		for part := range strings.SplitSeq(word, ":") { // as in host:port
+			words[strings.Trim(part, ".-")] = true
+		}
+	}
+	return words
 }
 
 func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request) (entries []*history.Entry, isCut bool, err error) {

@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"maps"
 	"net/netip"
 	"slices"
 	"time"
@@ -26,12 +27,19 @@ func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.
 		}
 	}
 	known.Blind = !(&desk.Officer{Roles: s.Self.Roles}).MayRead()
-	hasValues := slices.ContainsFunc(bodies, func(b hotline.Body) bool { return len(history.Values(b)) > 0 })
-	if hasValues && !known.HasStrict && !known.Blind {
+	var values []string
+	for _, b := range bodies {
+		values = append(values, history.Values(b)...)
+	}
+	if len(values) > 0 && !known.HasStrict && !known.Blind {
 		ctx, cancel := context.WithTimeout(ctx, lookupTimeout(h.Kind))
 		defer cancel()
 		found := s.ReadStrict(ctx)
-		known.Strict, known.HasStrict, known.Partial = found.List, true, known.Partial || found.Partial
+		if known.Attached != nil {
+			values = slices.AppendSeq(values, maps.Keys(known.Attached.Words))
+		}
+		known.Strict = seq.Map(found.List, func(q history.Quoted) history.Quoted { return q.Among(slices.Values(values)) })
+		known.HasStrict, known.Partial = true, known.Partial || found.Partial
 		known.Reconsider()
 	}
 	if !goesAbroad {
