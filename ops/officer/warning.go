@@ -133,6 +133,9 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Pl
 			p.Refused = s.addStep(ctx, w, FormOf(k), a)
 		}
 	}
+	if len(w.Steps) == 0 && p.Refused == nil && guide.Unanswered(p.Missing) == nil {
+		p.Refused = w.source.CheckOptionsAreSigned()
+	}
 	if n := len(w.Steps); n > 0 && p.Proposes {
 		p.ProposeLabel(w.Steps[n-1].Statement.Header.TLP)
 	}

@@ -31,7 +31,8 @@ ends with its assessment. With --yes it takes the proposed answers and asks noth
 stops it after the detection, and so does an addressee that the addresses do not show: give --to.
 
 If it is interrupted, run the same command again: it signs only what is missing. For 24 hours the
-same words and rows mean the same case; --detected with a new time reports a new event.`
+same words, rows and ticket mean the same case. Without rows, the indicators count too.
+--detected with a new time reports a new event.`
 
 func newWarnCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{

@@ -1,6 +1,7 @@
 package guide
 
 import (
+	"cmp"
 	"maps"
 	"net/netip"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,6 +30,7 @@ type Source struct {
 	facts    *hotline.Facts  // the facts of the newest assessment, or nil
 	notified []hotline.Party // parties that the assessments in force notify
 	alerted  []hotline.Party // parties that have an unretracted alert, or a draft of one
+	values   []string        // that those alerts name
 }
 
 // WarningStep is one of the statements that make up a warning: its detection, an assessment or an
@@ -46,6 +49,9 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draf
 			return failure.Say(hotline.CodeUnreadable, "hotline show "+e.ID.Short()+" says why", "unread-assessment", "id", e.ID.Short())
 		}
 		src.Done, src.alerted = append(src.Done, WarningStep{Statement: e.Statement}), append(src.alerted, e.To...)
+		if e.Kind == hotline.KindAlert && e.Body != nil {
+			src.values = append(src.values, history.Values(e.Body)...)
+		}
 		if e.Kind == hotline.KindAssessment {
 			src.newest, src.facts = &e.Statement.Header, view.FactsOf(e.Body)
 		}
@@ -59,6 +65,9 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draf
 		if h := &d.Statement.Header; draft.IsAlertInCase(h, src.In) && !logged {
 			src.Done = append(src.Done, WarningStep{Statement: d.Statement, WaitsFor: own.Officer(d.Next())})
 			src.alerted = append(src.alerted, h.To...)
+			if d.Body != nil {
+				src.values = append(src.values, history.Values(d.Body)...)
+			}
 		}
 	}
 	return nil
@@ -82,6 +91,40 @@ func (src *Source) checkAnswersMatchDetection(a form.Answers) error {
 		err = failure.SayWrong(schema.Detected, "signed-before", "id", src.In.ID.Short())
 	}
 	return err
+}
+
+// CheckOptionsAreSigned refuses an option that the alerts in Done do not have. Call it if nothing is
+// left to sign: the option would be dropped without a word.
+func (src *Source) CheckOptionsAreSigned() error {
+	var alerts []*hotline.Statement
+	for _, step := range src.Done {
+		if step.Statement.Header.Kind == hotline.KindAlert {
+			alerts = append(alerts, step.Statement)
+		}
+	}
+	if alerts == nil {
+		return nil
+	}
+
+	var label hotline.TLP
+	var urgency hotline.Precedence
+	a := src.Given
+	if err := cmp.Or(form.ParseTLPInto(a, &label), form.ParseCodeInto(a, schema.Precedence, form.PrecedenceWords, &urgency)); err != nil {
+		return err
+	}
+	isSigned := map[string]bool{
+		schema.TLP:        slices.ContainsFunc(alerts, func(st *hotline.Statement) bool { return st.Label() == label }),
+		schema.Precedence: slices.ContainsFunc(alerts, func(st *hotline.Statement) bool { return st.Header.Precedence == urgency }),
+		schema.Indicator:  seq.Covers(src.values, history.Values(&hotline.Inquiry{Indicators: a[schema.Indicator]})),
+	}
+	for _, name := range slices.Sorted(maps.Keys(isSigned)) {
+		if !isSigned[name] && isOption(a, name) && a.Text(name) != "" {
+			id := alerts[len(alerts)-1].ID.Short()
+			return failure.WithHint(failure.SayWrong(name, "warned-before", "id", id),
+				"hotline withdraw "+id+" removes its draft; once it has left, hotline send supplement "+id+" adds to it")
+		}
+	}
+	return nil
 }
 
 // answersFromAssessment returns the decisions and coded facts of the assessment in force, so that

@@ -213,6 +213,12 @@ func (a *sendBatch) recordOpenedCase(u *Unsigned) error {
 func (s *Sealer) savedDetectionIDPath(answers form.Answers) string {
 	seen := []string{strings.Join(answers[schema.Observation], "\n"), answers.Text(schema.Text), answers.Text(schema.Detected),
 		strings.ToUpper(answers.Text(schema.Status))}
+	// A script has the same words for every event.
+	particulars := answers[schema.Ticket]
+	if answers.Text(schema.Observation) == "" {
+		particulars = slices.Concat(particulars, answers[schema.Indicator], answers[schema.Network])
+	}
+	seen = append(seen, seq.Without(particulars, "")...)
 	return s.actPath(sha256.Sum256(hotline.MustMarshal(seen)))
 }
 
