@@ -1,10 +1,12 @@
 package internal_test
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/review"
 )
@@ -20,19 +22,20 @@ func (d *memoryDesk) isPassedOn(text string) bool {
 func TestOnlyOurOwnObservationFreesAValue(t *testing.T) {
 	for name, c := range map[string]struct {
 		later  time.Duration
-		status hotline.Status
+		status string
 		frees  bool
 	}{
-		"our own row": {time.Minute, hotline.Actual, true},
-		"a copy":      {0, hotline.Actual, false},
-		"an exercise": {time.Minute, hotline.Exercise, false},
+		"our own row": {time.Minute, "ACTUAL", true},
+		"a copy":      {0, "ACTUAL", false},
+		"an exercise": {time.Minute, "EXERCISE", false},
 	} {
 		d := newMemoryDesk(t)
 		d.say("XB", "XA", hotline.KindInquiry, inquiryAbout(firstSource), withLabel(hotline.TLPRed))
-		rows := trafficFrom(firstSource)
-		rows.Rows[0].First += hotline.Time(c.later.Milliseconds())
-		d.say("XA", "", hotline.KindDetection, &hotline.Detection{Text: "Seen.", Traffic: rows}, func(h *hotline.Header) {
-			h.To, h.Status, h.TLP, h.Detected = nil, c.status, hotline.TLPAmber, h.Issued
+		at := time.UnixMilli(int64(hotlinetest.Epoch)).Add(c.later).UTC().Format(time.RFC3339)
+		m := d.fillForm(hotline.KindDetection, nil,
+			officer.Answers{"status": {c.status}, "observation": {at + " " + firstSource + " -> " + attacked}})
+		d.say("XA", "", hotline.KindDetection, m.Body, func(h *hotline.Header) {
+			h.To, h.Status, h.TLP, h.Detected = nil, m.Status, cmp.Or(m.TLP, hotline.TLPAmber), h.Issued
 		})
 
 		if d.isPassedOn("See "+firstSource+".") == c.frees {

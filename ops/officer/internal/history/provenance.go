@@ -133,12 +133,14 @@ func (k *Known) provenance() map[string]*provenance {
 		all.see(valuesOfHit(&k.Hits[i]), policy.HitLabel(&k.Hits[i]))
 	}
 	if k.Detection != nil {
-		all.addDetection(k.Detection, k.Status, 0, hotline.ID{})
+		// The other party may have seen the same second, and must not make our warning strict.
+		rows := slices.Concat(all.withoutCopies(hotline.TrafficOf(k.Detection).Rows), k.Logged)
+		all.addDetection(k.Detection, all.observedIn(rows, k.Status), 0, hotline.ID{})
 	}
 	if h := k.Case.Hit; h != nil && h.Source != sensor.SourceInquiry {
 		all.claim(valuesOfHit(h))
 	}
-	all.claim(all.observedIn(k.Logged, k.Status))
+	all.claim(all.observedIn(all.withoutCopies(k.Logged), k.Status))
 
 	k.origins = all.of
 	return k.origins
@@ -158,10 +160,13 @@ func (k *Known) statements() []Quoted {
 	return slices.CompactFunc(list, func(a, b Quoted) bool { return a.ID == b.ID })
 }
 
-// observedIn returns the values that some rows of ours prove us to have seen. A copy of another
-// party's row proves nothing, and an exercise proves nothing about a real event.
+func (all provenances) withoutCopies(rows []hotline.TrafficRow) []hotline.TrafficRow {
+	return slices.DeleteFunc(slices.Clone(rows), func(row hotline.TrafficRow) bool { return all.theirRows[keyOf(row)] })
+}
+
+// observedIn returns the values that some rows of ours prove us to have seen. An exercise proves
+// nothing about a real event.
 func (all provenances) observedIn(rows []hotline.TrafficRow, status hotline.Status) []string {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row hotline.TrafficRow) bool { return all.theirRows[keyOf(row)] })
 	return slices.DeleteFunc(valuesOfRows(rows), func(value string) bool {
 		p := all.of[value]
 		return p != nil && p.isActual && (status == hotline.Exercise || status == hotline.Test)
@@ -180,7 +185,11 @@ func (all provenances) addStatement(q Quoted) {
 		}
 	}
 	if d, ok := q.Body.(*hotline.Detection); ok {
-		all.addDetection(d, q.Status, label, in)
+		rows := hotline.TrafficOf(d).Rows
+		if label != 0 && !label.MayPassOn() { // a copy of a secret row has made it strict
+			rows = all.withoutCopies(rows)
+		}
+		all.addDetection(d, all.observedIn(rows, q.Status), label, in)
 	}
 
 	request, _ := q.Body.(*hotline.Inquiry)
@@ -203,10 +212,9 @@ func (all provenances) addStatement(q Quoted) {
 }
 
 // addDetection adds what a detection has observed. Its words may quote anything, and prove nothing.
-func (all provenances) addDetection(d *hotline.Detection, status hotline.Status, label hotline.TLP, in hotline.ID) {
-	rows := all.observedIn(hotline.TrafficOf(d).Rows, status)
+func (all provenances) addDetection(d *hotline.Detection, inRows []string, label hotline.TLP, in hotline.ID) {
 	if d.Hit == nil || d.Hit.Source != sensor.SourceInquiry {
-		for _, p := range all.see(slices.Concat(rows, valuesOfHit(d.Hit)), label) {
+		for _, p := range all.see(slices.Concat(inRows, valuesOfHit(d.Hit)), label) {
 			p.in = cmp.Or(p.in, in)
 		}
 		return
