@@ -221,7 +221,7 @@ func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.
 // answersToSign returns the answers of a form with what the desk knows about them.
 func (r *request) answersToSign(k hotline.Kind, u *unsent.Form, answers officer.Answers) officer.Answers {
 	a := r.withLanguage(k, answers)
-	if u.Change == unsent.Add {
+	if showsRolesOfCase(k, u) {
 		a[schema.RolesShown] = []string{"yes"} // see keepRolesOfCase
 	}
 	return a

@@ -27,10 +27,10 @@ func submitForm(r *request) (*web.Response, error) {
 	if f.Kind == hotline.KindSupplement {
 		fields = append(fields, officer.Field{Name: schema.To}) // asked after a request to several states
 	}
-	if u.Change == unsent.Add {
-		if r.PostForm.Get("do") == "cancel" {
-			return r.cancelAddition(i, u)
-		}
+	if u.Change == unsent.Add && r.PostForm.Get("do") == "cancel" {
+		return r.cancelAddition(i, u)
+	}
+	if showsRolesOfCase(f.Kind, u) {
 		save = r.saveAddition
 	}
 	switch review, err := save(i, u, fields); {
