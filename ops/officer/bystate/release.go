@@ -235,5 +235,5 @@ func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []h
 // ListsOf returns the lists among all that follow a draft. A corrected request has one for
 // each round that it replaces.
 func ListsOf(d *view.Draft, all []view.Draft) []*view.Draft {
-	return slices.Concat(draft.ListsOf(d.Statement.ID, all), draft.EarlierLists(d, all))
+	return draft.ListsReleasedWith(d, all)
 }

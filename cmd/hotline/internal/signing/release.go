@@ -27,6 +27,7 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 		Long: "Shows the header and the body that you sign; the body is checked against the header's commitment. Then it asks, signs with your key\n" +
 			"and submits. Without ID it lists the drafts that wait; on a terminal you choose the one that you release.\n" +
 			"With the id of a case, or from that list, it shows all alerts of the case that wait for you, and asks once.\n" +
+			"If no alert waits, the id of a case stands for its only draft.\n" +
 			"The requests and lists of hotline inquire --by-state are shown as one table, and released together by the id of any.",
 		Args: cobra.MaximumNArgs(1),
 	}
@@ -66,13 +67,16 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// findDrafts returns the draft with an id and its lists, or else the alerts that wait in the case
+// findDrafts returns the draft with an id and its lists, or else what waits in the case
 // with that id.
 func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, error) {
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {
 		all, err := s.Reader().Drafts(ctx)
 		return append([]*view.Draft{d}, bystate.ListsOf(d, all)...), err
+	}
+	if code := hotline.Code(officer.Explain(err).Code); code != hotline.CodeNotFound && code != hotline.CodeDuplicate {
+		return nil, err // The id is that of a draft, so it must not release another.
 	}
 	if list, failed := s.Reader().DraftsInCase(ctx, id); len(list) > 0 || failed != nil {
 		return list, failed

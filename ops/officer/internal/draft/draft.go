@@ -127,6 +127,11 @@ func ListsOf(id hotline.ID, all []view.Draft) (lists []*view.Draft) {
 	return lists
 }
 
+// ListsReleasedWith returns the lists among all that the release of d sends too.
+func ListsReleasedWith(d *view.Draft, all []view.Draft) []*view.Draft {
+	return slices.Concat(ListsOf(d.Statement.ID, all), EarlierLists(d, all))
+}
+
 // EarlierLists returns the drafted lists of the earlier rounds that the correction d says again.
 // They are dated one millisecond before it, like the statements with their samples.
 func EarlierLists(d *view.Draft, all []view.Draft) (lists []*view.Draft) {

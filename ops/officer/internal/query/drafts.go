@@ -88,6 +88,9 @@ func (s *Log) FindDraft(ctx context.Context, id string) (*view.Draft, error) {
 		} else if _, st, unsent := s.Conn.Find(ctx, id); unsent == nil {
 			err = failure.Say(hotline.CodeDuplicate, "hotline retract "+st.ID.Short()+" takes it back",
 				"sent-already", "id", st.ID.Short())
+			if st.Header.Kind == hotline.KindDetection || st.Header.From != s.Party() { // The officer means its case.
+				err = failure.WithHint(err, "no draft has this id: hotline release lists the drafts that wait")
+			}
 		}
 	}
 	if err != nil {
@@ -102,48 +105,105 @@ func (s *Log) Draft(ctx context.Context, id string) (*view.Draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	if next := d.Next(); next != s.Self.Key.ID() {
-		return nil, failure.Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
-			"officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
-	}
-	if d.Expired(s.Time()) {
-		return nil, failure.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
-			"old-draft", "id", d.Statement.ID.Short())
-	}
-	if d.Body == nil {
-		return nil, failure.Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release",
-			"unread-draft", "id", d.Statement.ID.Short())
+	if err := s.checkReleasable(d); err != nil {
+		return nil, err
 	}
 	return d, nil
 }
 
-// DraftsInCase returns the draft alerts of a case that wait for this officer, such as one for each
-// victim. id is a prefix of the case's id.
+// checkReleasable refuses a draft that this officer cannot release.
+func (s *Log) checkReleasable(d *view.Draft) error {
+	if next := d.Next(); next != s.Self.Key.ID() {
+		return failure.Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
+			"officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
+	}
+	if d.Expired(s.Time()) {
+		return failure.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
+			"old-draft", "id", d.Statement.ID.Short())
+	}
+	if d.Body == nil {
+		return failure.Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release",
+			"unread-draft", "id", d.Statement.ID.Short())
+	}
+	return nil
+}
+
+// DraftsInCase returns what this officer releases by a prefix of a case's id: all its alerts that
+// wait, such as one for each victim, or else its only draft, with the lists that follow it. It
+// returns nil if nothing waits in the case.
 func (s *Log) DraftsInCase(ctx context.Context, id string) (list []*view.Draft, err error) {
 	all, err := s.Drafts(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var in *hotline.CaseID
-	seen := map[hotline.ID]bool{}
-	for _, d := range all {
-		h := &d.Statement.Header
-		if in == nil && h.Case != nil && strings.HasPrefix(h.Case.ID.String(), needs.StripPartyPrefix(id)) {
-			in = h.Case
-		}
-		if in == nil || !draft.IsAlertInCase(h, in) || d.Next() != s.Self.Key.ID() || seen[d.Statement.ID] {
-			continue
-		}
-		whole, err := s.Draft(ctx, d.Statement.ID.String())
-		if err != nil {
+	waiting := wholeDraftsInCase(all, needs.StripPartyPrefix(id))
+	if len(waiting) == 0 {
+		return nil, nil
+	}
+	own := slices.DeleteFunc(slices.Clone(waiting), func(d *view.Draft) bool { return d.Next() != s.Self.Key.ID() })
+	if len(own) == 0 {
+		return nil, s.checkReleasable(waiting[0])
+	}
+
+	in := own[0].Statement.Header.Case
+	list = slices.DeleteFunc(slices.Clone(own), func(d *view.Draft) bool { return !draft.IsAlertInCase(&d.Statement.Header, in) })
+	if len(list) == 0 {
+		if err := s.checkCaseMeansDraft(ctx, own); err != nil {
 			return nil, err
 		}
-		for _, part := range whole.Further {
-			seen[part.Statement.ID] = true
+		list = append(own, draft.ListsReleasedWith(own[0], all)...)
+	}
+	for _, d := range list {
+		if err := s.checkReleasable(d); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// wholeDraftsInCase returns the drafts in the case with a prefix, without those that leave with
+// another.
+func wholeDraftsInCase(all []view.Draft, prefix string) (list []*view.Draft) {
+	isPart := map[hotline.ID]bool{}
+	for i := range all {
+		d := &all[i]
+		if in := d.Statement.Header.Case; in == nil || !strings.HasPrefix(in.ID.String(), prefix) || isPart[d.Statement.ID] {
+			continue
+		}
+		whole := draft.Whole(d, all)
+		if slices.ContainsFunc(list, func(x *view.Draft) bool { return x.Statement.ID == whole.Statement.ID }) {
+			continue
+		}
+		for _, part := range slices.Concat(whole.Further, draft.ListsReleasedWith(whole, all)) {
+			isPart[part.Statement.ID] = true
 		}
 		list = append(list, whole)
 	}
-	return list, nil
+	return slices.DeleteFunc(list, func(d *view.Draft) bool { return isPart[d.Statement.ID] })
+}
+
+// checkCaseMeansDraft refuses unless the id of a case can only mean the first of its drafts.
+func (s *Log) checkCaseMeansDraft(ctx context.Context, drafts []*view.Draft) error {
+	if len(drafts) > 1 {
+		ids := seq.Map(drafts, func(d *view.Draft) string { return d.Statement.ID.Short() })
+		return failure.Say(hotline.CodeReference, "hotline release ID releases one of them",
+			"several-drafts", "list", strings.Join(ids, ", "))
+	}
+
+	// A case has the id of its first statement. If that was a draft of ours, the officer may only be
+	// repeating its release, which must not sign another statement.
+	d := drafts[0].Statement
+	if d.Header.Case.Party != s.Party() {
+		return nil
+	}
+	_, first, err := s.Conn.Find(ctx, d.Header.Case.ID.String())
+	if hotline.CodeOf(err) == hotline.CodeNotFound {
+		return nil
+	} else if err != nil || len(first.Header.Authors) < 2 {
+		return err
+	}
+	return failure.Say(hotline.CodeDuplicate, "hotline release "+d.ID.Short()+" releases the draft that waits in its case",
+		"sent-already", "id", first.ID.Short())
 }
 
 // CheckTurnAgain runs CheckTurn just before the signature. An act asks for the drafts and the case
