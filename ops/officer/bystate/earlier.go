@@ -56,9 +56,17 @@ func targetsOf(rows []hotline.TrafficRow) []string {
 
 // isDrafted reports whether a draft asks a state about the matter.
 func (m matter) isDrafted(drafts []view.Draft, p hotline.Party) bool {
-	return slices.ContainsFunc(drafts, func(d view.Draft) bool {
-		return m.isIn(&d.Statement.Header, d.Body) && d.Statement.Header.To[0] == p
-	})
+	return m.draftTo(drafts, p) != nil
+}
+
+// draftTo returns the first draft that asks a state about the matter, or nil.
+func (m matter) draftTo(drafts []view.Draft, p hotline.Party) *hotline.Statement {
+	for _, d := range drafts {
+		if m.isIn(&d.Statement.Header, d.Body) && d.Statement.Header.To[0] == p {
+			return d.Statement
+		}
+	}
+	return nil
 }
 
 // countUndrafted counts the sources of some rows that no draft to a state about the matter names.

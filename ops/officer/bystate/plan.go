@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/flood"
@@ -151,11 +152,43 @@ func (p *Plan) resume(ctx context.Context, j *job) (*item, error) {
 		x.Step = TakenBack
 		return x, nil
 	}
+	p.locate(x.Line, x.sample.ID, p.drafts, logged)
+
 	isListed := len(draft.ListsOf(x.sample.ID, p.drafts)) > 0 || logged != nil && len(logged.ListsOf(x.sample.ID)) > 0
 	if x.HasList = j.NeedsList && !isListed; x.HasList && !x.isPending {
 		x.Step = ListOnly
 	}
 	return x, nil
+}
+
+// locate notes where a request that was signed before is now, and its list. c is its case, or nil
+// while the request is a draft.
+func (p *Plan) locate(l *Line, request hotline.ID, drafts []view.Draft, c *history.Case) {
+	if i := slices.IndexFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == request }); i >= 0 {
+		l.found = p.placeOfDraft(&drafts[i])
+	} else if c != nil {
+		l.found = placeInLog(c.Find(request))
+	}
+
+	if waiting := draft.ListsOf(request, drafts); len(waiting) > 0 {
+		l.listFound = p.placeOfDraft(waiting[0])
+	} else if c != nil {
+		if lists := c.ListsOf(request); len(lists) > 0 {
+			l.listFound = placeInLog(lists[len(lists)-1])
+		}
+	}
+}
+
+func (p *Plan) placeOfDraft(d *view.Draft) *view.Sent {
+	next := p.log.Directory().Officer(d.Next())
+	if next == nil { // The releaser has left the directory since.
+		next = &hotline.Officer{Name: p.log.Author(codebook.Open(codebook.English), p.log.Party(), d.Next())}
+	}
+	return &view.Sent{Statement: d.Statement, WaitsFor: next}
+}
+
+func placeInLog(e *history.Entry) *view.Sent {
+	return &view.Sent{Statement: e.Statement, Place: &desk.SubmitView{ID: e.ID, Index: e.Index, Time: e.Time, Existing: true}}
 }
 
 // currentVersion returns a statement as we have last corrected it, or nil if we have retracted it.
@@ -239,19 +272,31 @@ func (p *Plan) build(ctx context.Context, s *officer.Session, x *item) error {
 
 // findReleaser refuses an act whose lists nobody could release.
 func (p *Plan) findReleaser() error {
-	for _, x := range p.items {
-		if p.act.Releaser == "" && x.request != nil && x.request.Parts[0].Message.Cosigner != nil {
-			p.act.Releaser = x.request.Parts[0].Message.Cosigner.Name // the one that the form proposes
-		}
+	hasLists := p.act.Status == hotline.Actual && slices.ContainsFunc(p.Ticked(), func(l *Line) bool { return l.HasList })
+	hasDrafts := slices.ContainsFunc(p.items, func(x *item) bool { return x.request != nil && len(x.sample.Header.Authors) > 1 })
+	if p.act.Releaser == "" && (hasLists || hasDrafts) {
+		p.act.Releaser = p.proposedReleaser()
 	}
+
 	if name := p.act.Releaser; name != "" {
 		p.Releaser = p.log.Directory().OfficerByName(name)
 		return p.session.Composer().CheckChoices(officer.FormOf(hotline.KindInquiry), officer.Answers{schema.Releaser: {name}})
 	}
-	if p.act.Status == hotline.Actual && slices.ContainsFunc(p.Ticked(), func(l *Line) bool { return l.HasList }) {
+	if hasLists {
 		return failure.Say(hotline.CodeMissingAuthor, failure.SecondOfficer, "two-officers", "kind", hotline.KindEvidence)
 	}
 	return nil
+}
+
+// proposedReleaser returns the officer whom the form of a request proposes, or "". It also holds
+// for a round without a request, whose lists still need a release.
+func (p *Plan) proposedReleaser() string {
+	for _, q := range p.session.Composer().Choices(officer.FormOf(hotline.KindInquiry), officer.Answers{}) {
+		if q.Name == schema.Releaser && len(q.Usual) == 1 {
+			return q.Usual[0]
+		}
+	}
+	return ""
 }
 
 // Our group keeps the last places among an officer's drafts for urgent statements: four for FLASH,

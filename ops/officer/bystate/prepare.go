@@ -261,6 +261,7 @@ func (d *divider) divide(ctx context.Context) error {
 		x.setRows(rows)
 		if j.Step == Drafted {
 			x.undrafted = m.countUndrafted(d.drafts, j.Party, rows)
+			d.locate(x.Line, m.draftTo(d.drafts, j.Party).ID, d.drafts, nil)
 		}
 		d.add(x)
 	}

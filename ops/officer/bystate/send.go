@@ -99,8 +99,10 @@ func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 		case m.isDrafted(drafts, x.Party):
 			x.Step, x.Ticked = Drafted, false
 			x.undrafted = m.countUndrafted(drafts, x.Party, x.Rows)
+			p.locate(x.Line, m.draftTo(drafts, x.Party).ID, drafts, nil)
 		case x.Step == Ask && earlier[x.Party] != nil:
 			x.Step, x.Ticked = Asked, false
+			p.locate(x.Line, earlier[x.Party].request.ID, drafts, earlier[x.Party].Case)
 		}
 	}
 	return nil

@@ -82,6 +82,9 @@ type Line struct {
 	Sent, ListSent *view.Sent
 	Err            error
 
+	// found and listFound are the statements that an earlier attempt, or a colleague, has signed.
+	found, listFound *view.Sent
+
 	reviews []*officer.SigningReview
 	// undrafted counts the sources that are held back by a waiting request which does not name
 	// them.
@@ -100,6 +103,12 @@ type Later struct {
 	LogIsOlder bool `json:"log_is_older"`
 
 	rows []hotline.TrafficRow // of the sources that reach the least count
+}
+
+// Places returns where the request and the list are now, whether Send has signed them or they were
+// signed before. Each is nil if there is none.
+func (l *Line) Places() (request, list *view.Sent) {
+	return cmp.Or(l.Sent, l.found), cmp.Or(l.ListSent, l.listFound)
 }
 
 // List returns the state's rows as the file that it gets.

@@ -165,7 +165,7 @@ func releaseByState(ctx context.Context, s *cli.Session, r *bystate.Release, yes
 // showTable prints what became of each state, and returns a failure if one has failed. result holds
 // further fields for the JSON.
 func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
-	var sent []*view.Sent
+	var sent, placed []*view.Sent
 	states := []map[string]any{}
 	for _, l := range t.Lines {
 		state := map[string]any{"party": l.Party, "step": l.Step, "ticked": l.Ticked, "sources": l.Sources, "count": l.Count,
@@ -173,12 +173,14 @@ func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
 		if l.Later != nil {
 			state["later"] = l.Later
 		}
-		if l.Sent != nil {
-			state["request"], sent = viewing.SentStatementJSON(l.Sent), append(sent, l.Sent)
+		request, list := l.Places()
+		if request != nil {
+			state["request"], placed = viewing.SentStatementJSON(request), append(placed, request)
 		}
-		if l.ListSent != nil {
-			state["list"], sent = viewing.SentStatementJSON(l.ListSent), append(sent, l.ListSent)
+		if list != nil {
+			state["list"], placed = viewing.SentStatementJSON(list), append(placed, list)
 		}
+		sent = append(sent, l.Sent, l.ListSent)
 		if l.Err != nil {
 			state["error"] = officer.Explain(l.Err)
 			s.Warn(fmt.Errorf("%s: %w", l.Party, officer.Explain(l.Err)))
@@ -186,9 +188,12 @@ func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
 		states = append(states, state)
 	}
 	result["states"], result["notes"], result["cautions"] = states, t.Notes, viewing.CautionsJSON(t.Review)
-	first := slices.IndexFunc(sent, func(x *view.Sent) bool { return x.Place == nil })
-	if first >= 0 {
-		result["release"] = sent[first].Statement.ID.String()
+	sent = slices.DeleteFunc(sent, func(x *view.Sent) bool { return x == nil })
+
+	// The new drafts come first, because older ones may belong to another release.
+	waiting := slices.DeleteFunc(slices.Concat(sent, placed), func(x *view.Sent) bool { return x.Place != nil })
+	if len(waiting) > 0 {
+		result["release"] = waiting[0].Statement.ID.String()
 	}
 	s.CompareClocksAfter(sent)
 	err := s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
@@ -204,9 +209,9 @@ func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
 				p.WriteSent(x)
 			}
 		}
-		if first >= 0 {
-			cli.WriteWrappedText(p, p.Text("write.flood-waits", "releaser", sent[first].WaitsFor.Name))
-			p.Line(codebook.Command(p.Book, "    hotline release "+sent[first].Statement.ID.Short()))
+		if len(waiting) > 0 {
+			cli.WriteWrappedText(p, p.Text("write.flood-waits", "releaser", waiting[0].WaitsFor.Name))
+			p.Line(codebook.Command(p.Book, "    hotline release "+waiting[0].Statement.ID.Short()))
 		}
 		if slices.ContainsFunc(t.Lines, func(l *bystate.Line) bool { return l.ListWaits || l.RequestWaits }) {
 			cli.WriteWrappedText(p, p.Text("write.flood-then"))
