@@ -167,6 +167,11 @@ func (r *accessRule) checkOfficer(who *Officer) error {
 	if who.Has(r.roles...) {
 		return nil
 	}
+	// Most commands ask for the status first, so that request's name would mislead a reader.
+	isReader := len(who.Roles) > 0 && !slices.ContainsFunc(who.Roles, func(r hotline.Role) bool { return r.Ceiling() == 0 })
+	if isReader {
+		return hotline.Refuse(hotline.CodeDenied, "%s has a reader's key, which only reads statements and signs none", who.Name)
+	}
 	return hotline.Refuse(hotline.CodeDenied, "%s is for %v; %s has %v", r.name, r.roles, who.Name, who.Roles)
 }
 

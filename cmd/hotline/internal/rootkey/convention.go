@@ -268,7 +268,7 @@ func (p *prompter) confirmDate(c *hotline.Convention, givenDay string, mayAsk bo
 	if givenDay != "" {
 		given, err := ceremony.ParseTime(givenDay)
 		if err == nil && given.Std().UTC().Format(time.DateOnly) != day {
-			err = officer.Refuse(hotline.CodeDocument, "ask the drafter which day was agreed",
+			err = officer.Refuse(hotline.CodeDocument, "ask the drafter which day was agreed: see hotline convention sign --help",
 				"the draft is valid from %s in UTC, and not from the day of --valid-from", day)
 		}
 		return err

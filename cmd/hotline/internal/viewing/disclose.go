@@ -26,7 +26,8 @@ func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.S
 	for _, st := range list {
 		isRestricted := st.Header.From != s.Party() && !cmp.Or(st.Label(), hotline.TLPAmber).MayPassOn()
 		if isRestricted && !yes && !s.IsInteractive() {
-			return 0, officer.Refuse(officer.CodeStopped, "if "+string(st.Header.From)+" agrees to the disclosure, add --yes",
+			return 0, officer.Refuse(officer.CodeStopped,
+				"if "+string(st.Header.From)+" agrees to the disclosure, add --yes: see hotline show --help",
 				"%s wrote %s under %s, so nothing was written", st.Header.From, st.ID.Short(), st.Label())
 		}
 		label = hotline.StrictestTLP(label, st.Label())

@@ -356,7 +356,7 @@ func alertToFollow(c *history.Case) (*history.Entry, error) {
 	case 1:
 		return alerts[0], nil
 	}
-	return nil, failure.Say(hotline.CodeReference, "hotline case lists the alerts: give the id of one",
+	return nil, failure.Say(hotline.CodeReference, "give the id of one in place of the case: hotline show ID prints it",
 		"several-alerts", "list", strings.Join(choices, ", "))
 }
 

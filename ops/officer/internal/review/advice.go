@@ -475,7 +475,7 @@ func (x *adviser) addRaise() {
 		text = x.Text("write.check-raised", "tlp", r.Label.String(), "cases", quoteSome(cases), "list", quoteSome(r.Values))
 	}
 	x.list = append(x.list, Caution{Code: RaisedLabel, Text: text,
-		Next: "--tlp chooses another label, as in hotline inquire --help"})
+		Next: "--tlp chooses another label"})
 }
 
 // addRemarks tells the author what became of their input. A draft has lost that.
