@@ -166,7 +166,8 @@ func TestNoDraftUndoesACorrection(t *testing.T) {
 		d.shows(d.run("XB-R1", "release"), "Draft "+older+" was written before")
 		d.shows(d.run("XB-R1", "status"), "out of date", "hotline withdraw "+older, "!hotline release "+older)
 		d.shows(d.run("XB-O1", "status"), "Our correction to XA", "!RETRACTED")
-		d.shows(d.run("XB-O1", "send", "supplement", alert, "--releaser", "XB-R1", "--text", "Again.", "--indicator", "one.example"),
+		d.shows(d.run("XB-O1", "send", "supplement", alert, "--releaser", "XB-R1", "--text", "Again.", "--indicator", "one.example",
+			"--despite", "relisted"),
 			`taken back as wrong: one.example`)
 	})
 }

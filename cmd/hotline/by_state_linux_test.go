@@ -48,7 +48,6 @@ func TestFloodAtATerminal(t *testing.T) {
 	s.press("public address of the server", "198.51.100.60\n")
 	s.press("Which count", "\n") // there is no default
 	s.press("> ", "3\n")
-	s.press("1  XA-R1", "1\n")
 	s.press("[y/N]", "XC\n")
 	s.see("192.0.2.7")
 	s.press("[y/N]", "-XC\n")
