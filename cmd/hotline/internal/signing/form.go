@@ -164,7 +164,12 @@ func sendOrPrompt(ctx context.Context, s *cli.Session, f *officer.Form, subjectI
 		isMissingAnswer(f.Check(subjectID, answers), answers)) {
 		return promptForm(ctx, s, f, subjectID, answers)
 	}
-	err := SendForm(ctx, s, f, subjectID, answers)
+	given := answers
+	if mayPrompt && leavesReleaserOpen(f, subjectID, answers) {
+		given = maps.Clone(answers)
+		given[schema.Releaser] = nil // so that a draft has a missing answer
+	}
+	err := SendForm(ctx, s, f, subjectID, given)
 	if mayPrompt && isMissingAnswer(err, answers) {
 		return promptForm(ctx, s, f, subjectID, answers)
 	}
@@ -172,6 +177,15 @@ func sendOrPrompt(ctx context.Context, s *cli.Session, f *officer.Form, subjectI
 		viewing.WriteMarksAtHandover(ctx, s, s.NewPrinter(s.Err), f.Kind)
 	}
 	return err
+}
+
+// leavesReleaserOpen reports whether a command names no releaser. A person then expects the
+// questions of a draft, except for a request that is filled in from its subject.
+func leavesReleaserOpen(f *officer.Form, subjectID string, answers officer.Answers) bool {
+	_, isAnswered := answers[schema.Releaser]
+	isFilledIn := f.Kind == hotline.KindInquiry && subjectID+answers.Text(schema.Onward) != ""
+	isAsked := slices.ContainsFunc(f.Fields(), func(x officer.Field) bool { return x.Name == schema.Releaser })
+	return isAsked && !isAnswered && !isFilledIn
 }
 
 // SendForm makes the statement of a form, signs and sends it.

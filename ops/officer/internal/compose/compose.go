@@ -127,6 +127,9 @@ func (s *Composer) fillBody(m *Message, in *form.Input, subject hotline.Body) er
 func (s *Composer) CopyHeaderFromSubject(f *form.Form, chosen hotline.TLP) (m *Message, subject hotline.Body, err error) {
 	m = NewMessage(f)
 	m.Hit, m.known = s.From.Hit, &history.Known{Case: s.From.Case}
+	if asked := s.From.Onward; asked != nil {
+		m.Status = asked.Statement.Header.Status
+	}
 	switch e := s.From.Subject; {
 	case f.Kind == hotline.KindDetection:
 		if m.Precedence = hotline.Immediate; e != nil {

@@ -271,9 +271,7 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 	if m.Re != nil || m.Case != nil || m.Hit != nil {
 		return failure.SayWrong(schema.Onward, "onward-alone")
 	}
-	if m.Re = &st.ID; in.Status == 0 {
-		m.Status = st.Header.Status
-	}
+	m.Re = &st.ID
 	if in.TLP == 0 {
 		m.setDefaultTLP(hotline.StrictestTLP(st.Header.TLP, hotline.TLPAmber, in.Quoted))
 	}

@@ -94,7 +94,7 @@ func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 	visitWord := func(word string) {
 		word = strings.Trim(word, ".-")
 		visit(word, len(word) >= shortestName && strings.ContainsFunc(word, unicode.IsLetter) &&
-			strings.ContainsAny(word, "0123456789.@_"))
+			strings.ContainsAny(word, "0123456789.@_") && !partOfTime.MatchString(word))
 	}
 	visitTexts(reflect.ValueOf(b), false, func(text string, item bool) {
 		for _, addr := range addressesIn(text) {
@@ -116,6 +116,9 @@ func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 		}
 	})
 }
+
+// partOfTime matches the words into which the colons of RFC 3339 cut a time.
+var partOfTime = regexp.MustCompile(`^(\d{4}-\d\d-\d\dt\d\d|\d\d\.\d+z)$`)
 
 func isSeparator(r rune) bool {
 	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".-_@", r)
