@@ -220,7 +220,8 @@ func TestNodeThatStartsAloneShowsNoCalm(t *testing.T) {
 		}
 		d.StartNode(d.T, nodes[0])
 		for _, command := range []string{"status", "status --verbose", "inbox"} {
-			d.shows(d.run("XA-L1", strings.Fields(command)...), doubt, "!Nothing needs you", "!keeps no log")
+			out := d.try(strings.NewReader(""), "XA-L1", strings.Fields(command)...)
+			d.shows(out, doubt, "FAILED", "!Nothing needs you", "!keeps no log")
 		}
 		frame, _ := d.watch("XA-L1", "en")
 		d.shows(frame, doubt, "!Nothing waits")

@@ -62,7 +62,8 @@ var sentKinds = []sentKind{
 	{kind: hotline.KindEvidence, pages: true, shows: anAttack,
 		send: func(d *openDesk) { d.flashByTwo("send", "evidence", d.alert(), "--obtained", "sensors") }},
 	{kind: hotline.KindThirdPartyReport, pages: true, shows: anAttack, send: func(d *openDesk) {
-		d.flash("XB-O1", "send", "third-party-report", "--to", "XA", "--concerned", "XC", "--observation", "198.51.100.10 -> 203.0.113.53")
+		d.flash("XB-O1", "send", "third-party-report", "--to", "XA", "--concerned", "XC", "--state", "ongoing",
+			"--observation", "198.51.100.10 -> 203.0.113.53")
 	}},
 
 	{kind: hotline.KindText, pages: true, send: func(d *openDesk) { d.flash("XB-L1", "send", "text", "--to", "XA") }},

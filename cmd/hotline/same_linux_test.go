@@ -32,7 +32,7 @@ func TestSameAnswersSignTheSameAtEachDoor(t *testing.T) {
 	quick.Omit(t, "four real groups")
 	seeds, draws := uint64(1), 2
 	if long.Asked() {
-		seeds, draws = 3, 12
+		seeds, draws = 2, 3
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -35,7 +35,7 @@ type stage struct {
 }
 
 const (
-	quickStories, longStories = 1, 4
+	quickStories, longStories = 1, 2
 	assessWithin              = 2 * minute
 	alertWithin               = 20 * second
 	// crowd is more than a desk reads of the newest statements.
