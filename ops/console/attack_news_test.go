@@ -75,7 +75,7 @@ func TestResumedAttackReturns(t *testing.T) {
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "indicator=192.0.2.91", "text=From a new host.")
 		listed(said("source"))
 		xa.send(hotline.KindFinal, alert, "state=ended", "text=Both are off.")
-		xa.send(hotline.KindSupplement, alert, "text=For the record.")
+		xa.send(hotline.KindSupplement, alert, "state=ended", "text=For the record.")
 		listed("!Attacks that go on")
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "text=They are on again.")
 		listed(said("ongoing"))

@@ -63,10 +63,11 @@ func (b *farBrowser) send(k hotline.Kind, about *hotline.Statement, pairs ...str
 	}
 	m, err := s.Composer().Fill(b.Context(), form, id, answersOf(pairs...))
 	b.must(err)
-	sent, err := s.Signer().Deliver(b.Context(), m)
+	act, err := s.PrepareMessages(b.Context(), m)
 	b.must(err)
+	b.must(act.Sign(b.Context(), passingAll()))
 	time.Sleep(5 * time.Second)
-	return sent.Statement
+	return act.Sent().Statement
 }
 
 // warn sends one IMMEDIATE alert to each party, in one case.
@@ -470,4 +471,12 @@ func TestReportAndRequestAreOneAttack(t *testing.T) {
 		xb.shows("status", said("ended"), "Tell XC", "!A scan of clinics.")
 		xb.shows("/print/hotline", `class="situation ended"`, said("ended"), `!class="situation live"`, "!Nothing owed")
 	})
+}
+
+// passingAll returns the consent of an officer who means whatever a test has them sign.
+func passingAll() (c officer.Consent) {
+	for _, code := range officer.Doubts() {
+		c.Despite = append(c.Despite, officer.CautionCode(code))
+	}
+	return c
 }

@@ -261,7 +261,7 @@ func TestEveryActIsSignedOneWay(t *testing.T) {
 				got.expect(t, "with the passphrase", a.signs, signOnPage(s, page, "passphrase", passphrase))
 			}},
 			"old": {true, func(t *testing.T, _ *bed, s signButton, got *submissions) {
-				s.desk.viewsAhead.Store(tooLong)
+				s.desk.wrongBy.Store(tooLong)
 				want := 0
 				if a.staysFresh {
 					want = a.signs
@@ -273,7 +273,7 @@ func TestEveryActIsSignedOneWay(t *testing.T) {
 				got.expect(t, "after one press", a.signs, first)
 				second := s.press()
 				got.expect(t, "after two", a.signs, second)
-				s.desk.viewsAhead.Store(tooLong)
+				s.desk.wrongBy.Store(tooLong)
 				got.expect(t, "after a late one", a.signs, s.press())
 				if second.Path != first.Path && strings.HasPrefix(s.path, "/sheet/") {
 					t.Errorf("the first press leads to %s, the second to %s", first.Path, second.Path)
@@ -283,7 +283,7 @@ func TestEveryActIsSignedOneWay(t *testing.T) {
 				got.refuse(true)
 				got.expect(t, "while refused", 0, s.press().Has(`class="trouble"`))
 				got.refuse(false)
-				s.desk.viewsAhead.Store(tooLong)
+				s.desk.wrongBy.Store(tooLong)
 				want := 0
 				if a.resends || a.staysFresh {
 					want = a.signs

@@ -37,7 +37,7 @@ func TestReleaserLearnsTheVictimsNews(t *testing.T) {
 	}
 }
 
-// Promise: no form proposes "ended" to a victim that sees the traffic. A script's correction keeps
+// Promise: no form proposes "ended" to a victim that sees the traffic. A correction may keep
 // the state, but the printed case does not take that for a new end.
 func TestRelapseIsNotReportedAsEnded(t *testing.T) {
 	after(t, (*play).warn, nil, func(p *play) {
@@ -61,7 +61,7 @@ func TestRelapseIsNotReportedAsEnded(t *testing.T) {
 		proposes("final", "")
 
 		time.Sleep(time.Minute)
-		xa.send(hotline.KindSupplement, alert, "wrong=worm.example", "text=A typo.")
+		xa.send(hotline.KindSupplement, alert, "wrong=worm.example", "state=ended", "text=A typo.")
 		p.desks["XB"].shows("/print/hotline/"+alert.InCase().Key(), "XA had reported the event as ended",
 			"!XA reported the event as")
 	})

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -19,6 +20,10 @@ import (
 // script holds the variables of the lines below. A line is "[NAME=]WHO ARGUMENTS", where NAME gets
 // the id of the statement. After "?" the command may refuse, as some labels make it.
 type script map[string]string
+
+// onPurpose passes the doubts about a label that the crawl has chosen, and about its rows, which all
+// run from XA to XB.
+const onPurpose = "--despite=wider-label,stricter-value,passed-on,we-are-origin,we-are-attacked"
 
 const facts = " --nature attack --category other --relation origin --state ongoing "
 
@@ -143,7 +148,7 @@ XA-O1 send progress $ALERT --text Noted --releaser XA-R1
 XA-O1 send final $ALERT --state ended --text Noted --releaser XA-R1
 XA-O1 retract $EVIDENCE --reason mistaken --text Noted --releaser XA-R1
 XA-O1 envelope write XB . --id $ALERT
-XA-O1 send supplement $ALERT --wrong 198.51.100.111 --text Noted --releaser XA-R1
+XA-O1 send supplement $ALERT --wrong 198.51.100.111 --state ended --text Noted --releaser XA-R1
 XA-O1 networks send
 XB-O1 networks fetch .
 XB-A1 proof $ALERT
@@ -162,7 +167,11 @@ func (c *crawl) play(s script, lines string) {
 	c.must(os.WriteFile(filepath.Join(dir, "sample"), []byte("a sample"), 0o600))
 	for _, m := range scriptLine.FindAllStringSubmatch(lines, -1) {
 		mayRefuse, name, who, line := m[1] != "", m[2], m[3], os.Expand(m[4], func(v string) string { return s[v] })
-		out, warned, err := c.run(dir, who, strings.Fields(line)...)
+		args := strings.Fields(line)
+		if slices.Contains(args, "--tlp") {
+			args = append(args, onPurpose)
+		}
+		out, warned, err := c.run(dir, who, args...)
 		if err != nil {
 			if !mayRefuse {
 				c.Error(err)
@@ -203,7 +212,7 @@ func (c *crawl) checkOutput(s script, line, out, warned string) {
 // deliver releases a draft, and waits until the addressees have the statement.
 func (c *crawl) deliver(who, line, id string) {
 	if m := releaser.FindStringSubmatch(line); m != nil {
-		out, _, err := c.run("", m[1], "release", id, "--yes")
+		out, _, err := c.run("", m[1], "release", id, "--yes", onPurpose)
 		c.must(err)
 		c.checkPrinted("release", out)
 	}

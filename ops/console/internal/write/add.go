@@ -138,11 +138,6 @@ func (r *request) keepRolesOfCase(i *session.Session, u *unsent.Form) error {
 	return err
 }
 
-// showsRolesOfCase reports whether a form adds its rows to a case that may know their attackers.
-func showsRolesOfCase(k hotline.Kind, u *unsent.Form) bool {
-	return u.Change == unsent.Add || k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
-}
-
 // saveAddition is saveForm for a form that shows the roles of its case. Only a new text gets them,
 // so that the officer can decide otherwise.
 func (r *request) saveAddition(i *session.Session, u *unsent.Form, fields []officer.Field) (review bool, err error) {

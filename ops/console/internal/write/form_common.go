@@ -227,6 +227,11 @@ func (r *request) answersToSign(k hotline.Kind, u *unsent.Form, answers officer.
 	return a
 }
 
+// showsRolesOfCase reports whether a form adds its rows to a case that may know their attackers.
+func showsRolesOfCase(k hotline.Kind, u *unsent.Form) bool {
+	return u.Change == unsent.Add || k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
+}
+
 // copyAnswers returns a copy that can be added to, even if answers is nil.
 func copyAnswers(answers officer.Answers) officer.Answers { return maps.Collect(maps.All(answers)) }
 

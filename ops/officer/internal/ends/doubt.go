@@ -236,10 +236,15 @@ type Blamed struct {
 	Incidents []string
 }
 
+// IsTargetOf reports whether a new row goes to a blamed address, from one that is not blamed.
+func (b Blamed) IsTargetOf(row hotline.TrafficRow) bool {
+	return slices.Contains(b.Values, row.Target) && !slices.Contains(b.Values, row.Source)
+}
+
 // IsCalledIn reports whether a new row is a call to an attacker's server. Other traffic to a blamed
 // address may be an attack on a relay, and stays as it is.
 func (b Blamed) IsCalledIn(row hotline.TrafficRow) bool {
-	if !slices.Contains(b.Values, row.Target) || slices.Contains(b.Values, row.Source) {
+	if !b.IsTargetOf(row) {
 		return false
 	}
 	attacks := slices.DeleteFunc(slices.Clone(b.Rows), func(x hotline.TrafficRow) bool { return x.Source != row.Target })

@@ -92,8 +92,8 @@ func keepLifeAtRisk(q *Question, given form.Answers) []string {
 // isOption reports whether an answer was given without seeing its proposal, as on a command line.
 func isOption(a form.Answers, name string) bool { return slices.Contains(a[schema.Own], name) }
 
-// KeepRoles returns the answers with the called ends as attackers that the case already blames as
-// servers, as in one more call to a control server. Otherwise exports would block its victim.
+// KeepRoles returns the answers with the called ends as attackers that the case already blames,
+// as in one more call to a control server. Otherwise exports would block its victim.
 func (s *Asker) KeepRoles(k hotline.Kind, given form.Answers) form.Answers {
 	c := s.From.Case
 	if c == nil || len(c.Entries) == 0 || given.Text(schema.Observation) == "" || given.Text(schema.RolesShown) != "" {
@@ -106,10 +106,14 @@ func (s *Asker) KeepRoles(k hotline.Kind, given form.Answers) form.Answers {
 	}
 
 	blamed := blamedIn(c)
+	isCall := blamed.IsTargetOf
+	if k == hotline.KindInquiry { // it may follow the trail to whoever has attacked a relay
+		isCall = blamed.IsCalledIn
+	}
 	var servers []string
 	for _, row := range read.Rows {
 		isOpen := !slices.Contains(said.Named(), row.Source) && !slices.Contains(said.Named(), row.Target)
-		if isOpen && blamed.IsCalledIn(row.TrafficRow) {
+		if isOpen && isCall(row.TrafficRow) {
 			servers = append(servers, row.Target)
 		}
 	}
