@@ -180,7 +180,7 @@ func (s *attackStory) checkReport(t *testing.T, r *Report, in Selection, allExpo
 			"the victim's word is not told":   continues && !found("traffic-continues"),
 			"the missing end is not told":     after.open() && !continues && !found("end-unconfirmed"),
 			"an unread message is not named":  after.unread && !after.open() && !found("unread-messages"),
-			"the all-clear is given too soon": after.open() && conduct.AllClear,
+			"the all-clear is given too soon": (after.open() || after.unread) && conduct.AllClear,
 		} {
 			if wrong {
 				t.Errorf("%s: %s of %s, in %+v", what, a.victim.Code, a.origin.Code, in)
@@ -193,7 +193,8 @@ func (s *attackStory) checkReport(t *testing.T, r *Report, in Selection, allExpo
 	if told := countFindings(conduct, "traffic-continues", "end-unconfirmed"); told != open {
 		t.Errorf("%d requests are told as open, want %d, in %+v", told, open, in)
 	}
-	if allExports && open == 0 && !conduct.AllClear {
+	isInDoubt := conduct.EmptyPeriod || countFindings(conduct, "unread-messages") > 0
+	if allExports && open == 0 && !isInDoubt && !conduct.AllClear {
 		t.Errorf("no all-clear, though no request is open in %+v", in)
 	}
 	if t.Failed() {

@@ -190,12 +190,13 @@ shift = [{days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"], from = "08:0
 
 // Promise: a file with a later from keeps tonight's cover, and an old file says that it undoes it.
 func (b *bed) filesAfterACover(t *testing.T, zone string) {
-	run := func(verb, head string) string {
+	run := func(verb, head string, options ...string) string {
 		path := filepath.Join(t.TempDir(), "ladder.toml")
 		if err := os.WriteFile(path, []byte(head+fmt.Sprintf(oldLadderFile, zone)), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		out, err := exec.Command(b.program, "--home", b.officer("XB-A1").Home, "ladder", verb, path).CombinedOutput()
+		args := append([]string{"--home", b.officer("XB-A1").Home, "ladder", verb, path}, options...)
+		out, err := exec.Command(b.program, args...).CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", verb, err, out)
 		}
@@ -208,7 +209,7 @@ func (b *bed) filesAfterACover(t *testing.T, zone string) {
 			t.Errorf("next month's file changes tonight:\n%s", out)
 		}
 	}
-	if out := run("submit", ""); strings.Count(out, undone) != 1 || !strings.Contains(out, "are dropped") ||
+	if out := run("submit", "", "--yes"); strings.Count(out, undone) != 1 || !strings.Contains(out, "are dropped") ||
 		!strings.Contains(out, "A COVER") {
 		t.Errorf("the old file does not say what it undoes:\n%s", out)
 	}
