@@ -155,8 +155,8 @@ func TestBusinessKeepsItsLabel(t *testing.T) {
 		})
 	}
 	handover := []string{"send", "handover", "--releaser", "XA-L2", "--tlp", "AMBER", "--text", "XB says: For now.", "--json"}
-	if out, _ := d.execute(d.Context(), "XA-L1", nil, handover...); !strings.Contains(out, "stricter-value") {
-		t.Errorf("a handover repeats RED words without a caution: %s", out)
+	if _, err := d.execute(d.Context(), "XA-L1", nil, handover...); !strings.Contains(fmt.Sprint(err), "stricter-value") {
+		t.Errorf("a handover repeats RED words without a doubt: %v", err)
 	}
 	for name, text := range map[string]string{"a reader of AMBER": d.run("XA-P1", "inbox"), onTelephone: d.telephone()} {
 		for _, secret := range []string{"Zebra crossing", "198.51.100.64", "For now"} {

@@ -110,15 +110,14 @@ func admit(checks []*Check, list []Caution, given Consent) error {
 func stopFor(open []Caution) error {
 	var texts, hints, codes []string
 	for _, c := range open {
-		texts = append(texts, codebook.WithoutIsolates(c.Text))
+		texts = append(texts, strings.TrimSuffix(codebook.WithoutIsolates(c.Text), "."))
 		hints = append(hints, c.Next)
 		codes = append(codes, string(c.Code))
 	}
 	codes = seq.Unique(codes)
 	hints = append(seq.Unique(seq.Without(hints, "")), "if it is right all the same, add --despite "+strings.Join(codes, ","))
 
-	text := strings.TrimSuffix(strings.Join(texts, " "), ".")
-	return failure.Stop(codes, text, strings.Join(hints, "; "))
+	return failure.Stop(codes, strings.Join(texts, ". "), strings.Join(hints, "; "))
 }
 
 // admitAddresses refuses a statement with a victim's address that is not among those allowed.
