@@ -188,7 +188,7 @@ func (m *Member) awaitAndSendResults(list []*proposal, f raft.ApplyFuture) {
 	if err == nil {
 		switch r := f.Response().(type) {
 		case *brokenMachine:
-			err = fmt.Errorf("%w: %w", ErrUnknown, r)
+			err = fmt.Errorf("%w: %w", ErrUnknown, r.error)
 		case []any:
 			results = r
 		}

@@ -68,8 +68,14 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		if r.Case != nil && (*st.InCase() != *r.Case || !slices.Contains(kinds, st.Header.Kind)) {
 			continue
 		}
-		if !r.TakesLabel(st.Label()) {
-			continue
+		if r.Strict {
+			label, err := labelOf(rd.Store, st)
+			if err != nil {
+				return err
+			}
+			if !r.TakesLabel(label) {
+				continue
+			}
 		}
 		received, _ := content.(*hotline.Received)
 		if visible, err := mayLearnOf(rd.Store, who, st, received == nil || received.Code == ""); err != nil {
