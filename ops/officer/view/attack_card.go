@@ -59,12 +59,6 @@ func (a *Attack) awaitedAcknowledgements() []desk.DutyView {
 	})
 }
 
-const (
-	// maxNamedOnCard is the most states that a card gives by name. A larger one has their codes.
-	maxNamedOnCard   = 12
-	maxRemarksOnCard = 6
-)
-
 func sortedParties(list []hotline.Party) []hotline.Party {
 	return slices.Compact(slices.Sorted(slices.Values(list)))
 }
