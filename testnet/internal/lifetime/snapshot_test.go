@@ -88,14 +88,14 @@ func (l *scenario) sendAlertFromXB() warning {
 // expectNoReceiptAtXB plays the runbook's step that finds the statements without a receipt, and
 // saves their words.
 func (l *scenario) expectNoReceiptAtXB(unsent ...warning) {
-	out, err := l.runbookCommand("XB-O1", "hotline inbox --limit 100").run()
+	out, err := l.runbookCommand("XB-O1", "hotline inbox --limit 100 --despite old-answer").run()
 	l.failOnError(err)
 	for _, w := range unsent {
 		row := regexp.MustCompile(fmt.Sprintf(`%.12s.*\s%s:(Not delivered yet|UNDELIVERED)`, w.id, w.to))
 		if !row.MatchString(out.stdout) {
 			l.fail(fmt.Errorf("no row matches %s:\n%s", row, out))
 		}
-		l.runbookCommand("XB-O1", "hotline show ID", "ID", w.id).expectSuccess(w.text)
+		l.runbookCommand("XB-O1", "hotline show ID --despite old-answer", "ID", w.id).expectSuccess(w.text)
 	}
 }
 
