@@ -255,7 +255,7 @@ func (s *stage) checkReachesAPerson(after string, o outcome) {
 	}
 	s.reach("a page")
 
-	// The person ends the case, so that its pages cannot stand in for those of the next.
+	// The person ends the case, so that its pages are not taken for those of the next.
 	s.ours().last(s.ours().send(hotline.KindAssessment, detection, officer.Answers{"verdict": {"below-threshold"},
 		"answer": {"no", "no", "no", "no"}}))
 }
