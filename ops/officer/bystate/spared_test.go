@@ -75,5 +75,13 @@ func TestSavedListMarksSparedSources(t *testing.T) {
 				b.Errorf("%s, %v", marked, err)
 			}
 		}
+
+		// A script finds lists by their name alone, and must block nothing of an exercise.
+		drill := *st
+		drill.Header.Status = hotline.Exercise
+		marked, err := cases.MarkSpared(b.Context(), &cases.Reader{Log: s.Log()}, &drill, []byte(exact))
+		if err != nil || strings.Count(string(marked), ",exercise\n") != strings.Count(exact, "\n")-1 {
+			b.Errorf("the list of an exercise is saved as %s, %v", marked, err)
+		}
 	})
 }

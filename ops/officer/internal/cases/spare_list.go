@@ -3,6 +3,8 @@ package cases
 import (
 	"context"
 	"net/netip"
+	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/flood"
@@ -19,6 +21,10 @@ func MarkSpared(ctx context.Context, s *Reader, st *hotline.Statement, list []by
 		return nil, failure.Say(hotline.CodeMalformed,
 			"hotline file save --exact "+st.ID.Short()+" saves it without marks", "list-unmarked", "id", st.ID.Short())
 	}
+	if status := st.Header.Status; status != hotline.Actual {
+		return flood.MarkList(list, slices.Repeat([]string{strings.ToLower(status.String())}, len(sources))), nil
+	}
+
 	ours := profile.SparedList(s.Settings)
 	if err := ours.Err(); err != nil {
 		return nil, err
