@@ -117,6 +117,7 @@ func (s *Composer) complete(ctx context.Context, f *Form, subjectID string, give
 			return nil, err
 		}
 	}
+	s.addOwnersForRoles(ctx, &from, f.Kind, given)
 	return s.guide(from).Complete(f, given)
 }
 
@@ -167,7 +168,15 @@ func (s *Composer) RolesOfCase(ctx context.Context, k hotline.Kind, subjectID st
 	if err != nil {
 		return nil, err
 	}
+	s.addOwnersForRoles(ctx, &from, k, a)
 	return s.guide(from).KeepRoles(k, a), nil
+}
+
+// addOwnersForRoles fetches the lists of networks if they decide the roles in a further row.
+func (s *Composer) addOwnersForRoles(ctx context.Context, from *history.Material, k hotline.Kind, a Answers) {
+	if from.Owners == nil && s.guide(*from).RowsToBlamed(k, a) != nil {
+		from.Owners, from.OwnersErr = s.query.ReadAddressOwners(ctx)
+	}
 }
 
 // check compares a message with what we know; the review shows the result. It takes out the copies

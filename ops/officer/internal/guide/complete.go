@@ -9,12 +9,9 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Complete returns the answers with what the form would propose for the others. So the same answers
@@ -91,53 +88,6 @@ func keepLifeAtRisk(q *Question, given form.Answers) []string {
 
 // isOption reports whether an answer was given without seeing its proposal, as on a command line.
 func isOption(a form.Answers, name string) bool { return slices.Contains(a[schema.Own], name) }
-
-// KeepRoles returns the answers with the called ends as attackers that the case already blames,
-// as in one more call to a control server. Otherwise exports would block its victim.
-func (s *Asker) KeepRoles(k hotline.Kind, given form.Answers) form.Answers {
-	c := s.From.Case
-	if c == nil || len(c.Entries) == 0 || given.Text(schema.Observation) == "" || given.Text(schema.RolesShown) != "" {
-		return given
-	}
-	read, err := s.ReadRows(k, form.Answers{schema.Observation: given[schema.Observation]})
-	said, unread := form.ParseEnds(given)
-	if err != nil || unread != nil {
-		return given // the form says what it cannot read
-	}
-
-	blamed := blamedIn(c)
-	isCall := blamed.IsTargetOf
-	if k == hotline.KindInquiry { // it may follow the trail to whoever has attacked a relay
-		isCall = blamed.IsCalledIn
-	}
-	var servers []string
-	for _, row := range read.Rows {
-		isOpen := !slices.Contains(said.Named(), row.Source) && !slices.Contains(said.Named(), row.Target)
-		if isOpen && isCall(row.TrafficRow) {
-			servers = append(servers, row.Target)
-		}
-	}
-	if servers == nil {
-		return given
-	}
-	a := maps.Clone(given)
-	a[schema.Attacker] = seq.Union(a[schema.Attacker], servers)
-	return a
-}
-
-func blamedIn(c *history.Case) (b ends.Blamed) {
-	for _, x := range c.File.Statements {
-		if x.Body == nil || c.File.Retracted(x) {
-			continue
-		}
-		b.Values = append(b.Values, casefile.Listed(x.Body)...)
-		b.Rows = append(b.Rows, view.TrafficOf(x.Body).Rows...)
-		if facts := view.IncidentFactsOf(x.Body); facts != nil {
-			b.Incidents = append(b.Incidents, form.AnswersFromFacts(facts).Text(schema.Incident))
-		}
-	}
-	return b
-}
 
 // AddressWord returns the answers of a victim's word on the traffic, with its addressee and with the
 // statement or case that it is about. about is our inquiry, a warning or another statement of the

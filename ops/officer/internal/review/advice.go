@@ -193,12 +193,28 @@ func (x *adviser) addWrongAct() {
 			x.list = append(x.list, Caution{Code: WeAreAttacked, Text: x.Text("write.check-we-are-attacked"),
 				Next: "hotline inquire --to PARTY asks the state that it comes from; add --request stop"})
 		}
+	case casefile.IsReport(h.Kind) && x.addsAttackByReader():
+		x.list = append(x.list, Caution{Code: WeAreAttacked, Text: x.Text("write.check-we-are-attacked"),
+			Next: "if their host only calls our server, name that with --attacker ADDRESS"})
 	case h.Kind == hotline.KindInquiry && h.Case == nil && h.Re == nil:
 		if guide.AttackIn(x.signer, x.Around.Owners, view.TrafficOf(x.Body).Rows, x.Hit).ByUs {
 			x.list = append(x.list, Caution{Code: WeAreOrigin, Text: x.Text("write.check-we-are-origin"),
 				Next: "hotline warn warns the state that is attacked"})
 		}
 	}
+}
+
+// addsAttackByReader reports whether a follow-up has a new row from a warned state to us. A row from
+// elsewhere may show who steers our host, and is no mistake.
+func (x *adviser) addsAttackByReader() bool {
+	rows := view.TrafficOf(x.Body).Rows
+	for _, e := range x.Around.Case.Entries {
+		rows = seq.Without(rows, view.TrafficOf(e.Body).Rows...)
+	}
+	return slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool {
+		attack := guide.AttackIn(x.signer, x.Around.Owners, []hotline.TrafficRow{row}, nil)
+		return attack.OnUs && seq.Overlap(attack.Sources.Parties, x.Header.To)
+	})
 }
 
 // addNotBlocked names the indicators that the reader's exports keep from blocking, because they
