@@ -77,6 +77,8 @@ const (
 
 	addressUnconfirmed Code = "address-unconfirmed"
 	diskSlow           Code = "disk-slow"
+	nodeFar            Code = "node-far"
+	LogDisputed        Code = "log-disputed"
 )
 
 const (
@@ -118,6 +120,10 @@ var usual = map[Code]Finding{
 			"and start it again"},
 	diskSlow: {Severity: Degraded,
 		Fix: "check that disk, and what else uses it, such as a backup; if that node leads and the others are sound, stop it"},
+	nodeFar: {Severity: Degraded,
+		Fix: "check the network between these nodes; if the distance is real, see MACHINES.md, Nodes at other sites"},
+	LogDisputed: {Severity: Degraded,
+		Fix: "telephone that party, and pass on what it has refused; see RUNBOOK.md, A snapshot was reverted"},
 	nodeNotMoved: {Severity: Degraded,
 		Fix: "give that machine the address, correct listen and listen_tcp, open the firewalls, and restart that node; " +
 			"if the address is wrong, run hotline node replace --move again; until then, restart no other node"},
