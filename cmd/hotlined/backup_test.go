@@ -155,7 +155,7 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 	if shared := readFile(t, filepath.Join(newest.Dir, "attention.json")); !strings.Contains(shared, `"uncalled":["XB"]`) {
 		t.Errorf("a second recovery would forget the call to XB: %s", shared)
 	}
-	wantBackups(t, 2) // the closed generation's last backup stays
+	wantBackups(t, 3) // the closed generation's two backups stay
 }
 
 // Promise: if a backup had no addresses, as one from a desk never has, the restore names the file

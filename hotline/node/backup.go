@@ -79,7 +79,7 @@ func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
 	if info.Dir, err = folder.Add(fetched, time.Now()); err != nil {
 		return nil, err
 	}
-	if err := folder.Prune(j.Keep); err != nil {
+	if err := folder.Prune(info.Dir, j.Keep); err != nil {
 		return nil, fmt.Errorf("%s is good, but older backups cannot be removed: %w", info.Dir, err)
 	}
 	return info, nil

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
@@ -20,65 +21,123 @@ import (
 	"example.org/hotline/testnet/powercut"
 )
 
-// writeKept makes a directory that claims to be the backup k. With generation 0 it is empty.
-func writeKept(t *testing.T, k Kept) {
+// sample describes a backup. Its entries from index forkAt on, unless that is 0, are those of
+// another history. With generation 0 it is an empty directory.
+type sample struct {
+	name                     string
+	generation, size, forkAt uint64
+	notCurrent               bool
+}
+
+func (s sample) writeTo(t *testing.T, dir string) {
 	t.Helper()
 	key, err := keys.Generate(keys.Ed25519)
-	if err := errors.Join(err, os.MkdirAll(k.Dir, 0o700)); err != nil {
+	if err := errors.Join(err, os.MkdirAll(dir, 0o700)); err != nil {
 		t.Fatal(err)
 	}
-	if k.Generation == 0 {
+	if s.generation == 0 {
 		return
 	}
-	note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", k.Generation), Size: k.Size}, key)
-	if err := errors.Join(err, os.WriteFile(filepath.Join(k.Dir, hotline.BackupCheckpoint), note, 0o600),
-		os.WriteFile(filepath.Join(k.Dir, hotline.BackupManifest), nil, 0o600)); err != nil {
+	w := tlog.NewArchiveWriter(dir)
+	for i := range s.size {
+		err = errors.Join(err, w.Append(fmt.Append(nil, i, s.forkAt > 0 && i == s.forkAt)))
+	}
+	if s.notCurrent {
+		err = errors.Join(err, MarkNotCurrent(dir, "no leader"))
+	}
+	c := tlog.Checkpoint{Origin: tlog.Origin("XA", s.generation), Size: s.size, Root: w.Root()}
+	note, signErr := tlog.SignCheckpoint(c, key)
+	if err := errors.Join(err, signErr, w.Finish(), os.WriteFile(filepath.Join(dir, hotline.BackupCheckpoint), note, 0o600),
+		os.WriteFile(filepath.Join(dir, hotline.BackupManifest), nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func day(n int) string { return fmt.Sprintf("2027-01-%02dT000000Z", n) }
+
+func folderOf(t *testing.T, samples ...sample) Folder {
+	t.Helper()
+	f := Folder(t.TempDir())
+	for _, s := range samples {
+		s.writeTo(t, filepath.Join(string(f), s.name))
+	}
+	return f
+}
+
+// add adds a backup as a job does, and returns its path.
+func (s sample) add(t *testing.T, f Folder, now time.Time, keep int) string {
+	t.Helper()
+	tested := filepath.Join(f.Scratch(), "backup")
+	s.writeTo(t, tested)
+	added, err := f.Add(tested, now)
+	if err := errors.Join(err, f.Prune(added, keep), os.RemoveAll(f.Scratch())); err != nil {
+		t.Fatal(err)
+	}
+	return added
 }
 
 // Promise: the backup just made is the newest, and outlasts the pruning. That holds also if the log
-// has not grown, and the clock stands still or goes back.
+// has not grown or has begun another history, and the clock stands still or goes back.
 func TestNewBackupIsTheNewest(t *testing.T) {
 	f, start := Folder(t.TempDir()), time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	for n, offset := range []time.Duration{0, 0, 0, -time.Hour, time.Hour} {
-		tested := filepath.Join(f.Scratch(), "backup")
-		writeKept(t, Kept{tested, 1, 10})
-		added, err := f.Add(tested, start.Add(offset))
-		if err := errors.Join(err, f.Prune(1), os.RemoveAll(f.Scratch())); err != nil {
-			t.Fatal(err)
-		}
-		if newest, err := Newest(string(f)); newest != added || err != nil {
-			t.Errorf("backup %d is %s, but the newest is %s: %v", n, added, newest, err)
+	for _, s := range []sample{{generation: 1, size: 10}, {generation: 1, size: 7, forkAt: 5}} {
+		for n, offset := range []time.Duration{0, 0, 0, -time.Hour, time.Hour} {
+			added := s.add(t, f, start.Add(offset), 1)
+			if newest, err := Newest(string(f)); newest != added || err != nil {
+				t.Errorf("backup %d is %s, but the newest is %s: %v", n, added, newest, err)
+			}
 		}
 	}
 }
 
-// Promise: pruning goes by the log, not by a clock that was wrong. It spares the last backup of a
-// closed generation and what people have put into the folder.
+// Promise: pruning goes by the log, not by a clock that was wrong. It spares other chains and what
+// people have put into the folder. A backup that is not current displaces no good one.
 func TestPruneKeepsWhatExistsNowhereElse(t *testing.T) {
-	f := Folder(t.TempDir())
-	for _, k := range []Kept{{"2027-01-01T000000Z", 1, 10}, {"2027-01-02T000000Z", 1, 900}, {"by-hand", 2, 1},
-		{"2099-01-01T000000Z", 2, 2}, {"2027-01-04T000000Z", 2, 3}, {"2027-01-05T000000Z", 2, 4},
-		{"2027-01-06T000000Z", 0, 0}, {"notes", 0, 0}, {".unfinished", 0, 0}} {
-		k.Dir = filepath.Join(string(f), k.Dir)
-		writeKept(t, k)
+	for name, c := range map[string]struct {
+		kept    []sample
+		added   sample
+		removed []string
+	}{
+		"a new generation": {[]sample{{day(1), 1, 10, 0, false}, {day(2), 1, 900, 0, false}, {"by-hand", 2, 1, 0, false},
+			{"2099-01-01T000000Z", 2, 2, 0, false}, {day(4), 2, 3, 0, false}, {name: day(6)}, {name: "notes"}},
+			sample{generation: 2, size: 4}, []string{day(6), "2099-01-01T000000Z"}},
+		"another history": {[]sample{{day(1), 1, 10, 0, false}, {day(2), 1, 300, 0, false}, {day(3), 1, 301, 0, false},
+			{day(4), 1, 30, 20, false}, {day(5), 1, 400, 20, false}},
+			sample{generation: 1, size: 600, forkAt: 20}, []string{day(4)}},
+		"not current": {[]sample{{day(1), 1, 1, 0, false}, {day(2), 1, 2, 0, false}, {day(3), 1, 3, 0, true},
+			{day(4), 1, 4, 0, true}}, sample{generation: 1, size: 5, notCurrent: true}, []string{day(3)}},
+		"good again": {[]sample{{day(1), 1, 1, 0, true}, {day(2), 1, 2, 0, false}, {day(3), 1, 3, 0, true},
+			{day(4), 1, 4, 0, true}}, sample{generation: 1, size: 5}, []string{day(1)}},
+	} {
+		f := folderOf(t, c.kept...)
+		c.added.add(t, f, time.Date(2027, 2, 1, 0, 0, 0, 0, time.UTC), 2)
+		for _, s := range c.kept {
+			_, err := os.Stat(filepath.Join(string(f), s.name))
+			if (err != nil) != slices.Contains(c.removed, s.name) {
+				t.Errorf("%s: %s: %v", name, s.name, err)
+			}
+		}
 	}
-	if err := f.Prune(2); err != nil {
-		t.Fatal(err)
+}
+
+// Promise: a recovery is offered the newest backup of every history, also where two histories
+// differ only in one early entry.
+func TestTipsOfAllChains(t *testing.T) {
+	f := folderOf(t, sample{day(1), 1, 9, 0, false}, sample{day(2), 2, 10, 0, false}, sample{day(3), 2, 700, 0, false},
+		sample{day(4), 2, 300, 20, false}, sample{day(5), 2, 512, 20, false}, sample{day(6), 2, 512, 20, true},
+		sample{day(7), 2, 800, 30, true}, sample{day(8), 1, 12, 0, true}, sample{name: day(9)})
+	var want []string
+	for _, n := range []int{5, 3, 7, 8, 1} {
+		want = append(want, filepath.Join(string(f), day(n)))
 	}
-	entries, _ := os.ReadDir(string(f))
-	var left []string
-	for _, e := range entries {
-		left = append(left, e.Name())
+	if got, err := Tips(string(f)); !slices.Equal(got, want) || err != nil {
+		t.Errorf("the tips are %q, want %q: %v", got, want, err)
 	}
-	if want := []string{".unfinished", "2027-01-02T000000Z", "2027-01-04T000000Z", "2027-01-05T000000Z", "by-hand",
-		"notes"}; !slices.Equal(left, want) {
-		t.Errorf("left %q, want %q", left, want)
+	if got, err := Tips(want[1]); !slices.Equal(got, want[1:2]) || err != nil {
+		t.Errorf("the tips of one backup are %q: %v", got, err)
 	}
-	newest := filepath.Join(string(f), "2027-01-05T000000Z")
-	for _, dir := range []string{string(f), newest} {
-		if got, err := Newest(dir); got != newest || err != nil {
+	for _, dir := range []string{string(f), want[0]} {
+		if got, err := Newest(dir); got != want[0] || err != nil {
 			t.Errorf("the newest in %s is %s, %v", dir, got, err)
 		}
 	}

@@ -8,13 +8,14 @@
 //
 // A backup or export takes the full bundles of the previous one as hard links (tlog.ArchiveWriter),
 // and fetches the rest. It hashes every entry again, so the one new signature verifies all. The
-// result has the usual form: no chain of increments can break, and every release reads it.
+// result has the usual form: it needs no other backup, and every release reads it.
 //
-//   - "hotlined backup" is a process of its own, without keys. It speaks the desk's messages over
-//     the control socket, so one client verifies every backup, and the node's unit needs no further
-//     path.
-//   - A node expects backups only after its first good one. An upgrade starts the timer everywhere,
-//     and a party that backs up from a desk must not be paged for it.
+// A chain is the backups of one history: each holds all entries of those before it. A recovery or
+// a reverted snapshot begins another chain. Only the hashes tell chains apart, so they are also
+// found in a folder into which people have copied several.
+//
+// "hotlined backup" is a process of its own, without keys. It speaks the desk's messages over the
+// control socket, so one client verifies every backup, and the node's unit needs no further path.
 package backups
 
 import (
@@ -33,11 +34,16 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/files"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 )
 
 // nameLayout has no colons, which FAT and Windows forbid.
 const nameLayout = "2006-01-02T150405Z"
+
+// notCurrentFile marks the backup of a node that could not sign, or had no leader. It holds the
+// reason, for people. Such a backup can be restored, but never takes the place of a good one.
+const notCurrentFile = "not-current"
 
 // Folder is the path of a directory with one backup in each subdirectory.
 type Folder string
@@ -46,6 +52,13 @@ type Folder string
 type Kept struct {
 	Dir              string
 	Generation, Size uint64 // 0 if the checkpoint cannot be read
+	Root             tlog.Hash
+	NotCurrent       bool // see MarkNotCurrent
+}
+
+// MarkNotCurrent notes in a backup that its node could not vouch for it.
+func MarkNotCurrent(dir, why string) error {
+	return store.Replace(filepath.Join(dir, notCurrentFile), []byte(why+"\n"), true)
 }
 
 // List returns the backups, oldest first. Age is judged by the log, because a clock that was wrong
@@ -72,8 +85,10 @@ func readKept(dir string) Kept {
 	note, _ := ceremony.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
 	if c, err := tlog.ClaimedCheckpoint(note); err == nil && isBackup(dir) {
 		k.Generation, _ = strconv.ParseUint(c.Origin[strings.LastIndex(c.Origin, "/")+1:], 10, 64)
-		k.Size = c.Size
+		k.Size, k.Root = c.Size, c.Root
 	}
+	_, err := os.Stat(filepath.Join(dir, notCurrentFile))
+	k.NotCurrent = err == nil
 	return k
 }
 
@@ -82,20 +97,52 @@ func isBackup(dir string) bool {
 	return err == nil
 }
 
-func (k Kept) hasOurName() bool {
-	_, err := time.Parse(nameLayout, filepath.Base(k.Dir))
-	return err == nil
+// named returns the time in the backup's name, or the zero time if a person has named it.
+func (k Kept) named() time.Time {
+	t, _ := time.Parse(nameLayout, filepath.Base(k.Dir))
+	return t
 }
 
-// Newest returns the newest backup in dir if that is a folder of backups, and otherwise dir. It
-// refuses a folder of such folders: each node has its own, and people choose.
+func (k Kept) hasOurName() bool { return !k.named().IsZero() }
+
+// Newest returns the newest backup in dir if that is a folder of backups, and otherwise dir. Of
+// several chains it takes the one that was continued last.
 func Newest(dir string) (string, error) {
+	list, err := listOrSelf(dir)
+	if err != nil {
+		return "", err
+	}
+	return Latest(list).Dir, nil
+}
+
+// Tips returns the newest backup of each chain in dir if that is a folder of backups, and otherwise
+// dir. The result of Newest is the first. A good backup is listed even if one that is not current
+// holds all its entries.
+func Tips(dir string) ([]string, error) {
+	list, err := listOrSelf(dir)
+	if err != nil {
+		return nil, err
+	}
+	good := slices.DeleteFunc(slices.Clone(list), func(k Kept) bool { return k.NotCurrent })
+	var dirs []string
+	for _, k := range slices.Concat(tips(list), tips(good)) {
+		if !slices.Contains(dirs, k.Dir) {
+			dirs = append(dirs, k.Dir)
+		}
+	}
+	return dirs, nil
+}
+
+// listOrSelf returns the backups in dir, or else dir alone. It refuses a folder of such folders:
+// each node has its own, and people choose.
+func listOrSelf(dir string) ([]Kept, error) {
+	self := []Kept{{Dir: dir}}
 	if isBackup(dir) {
-		return dir, nil
+		return self, nil
 	}
 	// Whoever opens dir as a backup reports why it cannot be read.
 	if list, _ := Folder(dir).List(); len(list) > 0 {
-		return list[len(list)-1].Dir, nil
+		return list, nil
 	}
 	var options []string
 	entries, _ := os.ReadDir(dir)
@@ -106,16 +153,17 @@ func Newest(dir string) (string, error) {
 		}
 	}
 	if len(options) > 0 {
-		return "", fmt.Errorf("%s has a folder of backups for each node: give %s", dir, strings.Join(options, " or "))
+		return nil, fmt.Errorf("%s has a folder of backups for each node: give %s", dir, strings.Join(options, " or "))
 	}
-	return dir, nil
+	return self, nil
 }
 
 // Scratch returns the path of the directory for unfinished work. What is in it may be removed.
 func (f Folder) Scratch() string { return filepath.Join(string(f), ".unfinished") }
 
-// Add moves a tested backup into the folder, and returns its new path. Only their names order the
-// backups of a log that has not grown, so it gets a later name than any of those.
+// Add moves a tested backup into the folder, and returns its new path. Only their names order
+// chains, and the backups of a log that has not grown. So it gets a later name than any backup of
+// its generation that it has not outgrown.
 func (f Folder) Add(tested string, now time.Time) (string, error) {
 	list, err := f.List()
 	if err != nil {
@@ -123,10 +171,11 @@ func (f Folder) Add(tested string, now time.Time) (string, error) {
 	}
 	added := readKept(tested)
 	for _, k := range list {
-		named, err := time.Parse(nameLayout, filepath.Base(k.Dir))
-		sameLog := k.Generation == added.Generation && k.Size == added.Size
-		if err == nil && sameLog && named.After(now) {
-			now = named
+		if k.Generation != added.Generation || !k.named().After(now) {
+			continue
+		}
+		if outgrown := k.Size < added.Size && added.Extends(k); !outgrown {
+			now = k.named()
 		}
 	}
 	for ; ; now = now.Add(time.Second) {
@@ -141,21 +190,32 @@ func (f Folder) Add(tested string, now time.Time) (string, error) {
 	}
 }
 
-// Prune moves all but the newest keep backups to Scratch, which must exist, so that no half-deleted
-// one is ever listed. It spares those that a person has named, and the last of each generation: a
-// closed log exists nowhere else.
-func (f Folder) Prune(keep int) error {
+// Prune leaves keep backups in the chain of the one just added, and moves the older ones to
+// Scratch, which must exist, so that no half-deleted one is ever listed. It spares those that a
+// person has named, and every other chain: its entries may exist nowhere else.
+//
+// A backup that is not current removes only others of its kind, and does not count beside good ones.
+func (f Folder) Prune(added string, keep int) error {
 	list, err := f.List()
 	if err != nil {
 		return err
 	}
-	list = slices.DeleteFunc(list, func(k Kept) bool { return !k.hasOurName() })
-	for i, k := range list[:max(0, len(list)-keep)] {
-		if k.Generation > 0 && list[i+1].Generation != k.Generation {
-			continue
-		}
-		if err := os.Rename(k.Dir, filepath.Join(f.Scratch(), filepath.Base(k.Dir))); err != nil {
-			return err
+	newest := readKept(added)
+	otherTips := slices.DeleteFunc(tips(list), newest.Extends)
+
+	keep-- // for the one just added
+	for _, k := range slices.Backward(list) {
+		inChain := newest.Extends(k) || k.Generation == 0
+		inOtherChain := !k.NotCurrent && slices.ContainsFunc(otherTips, func(tip Kept) bool { return tip.Extends(k) })
+		switch {
+		case k.Dir == added || !k.hasOurName() || !inChain || inOtherChain:
+		case newest.NotCurrent && !k.NotCurrent:
+		case keep <= 0:
+			if err := os.Rename(k.Dir, filepath.Join(f.Scratch(), filepath.Base(k.Dir))); err != nil {
+				return err
+			}
+		case k.NotCurrent == newest.NotCurrent:
+			keep--
 		}
 	}
 	return nil
