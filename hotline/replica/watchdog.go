@@ -1,11 +1,15 @@
 package replica
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"runtime"
 	"sync"
 	"time"
+
+	"example.org/hotline/hotline/sleep"
 )
 
 // errStalled is the error with which a member stops after a disk write has timed out.
@@ -15,6 +19,9 @@ var errStalled = errors.New("disk write stalled")
 type memberStopper struct {
 	// trip stops the member with the given error. Only the first call counts, and no call blocks.
 	trip func(error)
+	// dispensable is Config.Dispensable. log must be set with it.
+	dispensable func(context.Context) bool
+	log         *slog.Logger
 }
 
 // abort reports err and exits the calling goroutine, which runs Raft's deferred clean-up. On such
@@ -30,12 +37,43 @@ func (s *memberStopper) abort(err error) {
 // write itself cannot be interrupted. Otherwise a leader with a stalled disk would lead forever,
 // since its heartbeats continue.
 func (s *memberStopper) stopIfWriteStalls(operation string, timeout time.Duration, write func() error) error {
+	writing, ended := context.WithCancel(context.Background())
+	var stalled sync.WaitGroup
+	defer stalled.Wait()
+	defer ended()
+
 	p := &watchdog{left: watchParts, part: timeout / watchParts, onStall: func() {
-		s.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, operation, timeout))
+		stall := fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, operation, timeout)
+		if s.dispensable == nil {
+			s.trip(stall)
+			return
+		}
+		stalled.Go(func() { s.stopWhenDispensable(writing, stall) })
 	}}
 	p.startTimer()
 	defer p.stopTimer()
 	return write()
+}
+
+// stopWhenDispensable stops the member as soon as the others can go on without it, unless the write
+// ends first. Until then a stop would only turn a pause into an outage.
+func (s *memberStopper) stopWhenDispensable(writing context.Context, stall error) {
+	for told := false; ; told = true {
+		dispensable := s.dispensable(writing)
+		switch {
+		case writing.Err() != nil && told:
+			s.log.Info("the slow write has ended")
+			return
+		case writing.Err() != nil:
+			return
+		case dispensable:
+			s.trip(stall)
+			return
+		case !told:
+			s.log.Warn("this node waits for its disk, because no other node could take over", "why", stall)
+		}
+		sleep.Second(writing)
+	}
 }
 
 // watchParts is the number of consecutive timers that a write's timeout is split into.

@@ -48,8 +48,10 @@ func (d *Disk) tick() (inSlowWrite bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.now++
-	return d.writing && d.now-d.began >= slowTicks
+	return d.isInSlowWrite()
 }
+
+func (d *Disk) isInSlowWrite() bool { return d.writing && d.now-d.began >= slowTicks }
 
 func (d *Disk) ticksPerWrite() int {
 	d.mu.Lock()
@@ -62,6 +64,13 @@ func (d *Disk) ticksPerWrite() int {
 
 // Slow reports whether the last write, or the one under way, has taken more than three seconds.
 func (d *Disk) Slow() bool { return d.ticksPerWrite() >= slowTicks }
+
+// Stalled reports whether the write under way has taken more than three seconds.
+func (d *Disk) Stalled() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.isInSlowWrite()
+}
 
 // Quick reports whether neither the last write nor the one under way has come near to being slow.
 func (d *Disk) Quick() bool { return d.ticksPerWrite() <= quickTicks }
