@@ -93,7 +93,7 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
 		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log,
-		Stop: n.fatal, BeginWrite: n.beginLogWrite,
+		Stop: n.fatal, BeginWrite: n.beginLogWrite, Dispensable: n.isDispensable,
 	}
 	if bootstrap {
 		for _, node := range n.docs.OwnDirectoryInFolder().Nodes {

@@ -175,7 +175,7 @@ func (m *Member) start() error {
 	if m.tail, err = openLastIndexFile(m.cfg.Dir); err != nil {
 		return err
 	}
-	stopper := &memberStopper{trip: m.fail}
+	stopper := &memberStopper{trip: m.fail, dispensable: m.cfg.Dispensable, log: m.cfg.Logger}
 	log := newChecksummedLog(m.disk, m.tail, stopper, m.cfg.Timing.Write)
 	log.hasOtherVoter = m.hasOtherVoter
 	log.beginWrite = m.cfg.BeginWrite

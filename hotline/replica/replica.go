@@ -161,6 +161,10 @@ type Config struct {
 	// BeginWrite, unless nil, is called before each write that Timing.Write limits, and its result
 	// after that write. Such writes never overlap.
 	BeginWrite func() (end func())
+	// Dispensable reports whether the other voters could go on without this member. A write that
+	// exceeds Timing.Write stops the member only once they could. It must return soon after ctx
+	// ends. Nil: they always could.
+	Dispensable func(ctx context.Context) bool
 	// Bootstrap holds the first members of a new group, with the same content on each of them. Open
 	// ignores Bootstrap unless Dir is empty. A member that joins a running group needs nil.
 	Bootstrap []Server

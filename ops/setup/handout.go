@@ -145,9 +145,6 @@ func (h *handout) writeNodeFolder(publicKeyPath string) error {
 		return err
 	}
 	h.People.Tell("    %s: all that the machine of node %s needs", dir, node.Name)
-	if len(h.ourDirectory().Nodes) == 1 {
-		h.People.Tell("    An only node should outlast a slow disk. In its %s, set disk_wait = \"1m\" under [group].", ConfigFile)
-	}
 	return nil
 }
 

@@ -184,7 +184,7 @@ func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort) ([]Step, err
 	return steps, nil
 }
 
-// onlyNodeDiskWait is the disk_wait that setup advises for a party's only node.
+// onlyNodeDiskWait is the disk_wait that earlier releases advised for a party's only node.
 const onlyNodeDiskWait = time.Minute
 
 // RemoveNode signs a directory without one node.
