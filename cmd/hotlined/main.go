@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -371,6 +372,7 @@ func readPassphrase(source string) ([]byte, error) {
 
 func run(path string) error {
 	tty.OutliveReader()
+	hangups := catchHangups()
 	cfg, err := packaged.loadConfigAt(path)
 	if err != nil {
 		return err
@@ -410,7 +412,7 @@ func run(path string) error {
 	var watchdog sync.WaitGroup
 	defer watchdog.Wait() // closing the node ends its wait in Alive
 	watchdog.Go(func() { runSystemdWatchdog(ctx, n, log) })
-	<-ctx.Done()
+	watch.reloadOnHangup(ctx, hangups, n.ReloadPages, log)
 	log.Info("stopping; leadership is handed over")
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyStopping)
 	stopHTTP()
@@ -469,7 +471,7 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(n.Registry(), promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
-		if err := n.Healthy(); err != nil {
+		if err := cmp.Or(n.Healthy(), n.StalledWrite()); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return
 		}

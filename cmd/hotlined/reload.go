@@ -1,15 +1,19 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
+	"os"
+	"os/signal"
 	"reflect"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -17,14 +21,15 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// A reload goes over the control socket. A signal would bring no answer back, and would end a node
-// of an earlier release, which an upgrade may leave running under the new unit.
+// The command goes over the control socket. SIGHUP reloads too, but brings no answer back, and would
+// end a node of an earlier release, which an upgrade may leave running under the new unit.
 
 func newReloadCmd(path *string) *cobra.Command {
 	return &cobra.Command{Use: "reload", Short: "have the running node read its page channels again", Args: cobra.NoArgs,
 		Long: "reload has the running node read the [[page]] and [[officer]] tables again, with their secrets and\n" +
 			"certificates. systemctl reload runs it. Open pages go on, and a bad file leaves the old channels working.\n" +
 			"Other settings, and credentials of systemd, change only with a restart: reload says so.\n" +
+			"SIGHUP has the same effect, and its result is in the node's log.\n" +
 			"The exit code is 0 only if nothing is left to do.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			cfg, file, err := packaged.findAndLoadConfig(*path)
@@ -62,6 +67,11 @@ func (r *reloadResult) print(out io.Writer, name string) error {
 	for _, source := range r.Unseen {
 		fmt.Fprintf(out, "note: %s is still as systemd handed it over at the start: if it has changed, restart the node\n", source)
 	}
+	return r.leftToDo()
+}
+
+// leftToDo returns an error if the reload has not brought the node in line with its files.
+func (r *reloadResult) leftToDo() error {
 	if len(r.Gone) > 0 {
 		return runFailure{fmt.Errorf("the page channels are reloaded, but the node would not start again without %s: "+
 			"copy what is missing from the recovery kit, and reload again", strings.Join(r.Gone, ", "))}
@@ -76,15 +86,47 @@ func (r *reloadResult) print(out io.Writer, name string) error {
 // serveReload returns the handler with which a running node answers hotlined reload.
 func serveReload(watch *configWatch, apply func(*config.Config) error, log *slog.Logger) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
-		r, err := watch.reload(apply)
+		r, err := watch.reloadAndLog(apply, log)
 		if err != nil {
-			log.Error("the page channels are not reloaded, and the old ones stay", "why", err)
 			http.Error(w, "the old page channels stay: "+err.Error(), http.StatusBadRequest)
 			return
 		}
-		log.Info("the page channels are reloaded", "channels", r.Channels)
 		_ = json.NewEncoder(w).Encode(r) // writing fails only if the client has disconnected
 	}
+}
+
+// catchHangups keeps SIGHUP from ending the process, for the rest of its life. One signal waits in
+// the channel, so a file that changes while the node starts is read again.
+func catchHangups() <-chan os.Signal {
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP)
+	return hangups
+}
+
+// reloadOnHangup reloads at each signal, until ctx ends.
+func (w *configWatch) reloadOnHangup(ctx context.Context, hangups <-chan os.Signal, apply func(*config.Config) error,
+	log *slog.Logger) {
+	for {
+		select {
+		case <-hangups:
+			_, _ = w.reloadAndLog(apply, log) // nobody waits for the result
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (w *configWatch) reloadAndLog(apply func(*config.Config) error, log *slog.Logger) (*reloadResult, error) {
+	r, err := w.reload(apply)
+	if err != nil {
+		log.Error("the page channels are not reloaded, and the old ones stay", "why", err)
+		return nil, err
+	}
+	log.Info("the page channels are reloaded", "channels", r.Channels)
+	if err := r.leftToDo(); err != nil {
+		log.Warn("the reload is not complete", "why", err)
+	}
+	return r, nil
 }
 
 // reload reads the file again, and passes it to apply, which takes its channels and officers.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -10,7 +11,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
@@ -80,6 +83,44 @@ func wantEditsKeptApart(t *testing.T, path string) {
 		"[[officer]]\nname = 'XA-O1'\naddresses = { gong = 'old' }\n")
 	for verb, exit := range map[string]int{"check": exitOK, "reload": exitOK, "ready": exitStopped} {
 		wantOutput(t, verb+" --config "+path, exit, "hotlined address XA-O1 gong=ADDRESS")
+	}
+}
+
+// Promise: SIGHUP reloads the channels and never ends a node, not even with a bad file.
+func TestHangupReloads(t *testing.T) {
+	t.Chdir(t.TempDir())
+	setUpParties(t)
+	const path = "XA/XA-1/hotlined.toml"
+	cmd := daemonCommand("run", "--config", path)
+	stderr, err := cmd.StderrPipe()
+	if err := errors.Join(err, cmd.Start()); err != nil {
+		t.Fatal(err)
+	}
+	limit := time.AfterFunc(2*time.Minute, func() { _ = cmd.Process.Kill() })
+	defer func() {
+		limit.Stop()
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	}()
+	lines := bufio.NewScanner(stderr)
+	await := func(text string) {
+		t.Helper()
+		for lines.Scan() {
+			if strings.Contains(lines.Text(), text) {
+				return
+			}
+		}
+		t.Fatalf("the node has ended without saying %q", text)
+	}
+
+	await("node is up")
+	good := strings.Replace(readFile(t, path), "page = []", "", 1) + "\n[[page]]\nname = 'bell'\nkind = 'command'\nargv = ['/bin/true']\n"
+	for _, step := range [][2]string{{"nonsense", "not reloaded"}, {good, "channels=[bell]"}} {
+		writeFile(t, path, step[0])
+		if err := cmd.Process.Signal(syscall.SIGHUP); err != nil {
+			t.Fatal(err)
+		}
+		await(step[1])
 	}
 }
 
