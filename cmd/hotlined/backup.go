@@ -28,10 +28,13 @@ as a test, and removes the oldest backups. It needs no key. hotlined-backup.time
 Without --config it backs up every packaged node that runs.
 
 Each backup is a directory DIR/NODE/TIME, or DIR/NODE_INSTRUMENT/TIME for a second convention.
-Copy DIR to another machine: on the node's disk it is lost with the node. Once a node has had a
-good backup, three days without one are a finding.
+Copy DIR to another machine: on the node's disk it is lost with the node. Two days without a good
+backup are a finding, unless hotlined.toml says backups = "elsewhere".
 
-Exit codes: 0 the backup is good; 1 it failed; 2 an error in the options or the configuration.`
+After a recovery or a reverted snapshot a new chain of backups begins, and the old one stays.
+A node that cannot sign, or has no leader, gives a backup too. It is kept, but is no good one.
+
+Exit codes: 0 the backup is good; 1 it is not; 2 an error in the options or the configuration.`
 
 const (
 	// packagedBackups is the state directory of hotlined-backup.service.
@@ -88,7 +91,7 @@ func (r *backupRun) backUpAll(ctx context.Context, out, notes io.Writer, configs
 			errs = append(errs, r.print(out, cfg, b))
 			continue
 		}
-		err = runFailure{fmt.Errorf("no backup of %s: %w", cfg.Node, err)}
+		err = runFailure{fmt.Errorf("no good backup of %s: %w", cfg.Node, err)}
 		if errors.Is(err, errNotRunning) {
 			stopped = append(stopped, err)
 		} else {
@@ -110,16 +113,23 @@ func (r *backupRun) backUpAndRecord(ctx context.Context, cfg *config.Config) (*n
 		return nil, err
 	}
 	b, err := r.backUp(ctx, cfg)
-	failure := ""
+	route, failure := "/backed-up", ""
 	if err != nil {
 		failure = err.Error()
+	} else if shareFileSystem(b.Dir, cfg.Data) {
+		route += "?own_disk"
 	}
-	told := askRunningNode(context.WithoutCancel(ctx), cfg.Data, http.MethodPost, "/backed-up",
-		strings.NewReader(failure), new(bool))
+	told := askRunningNode(context.WithoutCancel(ctx), cfg.Data, http.MethodPost, route, strings.NewReader(failure), new(bool))
 	if err == nil && told != nil {
 		err = fmt.Errorf("%s is good, but the node has not noted that: %v", b.Dir, told)
 	}
 	return b, err
+}
+
+// shareFileSystem reports whether two paths are known to lie on the same file system.
+func shareFileSystem(a, b string) bool {
+	var ofA, ofB syscall.Stat_t
+	return syscall.Stat(a, &ofA) == nil && syscall.Stat(b, &ofB) == nil && ofA.Dev == ofB.Dev
 }
 
 func (r *backupRun) backUp(ctx context.Context, cfg *config.Config) (_ *node.BackupInfo, err error) {
@@ -185,7 +195,7 @@ func handleBackups(mux *http.ServeMux, n *node.Node) {
 	mux.HandleFunc("POST /backed-up", func(w http.ResponseWriter, r *http.Request) {
 		failure, err := io.ReadAll(r.Body)
 		if err == nil {
-			err = n.RecordBackup(string(failure))
+			err = n.RecordBackup(node.BackupAttempt{Failure: string(failure), OwnDisk: r.URL.Query().Has("own_disk")})
 		}
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"example.org/hotline/crypto/tlog"
@@ -30,10 +31,22 @@ func (n *Node) ServeBackup(ctx context.Context, request []byte, w io.Writer) err
 	return backups.Serve(ctx, &n.local.desks, request, w)
 }
 
-// RecordBackup tells the node how a [BackupJob] ended. failure is empty if the backup is good. From
-// the first good one on, the lack of a recent one is a finding.
-func (n *Node) RecordBackup(failure string) error {
-	return n.local.backups.Record(truncateUTF8(failure, maxFaultText/2))
+// BackupAttempt says how a [BackupJob] has ended.
+type BackupAttempt = backups.Attempt
+
+// RecordBackup tells the node of an attempt. The lack of a recent good one is a finding.
+func (n *Node) RecordBackup(a BackupAttempt) error {
+	a.Failure = truncateUTF8(a.Failure, maxFaultText/2)
+	return n.local.backups.Record(a)
+}
+
+// adviceOnBackups says so if one disk holds the party's only log and its backups.
+func (n *Node) adviceOnBackups() []string {
+	if len(n.docs.NewestOwnDirectory().Nodes) > 1 || !n.local.backups.SharesDisk() {
+		return nil
+	}
+	return []string{n.cfg.Node + " is the only node, and its backups lie on its own disk: mount another disk there; " +
+		`or copy them away daily, watch that copy, and set backups = "elsewhere" in hotlined.toml (RECOVERY.md, Back up)`}
 }
 
 // BackupInfo describes a verified backup.
@@ -55,7 +68,10 @@ type BackupJob struct {
 }
 
 // Run fetches a backup and restores it as a test. Only then does it add the backup to the folder
-// and remove the oldest.
+// and remove the oldest of its chain.
+//
+// A node that cannot sign, or has no leader, gives a backup too. Run keeps it, but returns an error
+// that names it, because it may lack entries or hold another history than the party's.
 func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
 	if j.Keep < 1 {
 		return nil, errors.New("at least one backup must be kept")
@@ -65,13 +81,22 @@ func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(folder.Scratch())) }()
+
+	source := &backups.Source{Ask: j.Ask}
 	fetched := filepath.Join(folder.Scratch(), "backup")
-	if err := j.fetch(ctx, folder, fetched); err != nil {
+	if err := j.fetch(ctx, source, folder, fetched); err != nil {
 		return nil, err
 	}
 	if err := copyUnloggedState(j.Config.Data, fetched); err != nil {
 		return nil, err
 	}
+	doubt := source.NotCurrent()
+	if doubt != "" {
+		if err := backups.MarkNotCurrent(fetched, doubt); err != nil {
+			return nil, err
+		}
+	}
+
 	info, err := j.testRestore(fetched, filepath.Join(folder.Scratch(), "data"))
 	if err != nil {
 		return nil, fmt.Errorf("the new backup fails the test of its restore: %w", err)
@@ -80,13 +105,17 @@ func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
 		return nil, err
 	}
 	if err := folder.Prune(info.Dir, j.Keep); err != nil {
-		return nil, fmt.Errorf("%s is good, but older backups cannot be removed: %w", info.Dir, err)
+		return nil, fmt.Errorf("%s is written, but older backups cannot be removed: %w", info.Dir, err)
+	}
+	if doubt != "" {
+		return nil, fmt.Errorf("%s is written, and hotlined recover can read it, but it is %s: keep it, and run hotlined ready",
+			info.Dir, doubt)
 	}
 	return info, nil
 }
 
-func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string) error {
-	client := backups.Ask(j.Ask).Client()
+func (j *BackupJob) fetch(ctx context.Context, source *backups.Source, folder backups.Folder, to string) error {
+	client := source.Client()
 	defer client.Close()
 	docs, documents, err := j.fetchDocuments(ctx, client)
 	if err != nil {
@@ -96,33 +125,53 @@ func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string)
 	if own == nil || own.Node(j.Config.Node) == nil {
 		return fmt.Errorf("the group's log has no directory that lists %s: run hotlined ready", j.Config.Node)
 	}
+
 	kept, err := folder.List()
 	if err != nil {
 		return err
 	}
-	previous := ""
-	for _, k := range kept {
-		if k.Generation == own.Generation {
-			previous = k.Dir
-		}
-	}
-	if previous != "" && instrument.IsBackupOfAnotherConvention(previous, docs.Convention().ID) {
+	previous := backups.Latest(slices.DeleteFunc(kept, func(k backups.Kept) bool { return k.Generation != own.Generation }))
+	if previous.Dir != "" && instrument.IsBackupOfAnotherConvention(previous.Dir, docs.Convention().ID) {
 		return fmt.Errorf("%s holds the backups of another convention: name another directory with --to, "+
 			"or move that folder away if it is left from a practice run", folder)
 	}
-	if err := folder.CheckRoom(filepath.Join(j.Config.Data, "ledger"), previous); err != nil {
+
+	ledgerDir := filepath.Join(j.Config.Data, "ledger")
+	if err := folder.CheckRoom(ledgerDir, previous.Dir); err != nil {
 		return err
 	}
 	_, err = client.IncrementalBackup(ctx, to, own.Log, documents, func(w *tlog.ArchiveWriter) error {
-		if previous == "" {
-			return nil
-		}
-		damage, err := w.Reuse(ctx, previous, tlog.Origin(string(own.Party), own.Generation))
-		if damage != nil {
-			j.Log.Warn("an earlier backup is damaged, so its entries are fetched again: check the disk", "why", damage)
-		}
-		return err
+		return j.reuse(ctx, w, previous.Dir, own)
 	})
+	if err == nil || previous.Dir == "" {
+		return err
+	}
+
+	// The log may have been set back since the previous backup. Any other cause fails again.
+	if noRoom := folder.CheckRoom(ledgerDir, ""); noRoom != nil {
+		return errors.Join(err, noRoom)
+	}
+	b, err := client.Backup(ctx, to, own.Log, documents)
+	if err != nil {
+		return err
+	}
+	fetched := backups.Kept{Dir: to, Generation: b.Generation, Size: b.Size, Root: b.Root}
+	if !fetched.Extends(previous) {
+		j.Log.Warn("the log does not continue the last backup, as after a recovery or a reverted snapshot: "+
+			"a new chain begins, and the old one stays", "last", previous.Dir)
+	}
+	return nil
+}
+
+// reuse gives w the entries of an earlier backup, unless previous is "".
+func (j *BackupJob) reuse(ctx context.Context, w *tlog.ArchiveWriter, previous string, own *hotline.SignedDirectory) error {
+	if previous == "" {
+		return nil
+	}
+	damage, err := w.Reuse(ctx, previous, tlog.Origin(string(own.Party), own.Generation))
+	if damage != nil {
+		j.Log.Warn("an earlier backup is damaged, so its entries are fetched again: check the disk", "why", damage)
+	}
 	return err
 }
 

@@ -201,6 +201,7 @@ func (w *network) configure(p *party, nd hotline.Node) *config.Config {
 	c.Documents, c.Keys.Dir = w.docs, dir
 	electWithin(c, len(p.page.Nodes))
 	c.Group.DiskWait.Duration = config.MaxDiskWait // so that a busy disk fails no test
+	c.Backups = config.BackupsElsewhere            // some tests last for days
 	if len(p.page.Nodes) > 1 {
 		if err := node.Found(c); err != nil {
 			w.t.Fatal(err)

@@ -109,6 +109,7 @@ func (n *Node) startServices() {
 	n.startGoroutine(n.replay)
 	n.startGoroutine(n.local.verifier.Run)
 	n.startGoroutine(n.local.scrubber.Run)
+	n.startGoroutine(n.local.backups.Run)
 	n.startGoroutine(n.local.desks.Visitors.Run)
 	n.startGoroutine(n.local.desks.EndWatchesWhileBehind)
 	n.startChannelTests()
@@ -212,7 +213,7 @@ func (n *Node) RecordPageTest(channel, officer string, passed bool) {
 }
 
 func (n *Node) initReadiness() {
-	n.local.backups = backups.OpenMonitor(n.cfg.Data, n.now, n.log)
+	n.local.backups = backups.OpenMonitor(n.cfg, n.now, n.log)
 	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
 		Up: n.metrics.nodeUp, Pulse: &n.pulse}
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,

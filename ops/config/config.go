@@ -37,6 +37,8 @@ type Config struct {
 	Instrument string `toml:"instrument,omitempty"`
 	// MustSend names the lists, "contacts" and "networks", without which the party is not ready.
 	MustSend []string `toml:"must_send,omitempty"`
+	// Backups is empty, or BackupsElsewhere.
+	Backups string `toml:"backups,omitempty"`
 
 	Keys      Keys      `toml:"keys"`
 	Proxy     Proxy     `toml:"proxy,omitempty"`
@@ -54,6 +56,9 @@ type Config struct {
 	Heartbeat Heartbeat `toml:"heartbeat,omitempty"`
 	Witnesses []Witness `toml:"witness,omitempty"`
 }
+
+// BackupsElsewhere says that people take and watch the backups in a way that the node cannot see.
+const BackupsElsewhere = "elsewhere"
 
 // Keys holds the location of the node's keys and the source of their passphrase.
 type Keys struct {

@@ -73,6 +73,12 @@ var rules = []rule{
 		}
 		return ""
 	}},
+	{"backups", func(c *Config) string {
+		if c.Backups != "" && c.Backups != BackupsElsewhere {
+			return fmt.Sprintf(`%q is not known: write %q, or leave the key out`, c.Backups, BackupsElsewhere)
+		}
+		return ""
+	}},
 	{"keys.dir", func(c *Config) string {
 		if token.IsAddress(c.Keys.Dir) {
 			return "the keys of a group must be in files, since tokens lack their algorithms: write the directory of the key files; officers' and root keys may be in tokens"

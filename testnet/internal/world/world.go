@@ -198,6 +198,7 @@ func (p *Party) configure(n hotline.Node, docs string, size int) *config.Config 
 	c := config.Default()
 	c.Party, c.Node, c.Data, c.Listen, c.Documents, c.Keys.Dir = string(p.Code), n.Name, filepath.Join(dir, "data"), n.Addr, docs, dir
 	c.Group.Heartbeat, c.Group.Election = config.Duration{Duration: time.Second}, config.Duration{Duration: time.Second}
+	c.Backups = config.BackupsElsewhere // a world lasts for months, and takes none
 	if size > 1 {
 		p.World.Must(node.Found(c))
 	}

@@ -11,7 +11,9 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -24,6 +26,7 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 		Long: "Fetches every entry and the open state from a running node, checks that the log key signed both, and writes them with the\n" +
 			"documents to DIR, which must not exist. No key is in it: keep the key directories of the nodes apart from it. hotlined restore\n" +
 			"makes a data directory from it.\n\n" +
+			"A node that cannot sign, or has no leader, gives a backup too. The command then writes it, says so, and fails.\n\n" +
 			previousHelp + "\n\n" +
 			"The files that follow evidence are left out. With --files, for an authority, they go to DIR/files: after a restore,\n" +
 			"hotline envelope read DIR/files gives them to the group.",
@@ -43,6 +46,11 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 		kept, left, err := s.Courier().BackUpNewFiles(ctx, filepath.Join(args[0], "files"), previousFiles, *files)
 		if err != nil && *files {
 			return fmt.Errorf("%s is whole, but without files: %w", args[0], err)
+		}
+		if stale := desk.StaleAnswer(ctx); stale != nil && stale.AsOf == 0 {
+			return officer.Refuse(hotline.CodeBehind, "keep it, and run hotline ready",
+				"%s is written, and hotlined recover can read it, but it is the log of a node that cannot sign (%s)",
+				args[0], view.OneLine(stale.Node))
 		}
 		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
 			return err

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/powercut"
 )
 
@@ -161,39 +162,87 @@ func TestNoRoomIsRefused(t *testing.T) {
 	}
 }
 
-// Promise: an old backup raises an alarm, also after a restart, but not on a node that never had a
-// good one, nor before the timer of a machine that was off has had its turn.
-func TestAlarmOnlyWhenBackupsHaveStopped(t *testing.T) {
-	data, now := t.TempDir(), hotline.Time(1e12)
-	open := func() *Monitor {
-		return OpenMonitor(data, func() hotline.Time { return now }, slog.New(slog.DiscardHandler))
+// monitoredNode is a node's Monitor with a clock that the test moves.
+type monitoredNode struct {
+	*Monitor
+	t   *testing.T
+	cfg config.Config
+	now time.Time
+}
+
+func startMonitored(t *testing.T, backups string) *monitoredNode {
+	n := &monitoredNode{t: t, cfg: config.Config{Data: t.TempDir(), Backups: backups}, now: time.Unix(1e9, 0)}
+	n.restartAfter(0)
+	return n
+}
+
+func (n *monitoredNode) restartAfter(off time.Duration) {
+	n.now = n.now.Add(off)
+	n.Monitor = OpenMonitor(&n.cfg, func() hotline.Time { return hotline.TimeOf(n.now) }, slog.New(slog.DiscardHandler))
+}
+
+func (n *monitoredNode) wantAlarmAfter(d time.Duration, want bool) {
+	n.t.Helper()
+	n.now = n.now.Add(d)
+	n.noteAlarm()
+	if got := n.Alarm(); (got != "") != want {
+		n.t.Errorf("the alarm is %q", got)
 	}
-	m := open()
-	after := func(d time.Duration, want string) {
-		t.Helper()
-		now += hotline.Time(d.Milliseconds())
-		if got := m.Alarm(); !strings.Contains(got, want) || (got == "") != (want == "") {
-			t.Errorf("alarm %q, want %q", got, want)
+}
+
+func (n *monitoredNode) record(a Attempt) {
+	n.t.Helper()
+	if err := n.Record(a); err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+// Promise: two days without a good backup raise an alarm, also if there has never been one. No
+// restart moves or interrupts it.
+func TestAlarmAfterTwoDaysWithoutAGoodBackup(t *testing.T) {
+	n := startMonitored(t, "")
+	for range 2 { // from the first start, and from a good backup
+		n.wantAlarmAfter(24*time.Hour, false)
+		n.restartAfter(0)
+		n.wantAlarmAfter(24*time.Hour-time.Second, false)
+		n.wantAlarmAfter(time.Second, true)
+		n.restartAfter(time.Minute)
+		n.wantAlarmAfter(0, true)
+		n.record(Attempt{})
+	}
+	n.wantAlarmAfter(-365*24*time.Hour, true) // the clock was a year ahead
+}
+
+// Promise: the timer of a machine that was off gets one hour, once, and only until it fails.
+func TestTimerMayCatchUpOnce(t *testing.T) {
+	n := startMonitored(t, "")
+	n.restartAfter(10 * maxAge)
+	n.wantAlarmAfter(startGrace/2, false)
+	n.restartAfter(0)
+	n.wantAlarmAfter(startGrace/2, true)
+
+	n.record(Attempt{})
+	n.restartAfter(10 * maxAge)
+	n.wantAlarmAfter(time.Minute, false)
+	n.record(Attempt{Failure: "no room"})
+	if !strings.Contains(n.Alarm(), "no room") {
+		t.Errorf("the alarm is %q", n.Alarm())
+	}
+}
+
+// Promise: the setting "elsewhere" ends the alarm and all advice.
+func TestBackupsElsewhere(t *testing.T) {
+	for backups, watched := range map[string]bool{"": true, config.BackupsElsewhere: false} {
+		n := startMonitored(t, backups)
+		n.record(Attempt{Failure: "no room"})
+		advises := []bool{!n.HasSucceeded(), n.FirstFailure() != ""}
+		n.record(Attempt{OwnDisk: true})
+		n.restartAfter(0)
+		if advises = append(advises, n.SharesDisk()); slices.Contains(advises, !watched) {
+			t.Errorf("backups = %q: advice %v", backups, advises)
 		}
+		n.wantAlarmAfter(maxAge, watched)
 	}
-	record := func(failure, first string) {
-		t.Helper()
-		if err := m.Record(failure); err != nil || m.FirstFailure() != first {
-			t.Errorf("first failure %q, want %q: %v", m.FirstFailure(), first, err)
-		}
-	}
-	after(10*maxAge, "")
-	record("no room", "no room")
-	after(10*maxAge, "")
-	record("", "")
-	after(maxAge-time.Second, "")
-	after(time.Second, "none has ended since")
-	record("no room", "")
-	m = open()
-	after(time.Minute, "")
-	after(startGrace, "failed: no room")
-	record("", "")
-	after(time.Hour, "")
 }
 
 type hostFunc func(send func(*desk.Reply) error) error
@@ -215,17 +264,21 @@ func TestStreamPassesOnlyWholeAnswers(t *testing.T) {
 		"":                    {request: backup},
 		"no part of a backup": {request: &desk.Request{Export: &desk.ExportRequest{}}},
 		"breaks off":          {request: backup, cut: 4},
-		"not up to date":      {request: backup, reply: desk.Reply{Stale: &desk.Stale{Node: "XA-1"}}},
+		"not up to date":      {request: backup, reply: desk.Reply{Stale: &desk.Stale{Node: "XA-1", AsOf: 1}}},
+		"cannot sign":         {request: backup, reply: desk.Reply{Stale: &desk.Stale{Node: "XA-1"}}},
 		"bad sector":          {request: backup, err: errors.New("bad sector")},
 	} {
 		host := hostFunc(func(send func(*desk.Reply) error) error { return errors.Join(send(&c.reply), c.err) })
-		ask := Ask(func(ctx context.Context, request []byte) (io.ReadCloser, error) {
+		source := &Source{Ask: func(ctx context.Context, request []byte) (io.ReadCloser, error) {
 			var b bytes.Buffer
 			err := Serve(ctx, host, request, &b)
 			b.Truncate(b.Len() - c.cut)
 			return io.NopCloser(&b), err
-		})
-		err := ask.Handle(t.Context(), timer, c.request, func(*desk.Reply) error { return nil })
+		}}
+		err := source.Handle(t.Context(), timer, c.request, func(*desk.Reply) error { return nil })
+		if why := source.NotCurrent(); why != "" {
+			err = errors.New(why)
+		}
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}

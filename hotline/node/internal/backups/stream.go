@@ -44,20 +44,35 @@ func Serve(ctx context.Context, host desk.Host, request []byte, w io.Writer) err
 	return write(nil)
 }
 
-// Ask sends a request to a node's Serve, and returns the answer.
-type Ask func(ctx context.Context, request []byte) (io.ReadCloser, error)
+// Source is the running node from which one backup is fetched. It is not safe for concurrent use.
+type Source struct {
+	// Ask sends a request to the node's Serve, and returns the answer.
+	Ask func(ctx context.Context, request []byte) (io.ReadCloser, error)
+
+	stale *desk.Stale // the oldest mark on a reply so far
+}
 
 // Client returns a client for the requests of a backup. The caller must close it.
-func (ask Ask) Client() *desk.Client { return desk.Local(timer, ask) }
+func (s *Source) Client() *desk.Client { return desk.Local(timer, s) }
 
-// Handle implements desk.Host. It refuses the answer of a node that is not current, so that a node
-// which is cut off does not report good backups of an old log.
-func (ask Ask) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
+// NotCurrent says why the answers so far make no good backup, or returns "".
+func (s *Source) NotCurrent() string {
+	switch {
+	case s.stale == nil:
+		return ""
+	case s.stale.AsOf == 0:
+		return "the log of a node that cannot sign"
+	}
+	return "the log of a node that is not up to date with a leader"
+}
+
+// Handle implements desk.Host.
+func (s *Source) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
 	request, err := hotline.Marshal(r)
 	if err != nil {
 		return err
 	}
-	answer, err := ask(ctx, request)
+	answer, err := s.Ask(ctx, request)
 	if err != nil {
 		return err
 	}
@@ -71,9 +86,8 @@ func (ask Ask) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, send
 			return nil
 		case reply.Code != "":
 			return fmt.Errorf("the node refuses: %s", reply.Text)
-		case reply.Stale != nil:
-			return fmt.Errorf("node %s is not up to date with a leader, or has lost entries: run hotlined ready",
-				reply.Stale.Node)
+		case reply.Stale != nil && (s.stale == nil || reply.Stale.AsOf < s.stale.AsOf):
+			s.stale = reply.Stale
 		}
 		if err := send(reply); err != nil {
 			return err

@@ -103,7 +103,8 @@ func (d *Dispatcher) catchUpAndDispatch(ctx context.Context, who desk.Officer, r
 		return lags // a node that lags cannot tell whether there are newer events
 	}
 	mark := func(reply *desk.Reply) error {
-		reply.Stale, empty = stale, false
+		reply.Stale = cmp.Or(reply.Stale, stale) // a backup's own mark says more
+		empty = false
 		return send(reply)
 	}
 	err := d.dispatch(ctx, &who, r, mark)
@@ -219,7 +220,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Forks != nil:
 		return d.Exporter.sendForkProofs(send)
 	case r.Backup != nil:
-		return d.Exporter.streamBackup(r.Backup, send)
+		return d.Exporter.streamBackup(ctx, r.Backup, d.Node, send)
 	case r.Proof != nil:
 		return d.Exporter.sendInclusionProof(ctx, r.Proof, send)
 	case r.Keep != nil:
