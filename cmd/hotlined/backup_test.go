@@ -117,6 +117,7 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 	wantOutput(t, backup, exitOK, "the restore is tested")
 	wantOutput(t, backup+" --json", exitOK, `"node":"XA-1"`)
 	wantBackups(t, 2)
+	wantOutput(t, "ready --config XA/XA-1/hotlined.toml", exitStopped, "its backups lie on its own disk")
 	wantOutput(t, backup+" --to XA/party.toml", exitStopped, "not a directory")
 	if b, err := os.ReadFile("XA/XA-1/data/backup.json"); !strings.Contains(string(b), "not a directory") {
 		t.Errorf("the node knows of no failure: %s, %v", b, err)

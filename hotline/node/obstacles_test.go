@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
 )
 
 // Promise: if a new node cannot join, it and its group say why: the group does not know its key,
@@ -51,23 +50,6 @@ func TestNodeThatCannotJoinSaysWhy(t *testing.T) {
 		expect(p.nodes[0], ready.NodeNotVoting, page.Nodes[1].Addr, "another key")
 		if f := findingsOf(p.nodes[0], ready.NodeNotVoting); len(f) != 2 || !strings.Contains(f[1].Text, other.Nodes[2].Addr) {
 			t.Errorf("no finding names the address at which nothing answers: %+v", f)
-		}
-	})
-}
-
-// Promise: a party's only node says that one slow write stops it. That is advice, so a party that
-// was ready stays ready.
-func TestOnlyNodeAdvisesALongerDiskWait(t *testing.T) {
-	t.Parallel()
-	simulate(t, func(t *testing.T) {
-		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-		w.parties["XA"].cfgs[0].Group.DiskWait = config.Default().Group.DiskWait
-		for code, p := range w.parties {
-			w.startAll(p)
-			advice := strings.Join(p.nodes[0].Ready().Advice, "\n")
-			if strings.Contains(advice, "disk_wait") != (code == "XA") {
-				t.Errorf("the advice of %s: %s", code, advice)
-			}
 		}
 	})
 }

@@ -219,7 +219,7 @@ func (n *Node) initReadiness() {
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,
 		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Amendments: n.local.board.Amendments,
 		OnCall: func() []string { return n.roster.Get().Technicians(n.now()) }, MustSend: n.cfg.MustSend,
-		RefusingNodes: n.peers.endpoint.RefusingNodes, Obstacles: n.joining.Obstacles, DiskWait: n.cfg.Group.DiskWait.Duration,
+		RefusingNodes: n.peers.endpoint.RefusingNodes, Obstacles: n.joining.Obstacles, Advice: n.adviceOnBackups,
 		Instrument: n.cfg.Instrument}
 }
 

@@ -21,7 +21,6 @@ import (
 	"maps"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -54,8 +53,8 @@ type Checker struct {
 	RefusingNodes func() int
 	// Obstacles says, by node, why this node cannot talk to others of its group.
 	Obstacles  func() map[string]string
-	DiskWait   time.Duration // see config.Group
-	Instrument string        // see config.Config
+	Advice     func() []string // returns advice that only this node can give
+	Instrument string          // see config.Config
 
 	Technicians reminder.Technicians
 
@@ -81,10 +80,7 @@ func (ch *Checker) Check() ready.Report {
 			"have not been told what was lost: have an authority run hotline recover finish recovery-%s.json; "+
 			"if that file is gone, tell them in a PRIORITY text", ch.Docs.Party))
 	}
-	if len(ch.Docs.NewestOwnDirectory().Nodes) == 1 && ch.DiskWait < minDiskWaitAlone {
-		r.Advice = append(r.Advice, fmt.Sprintf("%s is the only node, and stops if one write to its disk takes more than %v: "+
-			`set disk_wait = "1m" under [group] in hotlined.toml, and restart it`, ch.Node, ch.DiskWait))
-	}
+	r.Advice = append(r.Advice, ch.Advice()...)
 	if ch.seemsRemoved(facts) {
 		limitToOwnNode(&r)
 	}
@@ -118,10 +114,6 @@ func limitToOwnNode(r *ready.Report) {
 	r.Ready, r.Findings = false, slices.Insert(own, 0, refused)
 	r.Advice, r.Desks = nil, nil
 }
-
-// minDiskWaitAlone is the shortest disk_wait that suits a party's only node. A node stops after a
-// slow write so that another can lead, which is of no use if there is no other.
-const minDiskWaitAlone = 10 * time.Second
 
 // addObstacles adds the cause to the findings about a node that is not part of its group.
 func (ch *Checker) addObstacles(findings []ready.Finding) {
