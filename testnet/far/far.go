@@ -92,6 +92,7 @@ func loadConfig(t *testing.T, n *testnet.Node) *config.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
+	c.Backups = config.BackupsElsewhere // tests skip days, and take none
 	return c
 }
 
