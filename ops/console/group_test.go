@@ -97,6 +97,7 @@ func (b *bed) startGroup() *group {
 	c.Party, c.Node, c.Listen = "XA", "XA-1", socket.LocalAddr().String()
 	c.Data, c.Documents, c.Keys.Dir = filepath.Join(b.TempDir(), "data"), b.writeDocuments(g.documents), b.TempDir()
 	g.keysDir = c.Keys.Dir
+	c.Backups = config.BackupsElsewhere // tests let days pass, and take none
 	c.Group.Heartbeat.Duration, c.Group.Election.Duration = config.MinHeartbeat, config.MinHeartbeat
 	for purpose, key := range map[string]encryptable{"tls": b.XA.Nodes[c.Node], "log": b.XA.Log, "service": b.XA.Service,
 		"sealing": b.XA.Sealing} {
