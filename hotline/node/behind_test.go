@@ -186,6 +186,9 @@ func TestNodeThatIsBehindVouchesForNothing(t *testing.T) {
 		if r, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}}); err != nil || r.Stale == nil || r.Stale.AsOf != 0 {
 			t.Errorf("the status lacks the oldest mark: %v", err)
 		}
+		if r, err := a.ask(t, 0, &desk.Request{Backup: &desk.BackupRequest{}}); err != nil || r.Stale == nil || r.Stale.AsOf != 0 {
+			t.Errorf("the backup lacks the oldest mark: %v", err)
+		}
 		for name, x := range map[string]struct {
 			request desk.Request
 			want    hotline.Code
@@ -193,7 +196,7 @@ func TestNodeThatIsBehindVouchesForNothing(t *testing.T) {
 			"show":     {desk.Request{Show: &desk.ShowRequest{ID: lost.ID.String()}}, hotline.CodeNotLeader},
 			"events":   {desk.Request{Events: &desk.EventsRequest{}}, hotline.CodeNotLeader},
 			"withdraw": {desk.Request{Withdraw: &desk.WithdrawRequest{ID: lost.ID}}, hotline.CodeBehind},
-			"backup":   {desk.Request{Backup: &desk.BackupRequest{}}, hotline.CodeBehind},
+			"export":   {desk.Request{Export: &desk.ExportRequest{}}, hotline.CodeBehind},
 		} {
 			if _, err := a.ask(t, 0, &x.request); hotline.CodeOf(err) != x.want {
 				t.Errorf("%s: %v", name, err)
