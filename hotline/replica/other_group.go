@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"crypto/rand"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -12,16 +14,24 @@ import (
 // which somebody has founded the group again. Raft cannot tell the groups apart: the leader with
 // the higher term would overwrite the other group's log.
 //
-// So a seeded group begins at a term that no founded group ever reaches, and the term of a message
-// tells from which kind of group it comes.
+// So each group has a range of terms to itself, and the term of a message tells from which group it
+// comes. A founded group has range 0. Up to version 0.13 every seeded group had range 1.
 
-// seedTerm is the term at which a seeded group begins.
-const seedTerm = 1_000_000_000
+// termsPerGroup is the size of a range. At one election a second it lasts for thirty years.
+const termsPerGroup = 1_000_000_000
 
 var errOtherGroup = errors.New("the two nodes have different logs")
 
-// refuseOtherGroup refuses a message between a seeded and a founded group, and reports whether it
-// did. The answer is an error, because any answer of Raft would give the sender our term.
+// newSeedTerm returns the first term of a new seeded group. Its range is one of four billion, drawn
+// at random: neither a backup nor a clock can tell which recoveries there have been.
+func newSeedTerm() uint64 {
+	var drawn [4]byte
+	rand.Read(drawn[:])
+	return (2 + uint64(binary.BigEndian.Uint32(drawn[:]))) * termsPerGroup
+}
+
+// refuseOtherGroup refuses a message from another group, and reports whether it did. The answer is
+// an error, because any answer of Raft would give the sender our term.
 func (t *serialTransport) refuseOtherGroup(rpc raft.RPC) bool {
 	var term uint64
 	switch m := rpc.Command.(type) {
@@ -40,16 +50,26 @@ func (t *serialTransport) refuseOtherGroup(rpc raft.RPC) bool {
 	if r == nil {
 		return false
 	}
-	weAreSeeded, senderIsSeeded := r.CurrentTerm() >= seedTerm, term >= seedTerm
+	ours, theirs := r.CurrentTerm()/termsPerGroup, term/termsPerGroup
 	// A founder's first entry only lists the members, so until the second it has nothing to lose.
-	if weAreSeeded == senderIsSeeded || senderIsSeeded && r.LastIndex() <= 1 {
+	if ours == theirs || theirs > ours && r.LastIndex() <= 1 {
 		return false
 	}
-	recovered, other := t.id, "this node" // the sender logs the error
-	if senderIsSeeded {
+	rpc.Respond(nil, describeOtherGroup(t.id, ours, theirs))
+	return true
+}
+
+// describeOtherGroup returns the error for the log of the sender, which is "this node".
+func describeOtherGroup(receiver string, receiversRange, sendersRange uint64) error {
+	const rejoin = "move its data away, and run hotlined recover --join on it"
+	if receiversRange > 0 && sendersRange > 0 {
+		return fmt.Errorf("%w, because %s and this node stem from different recoveries: "+
+			"stop the one from the earlier recovery, %s", errOtherGroup, receiver, rejoin)
+	}
+	recovered, other := receiver, "this node"
+	if sendersRange > 0 {
 		recovered, other = other, recovered
 	}
-	rpc.Respond(nil, fmt.Errorf("%w, because only %s was recovered from a backup: "+
-		"stop %s, move its data away, and run hotlined recover --join on it", errOtherGroup, recovered, other))
-	return true
+	return fmt.Errorf("%w, because only %s was recovered from a backup: stop %s, %s",
+		errOtherGroup, recovered, other, rejoin)
 }

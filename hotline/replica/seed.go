@@ -19,6 +19,9 @@ import (
 // alone in the group, and its log begins after a snapshot of that state. dir must be absent or
 // empty. Seed must not be used for a member of a running group, because the member would forget its
 // votes. All in dir is durable when Seed returns.
+//
+// Each call begins a group of its own, even from the same state. Its members refuse those of every
+// other group.
 func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	list, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -30,7 +33,8 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}
-	if err := storeSeedTerm(filepath.Join(dir, logFolder), log); err != nil {
+	term := newSeedTerm()
+	if err := storeSeedTerm(filepath.Join(dir, logFolder), term, log); err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}
 	var mu sync.Mutex
@@ -52,7 +56,7 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	// that index as already applied. So the snapshot gets index 2.
 	const index = 2
 	self.Voter = true
-	sink, err := snapshots.Create(raft.SnapshotVersionMax, index, seedTerm, raftMembershipOf([]Server{self}), index, trans)
+	sink, err := snapshots.Create(raft.SnapshotVersionMax, index, term, raftMembershipOf([]Server{self}), index, trans)
 	if err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}
@@ -72,13 +76,13 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	return nil
 }
 
-// storeSeedTerm creates an empty log whose current term is seedTerm. Raft does not take its term
-// from a snapshot.
-func storeSeedTerm(dir string, log *slog.Logger) error {
+// storeSeedTerm creates an empty log with the given current term. Raft does not take its term from
+// a snapshot.
+func storeSeedTerm(dir string, term uint64, log *slog.Logger) error {
 	disk, err := openDiskLog(dir, &Config{Logger: log})
 	if err != nil {
 		return err
 	}
-	term := withChecksum(keyTerm, binary.BigEndian.AppendUint64(nil, seedTerm))
-	return errors.Join(disk.Set(keyTerm, term), disk.Close(), keys.SyncDir(dir))
+	sealed := withChecksum(keyTerm, binary.BigEndian.AppendUint64(nil, term))
+	return errors.Join(disk.Set(keyTerm, sealed), disk.Close(), keys.SyncDir(dir))
 }

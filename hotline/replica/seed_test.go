@@ -121,3 +121,38 @@ func TestSeededMemberGoesOn(t *testing.T) {
 	g.leader(ctx, n)
 	n.journal.wait(t, ctx, func(lines []string) bool { return len(lines) == 2 && lines[0] == "kept" && lines[1] == "new" })
 }
+
+// Promise: groups that were seeded from the same backup refuse each other's leaders and candidates,
+// and each keeps its log and its term.
+func TestSeededGroupsStayApart(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	g := newGroup(t)
+	a, b := g.seed("a", "kept"), g.seed("b", "kept")
+	for _, n := range []*node{a, b} {
+		g.open(n)
+		g.leader(ctx, n).mustPropose(t, ctx, "of "+n.cfg.ID)
+	}
+	for from, to := range map[*node]*node{a: b, b: a} {
+		if err := from.AddNonvoter(ctx, to.cfg.ID, to.cfg.Address); err != nil {
+			t.Fatal(err)
+		}
+		id, at, term := raft.ServerID(to.cfg.ID), raft.ServerAddress(to.cfg.Address), from.raft.CurrentTerm()
+		header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.cfg.ID), Addr: []byte(from.cfg.ID)}
+		for _, err := range []error{
+			from.trans.NetworkTransport.AppendEntries(id, at, &raft.AppendEntriesRequest{RPCHeader: header, Term: term},
+				new(raft.AppendEntriesResponse)),
+			from.trans.RequestVote(id, at, &raft.RequestVoteRequest{RPCHeader: header, Term: term}, new(raft.RequestVoteResponse)),
+		} {
+			if err == nil || !strings.HasPrefix(err.Error(), errOtherGroup.Error()) {
+				t.Fatalf("%s answers %s with %v", to.cfg.ID, from.cfg.ID, err)
+			}
+		}
+	}
+	for _, n := range []*node{a, b} {
+		n.mustPropose(t, ctx, "more")
+		if got := n.journal.wait(t, ctx, has("more")); !slices.Equal(got, []string{"kept", "of " + n.cfg.ID, "more"}) {
+			t.Errorf("%s has the commands %q", n.cfg.ID, got)
+		}
+	}
+}
