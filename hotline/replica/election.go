@@ -16,8 +16,8 @@ import (
 // transport lets a follower grant its vote as soon as the leader's lease must have expired, and of
 // two candidates the one with the greater name yields.
 
-// electionWindow is about how long an election takes. Two candidacies that begin within it count as
-// simultaneous.
+// electionWindow is about how long an election takes, without the round trip. Two candidacies that
+// begin within it count as simultaneous.
 const electionWindow = 100 * time.Millisecond
 
 // timestamp is the time of the last event of some kind, and is safe for concurrent use. It keeps
@@ -45,7 +45,12 @@ func (t *serialTransport) RequestPreVote(id raft.ServerID, at raft.ServerAddress
 // RequestVote asks another member for its vote.
 func (t *serialTransport) RequestVote(id raft.ServerID, at raft.ServerAddress, m *raft.RequestVoteRequest,
 	answer *raft.RequestVoteResponse) error {
-	return retryOnEOF(func() error { return t.NetworkTransport.RequestVote(id, at, m, answer) })
+	err := retryOnEOF(func() error { return t.NetworkTransport.RequestVote(id, at, m, answer) })
+	if err == nil && answer.Granted {
+		// A far voter's first answer to the new leader may take longer than the lease.
+		t.contacts.with(id).answered.setToNow()
+	}
+	return err
 }
 
 // retryOnEOF retries a request that failed because its stream was closed. Raft pools streams
@@ -71,7 +76,8 @@ func (t *serialTransport) adjustOrAnswerVote(rpc raft.RPC) (answered bool) {
 		min(t.lastHeartbeat.since(), time.Since(r.LastContact())) >= t.silence
 	switch m := rpc.Command.(type) {
 	case *raft.RequestPreVoteRequest:
-		if t.lastCandidacy.since() < electionWindow && t.id < string(m.ID) && t.holds(m.LastLogIndex, m.LastLogTerm) {
+		simultaneous := t.lastCandidacy.since() < electionWindow+t.distances.allowance(string(m.ID))
+		if simultaneous && t.id < string(m.ID) && t.holds(m.LastLogIndex, m.LastLogTerm) {
 			rpc.Respond(&raft.RequestPreVoteResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 				Term: r.CurrentTerm()}, nil)
 			return true

@@ -38,7 +38,12 @@ type serialTransport struct {
 	beat  time.Duration // time between two heartbeats
 	id    string        // this member's id
 	dir   string        // this member's directory
-	// silence is the time without a heartbeat after which a leader must have stepped down.
+
+	distances  *distances
+	contacts   contacts
+	background *sync.WaitGroup // the member's goroutines
+
+	// silence is the time without a heartbeat after which a near leader must have stepped down.
 	silence       time.Duration
 	lastHeartbeat timestamp     // time of the last heartbeat
 	lastCandidacy timestamp     // when this member last stood for election
@@ -53,7 +58,7 @@ func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogSto
 		raft:    m.raftIfStarted,
 		durable: m.log.awaitDurable, holds: m.hasEntry, log: log, trip: m.fail, beat: m.cfg.Timing.Lease * 2 / 3,
 		id: m.cfg.ID, dir: m.cfg.Dir, silence: (m.cfg.Timing.Lease + m.cfg.Timing.Heartbeat) / 2,
-		ended: make(chan struct{})}
+		distances: &m.distances, background: &m.wg, ended: make(chan struct{})}
 	inner.SetHeartbeatHandler(t.handleHeartbeat)
 	return t
 }
@@ -167,7 +172,7 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	beat := *m
 	//lint:ignore SA1019 no version of Raft in use reads this field
 	beat.Leader = binary.BigEndian.AppendUint64([]byte{commitForm}, r.CommitIndex())
-	return t.NetworkTransport.AppendEntries(id, at, &beat, answer)
+	return t.sendHeartbeat(id, at, &beat, answer)
 }
 
 // AppendEntriesPipeline refuses pipelining, so that Raft sends every batch through AppendEntries.

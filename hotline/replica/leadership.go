@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -16,12 +17,36 @@ func (m *Member) leadershipLoop(notify <-chan bool, moved <-chan raft.Observatio
 			m.notifyLeadershipWatchers(leading)
 		case <-moved:
 			m.mu.Lock()
+			m.noteNewLeader()
 			m.signalLeaderChange()
 			m.mu.Unlock()
 		case <-m.quit:
 			return
 		}
 	}
+}
+
+// maxNewLeaders is the number of changes of leader that a member remembers.
+const maxNewLeaders = 32
+
+// noteNewLeader records the time if a new term has got a leader. The caller holds m.mu.
+func (m *Member) noteNewLeader() {
+	_, known := m.Leader()
+	if term := m.raft.CurrentTerm(); known && term != m.ledTerm {
+		m.ledTerm = term
+		m.newLeaders = append(m.newLeaders[max(0, len(m.newLeaders)+1-maxNewLeaders):], time.Now())
+	}
+}
+
+// NewLeaders returns how long ago this member learnt of each of its latest leaders, the oldest
+// first. A leader that is elected again counts again.
+func (m *Member) NewLeaders() (ages []time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, at := range m.newLeaders {
+		ages = append(ages, time.Since(at))
+	}
+	return ages
 }
 
 // notifyLeadershipWatchers tells every watcher whether this member is the leader.
@@ -69,7 +94,7 @@ func (m *Member) Leadership() (changes <-chan bool, stop func()) {
 }
 
 // IsLeader reports whether this member believes that it leads. A disconnected member may believe so
-// for up to Timing.Lease; Barrier gives certainty.
+// for Timing.Lease and a few round trips; Barrier gives certainty.
 func (m *Member) IsLeader() bool { return m.ctx.Err() == nil && m.raft.State() == raft.Leader }
 
 // Leader returns the id of the leader that this member knows.

@@ -53,6 +53,8 @@ type Member struct {
 	links *connPool
 	layer *raftLayer
 
+	distances distances
+
 	serveGates, askGates concurrencyLimiters
 	changing             *concurrencyLimiter // limits concurrent membership changes
 	reading              *concurrencyLimiter // limits concurrent callers of CatchUp
@@ -70,6 +72,10 @@ type Member struct {
 	leading  bool
 	watchers map[chan bool]struct{}
 	changed  chan struct{} // closed and replaced after every change of leadership
+
+	election   time.Duration // Raft's election timeout: see fitElectionTimeout
+	ledTerm    uint64        // the newest term whose leader this member has known
+	newLeaders []time.Time   // when it learnt of the leaders of the latest terms
 
 	handedOver time.Time // when this member last began to transfer leadership
 	// leaderless remembers that a caller of CatchUp timed out waiting for a leader. It holds the
@@ -114,7 +120,7 @@ func Open(cfg Config) (*Member, error) {
 func newMember(cfg Config) *Member {
 	ctx, cancel := context.WithCancel(context.Background())
 	m := &Member{
-		cfg: cfg, ctx: ctx, cancel: cancel,
+		cfg: cfg, ctx: ctx, cancel: cancel, election: cfg.Timing.Election,
 		serveGates: concurrencyLimiters{inside: MaxServing, waiting: MaxServeQueue},
 		askGates:   concurrencyLimiters{inside: MaxAsking, waiting: MaxAskQueue},
 		changing:   newConcurrencyLimiter(1, maxChanges),
@@ -283,6 +289,7 @@ func (m *Member) runRaft(logs raft.LogStore, stable raft.StableStore, snapshots 
 	}))
 	m.wg.Go(func() { m.leadershipLoop(notify, moved) })
 	m.wg.Go(m.acceptLoop)
+	m.wg.Go(m.measureLoop)
 	return nil
 }
 

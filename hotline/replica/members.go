@@ -265,11 +265,11 @@ func (m *Member) failIfTransferStuck(err error) {
 		return
 	}
 	m.mu.Lock()
-	since := time.Since(m.handedOver)
+	since, election := time.Since(m.handedOver), m.election
 	m.mu.Unlock()
 	// Allow for the successor to catch up and be elected, plus the timeouts of a dial and an
 	// answer.
-	if since > 2*m.cfg.Timing.Election+2*rpcTimeout {
+	if since > 2*election+2*rpcTimeout {
 		m.fail(fmt.Errorf("%w, and this node refuses every command: start this node again", errHandOver))
 	}
 }

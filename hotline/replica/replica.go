@@ -119,7 +119,7 @@ type Server struct {
 }
 
 // Timing holds the durations of a group. Zero means the default. All members should have the same
-// values.
+// values. A member lengthens Election and Lease by itself where round trips are long.
 type Timing struct {
 	// Heartbeat is how long a follower hears nothing from the leader before it stands for election;
 	// default 500 ms.

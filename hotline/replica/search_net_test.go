@@ -31,7 +31,8 @@ type messageFaults struct {
 // simLink is one direction between two members. It outlives their processes.
 type simLink struct {
 	dice    dice
-	latency time.Duration
+	latency time.Duration // varies from this to twice as much
+	length  time.Duration // a fixed delay on top of that
 
 	mu        sync.Mutex
 	faults    messageFaults
@@ -42,7 +43,7 @@ type simLink struct {
 func (l *simLink) arrival() time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Now().Add(max(0, time.Until(l.downUntil)) + l.dice.between(l.latency, 2*l.latency))
+	return time.Now().Add(max(0, time.Until(l.downUntil)) + l.length + l.dice.between(l.latency, 2*l.latency))
 }
 
 func (l *simLink) currentFaults() messageFaults {
@@ -73,7 +74,7 @@ func (l *simLink) isDown() bool {
 // dial implements connector. Like a QUIC handshake it tries again until ctx ends.
 func (p *simProcess) dial(ctx context.Context, member, _ string) (connection, error) {
 	out, in := p.sim.link(p.node.id, member), p.sim.link(member, p.node.id)
-	handshake := out.dice.between(2*out.latency, 4*out.latency)
+	handshake := 2*out.length + out.dice.between(2*out.latency, 4*out.latency)
 	for pause := handshake; sleep.For(ctx, pause); pause = 2*pause + 100*time.Millisecond {
 		peer := p.sim.node(member).running.Load()
 		if peer == nil || peer.ctx.Err() != nil || p.ctx.Err() != nil || out.isDown() || in.isDown() {

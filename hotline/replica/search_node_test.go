@@ -100,7 +100,7 @@ func (p *simProcess) run() {
 	defer p.kill()
 	m, err := Open(Config{
 		ID: n.id, Address: n.id, Dir: p.dir, Machine: p, Bootstrap: n.bootstrap, Trailing: p.sim.trailing,
-		Timing: Timing{Write: simWriteTimeout}, Serve: p.serve, Stop: p.stop, Logger: p.sim.logger, connector: p,
+		Timing: p.sim.timing, Serve: p.serve, Stop: p.stop, Logger: p.sim.logger, connector: p,
 		openLog: func(string, *Config) (diskLog, error) { return newSimDisk(p), nil },
 	})
 	if err != nil {

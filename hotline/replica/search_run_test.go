@@ -65,6 +65,7 @@ type simulation struct {
 	dice     dice
 	trailing uint64
 	latency  time.Duration
+	timing   Timing
 	history  *history
 	running  sync.WaitGroup // the nodes' supervisors
 
@@ -167,7 +168,11 @@ func (s *simulation) leader(d dice) *simProcess {
 func (s *simulation) run() {
 	s.began, s.dice, s.history, s.links = time.Now(), s.newDice("run"), newHistory(s.fail), map[[2]string]*simLink{}
 	s.trailing = pick[uint64](s.dice, 1, 1, 2, 4, 16, 128)
+	s.timing = Timing{Write: simWriteTimeout}
 	s.latency = s.dice.scaled(100*time.Microsecond, 20*time.Millisecond)
+	if s.seed%5 == 0 { // round trips of 300 ms on average
+		s.latency = 100 * time.Millisecond
+	}
 	founders := make([]Server, pick(s.dice, 3, 3, 3, 3, 3, 5))
 	for i := range founders {
 		founders[i] = Server{ID: simNodeID(i), Address: simNodeID(i), Voter: true}
