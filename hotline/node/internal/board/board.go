@@ -3,7 +3,7 @@
 // a page which the ledger does not ask for.
 //
 // Every node keeps its own board. So a desk rings also if it is connected to a follower, and a new
-// leader needs nothing from the old one. It just sends each open page once more.
+// leader needs only to know which pages have gone out (package pager).
 //
 // An officer who has telephoned a silent peer can pause the reminders about that peer. That is
 // called a take. Each node keeps the newest take for each peer in attention.json, and passes it to

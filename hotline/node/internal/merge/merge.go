@@ -11,6 +11,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -24,6 +25,8 @@ const (
 	maxUnmergedLocal = 50
 	// Pause is the least time between two merged pages to the same audience, in milliseconds.
 	Pause hotline.Time = 60_000
+	// maxSkew is how far a former leader's clock may be ahead.
+	maxSkew = hotline.Time(hotline.MaxClockSkew / time.Millisecond)
 )
 
 // queue identifies the pages that may be merged with each other. It includes status and precedence,
@@ -63,8 +66,8 @@ type cover struct {
 	repeat uint64 // repeat number of the merged page
 }
 
-// Pages tracks which pages one leader has merged. The zero value is ready to use, so a new leader
-// starts by sending one page to each audience.
+// Pages tracks which pages one leader has merged. The zero value is ready to use: a new leader
+// reads from the open pages what its predecessor has merged.
 type Pages struct {
 	sizes  map[queue]int
 	covers map[uint64]cover // the pages that a merged page covers, by due entry
@@ -90,7 +93,11 @@ func (m *Pages) MergedCount(p *ledger.Paging) int {
 // StartDuePages goes through all open pages and calls start for each unstarted one that should be
 // sent now. start reports whether it began the page.
 func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
+	isNew := m.covers == nil
 	live := m.recountQueuesDropFinished(open, now)
+	if isNew {
+		m.inherit(open, now)
+	}
 	var order []audience
 	pending := map[audience][]*ledger.Paging{}
 	for i := range open {
@@ -125,6 +132,38 @@ func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func
 					m.covers[p.Page.Index] = cover{list[i].Page.Index, p.Repeat}
 				}
 			}
+		}
+	}
+}
+
+// inherit lets the newest page that has reached each audience of a flood start its pause, and stand
+// for the pages that were waiting by then.
+func (m *Pages) inherit(open []ledger.Paging, now hotline.Time) {
+	type carrier struct {
+		index uint64
+		sent  hotline.Time
+	}
+	newest := map[audience]carrier{}
+	for i := range open {
+		p := &open[i]
+		if p.Stage != ledger.PageRest || len(p.Taken) == 0 || m.MergedCount(p) == 0 {
+			continue
+		}
+		if a, sent := audienceOf(p), p.Taken[0].First; sent > newest[a].sent && sent <= now+maxSkew {
+			newest[a] = carrier{p.Page.Index, sent}
+		}
+	}
+
+	for a, c := range newest {
+		if now-c.sent < Pause {
+			m.last[a] = min(c.sent, now)
+		}
+	}
+	for i := range open {
+		p := &open[i]
+		c, hasCarrier := newest[audienceOf(p)]
+		if hasCarrier && p.Stage == ledger.PageIntend && p.Repeat == 0 && p.Page.Time <= c.sent {
+			m.covers[p.Page.Index] = cover{by: c.index}
 		}
 	}
 }

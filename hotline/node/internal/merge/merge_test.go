@@ -78,3 +78,25 @@ func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 	l.add(1, "XB", hotline.Flash, "desk")
 	l.want(1, "XB#11/0")
 }
+
+// Promise: a new leader does not page a flood again, and still pages what has come since.
+func TestNewLeaderGoesOnWithAFlood(t *testing.T) {
+	l := &leader{T: t}
+	l.add(10, "XB", hotline.Flash, "desk")
+	l.want(Pause, "XB#1/10")
+	l.open[0].Taken[0].First = Pause
+	l.Pages = Pages{}
+	l.want(Pause+1, "")
+
+	l.add(1, "XB", hotline.Flash, "desk")
+	l.open[10].Page.Time = Pause + 2
+	l.Pages = Pages{}
+	l.want(Pause+3, "")
+	l.want(2*Pause, "XB#11/11")
+	l.open[10].Taken[0].First = 2 * Pause
+	l.Pages = Pages{}
+	l.want(5*Pause, "")
+
+	l.open = l.open[1:10] // both pages that went out are acknowledged
+	l.want(5*Pause+1, "XB#2/9")
+}

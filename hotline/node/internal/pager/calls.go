@@ -25,17 +25,23 @@ type Calls struct {
 	Stale bool
 }
 
-// RunCalls delivers calls until ctx ends. It begins with one page for each open call, because it
-// cannot know what another node has sent.
+// RunCalls delivers calls until ctx ends. It begins with one page for each open call that is not
+// known to have gone out.
 func (pg *Pager) RunCalls(ctx context.Context, calls Calls) {
-	pg.run(ctx, calls.Name, &unloggedPages{Pager: pg, calls: calls, pages: map[uint64]*callState{}}, calls.Due)
+	s := &unloggedPages{Pager: pg, calls: calls, pages: map[uint64]*callState{}, started: pg.Now()}
+	isDoubtful := func(c attention.Call) bool { return s.isLeaders(&c) && s.sentEarlier(&c) == nil }
+	if slices.ContainsFunc(calls.Open(), isDoubtful) {
+		pg.askWhatWasSent(ctx)
+	}
+	pg.run(ctx, calls.Name, s, calls.Due)
 }
 
 // unloggedPages is the source of the pages for calls. It keeps in memory the state that the ledger
 // keeps for its own pages.
 type unloggedPages struct {
 	*Pager
-	calls Calls
+	calls   Calls
+	started hotline.Time
 
 	mu    sync.Mutex
 	pages map[uint64]*callState // by a number in place of the index of a Due entry
@@ -47,6 +53,7 @@ type callState struct {
 	call   attention.Call
 	origin string // the key of the call that this one replaces, or its own
 	delivery
+	sending sentPage // the newest page, as far as it is known at its beginning
 }
 
 func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
@@ -68,6 +75,7 @@ func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
 		x := s.pages[n]
 		isDue := !known || c.Repeat != x.call.Repeat
 		x.call, x.origin = c, origin
+		isDue = isDue && !s.adoptEarlierPage(x, now)
 		list = append(list, x.paging(n, now))
 		if isDue {
 			s.logDuePage(&list[len(list)-1].Page)
@@ -82,6 +90,44 @@ func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
 		}
 	}
 	return list
+}
+
+// isLeaders reports whether the call is one that any leader would send.
+func (s *unloggedPages) isLeaders(c *attention.Call) bool { return c.Queue != "" && !s.calls.Stale }
+
+// sentEarlier returns the page that a former leader has sent for the call's newest repetition, or
+// nil.
+func (s *unloggedPages) sentEarlier(c *attention.Call) *sentPage {
+	if !s.isLeaders(c) {
+		return nil
+	}
+	if c.Replacement != nil {
+		c = c.Replacement // the former leader may not have known the items that remain
+	}
+	if p, known := s.sent.find(sentCallName(c)); known && p.began <= s.started && p.covers(c) {
+		return &p
+	}
+	return nil
+}
+
+// adoptEarlierPage takes a former leader's page for the one that is due, and reports whether there
+// was one. The caller holds mu.
+func (s *unloggedPages) adoptEarlierPage(x *callState, now hotline.Time) bool {
+	p := s.sentEarlier(&x.call)
+	if p == nil || x.isUnderWay() {
+		return false
+	}
+	x.sending = *p
+	x.delivery = delivery{repeat: x.call.Repeat, routes: p.Routes, endedAt: now, taken: takenAttempts(p.Result.Attempts)}
+	return true
+}
+
+// rememberOutcome keeps what the channels have taken for a later leader. The caller holds mu.
+func (s *unloggedPages) rememberOutcome(x *callState) {
+	if s.isLeaders(&x.call) {
+		x.sending.Result.Attempts = x.taken
+		s.sent.add(x.sending)
+	}
 }
 
 // stillTrue returns the call to deliver for c. If the item that c names has ended before any channel
@@ -144,6 +190,7 @@ func (s *unloggedPages) noteRetries(a alarm, c *copies) {
 		return
 	}
 	x.taken = c.taken(len(x.routes))
+	s.rememberOutcome(x)
 	s.tellIfWoken(x)
 }
 
@@ -175,6 +222,10 @@ func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {
 		return !e.Intent()
 	}
 	x.note(e, s.Now())
+	if e.Intent() {
+		x.sending = sentPage{Name: sentCallName(&x.call), Count: x.call.Count, Routes: e.Routes, began: s.Now()}
+	}
+	s.rememberOutcome(x)
 	s.tellIfWoken(x)
 	return true
 }

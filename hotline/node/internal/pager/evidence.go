@@ -50,6 +50,8 @@ type pageReport struct {
 	// channels with their address are under way, have reached them, or have failed. Versions up to
 	// 0.9 leave it out.
 	Channels map[string]map[string]outcome `json:"channels,omitempty"`
+	// Sent is set only in the report named sentPages.
+	Sent []sentPage `json:"sent,omitempty"`
 
 	began hotline.Time // by the clock of the node that reads the report
 }
@@ -120,6 +122,9 @@ func (pg *Pager) ReportPages() []byte {
 		reports = slices.DeleteFunc(reports, func(r pageReport) bool {
 			return r.Name != allPages && !strings.HasPrefix(r.Name, standInName(""))
 		})
+	}
+	if sent := pg.sent.report(pg.Now()); len(sent) > 0 {
+		reports = append(reports, pageReport{Name: sentPages, Sent: sent})
 	}
 	raw, _ := json.Marshal(reports) // plain data
 	return raw

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -21,7 +22,26 @@ import (
 // RunLadders delivers the ledger's open pages until ctx ends. Call it while this node leads. A node
 // without channels starts no new page, but still closes those that a former leader started.
 func (pg *Pager) RunLadders(ctx context.Context) {
-	pg.run(ctx, "pages of the ladders", &loggedPages{Pager: pg}, pg.nudge)
+	s := &loggedPages{Pager: pg}
+	s.recordEarlierOutcomes(ctx)
+	pg.run(ctx, "pages of the ladders", s, pg.nudge)
+}
+
+// recordEarlierOutcomes logs the outcomes that a former leader could no longer commit. Those pages
+// would otherwise be sent again.
+func (s *loggedPages) recordEarlierOutcomes(ctx context.Context) {
+	unfinished := slices.DeleteFunc(s.open(s.Now()), func(p ledger.Paging) bool { return p.Stage != ledger.PageTry })
+	if len(unfinished) == 0 {
+		return
+	}
+	s.askWhatWasSent(ctx)
+	var wg sync.WaitGroup
+	for _, p := range unfinished {
+		if earlier, known := s.sent.find(sentRungName(&hotline.Page{Key: p.Key[:], Repeat: p.Repeat})); known {
+			wg.Go(func() { s.record(ctx, &earlier.Result) })
+		}
+	}
+	wg.Wait()
 }
 
 // NotifyPagesChanged tells RunLadders to read the open pages again. It never blocks.
@@ -137,6 +157,15 @@ func (pg *Pager) ageOnArrival(id hotline.ID) time.Duration {
 
 // record commits a page entry, and reports whether the log holds it.
 func (s *loggedPages) record(ctx context.Context, x *hotline.Page) bool {
+	s.sent.add(sentPage{Name: sentRungName(x), Result: *x, began: s.Now()})
+	isLogged := s.commit(ctx, x)
+	if isLogged {
+		s.sent.forget(sentRungName(x))
+	}
+	return isLogged
+}
+
+func (s *loggedPages) commit(ctx context.Context, x *hotline.Page) bool {
 	err := s.Commit(ctx, &ledger.Command{Type: ledger.Paged, Page: x})
 	switch hotline.CodeOf(err) {
 	case "":

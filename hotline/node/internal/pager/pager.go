@@ -22,7 +22,7 @@
 //   - The rungs of ladders (logged.go). The leader logs its intent before it sends such a page, and
 //     the result afterwards. So a new leader finds in the log what is unfinished.
 //   - Calls, which are all other reasons to wake somebody, such as a draft that waits (calls.go).
-//     They are not logged, so a new leader sends each open one again.
+//     They are not logged, so the nodes tell each other which have gone out (sent.go).
 //   - The pages that a follower sends in the leader's place (standin_pages.go).
 //
 // Every source describes a page as a ledger.Paging, which says how far the page has got, so the
@@ -108,6 +108,7 @@ type Pager struct {
 	retest  chan struct{} // makes TestChannels begin anew
 
 	evidence         evidence
+	sent             sentMemory
 	successes        successes
 	incidents        incidents
 	incidentsAtStart string // as encodeAll returned them

@@ -22,7 +22,7 @@ import (
 // back what it has reported as leader.
 func TestReportFollowsTheDelivery(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
-		pg, outside := pagerAt(t, w.Alone())
+		pg, outside := pagerAt(t, w.Group(1)[0])
 		outside.phoneIsDown.Store(true)
 		call := urgentCall()
 		stop := nodetest.Go(t, func(ctx context.Context) {
@@ -58,7 +58,7 @@ func TestReportFollowsTheDelivery(t *testing.T) {
 // Followers expect its repetitions by the clock, until the duty is done.
 func TestRungIsKnownToEveryNode(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
-		n := w.Alone()
+		n := w.Group(1)[0]
 		ladder := w.A.Rungs(1)
 		ladder.Receiving[0].Repeat = 100
 		n.Submit(w.A.By(w.A.Ladder(nodetest.Now(), 1).Header, ladder, "A1"))

@@ -95,6 +95,7 @@ func (s *StandIn) check(ctx context.Context) (list []*gap) {
 	s.Pager.incidents.setNeeded(s.open, isCurrent)
 	if isCurrent {
 		s.pages.keepOnly(s.needs)
+		s.Pager.sent.keep(s.Calls())
 	}
 	if leader != s.leader {
 		s.leader, s.survey = leader, survey{reach: s.Pager.reachOf, channelUse: s.Pager.channelUse}
@@ -189,10 +190,12 @@ func (pg *Pager) askNodes(ctx context.Context, names []string) ([]*group.Reply, 
 	return replies, pages
 }
 
-// ask returns a node's reply and its pages. A reply that cannot be read is no evidence.
+// ask returns a node's reply and its pages, and remembers the outcomes in it. A reply that cannot
+// be read is no evidence.
 func (pg *Pager) ask(ctx context.Context, node string) (reply *group.Reply, pages []pageReport) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
+	asked := pg.Now()
 	reply = pg.Group.AskNode(ctx, node, &group.Request{Pages: true})
 	if json.Unmarshal(reply.Pages, &pages) != nil {
 		return reply, nil
@@ -200,6 +203,7 @@ func (pg *Pager) ask(ctx context.Context, node string) (reply *group.Reply, page
 	now := pg.Now()
 	for i := range pages {
 		pages[i].began = now - pages[i].Age
+		pg.sent.learn(pages[i].Sent, asked)
 	}
 	return reply, pages
 }
