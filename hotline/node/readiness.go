@@ -32,7 +32,7 @@ func (n *Node) readinessReport() ready.Node {
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
 	r.OtherTCPPort = readiness.PortsDiffer(n.cfg.Listen, n.cfg.ListenTCP)
-	r.Leads = n.group.IsLeader()
+	r.Leads, r.TooFar = n.group.IsLeader(), n.group.TooFar()
 	members, _ := n.group.Members() // Raft answers from memory and cannot fail
 	r.Unjoined = len(members) == 0
 	r.Carries = n.heads.MaySign() == nil

@@ -13,7 +13,10 @@ import (
 func (c *readinessChecker) checkGroupHealth() {
 	if c.Leader == "" {
 		c.reportNoLeader()
+	} else {
+		c.checkLeaderLasts()
 	}
+	c.checkDistances()
 	if lead := c.LogTime - c.Now; lead > hotline.Time(hotline.SkewMark.Milliseconds()) {
 		c.addFinding(LogTimeAhead, []string{c.Self}, "the log's time, %s, is %v ahead of the clock of %s",
 			formatDate(c.LogTime), (time.Duration(lead) * time.Millisecond).Round(time.Minute), c.Self)

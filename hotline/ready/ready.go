@@ -124,6 +124,9 @@ type Facts struct {
 	LogTime hotline.Time
 	Nodes   []Node // the nodes of our group, including Self
 
+	// NewLeaders holds how long ago the gathering node learnt of each of its latest leaders.
+	NewLeaders []time.Duration
+
 	Unjoined bool // this node knows no members of its group yet
 	Removed  bool // the gathering node is missing from the newest directory it knows
 }
@@ -195,6 +198,9 @@ type Node struct {
 	// differ by more than hotline.SkewMark. PeersOnTime counts the others that state a time.
 	PeersAhead  map[hotline.Party]time.Duration `json:"peers_ahead,omitempty"`
 	PeersOnTime int                             `json:"peers_on_time,omitempty"`
+
+	// TooFar holds the round trips to the nodes that are too far from this one for its settings.
+	TooFar map[string]time.Duration `json:"too_far,omitempty"`
 
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// OtherTCPPort is set if listen_tcp has another port than listen. Callers use one for both.

@@ -139,6 +139,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.reportsGivenOwnLines(own.Lines)}
 	f.Amendments, f.MustSend = ch.Amendments(), ch.MustSend
 	f.Leader, _ = ch.Member.Leader()
+	f.NewLeaders = ch.Member.NewLeaders()
 	f.Unjoined, f.Removed = own.Unjoined, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
 	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
 		own.Lagging = f.Nodes[i].Lagging
