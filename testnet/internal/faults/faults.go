@@ -4,6 +4,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,6 +53,10 @@ var All = []Fault{
 		Rounds: 50, tune: useDefaultTiming, run: testReceiverFailover, single: singleFaults},
 	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
 		Rounds: 30, direct: true, tune: useDefaultTiming, run: testFailover},
+	{Name: "far", Promise: "a group with one node 300 ms away keeps its leader and carries FLASH alerts, also when a near node is dead",
+		Rounds: 10, tune: useDefaultTiming, run: testFarNode},
+	{Name: "back", Promise: "a node that goes back to an earlier copy of its data catches up with its group; an only node signs nothing more, and says so",
+		Rounds: 20, direct: true, run: testStepBack},
 	{Name: "upgrade", Promise: "a group changes from the last release to this one and back, node by node under traffic, and loses no alert",
 		Rounds: 1, Needs: checkReleaseCommitExists, direct: true, run: testRollingUpgrade},
 }
@@ -94,10 +99,11 @@ func (f *Fault) Try(ctx context.Context, r Run) error {
 		})
 }
 
-// runTrial calls run with a new network of two parties of three nodes, and closes that afterwards.
+// runTrial calls run with a new network of two parties, and closes that afterwards. Each has three
+// nodes, unless opt says otherwise.
 func runTrial(ctx context.Context, name string, r Run, opt network.Options,
 	run func(context.Context, *Trial) error) (err error) {
-	opt.Dir, opt.Program, opt.Parties, opt.Nodes = r.Dir, r.Program, 2, 3
+	opt.Dir, opt.Program, opt.Parties, opt.Nodes = r.Dir, r.Program, 2, cmp.Or(opt.Nodes, 3)
 	w, err := network.New(opt)
 	if err != nil {
 		return err

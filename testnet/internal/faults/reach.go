@@ -123,14 +123,14 @@ func (x *Trial) timeAlert(ctx context.Context, fault func()) (time.Duration, err
 	defer end()
 	fault()
 	begin := time.Now()
-	err = x.submitAndAwaitReceipt(ctx, w, st)
+	err = submitAndAwaitReceipt(ctx, x.XA.Officer("O1"), w, st)
 	return time.Since(begin), err
 }
 
 // submitAndAwaitReceipt submits a statement of XA, and waits until w, a watch at XA, has seen its
 // receipt.
-func (x *Trial) submitAndAwaitReceipt(ctx context.Context, w *network.Watch, st *hotline.Statement) error {
-	if err := network.SubmitWithRetry(ctx, x.XA.Officer("O1"), st); err != nil {
+func submitAndAwaitReceipt(ctx context.Context, o *network.Officer, w *network.Watch, st *hotline.Statement) error {
+	if err := network.SubmitWithRetry(ctx, o, st); err != nil {
 		return err
 	}
 	_, err := w.Wait(ctx, "XA has XB's receipt", network.EventMatcher(desk.EventSettled, st.ID))

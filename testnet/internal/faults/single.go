@@ -189,7 +189,7 @@ func (s *scene) play(ctx context.Context, f *singleFault) (took delays, err erro
 		}
 	}
 	submitted := time.Now()
-	if err := s.submitAndAwaitReceipt(ctx, watch, flash); err != nil {
+	if err := submitAndAwaitReceipt(ctx, s.XA.Officer("O1"), watch, flash); err != nil {
 		return took, err
 	}
 	took.receipt = time.Since(submitted)

@@ -17,8 +17,9 @@ type UDPProxies struct {
 	delay time.Duration // of each datagram
 
 	mu    sync.RWMutex
-	nodes map[netip.AddrPort]*Node // each node, by the address that it sends from
-	cut   map[[2]*Node]bool        // pairs of sender and receiver whose datagrams are dropped
+	nodes map[netip.AddrPort]*Node   // each node, by the address that it sends from
+	cut   map[[2]*Node]bool          // pairs of sender and receiver whose datagrams are dropped
+	far   map[[2]*Node]time.Duration // the further delay from a sender to a receiver
 	all   []*udpProxy
 }
 
@@ -45,7 +46,8 @@ const (
 
 // NewUDPProxies returns an empty set of proxies that hold back each datagram for delay.
 func NewUDPProxies(delay time.Duration) *UDPProxies {
-	return &UDPProxies{delay: delay, nodes: map[netip.AddrPort]*Node{}, cut: map[[2]*Node]bool{}}
+	return &UDPProxies{delay: delay, nodes: map[netip.AddrPort]*Node{}, cut: map[[2]*Node]bool{},
+		far: map[[2]*Node]time.Duration{}}
 }
 
 // Add puts a proxy in front of a node and returns the address on which it listens.
@@ -97,12 +99,12 @@ func (r *UDPProxies) Close() error {
 	return errors.Join(errs...)
 }
 
-// allowsTraffic reports whether datagrams may pass from one node to another. A nil sender stands
-// for an officer, who is never cut off.
-func (r *UDPProxies) allowsTraffic(from, to *Node) bool {
+// way reports how long datagrams take from one node to another, and whether they may pass. A nil
+// sender stands for an officer, who is never cut off.
+func (r *UDPProxies) way(from, to *Node) (delay time.Duration, isOpen bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return from == nil || !r.cut[[2]*Node{from, to}]
+	return r.delay + r.far[[2]*Node{from, to}], from == nil || !r.cut[[2]*Node{from, to}]
 }
 
 func (r *UDPProxies) nodeByAddress(a netip.AddrPort) *Node {
@@ -126,14 +128,14 @@ func readDatagrams(c *net.UDPConn, use func(b []byte, from netip.AddrPort)) {
 
 // forwardToNode passes datagrams to the node until the proxy is closed.
 func (x *udpProxy) forwardToNode() {
-	later, stop := x.delayLine()
-	defer stop()
+	lines := delayLines{wg: &x.wg}
+	defer lines.close()
 	readDatagrams(x.public, func(b []byte, from netip.AddrPort) {
 		from = netip.AddrPortFrom(from.Addr().Unmap(), from.Port())
 		flow := x.socketFor(from)
-		if flow != nil && x.of.allowsTraffic(x.of.nodeByAddress(from), x.node) {
+		if delay, isOpen := x.of.way(x.of.nodeByAddress(from), x.node); flow != nil && isOpen {
 			// If the node is down, the datagram is lost, as on a real network.
-			later(b, func(b []byte) { _, _ = flow.Write(b) })
+			lines.send(b, delay, func(b []byte) { _, _ = flow.Write(b) })
 		}
 	})
 }
@@ -157,33 +159,50 @@ func (x *udpProxy) socketFor(from netip.AddrPort) *net.UDPConn {
 
 // forwardFromNode passes the node's answers back to one address until the proxy is closed.
 func (x *udpProxy) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
-	later, stop := x.delayLine()
-	defer stop()
+	lines := delayLines{wg: &x.wg}
+	defer lines.close()
 	readDatagrams(f, func(b []byte, _ netip.AddrPort) {
-		if x.of.allowsTraffic(x.node, x.of.nodeByAddress(to)) {
-			later(b, func(b []byte) { _, _ = x.public.WriteToUDPAddrPort(b, to) })
+		if delay, isOpen := x.of.way(x.node, x.of.nodeByAddress(to)); isOpen {
+			lines.send(b, delay, func(b []byte) { _, _ = x.public.WriteToUDPAddrPort(b, to) })
 		}
 	})
 }
 
-// delayLine returns a function that writes datagrams in their order, each after the proxies' delay.
-func (x *udpProxy) delayLine() (later func(b []byte, write func([]byte)), stop func()) {
-	if x.of.delay == 0 {
-		return func(b []byte, write func([]byte)) { write(b) }, func() {}
+// delayLines holds datagrams back. Those with the same delay keep their order. Only one goroutine
+// may use it.
+type delayLines struct {
+	wg     *sync.WaitGroup
+	queues map[time.Duration]chan func()
+}
+
+func (l *delayLines) send(b []byte, delay time.Duration, write func([]byte)) {
+	if delay == 0 {
+		write(b)
+		return
 	}
-	queue := make(chan func(), maxDelayed)
-	x.wg.Go(func() {
-		for next := range queue {
-			next()
-		}
-	})
-	return func(b []byte, write func([]byte)) {
-		b, due := slices.Clone(b), time.Now().Add(x.of.delay)
-		select {
-		case queue <- func() { time.Sleep(time.Until(due)); write(b) }:
-		default:
-		}
-	}, func() { close(queue) }
+	if l.queues == nil {
+		l.queues = map[time.Duration]chan func(){}
+	}
+	if l.queues[delay] == nil {
+		queue := make(chan func(), maxDelayed)
+		l.queues[delay] = queue
+		l.wg.Go(func() {
+			for next := range queue {
+				next()
+			}
+		})
+	}
+	b, due := slices.Clone(b), time.Now().Add(delay)
+	select {
+	case l.queues[delay] <- func() { time.Sleep(time.Until(due)); write(b) }:
+	default:
+	}
+}
+
+func (l *delayLines) close() {
+	for _, queue := range l.queues {
+		close(queue)
+	}
 }
 
 // addProxy puts a proxy in front of a node, and returns the address for the directory.
@@ -214,6 +233,14 @@ func (w *Network) CutAll(senders, receivers []*Node) {
 			w.Cut(from, to)
 		}
 	}
+}
+
+// Distance adds a round trip to the way between two nodes; zero takes it away. The network needs
+// Options.Relay.
+func (w *Network) Distance(a, b *Node, roundTrip time.Duration) {
+	w.proxies.mu.Lock()
+	defer w.proxies.mu.Unlock()
+	w.proxies.far[[2]*Node{a, b}], w.proxies.far[[2]*Node{b, a}] = roundTrip/2, roundTrip/2
 }
 
 // Mend restores every connection dropped by Cut.
