@@ -33,6 +33,7 @@ func (n *Node) readinessReport() ready.Node {
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
 	r.OtherTCPPort = readiness.PortsDiffer(n.cfg.Listen, n.cfg.ListenTCP)
 	r.Leads, r.TooFar = n.group.IsLeader(), n.group.TooFar()
+	r.Sensors, r.Gateway = len(n.cfg.Sensors) > 0, n.peers.gateway != nil
 	members, _ := n.group.Members() // Raft answers from memory and cannot fail
 	r.Unjoined = len(members) == 0
 	r.Carries = n.heads.MaySign() == nil

@@ -202,6 +202,10 @@ type Node struct {
 	// TooFar holds the round trips to the nodes that are too far from this one for its settings.
 	TooFar map[string]time.Duration `json:"too_far,omitempty"`
 
+	// Sensors and Gateway are set if the node has them. An older release does not say.
+	Sensors bool `json:"sensors,omitempty"`
+	Gateway bool `json:"gateway,omitempty"`
+
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// OtherTCPPort is set if listen_tcp has another port than listen. Callers use one for both.
 	OtherTCPPort bool `json:"other_tcp_port,omitempty"`

@@ -48,6 +48,8 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 		warnings = append(warnings, fmt.Sprintf("the voters that stay are no majority while %s does not answer: %s",
 			joinNames(silent), adviceToDropVoters(dropped)))
 	}
+	warnings = append(warnings, f.warnOfLost("sensors", dropped, func(n Node) bool { return n.Sensors })...)
+	warnings = append(warnings, f.warnOfLost("the gateway", dropped, func(n Node) bool { return n.Gateway })...)
 	if staying == 0 {
 		warnings = append(warnings, "from the import until a listed node runs, desks and other parties reach no node")
 	}
@@ -61,6 +63,22 @@ func (f *Facts) warnOfDroppedVoters(proposed *hotline.Directory) string {
 			joinNames(officers), proposed.Number))
 	}
 	return strings.Join(warnings, "; ")
+}
+
+// warnOfLost returns a warning if only nodes that leave have a part. Afterwards no finding would
+// miss it.
+func (f *Facts) warnOfLost(part string, leaving []string, has func(Node) bool) []string {
+	var holders []string
+	for _, n := range f.Nodes {
+		if has(n) {
+			holders = append(holders, n.Name)
+		}
+	}
+	stays := func(name string) bool { return !slices.Contains(leaving, name) }
+	if len(holders) == 0 || slices.ContainsFunc(holders, stays) {
+		return nil
+	}
+	return []string{fmt.Sprintf("only %s has %s: see that a listed node takes over", joinNames(holders), part)}
 }
 
 // silentAmong returns the voters that are known not to answer, except those that leave.

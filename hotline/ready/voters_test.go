@@ -53,6 +53,17 @@ func TestPreviewWarnsOfDroppedVoters(t *testing.T) {
 	}
 }
 
+// Promise: the preview of a removal warns if the sensors or the gateway would leave with the node.
+func TestPreviewWarnsOfLostSensors(t *testing.T) {
+	for next, warns := range map[string]bool{"XA-2 XA-3": true, "XA-1 XA-3": true, "XA-1 XA-2": false} {
+		f := sound()
+		f.Nodes[0].Sensors, f.Nodes[1].Gateway = true, true
+		if p := f.Preview(withNodes(*f.Directory, next)); (p.Warning != "") != warns {
+			t.Errorf("for %s the warning is %q", next, p.Warning)
+		}
+	}
+}
+
 // Promise: only the preview of a directory that keeps no voter says that the service stops.
 func TestPreviewWarnsThatTheServiceStops(t *testing.T) {
 	for next, stops := range map[string]bool{"XA-4": true, "XA-4 XA-5": true, "XA-1": false, "XA-1 XA-4": false} {
