@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"os"
 	"os/signal"
@@ -27,13 +26,17 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-const recoverHelp = `recover leads a party back after half or more of its nodes have lost their disks. Run it on one node,
-which must be stopped. It restores the backup, asks every other party which head of the log it
-holds, and prints the next step. Run it again to go on. It refuses while another node of the party
-runs: while the nodes have a leader, use hotline node replace.
+const recoverHelp = `recover leads a party back after a reverted snapshot, or after half or more of its nodes have lost
+their disks. Run it on one node, which must be stopped, and do what it prints. It refuses while
+another node of the party runs: while the nodes have a leader, use hotline node replace.
 
-If nothing is lost, the log goes on. Otherwise the root key closes the log, and a new generation
-begins. Then the other nodes of the group run recover --join.
+It reads the node's data directory, and sets it aside. It also reads each backup and each old data
+directory that you name with --from, or else the backups of a packaged node. It then asks every
+other party how much of the log it has seen.
+
+The log goes on if all copies and all answers are of one history, and a copy has all of it. Otherwise
+the root key closes the log, and a new generation begins. In both cases, suspended keys and officers'
+addresses are taken from every copy. Then the other nodes of the group run recover --join.
 
 A party with a program of its own need not say what it holds. Ask its people for a full export of
 their log, made after the loss, and for the last checkpoint of yours that they have cosigned. Name
@@ -59,7 +62,11 @@ type recoverResult struct {
 	Stage  recovery.Stage   `json:"stage"`
 	File   string           `json:"file,omitempty"`
 	Record *recovery.Record `json:"record,omitempty"`
-	Next   []step           `json:"next"`
+	// SetAside is where the node's former data directory is now.
+	SetAside string `json:"set_aside,omitempty"`
+	Next     []step `json:"next"`
+
+	couldResume bool // see node.Recovery
 }
 
 type step struct {
@@ -68,12 +75,15 @@ type step struct {
 }
 
 func newRecoverCmd(path *string) *cobra.Command {
-	cmd := &cobra.Command{Use: "recover", Short: "recover from the loss of all disks", Long: recoverHelp,
+	cmd := &cobra.Command{Use: "recover", Short: "recover from a reverted snapshot, or the loss of all disks", Long: recoverHelp,
 		Args: cobra.NoArgs}
 	j := new(recoverJob)
 	flags := cmd.Flags()
-	flags.StringVar(&j.order.Backup, "from", "", "a backup, or a folder of backups for its newest")
-	flags.BoolVar(&j.order.NoBackup, "no-backup", false, "there is no backup of the current generation")
+	flags.StringArrayVar(&j.order.Sources, "from", nil,
+		"the `DIR` of a backup, of a node's backups, or of a node's old data (repeat)")
+	flags.BoolVar(&j.order.NoBackup, "no-backup", false, "there is no backup: begin a new generation")
+	flags.BoolVar(&j.order.NewGeneration, "new-generation", false, "close the log, even if it could go on")
+	flags.BoolVar(&j.order.NotSigned, "not-signed", false, "nobody has run hotline recover sign: let the log go on")
 	flags.BoolVar(&j.order.Join, "join", false, "join the node of the group that has recovered")
 	flags.BoolVar(&j.noLadder, "no-ladder", false, "after a recovery without a backup: the party never had a ladder")
 	flags.StringArrayVar(&j.order.Documents, "documents", nil, "a signed document, or a public folder (repeat)")
@@ -84,6 +94,8 @@ func newRecoverCmd(path *string) *cobra.Command {
 	asJSON := flags.Bool("json", false, "print one JSON value instead of text")
 	cmd.MarkFlagsMutuallyExclusive("from", "no-backup", "join", "no-ladder")
 	cmd.MarkFlagsMutuallyExclusive("held", "join", "no-ladder")
+	cmd.MarkFlagsMutuallyExclusive("new-generation", "not-signed", "join", "no-ladder")
+	cmd.MarkFlagsMutuallyExclusive("no-backup", "not-signed")
 	cmd.RunE = func(c *cobra.Command, _ []string) (err error) {
 		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
 		defer stop()
@@ -128,12 +140,15 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 	if r.Record, err = recovery.ReadFromDataDir(j.cfg.Data); err != nil {
 		return nil, err
 	}
-	running := askRunningNode(ctx, j.cfg.Data, http.MethodGet, "/ready", nil, new(ready.Report)) == nil
+	var report ready.Report
+	running := askRunningNode(ctx, j.cfg.Data, http.MethodGet, "/ready", nil, &report) == nil
+	hasOpened := r.Record != nil && !r.Record.InProgress() && !j.order.Join
 	switch {
-	case r.Record != nil && !r.Record.InProgress() && !j.order.Join:
-		fmt.Fprintf(progress, "This recovery is finished. To begin another, move %s away first.\n", j.cfg.Data)
+	case running && hasOpened && !callsForRecovery(&report):
+		fmt.Fprintf(progress, "This node runs in the generation that its last recovery began. "+
+			"To begin another recovery, stop it first: %s\n", j.commandToStopNode())
 	case running:
-		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s",
+		return nil, fmt.Errorf("node %s runs: to recover, stop every node, and run this command again: %s",
 			j.cfg.Node, j.commandToStopNode())
 	default:
 		if err := j.advanceRecovery(ctx, r, progress); err != nil {
@@ -151,6 +166,13 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 		r.Next = r.Next[1:]
 	}
 	return r, nil
+}
+
+// callsForRecovery reports whether a running node has a finding that only another recovery ends.
+func callsForRecovery(report *ready.Report) bool {
+	return slices.ContainsFunc(report.Findings, func(f ready.Finding) bool {
+		return f.Code == ready.CannotSign || f.Code == ready.LogDisputed || f.Code == ready.ClosedEarly
+	})
 }
 
 func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, progress io.Writer) error {
@@ -174,16 +196,25 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 	if err != nil {
 		return err
 	}
+	if _, ok := packaged.serviceUser(j.cfg); ok {
+		j.order.UsualBackups = filepath.Join(packagedBackups, serviceOf(j.cfg))
+	}
 	j.order.Asking = func() { fmt.Fprintf(progress, "The other parties have up to %v to answer.\n", j.order.Wait) }
 	// files written as root must be handed to the service's user even after a failure
 	var failed error
 	err = packaged.writeDataAndChown(quiet, func(cfg *config.Config) error {
-		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); isFileMissing(cfg.Data) {
+		var result node.Recovery
+		result, failed = node.Recover(ctx, cfg, j.order, node.Options{Passphrase: pass})
+		r.Stage, r.Record, r.SetAside, r.couldResume = result.Stage, result.Record, result.SetAside, result.CouldResume
+		if isFileMissing(cfg.Data) {
 			return failed
 		}
 		recordRestoredVersion(cfg.Data)
 		return nil
 	})
+	if r.SetAside != "" {
+		fmt.Fprintf(progress, "The former data directory is now %s. Keep it, and never start a node from it.\n", r.SetAside)
+	}
 	if failed != nil {
 		return failed
 	}
@@ -236,116 +267,4 @@ func (j *recoverJob) installedConfigPath() string {
 		return j.path
 	}
 	return packaged.configOfService(j.cfg)
-}
-
-func (j *recoverJob) nextSteps(r *recoverResult) []step {
-	again := "hotlined recover --config " + strict.Shell(j.path)
-	start := step{"Start this node:", "hotline node start " + strict.Shell(filepath.Dir(j.path))}
-	join := step{"On each other node of the group, if there are any (a folder from before a key rotation first needs " +
-		"hotlined keys add FOLDER):", "hotlined recover --config NODE/hotlined.toml --join --documents PUBLIC"}
-	check := step{"When all nodes run, check the party:",
-		"hotlined ready --config " + strict.Shell(j.installedConfigPath())}
-	pages := step{"Set each address again that was changed after the backup (hotlined address OFFICER CHANNEL=ADDRESS). " +
-		"Then send a TEST, and ask each officer whether it came:",
-		"hotlined test-page --config " + strict.Shell(j.installedConfigPath())}
-	file := strict.Shell(filepath.Base(r.File))
-	sign := []step{
-		{"Carry " + r.File + " to the root key, and run in the party's folder:", "hotline recover sign " + file},
-		{"Bring the party's public folder here, and run:", again + " --documents PUBLIC"},
-	}
-	switch r.Stage {
-	case recovery.Joining:
-		return []step{start, check}
-	case recovery.Resumed:
-		undo := step{"Only if you have run hotline recover sign in this recovery: undo it, or the nodes will refuse " +
-			"every later directory. Carry the folder accepted from the running node's data directory to the party's " +
-			"folder, and run there:", "hotline directory update accepted --keep-generation"}
-		list := []step{start, join, pages, check, undo}
-		if len(r.Record.NoHead) > 0 {
-			return slices.Insert(list, 0, step{"The node would wait for ever for the parties that answered by files. " +
-				"If they made those after the loss, end that wait:",
-				"hotlined restore --confirm-without-peers --config " + strict.Shell(j.path)})
-		}
-		return list
-	case recovery.NeedsRoot:
-		return sign
-	case recovery.Waiting:
-		wait := stepsToGetAnswers(r.Record, again)
-		if r.Record.LargestHead() == nil {
-			return wait
-		}
-		sign[0].Text = "Only if they cannot answer in time, carry " + r.File +
-			" to the root key, and run in the party's folder:"
-		for _, p := range r.Record.Absent {
-			sign[0].Command += " --absent " + string(p)
-		}
-		return append(wait, sign...)
-	}
-	list := []step{start, join,
-		{"Carry " + r.File + " to an authority, who sets the ladder again and tells the other parties:",
-			"hotline recover finish " + file}}
-	for _, name := range r.Record.Suspended {
-		list = append(list, step{"An authority suspends this key again, unless it has been replaced:",
-			"hotline officer suspend " + strict.Shell(name)})
-	}
-	if r.Record.Backup == nil {
-		list = append(list, step{"The authority submits the ladder's file, and enters all covers and watches of " +
-			"the desk again: they are lost. If the party never had a ladder, run " +
-			"hotlined recover --no-ladder here instead:", "hotline ladder submit FILE"})
-	}
-	list = append(list, stepsForNewLog(j.cfg, j.installedConfigPath(), r.Record.Opened)...)
-	return append(list, pages, check, step{"Take a backup of the new generation, unless the packaged timer does:",
-		"hotline backup DIR"})
-}
-
-// stepsToGetAnswers returns what to do about the parties whose answer is missing.
-func stepsToGetAnswers(r *recovery.Record, again string) (list []step) {
-	for _, p := range r.Absent {
-		if slices.Contains(r.NoHead, p) {
-			list = append(list, step{fmt.Sprintf("Ask %s for a new full export of its log, and for the last checkpoint "+
-				"of ours that it has cosigned, if any. Name them:", p),
-				fmt.Sprintf("%s --held %s=EXPORT --held %s=CHECKPOINT", again, p, p)})
-		}
-	}
-	if len(list) < len(r.Absent) {
-		list = append(list, step{"Call the parties that have not answered. If their nodes run, or they have left the " +
-			"convention, the documents here are probably old: add --documents with our newest public folder, with " +
-			"theirs, and with any later amendment. Ask again:", again})
-	}
-	return list
-}
-
-func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
-	if record := r.Record; record != nil {
-		for _, p := range slices.Sorted(maps.Keys(record.Heads)) {
-			if h := record.Heads[p]; h != nil {
-				fmt.Fprintf(w, "%s proves %d entries of generation %d\n", p, h.Size, h.Generation)
-			} else {
-				fmt.Fprintf(w, "%s holds no head of the log\n", p)
-			}
-		}
-		fmt.Fprintf(w, "%s: %v.\n", cfg.Party, record)
-		if record.BackupTime != 0 {
-			warnOfLaterSuspensions(w, record.BackupTime)
-		}
-	}
-	switch r.Stage {
-	case recovery.Resumed:
-		printLogGoesOn(w, cfg, r.Record.Generation)
-	case recovery.Opened:
-		fmt.Fprintf(w, "Generation %d begins with an empty log.\n", r.Record.Opened)
-		for _, duty := range r.Record.Open {
-			fmt.Fprintf(w, "    open at the backup, and no longer timed: %s\n", hotline.Printable(duty))
-		}
-	case recovery.Joining:
-		fmt.Fprintf(w, "%s will join the node that has recovered.\n", cfg.Node)
-	}
-	if r.Stage == recovery.Resumed || r.Stage == recovery.Opened {
-		fmt.Fprintln(w, "Ask the officers for statements since the backup that had reached no peer: they must send those again.")
-		fmt.Fprintln(w, "If an on-call service has incidents from after the backup, close them there: no node knows of them.")
-		warnOfLaterAddresses(w, cfg)
-	}
-	for i, s := range r.Next {
-		fmt.Fprintf(w, "\n%d. %s\n\n    %s\n", i+1, s.Text, s.Command)
-	}
 }

@@ -32,14 +32,13 @@ func checkWitnesses(out io.Writer, cfg *config.Config, docs *ceremony.Documents)
 // printLogGoesOn says that a recovery keeps the log. A recovery asks only the parties, so an
 // outside witness may still hold entries that the backup lacks.
 func printLogGoesOn(w io.Writer, cfg *config.Config, generation uint64) {
+	fmt.Fprintf(w, "Generation %d goes on, with every entry that another party has seen.\n", generation)
 	if len(cfg.Witnesses) == 0 {
-		fmt.Fprintf(w, "Nothing is lost: generation %d goes on.\n", generation)
 		return
 	}
-	fmt.Fprintf(w, "Nothing is lost that another party has seen: generation %d goes on.\n", generation)
-	fmt.Fprintln(w, "The outside witnesses were not asked. One that has cosigned entries which the backup lacks refuses "+
+	fmt.Fprintln(w, "The outside witnesses were not asked. One that has cosigned entries which our copy lacks refuses "+
 		"this log for good, and those entries may hold warnings that never arrived.")
-	fmt.Fprintln(w, "To keep such a witness, begin a new log: repeat this command with --no-backup in place of --from. "+
+	fmt.Fprintln(w, "To keep such a witness, begin a new log: repeat this command with --new-generation. "+
 		"First read WITNESSES.md, A witness holds another history.")
 }
 

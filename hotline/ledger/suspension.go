@@ -76,17 +76,41 @@ func (r *commandRun) suspendOfficer() error {
 	key := o.Key.ID()
 	s.working.Suspensions = append(s.working.Suspensions,
 		Suspension{Officer: o.Name, Key: key, By: by.Name, Since: r.t})
-	for _, draft := range s.Drafts() {
-		if st, err := hotline.Parse(draft.Raw); err == nil && slices.Contains(st.Header.Authors, key) {
-			s.dropDraft(draft.ID)
-			r.addEffect(Effect{Type: Wake, ID: draft.ID, Time: r.c.Time,
-				Text: "draft dropped: the key of " + o.Name + " is suspended"})
-		}
+	for _, id := range s.dropDraftsBy(key) {
+		r.addEffect(Effect{Type: Wake, ID: id, Time: r.c.Time,
+			Text: "draft dropped: the key of " + o.Name + " is suspended"})
 	}
 	r.addEffect(Effect{Type: Suspended, Time: r.c.Time})
 	r.addEffect(Effect{Type: Wake, Time: r.c.Time, Office: "authority", Targets: s.Authorities(),
 		Text: by.Name + " has suspended the key of " + o.Name})
 	return nil
+}
+
+// dropDraftsBy drops the drafts that name a key among their authors, and returns their ids.
+func (s *State) dropDraftsBy(key keys.ID) (ids []hotline.ID) {
+	for _, draft := range s.Drafts() {
+		if st, err := hotline.Parse(draft.Raw); err == nil && slices.Contains(st.Header.Authors, key) {
+			s.dropDraft(draft.ID)
+			ids = append(ids, draft.ID)
+		}
+	}
+	return ids
+}
+
+// WithSuspensions returns a snapshot that also has the given suspensions. A recovery starts a group
+// from it, so that no key works again because its suspension was in another copy of the log.
+func WithSuspensions(snapshot []byte, list []Suspension) ([]byte, error) {
+	s, err := RestoreState(snapshot)
+	if err != nil {
+		return nil, err
+	}
+	for _, x := range list {
+		if !slices.ContainsFunc(s.working.Suspensions, func(had Suspension) bool { return had.Key == x.Key }) {
+			s.working.Suspensions = append(s.working.Suspensions, x)
+			s.dropDraftsBy(x.Key)
+		}
+	}
+	return s.Snapshot()
 }
 
 // roleHeldOnlyBy returns a role that would be left without an officer if o were suspended, or "".

@@ -197,8 +197,8 @@ func TestBackupWithRefusedDirectoriesRecovers(t *testing.T) {
 		}
 	}
 	a.lose(t)
-	if _, _, err := node.Recover(t.Context(), a.cfgs[0], recovery.Order{Backup: backup, Wait: deadline},
-		testPassphrase); err != nil {
+	if _, err := node.Recover(t.Context(), a.cfgs[0], recovery.Order{Sources: []string{backup}, Wait: deadline},
+		recoveryOptions(t)); err != nil {
 		t.Fatal(err)
 	}
 	docs, err := node.OpenDocuments(a.cfgs[0])

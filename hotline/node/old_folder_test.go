@@ -53,7 +53,7 @@ func TestNumberUsedTwiceIsFoundAndRepaired(t *testing.T) {
 	w.warn("XA", "XB")
 	a.untilAlarmed(t, "XB refuses our statements")
 
-	recoverUnder(102, recovery.Order{Backup: w.backUp(a)})
+	recoverUnder(102, recovery.Order{Sources: []string{w.backUp(a)}})
 	warn("an alert after the second recovery")
 }
 
@@ -68,7 +68,7 @@ func TestRecoveryNamesTheFolderOfBackups(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.lose(t)
-	_, _, err := node.Recover(t.Context(), a.cfgs[0], recovery.Order{Backup: all}, testPassphrase)
+	_, err := node.Recover(t.Context(), a.cfgs[0], recovery.Order{Sources: []string{all}}, recoveryOptions(t))
 	if err == nil || !strings.Contains(err.Error(), "--from "+ours) {
 		t.Errorf("the recovery says %v", err)
 	}

@@ -10,41 +10,65 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/attention"
-	"example.org/hotline/hotline/node/internal/backups"
-	"example.org/hotline/hotline/node/internal/heads"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/recovery"
 )
 
-// Recover takes a stopped node as far through the recovery from total loss as is possible now.
-// Progress is saved in the data directory, so each call resumes the previous one. It returns the
-// stage reached and the recovery record, which is nil at stage Joining. Except to join, it refuses
-// while another node of the group runs.
-func Recover(ctx context.Context, cfg *config.Config, o recovery.Order,
-	passphrase []byte) (recovery.Stage, *recovery.Record, error) {
+// Recovery is the result of one run of Recover.
+type Recovery struct {
+	Stage  recovery.Stage
+	Record *recovery.Record // nil at stage Joining
+	// CouldResume is set if only Record.MustClose keeps the log from going on.
+	CouldResume bool
+	SetAside    string // where this run has moved the node's data directory, if it has kept it
+}
+
+// Recover takes a stopped node as far through a recovery as is possible now. It reads every source,
+// the node's data directory too, and then sets that aside. Progress is saved in the new data
+// directory, so each call resumes the previous one. Except to join, it refuses while another node of
+// the group runs. Of the options it uses Passphrase and Listen.
+func Recover(ctx context.Context, cfg *config.Config, o recovery.Order, opt Options) (Recovery, error) {
 	record, err := recovery.ReadFromDataDir(cfg.Data)
 	if err != nil {
-		return "", nil, err
+		return Recovery{}, err
 	}
-	r := &recoverer{cfg: cfg, passphrase: passphrase, record: record, log: slog.New(slog.DiscardHandler)}
-	stage, err := r.run(ctx, o)
-	return stage, r.record, err
+	r := &recoverer{cfg: cfg, opt: opt, record: record, log: slog.New(slog.DiscardHandler)}
+	r.aside = r.newAsidePath()
+
+	result := Recovery{Stage: recovery.Joining}
+	if o.Join {
+		err = r.prepareNodeToJoin(ctx, o.Documents)
+	} else {
+		result.Stage, err = r.run(ctx, o)
+		result.Record = r.record
+	}
+	result.SetAside = r.setAside
+	result.CouldResume = result.Stage == recovery.NeedsRoot && r.record.CouldResume(&r.ownDirectory().Directory)
+	return result, err
 }
 
 type recoverer struct {
-	cfg        *config.Config
-	passphrase []byte
-	log        *slog.Logger
-	record     *recovery.Record
-	docs       *ceremony.Documents
-	alone      bool // this run has found the group's other nodes stopped
+	cfg      *config.Config
+	opt      Options
+	log      *slog.Logger
+	record   *recovery.Record // the record of this recovery; nil until it has begun
+	finished *recovery.Record // that of an earlier one, or nil
+	docs     *ceremony.Documents
+	keys     *keyring.Keyring // set while sources are read
+	alone    bool             // this run has found the group's other nodes stopped
+
+	aside    string // where the data directory goes when it is next replaced
+	setAside string // where the first one went that this run has kept
 }
 
 // requireAlone asks once in each run whether another node of the group runs. It needs r.docs.
@@ -64,16 +88,30 @@ func (r *recoverer) saveRecoveryRecord() error {
 	return r.record.Write(filepath.Join(r.cfg.Data, recovery.File))
 }
 
+func (r *recoverer) loadKeys() (*keyring.Keyring, error) {
+	return loadCheckedKeys(r.cfg, &documents.View{Party: hotline.Party(r.cfg.Party), Folder: r.docs}, r.opt.Passphrase, false)
+}
+
+// lostGeneration returns the generation that is being recovered. The newest directory may name the
+// next one already.
+func (r *recoverer) lostGeneration() uint64 {
+	if r.record != nil {
+		return r.record.Generation
+	}
+	return r.ownDirectory().Generation
+}
+
 func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, error) {
-	switch {
-	case o.Join:
-		return recovery.Joining, r.prepareNodeToJoin(o.Documents)
-	case r.record != nil && !r.record.InProgress():
-		return recovery.Opened, nil
-	case r.record == nil && o.Backup == "" && !o.NoBackup:
-		return "", errors.New("no recovery has begun on this node: name the newest backup with --from DIR, or say --no-backup")
-	case o.NoBackup && r.record != nil && r.record.Backup != nil:
-		return "", errors.New("this recovery began with a backup: leave out --no-backup")
+	if r.record != nil && !r.record.InProgress() {
+		_, err := os.Stat(filepath.Join(r.cfg.Data, "ledger"))
+		switch hasRun := err == nil; {
+		case hasRun:
+			r.record, r.finished = nil, r.record
+		case len(o.Sources) > 0: // a source has turned up in time
+			r.record.Opened = 0
+		default:
+			return recovery.Opened, nil
+		}
 	}
 	if err := r.initDataDir(ctx, o); err != nil {
 		return "", err
@@ -94,24 +132,42 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 		return "", fmt.Errorf("a party holds a head of generation %d, but the documents here end at generation %d: "+
 			"bring the public folder of %s, and name it with --documents", r.record.Generation, g, r.cfg.Party)
 	}
-	if r.record.SupersededBy(&r.ownDirectory().Directory) {
-		r.record.Generation = r.ownDirectory().Generation
-		if err := r.saveRecoveryRecord(); err != nil {
-			return "", err
-		}
+	return r.decide(ctx, o)
+}
+
+// decide finds the stage that the recovery has reached, and prepares the data directory for it.
+func (r *recoverer) decide(ctx context.Context, o recovery.Order) (recovery.Stage, error) {
+	record, own := r.record, &r.ownDirectory().Directory
+	if record.SupersededBy(own) {
+		record.Generation = own.Generation
 	}
-	stage := r.record.NextStage(&r.ownDirectory().Directory)
+	record.TimeAhead = record.BackupTime > hotline.TimeOf(time.Now().Add(hotline.SkewMark))
+	record.MustClose = record.MustClose && !o.NotSigned || o.NewGeneration || o.NoBackup
+
+	stage := record.NextStage(own)
 	switch stage {
 	case recovery.Resumed:
 		// The node stays marked as restored, so at its next start it asks its peers again which
 		// head of our log they hold.
 		return stage, os.Remove(filepath.Join(r.cfg.Data, recovery.File))
 	case recovery.Opened:
-		opened := *r.record
-		opened.Opened = r.ownDirectory().Generation
-		return stage, r.replaceDataDir(ctx, nil, &opened)
+		return stage, r.openGeneration(ctx)
 	}
-	return stage, nil
+	// People now carry the record to the root key, and this node cannot see what they sign there.
+	record.MustClose = record.MustClose || record.LargestHead() != nil
+	return stage, r.saveRecoveryRecord()
+}
+
+// openGeneration replaces the restored log by an empty one, which keeps its suspensions and
+// addresses.
+func (r *recoverer) openGeneration(ctx context.Context) error {
+	restored := &source{dir: r.cfg.Data, isData: true}
+	if err := r.peek(restored); err != nil {
+		return err
+	}
+	opened := *r.record
+	opened.Opened = r.ownDirectory().Generation
+	return r.replaceDataDir(ctx, &opened, []*source{restored}, nil)
 }
 
 // importDocuments adds verified documents to the node's folder, and reads that folder anew.
@@ -125,56 +181,68 @@ func (r *recoverer) importDocuments(paths ...string) (err error) {
 	return nil
 }
 
-// prepareNodeToJoin prepares an empty node to join the group of the node that has already
+// prepareNodeToJoin empties a node, so that it joins the group of the node that has already
 // recovered.
-func (r *recoverer) prepareNodeToJoin(documents []string) error {
-	if err := requireEmptyDir(r.cfg.Data); err != nil && !recovery.IsMarkedToJoin(r.cfg.Data) {
-		return err
-	}
+func (r *recoverer) prepareNodeToJoin(ctx context.Context, documents []string) error {
 	if err := r.importDocuments(documents...); err != nil {
 		return err
 	}
-	if err := CheckKeys(r.cfg, r.docs, r.passphrase); err != nil {
+	if _, err := r.loadKeys(); err != nil {
 		return err
 	}
 	if len(r.ownDirectory().Nodes) == 1 {
-		return errors.New("the group has no other node to join: use --from DIR or --no-backup")
+		return errors.New("the group has no other node to join: leave out --join")
+	}
+
+	if requireEmptyDir(r.cfg.Data) != nil && !recovery.IsMarkedToJoin(r.cfg.Data) {
+		running, err := runningNodes(ctx, r.cfg, r.ownDirectory())
+		if err != nil {
+			return err
+		}
+		if len(running) == 0 { // this may be the very node that was recovered
+			return fmt.Errorf("%s holds data, and no other node answers: start the recovered node first; "+
+				"if it runs and cannot be reached from here, move %[1]s away", r.cfg.Data)
+		}
+		if r.setAside, err = r.moveDataAside(); err != nil {
+			return err
+		}
 	}
 	return os.MkdirAll(filepath.Join(r.cfg.Data, "raft"), 0o700)
 }
 
-// initDataDir fills the data directory, unless an earlier run has done so from the same backup.
+// initDataDir fills the data directory from the sources, at the beginning of a recovery and
+// whenever people name sources.
 func (r *recoverer) initDataDir(ctx context.Context, o recovery.Order) error {
-	// The data directory must be empty, unless it holds a recovery in progress or a restored node.
-	// A restored node has signed nothing, so its data may be replaced.
-	if _, err := os.Stat(filepath.Join(r.cfg.Data, recovery.RestoredFile)); r.record == nil && err != nil {
-		if err := requireEmptyDir(r.cfg.Data); err != nil {
-			return err
-		}
+	if r.record != nil && len(o.Sources) == 0 {
+		return r.importDocuments(o.Documents...)
 	}
-	if o.Backup != "" {
-		dir, err := backups.Newest(o.Backup)
-		if err == nil {
-			err = r.initFromBackup(ctx, dir, o.Documents)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if err := r.importDocuments(o.Documents...); err != nil || r.record != nil {
+	sources, err := r.findSources(o)
+	if err != nil {
 		return err
 	}
-	if err := CheckKeys(r.cfg, r.docs, r.passphrase); err != nil {
+	if err := r.readSources(ctx, sources, o); err != nil {
 		return err
 	}
-	return r.replaceDataDir(ctx, nil, r.newRecoveryRecord())
+
+	hasEntries := func(s *source) bool { return s.describe().Size > 0 }
+	if r.record == nil && !o.NoBackup && !slices.ContainsFunc(sources, hasEntries) {
+		return r.refuseWithoutSource(sources)
+	}
+	record, longest, err := r.recordOf(sources)
+	if err != nil {
+		return err
+	}
+	r.recordAbsentParties(record)
+	return r.replaceDataDir(ctx, record, sources, longest)
 }
 
-func (r *recoverer) newRecoveryRecord() *recovery.Record {
-	own := r.ownDirectory()
-	record := &recovery.Record{Party: own.Party, Generation: own.Generation, Heads: map[hotline.Party]*recovery.Head{}}
-	r.recordAbsentParties(record)
-	return record
+func (r *recoverer) refuseWithoutSource(sources []*source) error {
+	cause := fmt.Errorf("%s holds no log; first check that its volume is mounted", r.cfg.Data)
+	for _, s := range sources {
+		cause = cmp.Or(s.fault, cause)
+	}
+	return fmt.Errorf("%w: name a backup or an old data directory with --from DIR; only if there is none, "+
+		"say --no-backup", cause)
 }
 
 // recordAbsentParties sets record.Absent to the convention's parties that have not said for certain
@@ -190,60 +258,6 @@ func (r *recoverer) recordAbsentParties(record *recovery.Record) {
 	record.Absent = absent
 }
 
-func (r *recoverer) initFromBackup(ctx context.Context, dir string, documents []string) error {
-	note, err := readBackupCheckpoint(dir)
-	if err != nil {
-		return fmt.Errorf("%s is no backup: %w", dir, err)
-	}
-	if r.record != nil && r.record.Backup != nil && slices.Equal(note, r.record.Backup.Checkpoint) {
-		return nil
-	}
-	if err := importBackupDocuments(r.cfg, dir); err != nil {
-		return err
-	}
-	if err := r.importDocuments(documents...); err != nil {
-		return err
-	}
-	b, err := openBackupForNode(r.cfg, r.docs, dir, r.passphrase, r.log)
-	if err != nil {
-		return err
-	}
-	m := b.manifest
-	if r.record != nil && m.Generation == r.record.Generation && m.Size < r.record.EntriesInBackup() {
-		return fmt.Errorf("%s holds %d entries, but this recovery began with a backup of %d: leave out --from",
-			dir, m.Size, r.record.EntriesInBackup())
-	}
-	s, err := ledger.RestoreState(b.state)
-	if err != nil {
-		return err
-	}
-	record := r.newRecoveryRecord()
-	record.Generation, record.BackupTime = m.Generation, b.asOf
-	record.Backup = &recovery.Head{Generation: m.Generation, Size: m.Size, Root: m.Root[:], Checkpoint: note}
-	record.Ladders, record.Open = heads.NonDefaultLadders(s), describeOpenDuties(s)
-	for _, x := range s.Suspensions() {
-		record.Suspended = append(record.Suspended, x.Officer)
-	}
-	return r.replaceDataDir(ctx, b, record)
-}
-
-// describeOpenDuties returns one line for each open duty about a statement. People need the list
-// because the log's next generation starts without these duties.
-func describeOpenDuties(s *ledger.State) (list []string) {
-	var v desk.StatusView
-	v.SetDuties(attention.Shared{}.OpenDuties(s, s.Time()))
-	for _, d := range v.Duties {
-		if !d.Subject.IsZero() {
-			list = append(list, fmt.Sprintf("%s: %s %s %s, party %s",
-				d.Class, d.Status, d.Precedence, d.Subject.Short(), cmp.Or(d.Peer, s.Self())))
-		}
-	}
-	if v.MoreDuties > 0 {
-		list = append(list, fmt.Sprintf("and %d more", v.MoreDuties))
-	}
-	return list
-}
-
 // newLoss returns the loss of the former log if this start begins a new one, and else the zero
 // value.
 func (n *Node) newLoss() (x attention.Loss) {
@@ -256,9 +270,9 @@ func (n *Node) newLoss() (x attention.Loss) {
 	return x.Without(n.docs.Party)
 }
 
-// replaceDataDir creates the data directory of a one-node group from a backup, or with an empty log
-// if b is nil. An existing directory that holds entries is renamed, not deleted.
-func (r *recoverer) replaceDataDir(ctx context.Context, b *openedBackup, record *recovery.Record) error {
+// replaceDataDir creates the data directory of a one-node group, with the log of one source, or
+// with an empty log if that is nil. It takes the suspensions and the addresses from all sources.
+func (r *recoverer) replaceDataDir(ctx context.Context, record *recovery.Record, sources []*source, log *source) error {
 	if err := r.requireAlone(ctx); err != nil {
 		return err
 	}
@@ -268,31 +282,93 @@ func (r *recoverer) replaceDataDir(ctx context.Context, b *openedBackup, record 
 		return err
 	}
 	defer os.RemoveAll(next) // after a failure, so that nobody takes it for the node's data
-	if b == nil {
-		state, err := ledger.New().Snapshot()
-		if err != nil {
-			return err
-		}
-		b = &openedBackup{state: state, dir: data}
-	}
-	if err := b.writeTo(next, raftServerByName(r.ownDirectory(), r.cfg.Node), r.log); err != nil {
+	if err := r.writeDataDir(next, record, sources, log); err != nil {
 		return err
 	}
-	if err := record.Write(filepath.Join(next, recovery.File)); err != nil {
-		return err
-	}
-	aside := data + ".before-" + time.Now().UTC().Format("20060102T150405.000Z")
-	disposable := requireEmptyDir(data) == nil || r.record != nil && r.record.Backup == nil
-	if err := os.Rename(data, aside); err != nil && !errors.Is(err, fs.ErrNotExist) {
+
+	// An earlier run's copy is worth nothing if it has no entries, or if it is written again.
+	old := r.record
+	isDisposable := requireEmptyDir(data) == nil || old != nil && (old.Backup == nil || log != nil && old.Backup.Equal(log.head))
+	aside, err := r.moveDataAside()
+	if err != nil {
 		return err
 	}
 	if err := renameDurably(next, data); err != nil {
 		return err
 	}
-	if r.record = record; disposable {
+	r.record = record
+	if isDisposable {
 		return os.RemoveAll(aside)
 	}
+	r.setAside = cmp.Or(r.setAside, aside)
 	return nil
+}
+
+// writeDataDir writes the directory that replaceDataDir puts in place.
+func (r *recoverer) writeDataDir(dir string, record *recovery.Record, sources []*source, log *source) (err error) {
+	own := r.ownDirectory()
+	b, inForce := openedBackup{dir: r.cfg.Data}, []*hotline.SignedDirectory{own}
+	if log != nil {
+		b = *log.backup
+		inForce = append(inForce, cmp.Or(log.state.Directory(own.Party), own)) // until it has taken own
+	} else if b.state, err = ledger.New().Snapshot(); err != nil {
+		return err
+	}
+	suspensions := r.suspensionsIn(sources, inForce...)
+	if b.state, err = ledger.WithSuspensions(b.state, suspensions); err != nil {
+		return err
+	}
+	record.Suspended = nil
+	for _, x := range r.suspensionsIn(sources, own) {
+		record.Suspended = append(record.Suspended, x.Officer)
+	}
+
+	if err := b.writeTo(dir, raftServerByName(own, r.cfg.Node), r.log); err != nil {
+		return err
+	}
+	if err := documents.SaveSuspended(dir, own.Number, suspensions); err != nil {
+		return err
+	}
+	withAddresses := []string{r.cfg.Data}
+	for _, s := range sources {
+		withAddresses = append(withAddresses, s.dir)
+	}
+	if err := addresses.Gather(dir, withAddresses); err != nil {
+		return err
+	}
+	if log != nil {
+		if err := carryFiles(dir, sources); err != nil {
+			return err
+		}
+	}
+	return record.Write(filepath.Join(dir, recovery.File))
+}
+
+// moveDataAside renames the data directory, if there is one, and returns its new path.
+func (r *recoverer) moveDataAside() (string, error) {
+	aside := r.aside
+	err := os.Rename(filepath.Clean(r.cfg.Data), aside)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return "", nil
+	case errors.Is(err, syscall.EBUSY):
+		return "", fmt.Errorf("%w: a mount point cannot be set aside: "+
+			"move the data into a folder on that volume, and set data in the configuration to it", err)
+	case err != nil:
+		return "", err
+	}
+	r.aside = r.newAsidePath()
+	return aside, nil
+}
+
+// newAsidePath returns a path beside the data directory that is not in use.
+func (r *recoverer) newAsidePath() string {
+	for at := time.Now().UTC(); ; at = at.Add(time.Millisecond) {
+		path := filepath.Clean(r.cfg.Data) + ".before-" + at.Format("20060102T150405.000Z")
+		if _, err := os.Lstat(path); err != nil {
+			return path
+		}
+	}
 }
 
 // collectHeadsFromPeers runs the node until each party with nodes has said which head of our log it
@@ -303,7 +379,7 @@ func (r *recoverer) collectHeadsFromPeers(ctx context.Context, o recovery.Order)
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	failed := make(chan error, 1)
-	n, err := Open(&cfg, Options{Passphrase: r.passphrase, Logger: r.log, Fatal: func(err error) {
+	n, err := Open(&cfg, Options{Passphrase: r.opt.Passphrase, Listen: r.opt.Listen, Logger: r.log, Fatal: func(err error) {
 		select {
 		case failed <- err:
 		default:

@@ -15,19 +15,24 @@ import (
 )
 
 // importBackupDocuments writes the documents of a backup to the node's folder, because a new log
-// takes its first documents from there. The backup's state says which ones the group had accepted.
-// The backup's folder of documents came from a desk, and may hold refused ones, as may the node's.
+// takes its first documents from there.
 func importBackupDocuments(cfg *config.Config, dir string) error {
-	self, pin, copies := hotline.Party(cfg.Party), cfg.Pin(), filepath.Join(dir, hotline.BackupDocuments)
+	return importAcceptedDocuments(cfg, peekAtBackupState(dir), filepath.Join(dir, hotline.BackupDocuments))
+}
+
+// importAcceptedDocuments writes the documents that a state has accepted to the node's folder, with
+// the older ones in some folders of copies. Those came from a desk, and may hold refused documents,
+// as may the node's folder. s may be nil.
+func importAcceptedDocuments(cfg *config.Config, s *ledger.State, copies ...string) error {
+	self, pin := hotline.Party(cfg.Party), cfg.Pin()
 	held, err := ceremony.OpenDocuments(cfg.Documents, pin)
 	if err != nil { // The folder may be empty. Any other fault is reported when it is next read.
 		held = new(ceremony.Documents)
 	} else {
 		pin = held.Convention().ID
 	}
-	s := peekAtBackupState(dir)
 	if s == nil || s.Self() != self || s.Directory(self) == nil || s.ConventionID() != cmp.Or(pin, s.ConventionID()) {
-		return storeDocuments(cfg, copies) // verifying the backup reports what is wrong with it
+		return storeDocuments(cfg, copies...) // verifying the source reports what is wrong with it
 	}
 	var accepted [][]byte
 	for _, c := range s.Conventions() {
@@ -38,21 +43,14 @@ func importBackupDocuments(cfg *config.Config, dir string) error {
 			accepted = append(accepted, d.Raw)
 		}
 	}
-	copied, err := ceremony.LoadChain([]string{copies}, s.ConventionID())
+	older, err := forgottenDocuments(s, accepted, copies)
 	if err != nil {
 		return fmt.Errorf("documents: %w", err)
 	}
-	// Only the directories that the ledger has forgotten are worth taking from the copies.
-	copied = copied.WithoutDirectories(self, func(d *hotline.SignedDirectory) error {
-		if d.Number >= s.Directories(self)[0].Number {
-			return errors.New("the state of the backup decides")
-		}
-		return nil
-	})
-	copied, _ = copied.Reconcile(self, accepted)
+
 	_, refused := held.Reconcile(self, accepted)
 	err = cmp.Or(os.MkdirAll(cfg.Documents, 0o755), ceremony.RemoveDocuments(cfg.Documents, refused))
-	for _, raw := range append(accepted, copied.Raw()...) {
+	for _, raw := range append(accepted, older...) {
 		if err == nil {
 			_, err = ceremony.StoreDocument(cfg.Documents, raw)
 		}
@@ -61,6 +59,26 @@ func importBackupDocuments(cfg *config.Config, dir string) error {
 		return fmt.Errorf("documents: %w", err)
 	}
 	return nil
+}
+
+// forgottenDocuments returns the documents in some folders, without those directories of ours about
+// which the state decides.
+func forgottenDocuments(s *ledger.State, accepted [][]byte, folders []string) ([][]byte, error) {
+	if len(folders) == 0 {
+		return nil, nil
+	}
+	copied, err := ceremony.LoadChain(folders, s.ConventionID())
+	if err != nil {
+		return nil, err
+	}
+	copied = copied.WithoutDirectories(s.Self(), func(d *hotline.SignedDirectory) error {
+		if d.Number >= s.Directories(s.Self())[0].Number {
+			return errors.New("the state of the backup decides")
+		}
+		return nil
+	})
+	copied, _ = copied.Reconcile(s.Self(), accepted)
+	return copied.Raw(), nil
 }
 
 // storeDocuments adds the verified documents at these paths to the node's folder.

@@ -35,10 +35,10 @@ func TestRecoveryIsRefusedWhileTheGroupRuns(t *testing.T) {
 	}
 	recoverFrom := func(o recovery.Order) error {
 		o.Wait = deadline
-		_, _, err := node.Recover(t.Context(), a.cfgs[0], o, testPassphrase)
+		_, err := node.Recover(t.Context(), a.cfgs[0], o, recoveryOptions(t))
 		return err
 	}
-	refused("recover --from", recoverFrom(recovery.Order{Backup: backup}), "XA-2, XA-3")
+	refused("recover --from", recoverFrom(recovery.Order{Sources: []string{backup}}), "XA-2, XA-3")
 	refused("recover --no-backup", recoverFrom(recovery.Order{NoBackup: true}), "XA-2, XA-3")
 	_, err := node.RestoreNewest(a.cfgs[0], backup, testPassphrase, slog.New(slog.DiscardHandler))
 	refused("restore", err, "XA-2, XA-3")
@@ -87,7 +87,7 @@ func TestBackupOfAnotherPartyIsNamed(t *testing.T) {
 		w.ready()
 		a, backup := w.parties["XA"], w.backUp(w.parties["XB"])
 		a.lose(t)
-		_, _, err := node.Recover(t.Context(), a.cfgs[0], recovery.Order{Backup: backup}, testPassphrase)
+		_, err := node.Recover(t.Context(), a.cfgs[0], recovery.Order{Sources: []string{backup}}, recoveryOptions(t))
 		if err == nil || !strings.Contains(err.Error(), "a backup of XB") {
 			t.Errorf("the recovery says %v", err)
 		}
@@ -99,8 +99,8 @@ func TestOnlyNodeCannotJoin(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		cfg := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB").parties["XA"].cfgs[0]
-		_, _, err := node.Recover(t.Context(), cfg, recovery.Order{Join: true}, testPassphrase)
-		if err == nil || !strings.Contains(err.Error(), "--no-backup") || recovery.IsMarkedToJoin(cfg.Data) {
+		_, err := node.Recover(t.Context(), cfg, recovery.Order{Join: true}, recoveryOptions(t))
+		if err == nil || !strings.Contains(err.Error(), "--join") || recovery.IsMarkedToJoin(cfg.Data) {
 			t.Errorf("the recovery says %v", err)
 		}
 	})

@@ -19,16 +19,22 @@ import (
 	"example.org/hotline/testnet/quick"
 )
 
+func recoveryOptions(t *testing.T) node.Options {
+	opt := node.Options{Passphrase: testPassphrase}
+	wire(t, &opt)
+	return opt
+}
+
 func (p *party) recover(t *testing.T, o recovery.Order, want recovery.Stage) *recovery.Record {
 	t.Helper()
 	if o.Wait == 0 {
 		o.Wait = deadline
 	}
-	stage, r, err := node.Recover(t.Context(), p.cfgs[0], o, testPassphrase)
-	if err != nil || stage != want {
-		t.Fatalf("stage %q, want %q: %v, %v", stage, want, r, err)
+	r, err := node.Recover(t.Context(), p.cfgs[0], o, recoveryOptions(t))
+	if err != nil || r.Stage != want {
+		t.Fatalf("stage %q, want %q: %v, %v", r.Stage, want, r.Record, err)
 	}
-	return r
+	return r.Record
 }
 
 // hasDuty reports whether the party's first node has an open duty about a statement.
@@ -57,7 +63,7 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			a.submit(t, 0, a.Ladder(now(), 1))
 			order := recovery.Order{NoBackup: true}
 			if backup {
-				order = recovery.Order{Backup: w.backUp(a)}
+				order = recovery.Order{Sources: []string{w.backUp(a)}}
 			}
 			seen := b.watch(t, 0)
 			ours := w.warn("XA", "XB")
@@ -120,7 +126,7 @@ func TestNewGenerationGetsTheAmendmentAgain(t *testing.T) {
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
-	order := recovery.Order{Backup: w.backUp(a)}
+	order := recovery.Order{Sources: []string{w.backUp(a)}}
 	next := b.Convention.Convention
 	next.Version, next.Previous, next.Overlap = 2, b.Convention.Hash, time.Hour.Milliseconds()
 	next.ValidFrom = now() + hotline.Time(24*time.Hour.Milliseconds())
@@ -203,14 +209,15 @@ func TestRecoveryWaitsAndKeepsTheGeneration(t *testing.T) {
 	a, b := w.parties["XA"], w.parties["XB"]
 	w.settled("XA", "XB")
 	b.stop(t, 0)
-	order := recovery.Order{Backup: w.backUp(a), Wait: time.Second}
+	order := recovery.Order{Sources: []string{w.backUp(a)}, Wait: time.Second}
 	a.lose(t)
 	if r := a.recover(t, order, recovery.Waiting); len(r.Absent) != 1 {
 		t.Errorf("absent: %v", r.Absent)
 	}
 	b.nodes = nil
 	w.startAll(b)
-	a.recover(t, recovery.Order{}, recovery.Resumed)
+	a.recover(t, recovery.Order{}, recovery.NeedsRoot) // it may have signed without XB meanwhile
+	a.recover(t, recovery.Order{NotSigned: true}, recovery.Resumed)
 	w.startAll(a)
 	a.untilBehind(t, false)
 	if g := a.status(t).Generation; g != 1 {
@@ -249,8 +256,8 @@ func TestInterruptedRecoveryGivesNoResult(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	order := recovery.Order{NoBackup: true, Wait: deadline, Asking: interrupt}
-	if stage, _, err := node.Recover(ctx, a.cfgs[0], order, testPassphrase); !errors.Is(err, context.Canceled) {
-		t.Fatalf("stage %q, %v", stage, err)
+	if r, err := node.Recover(ctx, a.cfgs[0], order, recoveryOptions(t)); !errors.Is(err, context.Canceled) {
+		t.Fatalf("stage %q, %v", r.Stage, err)
 	}
 	a.recover(t, recovery.Order{NoBackup: true}, recovery.NeedsRoot)
 }
@@ -361,7 +368,7 @@ func TestRecoveryWaitsForNobodyWhoLeft(t *testing.T) {
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
 	w.ready()
 	a := w.parties["XA"]
-	order := recovery.Order{Backup: w.backUp(a), Wait: time.Second}
+	order := recovery.Order{Sources: []string{w.backUp(a)}, Wait: time.Second}
 	w.settled("XA", "XB")
 	w.parties["XC"].stop(t, 0)
 	a.lose(t)

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/endpoint"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
@@ -57,15 +58,20 @@ func RestoreNewest(cfg *config.Config, dir string, passphrase []byte, log *slog.
 // a restored node for the voter of that name, although that has another log and has forgotten its
 // votes. Even a single node with the old log must not meet the new group.
 func requireGroupStopped(ctx context.Context, cfg *config.Config, own *hotline.SignedDirectory) error {
-	others := slices.DeleteFunc(slices.Clone(own.Nodes), func(n hotline.Node) bool { return n.Name == cfg.Node })
-	running, err := endpoint.RunningNodes(ctx, cfg.Listen, others)
+	running, err := runningNodes(ctx, cfg, own)
 	if err != nil || len(running) == 0 {
 		return err
 	}
 	return fmt.Errorf("other nodes of %s run (%s), and this node would have another log than they: while a majority "+
 		"of the nodes has its disk, run hotline node replace %s where the root key is; if one of them has just "+
-		"been recovered, run hotlined recover --join here; otherwise stop those nodes, move their data away, "+
+		"been recovered, run hotlined recover --join here; otherwise stop those nodes, "+
 		"and run this command again", cfg.Party, strings.Join(running, ", "), cfg.Node)
+}
+
+// runningNodes returns the names of the directory's other nodes that answer.
+func runningNodes(ctx context.Context, cfg *config.Config, own *hotline.SignedDirectory) ([]string, error) {
+	others := slices.DeleteFunc(slices.Clone(own.Nodes), func(n hotline.Node) bool { return n.Name == cfg.Node })
+	return endpoint.RunningNodes(ctx, cfg.Listen, others)
 }
 
 // restore writes the data directory if mayWrite accepts our newest directory.
@@ -113,11 +119,16 @@ func restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 // openBackupForNode verifies a backup with the keys and documents of a node.
 func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
 	log *slog.Logger) (*openedBackup, error) {
-	own := docs.Directory(hotline.Party(cfg.Party))
 	k, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
 	if err != nil {
 		return nil, err
 	}
+	return openBackupWithKeys(dir, docs, docs.Directory(hotline.Party(cfg.Party)), k, log)
+}
+
+// openBackupWithKeys verifies a backup of the generation of own, and decrypts its working state.
+func openBackupWithKeys(dir string, docs *ceremony.Documents, own *hotline.SignedDirectory, k *keyring.Keyring,
+	log *slog.Logger) (*openedBackup, error) {
 	kept, err := openBackup(dir, docs, own,
 		func(sealed []byte) (b []byte, err error) {
 			err = k.Group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
@@ -191,9 +202,8 @@ func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirecto
 		return nil, fmt.Errorf("%s: %w", hotline.BackupManifest, err)
 	}
 	if m := b.manifest; m.Party == own.Party && m.Generation < own.Generation {
-		return nil, fmt.Errorf("%s: for generation %d, which is closed: if no node has ever run generation %d, "+
-			"see RECOVERY.md, A newer backup is found; only if it has run and has no backup, run hotlined recover --no-backup",
-			hotline.BackupManifest, m.Generation, own.Generation)
+		return nil, fmt.Errorf("%s: for generation %d, which is closed: name a backup of generation %d, "+
+			"or run hotlined recover", hotline.BackupManifest, m.Generation, own.Generation)
 	}
 	if m := b.manifest; m.Party != own.Party || m.Generation != own.Generation || m.Convention != convention {
 		return nil, fmt.Errorf("%s: for generation %d of %s under convention %s, which does not match this node",

@@ -158,7 +158,7 @@ func TestRecoveryEndsAForgeryThatAPeerHasLogged(t *testing.T) {
 	a.untilBehind(t, true)
 	a.lose(t)
 
-	order := recovery.Order{Backup: backup}
+	order := recovery.Order{Sources: []string{backup}}
 	last := a.recover(t, order, recovery.NeedsRoot).LargestHead()
 	page.Number, page.Generation = 3, 2
 	page.Closed = &hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)}

@@ -24,6 +24,14 @@ func (h *Head) Older(than *Head) bool {
 	return h.Generation < than.Generation || h.Generation == than.Generation && h.Size < than.Size
 }
 
+// Equal reports whether two heads are of the same tree. Either may be nil.
+func (h *Head) Equal(other *Head) bool {
+	if h == nil || other == nil {
+		return h == other
+	}
+	return h.Generation == other.Generation && h.Size == other.Size && string(h.Root) == string(other.Root)
+}
+
 // contradicts reports whether two heads of one log have the same size and different roots.
 func (h *Head) contradicts(other *Head) bool {
 	return h.Generation == other.Generation && h.Size == other.Size && string(h.Root) != string(other.Root)

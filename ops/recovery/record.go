@@ -34,8 +34,13 @@ const maxRecord = 8 << 20
 type Record struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"` // the generation of the log that was lost
-	// head of the log in the backup; nil without a backup
+	// Sources lists the copies of the log that the recovery has read.
+	Sources []Source `json:"sources,omitempty"`
+	// Backup is the head of the longest source of that generation, or nil without one.
 	Backup *Head `json:"backup,omitempty"`
+	// Others holds further signed heads that Backup does not extend: those of the other sources, and
+	// those that parties had shown to a source's node.
+	Others []*Head `json:"others,omitempty"`
 	// BackupTime is the log's time in the backup; 0 without one, or from an older release.
 	BackupTime hotline.Time `json:"backup_time,omitempty"`
 	// Heads maps each party that has answered to the head of the lost log that it holds, or to nil
@@ -45,14 +50,24 @@ type Record struct {
 	// NoHead names the parties that are in service, and whose program names no heads. Each is also
 	// in Absent until its answer has come as a file.
 	NoHead []hotline.Party `json:"no_head,omitempty"`
-	// Diverges is set if the backup does not lead to a head that a party holds.
+	// Diverges is set if the sources and the parties' heads are of more than one history.
 	Diverges bool `json:"diverges,omitempty"`
+	// TimeAhead is set if BackupTime is ahead of the node's clock. The log's time never goes back, so
+	// such a log would record each deadline too late.
+	TimeAhead bool `json:"time_ahead,omitempty"`
+	// MustClose is set if a new generation is wanted, or if the root key may have signed one. Once
+	// it has, the old log would refuse every later directory.
+	MustClose bool `json:"must_close,omitempty"`
 
-	// Ladders and the two fields below describe the state at the time of the backup.
+	// The fields from Ladders to Unsent describe the state of the sources.
 	Ladders []Ladder `json:"ladders,omitempty"`
 	Open    []string `json:"open,omitempty"` // human-readable descriptions of the open duties
 	// Suspended names the officers with a suspended key.
 	Suspended []string `json:"suspended,omitempty"`
+	// Unsent holds what a new generation will not send, the most urgent first. MoreUnsent counts the
+	// statements that did not fit.
+	Unsent     []Unsent `json:"unsent,omitempty"`
+	MoreUnsent int      `json:"more_unsent,omitempty"`
 
 	// Opened is the generation of the log in which the party continues, or 0 while the recovery is
 	// unfinished.
@@ -76,8 +91,17 @@ type Ladder struct {
 
 // Order holds the technician's options for one recovery run on a node.
 type Order struct {
-	Backup    string // a backup, or a folder of backups for its newest
-	NoBackup  bool
+	// Sources names backups, folders of backups, and data directories. The node's own data directory
+	// is a source too.
+	Sources []string
+	// UsualBackups is the folder with the node's backups, if it has one. A recovery that begins
+	// without Sources reads it.
+	UsualBackups string
+	// NoBackup lets a recovery begin without any source. It never lets the log go on.
+	NoBackup      bool
+	NewGeneration bool // close the log, even if it could go on
+	NotSigned     bool // the root key has not signed the record, so the log may go on
+
 	Join      bool     // join another node of the group that has already recovered
 	Documents []string // files or directories with newer documents
 	// Held maps a party whose program names no heads to its full exports, and to the checkpoints of
@@ -95,7 +119,7 @@ const (
 	// absence.
 	Waiting   Stage = "waiting"
 	NeedsRoot Stage = "needs-root" // the root key must sign to close the lost generation
-	Resumed   Stage = "resumed"    // nothing was lost, so the log continues
+	Resumed   Stage = "resumed"    // no proven entry was lost, so the log continues
 	Opened    Stage = "opened"     // a new generation begins with an empty log
 	Joining   Stage = "joining"
 )
@@ -107,7 +131,8 @@ func Read(path string) (*Record, error) {
 		return nil, err
 	}
 	r := new(Record)
-	if err = json.Unmarshal(b, r); err == nil && (!r.Party.Valid() || r.Generation == 0 || r.Heads == nil) {
+	if err = json.Unmarshal(b, r); err == nil && (!r.Party.Valid() || r.Generation == 0 || r.Heads == nil ||
+		slices.Contains(r.Others, nil)) {
 		err = errors.New("party, generation or heads are missing")
 	}
 	if err != nil {
@@ -157,25 +182,31 @@ func (r *Record) Write(path string) error {
 // r may be nil.
 func (r *Record) InProgress() bool { return r != nil && r.Opened == 0 }
 
-// SignedHeads returns all known signed heads of the lost log: the backup's, and those that other
-// parties hold.
+// SignedHeads returns all known signed heads of the lost log. Those that other parties hold come
+// first.
 func (r *Record) SignedHeads() []*Head {
-	list := []*Head{r.Backup}
-	for _, p := range slices.Sorted(maps.Keys(r.Heads)) {
-		list = append(list, r.Heads[p])
+	list := slices.Concat(r.heldHeads(), r.Others)
+	if r.Backup != nil {
+		list = append(list, r.Backup)
 	}
-	return slices.DeleteFunc(list, func(h *Head) bool { return h == nil })
+	return list
 }
 
-// LargestHead returns the signed head with the most entries in the lost generation, or nil. If the
-// backup is as long as a party's head but of another history, it returns the party's head, because
+func (r *Record) heldHeads() (list []*Head) {
+	for _, p := range slices.Sorted(maps.Keys(r.Heads)) {
+		if h := r.Heads[p]; h != nil {
+			list = append(list, h)
+		}
+	}
+	return list
+}
+
+// LargestHead returns the signed head with the most entries in the lost generation, or nil. If a
+// source is as long as a party's head but of another history, it returns the party's head, because
 // that party would refuse a log that is closed at the other.
 func (r *Record) LargestHead() (last *Head) {
 	for _, h := range r.SignedHeads() {
-		if h.Generation != r.Generation {
-			continue
-		}
-		if last == nil || last.Older(h) || last == r.Backup && last.contradicts(h) {
+		if h.Generation == r.Generation && (last == nil || last.Older(h)) {
 			last = h
 		}
 	}
@@ -200,12 +231,8 @@ func (r *Record) SupersededBy(d *hotline.Directory) bool {
 // NextStage returns the stage that follows from the record and the party's newest directory.
 func (r *Record) NextStage(d *hotline.Directory) Stage {
 	last := r.LargestHead()
-	fits := !slices.ContainsFunc(r.SignedHeads(), func(h *Head) bool {
-		isOverruled := h == r.Backup && last != nil && h.contradicts(last) // see LargestHead
-		return !isOverruled && !h.SurvivesGenerationChange(d)
-	})
 	switch {
-	case d.Generation > r.Generation && last != nil && fits:
+	case d.Generation > r.Generation && last != nil && r.fits(d):
 		// The root key has signed the new generation, which also confirms the absence of any party
 		// that did not answer.
 		return Opened
@@ -213,11 +240,28 @@ func (r *Record) NextStage(d *hotline.Directory) Stage {
 		return Waiting
 	case last == nil:
 		return Opened // an empty log cannot contradict any head that a party holds
-	case d.Generation == r.Generation && last.Size == r.EntriesInBackup() && fits && !r.Diverges &&
-		len(r.partiesLeftBehind()) == 0:
+	case r.CouldResume(d) && !r.MustClose:
 		return Resumed
 	}
 	return NeedsRoot
+}
+
+// CouldResume reports whether the log can go on under the party's newest directory, unless the root
+// key has closed it meanwhile.
+func (r *Record) CouldResume(d *hotline.Directory) bool {
+	last := r.LargestHead()
+	isWhole := len(r.Absent) == 0 && last != nil && last.Size == r.EntriesInBackup() && !r.Diverges
+	isAccepted := d.Generation == r.Generation && r.fits(d) && len(r.partiesLeftBehind()) == 0
+	return isWhole && isAccepted && !r.TimeAhead
+}
+
+// fits reports whether d closes the previous generation so that all known heads survive.
+func (r *Record) fits(d *hotline.Directory) bool {
+	last, held := r.LargestHead(), r.heldHeads()
+	return !slices.ContainsFunc(r.SignedHeads(), func(h *Head) bool {
+		isOverruled := !slices.Contains(held, h) && last != nil && h.contradicts(last) // see LargestHead
+		return !isOverruled && !h.SurvivesGenerationChange(d)
+	})
 }
 
 // partiesLeftBehind returns the parties that hold only a head of an earlier generation. They may
@@ -235,11 +279,10 @@ func (r *Record) partiesLeftBehind() (list []hotline.Party) {
 // entriesBeforeLoss entries. If the backup is of another history, its size says nothing about that.
 func (r *Record) DescribeLostEntries(entriesBeforeLoss uint64) string {
 	if r.Diverges {
-		return fmt.Sprintf("generation %d has two histories, and proven entries are lost: "+
-			"a party holds a head that does not match the backup", r.Generation)
+		return fmt.Sprintf("generation %d has two histories, so it cannot go on", r.Generation)
 	}
 	if entriesBeforeLoss <= r.EntriesInBackup() {
-		return fmt.Sprintf("the backup holds all %d entries of generation %d that are proven",
+		return fmt.Sprintf("our copy holds all %d entries of generation %d that are proven",
 			r.EntriesInBackup(), r.Generation)
 	}
 	return fmt.Sprintf("entries %d to %d of generation %d are lost",
@@ -254,6 +297,9 @@ func (r *Record) String() string {
 	}
 	if behind := r.partiesLeftBehind(); len(behind) > 0 {
 		text += "; nothing of it has reached " + strings.Join(hotline.Strings(behind), ", ")
+	}
+	if r.TimeAhead {
+		text += "; the log's time is ahead of the clock"
 	}
 	var silent []string
 	for _, p := range r.Absent {

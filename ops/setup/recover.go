@@ -104,7 +104,7 @@ func (j *recoveryJobs) closeLostGeneration(r *recovery.Record, confirmedAbsent [
 	case recovery.Opened:
 		return errNoChange
 	case recovery.Resumed:
-		return officer.Refuse(hotline.CodeNotOwed, "run hotlined recover on the node again", "nothing is lost")
+		return officer.Refuse(hotline.CodeNotOwed, "run hotlined recover on the node again", "the log can go on")
 	}
 	j.People.Tell("    %s: %v.", j.party, r)
 	if err := j.confirmAbsentParties(r.Absent, confirmedAbsent); err != nil {
@@ -175,7 +175,7 @@ func (j *recoveryJobs) confirmKeysThatWillWork(r *recovery.Record) error {
 		}
 		note := ""
 		if slices.Contains(r.Suspended, o.Name) {
-			note = "; WAS SUSPENDED"
+			note = "; STAYS SUSPENDED"
 		}
 		j.People.Tell("    officer %s (%s%s)\n        %s", o.Name, strings.Join(hotline.Strings(o.Roles), ", "), note,
 			fingerprintOnOneLine(o.Key))

@@ -31,8 +31,8 @@ import (
 func newRecoverCmd(a *cli.App) *cobra.Command {
 	cmd := cli.NewParentCmd("recover", "Do the steps of a recovery from total loss that need the root key or an officer",
 		newRecoverSignCmd(a), newRecoverFinishCmd(a), newRecoverExportCmd(a))
-	cmd.Long = "A recovery from the loss of all disks begins on a node, with hotlined recover. That command\n" +
-		"writes a file, and says when each of these commands is needed."
+	cmd.Long = "A recovery from a reverted snapshot or the loss of all disks begins on a node, with hotlined recover.\n" +
+		"That command writes a file, and says when each of these commands is needed."
 	return cmd
 }
 
@@ -59,7 +59,7 @@ func newRecoverFinishCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "finish FILE", Short: "Set the ladder again, and tell the other parties what was lost",
 		Args: cobra.ExactArgs(1),
-		Long: "For an authority, once the new generation runs. Shows and signs the ladders of the backup, and\n" +
+		Long: "For an authority, once the new generation runs. Shows and signs the saved ladders, and\n" +
 			"sends each other party a text that names the lost entries. A party is told when it has receipted\n" +
 			"the text. FILE keeps the progress: after a failure, run the same command again.",
 	}
@@ -81,6 +81,7 @@ func newRecoverFinishCmd(a *cli.App) *cobra.Command {
 				r.Party, own.Generation, own.Party)
 		}
 		warnOfReturnedKeys(s, r)
+		fmt.Fprint(s.Err, r.DescribeUnsent())
 		// An outdated ladder must not prevent telling the other parties about the loss.
 		if err := errors.Join(restoreLadders(ctx, s, p, r), reportLostEntries(ctx, s, p, r, args[0])); err != nil {
 			return err
@@ -196,16 +197,15 @@ func restoreLadders(ctx context.Context, s *cli.Session, p *prompter, r *recover
 		var text strings.Builder
 		technician.WriteLadder(&text, l, false)
 		p.Tell("%s", text.String())
-		p.Tell("Covers and watches that were entered after the backup are lost, so an absent officer may be " +
-			"on call again. Enter them again at the desk, under Shift.")
-		if err := p.requireConsent("This is the ladder of the backup. Do you put it in force again?"); err != nil {
+		p.Tell("If a cover or a watch is missing here, enter it again at the desk, under Shift.")
+		if err := p.requireConsent("This is the newest ladder that the recovery has found. Do you put it in force again?"); err != nil {
 			return err
 		}
 		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
 			Seats: old.Seat, Body: l}
 		if _, err := s.Signer().Deliver(ctx, m); err != nil {
 			return officer.Refuse(hotline.CodeOf(err), "an authority submits a current one: hotline ladder submit FILE",
-				"the ladder of the backup is not in force: %v", err)
+				"the saved ladder is not in force: %v", err)
 		}
 	}
 	return nil

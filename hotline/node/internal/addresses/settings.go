@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/datadir"
 )
@@ -164,6 +165,20 @@ func load(data string) (s settings, err error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return s.merge(nil, nil), nil
+}
+
+// Gather saves the newest of the addresses in some backups or data directories in a new data
+// directory. It skips a damaged file, as a node that starts does.
+func Gather(data string, from []string) error {
+	var all settings
+	for _, dir := range from {
+		saved, _ := load(dir)
+		all = all.merge(saved, nil)
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return store.Replace(filepath.Join(data, datadir.Addresses), all.encode(), true)
 }
 
 // Saved returns the officers as the node of this configuration pages them. The node need not run.

@@ -77,6 +77,29 @@ func (c *Cache) SuspendedKeyIDs(directoryInForce uint64, inLedger []ledger.Suspe
 	return slices.Compact(ids)
 }
 
+// SaveSuspended begins the cache of a new data directory with the suspensions that hold under one
+// of our directories. A node refuses those keys even before its log lists any officer.
+func SaveSuspended(data string, directory uint64, list []ledger.Suspension) error {
+	if len(list) == 0 {
+		return nil
+	}
+	c := &Cache{dir: filepath.Join(data, CacheDir)}
+	if err := keys.MkdirAll(c.dir, 0o700); err != nil {
+		return err
+	}
+	return c.writeSuspended(suspendedKeys{directory, c.SuspendedKeyIDs(directory, list)})
+}
+
+// SavedSuspended returns the ids of the suspended keys in the cache of a data directory, and when
+// they were written.
+func SavedSuspended(data string, log *slog.Logger) (ids []string, written time.Time) {
+	c := OpenCache(data, log)
+	if info, err := os.Stat(filepath.Join(c.dir, suspendedFile)); err == nil {
+		written = info.ModTime()
+	}
+	return c.suspended.Keys, written
+}
+
 // MarkChanged makes Run write the cache again. It never blocks.
 func (c *Cache) MarkChanged() {
 	wake.Up(c.changed)
@@ -162,6 +185,10 @@ func (c *Cache) write(from *store.Store) error {
 	if suspended.Directory < c.suspended.Directory {
 		return nil
 	}
+	return c.writeSuspended(suspended)
+}
+
+func (c *Cache) writeSuspended(suspended suspendedKeys) error {
 	b, err := json.Marshal(suspended)
 	if err != nil {
 		return err
