@@ -286,9 +286,7 @@ func (r *recoverer) replaceDataDir(ctx context.Context, record *recovery.Record,
 		return err
 	}
 
-	// An earlier run's copy is worth nothing if it has no entries, or if it is written again.
-	old := r.record
-	isDisposable := requireEmptyDir(data) == nil || old != nil && (old.Backup == nil || log != nil && old.Backup.Equal(log.head))
+	isDisposable := requireEmptyDir(data) == nil || r.record != nil && r.isSaved(r.record.Backup)
 	aside, err := r.moveDataAside()
 	if err != nil {
 		return err
@@ -302,6 +300,16 @@ func (r *recoverer) replaceDataDir(ctx context.Context, record *recovery.Record,
 	}
 	r.setAside = cmp.Or(r.setAside, aside)
 	return nil
+}
+
+// isSaved reports whether a log that this recovery has restored is empty, or lies beside the data
+// directory as a backup too.
+func (r *recoverer) isSaved(restored *recovery.Head) bool {
+	if restored == nil {
+		return true
+	}
+	_, err := readBackupCheckpoint(r.backupPath(restored))
+	return err == nil
 }
 
 // writeDataDir writes the directory that replaceDataDir puts in place.

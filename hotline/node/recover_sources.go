@@ -215,11 +215,16 @@ func (r *recoverer) newestDirectoryOf(generation uint64) *hotline.SignedDirector
 	return r.ownDirectory()
 }
 
-// saveAsBackup writes the log of a data directory as a backup beside the node's data, and returns
-// its path. The name follows from the log, so a repeated run needs no further room.
+// backupPath returns where saveAsBackup puts a log. The name follows from its head, so a repeated
+// run needs no further room.
+func (r *recoverer) backupPath(h *recovery.Head) string {
+	return fmt.Sprintf("%s.backup-%d-%d-%.4x", filepath.Clean(r.cfg.Data), h.Generation, h.Size, h.Root)
+}
+
+// saveAsBackup writes the log of a data directory as a backup, and returns its path.
 func (r *recoverer) saveAsBackup(s *source) (string, error) {
 	root := s.state.Root()
-	dir := fmt.Sprintf("%s.backup-%d-%d-%x", filepath.Clean(r.cfg.Data), s.state.Generation(), s.state.Size(), root[:4])
+	dir := r.backupPath(&recovery.Head{Generation: s.state.Generation(), Size: s.state.Size(), Root: root[:]})
 	tmp := filepath.Clean(r.cfg.Data) + ".backup-next"
 	if err := os.RemoveAll(tmp); err != nil { // remove what an interrupted run left behind
 		return "", err
