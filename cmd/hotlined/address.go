@@ -20,7 +20,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/strict"
 )
@@ -127,12 +126,8 @@ func printAddresses(out io.Writer, cfg *config.Config, name string) error {
 // warnOfLaterAddresses says what a recovery undoes without a trace, and prints the result: only the
 // lost nodes knew of a later change, and a page to an old address still succeeds.
 func warnOfLaterAddresses(out io.Writer, cfg *config.Config) {
-	fmt.Fprintln(out, "Officers are paged as the backup and this configuration say. An address that was changed later "+
-		"is the old one again: compare these with today's, and correct them with hotlined address once the node runs.")
-	if _, err := os.Stat(filepath.Join(cfg.Data, datadir.Addresses)); err != nil {
-		fmt.Fprintf(out, "The backup has no address that was set with hotlined address, and a backup from a desk never has. "+
-			"If an old data directory has survived, copy its %s into %s before you start the node.\n", datadir.Addresses, cfg.Data)
-	}
+	fmt.Fprintln(out, "Officers are paged as follows. Compare these addresses with today's, and correct them with "+
+		"hotlined address once the node runs.")
 	if err := printAddresses(out, cfg, ""); err != nil {
 		fmt.Fprintf(out, "warning: the addresses cannot be read: %v\n", err)
 	}

@@ -33,6 +33,7 @@ func checkWitnesses(out io.Writer, cfg *config.Config, docs *ceremony.Documents)
 // outside witness may still hold entries that the backup lacks.
 func printLogGoesOn(w io.Writer, cfg *config.Config, generation uint64) {
 	fmt.Fprintf(w, "Generation %d goes on, with every entry that another party has seen.\n", generation)
+	fmt.Fprintln(w, "If ready has reported log-disputed, that party refuses this log: repeat this command with --new-generation.")
 	if len(cfg.Witnesses) == 0 {
 		return
 	}

@@ -162,10 +162,9 @@ var usual = map[Code]Finding{
 	CannotSign: {Severity: Broken,
 		Fix: "first check that the volume with the node's data is mounted, and that no old copy of its folder " +
 			"was started: if either is wrong, stop the node, correct it and start again; " +
-			"if it was started with --new-group after a recovery, see RECOVERY.md, Recover from total loss, step 6; " +
+			"if it was started with --new-group after a recovery, stop it and run hotlined recover --join; " +
 			"otherwise, if this lasts and a majority of the nodes can sign, stop this node and run hotline node replace; " +
-			"only if none can, see RECOVERY.md, Recover from total loss; " +
-			"after a reverted snapshot a restart does not help: see RUNBOOK.md, A snapshot was reverted"},
+			"only if none can, stop all nodes, and run hotlined recover on one (RUNBOOK.md, A snapshot was reverted)"},
 	Recovering: {Severity: Broken,
 		Fix: "stop the node if it runs, then run hotlined recover: it prints the next step"},
 	LadderLost: {Severity: Degraded, Fix: "run hotlined recover on that node: it prints the next step"},

@@ -154,9 +154,9 @@ func (c *programCall) retryUntilSuccess(wantOutput ...string) {
 }
 
 // expectFailure runs a step that must fail and print wantOutput.
-func (c *programCall) expectFailure(wantOutput string) {
-	c.life.failOnError(c.runAndCheck(false, wantOutput))
-	c.life.printStep("%s$ %s: stops with %q", c.machine, c.line, wantOutput)
+func (c *programCall) expectFailure(wantOutput ...string) {
+	c.life.failOnError(c.runAndCheck(false, wantOutput...))
+	c.life.printStep("%s$ %s: stops with %q", c.machine, c.line, wantOutput[0])
 }
 
 // runWithoutEcho runs a supporting command, which is not printed as a step.

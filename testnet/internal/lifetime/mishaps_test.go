@@ -127,12 +127,12 @@ func (l *scenario) awaitFixWithoutLeader(node string, words ...string) {
 // recoverSurvivorFromKit plays the manual's section "If a node has survived", with the kit's folder
 // of that node.
 func (l *scenario) recoverSurvivorFromKit() {
-	l.command("XC-O1", "hotline backup survivor").expectFailure("leader")
 	l.stopNode("XC-1")
+	l.failOnError(os.Rename(l.path(nodeDataDir("XC-1")), l.path("survivor")))
 	l.failOnError(os.RemoveAll(l.path(nodeFolder("XC-1"))))
 	l.copyFolder(filepath.Join("XC", "recovery-kit", "XC-1"), nodeFolder("XC-1"))
 	l.command("XC-1", "hotlined recover --documents XC/recovery-kit/public --from survivor").
-		expectSuccess("Nothing is lost")
+		expectSuccess("Generation 1 goes on")
 	l.startNode("XC-1")
 	l.command(safe, "hotline node remove XC-2 --dir XC").expectSuccess()
 	l.xc.directory++

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -48,7 +48,6 @@ func (l *scenario) playRevertedSnapshot() {
 	l.awaitFinding("XB-1", ready.CannotSign, "XC holds a signed head")
 	l.command("XB-O1", "hotline send text --language en --to XA --text again").expectFailure("behind")
 	l.command("XB-R1", "hotline export refused").expectFailure("behind")
-	l.command("XB-R1", "hotline backup refused").expectFailure("behind")
 
 	for _, node := range append(slices.Clone(l.xa), "XC-1") {
 		starts.Go(func() { l.startNode(node) })
@@ -56,11 +55,11 @@ func (l *scenario) playRevertedSnapshot() {
 	l.awaitLeaderAndVoters()
 	waiting := l.sendFlashWarning("XA", "XB")
 	l.proveForkAtXC()
-	l.expectNoReceiptAtXB(unsent, unsentAlert)
 	starts.Wait()
 	l.awaitStatementAtDesk("XA-O1", waiting.id, "XB Not delivered yet")
 
-	l.recoverXBFromFork()
+	l.recoverXBFromFork(unsent, unsentAlert)
+	l.expectLostAtDeskOfXB(unsentAlert)
 	l.answerWarning(waiting, "XB-O1")
 	l.command("XA-O1", "hotline show", unsent.id).expectFailure("not-found")
 	l.command("XA-O1", "hotline show", unsentAlert.id).expectFailure("not-found")
@@ -85,17 +84,15 @@ func (l *scenario) sendAlertFromXB() warning {
 	return w
 }
 
-// expectNoReceiptAtXB plays the runbook's step that finds the statements without a receipt, and
-// saves their words.
-func (l *scenario) expectNoReceiptAtXB(unsent ...warning) {
-	out, err := l.runbookCommand("XB-O1", "hotline inbox --limit 100 --despite old-answer").run()
-	l.failOnError(err)
-	for _, w := range unsent {
-		row := regexp.MustCompile(fmt.Sprintf(`%.12s.*\s%s:(Not delivered yet|UNDELIVERED)`, w.id, w.to))
-		if !row.MatchString(out.stdout) {
-			l.fail(fmt.Errorf("no row matches %s:\n%s", row, out))
-		}
-		l.runbookCommand("XB-O1", "hotline show ID --despite old-answer", "ID", w.id).expectSuccess(w.text)
+// expectLostAtDeskOfXB checks that the desk which has submitted a FLASH names it as lost.
+func (l *scenario) expectLostAtDeskOfXB(w warning) {
+	var text string
+	for _, officer := range []string{"XB-O1", "XB-R1"} {
+		out, _ := l.command(officer, "hotline status").run() // the text is the result
+		text += out.stdout
+	}
+	if !strings.Contains(text, fmt.Sprintf("%.12s", w.id)) {
+		l.fail(fmt.Errorf("no desk names %s:\n%s", w.id, text))
 	}
 }
 
@@ -154,11 +151,14 @@ func (l *scenario) proveForkAtXC() {
 		expectSuccess("XB")
 }
 
-// recoverXBFromFork plays "Recover from total loss" with a backup of the second history.
-func (l *scenario) recoverXBFromFork() {
+// recoverXBFromFork plays "A snapshot was reverted". The recovery must name what has no receipt.
+func (l *scenario) recoverXBFromFork(unsent ...warning) {
 	l.stopNode("XB-1")
-	l.failOnError(os.Rename(l.path(nodeDataDir("XB-1")), l.path("forked-data")))
-	l.recoverCommandOfXB().withArgs("--from", "second-history").expectFailure("two histories")
+	words := []string{"two histories"}
+	for _, w := range unsent {
+		words = append(words, fmt.Sprintf("%.12s", w.id))
+	}
+	l.runbookCommand("XB-1", "sudo hotlined recover").expectFailure(words...)
 	l.openNewLogOfXB("two histories")
 }
 

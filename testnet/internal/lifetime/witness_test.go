@@ -94,8 +94,7 @@ func (l *scenario) withoutPeersOfXB(do func()) {
 	l.awaitLeaderAndVoters()
 }
 
-// revertXBUnseenByPeers loses a FLASH that only the witness has cosigned. It leaves a backup that
-// holds the FLASH.
+// revertXBUnseenByPeers loses a FLASH that only the witness has cosigned.
 func (l *scenario) revertXBUnseenByPeers() (lost warning) {
 	data := nodeDataDir("XB-1")
 	l.withoutPeersOfXB(func() {
@@ -104,7 +103,6 @@ func (l *scenario) revertXBUnseenByPeers() (lost warning) {
 		l.startNode("XB-1")
 		lost = l.sendFlashWarning("XB", "XA")
 		l.awaitOutsideProof(lost)
-		l.backUpXB("before-revert")
 		l.killNode("XB-1")
 		l.failOnError(os.RemoveAll(l.path(data)))
 		l.copyFolder("snapshot", data)
@@ -113,36 +111,23 @@ func (l *scenario) revertXBUnseenByPeers() (lost warning) {
 	return lost
 }
 
-// findLostFlashOfXB plays the runbook's "Only a witness has noticed", until the FLASH is sent
-// again.
+// findLostFlashOfXB plays the runbook's steps after a revert, until the FLASH is sent again.
 func (l *scenario) findLostFlashOfXB(lost warning) {
 	l.awaitFindingFunc("XB-1", "XB-1 says that warnings may be missing", func(f ready.Finding) bool {
 		return f.Code == ready.WitnessRefuses && f.Severity == ready.Degraded &&
 			strings.Contains(f.Text, "may be missing") && strings.Contains(f.Fix, "A snapshot was reverted")
 	})
-	l.runbookCommand("XB-R1", "hotline recover export BACKUP BEFORE", "BACKUP", "before-revert").expectSuccess()
-	// The exit code of an audit tells of lapses, which do not matter here.
-	out, err := l.runbookCommand("auditor", "hotline-audit csv BEFORE").run()
-	noReceipt := regexp.MustCompile(`(?m)^` + lost.id + `,.*,,,\r$`)
-	if !noReceipt.MatchString(out.stdout) {
-		l.fail(fmt.Errorf("no row matches %s: %v\n%s", noReceipt, err, out))
-	}
-	l.runbookCommand("XB-O1", "hotline show ID", "ID", lost.id).expectFailure("not-found")
+	l.command("XB-O1", "hotline show", lost.id).expectFailure("not-found")
+	l.expectLostAtDeskOfXB(lost)
 	l.answerWarning(l.sendFlashWarning("XB", "XA"), "XA-O1")
 }
 
 // beginLogForWitness plays WITNESSES.md's "A witness holds another history".
 func (l *scenario) beginLogForWitness(w *litewitness.Witness) {
-	l.withoutPeersOfXB(func() { // so that no party sees more than the backup holds
-		l.backUpXB("after-revert")
-		l.stopNode("XB-1")
-	})
-	l.failOnError(os.Rename(l.path(nodeDataDir("XB-1")), l.path("forked-data")))
-	l.recoverCommandOfXB().withArgs("--from", "after-revert").
-		expectSuccess("Nothing is lost that another party has seen", "--no-backup")
-	l.recoverCommandOfXB().withArgs("--no-backup").expectFailure("of generation 1 are lost")
-	l.openNewLogOfXB("of generation 1 are lost")
-	l.runbookCommand("XB-1", "hotlined recover --no-ladder").expectSuccess()
+	l.stopNode("XB-1")
+	l.recoverCommandOfXB().expectSuccess("Generation 1 goes on", "witnesses were not asked")
+	l.recoverCommandOfXB().withArgs("--new-generation").expectFailure("our copy holds all")
+	l.openNewLogOfXB("our copy holds all")
 	l.awaitFinding("XB-1", ready.WitnessRefuses, "status 404")
 	l.operateWitness(w, "After a recovery", l.command("XB-1", "hotlined check"))
 	flash := l.sendFlashWarning("XB", "XA")
