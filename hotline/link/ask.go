@@ -145,6 +145,9 @@ func (w *nodeWays) askByDetour(ctx context.Context) (*Answer, error) {
 
 // ask sends a question, encoded as frame, over this connection.
 func (c *peerConn) ask(ctx context.Context, q *Question, frame []byte) (*Answer, error) {
+	if err := c.path.peer.line.checkMayLeave(ctx, q); err != nil {
+		return nil, err
+	}
 	if isAwaited(q) {
 		shaper.Of(c.conn).BeginExchange()
 		defer shaper.Of(c.conn).EndExchange(true)
@@ -154,6 +157,18 @@ func (c *peerConn) ask(ctx context.Context, q *Question, frame []byte) (*Answer,
 		c.incrementPeerMetric(EventBadAnswer)
 	}
 	return a, err
+}
+
+// checkMayLeave asks Config.MayLeave. It does not wrap the error, because to the caller of Ask a
+// hotline.Refusal would mean an invalid question.
+func (l *Line) checkMayLeave(ctx context.Context, q *Question) error {
+	if l.cfg.MayLeave == nil {
+		return nil
+	}
+	if err := l.cfg.MayLeave(ctx, q); err != nil {
+		return fmt.Errorf("the question is kept back: %s", err.Error())
+	}
+	return nil
 }
 
 // patienceWith returns the patience for a question that is about to leave on conn. QUIC
@@ -182,6 +197,9 @@ func (t *peerNode) askByDetour(ctx context.Context, q *Question, doubtfulToo boo
 	}
 	if len(ways) == 0 {
 		return nil, fmt.Errorf("%w: %s", ErrDown, t.node.Name)
+	}
+	if err := t.peer.line.checkMayLeave(ctx, q); err != nil {
+		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, detourTimeout)
 	defer cancel()

@@ -12,7 +12,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/shaper"
-	"example.org/hotline/hotline/sleep"
 )
 
 // peerConn is one QUIC connection to one node of a peer. Once each side has sent a hello, both may
@@ -26,8 +25,11 @@ type peerConn struct {
 	stop context.CancelCauseFunc
 	work sync.WaitGroup // counts the streams being answered
 
+	firstHello chan struct{} // closed when we have accepted the peer's first hello
+	greetNow   chan struct{} // ends the pause between two of our hellos
+
 	// Guarded by line.mu.
-	ready    bool      // whether the peer has accepted our hello message
+	ready    bool      // whether each side has accepted the other's hello
 	answered time.Time // when the peer last answered our hello message
 	heard    time.Time // when the peer last sent a valid hello message
 	process  [16]byte  // the Nonce of that message
@@ -36,12 +38,13 @@ type peerConn struct {
 
 var errDeclined = errors.New("the node answers, but its group takes no statements")
 
-// declinedPause replaces HelloInterval while a node is not accepting statements, so that we notice
-// its recovery quickly.
-const declinedPause = 3 * time.Second
+// shortPause replaces HelloInterval while the peer's node is not accepting statements, or ours is
+// unsure of its head, so that the end of either is noticed quickly.
+const shortPause = 3 * time.Second
 
 func newPeerConn(t *peerNode, conn *quic.Conn, inbound bool) *peerConn {
-	c := &peerConn{path: t, conn: conn, inbound: inbound}
+	c := &peerConn{path: t, conn: conn, inbound: inbound,
+		firstHello: make(chan struct{}), greetNow: make(chan struct{}, 1)}
 	c.ctx, c.stop = context.WithCancelCause(t.ctx)
 	return c
 }
@@ -73,33 +76,88 @@ func (c *peerConn) run() error {
 // must accept the first hello. An unanswered later hello only changes the state to StateSilent; a
 // refused one ends the connection.
 func (c *peerConn) helloLoop() error {
-	greeted := false
-	l := c.path.peer.line
-	for c.ctx.Err() == nil {
-		a, roundTrip, err := c.sendHello()
-		var refused *hotline.Refusal
-		if err != nil && (!greeted || errors.As(err, &refused)) {
+	for first := true; c.ctx.Err() == nil; first = false {
+		pause, err := c.greet(first)
+		if err != nil {
 			return err
 		}
-		pause := HelloInterval
+		select {
+		case <-time.After(c.helloInterval(pause)):
+		case <-c.greetNow:
+		case <-c.ctx.Done():
+		}
+	}
+	return context.Cause(c.ctx)
+}
+
+// greet sends the hellos that are due, and returns the pause before the next. An error ends the
+// connection.
+func (c *peerConn) greet(first bool) (pause time.Duration, _ error) {
+	l, party := c.path.peer.line, c.path.peer.party
+	hellos := c.nextHellos(first)
+	if hellos == nil {
+		return 0, hotline.Refuse(hotline.CodeInternal, "nothing to greet %s with", party)
+	}
+
+	for i, h := range hellos {
+		opens := first && i == 0
+		a, roundTrip, err := c.sendHello(h)
+		_, refused := errors.AsType[*hotline.Refusal](err)
 		switch {
-		case errors.Is(err, errDeclined):
-			pause = declinedPause
-		case !greeted && c.path.hasBeenLost():
+		case err != nil && (opens || refused):
+			return 0, err
+		case errors.Is(err, errDeclined): // the peer has read the hello all the same
+			pause = shortPause
+			continue
+		case err != nil:
+			return HelloInterval, nil
+		case opens && c.path.hasBeenLost():
 			// A node that returns may be in a recovery, and only a second hello can show that. The
 			// connections at our own start are spared it, because they all open at once.
 			pause = 0
+		case h.Unsure:
+			pause = shortPause
+		default:
+			pause = HelloInterval
 		}
-		if err == nil {
-			greeted = true
-			c.path.setConnReady(c, true)
-			if l.cfg.Greeted != nil {
-				l.cfg.Greeted(c.path.peer.party, c.path.node.Name, a, roundTrip)
-			}
+
+		// The peer's hello may prove that we have lost entries, so nothing of ours leaves before it.
+		select {
+		case <-c.firstHello:
+		case <-c.ctx.Done():
+			return 0, context.Cause(c.ctx)
 		}
-		sleep.For(c.ctx, c.helloInterval(pause))
+		c.path.setConnReady(c, true)
+		if l.cfg.Greeted != nil {
+			l.cfg.Greeted(party, c.path.node.Name, a, roundTrip)
+		}
 	}
-	return context.Cause(c.ctx)
+	return pause, nil
+}
+
+// nextHellos returns the host's hello, or nil if it has none. With a second head to show, it
+// returns several. Only the last of them may be sure, so that a peer who recovers hears both heads.
+// A connection still opens with the newest head, because the peer may use it after one hello.
+func (c *peerConn) nextHellos(first bool) []Hello {
+	cfg, party := &c.path.peer.line.cfg, c.path.peer.party
+	newest := cfg.Host.Greeting(c.ctx, party)
+	if newest == nil {
+		return nil
+	}
+	var older *Hello
+	if cfg.OlderHead != nil {
+		older = cfg.OlderHead(party, *newest)
+	}
+	if older == nil {
+		return []Hello{*newest}
+	}
+
+	list := []Hello{*newest, *older, *newest}
+	list[0].Unsure, list[1].Unsure = true, true
+	if first {
+		return list
+	}
+	return list[1:]
 }
 
 // helloInterval returns the pause between two hellos: minimum, or longer on a line so narrow that
@@ -111,14 +169,9 @@ func (c *peerConn) helloInterval(minimum time.Duration) time.Duration {
 // sendHello sends one hello and returns the answer and the round-trip time. A Refusal means that
 // the peer, or our node, refuses the connection. After any other error the peer's decision is
 // unknown.
-func (c *peerConn) sendHello() (a *Answer, roundTrip time.Duration, err error) {
+func (c *peerConn) sendHello(own Hello) (a *Answer, roundTrip time.Duration, err error) {
 	p := c.path.peer
 	l := p.line
-	h := l.cfg.Host.Greeting(c.ctx, p.party)
-	if h == nil {
-		return nil, 0, hotline.Refuse(hotline.CodeInternal, "nothing to greet %s with", p.party)
-	}
-	own := *h
 	own.Party, own.Node = l.cfg.Party, l.cfg.Node
 	frame, err := EncodeQuestion(&Question{Hello: &own})
 	if err != nil {
@@ -210,6 +263,7 @@ func (c *peerConn) awaitHello() bool {
 		c.sendAnswer(s, shaper.Hello, a)
 		if a.Code == "" {
 			c.closeDialledIfRestarted()
+			close(c.firstHello)
 			return true
 		}
 	}

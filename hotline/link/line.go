@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/shaper"
+	"example.org/hotline/hotline/internal/wake"
 )
 
 // Peer is another party with its nodes from the directory in force.
@@ -108,6 +109,15 @@ type Config struct {
 	// holds the peer's clock and the newest head of our log that the peer knows. Greeted must not
 	// block.
 	Greeted func(to hotline.Party, node string, a *Answer, roundTrip time.Duration)
+	// OlderHead, if set, returns our hello with a second head of the peer's log in place of the
+	// newest, or nil. Our hellos then alternate the two. OlderHead must not block.
+	OlderHead func(to hotline.Party, newest Hello) *Hello
+	// AllLost, if set, is called when the last open path to any peer closes. It must not block.
+	AllLost func()
+	// MayLeave, if set, is called just before a question takes a connection or a detour, and keeps
+	// it back with an error. A question can outlast the connection for which it was made, and the
+	// hello on the next one may speak against it. MayLeave may block for a few seconds.
+	MayLeave func(ctx context.Context, q *Question) error
 }
 
 // Errors of Ask after a failed exchange. The outcome at the peer is unknown.
@@ -265,6 +275,46 @@ func (l *Line) Down(to hotline.Party) bool {
 	down := p != nil && !slices.ContainsFunc(p.paths, func(t *peerNode) bool { return t.up || t.lastErr == nil })
 	l.mu.Unlock()
 	return down && len(l.detours(l.ctx, to, false)) == 0
+}
+
+// hasOpenPath reports whether any node of any peer is connected. l.mu is held.
+func (l *Line) hasOpenPath() bool {
+	for _, p := range l.peers {
+		if slices.ContainsFunc(p.paths, func(t *peerNode) bool { return t.up }) {
+			return true
+		}
+	}
+	return false
+}
+
+// Greet repeats our hello to a peer now, and not at the end of HelloInterval.
+func (l *Line) Greet(to hotline.Party) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.peers[to] == nil {
+		return
+	}
+	for _, t := range l.peers[to].paths {
+		for _, c := range t.readyConns(false) {
+			wake.Up(c.greetNow)
+		}
+	}
+}
+
+// Reconnect replaces the connections to all peers, which is the only way to make them say hello.
+// It spares a narrow line, where a handshake takes up to a minute.
+func (l *Line) Reconnect() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, p := range l.peers {
+		for _, t := range p.paths {
+			for _, c := range t.readyConns(false) {
+				if shaper.Of(c.conn).TransmissionTime(longestHello) == 0 {
+					c.stop(&closeCause{CloseSuperseded})
+				}
+			}
+		}
+	}
 }
 
 // pathByIndex returns the i-th path to a peer.

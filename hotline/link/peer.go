@@ -118,8 +118,8 @@ func (t *peerNode) acquireQuestionSlot(ctx context.Context, flash bool) (leave f
 	}
 }
 
-// readyConns returns the connections on which the peer has accepted our hello, the one to try first
-// in front. If needEnvelopes is set, they must be ALPN2 connections. line.mu is held.
+// readyConns returns the connections on which both hellos were accepted, the one to try first in
+// front. If needEnvelopes is set, they must be ALPN2 connections. line.mu is held.
 func (t *peerNode) readyConns(needEnvelopes bool) []*peerConn {
 	conns := []*peerConn{t.dialled, t.accepted}
 	if t.accepted == t.overtook {
@@ -194,8 +194,8 @@ func (t *peerNode) serveDialledConn(conn *quic.Conn) error {
 	return err
 }
 
-// errMoved means that we closed a connection because our Dialer has a better way to the node, or
-// because the node has restarted.
+// errMoved means that we closed a connection because our Dialer has a better way to the node,
+// because the node has restarted, or for Line.Reconnect.
 var errMoved = errors.New("the connection is to be dialled again at once")
 
 // recordError records why the path is down.
@@ -254,9 +254,13 @@ func (t *peerNode) setConnReady(c *peerConn, ready bool) {
 		t.lastErr = nil
 	}
 	index := slices.Index(t.peer.paths, t)
+	wasLast := changed && !up && !l.hasOpenPath()
 	l.mu.Unlock()
 	if !changed {
 		return
+	}
+	if wasLast && l.cfg.AllLost != nil {
+		l.cfg.AllLost()
 	}
 	l.log.Info("path changed", "peer", t.peer.party, "node", t.node.Name, "up", up)
 	if group := c.conn.ConnectionState().TLS.CurveID; up && group != tls.X25519MLKEM768 {
@@ -338,7 +342,7 @@ func (t *peerNode) status(now time.Time) NodeStatus {
 			s.KeyExchange = c.conn.ConnectionState().TLS.CurveID
 		}
 		declined = declined || c.declined
-		if now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, shaper.Hello) {
+		if c.ready && now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, shaper.Hello) {
 			s.State = StateUp
 		}
 		if c.answered.After(s.Answered) {

@@ -82,6 +82,7 @@ type station struct {
 	up      map[hotline.Party]map[int]bool
 	counts  map[string]int
 	hellos  map[hotline.Party]int
+	heard   []Hello // all hellos of the peers
 	greeted map[hotline.Party]*Answer
 	trip    time.Duration // of the newest hello
 	reading time.Duration // time that Greeting takes
@@ -317,9 +318,10 @@ func (s *station) Checkpoint(_ context.Context, from hotline.Party, raw []byte) 
 	return &Answer{Cosignature: append([]byte(from), raw...)}
 }
 
-func (s *station) Hello(from hotline.Party, _ string, _ *Hello) *Answer {
+func (s *station) Hello(from hotline.Party, _ string, h *Hello) *Answer {
 	s.mu.Lock()
 	s.hellos[from]++
+	s.heard = append(s.heard, *h)
 	code, mute := s.refuse, s.mute
 	s.mu.Unlock()
 	s.bell.strike()

@@ -239,7 +239,7 @@ func TestPeerThatTakesNoStatementsIsSilent(t *testing.T) {
 			t.Fatalf("status %+v", n)
 		}
 		b.declines.Store(false)
-		time.Sleep(declinedPause + time.Second)
+		time.Sleep(shortPause + time.Second)
 		if n := a.line.Status()[0].Nodes[0]; n.State != StateUp {
 			t.Fatalf("status %+v", n)
 		}
