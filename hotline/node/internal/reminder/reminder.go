@@ -8,6 +8,7 @@ package reminder
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -52,6 +53,12 @@ func PagesNobody(f ready.Finding) bool {
 		f.Code == "leaving" || f.Code == "left"
 }
 
+// isUnprovenClaim reports whether a finding rests on the unsigned word of another party or a
+// witness, who could make it come and go. Such a finding is not paged sooner for having been absent.
+func isUnprovenClaim(f *ready.Finding) bool {
+	return f.Code == ready.LogDisputed || f.Code == ready.WitnessRefuses
+}
+
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
 type Schedule struct {
 	known  map[string]*history
@@ -66,6 +73,9 @@ type Schedule struct {
 	checked    time.Time // of the last call of DueFindings
 	clockPages int
 	clockSeen  time.Time // when clockContradicted was last found
+
+	// claims holds when each unproven claim may be paged next, by findingKey. It outlasts the history.
+	claims map[string]time.Time
 }
 
 // history holds when one finding was seen and is paged next. It is kept for usualGap after the
@@ -104,13 +114,14 @@ func findingKey(f *ready.Finding) string {
 func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage []ready.Finding) {
 	// A clock that was set back must not put off the next page.
 	if s.known == nil || s.checked.Sub(now) > urgentGap {
-		*s = Schedule{known: map[string]*history{}}
+		*s = Schedule{known: map[string]*history{}, claims: map[string]time.Time{}}
 	}
+	maps.DeleteFunc(s.claims, func(_ string, next time.Time) bool { return !now.Before(next) })
 	s.checked = now
 	due, gap := false, usualGap
 	returned := false
 	for _, f := range s.thatPage(current, now) {
-		h := cmp.Or(s.known[findingKey(&f)], &history{})
+		h := cmp.Or(s.known[findingKey(&f)], &history{next: s.claims[findingKey(&f)]})
 		s.known[findingKey(&f)] = h
 		if h.seen = now; h.since.IsZero() {
 			h.since = now
@@ -183,6 +194,9 @@ func (s *Schedule) RecordPage(findings []ready.Finding, now time.Time) {
 			again = min(again, max(untilLastDays, 24*time.Hour))
 		}
 		s.known[findingKey(&f)].next = now.Add(again)
+		if isUnprovenClaim(&f) {
+			s.claims[findingKey(&f)] = now.Add(again)
+		}
 		if f.Severity == ready.Broken {
 			s.broken = append(s.broken, f.Code)
 		}

@@ -45,6 +45,12 @@ func TestPagesAreFew(t *testing.T) {
 			return []ready.Finding{down}
 		}, 2},
 		{"weekly, then daily for the last two weeks", 90 * day, always(ending), 11 + 14},
+		{"a dispute that another party switches on and off for three days", 3 * day, func(at time.Duration) []ready.Finding {
+			if at%time.Hour < 30*time.Minute {
+				return []ready.Finding{ready.LogDisputed.Finding("XB refuses")}
+			}
+			return nil
+		}, 3},
 		{"another line every two minutes", time.Hour, func(at time.Duration) []ready.Finding {
 			f := down
 			f.About = []string{fmt.Sprint(int(at / (2 * time.Minute)))}
