@@ -215,6 +215,7 @@ func TestOldDiskRefusesNoNewKeyForItsGroup(t *testing.T) {
 		a.changeOfficer(t, 3, "L2", func(o *hotline.Officer) { o.Key = key.Public() })
 		a.stop(t, 0)
 		a.cfgs[0].Data = t.TempDir()
+		removeHasRunMark(t, a.cfgs[0])
 		a.nodes[0] = w.start(a.cfgs[0])
 		until(t, "the other nodes have a leader", func() bool {
 			r, err := a.ask(t, 1, &desk.Request{Status: &desk.StatusRequest{}})

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/composer"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
@@ -47,6 +48,8 @@ func (n *Node) initSigning() error {
 		Log: n.log, Now: n.now}
 	n.heads = &heads.Guard{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
 		Current: func() bool { return n.isStarted() && n.group.Current() }}
+	n.hold = &heads.Hold{Peers: func() []link.Peer { return n.roster.Get().Peers }, Clocks: n.opt.readings,
+		Reconnect: func() { n.peers.line.Reconnect() }}
 	err := n.heads.LoadRecoveryState(n.cfg.Data)
 	n.roster.InstallInitialRoster(n.heads.Restored)
 	return err
@@ -133,6 +136,7 @@ func (n *Node) delayWrite() {
 func (n *Node) fetchHistoryFlushStoreLoop(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		err := n.group.FetchHistory(ctx)
+		n.hold.CheckClock()
 		n.heads.LogMaySignChanges()
 		n.heads.SaveUnmatched()
 		if err := errors.Join(err, n.store.Flush()); err != nil {

@@ -79,7 +79,8 @@ type sender struct {
 	sendingDocuments bool               // whether documents that the peer lacks are being sent
 	documentsSent    time.Time
 	refusal          amendmentRefusal
-	unverified       string // why the peer cannot verify our statements, until it receipts one
+	unverified       string       // why the peer cannot verify our statements, until it receipts one
+	disputed         []hotline.ID // see trackDispute
 }
 
 // attemptKey identifies the attempts to send one statement to one node.
@@ -308,6 +309,7 @@ func (x *sender) sendStatement(a link.Attempt) (out link.Outcome, leader string)
 	if answer != nil {
 		leader = answer.Leader
 		x.trackUnverified(answer)
+		x.trackDispute(a.ID, answer)
 	}
 	switch out {
 	case link.Receipted:

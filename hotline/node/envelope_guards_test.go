@@ -93,7 +93,7 @@ func newTestRelay(t *testing.T, w *nodetest.World) *relay {
 	refused := newRefusalCounter()
 	pr := &prover{store: n.Store, keys: n.Keys(), maySign: func() error { return nil }}
 	rv := &receiver{party: "XA", store: n.Store, prover: pr, log: nodetest.Log, now: nodetest.Now,
-		refused: refused, group: n.Group}
+		refused: refused, group: n.Group, maySign: pr.maySign}
 	n.Answer(func(r *group.Request) *group.Reply {
 		return rv.commitStatement(t.Context(), r.From, newReceiveCommand(r.Deliver))
 	})

@@ -89,8 +89,9 @@ func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 	})
 }
 
-// Promise: the only node of a party that starts before its volume is mounted signs nothing, and
-// first sends the technician to the volume. With the volume it works again.
+// Promise: even without the mark beside its keys, the only node of a party that starts before its
+// volume is mounted signs nothing, and first sends the technician to the volume. With the volume it
+// works again.
 func TestEmptyDataDirectoryPointsToTheVolume(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
@@ -103,6 +104,7 @@ func TestEmptyDataDirectoryPointsToTheVolume(t *testing.T) {
 		a.stop(t, 0)
 		unmounted := *a.cfgs[0]
 		unmounted.Data = t.TempDir()
+		removeHasRunMark(t, &unmounted)
 		a.nodes[0] = w.startWith(&unmounted, node.Options{})
 		until(t, "cannot-sign", func() bool { return finding(a.nodes[0], ready.CannotSign) != nil })
 		advice, _, _ := strings.Cut(finding(a.nodes[0], ready.CannotSign).Fix, "replace")

@@ -87,6 +87,7 @@ type Node struct {
 	keys     *keyring.Keyring
 	rotation *keyring.Rotation
 	heads    *heads.Guard
+	hold     *heads.Hold
 	members  *membership.Manager
 	moves    membership.AddressCheck
 	joining  membership.ObstacleCheck
@@ -159,6 +160,9 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	if err = n.loadDocumentsAndSecrets(restart); err == nil {
 		bootstrap, err = mayBootstrap(n.cfg, restart, len(n.docs.OwnDirectoryInFolder().Nodes))
 	}
+	if bootstrap && !restart {
+		err = refuseSecondLog(n.cfg, n.docs)
+	}
 	if restart && err == nil {
 		err = refuseDataFromBeforeGrowth(n.cfg, n.docs)
 	}
@@ -214,6 +218,7 @@ func (n *Node) joinGroup(bootstrap bool) error {
 	if err := removeBootstrapMarker(n.cfg); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
+	n.markAsRun()
 	if err := n.openServices(); err != nil {
 		return err
 	}
@@ -223,6 +228,7 @@ func (n *Node) joinGroup(bootstrap bool) error {
 
 // start lets requests in, and starts the loops that run on every node, leader or not.
 func (n *Node) start() {
+	n.hold.Start()
 	close(n.started)
 	n.applyRoster()
 	n.startGoroutine(n.pulse.Run)

@@ -93,6 +93,7 @@ func TestRealOutsideWitness(t *testing.T) {
 	a.stop(t, 0)
 	b.stop(t, 0)
 	a.cfgs[0].Data = t.TempDir()
+	removeHasRunMark(t, a.cfgs[0])
 	a.nodes[0] = w.start(a.cfgs[0])
 	awaitFindingText(t, a.nodes[0], ready.WitnessRefuses, "our log has been forked")
 	for n := 0; a.status(t).Size <= size; n++ {

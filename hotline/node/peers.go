@@ -58,7 +58,8 @@ func (n *Node) openGatewayAndSocket() (err error) {
 	p.line = link.New(link.Config{Party: n.docs.Party, Node: n.cfg.Node, Host: n, Witness: n,
 		Carrier: n, Keeper: n, Dialer: p.endpoint, Logger: n.log, Rate: n.cfg.Limits.PeerRate,
 		Burst: n.cfg.Limits.PeerBurst, Changed: p.deliverer.notifyPathChange, Greeted: p.lines.recordHello,
-		Taking: n.canAcceptStatements, Detours: p.carrier.Detours})
+		Taking: n.canAcceptStatements, Detours: p.carrier.Detours,
+		OlderHead: n.helloWithOlderHead, AllLost: n.hold.NoteLostLines, MayLeave: n.checkMayLeave})
 	n.wirePeers()
 	return p.endpoint.Start(n.serveConn)
 }
@@ -68,9 +69,9 @@ func (n *Node) openGatewayAndSocket() (err error) {
 func (n *Node) wirePeers() {
 	p := &n.peers
 	party, m := n.docs.Party, n.metrics
-	p.prover = prover{store: n.store, maySign: n.heads.MaySign, keys: n.keys, fatal: n.fatal}
+	p.prover = prover{store: n.store, maySign: n.awaitMaySign, keys: n.keys, fatal: n.fatal}
 	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
-		refused: m.refused, group: n.group,
+		refused: m.refused, group: n.group, maySign: n.heads.MaySign,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	p.carrier = deputy.Carrier{Group: n.group, Line: p.line, Roster: n.roster, Log: n.log, MaySign: n.heads.MaySign,
 		CanCarry: n.local.poller.CanCarry}

@@ -26,6 +26,7 @@ type receiver struct {
 	now     func() hotline.Time
 	refused *prometheus.CounterVec
 	group   *group.Group
+	maySign func() error
 
 	warnings warningLimiter
 
@@ -52,6 +53,12 @@ func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, metr
 			return rv.refuseDelivery(metricLabel, err)
 		}
 		t = rv.group.AskLeader(ctx, &group.Request{Deliver: d, From: from, Parsed: c})
+	}
+	if len(t.Receipt) > 0 {
+		// This node may have heard of lost entries from a peer that the leader cannot reach.
+		if err := rv.maySign(); hotline.CodeOf(err) == hotline.CodeBehind {
+			t = group.Refusal(err)
+		}
 	}
 	if t.Code != "" && t.Code != hotline.CodeNeed && !group.IsTransient(t.Err()) {
 		return rv.refuseDelivery(metricLabel, t.Err())

@@ -126,7 +126,11 @@ func (n *Node) applyRoster() {
 
 // Hello answers a peer's greeting. It refuses a peer with another convention.
 func (n *Node) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
-	return n.heads.AnswerHello(from, h)
+	a := n.heads.AnswerHello(from, h)
+	if a.Code == "" {
+		n.hold.NoteHello(from, h)
+	}
+	return a
 }
 
 // Greeting returns this node's hello for a new connection.

@@ -28,12 +28,30 @@ type simulation struct {
 	hosts   int
 	servers map[string]*pipeListener // by address
 	cuts    map[[2]string]bool       // by the addresses of sender and receiver
+	delays  map[string]time.Duration // where each address lies on a line, in travel time
 }
 
 func (s *simulation) route(from, to *net.UDPAddr) (time.Duration, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return time.Millisecond, !s.cuts[[2]string{from.String(), to.String()}]
+	delay := time.Millisecond + (s.delays[from.String()] - s.delays[to.String()]).Abs()
+	return delay, !s.cuts[[2]string{from.String(), to.String()}]
+}
+
+// moveAway delays the packets between a party and those that have not moved.
+func (s *simulation) moveAway(p *party, delay time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, c := range p.cfgs {
+		s.delays[c.Listen] = delay
+	}
+}
+
+// mendCuts undoes each cutOff.
+func (s *simulation) mendCuts() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	clear(s.cuts)
 }
 
 // cutOff drops all packets between one node and the nodes of a party.
@@ -57,7 +75,8 @@ func simulate(t *testing.T, test func(t *testing.T)) {
 	synctest.Test(t, func(t *testing.T) {
 		// A bubble begins in the year 2000, when no key is valid.
 		time.Sleep(time.Until(time.UnixMilli(int64(hotlinetest.Epoch)).Add(24 * time.Hour)))
-		s := &simulation{servers: map[string]*pipeListener{}, cuts: map[[2]string]bool{}}
+		s := &simulation{servers: map[string]*pipeListener{}, cuts: map[[2]string]bool{},
+			delays: map[string]time.Duration{}}
 		s.packets = virtual.NewPackets(s.route)
 		simulations.Store(t, s)
 		t.Cleanup(func() {

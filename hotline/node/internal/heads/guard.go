@@ -7,6 +7,9 @@
 // extend that head, this node lacks entries that our party has signed. [Guard.MaySign] then forbids
 // it to sign or write anything, also after a restart (saved.go).
 //
+// A node that has just gone back in time has not heard its peers yet. So a [Hold] delays its
+// signatures for a moment whenever that may have happened.
+//
 // We do the same for our peers, with the heads that the ledger keeps (ledger.Head). A node that is
 // behind its own leader says so in its hello, because it may not have the newest head yet.
 //
@@ -16,6 +19,8 @@
 package heads
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -102,6 +107,13 @@ func (h *provenHead) isUnmatched(generation uint64) bool {
 	return !h.fits && !h.excused && generation <= h.Generation
 }
 
+// compare orders heads from old to new. Of two with the same size a checkpoint counts as the newer,
+// because a party that has cosigned one refuses a log that is closed at the other.
+func (h *provenHead) compare(other *provenHead) int {
+	return cmp.Or(cmp.Compare(h.Generation, other.Generation), cmp.Compare(h.Size, other.Size),
+		cmp.Compare(len(h.Checkpoint), len(other.Checkpoint)), bytes.Compare(h.Root, other.Root))
+}
+
 // prove finds the log key of ours that has signed a head.
 func (g *Guard) prove(h *recovery.Head) (*provenHead, error) {
 	own, convention, logKeys := g.Docs.Party, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys()
@@ -113,23 +125,29 @@ func (g *Guard) prove(h *recovery.Head) (*provenHead, error) {
 	return nil, h.Verify(own, convention, logKeys)
 }
 
-// keep remembers a head, unless the peer has shown a newer one under the same key. The heads of one
-// key hide none of another. The oldest head that our log does not extend stays too, because the
-// newer one may be of our fork. The caller holds g.mu.
+// maxUnmatched limits the heads of one peer under one key that wait beside its newest.
+const maxUnmatched = 3
+
+// keep remembers a head. Of each peer and key, the newest head stays, and so do the oldest that our
+// log is not known to extend: the newest may be of our fork. The heads of one key hide none of
+// another. The caller holds g.mu.
 func (g *Guard) keep(from hotline.Party, h *provenHead) {
-	var list []*provenHead
-	hasUnmatched := false
+	list, sameKey := []*provenHead{}, []*provenHead{h}
 	for _, old := range g.newest[from] {
 		switch {
 		case old.key != h.key:
 			list = append(list, old)
-		case !old.Older(&h.Head):
+		case old.compare(h) == 0:
 			return
-		case old.isUnmatched(h.Generation) && !hasUnmatched:
-			list, hasUnmatched = append(list, old), true
+		default:
+			sameKey = append(sameKey, old)
 		}
 	}
-	g.newest[from] = append(list, h)
+
+	slices.SortFunc(sameKey, (*provenHead).compare)
+	newest, older := sameKey[len(sameKey)-1], sameKey[:len(sameKey)-1]
+	older = slices.DeleteFunc(older, func(old *provenHead) bool { return !old.isUnmatched(newest.Generation) })
+	g.newest[from] = append(append(list, older[:min(len(older), maxUnmatched)]...), newest)
 }
 
 // MaySign returns nil if this node may sign and write. While the log is replaying after a start,
@@ -254,7 +272,7 @@ func (g *Guard) compare(p hotline.Party, h *provenHead, generation, size uint64)
 // refuses a generation that cuts that head off all the same. The caller holds g.mu.
 func (g *Guard) largest(p hotline.Party) (largest *provenHead) {
 	for _, h := range g.newest[p] {
-		if largest == nil || largest.Older(&h.Head) {
+		if largest == nil || largest.compare(h) < 0 {
 			largest = h
 		}
 	}

@@ -83,47 +83,88 @@ func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
 	return g.prove(&h)
 }
 
+// peerHeads holds the two heads of a peer's log that our ledger keeps, and what verifies them.
+type peerHeads struct {
+	peer       hotline.Party
+	logged     ledger.Head // of its newest tender or receipt in our log
+	cosigned   ledger.Cosigned
+	logKeys    []keys.Public
+	convention hotline.ID
+}
+
+func (g *Guard) headsOf(peer hotline.Party) *peerHeads {
+	x := &peerHeads{peer: peer}
+	g.Store.View(func(s *ledger.State) {
+		if p := s.Pair(peer); p != nil {
+			x.logged = p.Head
+		}
+		x.cosigned, x.logKeys, x.convention = s.Cosigned(peer), s.LogKeys(peer), s.ConventionID()
+	})
+	return x
+}
+
 // addPeerHeadToHello adds to a hello the newest head of the peer's log that this node can prove. It
 // returns false if there may be a newer head that this node cannot prove.
 func (g *Guard) addPeerHeadToHello(peer hotline.Party, h *link.Hello) (isNewest bool) {
-	var known ledger.Head
-	var cosigned ledger.Cosigned
-	var log []keys.Public
-	var convention hotline.ID
-	g.Store.View(func(s *ledger.State) {
-		if p := s.Pair(peer); p != nil {
-			known = p.Head
-		}
-		cosigned, log, convention = s.Cosigned(peer), s.LogKeys(peer), s.ConventionID()
-	})
+	x := g.headsOf(peer)
 	if g.Store.Complete() != nil {
 		return false
 	}
-	newer := cosigned.Generation > known.Generation || cosigned.Generation == known.Generation &&
-		cosigned.Size > known.Size
-	if newer {
-		generation, c, err := verifyCheckpoint(peer, cosigned.Note, log)
-		if err == nil {
-			h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(peer), generation), Size: c.Size, Root: c.Root}
-			h.Checkpoint = cosigned.Note
-			return true
-		}
+	cosignedIsNewer := x.cosigned.Generation > x.logged.Generation ||
+		x.cosigned.Generation == x.logged.Generation && x.cosigned.Size > x.logged.Size
+	if cosignedIsNewer && x.addCosignedHead(h) {
+		return true
 	}
-	if known.Size == 0 {
-		return !newer
+	return (x.logged.Size == 0 || g.addLoggedHead(x, h)) && !cosignedIsNewer
+}
+
+// WithOlderHead returns a hello with the other of the two heads that we hold of a peer's log, or nil
+// if there is none to add. Show it to a peer with two histories: the newest head may be of the one
+// that the peer has now, and then only the older one proves the fork to it.
+func (g *Guard) WithOlderHead(peer hotline.Party, newest link.Hello) *link.Hello {
+	x := g.headsOf(peer)
+	if newest.Head == nil || x.logged.Generation != x.cosigned.Generation {
+		return nil
 	}
-	raw, leaf, err := g.readPeerTenderOrReceipt(known.Entry)
+
+	h := newest
+	h.Head, h.Proof, h.Checkpoint = nil, nil, nil
+	if newest.Proof != nil {
+		x.addCosignedHead(&h)
+	} else {
+		g.addLoggedHead(x, &h)
+	}
+	if h.Head == nil || *h.Head == *newest.Head {
+		return nil
+	}
+	return &h
+}
+
+// addCosignedHead adds the checkpoint that we have cosigned, and reports whether it can be proven.
+func (x *peerHeads) addCosignedHead(h *link.Hello) bool {
+	generation, c, err := verifyCheckpoint(x.peer, x.cosigned.Note, x.logKeys)
 	if err != nil {
-		g.Log.Warn("the newest head of a peer cannot be proven", "peer", peer, "entry", known.Entry, "why", err)
 		return false
 	}
-	root, err := verifyHead(raw, leaf, convention, log)
+	h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(x.peer), generation), Size: c.Size, Root: c.Root}
+	h.Checkpoint = x.cosigned.Note
+	return true
+}
+
+// addLoggedHead adds the head of the peer's tender or receipt, and reports whether it can be proven.
+func (g *Guard) addLoggedHead(x *peerHeads, h *link.Hello) bool {
+	raw, leaf, err := g.readPeerTenderOrReceipt(x.logged.Entry)
+	if err != nil {
+		g.Log.Warn("the newest head of a peer cannot be proven", "peer", x.peer, "entry", x.logged.Entry, "why", err)
+		return false
+	}
+	root, err := verifyHead(raw, leaf, x.convention, x.logKeys)
 	if err != nil {
 		return false // signed with a log key that the ledger no longer remembers
 	}
-	h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(peer), known.Generation), Size: known.Size, Root: root}
+	h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(x.peer), x.logged.Generation), Size: x.logged.Size, Root: root}
 	h.Proof = &link.HeadProof{Leaf: leaf, Receipt: raw}
-	return !newer
+	return true
 }
 
 // verifyCheckpoint reads a checkpoint of p's log, signed with one of these keys.

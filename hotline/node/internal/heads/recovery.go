@@ -16,17 +16,22 @@ import (
 func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for p := range g.newest {
-		h := g.largest(p)
-		if old := r.Heads[p]; old == nil || old.Older(&h.Head) {
+	var shown []*recovery.Head
+	for p, list := range g.newest {
+		for _, h := range list {
+			shown = append(shown, &h.Head)
+		}
+		h, old := g.largest(p), r.Heads[p]
+		if old != nil {
+			shown = append(shown, old)
+		}
+		if old == nil || h.compare(&provenHead{Head: *old}) > 0 {
 			r.Heads[p] = &h.Head
 		}
 		r.Generation = max(r.Generation, h.Generation)
-		if h.Generation == r.Generation && h.Size <= r.EntriesInBackup() {
-			root, err := g.Store.RootAt(h.Size)
-			r.Diverges = r.Diverges || err == nil && !slices.Equal(root[:], h.Root)
-		}
 	}
+	r.Diverges = r.Diverges || g.showTwoHistories(r, append(shown, r.SignedHeads()...))
+
 	for p := range g.answered {
 		if _, ok := r.Heads[p]; !ok {
 			r.Heads[p] = nil
@@ -39,6 +44,27 @@ func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
 			r.NoHead = append(r.NoHead, p)
 		}
 	}
+}
+
+// showTwoHistories reports whether a head of the lost generation contradicts the restored log, or
+// another of these heads. Beyond the end of that log, only heads of equal size can be compared.
+func (g *Guard) showTwoHistories(r *recovery.Record, shown []*recovery.Head) bool {
+	roots := map[uint64][]byte{} // by size
+	for _, h := range shown {
+		if h.Generation != r.Generation || h == r.Backup {
+			continue
+		}
+		if h.Size <= r.EntriesInBackup() {
+			if root, err := g.Store.RootAt(h.Size); err == nil {
+				roots[h.Size] = root[:]
+			}
+		}
+		if root, known := roots[h.Size]; known && !slices.Equal(root, h.Root) {
+			return true
+		}
+		roots[h.Size] = h.Root
+	}
+	return false
 }
 
 // NamesNoHead reports whether a party has said hello, but only with field 9 and without a head. So

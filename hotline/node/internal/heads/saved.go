@@ -20,7 +20,7 @@ import (
 // and a recovery both leave it behind. Older releases ignore it.
 const savedFile = "unmatched-heads.json"
 
-// maxSavedFile leaves room for two checkpoints of the largest size from each of 192 peers.
+// maxSavedFile leaves ample room for the heads that keep holds of each of 192 peers.
 const maxSavedFile = 80 << 20
 
 // savedHeads is the content of savedFile.

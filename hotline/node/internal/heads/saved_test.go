@@ -83,14 +83,14 @@ func TestLongerHeadOfTheForkHidesNoProof(t *testing.T) {
 		n, dir := w.Alone(), t.TempDir()
 		g := startGuard(t, n, dir)
 		g.AnswerHello("XB", helloWithHead(t, w, n.Store.Size(), tlog.Hash{1}))
-		for range 3 {
+		for range 2 * maxUnmatched {
 			n.Submit(w.A.Text(nodetest.Now(), "XB", "words"))
 			g.AnswerHello("XB", helloWithHeadOf(t, w, n))
 		}
 		g.SaveUnmatched()
 		expectMaySign(t, "after the longer heads", g, hotline.CodeBehind)
 		expectMaySign(t, "after a restart", startGuard(t, n, dir), hotline.CodeBehind)
-		if held := len(g.newest["XB"]); held > 2 {
+		if held := len(g.newest["XB"]); held > maxUnmatched+1 {
 			t.Errorf("%d heads of one peer and key are held", held)
 		}
 	})

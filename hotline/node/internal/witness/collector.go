@@ -70,6 +70,10 @@ type Collector struct {
 
 	anchor  *hotline.Anchor // the newest anchor, or nil
 	offered time.Time       // when the anchor was last attached to a command
+
+	// disputes holds the witnesses that have claimed another history of our log in this term, and
+	// have cosigned nothing since.
+	disputes map[hotline.Party]bool
 }
 
 // LoadSavedCheckpoint loads the cosigned checkpoint that was saved in the data directory. Call it
@@ -141,6 +145,7 @@ type witnessSchedule struct {
 func (co *Collector) Run(ctx context.Context) {
 	a := &witnessSchedule{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh),
 		wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
+	defer co.forgetDisputes()
 	for ctx.Err() == nil {
 		grown := co.Store.Grown()
 		made := co.startCosigningRound(a)
@@ -309,7 +314,8 @@ func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigni
 		if oldSize > r.checkpoint.Size {
 			co.Log.Error("a witness has cosigned entries of this log that this node lacks", "witness",
 				p, "cosigned", oldSize, "here", r.checkpoint.Size)
-			return nil, oldSize, true
+			co.setDispute(p, true)
+			return nil, 0, true // the size is only its word, so it is asked anew for the next checkpoint
 		}
 		if oldSize > 0 && oldSize < r.checkpoint.Size {
 			var err error
@@ -329,6 +335,7 @@ func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigni
 				co.Log.Warn("the answer of a witness holds no valid cosignature", "witness", p, "why", err)
 				return nil, oldSize, true
 			}
+			co.setDispute(p, false)
 			return a.Cosignature, r.checkpoint.Size, false
 		case hotline.CodeConflict:
 			if path, oldSize = by, 0; a.Head != nil && a.Head.Origin == r.checkpoint.Origin {
@@ -336,6 +343,9 @@ func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *cosigni
 			}
 		case hotline.CodeInconsistent, hotline.CodeMalformed:
 			co.Log.Error("a witness refuses a checkpoint of this log", "witness", p, "code", a.Code, "why", a.Text)
+			if a.Code == hotline.CodeInconsistent {
+				co.setDispute(p, true)
+			}
 			return nil, oldSize, true
 		default:
 			path = by + 1

@@ -29,7 +29,8 @@ const (
 	proofSuffix    = ".proof"
 )
 
-// maxForks limits how many forks are saved; the first few are evidence enough.
+// maxForks limits how many forks are saved; the first few are evidence enough. The first of each
+// party is saved all the same, or one party could hide those of all others.
 const maxForks = 16
 
 // listForks returns the names of the saved forks that have a file with this extension.
@@ -42,8 +43,8 @@ func (w *Witness) listForks(fileExtension string) (names []string) {
 }
 
 // SaveFork saves a peer's checkpoint that contradicts the one we cosigned, together with that one.
-// The peer's log key has signed both.
-func (w *Witness) SaveFork(from hotline.Party, checkpoint []byte, contradiction string) {
+// The peer's log key has signed both. It reports whether the checkpoint is new evidence.
+func (w *Witness) SaveFork(from hotline.Party, checkpoint []byte, contradiction string) (isNew bool) {
 	w.Log.Error("a peer shows a history of its log that contradicts the one cosigned here", "peer", from, "why", contradiction)
 	var known ledger.Cosigned
 	var conventions []*hotline.SignedConvention
@@ -55,8 +56,8 @@ func (w *Witness) SaveFork(from hotline.Party, checkpoint []byte, contradiction 
 	defer w.mu.Unlock()
 	sum := sha256.Sum256(checkpoint)
 	name := fmt.Sprintf("%s-%x", from, sum[:8])
-	if len(w.forks) >= maxForks || slices.Contains(w.forks, name) {
-		return
+	if len(w.forks) >= maxForks && w.hasForked(from) || slices.Contains(w.forks, name) {
+		return false
 	}
 	proof, unproven := buildForkProof(conventions, directories, &known, checkpoint)
 	err := keys.MkdirAll(w.dir, 0o700)
@@ -79,6 +80,19 @@ func (w *Witness) SaveFork(from hotline.Party, checkpoint []byte, contradiction 
 	case err == nil:
 		w.proven = append(w.proven, name)
 	}
+	return true
+}
+
+// HasForked reports whether this node has saved a fork of a peer's log.
+func (w *Witness) HasForked(p hotline.Party) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.hasForked(p)
+}
+
+// hasForked is HasForked for a caller that holds w.mu.
+func (w *Witness) hasForked(p hotline.Party) bool {
+	return slices.ContainsFunc(w.forks, func(name string) bool { return strings.HasPrefix(name, string(p)+"-") })
 }
 
 // buildForkProof builds a proof of a fork from the checkpoint that we cosigned and the peer's
