@@ -175,6 +175,8 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))
+	addAboutParties(ready.LogDisputed, n.peers.deliverer.disputeAlarms())
+	addAboutParties(ready.LogDisputed, n.local.collector.DisputeAlarms())
 	addAboutParties("directory-differs", n.peers.deliverer.directoryDiffersAlarms())
 	addAboutParties(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms())
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)

@@ -235,7 +235,7 @@ func (n *Node) openWitnessServices() error {
 		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line, Roster: n.roster, MaySign: n.heads.MaySign,
 		CommitCosignedHeads: n.local.witness.CommitCosignedHeads, Answers: n.metrics.cosignatures,
 		Outside: witness.NewOutside(servers, witness.OpenKept(n.cfg.Data, n.group, n.log), n.store, n.log,
-			func() keys.Public { return n.keys.LogKey().Public() }, n.heads.MaySign)}
+			func() keys.Public { return n.keys.LogKey().Public() }, n.awaitMaySign)}
 	n.local.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now,
 		Collector: &n.local.collector, Group: n.group, Keys: n.keys, Docs: n.docs}
 	return n.local.collector.LoadSavedCheckpoint(n.cfg.Data)
@@ -297,7 +297,9 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	case hotline.CodeConflict:
 		n.store.View(func(s *ledger.State) { a.Head = witness.PeerHead(s, from) })
 	case hotline.CodeInconsistent:
-		n.local.witness.SaveFork(from, raw, a.Text)
+		if n.local.witness.SaveFork(from, raw, a.Text) {
+			n.peers.line.Greet(from) // with the head that proves the fork to it
+		}
 	}
 	return a
 }
