@@ -27,6 +27,7 @@
 //	deliver.go    sends our statements until they have a receipt
 //	receive.go    commits a peer's statements and documents
 //	receipt.go    signs tenders, receipts and checkpoints
+//	signing.go    keeps them back while the node may have gone back in time
 //	envelope.go   statements that travel without a line
 //	relay.go      sends envelopes through a third party. relay_recorder.go confirms to a sender
 //	              that we have forwarded its envelope. relay_directories.go passes on the
