@@ -105,6 +105,7 @@ func playWrongDisk(t *testing.T, i int, disk string) {
 
 	a.stop(t, i)
 	a.cfgs[i].Data = disks[disk]
+	removeHasRunMark(t, a.cfgs[i]) // with it, the first node would not even start empty
 	// A node that had joined stops by itself when its leader finds it empty.
 	var mustStop atomic.Bool
 	a.nodes[i] = w.open(a.cfgs[i], node.Options{Passphrase: testPassphrase, Logger: slog.New(slog.DiscardHandler),

@@ -110,7 +110,9 @@ func TestFolderRetiresNoKey(t *testing.T) {
 				rotation := a.SignDirectory(a.rotate(t, 2))
 				a.lose(t)
 				w.write("directory-XA-2.cbor", rotation)
-				if how != "empty" {
+				if how == "empty" {
+					removeHasRunMark(t, a.cfgs[0])
+				} else {
 					a.restore(t, backup)
 				}
 				if how == "confirmed" {
