@@ -117,7 +117,11 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 	oldFolder, home := onStick(t, liaison), t.TempDir()
 	must(t, playFirstDay(t, oldFolder, home, no, testnet.Passphrase, chosenPassphrase, chosenPassphrase))
 	form := url.Values{"do": {"keep"}, "to": {"XB"}, "text": {"Half a sent"}}
+	var keyOfCopies [32]byte // seals the statements that wait for a receipt
 	atDesk(t, home, chosenPassphrase, form, func(s *officer.Session, _ string) bool {
+		candidates, err := s.Log().KeysOfKept(t.Context())
+		must(t, err)
+		keyOfCopies = candidates[0]
 		leaveUnsentList(t, s)
 		sealed, _ := filepath.Glob(filepath.Join(home, "unsent", "*.json"))
 		return len(sealed) > 0
@@ -168,6 +172,9 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 		lists, err := bystate.Unsent(t.Context(), s)
 		if err != nil || len(lists) != 1 || lists[0].Err != nil {
 			t.Errorf("the unsent lists are %+v: %v", lists, err)
+		}
+		if candidates, err := s.Log().KeysOfKept(t.Context()); len(candidates) != 2 || candidates[0] != keyOfCopies {
+			t.Errorf("the copies of statements no longer open: %v", err)
 		}
 		return strings.Contains(page, "Half a sent")
 	})

@@ -68,6 +68,9 @@ var openItems = []openItem{
 			d.acknowledge("XB", d.sign("XA-A1", "send", "consult", "--case", request, "--to", "XB", "--text", "Let us meet."))
 		}},
 
+	{name: "a FLASH that our node has lost", kind: "task", section: "alarm", officer: "L1", shown: "Our nodes have lost",
+		arrange: func(d *openDesk) { d.loseMessage("XA-L1", "--text", "Zebra crossing") }},
+
 	{name: "our vote", kind: "business", section: "ours", officer: "A1", shown: "Zebra crossing",
 		arrange: func(d *openDesk) { d.question() }},
 	{name: "a colleague's vote", kind: "business", section: "colleague", officer: "L1", shown: "Zebra crossing",

@@ -126,6 +126,8 @@ func nameAct(r *web.Request) (act, remark string) {
 	switch r.Pattern {
 	case "POST /withdraw/{instrument}/{id}":
 		return r.Translate("withdraw"), ""
+	case "POST /lost/{instrument}/{id}":
+		return r.Text("attention.lost-dismiss"), r.Text("attention.lost-dismiss-means")
 	case "POST /hits":
 		return r.Translate("hits-dismiss"), ""
 	case "POST /flood/{instrument}/unsent/{name}":

@@ -212,7 +212,7 @@ func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[s
 		}
 		var earlier []homekey.Key
 		if first {
-			earlier, _ = homekey.FetchEarlier(ctx, i.Session, homekey.Forms) // SetKey names the forms that stay closed
+			earlier, _ = homekey.FetchEarlier(ctx, i.Log().HomeKeys(), homekey.Forms) // SetKey names the forms that stay closed
 		}
 		first = false
 		if err := c.site.Unsent.SetKey(i.Name, key, earlier...); err != nil {
@@ -225,7 +225,7 @@ func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.Key, know
 	if !(&desk.Officer{Roles: i.Self.Roles}).MayRead() {
 		return unsent.Key{None: true}, true
 	}
-	secret, err := homekey.Fetch(ctx, i.Session, homekey.Forms)
+	secret, err := homekey.Fetch(ctx, i.Log().HomeKeys(), homekey.Forms)
 	if err != nil || secret == nil {
 		return key, false
 	}

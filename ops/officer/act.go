@@ -37,6 +37,8 @@ type Act struct {
 	Parts []*Part
 	// IsOfFlood is set for an act of package bystate, which looks for news for all states at once.
 	IsOfFlood bool
+	// Resends is the lost statement that an act of [Session.PrepareResend] sends again.
+	Resends hotline.ID
 
 	session *Session
 	steps   steps

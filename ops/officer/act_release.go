@@ -124,6 +124,11 @@ func (s *Signer) release(ctx context.Context, p *Part, given Consent) (err error
 			return err
 		}
 	}
+	bodies := []hotline.Body{d.Body}
+	for _, further := range d.Further {
+		bodies = append(bodies, further.Body)
+	}
+	s.sign.Remember(p.signed, bodies)
 	if p.Sent, err = s.sign.SendAll(ctx, p.signed, ""); err != nil {
 		return s.explainRefusedRelease(d, err)
 	}

@@ -139,9 +139,16 @@ func (x newStatements) sign(ctx context.Context, a *Act, r *SigningReview, given
 // sign signs a new statement, unless an earlier attempt has.
 func (p *Part) sign(by *sign.Signer, given Consent) (err error) {
 	if p.signed == nil {
-		p.signed, err = by.Sign(p.Unsigned, given)
+		if p.signed, err = by.Sign(p.Unsigned, given); err != nil {
+			return err
+		}
 	}
-	return err
+	bodies := []hotline.Body{p.Unsigned.Body}
+	for _, u := range p.Unsigned.Further {
+		bodies = append(bodies, u.Body)
+	}
+	by.Remember(p.signed, bodies)
+	return nil
 }
 
 func (x newStatements) send(ctx context.Context, by *sign.Signer, p *Part) (*view.Sent, error) {

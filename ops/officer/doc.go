@@ -39,6 +39,9 @@
 //
 // Packages guide, compose and review are pure.
 //
+// The desk keeps a copy of what it has submitted until it has seen every receipt (package kept).
+// [Reader.Lost] lists what the nodes no longer have, and [Session.PrepareResend] sends it again.
+//
 // [Explain] turns any error into a [Failure], which has a code and a hint.
 //
 // # Where new code goes

@@ -98,6 +98,7 @@ type queries interface {
 	FindDraftInquiries(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*view.Draft)
 	Hit(ctx context.Context, prefix string) (*hotline.Hit, error)
 	Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err error)
+	Lost(ctx context.Context) ([]view.Lost, error)
 	MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	NameWhoHasIt(ctx context.Context, id hotline.ID, in *hotline.CaseID, refusal error) error
 	Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error)

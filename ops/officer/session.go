@@ -125,12 +125,18 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	}
 	// Nodes send a reporter nothing, not even documents, so it uses the local ones.
 	if err = s.Identify(); err != nil || !o.Later && !s.Self.Has(hotline.Reporter) {
+		checking, reads := desk.BeginAct(ctx)
+		defer reads.End()
 		if err == nil {
 			s.Reader().Expect(ctx, o.Needs)
+			s.Log().ExpectKept(checking)
 		}
 		before := s.newestDocuments()
 		if err = errors.Join(s.Update(ctx), s.Identify()); len(o.Brought) == 0 {
 			s.reportNonFatalError(s.describeUnaccepted(before))
+		}
+		if err == nil {
+			s.checkKept(checking, o.Needs)
 		}
 	}
 	if err != nil {

@@ -1,6 +1,7 @@
-// Package homekey seals the unsent work in an officer's home directory: forms, and the lists of a
-// flood. These repeat what a case holds, so they are sealed as the search cache is. Our group
-// derives the secret from its sealing keys and the officer's key, and this machine never stores it.
+// Package homekey seals the work in an officer's home directory: unsent forms, the lists of a
+// flood, and statements that wait for a receipt. These repeat what a case holds, so they are sealed
+// as the search cache is. Our group derives the secret from its sealing keys and the officer's key,
+// and this machine never stores it.
 package homekey
 
 import (
@@ -13,7 +14,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
 )
 
 // Purpose keeps the keys of different kinds of files apart. Stored files depend on these strings.
@@ -21,16 +21,25 @@ type Purpose string
 
 // The purposes.
 const (
-	Forms  Purpose = "hotline/unsent-forms/1"
-	Floods Purpose = "hotline/floods/1"
+	Forms     Purpose = "hotline/unsent-forms/1"
+	Floods    Purpose = "hotline/floods/1"
+	Submitted Purpose = "hotline/submitted/1"
 )
 
 // Key seals the files of one purpose.
 type Key [sha256.Size]byte
 
+// Source says whose keys are wanted, and whom to ask.
+type Source struct {
+	Client      *desk.Client
+	Directories []*hotline.SignedDirectory // of our party, the oldest first
+	Officer     string
+	Key         keys.Public // the one in use
+}
+
 // Fetch returns the key for new files. It returns nil if the node is too old, or the officer may
 // not read all bodies.
-func Fetch(ctx context.Context, s *officer.Session, p Purpose) (*Key, error) {
+func Fetch(ctx context.Context, s Source, p Purpose) (*Key, error) {
 	return fetch(ctx, s, p, nil)
 }
 
@@ -38,7 +47,7 @@ func Fetch(ctx context.Context, s *officer.Session, p Purpose) (*Key, error) {
 const maxEarlier = 4
 
 // FetchEarlier returns the keys of the files that the officer left before getting a new key.
-func FetchEarlier(ctx context.Context, s *officer.Session, p Purpose) (list []Key, _ error) {
+func FetchEarlier(ctx context.Context, s Source, p Purpose) (list []Key, _ error) {
 	former := FormerKeys(s)
 	for _, public := range former[:min(len(former), maxEarlier)] {
 		key, err := fetch(ctx, s, p, new(public.ID()))
@@ -52,7 +61,7 @@ func FetchEarlier(ctx context.Context, s *officer.Session, p Purpose) (list []Ke
 	return list, nil
 }
 
-func fetch(ctx context.Context, s *officer.Session, p Purpose, earlier *keys.ID) (*Key, error) {
+func fetch(ctx context.Context, s Source, p Purpose, earlier *keys.ID) (*Key, error) {
 	r, err := s.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{Earlier: earlier}})
 	switch hotline.CodeOf(err) {
 	case hotline.CodeDenied, hotline.CodeNotFound:
@@ -68,12 +77,12 @@ func fetch(ctx context.Context, s *officer.Session, p Purpose, earlier *keys.ID)
 }
 
 // FormerKeys returns the keys that the officer had before the one in use, the newest first.
-func FormerKeys(s *officer.Session) (list []keys.Public) {
+func FormerKeys(s Source) (list []keys.Public) {
 	inUse := false
-	for _, d := range slices.Backward(s.Documents.Of(s.Party())) {
-		switch o := d.OfficerByName(s.Settings.Officer); {
+	for _, d := range slices.Backward(s.Directories) {
+		switch o := d.OfficerByName(s.Officer); {
 		case o == nil:
-		case o.Key == s.Key.Public():
+		case o.Key == s.Key:
 			inUse = true
 		case inUse && !slices.Contains(list, o.Key):
 			list = append(list, o.Key)

@@ -89,10 +89,10 @@ type store struct {
 
 func openStore(ctx context.Context, s *officer.Session) (st *store, err error) {
 	st = &store{dir: filepath.Join(s.Settings.Home, keptDir), loaded: map[string][]byte{}}
-	if st.key, err = homekey.Fetch(ctx, s, homekey.Floods); st.key == nil {
+	if st.key, err = homekey.Fetch(ctx, s.Log().HomeKeys(), homekey.Floods); st.key == nil {
 		return st, err
 	}
-	st.earlier, err = homekey.FetchEarlier(ctx, s, homekey.Floods)
+	st.earlier, err = homekey.FetchEarlier(ctx, s.Log().HomeKeys(), homekey.Floods)
 	return st, err
 }
 

@@ -17,6 +17,7 @@ type Agenda struct {
 	Waits  []Task  // what colleagues and other parties have to do
 	More   uint64  // duties that the group did not list
 	Unread []error // why some drafts are missing
+	Lost   []Lost  // what the nodes have lost of this desk's statements; each is among Alarms
 	// ForColleague is set if something urgent of ours waits that this officer cannot do. A ladder
 	// may page anybody for it.
 	ForColleague bool
@@ -41,6 +42,7 @@ const (
 	Release               // add the second signature to a draft
 	FillForm              // fill in Task.Form
 	Telephone             // telephone the peer, and say so
+	SendAgain             // send a lost statement again, or give it up
 )
 
 // Task is one item that needs a person, or one open question. Class is zero unless it is a duty.

@@ -16,7 +16,8 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 	var key codebook.Key
 	switch it.Cause {
 	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
-		desk.CauseDraftDropped, desk.CauseDirector, "log-lost", "case-lost", "not-owed", "admission":
+		desk.CauseDraftDropped, desk.CauseDirector, "log-lost", "case-lost", "not-owed", "admission",
+		CauseLost, CauseDraftLost:
 		if key = codebook.Key("attention." + it.Cause); cannotRead(it) {
 			key = "attention.cannot-read"
 		}
@@ -58,7 +59,12 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	} else if it.Reason != "" && it.Cause != desk.CauseUnreadable {
 		parts = append(parts, p.Text("attention.reason", "reason", p.Refusal(hotline.Code(OneLine(string(it.Reason))))))
 	}
-	if it.Cause == desk.CauseRejected && it.Reason == hotline.CodeCase {
+	if it.Cause == CauseLost || it.Cause == CauseDraftLost {
+		parts = append(parts, p.Text("attention.lost-advice"))
+	}
+	if it.Cause == desk.CauseRejected && it.Reason == hotline.CodeDuplicate {
+		parts = append(parts, p.Text("attention.arrived-before"))
+	} else if it.Cause == desk.CauseRejected && it.Reason == hotline.CodeCase {
 		parts = append(parts, p.Text("attention.send-anew"))
 	} else if it.Cause == desk.CauseRejected || it.Cause == desk.CauseUnreadable {
 		parts = append(parts, p.Text("attention.send-again"))

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 func newReadyCmd(a *cli.App) *cobra.Command {
@@ -41,6 +42,7 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 					report.Advice = append(report.Advice, "the key file of "+s.Self.Name+" was made with --kdf testnet, so its "+
 						"passphrase is quick to guess: unless this is a test network, lock it again (KEYS.md, Passphrases)")
 				}
+				checkLost(ctx, report, s)
 				asked := s.Time()
 				v, err := s.Connection().Status(ctx)
 				if err != nil {
@@ -120,13 +122,25 @@ func CheckAmendments(ctx context.Context, report *ready.Report, s *cli.Session, 
 			"once it is in force, they refuse every statement of this desk", lost.Version)
 		f.Fix = "have a technician or an authority run hotline documents import with this desk's folder of documents"
 	}
+	addFinding(report, s, f)
+}
+
+// checkLost adds a finding unless the group is seen to have all that this desk has submitted.
+func checkLost(ctx context.Context, report *ready.Report, s *cli.Session) {
+	switch lost, err := s.Reader().Lost(ctx); {
+	case len(lost) > 0:
+		addFinding(report, s, view.LostFinding(lost))
+	case err != nil && desk.StaleAnswer(ctx) == nil: // an old answer is a finding already
+		addFinding(report, s, ready.Finding{Code: ready.SendAgain, Severity: ready.Degraded, Text: view.OneLine(err.Error()),
+			Fix: "run hotline ready again; if this stays, run hotlined ready on a node's machine"})
+	}
+}
+
+// addFinding adds what only this desk can see.
+func addFinding(report *ready.Report, s *cli.Session, f ready.Finding) {
 	f.Fix = instrument.InCommands(f.Fix, s.App.Instrument)
 	report.Ready = false
-	report.Findings = slices.Insert(report.Findings, 0, f)
-	worstFirst := []ready.Severity{ready.Broken, ready.Degraded, ready.Soon}
-	slices.SortStableFunc(report.Findings, func(a, b ready.Finding) int {
-		return slices.Index(worstFirst, a.Severity) - slices.Index(worstFirst, b.Severity)
-	})
+	report.Findings = view.WorstFirst(slices.Insert(report.Findings, 0, f))
 }
 
 // firstLostAmendment returns the oldest version that this desk has and the group lacks, or nil.

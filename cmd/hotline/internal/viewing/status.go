@@ -102,6 +102,9 @@ func printStatus(ctx context.Context, s *cli.Session, endedSince *hotline.Time) 
 		s.Warn(err)
 	}
 	object := view.JSONValue(v)
+	if s.JSON {
+		addLost(ctx, s, object.(map[string]any))
+	}
 	if endedSince != nil {
 		object.(map[string]any)["situations"] = view.JSONValue(readSituations(ctx, s, v, *endedSince))
 	}
@@ -113,6 +116,19 @@ func printStatus(ctx context.Context, s *cli.Session, endedSince *hotline.Time) 
 		}
 		p.WriteOverview(v, o, CommandFor)
 	})
+}
+
+// addLost adds to the JSON what the nodes have lost of this desk's statements.
+func addLost(ctx context.Context, s *cli.Session, status map[string]any) {
+	lost, err := s.Reader().Lost(ctx)
+	if err != nil && desk.StaleAnswer(ctx) == nil {
+		s.Warn(err)
+	}
+	list := []any{}
+	for _, l := range lost {
+		list = append(list, view.JSONValue(l))
+	}
+	status["lost"], status["lost_checked"] = list, err == nil
 }
 
 // readSituations reads the situations for a program. A part that fails only warns, and the result

@@ -115,6 +115,8 @@ func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
 		r.Step = f.Text("console.not-your-seat", "seat", f.Word(codebook.Seats, t.Seat.String()))
 	case t.Class == hotline.DutyAcknowledge && t.Action == 0:
 		r.Step = f.Text("console.not-yours")
+	case t.Action == view.SendAgain:
+		r.Step = f.Text("mobile.task-at-desk", "task", f.Text("attention.resend"))
 	case t.Action == view.FillForm && part != nil:
 		r.Step = f.Text("mobile.task-at-desk", "task", r.name)
 	case awaitsPeer(t) && r.Trouble == "":

@@ -508,6 +508,9 @@ func summarizeTask(r *web.Request, t *view.Task) string {
 	if t.Deadline != 0 {
 		about = append(about, summarizeDeadline(r, t.Deadline))
 	}
+	if t.Action == view.SendAgain { // the successor's desk does not know it
+		about = append(about, r.KindName(t.Header.Kind), p.PartyNames(t.Header.To), r.Isolate(t.Subject.Short()))
+	}
 	if about != nil {
 		name += " (" + r.List(about) + ")"
 	}

@@ -125,6 +125,9 @@ func addButton(r *web.Request, i *session.Session, t *task) {
 		} else if t.Outdated {
 			t.Label, t.Remedy = r.Translate("withdraw"), p.TaskName(&of)+"."
 		}
+	case view.SendAgain:
+		t.Act, t.Label = "/lost/"+subject, r.Text("attention.resend")
+		t.Link = t.Act // no node can show it
 	case view.FillForm:
 		if i.IsOnlyReleaser(of.Form, of.Status) {
 			t.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
@@ -230,6 +233,9 @@ func (t task) SignsAtOnce() bool {
 	return t.Action == view.Acknowledge && t.Count == 1 && t.Correction == nil && t.Header != nil &&
 		web.SaysOnlyEnded(t.Header, t.Body)
 }
+
+// IsLost reports whether the task is about a statement that the nodes have lost.
+func (t task) IsLost() bool { return t.Action == view.SendAgain }
 
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }

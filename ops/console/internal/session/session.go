@@ -399,6 +399,9 @@ func (p *CachedStatus) ReadinessFindings() (list []ready.Finding) {
 	if v.Leader == "" && !slices.ContainsFunc(list, func(f ready.Finding) bool { return f.Code == ready.NoLeader }) {
 		list = slices.Insert(list, 0, ready.NoLeader.Finding("the group has no leader"))
 	}
+	if p.Agenda != nil && len(p.Agenda.Lost) > 0 {
+		list = view.WorstFirst(append(list, view.LostFinding(p.Agenda.Lost)))
+	}
 	return list
 }
 
@@ -412,7 +415,7 @@ func (i *Session) SharesState(other *Session) bool { return i.state == other.sta
 
 // PreviousKey returns the key that the officer had before the one in use, or nil.
 func (s *Session) PreviousKey() *keys.Public {
-	if former := homekey.FormerKeys(s.Session); len(former) > 0 {
+	if former := homekey.FormerKeys(s.Log().HomeKeys()); len(former) > 0 {
 		return &former[0]
 	}
 	return nil

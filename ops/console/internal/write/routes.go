@@ -26,6 +26,7 @@
 //
 //	statements.go    new statements; form.go adds the final report that the desk proposes
 //	release.go       a colleague's draft; it shares its review, sheet.go, with new statements
+//	resend.go        a statement that the nodes have lost
 //	handover.go      the handover of the desk, and what both officers are told of later news
 //	acknowledge*.go  one acknowledgement, and many together
 //	warn_*.go        a warning
@@ -52,6 +53,8 @@ func (s *Signing) Routes() map[string]web.View {
 		"POST /sheet/{sheet}":                    handleSignAndSend,
 		"GET /release/{instrument}/{id}":         web.WithSession(prepareRelease),
 		"POST /withdraw/{instrument}/{id}":       web.WithSession(withdrawDraft),
+		"GET /lost/{instrument}/{id}":            web.WithSession(prepareResend),
+		"POST /lost/{instrument}/{id}":           web.WithSession(dismissLost),
 		"POST /telephoned/{instrument}/{party}":  web.WithSession(handleTake),
 		"GET /rota/{instrument}/{way}":           web.WithSession(rotaFormView),
 		"POST /rota/{instrument}/{way}":          web.WithSession(submitRota),

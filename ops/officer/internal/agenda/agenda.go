@@ -38,6 +38,7 @@ const maxAgendaReads = 16
 // statement cannot be read stays on the agenda.
 func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
 	a := &view.Agenda{More: view.DutiesFromStatus(status).More, Officer: s.Self.Name, MayTriage: s.MayTriage()}
+	s.ExpectKept(ctx)
 	rows, _ := view.WaitingRows(status)
 	for _, row := range rows {
 		a.Alarms = append(a.Alarms, s.newTask(&row))
@@ -110,6 +111,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			list[i].KeyNamers = s.KeyNamers(list[i].Header)
 		}
 	}
+	s.addLost(ctx, a, last)
 	slices.SortStableFunc(a.Tasks, func(x, y view.Task) int { return x.Rank - y.Rank })
 	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), worklist.NeedsColleague)
 	a.Stale = desk.StaleAnswer(ctx) != nil

@@ -469,7 +469,7 @@ func (s *Reporter) tightenByTask(ctx context.Context, r *view.Report, t *view.Ta
 		return nil
 	}
 	st := &hotline.Statement{Header: *t.Header}
-	if t.Signer == "" {
+	if t.Signer == "" && t.Action != view.SendAgain {
 		// The header of a task may lack the label, and never has that of a carried assessment.
 		var err error
 		if _, st, err = s.Conn.Find(ctx, t.Subject.String()); err != nil {

@@ -73,7 +73,8 @@ type Message struct {
 	// retractsWith releases the retractions of a correction whose own kind has one author.
 	retractsWith *hotline.Officer
 
-	digest *hotline.ID // identifies the question to all that this message is a part or the tally of
+	digest     *hotline.ID // identifies the question to all that this message is a part or the tally of
+	supersedes *hotline.ID // the lost statement in whose place this one is written
 }
 
 // Header returns the header fields that the officer has chosen. Prepare fills in the rest.
@@ -82,7 +83,7 @@ func (m *Message) Header() hotline.Header {
 		To: history.SortedParties(m.To), Notify: history.SortedParties(m.Notify), Case: m.Case, Re: m.Re,
 		Detected: m.Detected, Verdict: m.Verdict, Answers: m.Answers, Always: m.Always, Reason: m.Reason,
 		Disposition: m.Disposition, Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms,
-		Digest: m.digest}
+		Digest: m.digest, Supersedes: m.supersedes}
 }
 
 // NeedsCheck reports whether a message has anything that an officer could have repeated. An

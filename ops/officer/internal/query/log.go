@@ -238,6 +238,9 @@ func (s *Log) Expect(ctx context.Context, n needs.Needs) {
 		requests = append(requests, &desk.Request{Inbox: new(s.firstPage())})
 	}
 	s.Conn.Client.Expect(ctx, requests...)
+	if n.Attention {
+		s.ExpectKept(ctx)
+	}
 }
 
 // ExpectListed asks for the statements that MarkRetracted and AddTitles read for a list.

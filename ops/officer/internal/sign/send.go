@@ -148,7 +148,7 @@ func readPendingStatement(path string) (*hotline.Statement, error) {
 // leaves the outcome unknown.
 func (s *Signer) sendPending(ctx context.Context, pendingFile string, req *desk.SubmitRequest,
 	sentBefore bool) (*desk.SubmitView, error) {
-	place, err := s.Conn.SendSubmission(ctx, req)
+	place, err := s.submitAndKeep(ctx, req)
 	if err != nil && sentBefore && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeUnknown {
 		err = hotline.Refuse(hotline.CodeUnknown, "%s", view.OneLine(err.Error()))
 	}
@@ -218,6 +218,7 @@ func (s *Signer) WithdrawDraft(ctx context.Context, draftID string) (withdrawn h
 			&desk.Request{Withdraw: &desk.WithdrawRequest{ID: part.Statement.ID}}); err != nil {
 			return withdrawn, err
 		}
+		s.Warn(s.Kept().Remove(part.Statement.ID))
 	}
 	return d.Statement.ID, nil
 }

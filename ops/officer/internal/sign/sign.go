@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/kept"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
@@ -19,6 +20,8 @@ type Signer struct {
 	*query.Log
 	Key     keys.Signer
 	Courier *courier.Courier
+
+	bodies kept.Bodies // see Remember
 }
 
 // Sign signs a statement and its further parts, unless its check has found something to which the
