@@ -74,10 +74,12 @@
 //
 // # Recovery
 //
-// recover.go and redeliver.go bring a party back after all its nodes have lost their data. If the
-// backup lacks entries that the party has signed, the party must begin a new log, called the next
-// generation.
+// recover.go and redeliver.go bring a party back after its nodes have lost their data, or have gone
+// back in time. If no copy of the log has all that the party has signed, the party must begin a new
+// log, called the next generation.
 //
+//   - Backups and data directories are both sources (recover_sources.go). The longest is restored,
+//     and all give their suspensions, addresses and ladders (recover_carry.go).
 //   - To find out what it has signed, the party runs an ordinary node that is forbidden to sign.
 //     Peers show their newest proofs when they connect, as they always do. So two parties that
 //     recover at the same time do not wait for each other.
