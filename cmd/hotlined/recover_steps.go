@@ -178,7 +178,7 @@ func printUnknowns(w io.Writer, r *recovery.Record) {
 	}
 	fmt.Fprintf(w, "This recovery cannot know what was done %s:\n", when)
 	fmt.Fprintln(w, "    Statements: each officer opens their desk, which names those that the log has lost.")
-	fmt.Fprintln(w, "    Suspended keys, covers and watches: an authority checks hotline officer list and the rota, "+
-		"and repeats what is missing.")
+	fmt.Fprintln(w, "    Suspended keys: each authority opens their desk as soon as the node runs. It repeats their suspensions.")
+	fmt.Fprintln(w, "    Covers and watches: an authority checks the rota, and enters what is missing.")
 	fmt.Fprintln(w, "    Incidents at an on-call service: close them there.")
 }

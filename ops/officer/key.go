@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/agent"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/kept"
 	"example.org/hotline/ops/officer/internal/unlock"
 	"example.org/hotline/ops/officer/view"
 )
@@ -71,6 +72,9 @@ func (s *Session) Suspend(ctx context.Context, name string) error {
 		return failure.WithHint(err, "hotline documents lists the officers")
 	case code == hotline.CodeDenied && s.Self.Has(hotline.Authority):
 		return failure.WithHint(err, withRoot)
+	}
+	if o := s.Directory().OfficerByName(name); err == nil && o != nil {
+		s.reportNonFatalError(kept.RememberSuspension(s.Settings.Home, o.Key.ID()))
 	}
 	return err
 }

@@ -137,6 +137,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 		}
 		if err == nil {
 			s.checkKept(checking, o.Needs)
+			s.Log().RepeatSuspensions(ctx)
 		}
 	}
 	if err != nil {

@@ -66,24 +66,57 @@ func (w *Network) StopNode(t *testing.T, n *testnet.Node) {
 }
 
 // LoseLog gives a party of one node an empty log of the next generation, as a recovery without a
-// backup does. The recovery itself needs real sockets.
+// backup does.
 func (w *Network) LoseLog(t *testing.T, p *testnet.Party, last hotline.ClosedLog) {
 	t.Helper()
 	n := p.Nodes[0]
 	w.StopNode(t, n)
-	c, old := loadConfig(t, n), w.Documents.Directory(p.Code)
-	draft := network.DirectoryDraft(p, old.Number+1)
-	draft.Generation, draft.Closed = old.Generation+1, fmt.Sprintf("%d:%s", last.Size, last.Root)
-	_, err := (*network.Network)(w.Network).SignDirectory(p, draft, hotline.TimeOf(w.Now()))
-	record := &recovery.Record{Party: p.Code, Generation: old.Generation, Opened: draft.Generation,
-		Heads: map[hotline.Party]*recovery.Head{}}
-	err = errors.Join(err, w.Documents.Store(c.Documents), os.RemoveAll(c.Data), node.Found(c),
-		record.Write(filepath.Join(c.Data, recovery.File)))
+	c, old := loadConfig(t, n), w.Documents.Directory(p.Code).Generation
+	w.closeLog(t, p, last)
+	record := &recovery.Record{Party: p.Code, Generation: old, Opened: old + 1, Heads: map[hotline.Party]*recovery.Head{}}
+	err := errors.Join(os.RemoveAll(c.Data), node.Found(c), record.Write(filepath.Join(c.Data, recovery.File)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	w.StartNode(t, n)
 	time.Sleep(time.Minute)
+}
+
+// closeLog signs a party's next generation, and gives that directory to its first node.
+func (w *Network) closeLog(t *testing.T, p *testnet.Party, last hotline.ClosedLog) {
+	t.Helper()
+	old := w.Documents.Directory(p.Code)
+	draft := network.DirectoryDraft(p, old.Number+1)
+	draft.Generation, draft.Closed = old.Generation+1, fmt.Sprintf("%d:%s", last.Size, last.Root)
+	_, err := (*network.Network)(w.Network).SignDirectory(p, draft, hotline.TimeOf(w.Now()))
+	if err := errors.Join(err, w.Documents.Store(loadConfig(t, p.Nodes[0]).Documents)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Recover stops the only node of a party, and takes it through hotlined recover, with the root key
+// if that is needed. The other parties must run.
+func (w *Network) Recover(t *testing.T, p *testnet.Party) {
+	t.Helper()
+	w.StopNode(t, p.Nodes[0])
+	advance := func() node.Recovery {
+		r, err := node.Recover(t.Context(), loadConfig(t, p.Nodes[0]), recovery.Order{Wait: time.Minute},
+			node.Options{Passphrase: []byte(testnet.Passphrase), Listen: w.lines.Listen})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+
+	r := advance()
+	if r.Stage == recovery.NeedsRoot {
+		last := r.Record.LargestHead()
+		w.closeLog(t, p, hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)})
+		r = advance()
+	}
+	if r.Stage != recovery.Opened && r.Stage != recovery.Resumed {
+		t.Fatalf("the recovery stays at %s: %v", r.Stage, r.Record)
+	}
 }
 
 func loadConfig(t *testing.T, n *testnet.Node) *config.Config {

@@ -112,6 +112,9 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		}
 	}
 	s.addLost(ctx, a, last)
+	if last != nil { // a desk that stays open outlives its connection
+		s.RepeatSuspensions(ctx)
+	}
 	slices.SortStableFunc(a.Tasks, func(x, y view.Task) int { return x.Rank - y.Rank })
 	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), worklist.NeedsColleague)
 	a.Stale = desk.StaleAnswer(ctx) != nil

@@ -25,8 +25,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Log reads statements, cases, drafts and hits from our group, and verifies them. It changes
-// nothing.
+// Log reads statements, cases, drafts and hits from our group, and verifies them. Only
+// [Log.RepeatSuspensions] changes anything there.
 type Log struct {
 	profile.Profile
 	Conn *group.Connection

@@ -104,6 +104,14 @@ func (s *Log) Lost(ctx context.Context) (lost []view.Lost, _ error) {
 	return lost, errors.Join(err, damaged)
 }
 
+// RepeatSuspensions suspends again the keys whose suspension by this desk the nodes have lost, and
+// warns of that.
+func (s *Log) RepeatSuspensions(ctx context.Context) {
+	if !s.Offline() && s.Self.Has(hotline.Authority) {
+		s.Warn(kept.RepeatSuspensions(ctx, s.Conn.Client, s.Settings.Home, s.Directory()))
+	}
+}
+
 // errNotCurrent keeps a node that is behind, or has no leader, from raising or ending an alarm.
 var errNotCurrent = errors.New("no node within reach is up to date")
 
