@@ -10,11 +10,13 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/internal/kept"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a full store drops neither an alarm nor the newest record, and says what it drops. A
 // damaged file hides no other.
 func TestKeptStoreHasALimit(t *testing.T) {
+	quick.Omit(t, "a thousand signatures")
 	_, xa, _ := desktest.Offline(t)
 	home := t.TempDir()
 	store := kept.In(home)
