@@ -72,7 +72,7 @@ func Start(t *testing.T) *Witness {
 	})
 	t.Cleanup(w.Stop)
 	for lines := bufio.NewScanner(out); w.Key == "" && lines.Scan(); {
-		if m := regexp.MustCompile(`vkey="?([^"\s]+)`).FindStringSubmatch(lines.Text()); m != nil {
+		if m := regexp.MustCompile(`vkeys?="?([^"\s]+)`).FindStringSubmatch(lines.Text()); m != nil {
 			w.Key = m[1]
 		}
 	}
