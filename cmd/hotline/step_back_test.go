@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/testnet/quick"
 )
@@ -104,12 +105,16 @@ func (s *reverts) reachPeer() {
 	s.recoverIfNeeded()
 }
 
-// recoverIfNeeded does what a technician is paged for.
-func (s *reverts) recoverIfNeeded() {
+func (s *reverts) finds(code ready.Code) bool {
 	out, _ := s.try("XA-T1", "ready", "--json") // the findings are the result
 	var report struct{ Findings []struct{ Code ready.Code } }
 	s.decode(out, &report)
-	if !slices.Contains(report.Findings, struct{ Code ready.Code }{ready.CannotSign}) {
+	return slices.Contains(report.Findings, struct{ Code ready.Code }{code})
+}
+
+// recoverIfNeeded does what a technician is paged for.
+func (s *reverts) recoverIfNeeded() {
+	if !s.finds(ready.CannotSign) {
 		return
 	}
 	s.Log("XA cannot sign, and recovers")
@@ -119,11 +124,20 @@ func (s *reverts) recoverIfNeeded() {
 	s.takeSnapshot()
 }
 
-// arrivals counts the warnings in the log of XB by their id.
+// arrivals counts the warnings that XB has accepted, by their id. It logs a repetition too, but as
+// rejected, and wakes nobody for it.
 func (s *reverts) arrivals() map[string]int {
+	liaison := s.open("XB-L1")
+	defer liaison.Close()
 	count := map[string]int{}
-	for _, st := range s.logged("XB", hotline.KindAlert) {
-		count[st.ID.String()]++
+	err := liaison.Connection().ForEachStatement(s.Context(), func(it *desk.InboxItem) (bool, error) {
+		if it.Kind == hotline.KindAlert && it.Code == "" {
+			count[it.ID.String()]++
+		}
+		return true, nil
+	})
+	if err != nil {
+		s.Fatal(err)
 	}
 	return count
 }
@@ -167,6 +181,9 @@ func (s *reverts) sendAgain() {
 		if arrived[id] != 1 {
 			s.Errorf("in the end, %.12s has arrived %d times", id, arrived[id])
 		}
+	}
+	if s.finds(ready.LogDisputed) {
+		s.Error("the repetition counts as a fork")
 	}
 	if len(arrived) != len(s.released) {
 		s.Errorf("%d warnings have arrived, and %d were released", len(arrived), len(s.released))
