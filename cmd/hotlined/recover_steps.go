@@ -166,7 +166,7 @@ func printEvidence(w io.Writer, r *recovery.Record) {
 			"add it now with --from DIR.")
 	}
 	if len(r.Suspended) > 0 {
-		fmt.Fprintf(w, "These keys stay suspended: %s.\n", strings.Join(r.Suspended, ", "))
+		fmt.Fprintf(w, "The suspensions of these officers stay, until each has a new key: %s.\n", strings.Join(r.Suspended, ", "))
 	}
 }
 

@@ -327,7 +327,7 @@ func (r *recoverer) writeDataDir(dir string, record *recovery.Record, sources []
 		return err
 	}
 	record.Suspended = nil
-	for _, x := range r.suspensionsIn(sources, own) {
+	for _, x := range suspensions {
 		record.Suspended = append(record.Suspended, x.Officer)
 	}
 

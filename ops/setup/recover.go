@@ -175,7 +175,7 @@ func (j *recoveryJobs) confirmKeysThatWillWork(r *recovery.Record) error {
 		}
 		note := ""
 		if slices.Contains(r.Suspended, o.Name) {
-			note = "; STAYS SUSPENDED"
+			note = "; WAS SUSPENDED, and stays so unless this key is new"
 		}
 		j.People.Tell("    officer %s (%s%s)\n        %s", o.Name, strings.Join(hotline.Strings(o.Roles), ", "), note,
 			fingerprintOnOneLine(o.Key))

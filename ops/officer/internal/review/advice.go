@@ -195,7 +195,7 @@ func (x *adviser) addWrongAct() {
 		}
 	case casefile.IsReport(h.Kind) && x.addsAttackByReader():
 		x.list = append(x.list, Caution{Code: WeAreAttacked, Text: x.Text("write.check-we-are-attacked"),
-			Next: "if their host only calls our server, name that with --attacker ADDRESS"})
+			Next: "hotline inquire --to PARTY asks that state; if its host only calls our server, add --attacker ADDRESS"})
 	case h.Kind == hotline.KindInquiry && h.Case == nil && h.Re == nil:
 		if guide.AttackIn(x.signer, x.Around.Owners, view.TrafficOf(x.Body).Rows, x.Hit).ByUs {
 			x.list = append(x.list, Caution{Code: WeAreOrigin, Text: x.Text("write.check-we-are-origin"),
