@@ -147,3 +147,37 @@ func TestOneAnswerForForwardedAddresses(t *testing.T) {
 func TestStoredLineAskIsRead(t *testing.T) {
 	check(t, desk, [][2]string{{phishingHead + "\nHello\n#! ask\n#! direction $A -> *", "03-14T09:26:53 A>*"}})
 }
+
+// Promise: a forwarded address is found behind its name in a quoted field, in a pasted text and in
+// a stream. The same words in a client's own fields stop nothing.
+func TestForwardedAddressInQuotedField(t *testing.T) {
+	const when = "03-14T09:26:53 "
+	for _, text := range []string{
+		`xff=$C`, `X-Forwarded-For: $C`, `X-Real-IP:$C`, `for=$C;proto=https`, `proto=https;for=$C;by=$D`,
+		`for=$B;proto=http, for=$C;proto=https`, `for=\x22$C:4711\x22`, `/x, for=$C;proto=https`,
+		`rt=0.1 xff=$B, $C host=example.org`, `xff=$B;proxy=x, $C`,
+	} {
+		line := accessLine + `"-" "curl" "` + text + `"`
+		check(t, desk, [][2]string{
+			{line, "line 1 asked: fields"},
+			{line + "\n#! last forwarded", when + "C>*"},
+		})
+
+		// The harmless lines come first, so that the stream has their layout.
+		log := strings.Repeat(accessLine+`"-" "curl" "rt=none"`+"\n", 3) + strings.Repeat(line+"\n", 3)
+		_, s, err := streamOf(t.Context(), strings.NewReader(expand.Replace(log)))
+		if err != nil || s.Held != 3 {
+			t.Errorf("%s: the stream gives %+v, %v", text, s, err)
+		}
+	}
+	for _, line := range []string{
+		accessLine + `"xff=$C" "for=$C;proto=https"`,
+		accessLine + `"-" "X-Forwarded-For: $C" "upstream=$D:443"`,
+		strings.Replace(accessLine, "GET /", "GET /?a;xff=$C", 1),
+	} {
+		rows, s, err := streamOf(t.Context(), strings.NewReader(expand.Replace(line)))
+		if err != nil || s.Held != 0 || len(rows) != 1 || strings.Contains(summary(desk, expand.Replace(line)), "asked") {
+			t.Errorf("%s: the stream gives %+v, %v", line, s, err)
+		}
+	}
+}

@@ -48,7 +48,7 @@ func addForwarded(v *split.Record) {
 		}
 	}
 	_, rest, _ := strings.Cut(v.Text[len(v.Around):], v.Fields[source].Value)
-	if found, _ := values.FindAddresses(rest); len(found) == 0 {
+	if found, _ := values.FindAddresses(rest); len(found) == 0 && !strings.Contains(rest, `\x22`) {
 		return
 	}
 	if end := endOfUserAgent(v.Text); end > 0 {
@@ -62,13 +62,37 @@ func addForwarded(v *split.Record) {
 			word = word[len(name[0]):]
 		}
 		for text := range strings.SplitSeq(strings.Trim(word, `"{}`), "|") {
-			m := split.NewField("forwarded", split.Chain(text), field.Forwarded)
-			isUpstream := m.HasAddress() && m.Found[0].Port != 0 && word[0] != '"'
-			if m.HasAddress() && !isUpstream {
-				v.Fields = append(v.Fields, m)
+			for _, chain := range chainsIn(text) {
+				m := split.NewField("forwarded", chain, field.Forwarded)
+				isUpstream := m.HasAddress() && m.Found[0].Port != 0 && word[0] != '"'
+				if m.HasAddress() && !isUpstream {
+					v.Fields = append(v.Fields, m)
+				}
 			}
 		}
 	}
+}
+
+// escapedQuotes removes the quotation marks within a quoted field, as servers log them.
+var escapedQuotes = strings.NewReplacer(`\x22`, "", `\"`, "", `\`, "")
+
+// chainsIn returns the chains of addresses in one field, which may be a list of named values.
+func chainsIn(text string) (chains []string) {
+	parts := split.NamedParts(text)
+	if len(parts) < 2 {
+		return []string{split.Chain(text)}
+	}
+	for _, part := range parts {
+		value := escapedQuotes.Replace(part.Value)
+		if isOfProxy := part.Name == "by"; isOfProxy || field.LeanOf(part.Name) < field.Neutral {
+			// A client may have written this name, so what a proxy appends to it still counts.
+			_, value, _ = strings.Cut(value, ",")
+		}
+		for _, word := range split.Words(value) {
+			chains = append(chains, split.Chain(word))
+		}
+	}
+	return chains
 }
 
 // hasForwarded reports whether a person must choose between the source of a pasted record and an

@@ -77,6 +77,41 @@ func Chain(text string) (chain string) {
 	return chain
 }
 
+// Named is a part of a field that holds several values, such as "for=192.0.2.1;proto=https".
+type Named struct{ Name, Value string }
+
+// nameOfPart matches a name with what follows it. After the first, a colon needs a space, since it
+// may be that of IPv6.
+var nameOfPart = lazy.Regexp(`^([A-Za-z][\w-]*)[=:] *|[ ;,]([A-Za-z][\w-]*)(?:=|: +)`)
+
+// NamedParts cuts a text at the names in it. The first part has no name. It returns nil unless the
+// text is such a list, and so for a request, a URL and a user agent.
+func NamedParts(text string) (parts []Named) {
+	if !hasNamedParts(text) {
+		return nil
+	}
+	name, from := "", 0
+	for _, m := range nameOfPart().FindAllStringSubmatchIndex(text, -1) {
+		if m[2] >= 0 && text[m[3]] == ':' && mayBeginAddress(text) {
+			continue
+		}
+		parts = append(parts, Named{name, strings.TrimRight(text[from:m[0]], " ;,")})
+		name, from = text[max(m[2], m[4]):max(m[3], m[5])], m[1]
+	}
+	return append(parts, Named{name, strings.TrimRight(text[from:], " ;,")})
+}
+
+// hasNamedParts reports whether a text begins with a name or an address. A client may begin the
+// header Forwarded with anything, but the proxy appends its own element.
+func hasNamedParts(text string) bool {
+	i := 0
+	for i < len(text) && (scan.IsLetter(rune(text[i])) || scan.IsDigit(text[i]) || text[i] == '-' || text[i] == '_') {
+		i++
+	}
+	beginsWithName := i > 0 && i < len(text) && (text[i] == '=' || text[i] == ':' && !strings.HasPrefix(text[i:], ":/"))
+	return beginsWithName || mayBeginAddress(text) || strings.Contains(text, ", for=")
+}
+
 // clientNames end the names of the members in JSON that hold a client's text, or an id of the
 // request.
 var clientNames = strings.Fields("uri url path query query_string querystring args request referer referrer agent " +

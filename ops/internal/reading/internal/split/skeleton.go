@@ -131,8 +131,16 @@ func familyOf(addr netip.Addr) byte {
 	return byte(addr.BitLen())
 }
 
-// mayHoldAddress reports whether a quoted text may be an address, or a chain of them.
-func mayHoldAddress(text string) bool { return mayBeginAddress(text) || Chain(text) != "" }
+// mayHoldAddress reports whether a quoted text may be an address, a chain of them, or a list with
+// one behind its name.
+func mayHoldAddress(text string) bool {
+	return mayBeginAddress(text) || Chain(text) != "" || hasNamedParts(text) && mayContainAddress(text)
+}
+
+// mayContainAddress is false for a text with too few dots and colons for any address.
+func mayContainAddress(text string) bool {
+	return strings.Count(text, ".") >= 3 || strings.Count(text, ":") >= 2
+}
 
 // mayBeginAddress is true for "198.51.100.7", "[::1]" and "fe80::1", and false for "DELETE /".
 func mayBeginAddress(text string) bool {
