@@ -32,7 +32,7 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 		if isEnd && dayonly.Date(f.Value.String()) != "" {
 			return // the form must see it as typed, because it means the end of that day
 		}
-		if err := normalizeFlagValue(f, canonicalize, stdin, warnings); err != nil {
+		if err := normalizeFlagValue(f, canonicalize, stdin, warnings, signing.RefusesContentLater(cmd)); err != nil {
 			all = append(all, fmt.Errorf("--%s: %w", f.Name, err))
 		}
 	})
@@ -42,8 +42,10 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 	return nil
 }
 
+// normalizeFlagValue normalises one flag. If keepsUnfit is set, a text that is too long or in no
+// known encoding stays as it is, for the command to refuse.
 func normalizeFlagValue(f *pflag.Flag, canonicalize func(string) (string, error), stdin io.Reader,
-	warnings io.Writer) error {
+	warnings io.Writer, keepsUnfit bool) error {
 	if list, ok := f.Value.(pflag.SliceValue); ok {
 		texts := list.GetSlice()
 		for i := range texts {
@@ -65,8 +67,13 @@ func normalizeFlagValue(f *pflag.Flag, canonicalize func(string) (string, error)
 		}
 	}
 	text, err := canonicalize(raw)
-	if err != nil {
+	if len(raw) > hotline.MaxStatement && f.Value.String() == "-" {
+		err = fmt.Errorf("the standard input is longer than %d bytes: send a shorter text", hotline.MaxStatement)
+	}
+	if err != nil && !keepsUnfit {
 		return err
+	} else if err != nil {
+		text = raw
 	}
 	if _, zoned, err := strict.Time(raw); err == nil && !zoned && strings.HasSuffix(text, "Z") {
 		fmt.Fprintf(warnings, "--%s %s names no zone: taken as UTC, %s\n", f.Name, raw, text)
@@ -110,7 +117,8 @@ func rejectRepeatedFlags(cmd *cobra.Command) {
 	cmd.PersistentFlags().VisitAll(wrap)
 }
 
-// readTextFlag returns the words of --text, or the standard input for -.
+// readTextFlag returns the words of --text, or the standard input for -. It reads one byte more than
+// a statement can hold.
 func readTextFlag(flagValue string, stdin io.Reader) (string, error) {
 	if path, ok := strings.CutPrefix(flagValue, "@"); ok {
 		if _, err := os.Stat(path); err == nil {
@@ -123,9 +131,6 @@ func readTextFlag(flagValue string, stdin io.Reader) (string, error) {
 	b, err := io.ReadAll(io.LimitReader(stdin, hotline.MaxStatement+1))
 	if err != nil {
 		return "", fmt.Errorf("standard input: %w", err)
-	}
-	if len(b) > hotline.MaxStatement {
-		return "", fmt.Errorf("the standard input is longer than %d bytes: send a shorter text", hotline.MaxStatement)
 	}
 	if len(b) == 0 {
 		return "", errors.New("the standard input is empty: give the words there")

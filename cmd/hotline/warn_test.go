@@ -2,12 +2,15 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/netip"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
@@ -19,6 +22,30 @@ import (
 // Promise: under every suite, one command leads from a hit, an inquiry or pasted rows to a draft
 // for each victim, and stops below the threshold.
 func TestWarn(t *testing.T) { runVictimScenes(t, "warn") }
+
+// Promise: bytes that no statement can hold, and more of them than a command reads, stop a script's
+// warning only after its detection.
+func TestUnreadableContentLogsADetection(t *testing.T) {
+	quick.Omit(t, "it starts two parties")
+	home := startParties(t, 2).Party("XA").Officer("O1").Home
+	const row = "2026-01-31 03:31:07 TCP 198.51.100.77:51877 -> 203.0.113.60:443\n"
+	for _, x := range []struct{ option, input string }{
+		{"--text", "A sensor says \x1b[31mred."},
+		{"--text", "A sensor says \xff."},
+		{"--text", strings.Repeat("x", 2*hotline.MaxStatement)},
+		{"--observations", strings.Repeat(row, 2*officer.MaxRowsText/len(row))},
+	} {
+		args := strings.Fields("warn --yes --json --to XB --answer yes,yes,yes,yes --nature attack --category other " +
+			"--relation origin --state ongoing " + x.option + " -")
+		var out, errOut strings.Builder
+		a := cli.NewApp(strings.NewReader(x.input), &out, &errOut)
+		code, stderr := execute(a, newRootCmdOf(a), append(args, "--home", home)), errOut.String()
+		var result struct{ Error officer.Failure }
+		if err := json.Unmarshal([]byte(stderr), &result); err != nil || code != 1 || result.Error.Case == "" {
+			t.Errorf("%s %.20q: exit code %d, %.300s", x.option, x.input, code, stderr)
+		}
+	}
+}
 
 // startParties starts parties of one node each.
 func startParties(t *testing.T, parties int) *testnet.Network {

@@ -2,10 +2,12 @@ package officer
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
@@ -60,6 +62,25 @@ func (s *Session) PrepareDetection(ctx context.Context, answers Answers, ticket 
 		a.steps = newStatements{once: true}
 	}
 	return a, err
+}
+
+// ReviewOfEarlier takes the place of the review if the ticket of [Session.PrepareDetection] was
+// known. It says where the earlier detection is less urgent, or has a wider label.
+func (a *Act) ReviewOfEarlier(b *codebook.Book) *SigningReview {
+	wanted, earlier := &a.Parts[0].Unsigned.Header, a.Sent().Statement
+	id, r := earlier.ID.Short(), new(SigningReview)
+	say := func(signed, ignored fmt.Stringer, option string) {
+		text := b.Text("write.detected-before", "id", id, "old", signed.String(), "new", ignored.String())
+		r.Cautions = append(r.Cautions, Caution{Code: review.LeftOut, Text: text,
+			Next: "tell an officer; hotline warn " + id + " --" + option + " gives it to the warning"})
+	}
+	if wanted.Precedence < earlier.Header.Precedence {
+		say(earlier.Header.Precedence, wanted.Precedence, "precedence "+wanted.Precedence.String())
+	}
+	if wanted.TLP < earlier.Header.TLP {
+		say(earlier.Header.TLP, wanted.TLP, "tlp "+strings.TrimPrefix(wanted.TLP.String(), "TLP:"))
+	}
+	return r
 }
 
 // PrepareList returns the act of signing the list of all rows of a sample, which may still be a

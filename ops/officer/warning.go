@@ -23,8 +23,9 @@ import (
 // alert. It consists of a detection, an assessment and an alert, except those already in the log.
 // [Composer.PlanWarning] makes it.
 //
-// Its act is refused if the case has changed since the plan was made. If a doubt or a missing
-// addressee stops it, it still signs the detection, whose ladder then wakes a person.
+// Its act is refused if the case has changed since the plan was made. If a doubt, a missing
+// addressee or a script's unfit content stops it, it still signs the detection, whose ladder then
+// wakes a person.
 type Warning struct {
 	*Act
 	Case *hotline.CaseID // nil until the detection can be made
@@ -33,6 +34,8 @@ type Warning struct {
 	// Missing holds the unanswered questions that an officer should see. Steps is built with their
 	// defaults. If a required one has no default, Steps is empty and Err reports that.
 	Missing []Question
+	// Unfit names the answers whose content has stopped a script's warning. Steps is then empty.
+	Unfit []string
 	// Hit and Traffic are those of the detection. They are empty until it can be made.
 	Hit     *hotline.Hit
 	Traffic hotline.Traffic
@@ -63,24 +66,38 @@ type Warning struct {
 	source   *guide.Source
 	from     history.Material // with the planned Steps in its case
 	proposed bool             // made by PlanWarningWithDefaults
+
+	detection *plannedDetection // nil if it is signed already, or cannot be made
+	stop      error             // the refusal of unfit content, or nil
 }
 
-// Err returns a failure that names the missing answers without which there are no steps, or nil.
-func (w *Warning) Err() error { return guide.Unanswered(w.Missing) }
+// plannedDetection is the first step of a warning, and the case that it opens.
+type plannedDetection struct {
+	part *Part
+	in   *hotline.CaseID
+}
+
+// Err returns why there are no steps, or nil: answers are missing, or content is unfit.
+func (w *Warning) Err() error { return cmp.Or(w.stop, guide.Unanswered(w.Missing)) }
 
 // PlanWarning returns what remains to be signed to warn others of a hit, an inquiry or a case, or
 // of the officer's own observation if sourceID is "". It signs nothing. Call it again with each new
-// answer. If an answer is refused, the plan still has the questions that were reached.
+// answer. If an answer is refused, the plan still has the questions that were reached. Unfit
+// content is no error here, because the plan then has a detection to sign; see [Warning.Err].
 //
 // After an interruption, call [Signer.ResubmitPendingWarnings] first.
 func (s *Composer) PlanWarning(ctx context.Context, sourceID string, answers Answers) (*Warning, error) {
-	return s.planWarning(ctx, sourceID, &guide.Planner{Given: answers})
+	w, err := s.planWarning(ctx, sourceID, guide.Planner{Given: answers})
+	if err != nil {
+		err = s.stopAfterDetection(ctx, w, err)
+	}
+	return w, err
 }
 
 // PlanWarningToAsk is PlanWarning for a desk that puts each question of Missing to a person. These
 // may have a default that is only a guess.
 func (s *Composer) PlanWarningToAsk(ctx context.Context, sourceID string, answers Answers) (*Warning, error) {
-	return s.planWarning(ctx, sourceID, &guide.Planner{Given: answers, Attended: true})
+	return s.planWarning(ctx, sourceID, guide.Planner{Given: answers, Attended: true})
 }
 
 // PlanWarningWithDefaults is like PlanWarning, for a form that shows all questions at once. Since
@@ -95,13 +112,32 @@ func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string,
 		// the form no longer shows that field.
 		delete(answers, schema.Verdict)
 	}
-	return s.planWarning(ctx, sourceID, &guide.Planner{Given: answers, Proposes: true, Attended: true,
+	return s.planWarning(ctx, sourceID, guide.Planner{Given: answers, Proposes: true, Attended: true,
 		DefaultReleaser: defaultReleaser})
 }
 
-// planWarning composes, checks and seals the statements in turn. Each refers to the one before it,
+// planWarning plans the steps so that none is wider than the alert, whose words they have. A value
+// that only a later step holds may narrow the alert, and the earlier ones are then made again.
+func (s *Composer) planWarning(ctx context.Context, sourceID string, p guide.Planner) (*Warning, error) {
+	first, err := s.planSteps(ctx, sourceID, new(p))
+	if err != nil || len(first.Steps) == 0 {
+		return first, err
+	}
+	p.Label = first.Steps[len(first.Steps)-1].Statement.Header.TLP
+	if !slices.ContainsFunc(first.Steps, func(x WarningStep) bool { return x.Statement.Header.TLP > p.Label }) {
+		return first, nil
+	}
+
+	w, err := s.planSteps(ctx, sourceID, &p)
+	for i := range min(len(w.Parts), len(first.Parts)) {
+		compose.KeepRaise(w.Parts[i].Message, first.Parts[i].Message)
+	}
+	return w, err
+}
+
+// planSteps composes, checks and seals the statements in turn. Each refers to the one before it,
 // whose id is known once it is sealed.
-func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Planner) (w *Warning, err error) {
+func (s *Composer) planSteps(ctx context.Context, sourceID string, p *guide.Planner) (w *Warning, err error) {
 	w = &Warning{profile: &s.query.Profile, proposed: p.Proposes}
 	w.Act = s.session.newAct(warningSteps{w})
 	if err := s.Restriction(s.Party()); err != nil && !s.Exchanges(hotline.KindAlert, 0) {
@@ -175,6 +211,7 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) 
 	w.from.Own = compose.OwnOf(m)
 	w.Parts = append(w.Parts, &Part{Message: m, Unsigned: u})
 	if m.Kind == hotline.KindDetection {
+		w.detection = &plannedDetection{w.Parts[0], w.Case}
 		if asked := w.from.Subject; asked != nil && asked.Case != nil {
 			w.from.Case.Origins = []*history.Case{history.New(*asked.Case, s.Party(), []*history.Entry{asked})}
 		}

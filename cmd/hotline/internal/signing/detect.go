@@ -104,8 +104,12 @@ func submitDetectionOnce(ctx context.Context, s *cli.Session, idempotencyKey str
 	}
 
 	sent := a.Sent()
-	if sent.Place.Existing && !s.JSON {
-		fmt.Fprintln(s.Err, "hotline: this key has a case already, and nothing was added to it")
+	if sent.Place.Existing {
+		p := s.NewPrinter(s.Err)
+		if r = a.ReviewOfEarlier(p.Book); !s.JSON {
+			fmt.Fprintln(s.Err, "hotline: this key has a case already, and nothing was added to it")
+		}
+		writeCautions(p, r)
 	}
 	return viewing.ShowSentStatements(s, sent, r)
 }

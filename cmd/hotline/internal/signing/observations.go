@@ -23,8 +23,14 @@ import (
 // TrafficFileFlag is the name of the flag that takes a file of observed attack traffic.
 const TrafficFileFlag = "observations"
 
-// maxRowsText limits pasted observations, in bytes. Larger exports are a sensor's feed.
-const maxRowsText = 1 << 20
+const maxRowsText = officer.MaxRowsText
+
+// RefusesContentLater reports whether a command takes a text that is too long, or in no known
+// encoding, as it is. A script's warning refuses it only after it has logged a detection.
+func RefusesContentLater(cmd *cobra.Command) bool {
+	yes, _ := cmd.Flags().GetBool("yes")
+	return cmd.Name() == "warn" && yes
+}
 
 // ReadObservationsFile reads the file that --observations names, and adds its text to the values of
 // --observation.
@@ -51,6 +57,8 @@ func ReadObservationsFile(cmd *cobra.Command, in io.Reader) error {
 		return fmt.Errorf("--observations: %w", err)
 	case len(text) == 0:
 		return fmt.Errorf("--observations: %s is empty", path)
+	case len(text) > maxRowsText && RefusesContentLater(cmd):
+		return cmd.Flags().Set(schema.Observation, string(text))
 	case len(text) > maxRowsText && cmd.Name() == "inquire":
 		return fmt.Errorf("--observations: %s is larger than %d bytes: keep only the rows that matter, or add --%s",
 			path, maxRowsText, byStateFlag)
@@ -104,8 +112,8 @@ func AddMappings(cmd *cobra.Command) error {
 	}
 	for i := range texts {
 		plain, err := strict.Text([]byte(texts[i]))
-		if err != nil {
-			continue // The reader of the rows reports a wrong encoding.
+		if err != nil || len(texts[i]) > maxRowsText && RefusesContentLater(cmd) {
+			continue // The reader of the rows refuses it.
 		}
 		texts[i] = strings.TrimRight(string(plain), "\n") + lines.String()
 	}

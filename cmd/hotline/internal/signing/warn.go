@@ -28,7 +28,8 @@ A warning tells a state that it is attacked. If we are attacked, use hotline inq
 It proposes the parties that list the targets as theirs, asks what it cannot know, shows everything
 that follows, and asks once. Each victim gets only its own addresses. A case below the threshold
 ends with its assessment. With --yes it takes the proposed answers and asks nothing. A doubt then
-stops it after the detection, and so does an addressee that the addresses do not show: give --to.
+stops it after the detection. So does an addressee that the addresses do not show (give --to), and
+so do rows that cannot be read, and words or values that do not fit into a warning.
 
 If it is interrupted, run the same command again: it signs only what is missing. For 24 hours the
 same words, rows and ticket mean the same case. Without rows, the indicators count too.
@@ -91,7 +92,7 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 		case err == nil:
 			return showSentWarning(s, w.Warning, w.review, sent)
 		case sent != nil || !needsNewReview(s.NewPrinter(s.Err), given, err):
-			err = addWayOn(explainMissingAddressee(s, w.Warning, answers, err), answers)
+			err = addWayOn(explainMissingAddressee(s, w.Warning, answers, err), answers, w.Unfit)
 			return partialWarningError(w.Warning, sent, err)
 		}
 	}
@@ -99,24 +100,30 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 
 // addWayOn adds to the failure of a stopped warning the command that goes on with its case. That
 // repeats the answers which the detection does not keep, or the warning would leave without them.
-func addWayOn(err error, answers officer.Answers) error {
+// Those with unfit content are only named.
+func addWayOn(err error, answers officer.Answers, unfit []string) error {
 	f := *officer.Explain(err)
 	if f.Case == "" {
 		return err
 	}
 	command := []string{"hotline", "warn", f.Case[:len(hotline.ID{}.Short())]}
-	for _, name := range officer.FieldsAfterDetection() {
+	names, way := officer.FieldsAfterDetection(), "to go on with this case"
+	if len(unfit) > 0 {
+		names = slices.DeleteFunc(append(names, schema.To), func(name string) bool { return slices.Contains(unfit, name) })
+		way += ", correct --" + strings.Join(unfit, " and --") + ", and add that to"
+	}
+	for _, name := range names {
 		for _, value := range answers[name] {
 			command = append(command, "--"+name+"="+strict.Shell(value))
 		}
 	}
-	f.Next = strings.TrimPrefix(f.Next+"; to go on with this case: "+strings.Join(command, " "), "; ")
+	f.Next = strings.TrimPrefix(f.Next+"; "+way+": "+strings.Join(command, " "), "; ")
 	return &f
 }
 
 // explainMissingAddressee adds to the failure of a warning why no addressee could be proposed.
 func explainMissingAddressee(s *cli.Session, w *officer.Warning, answers officer.Answers, err error) error {
-	if w.Err() == nil || answers.Text(schema.To) != "" || w.Victims == nil || len(w.Victims.Proposed) > 0 {
+	if w.Err() == nil || len(w.Unfit) > 0 || answers.Text(schema.To) != "" || w.Victims == nil || len(w.Victims.Proposed) > 0 {
 		return err
 	}
 	f := *officer.Explain(err)

@@ -349,9 +349,9 @@ func FollowCase(m *Message) {
 }
 
 // AllowedTLPLabels returns the labels that an officer may give a message, the strictest first. The
-// label of a detection or a handover is that of its case, and can only be narrowed.
+// label of a detection, an assessment or a handover is that of its case, and can only be narrowed.
 func AllowedTLPLabels(m *Message) []string {
-	if m.Kind != hotline.KindDetection && m.Kind != hotline.KindHandover {
+	if m.Kind != hotline.KindDetection && m.Kind != hotline.KindAssessment && m.Kind != hotline.KindHandover {
 		return policy.TLPWords
 	}
 	return policy.TLPWords[:hotline.StrictestTLP(m.TLP, hotline.TLPAmber)]
@@ -368,6 +368,12 @@ func (s *Composer) inheritStrictestTLP(m *Message) {
 	if f := form.Of(m.Kind); f != nil && (f.To == form.Chosen || f.To == form.Sender ||
 		m.Kind == hotline.KindEvidence || m.Kind == hotline.KindRetract) {
 		label = hotline.StrictestTLP(label, m.known.Case.StrictestLabel())
+	}
+	// A warning may be stricter than its detection. That of a further party tells of the same event.
+	if m.Kind == hotline.KindAssessment {
+		for _, e := range m.known.Case.Ours(hotline.KindAssessment, hotline.KindAlert) {
+			label = hotline.StrictestTLP(label, e.Label())
+		}
 	}
 	m.setDefaultTLP(m.known.Label(hotline.StrictestTLP(m.TLP, label)))
 }

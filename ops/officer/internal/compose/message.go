@@ -210,6 +210,9 @@ func RaiseOf(m *Message) *Raise {
 	return m.raise
 }
 
+// KeepRaise gives m the reason for the label of an earlier version of it.
+func KeepRaise(m, earlier *Message) { m.raise = cmp.Or(m.raise, RaiseOf(earlier)) }
+
 // KeepFloodLabel narrows the label of a request to that of the earlier ones about the same flood.
 func KeepFloodLabel(m *Message, label hotline.TLP) {
 	if label != 0 && label < m.TLP {

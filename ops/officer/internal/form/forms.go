@@ -189,11 +189,15 @@ func (f *Form) Fields() []Field {
 			"label of the case: RED, AMBER+STRICT or AMBER; a stricter label of the hit or inquiry replaces the default")
 		add(true, schema.Detected, "",
 			"time of the first sight, as 2026-01-31T12:00:00Z; default: the earliest observation, or now")
+	case judges:
+		add(true, schema.Precedence, "", precedence+"; default: "+f.describeDefaultPrecedence())
+		add(true, schema.TLP, "AMBER",
+			"RED, AMBER+STRICT or AMBER, also for an automatic alert; a stricter label of the case or of a value replaces the default")
 	case f.Kind == hotline.KindHandover:
 		add(true, schema.TLP, "AMBER", "RED, AMBER+STRICT or AMBER; a stricter label of a value in the text replaces the default")
 	case f.Kind == hotline.KindText:
 		add(true, schema.Precedence, "PRIORITY", precedence+"; a phrase that asks for action is as urgent as the attack")
-	case f.To != OwnLog || judges:
+	case f.To != OwnLog:
 		add(true, schema.Precedence, "", precedence+"; default: "+f.describeDefaultPrecedence())
 	}
 	add(chosen && rules.Case == hotline.May, schema.Case, "", "id of any statement of the case it belongs to")

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
@@ -26,11 +27,13 @@ type Source struct {
 	In       *hotline.CaseID  // nil before the detection
 	From     history.Material // the case and its detection
 	Done     []WarningStep
-	newest   *hotline.Header // the newest assessment, or nil
-	facts    *hotline.Facts  // the facts of the newest assessment, or nil
-	notified []hotline.Party // parties that the assessments in force notify
-	alerted  []hotline.Party // parties that have an unretracted alert, or a draft of one
-	values   []string        // that those alerts name
+	newest   *hotline.Header  // the newest assessment, or nil
+	facts    *hotline.Facts   // the facts of the newest assessment, or nil
+	notified []hotline.Party  // parties that the assessments in force notify
+	alerted  []hotline.Party  // parties that have an unretracted alert, or a draft of one
+	values   []string         // that those alerts name
+	told     []*hotline.Facts // the facts of those alerts
+	label    hotline.TLP      // the strictest label of those drafts, or 0
 }
 
 // WarningStep is one of the statements that make up a warning: its detection, an assessment or an
@@ -50,7 +53,7 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draf
 		}
 		src.Done, src.alerted = append(src.Done, WarningStep{Statement: e.Statement}), append(src.alerted, e.To...)
 		if e.Kind == hotline.KindAlert && e.Body != nil {
-			src.values = append(src.values, history.Values(e.Body)...)
+			src.addAlert(e.Body)
 		}
 		if e.Kind == hotline.KindAssessment {
 			src.newest, src.facts = &e.Statement.Header, view.FactsOf(e.Body)
@@ -65,12 +68,47 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draf
 		if h := &d.Statement.Header; draft.IsAlertInCase(h, src.In) && !logged {
 			src.Done = append(src.Done, WarningStep{Statement: d.Statement, WaitsFor: own.Officer(d.Next())})
 			src.alerted = append(src.alerted, h.To...)
+			src.label = hotline.StrictestTLP(src.label, h.TLP)
 			if d.Body != nil {
-				src.values = append(src.values, history.Values(d.Body)...)
+				src.addAlert(d.Body)
 			}
 		}
 	}
 	return nil
+}
+
+func (src *Source) addAlert(b hotline.Body) {
+	src.values = append(src.values, history.Values(b)...)
+	if facts := view.FactsOf(b); facts != nil {
+		src.told = append(src.told, facts)
+	}
+}
+
+// HasAlert reports whether the case has an alert, or a draft of one.
+func (src *Source) HasAlert() bool { return len(src.alerted) > 0 }
+
+// factsAreSigned reports for each given fact whether one of the alerts has it.
+func (src *Source) factsAreSigned() (map[string]bool, error) {
+	given, err := form.Normalized(src.Given)
+	if err != nil {
+		return nil, err
+	}
+	body, err := form.BodyFromAnswers(form.Of(hotline.KindAlert), given, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	isSigned := map[string]bool{}
+	plain := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	for name, values := range form.AnswersFromFacts(view.FactsOf(body)) {
+		// An alert hides the addresses of other parties' victims, so such a text may differ.
+		addresses, networks := history.Mentions(&hotline.Note{Text: strings.Join(values, "\n")})
+		mayDiffer := name != schema.Network && len(addresses)+len(networks) > 0
+		isSigned[name] = mayDiffer || src.told == nil || slices.ContainsFunc(src.told, func(f *hotline.Facts) bool {
+			return seq.Covers(seq.Map(form.AnswersFromFacts(f)[name], plain), seq.Map(values, plain))
+		})
+	}
+	return isSigned, nil
 }
 
 // checkAnswersMatchDetection refuses an answer that contradicts the detection in the log.
@@ -112,11 +150,15 @@ func (src *Source) CheckOptionsAreSigned() error {
 	if err := cmp.Or(form.ParseTLPInto(a, &label), form.ParseCodeInto(a, schema.Precedence, form.PrecedenceWords, &urgency)); err != nil {
 		return err
 	}
-	isSigned := map[string]bool{
+	isSigned, err := src.factsAreSigned()
+	if err != nil {
+		return err
+	}
+	maps.Copy(isSigned, map[string]bool{
 		schema.TLP:        slices.ContainsFunc(alerts, func(st *hotline.Statement) bool { return st.Label() == label }),
 		schema.Precedence: slices.ContainsFunc(alerts, func(st *hotline.Statement) bool { return st.Header.Precedence == urgency }),
 		schema.Indicator:  seq.Covers(src.values, history.Values(&hotline.Inquiry{Indicators: a[schema.Indicator]})),
-	}
+	})
 	for _, name := range slices.Sorted(maps.Keys(isSigned)) {
 		if !isSigned[name] && isOption(a, name) && a.Text(name) != "" {
 			id := alerts[len(alerts)-1].ID.Short()

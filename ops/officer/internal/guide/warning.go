@@ -111,6 +111,8 @@ type Planner struct {
 	// Attended is set if a person answers the questions, and so sees a default that is a guess.
 	Attended        bool
 	DefaultReleaser string // the releaser to propose, or ""
+	// Label is the widest label that a step gets by default, or 0.
+	Label hotline.TLP
 
 	// The results so far, as in officer.Warning.
 	Questions, Missing []Question
@@ -123,6 +125,7 @@ type Planner struct {
 	to       []hotline.Party
 	targets  []string // the targets that the officer assigns to the one addressee
 	assessed bool     // the plan includes a new assessment
+	addsRows bool     // the given observations are not in the detection
 }
 
 // Next adds the questions of the next of the three forms, and returns its answers. It returns nil
@@ -217,7 +220,7 @@ func (p *Planner) givenAnswersForForm(f *form.Form) form.Answers {
 	if f.Kind == hotline.KindDetection { // These may contradict its rows.
 		a[schema.Incident], a[schema.Indicator] = p.Given[schema.Incident], p.Given[schema.Indicator]
 	}
-	if f.Kind != hotline.KindDetection && !p.Source.Named {
+	if f.Kind != hotline.KindDetection && !p.addsRows {
 		// The observed traffic goes only into the detection. Later statements take from there the
 		// rows that concern their addressee.
 		a[schema.Pasted] = p.Given[schema.Observation] // its words may contradict their direction
@@ -226,7 +229,22 @@ func (p *Planner) givenAnswersForForm(f *form.Form) form.Answers {
 	if f.Kind != hotline.KindDetection && p.targets != nil {
 		a[schema.Target] = p.targets
 	}
+	if label := hotline.StrictestTLP(p.Label, p.Source.label); label != 0 {
+		a[schema.Quoted] = tlpAsFormAnswer(label)
+	}
 	return a
+}
+
+// narrowOnly lets the warning's label narrow the default of a step that stays in our log, and never
+// widen it. If the label is too wide for the alert, a doubt says so.
+func narrowOnly(a form.Answers) {
+	var chosen, floor hotline.TLP
+	if form.ParseTLPInto(a, &chosen) != nil || chosen == 0 {
+		return // the form refuses a bad label
+	}
+	_ = form.ParseTLPInto(form.Answers{schema.TLP: a[schema.Quoted]}, &floor) // the planner has written it
+	a[schema.Quoted] = tlpAsFormAnswer(hotline.StrictestTLP(chosen, floor))
+	delete(a, schema.TLP)
 }
 
 // promptsForForm returns the questions of a form, with the proposals of the case if there is one
@@ -243,15 +261,20 @@ func (p *Planner) promptsForForm(f *form.Form, a form.Answers) (*Guide, error) {
 func (p *Planner) planDetection() (form.Answers, error) {
 	src, f := p.Source, form.Of(hotline.KindDetection)
 	a := p.givenAnswersForForm(f)
-	if src.In != nil {
-		return nil, src.checkAnswersMatchDetection(a)
+	if err := p.checkSizeOfRows(); err != nil {
+		return nil, err
 	}
-	if label := strings.ToUpper(a.Text(schema.TLP)); strings.HasSuffix(label, "GREEN") || strings.HasSuffix(label, "CLEAR") {
-		delete(a, schema.TLP) // a case is never wider than AMBER; the alert may be
+	if src.In != nil {
+		p.addsRows = src.Named || p.detectionLacksRows()
+		return nil, src.checkAnswersMatchDetection(a)
 	}
 	g, err := p.Guide(f, a)
 	if err != nil {
 		return nil, err
+	}
+	var chosen hotline.TLP
+	if form.ParseTLPInto(a, &chosen) == nil && int(chosen) > len(compose.AllowedTLPLabels(g.Message)) {
+		narrowOnly(a)
 	}
 	own := src.About == ""
 	for _, q := range g.Questions {
@@ -420,6 +443,7 @@ func (p *Planner) planAssessment() (form.Answers, error) {
 	a := src.answersFromAssessment(p.Convention())
 	p.dropRestrictedCodes(a, hotline.Strings(notify))
 	maps.Copy(a, p.givenAnswersForForm(f))
+	narrowOnly(a)
 	if verdict != 0 && a.Text(schema.Verdict) == "" {
 		a[schema.Verdict] = form.VerdictWords[verdict-1:][:1]
 	}
@@ -450,7 +474,8 @@ func (p *Planner) planAssessment() (form.Answers, error) {
 		if q.Name == schema.Verdict && verdict == 0 {
 			q.Must = false
 		}
-		if q.Name != schema.Notify && q.Name != schema.Target {
+		isOfAlert := q.Name == schema.TLP && !p.Below // which offers wider labels too
+		if q.Name != schema.Notify && q.Name != schema.Target && !isOfAlert {
 			p.addQuestion(q, open)
 		}
 	}
