@@ -76,7 +76,7 @@ func without(given form.Answers, names ...string) form.Answers {
 func (p *Planner) checkSizeOfRows() error {
 	isTooLarge := func(text string) bool { return len(text) > MaxRowsText }
 	if !p.Attended && slices.ContainsFunc(p.Given[schema.Observation], isTooLarge) {
-		return failure.Wrong(schema.Observation, "more than %d bytes: keep only the rows that matter", MaxRowsText)
+		return failure.SayWrong(schema.Observation, "too-long")
 	}
 	return nil
 }
