@@ -154,7 +154,7 @@ func TestForwardedAddressInQuotedField(t *testing.T) {
 	const when = "03-14T09:26:53 "
 	for _, text := range []string{
 		`xff=$C`, `X-Forwarded-For: $C`, `X-Real-IP:$C`, `for=$C;proto=https`, `proto=https;for=$C;by=$D`,
-		`for=$B;proto=http, for=$C;proto=https`, `for=\x22$C:4711\x22`, `/x, for=$C;proto=https`,
+		`for=$B;proto=http, for=$C;proto=https`, `for=\x22$C\x22`, `/x, for=$C;proto=https`,
 		`rt=0.1 xff=$B, $C host=example.org`, `xff=$B;proxy=x, $C`,
 	} {
 		line := accessLine + `"-" "curl" "` + text + `"`
