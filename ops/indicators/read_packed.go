@@ -33,16 +33,26 @@ type unpacker struct {
 	files   []reportFile
 	entries int
 	left    int64
+	// keepsAll is set for a search, which skips no file, and wants the beginning of one that is
+	// too large or damaged.
+	keepsAll bool
 }
 
-// Unpack returns the files in gzip, ZIP or tar, or else the input as the only file.
-func Unpack(in io.Reader) ([][]byte, error) {
-	files, err := unpack(in)
-	var contents [][]byte
-	for _, f := range files {
-		contents = append(contents, f.data)
+// File is the input of [Unpack], or one file of an archive.
+type File struct {
+	Name string // all names that the archives give it
+	Data []byte
+}
+
+// Unpack returns the files in gzip, ZIP or tar, or else the input as the only file. It reads limit
+// bytes at most. With an error it returns what it could read.
+func Unpack(in io.Reader, limit int64) (files []File, err error) {
+	u := unpacker{left: limit, keepsAll: true}
+	err = u.readOrUnpack("", in, 0)
+	for _, f := range u.files {
+		files = append(files, File{f.name, f.data})
 	}
-	return contents, err
+	return files, err
 }
 
 func unpack(in io.Reader) ([]reportFile, error) {
@@ -53,6 +63,9 @@ func unpack(in io.Reader) ([]reportFile, error) {
 
 func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
 	data, err := u.readAll(in)
+	if u.keepsAll && (err != nil || int64(len(data)) > u.left) {
+		u.files = append(u.files, reportFile{name, data})
+	}
 	switch {
 	case err != nil && depth > 0:
 		return damagedArchiveError(err)
@@ -71,7 +84,10 @@ func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
 		open = u.readTar
 	default:
 		u.left -= int64(len(data))
-		u.files = append(u.files, reportFile{name, blankCarriageReturns(data)})
+		if !u.keepsAll {
+			data = blankCarriageReturns(data)
+		}
+		u.files = append(u.files, reportFile{name, data})
 		return nil
 	}
 	if depth == maxPackings {
@@ -126,6 +142,9 @@ func (u *unpacker) readGzip(name string, data []byte, depth int) error {
 	if err != nil {
 		return damagedArchiveError(err)
 	}
+	if u.keepsAll {
+		name += " " + in.Name
+	}
 	return u.readOrUnpack(name, in, depth)
 }
 
@@ -179,7 +198,7 @@ func (u *unpacker) readEntry(name string, in io.Reader, depth int) error {
 		return errTooManyFiles
 	}
 	base := path.Base(name)
-	if base == "manifest.json" || base == "hashes.csv" || packed.IsLitter(name) {
+	if !u.keepsAll && (base == "manifest.json" || base == "hashes.csv" || packed.IsLitter(name)) {
 		return nil
 	}
 	return u.readOrUnpack(name, in, depth)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"golang.org/x/net/idna"
 	"golang.org/x/net/publicsuffix"
@@ -217,8 +218,7 @@ func parseHost(v string, allowFileLikeName bool) (host, stixType string) {
 	if err != nil || len(host) > 253 || !hostname().MatchString(host) {
 		return "", ""
 	}
-	tld := host[strings.LastIndexByte(host, '.')+1:]
-	if _, listed := publicsuffix.PublicSuffix("a.a." + tld); !listed && !slices.Contains(unlistedTLDs, tld) {
+	if isDomain, _ := TopLevelDomain(host[strings.LastIndexByte(host, '.')+1:]); !isDomain {
 		return "", ""
 	}
 	suffix, _ := publicsuffix.PublicSuffix(host)
@@ -226,6 +226,20 @@ func parseHost(v string, allowFileLikeName bool) (host, stixType string) {
 		return "", ""
 	}
 	return host, domainType
+}
+
+// TopLevelDomain reports whether a host name can end in a label, and whether the names of files
+// often do too.
+func TopLevelDomain(label string) (isDomain, isExtension bool) {
+	if label == "" || label[0] <= '9' {
+		return false, false
+	}
+	label = strings.ToLower(label)
+	if strings.ContainsFunc(label, func(r rune) bool { return r > unicode.MaxASCII }) {
+		label, _ = toASCII.ToASCII(label) // what it cannot convert is in no list
+	}
+	_, isListed := publicsuffix.PublicSuffix("a.a." + label)
+	return isListed || slices.Contains(unlistedTLDs, label), slices.Contains(ambiguousTLDs, label)
 }
 
 // parseHostPort parses host:port as a destination, since only a listener has a fixed port.

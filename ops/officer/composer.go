@@ -236,6 +236,9 @@ func (s *Composer) survey(ctx context.Context, m *Message, d *view.Draft) error 
 	if !known.HasOwners && (compose.MayHoldRestricted(m) || known.OwesToOthers(bodies...)) {
 		s.query.SurveyOwners(ctx, known)
 	}
+	if strict := known.RaisedByUs(cmp.Or(m.TLP, hotline.TLPAmber), bodies...); strict != nil && !known.HasEarlier {
+		s.query.SurveyEarlier(ctx, known, m.Kind, strict)
+	}
 	return nil
 }
 

@@ -41,7 +41,7 @@ var spellings = []struct {
 
 // Undo returns text with its defanged addresses, names and URLs in their usual form.
 func Undo(text string) string {
-	if !strings.ContainsAny(text, `[({\`) && !strings.Contains(text, "://") {
+	if !mayBeDefanged(text) {
 		return text
 	}
 	tight := strings.ToLower(strings.ReplaceAll(text, " ", ""))
@@ -52,6 +52,23 @@ func Undo(text string) string {
 		}
 	}
 	return text
+}
+
+// mayBeDefanged spares the ordinary lines of a log, which have brackets and URLs too, the search.
+func mayBeDefanged(text string) bool {
+	for i := range len(text) {
+		switch text[i] {
+		case '[', '(', '{':
+			if next := strings.TrimPrefix(text[i+1:], " "); next != "" && strings.IndexByte(".@:/aAdD", next[0]) >= 0 {
+				return true
+			}
+		case ':':
+			if strings.HasPrefix(text[i:], "://") && !strings.HasSuffix(strings.TrimSuffix(text[:i], "s"), "http") {
+				return true
+			}
+		}
+	}
+	return strings.Contains(text, `\.`)
 }
 
 const anySlash = `(?:/|` + open + `/` + shut + `)`

@@ -82,25 +82,6 @@ func WithoutPort(word string) string {
 	return word
 }
 
-// assigned holds the public IPv6 addresses.
-var assigned = netip.MustParsePrefix("2000::/3")
-
-// In returns the addresses in free text. The last group of an IPv6 address could be a port there,
-// so it returns both readings, unless the text is nothing but that address.
-func In(text string) (list []netip.Addr) {
-	if p, _ := Parse(text); p.IsSingleIP() {
-		return []netip.Addr{p.Addr()}
-	}
-	Replace(text, "", func(addr netip.Addr) bool {
-		// A colon may join a label to an address, so parts of an IPv6 address are offered too.
-		if addr.Is4() || assigned.Contains(addr) || addr.IsPrivate() || addr.IsLinkLocalUnicast() {
-			list = append(list, addr)
-		}
-		return false
-	})
-	return list
-}
-
 // addressLike and address6Like match what may be an address in a text, defanged or not.
 var addressLike = lazy.Regexp(`(?i)\d{1,3}(?:` + defang.AnyDot + `\d{1,3}){3}`)
 

@@ -123,7 +123,7 @@ var Forms = []Form{
 		"Show facts, indicators or the hash of a file to the parties that have a statement",
 		"The evidence names a file by its SHA-256, its size and its TLP label. An attached file follows, sealed to the\n" +
 			"readers of the evidence: hotline file list shows the arrived part. A file under --named stays on this machine.\n" +
-			"An attached text file is searched like typed text, for victims' addresses and stricter values. A packed file is not.",
+			"An attached text file is searched like typed text, for victims' addresses and stricter values, also in gzip, ZIP or tar.",
 		Everyone},
 	{hotline.KindAdmission, "STATEMENT", "Let an adviser read one case and give a finding on it",
 		"The adviser gets the statements of the case that all parties of STATEMENT have read, without their observations unless\n" +

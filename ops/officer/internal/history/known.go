@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/internal/glean"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -138,6 +139,11 @@ type Known struct {
 	Elsewhere []*Entry
 	Hits      []hotline.Hit
 
+	// Earlier holds what came before the statements of [Known.RaisedByUs], once HasEarlier is set. A
+	// value that we had under a wider label by then keeps that one.
+	Earlier    []*Entry
+	HasEarlier bool
+
 	// Strict holds the recent statements under RED and AMBER+STRICT, once HasStrict is set.
 	Strict    []Quoted
 	HasStrict bool
@@ -145,7 +151,7 @@ type Known struct {
 	Status    hotline.Status       // of the statement
 	Detection *hotline.Detection   // the body of the statement, if it is a detection
 	Logged    []hotline.TrafficRow // its rows that come from a log
-	Attached  *Attachment          // nil without a file
+	Attached  *glean.Content       // nil without a file
 	// Written is the time of a draft, or zero. Its author cannot have repeated what came later.
 	Written hotline.Time
 

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/internal/glean"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -232,7 +233,7 @@ func (r Restricted) Except(o Own) Restricted {
 
 // IsAllowed reports whether a value is an allowed address in any spelling, such as a network of one.
 func IsAllowed(value string, allowed []netip.Addr) bool {
-	in := addressesIn(value)
+	in := glean.Addresses(value)
 	return len(in) > 0 && seq.Covers(allowed, in)
 }
 

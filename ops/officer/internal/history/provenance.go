@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/glean"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
@@ -36,11 +37,21 @@ func (q Quoted) Among(values iter.Seq[string]) Quoted {
 	}
 	q.values = slices.Clone(q.values)
 	for value := range values {
-		if q.InFile[value] && IsValue(value) {
-			q.values = append(q.values, value)
+		for name := range namesWithin(value) {
+			if q.InFile[name] && IsValue(name) {
+				q.values = append(q.values, name)
+			}
 		}
 	}
 	return q
+}
+
+// IsRaisedHandover reports whether a statement is a handover that has its label from a value of one
+// of the others. Its lines on other attacks are then no secret.
+func (q Quoted) IsRaisedHandover(others []Quoted) bool {
+	return q.Kind == hotline.KindHandover && slices.ContainsFunc(others, func(x Quoted) bool {
+		return x.Kind != hotline.KindHandover && x.Index < q.Index && x.Label() == q.Label() && seq.Overlap(x.values, q.values)
+	})
 }
 
 // Quote returns the statements that can be read, with their values.
@@ -73,6 +84,7 @@ func IsValue(word string) bool { return Addr(word).IsValid() || isName(word) }
 type provenance struct {
 	Source                     // its label is zero if nothing restricts the value
 	in         hotline.ID      // the case of the first statement, or else that statement
+	first      *Entry          // that statement, or nil
 	knows      []hotline.Party // who has written it, or been sent it
 	toldByUs   []hotline.Party
 	mayForward bool // its owner allows passing it on
@@ -111,7 +123,7 @@ func (k *Known) originOf(value string) *provenance {
 // namesWithin yields a word, and then the domains of which it is a part, the longest first.
 func namesWithin(word string) iter.Seq[string] {
 	return func(yield func(string) bool) {
-		for name := word; yield(name) && !strings.ContainsFunc(word, isSeparator); {
+		for name := word; yield(name) && !strings.ContainsFunc(word, glean.IsSeparator); {
 			n := strings.IndexAny(name, ".@")
 			if name = name[n+1:]; n < 0 || !strings.Contains(name, ".") {
 				return
@@ -148,7 +160,7 @@ func (k *Known) provenance() map[string]*provenance {
 
 // statements returns each known statement once, in the order of the log.
 func (k *Known) statements() []Quoted {
-	entries := slices.Concat(k.Seen, k.Elsewhere)
+	entries := slices.Concat(k.Seen, k.Elsewhere, k.Earlier)
 	for _, c := range k.cases() {
 		entries = append(entries, c.Entries...)
 	}
@@ -196,7 +208,7 @@ func (all provenances) addStatement(q Quoted) {
 	for _, value := range q.values {
 		p := all.of[value]
 		if p == nil {
-			p = &provenance{Source: Source{q.From, label}, in: in, isActual: q.Status == hotline.Actual}
+			p = &provenance{Source: Source{q.From, label}, in: in, first: q.Entry, isActual: q.Status == hotline.Actual}
 			all.of[value] = p
 		}
 		isIndependent := q.From != all.self && !slices.Contains(p.toldByUs, q.From)
@@ -277,6 +289,24 @@ func (k *Known) OwesToOthers(bodies ...hotline.Body) bool {
 	return slices.ContainsFunc(bodies, func(b hotline.Body) bool { return slices.ContainsFunc(Values(b), isOwed) })
 }
 
+// RaisedByUs returns our statements outside the case from which values of the bodies have a stricter
+// label than the given one, by what has been fetched so far. Such a statement may be strict for
+// another of its values, as a handover is for its strictest attack; see [Known.Earlier].
+func (k *Known) RaisedByUs(label hotline.TLP, bodies ...hotline.Body) (list []*Entry) {
+	for _, b := range bodies {
+		for _, value := range Values(b) {
+			p := k.originOf(value)
+			if p == nil || p.first == nil || p.first.From != k.Case.Self || p.in == k.Case.ID.ID {
+				continue
+			}
+			if p.isStrict() && p.Label < label && !slices.Contains(list, p.first) {
+				list = append(list, p.first)
+			}
+		}
+	}
+	return list
+}
+
 // PassedOn returns the values in a body that we have only from another party's RED or AMBER+STRICT
 // statement, and that one of the readers does not have.
 func (k *Known) PassedOn(b hotline.Body, readers []hotline.Party) []Found {
@@ -301,12 +331,6 @@ func (k *Known) PassedOn(b hotline.Body, readers []hotline.Party) []Found {
 		return nil
 	}
 	return found
-}
-
-// Attachment is what the text of an attached file names.
-type Attachment struct {
-	Words   map[string]bool // spelled as by [Words]
-	Partial bool            // some of the file is no text, or was not read
 }
 
 // mostForeignInFile limits the addresses of a file that are compared although no case knows them.

@@ -10,11 +10,11 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/glean"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -48,25 +48,13 @@ func visitTexts(v reflect.Value, item bool, visit func(text string, item bool)) 
 // codeFields lists the fields that hold a code as text, and so say nothing of their own.
 var codeFields = []string{"Language", "Protocol", "Key"}
 
-// joinedAddress matches an IPv4 address as the names of files and hosts write it.
-var joinedAddress = regexp.MustCompile(`(\d{1,3})[-_](\d{1,3})[-_](\d{1,3})[-_](\d{1,3})`)
-
-// addressesIn returns the IP addresses in a text, however they are spelled or defanged.
-func addressesIn(text string) []netip.Addr {
-	text = spelling.Plain(text)
-	if joinedAddress.MatchString(text) {
-		text += "\n" + joinedAddress.ReplaceAllString(text, "$1.$2.$3.$4")
-	}
-	return ipvalue.In(text)
-}
-
 // Mentions returns the IP addresses in all texts of a body, sorted, and the networks in its lists.
 func Mentions(b hotline.Body) (addresses []netip.Addr, networks []netip.Prefix) {
 	visitTexts(reflect.ValueOf(b), false, func(text string, _ bool) {
 		if network, err := netip.ParsePrefix(text); err == nil && !network.IsSingleIP() {
 			networks = append(networks, network)
 		} else {
-			addresses = append(addresses, addressesIn(text)...)
+			addresses = append(addresses, glean.Addresses(text)...)
 		}
 	})
 	return sortedAddresses(addresses), networks
@@ -79,7 +67,7 @@ func Names(text, typed string) bool {
 	if network, wrong := netip.ParsePrefix(text); err != nil || wrong == nil && !network.IsSingleIP() {
 		return text != "" && ipvalue.Plain(text) == ipvalue.Plain(typed)
 	}
-	return slices.Contains(addressesIn(text), addr.Unmap())
+	return slices.Contains(glean.Addresses(text), addr.Unmap())
 }
 
 func sortedAddresses(list []netip.Addr) []netip.Addr {
@@ -92,45 +80,24 @@ func sortedAddresses(list []netip.Addr) []netip.Addr {
 func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 	const shortestItem, shortestName, shortestSentence = 4, 6, 16
 	visitWord := func(word string) {
-		word = strings.Trim(word, ".-")
 		visit(word, len(word) >= shortestName && strings.ContainsFunc(word, unicode.IsLetter) &&
 			strings.ContainsAny(word, "0123456789.@_") && !partOfTime.MatchString(word))
 	}
 	visitTexts(reflect.ValueOf(b), false, func(text string, item bool) {
-		for _, addr := range addressesIn(text) {
+		for _, addr := range glean.Addresses(text) {
 			visit(addr.String(), true)
 		}
 		for line := range strings.Lines(strings.ToLower(defang.Undo(text))) {
 			line = strings.TrimSpace(line)
 			length := utf8.RuneCountInString(line)
 			visit(line, length >= shortestSentence || item && length >= shortestItem)
-			for word := range strings.FieldsFuncSeq(line, isSeparator) {
-				visitWord(word)
-				if !strings.ContainsFunc(word, needsNoSpace) {
-					continue
-				}
-				for inner := range strings.FieldsFuncSeq(word, needsNoSpace) {
-					visitWord(inner)
-				}
-			}
 		}
+		glean.Words(text, visitWord)
 	})
 }
 
 // partOfTime matches the words into which the colons of RFC 3339 cut a time.
 var partOfTime = regexp.MustCompile(`^(\d{4}-\d\d-\d\dt\d\d|\d\d\.\d+z)$`)
-
-func isSeparator(r rune) bool {
-	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".-_@", r)
-}
-
-// needsNoSpace reports whether a letter is of a script that may touch a host name or a hash. Chinese
-// has no spaces, and Arabic joins "and" and "to" to the next word, also with a tatweel.
-func needsNoSpace(r rune) bool {
-	const tatweel = '\u0640'
-	return r == tatweel || r > unicode.MaxLatin1 &&
-		unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai, unicode.Arabic)
-}
 
 // Words returns the addresses, lines and words of a body, as the keys of Labels spell them.
 func Words(b hotline.Body) (list []string) {
@@ -141,7 +108,7 @@ func Words(b hotline.Body) (list []string) {
 // isName reports whether a word of [Words] is a host name, or something else that tools match, such
 // as a hash. Like an address, it is the same thing in every case.
 func isName(word string) bool {
-	return !strings.ContainsFunc(word, isSeparator) && strings.ContainsFunc(word, unicode.IsLetter) &&
+	return !strings.ContainsFunc(word, glean.IsSeparator) && strings.ContainsFunc(word, unicode.IsLetter) &&
 		len(indicators.FilterUnrecognised([]string{word})) == 0
 }
 

@@ -2,14 +2,12 @@ package query
 
 import (
 	"context"
-	"net/netip"
 	"slices"
-	"strings"
-	"unicode"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/glean"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 )
@@ -44,47 +42,42 @@ func (s *Log) readStrict(ctx context.Context) StrictStatements {
 
 	entries = slices.DeleteFunc(entries, func(e *history.Entry) bool { return e.Label() == 0 || e.Label().MayPassOn() })
 	list := history.Quote(entries)
-	s.readStrictFiles(ctx, list)
-	return StrictStatements{list, isCut || err != nil || ctx.Err() != nil}
+	hasAllFiles := s.readStrictFiles(ctx, list)
+	return StrictStatements{list, isCut || !hasAllFiles || err != nil || ctx.Err() != nil}
 }
 
-// mostStrictBytesPerParty limits the files of one party that a check reads, the newest first.
+// mostStrictBytesPerParty limits the files of one party that a check reads, the newest first. A
+// packed file counts with what it holds.
 const mostStrictBytesPerParty = 8 << 20
 
-// readStrictFiles adds the words of the files that other parties have sent, such as the list of a
-// flood. A file that has not arrived cannot have been quoted.
-func (s *Log) readStrictFiles(ctx context.Context, list []history.Quoted) {
-	read := map[hotline.Party]uint64{}
+// readStrictFiles adds the words of the statements' files, such as the list of a flood, and reports
+// whether it could read them all. A file that has not arrived cannot have been quoted.
+func (s *Log) readStrictFiles(ctx context.Context, list []history.Quoted) (hasAll bool) {
+	hasAll = true
+	read := map[hotline.Party]int{}
 	for i, q := range list {
 		e, _ := q.Body.(*hotline.Evidence)
-		if e == nil || e.File == nil || e.File.Sealed == nil || q.From == s.Party() ||
-			e.File.Size > mostStrictBytesPerParty-read[q.From] {
+		if e == nil || e.File == nil || e.File.Sealed == nil {
 			continue
 		}
-		read[q.From] += e.File.Size
-		if content, err := s.fetchFile(ctx, e.File); err == nil {
-			list[i].InFile = plainWords(content)
+		left := max(0, mostStrictBytesPerParty-read[q.From])
+		if e.File.Size > uint64(left) {
+			hasAll = false
+			continue
 		}
+
+		content, err := s.fetchFile(ctx, e.File)
+		found := glean.File(ctx, content, left)
+		list[i].InFile = found.Words
+		read[q.From] += max(found.Size, int(e.File.Size))
+		hasAll = hasAll && !found.Partial && (err == nil || isStillOnItsWay(err))
 	}
+	return hasAll
 }
 
-// plainWords returns the words of a file that may be values. Every act that names a value reads
-// these files, so it is quicker than [history.Words], and knows no disguised spelling.
-func plainWords(content []byte) map[string]bool {
-	words := map[string]bool{}
-	endsValue := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".:-_", r)
-	}
-	for word := range strings.FieldsFuncSeq(strings.ToLower(string(content)), endsValue) {
-		if addr, err := netip.ParseAddr(word); err == nil {
-			words[addr.Unmap().String()] = true
-			continue
-		}
-		for part := range strings.SplitSeq(word, ":") { // as in host:port
-			words[strings.Trim(part, ".-")] = true
-		}
-	}
-	return words
+func isStillOnItsWay(err error) bool {
+	reason, _ := failure.ReasonAndID(err)
+	return reason == "file-waits"
 }
 
 func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request) (entries []*history.Entry, isCut bool, err error) {

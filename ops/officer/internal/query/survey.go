@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/netip"
@@ -134,6 +135,28 @@ func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
 		known.Hits, _, err = s.Hits(ctx)
 	}
 	known.HasOwners, known.Partial = true, known.Partial || err != nil
+	known.Reconsider()
+}
+
+// SurveyEarlier fetches what could show that we had a value under a wider label before some strict
+// statements of ours named it. What it cannot fetch stays strict.
+func (s *Gatherer) SurveyEarlier(ctx context.Context, known *history.Known, k hotline.Kind, strict []*history.Entry) {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout(k))
+	defer cancel()
+
+	inOrder := slices.SortedFunc(slices.Values(strict), func(a, b *history.Entry) int { return cmp.Compare(a.Index, b.Index) })
+	r := needs.Quotable(inOrder[0].Time)
+	r.Gather.Inbox.Before = inOrder[len(inOrder)-1].Index
+	entries, _, _ := s.openNewestOfEachParty(ctx, r)
+
+	// A handover only quotes our detections. Whoever warns under RED of a detection has chosen that.
+	hasHandover := slices.ContainsFunc(strict, func(e *history.Entry) bool { return e.Kind == hotline.KindHandover })
+	known.Earlier = slices.DeleteFunc(entries, func(e *history.Entry) bool {
+		return e.Code != "" || !e.Kind.Rules().Delivered && !hasHandover
+	})
+	known.HasEarlier = true
 	known.Reconsider()
 }
 

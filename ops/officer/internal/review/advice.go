@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
@@ -393,7 +394,7 @@ func (x *adviser) addQuoted() {
 	var strictest hotline.TLP
 	text, words := strings.Join(strings.Fields(view.TextOf(x.Body)), " "), history.Words(x.Body)
 	for _, e := range x.Around.Quotable {
-		if e.Body == nil || e.Label() == 0 || e.Label() >= x.label() {
+		if e.Body == nil || e.Label() == 0 || e.Label() >= x.label() || e.IsRaisedHandover(x.Around.Quotable) {
 			continue
 		}
 		labels, before := history.New(hotline.CaseID{}, x.signer.Party(), []*history.Entry{e.Entry}).Labels(), len(quoted)
@@ -480,7 +481,8 @@ var endsHints = map[string]string{
 }
 
 // addRaise tells the author that other cases have made the default label stricter.
-func (x *adviser) addRaise() {
+// hasChoice is set if the act lets the author choose a label.
+func (x *adviser) addRaise(hasChoice bool) {
 	r := compose.RaiseOf(x.Message)
 	if r == nil {
 		return
@@ -490,8 +492,16 @@ func (x *adviser) addRaise() {
 		cases := seq.Map(r.Cases, hotline.ID.Short)
 		text = x.Text("write.check-raised", "tlp", r.Label.String(), "cases", quoteSome(cases), "list", quoteSome(r.Values))
 	}
-	x.list = append(x.list, Caution{Code: RaisedLabel, Text: text,
-		Next: "--tlp chooses another label"})
+	c := Caution{Code: RaisedLabel, Text: text}
+	if hasChoice {
+		c.Next = "--tlp chooses another label"
+	}
+	x.list = append(x.list, c)
+}
+
+func (x Part) asksForLabel() bool {
+	f := form.Of(x.Header.Kind)
+	return f != nil && slices.ContainsFunc(f.Fields(), func(field form.Field) bool { return field.Name == schema.TLP })
 }
 
 // addRemarks tells the author what became of their input. A draft has lost that.

@@ -147,7 +147,7 @@ func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
 		x.Check.addTo(all)
 		x.advise()
 		r.Sources = append(r.Sources, x.missingSources()...)
-		x.addRaise()
+		x.addRaise(slices.ContainsFunc(parts, Part.asksForLabel))
 		x.addRemarks()
 		if x.ListFile != nil {
 			r.Listed = x.ListFile.Rows
