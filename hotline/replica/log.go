@@ -126,6 +126,7 @@ func verifyChecksum(l *raft.Log) error {
 type checksummedLog struct {
 	disk    diskLog
 	tail    *lastIndexFile
+	applied *appliedMark
 	stopper *memberStopper
 	timeout time.Duration // timeout of one write to the Raft log
 	votes   atomic.Bool   // term and vote have been initialized, so a missing one means corruption
@@ -299,6 +300,11 @@ var errUnwritten = errors.New("this member's disk did not take the entry")
 // DeleteRange removes a prefix of the log (compaction) or a suffix: the uncommitted entries of a
 // former leader, or all entries that a snapshot from the leader replaces.
 func (s *checksummedLog) DeleteRange(low, high uint64) error {
+	// Compaction and a snapshot delete from the first entry on.
+	if first, err := s.disk.FirstIndex(); err == nil && low > first && s.applied.covers(low) {
+		s.stopper.trip(errCommittedElsewhere)
+		return errCommittedElsewhere
+	}
 	return s.lockAndWrite("deleting log entries", func() error {
 		first, err := s.disk.FirstIndex()
 		if err != nil {

@@ -19,6 +19,7 @@ var errMachine = errors.New("state machine failed")
 type machine struct {
 	m       Machine
 	stopper *memberStopper
+	mark    *appliedMark
 	broken  atomic.Pointer[brokenMachine]
 	done    atomic.Uint64 // index of the last entry that the Machine has finished
 }
@@ -39,6 +40,7 @@ func (a *machine) Apply(l *raft.Log) any { return a.ApplyBatch([]*raft.Log{l})[0
 // ApplyBatch gives the commands in logs to the Machine and returns the results for each entry. It
 // checks the hash of each entry again, so a damaged entry in any cache cannot reach the state.
 func (a *machine) ApplyBatch(logs []*raft.Log) []any {
+	a.mark.raise(logs[len(logs)-1].Index)
 	answers := make([]any, len(logs))
 	results, counts, err := a.applyLogs(logs)
 	if err != nil {

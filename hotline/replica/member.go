@@ -46,6 +46,7 @@ type Member struct {
 	lock  *os.File
 	disk  diskLog
 	tail  *lastIndexFile
+	mark  *appliedMark
 	log   *checksummedLog
 	trans *serialTransport
 	raft  *raft.Raft
@@ -181,9 +182,13 @@ func (m *Member) start() error {
 	if m.tail, err = openLastIndexFile(m.cfg.Dir); err != nil {
 		return err
 	}
+	if m.mark, err = openAppliedMark(m.cfg.Dir); err != nil {
+		return err
+	}
 	stopper := &memberStopper{trip: m.fail, dispensable: m.cfg.Dispensable, log: m.cfg.Logger}
 	log := newChecksummedLog(m.disk, m.tail, stopper, m.cfg.Timing.Write)
 	log.hasOtherVoter = m.hasOtherVoter
+	log.applied = m.mark
 	log.beginWrite = m.cfg.BeginWrite
 	m.log = log
 	if err := log.verifyAll(); err != nil {
@@ -212,7 +217,7 @@ func (m *Member) start() error {
 	// The streams must work before Raft starts, because its first election needs them.
 	m.trans = newSerialTransport(newRaftTransport(m.layer, logger), m, cache)
 	m.wg.Go(m.trans.passIncomingToRaft)
-	m.state = &machine{m: m.cfg.Machine, stopper: stopper}
+	m.state = &machine{m: m.cfg.Machine, stopper: stopper, mark: m.mark}
 	return m.runRaft(cache, log, snapshots, logger)
 }
 
@@ -454,6 +459,9 @@ func (m *Member) closeFiles() error {
 	var err error
 	if m.disk != nil {
 		err = m.disk.Close()
+	}
+	if m.mark != nil {
+		err = errors.Join(err, m.mark.f.Close())
 	}
 	if m.tail != nil {
 		err = errors.Join(err, m.tail.close())
