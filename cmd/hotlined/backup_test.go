@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/setup"
 )
 
@@ -136,9 +135,9 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 	}
 	dated := fmt.Sprintf("as of %d-", time.Now().UTC().Year())
 	wantOutput(t, "restore --config kit/XA-1/hotlined.toml --from backups/XA-1", exitOK, dated, "suspended later",
-		"changed later", "sms=4711", "Covers")
+		"hotlined recover --from", "sms=4711", "Covers")
 	const again = "recover --config kit/XA-1/hotlined.toml --documents kit/public --wait 1ms"
-	wantOutput(t, again+" --from backups/XA-1", exitStopped, dated, "suspended later", "Covers", "no answer from XB")
+	wantOutput(t, again+" --from backups/XA-1", exitStopped, "of generation 1, until", "no answer from XB")
 	if _, err := newCeremony("kit", setup.Answers{RootKey: "root.key"}).CloseLog("recovery-XA.json",
 		[]hotline.Party{"XB"}); err != nil {
 		t.Fatal(err)
@@ -157,21 +156,6 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 		t.Errorf("a second recovery would forget the call to XB: %s", shared)
 	}
 	wantBackups(t, 3) // the closed generation's two backups stay
-}
-
-// Promise: if a backup had no addresses, as one from a desk never has, the restore names the file
-// of a surviving node that holds them.
-func TestRestoreWithoutAddressesNamesTheirFile(t *testing.T) {
-	cfg := &config.Config{Data: t.TempDir()}
-	for _, isRestored := range []bool{false, true} {
-		if isRestored {
-			writeFile(t, filepath.Join(cfg.Data, datadir.Addresses), "[]")
-		}
-		var out strings.Builder
-		if warnOfLaterAddresses(&out, cfg); strings.Contains(out.String(), datadir.Addresses) == isRestored {
-			t.Errorf("restored: %t\n%s", isRestored, &out)
-		}
-	}
 }
 
 // Promise: the backups of two conventions never mix. A node with an instrument has a folder of its

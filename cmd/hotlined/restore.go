@@ -64,6 +64,8 @@ func restoreFromBackup(out io.Writer, path, from string) error {
 	fmt.Fprintf(out, "%s holds %d entries of %s, root %s; the node signs after every other party has reported which entries of this log it holds\n",
 		cfg.Data, b.Manifest.Size, b.Manifest.Party, hotline.ID(b.Manifest.Root).Short())
 	warnOfLaterSuspensions(out, b.AsOf)
+	fmt.Fprintln(out, "If a data directory has survived, run hotlined recover --from DIR now: "+
+		"that also takes its suspensions and addresses.")
 	warnOfLaterAddresses(out, whole)
 	packaged.warnAboutServiceAccess(out, cfg, path)
 	return nil

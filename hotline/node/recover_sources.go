@@ -140,7 +140,7 @@ func (r *recoverer) readSources(ctx context.Context, list []*source, o recovery.
 
 	for _, s := range list {
 		if err := s.try(r.open); err != nil {
-			return err
+			return fmt.Errorf("%w: if that copy is damaged, move it away, or name the others with --from", err)
 		}
 	}
 	return nil

@@ -40,7 +40,7 @@ func RepeatSuspensions(ctx context.Context, g *desk.Client, home string, own *ho
 	}
 	ctx = desk.TrackStale(ctx)
 	report, err := g.Ready(ctx)
-	if err != nil || desk.StaleAnswer(ctx) != nil {
+	if err != nil {
 		return nil // the command itself says that the nodes cannot answer
 	}
 
@@ -48,6 +48,11 @@ func RepeatSuspensions(ctx context.Context, g *desk.Client, home string, own *ho
 	for _, name := range names {
 		isBarred := func(f ready.Finding) bool { return f.Code == ready.KeySuspended && slices.Contains(f.About, name) }
 		if slices.ContainsFunc(report.Findings, isBarred) {
+			continue
+		}
+		if desk.StaleAnswer(ctx) != nil {
+			errs = append(errs, fmt.Errorf("our nodes do not show the suspension of %s, and cannot take it now: "+
+				"if they report cannot-sign, have a technician stop them, because that key can read there", name))
 			continue
 		}
 		result := "and this desk has repeated it: check what that key has done meanwhile"
