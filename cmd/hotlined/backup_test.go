@@ -141,7 +141,7 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 		[]hotline.Party{"XB"}); err != nil {
 		t.Fatal(err)
 	}
-	wantOutput(t, again, exitOK, "Generation 2 begins", "changed later", "sms=4711", "hotlined test-page")
+	wantOutput(t, again, exitOK, "Generation 2 begins", "cannot know", "sms=4711", "hotlined test-page")
 	runUntilBackedUp(t, "kit/XA-1/hotlined.toml")
 	const keepOne = "backup --config kit/XA-1/hotlined.toml --to backups --keep 1"
 	wantOutput(t, keepOne, exitOK, "the restore is tested")
