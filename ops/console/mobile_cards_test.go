@@ -166,7 +166,7 @@ func TestTelephoneMarksAStricterTitle(t *testing.T) {
 	text := m.XB.Text(m.Time(), "XA", "Greetings.", hotlinetest.In(*alert.InCase()), hotlinetest.Precedence(hotline.Flash),
 		func(h *hotline.Header) { h.TLP = hotline.TLPGreen })
 	m.Group.Take(alert, text)
-	m.Until("/", "Greetings.")
+	m.Until("/", text.ID.String()) // its words reach the table before it is a task
 	p.openTask(text.ID).Has("TLP:GREEN", secret, "TLP:AMBER")
 }
 
