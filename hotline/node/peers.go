@@ -91,7 +91,8 @@ func (n *Node) wirePeers() {
 	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
 		line: p.line, recorder: &p.recorder, log: n.log, now: n.now, roster: n.roster, refused: m.refused,
 		rate:       peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
-		flashSlots: make(chan struct{}, maxForwardedFlash), wake: relayNow, pulse: &n.pulse}
+		flashSlots: make(chan struct{}, maxForwardedFlash), wake: relayNow, pulse: &n.pulse,
+		awaitHellos: n.hold.Await}
 	p.bodies = bodyChecker{store: n.store, log: n.log, docs: n.docs, keys: n.keys, composer: n.composer}
 	p.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
 		Party: party, Ledger: n.store, Log: n.log, Now: n.now, Group: n.group, Keys: n.keys, Roster: n.roster,

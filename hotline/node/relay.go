@@ -37,6 +37,8 @@ type relay struct {
 	pulse     *pulse.Monitor
 	refused   *prometheus.CounterVec
 	wake      <-chan struct{} // signals a FLASH for a peer whose line is down
+	// awaitHellos returns once signatures are no longer held back.
+	awaitHellos func(context.Context) error
 
 	rate       peerLimiter   // limits the envelopes forwarded for each sender
 	flashSlots chan struct{} // semaphore that limits concurrently forwarded FLASH envelopes
@@ -67,7 +69,8 @@ func (rl *relay) run(ctx context.Context) {
 	backoffs := map[addressedID]relayBackoff{}
 	loop := rl.pulse.Watch("deliveries through other parties")
 	defer loop.End()
-	for rl.awaitTickOrFlash(ctx) {
+	// Attempts that began during the wait for hellos would all leave at its end.
+	for rl.awaitTickOrFlash(ctx) && rl.awaitHellos(ctx) == nil {
 		loop.Turn()
 		late := rl.statementsDueForRelay()
 		// the map is rebuilt to drop statements that have a receipt
