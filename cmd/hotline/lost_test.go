@@ -222,8 +222,8 @@ func (p *pilot) filesWith(name string, content []byte) (n int) {
 	return n
 }
 
-// Promise: a released warning that the nodes lose raises an alarm at both desks, leaves only after a
-// new release, and arrives once. Its words are on no disk in the clear.
+// Promise: a released warning that the nodes lose raises an alarm at both desks, leaves only after
+// a new release, and arrives once. Its words are on no disk in the clear.
 func TestLostWarningIsSentAgainOnce(t *testing.T) {
 	testPilot(t, func(p *pilot) {
 		id := p.releaseWarning()
@@ -302,8 +302,8 @@ func TestOldLostWarningIsWrittenAnew(t *testing.T) {
 	})
 }
 
-// Promise: what builds on a lost statement is still valid once that is sent again, and what is given
-// up is not sent.
+// Promise: what builds on a lost statement is still valid once that is sent again, and what is
+// given up is not sent.
 func TestLostStatementsKeepTheirCase(t *testing.T) {
 	testPilot(t, func(p *pilot) {
 		request := p.sign("XA-O1", "inquire", "--to", "XB", "--question", "Is it yours?", "--releaser", "XA-R1")

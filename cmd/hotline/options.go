@@ -117,8 +117,8 @@ func rejectRepeatedFlags(cmd *cobra.Command) {
 	cmd.PersistentFlags().VisitAll(wrap)
 }
 
-// readTextFlag returns the words of --text, or the standard input for -. It reads one byte more than
-// a statement can hold.
+// readTextFlag returns the words of --text, or the standard input for -. It reads one byte more
+// than a statement can hold.
 func readTextFlag(flagValue string, stdin io.Reader) (string, error) {
 	if path, ok := strings.CutPrefix(flagValue, "@"); ok {
 		if _, err := os.Stat(path); err == nil {

@@ -21,8 +21,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// The command goes over the control socket. SIGHUP reloads too, but brings no answer back, and would
-// end a node of an earlier release, which an upgrade may leave running under the new unit.
+// The command goes over the control socket. SIGHUP reloads too, but brings no answer back, and
+// would end a node of an earlier release, which an upgrade may leave running under the new unit.
 
 func newReloadCmd(path *string) *cobra.Command {
 	return &cobra.Command{Use: "reload", Short: "have the running node read its page channels again", Args: cobra.NoArgs,

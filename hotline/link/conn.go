@@ -121,7 +121,8 @@ func (c *peerConn) greet(first bool) (pause time.Duration, _ error) {
 			pause = HelloInterval
 		}
 
-		// The peer's hello may prove that we have lost entries, so nothing of ours leaves before it.
+		// The peer's hello may prove that we have lost entries, so nothing of ours leaves before
+		// it.
 		select {
 		case <-c.firstHello:
 		case <-c.ctx.Done():

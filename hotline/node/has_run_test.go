@@ -81,8 +81,8 @@ func TestNodeThatHasRunFoundsNoLog(t *testing.T) {
 	})
 }
 
-// Promise: the mark stops only the log that it is of. A folder may be copied for another node, serve
-// a trial before the real convention, and outlast a generation of the log.
+// Promise: the mark stops only the log that it is of. A folder may be copied for another node,
+// serve a trial before the real convention, and outlast a generation of the log.
 func TestMarkOfAnotherLogStopsNoStart(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {

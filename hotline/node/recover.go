@@ -35,8 +35,8 @@ type Recovery struct {
 
 // Recover takes a stopped node as far through a recovery as is possible now. It reads every source,
 // the node's data directory too, and then sets that aside. Progress is saved in the new data
-// directory, so each call resumes the previous one. Except to join, it refuses while another node of
-// the group runs. Of the options it uses Passphrase and Listen.
+// directory, so each call resumes the previous one. Except to join, it refuses while another node
+// of the group runs. Of the options it uses Passphrase and Listen.
 func Recover(ctx context.Context, cfg *config.Config, o recovery.Order, opt Options) (Recovery, error) {
 	record, err := recovery.ReadFromDataDir(cfg.Data)
 	if err != nil {

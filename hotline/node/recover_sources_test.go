@@ -275,7 +275,8 @@ func TestNewerBackupAfterTheRootKeyHasSigned(t *testing.T) {
 	})
 }
 
-// Promise: a log whose time is ahead does not go on, because it would record each deadline too late.
+// Promise: a log whose time is ahead does not go on, because it would record each deadline too
+// late.
 func TestLogThatIsAheadDoesNotGoOn(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {

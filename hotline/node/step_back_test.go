@@ -21,7 +21,8 @@ var stepBackSeeds = flag.Int("stepback.seeds", 5, "how many stories TestStepping
 
 // Promise: a party whose machines go back to an earlier copy of their data gives nobody a second
 // history while the other parties are in reach. Out of reach it warns, and is not ready once they
-// are back. No statement arrives twice, and a hostile party delays a warning by three seconds at most.
+// are back. No statement arrives twice, and a hostile party delays a warning by three seconds at
+// most.
 func TestSteppingBack(t *testing.T) {
 	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()
@@ -192,8 +193,8 @@ func (s *story) erase(from, to int) {
 	}
 }
 
-// stepBackInReach starts XA from an earlier copy, and tries at once to get a signature out of it. If
-// XA then stops, it gets its right disks back.
+// stepBackInReach starts XA from an earlier copy, and tries at once to get a signature out of it.
+// If XA then stops, it gets its right disks back.
 func (s *story) stepBackInReach() {
 	pick := s.random.IntN(len(s.copies))
 	right := s.restartFrom(s.copies[pick])
@@ -284,7 +285,8 @@ func (s *story) exportedEntries(p *party) (entries [][]byte) {
 	return entries
 }
 
-// arrivals counts the statements of XA in an honest party's log, and notes the heads of their tenders.
+// arrivals counts the statements of XA in an honest party's log, and notes the heads of their
+// tenders.
 func (s *story) arrivals(p *party) map[hotline.ID]int {
 	count := map[hotline.ID]int{}
 	for _, raw := range s.exportedEntries(p) {
@@ -306,7 +308,8 @@ func (s *story) arrivals(p *party) map[hotline.ID]int {
 	return count
 }
 
-// strayHeads describes the heads that honest parties have got, and that the log of XA does not have.
+// strayHeads describes the heads that honest parties have got, and that the log of XA does not
+// have.
 func (s *story) strayHeads() (list []string) {
 	for _, p := range s.honest {
 		s.arrivals(p)

@@ -38,8 +38,8 @@ type Record struct {
 	Sources []Source `json:"sources,omitempty"`
 	// Backup is the head of the longest source of that generation, or nil without one.
 	Backup *Head `json:"backup,omitempty"`
-	// Others holds further signed heads that Backup does not extend: those of the other sources, and
-	// those that parties had shown to a source's node.
+	// Others holds further signed heads that Backup does not extend: those of the other sources,
+	// and those that parties had shown to a source's node.
 	Others []*Head `json:"others,omitempty"`
 	// BackupTime is the log's time in the backup; 0 without one, or from an older release.
 	BackupTime hotline.Time `json:"backup_time,omitempty"`
@@ -52,8 +52,8 @@ type Record struct {
 	NoHead []hotline.Party `json:"no_head,omitempty"`
 	// Diverges is set if the sources and the parties' heads are of more than one history.
 	Diverges bool `json:"diverges,omitempty"`
-	// TimeAhead is set if BackupTime is ahead of the node's clock. The log's time never goes back, so
-	// such a log would record each deadline too late.
+	// TimeAhead is set if BackupTime is ahead of the node's clock. The log's time never goes back,
+	// so such a log would record each deadline too late.
 	TimeAhead bool `json:"time_ahead,omitempty"`
 	// MustClose is set if a new generation is wanted, or if the root key may have signed one. Once
 	// it has, the old log would refuse every later directory.
@@ -64,8 +64,8 @@ type Record struct {
 	Open    []string `json:"open,omitempty"` // human-readable descriptions of the open duties
 	// Suspended names the officers with a suspended key.
 	Suspended []string `json:"suspended,omitempty"`
-	// Unsent holds what a new generation will not send, the most urgent first. MoreUnsent counts the
-	// statements that did not fit.
+	// Unsent holds what a new generation will not send, the most urgent first. MoreUnsent counts
+	// the statements that did not fit.
 	Unsent     []Unsent `json:"unsent,omitempty"`
 	MoreUnsent int      `json:"more_unsent,omitempty"`
 
@@ -91,8 +91,8 @@ type Ladder struct {
 
 // Order holds the technician's options for one recovery run on a node.
 type Order struct {
-	// Sources names backups, folders of backups, and data directories. The node's own data directory
-	// is a source too.
+	// Sources names backups, folders of backups, and data directories. The node's own data
+	// directory is a source too.
 	Sources []string
 	// UsualBackups is the folder with the node's backups, if it has one. A recovery that begins
 	// without Sources reads it.

@@ -106,7 +106,8 @@ func in6(text string) (list []netip.Addr) {
 		if !hasColonsOfAddress(run) {
 			continue
 		}
-		// A word may touch the address, and a colon may join it to a label before it or a port after it.
+		// A word may touch the address, and a colon may join it to a label before it or a port
+		// after it.
 		first, unlabelled, _ := strings.Cut(run, ":")
 		for _, s := range []string{run[max(0, len(first)-longestGroup):], unlabelled} {
 			for _, s := range []string{s, s[:max(0, strings.LastIndexByte(s, ':'))]} {

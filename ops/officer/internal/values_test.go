@@ -158,7 +158,8 @@ func TestMixedRecordRaisesOnlyItsOwnValues(t *testing.T) {
 	}
 }
 
-// Promise: the next handover may repeat a line on an AMBER attack from one that was RED for another.
+// Promise: the next handover may repeat a line on an AMBER attack from one that was RED for
+// another.
 func TestRaisedHandoverMakesNoSecretOfItsLines(t *testing.T) {
 	const line = "The attack on the harbour goes on."
 	for red, wantsDoubt := range map[string]bool{"Watch " + secretHost: false, "Watch the informant": true} {

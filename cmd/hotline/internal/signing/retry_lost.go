@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/ops/officer/terminal"
 )
 
-// resendLost shows a statement that the nodes have lost, asks unless yes is set, and sends it again.
+// resendLost shows a statement that the nodes have lost, asks unless yes is set, and sends it
+// again.
 func resendLost(ctx context.Context, s *cli.Session, id, releaser string, yes bool) error {
 	prepare := func() (*officer.Act, error) { return s.PrepareResend(ctx, id, releaser) }
 	confirm := func(a *officer.Act, r *officer.SigningReview) error {

@@ -194,7 +194,8 @@ func (f Folder) Add(tested string, now time.Time) (string, error) {
 // Scratch, which must exist, so that no half-deleted one is ever listed. It spares those that a
 // person has named, and every other chain: its entries may exist nowhere else.
 //
-// A backup that is not current removes only others of its kind, and does not count beside good ones.
+// A backup that is not current removes only others of its kind, and does not count beside good
+// ones.
 func (f Folder) Prune(added string, keep int) error {
 	list, err := f.List()
 	if err != nil {

@@ -118,9 +118,9 @@ func (g *Guard) addPeerHeadToHello(peer hotline.Party, h *link.Hello) (isNewest 
 	return (x.logged.Size == 0 || g.addLoggedHead(x, h)) && !cosignedIsNewer
 }
 
-// WithOlderHead returns a hello with the other of the two heads that we hold of a peer's log, or nil
-// if there is none to add. Show it to a peer with two histories: the newest head may be of the one
-// that the peer has now, and then only the older one proves the fork to it.
+// WithOlderHead returns a hello with the other of the two heads that we hold of a peer's log, or
+// nil if there is none to add. Show it to a peer with two histories: the newest head may be of the
+// one that the peer has now, and then only the older one proves the fork to it.
 func (g *Guard) WithOlderHead(peer hotline.Party, newest link.Hello) *link.Hello {
 	x := g.headsOf(peer)
 	if newest.Head == nil || x.logged.Generation != x.cosigned.Generation {
@@ -151,7 +151,8 @@ func (x *peerHeads) addCosignedHead(h *link.Hello) bool {
 	return true
 }
 
-// addLoggedHead adds the head of the peer's tender or receipt, and reports whether it can be proven.
+// addLoggedHead adds the head of the peer's tender or receipt, and reports whether it can be
+// proven.
 func (g *Guard) addLoggedHead(x *peerHeads, h *link.Hello) bool {
 	raw, leaf, err := g.readPeerTenderOrReceipt(x.logged.Entry)
 	if err != nil {

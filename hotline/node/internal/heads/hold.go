@@ -21,8 +21,8 @@ const (
 )
 
 // Hold delays this node's signatures while it may have gone back in time without knowing (SPEC §7.5
-// rule 15). A snapshot of a disk comes with a start. A snapshot with the machine's memory comes with
-// a jump of the clock, or with the loss of all connections, which the peers have long closed.
+// rule 15). A snapshot of a disk comes with a start. A snapshot with the machine's memory comes
+// with a jump of the clock, or with the loss of all connections, which the peers have long closed.
 //
 // Only a signature that leaves makes a fork, so commits do not wait. Set the exported fields, and
 // then call Start.
@@ -83,8 +83,8 @@ func (h *Hold) NoteLostLines() {
 	h.begin()
 }
 
-// CheckClock begins a wait if the wall clock has jumped. Call it regularly, so that the wait is over
-// before anybody wants a signature.
+// CheckClock begins a wait if the wall clock has jumped. Call it regularly, so that the wait is
+// over before anybody wants a signature.
 func (h *Hold) CheckClock() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -96,8 +96,8 @@ func (h *Hold) CheckClock() {
 	}
 }
 
-// NoteHello counts a hello, which the Guard must have seen before. A party has answered with a hello
-// that is sure. So it has if none of its nodes names a head: some programs never do.
+// NoteHello counts a hello, which the Guard must have seen before. A party has answered with a
+// hello that is sure. So it has if none of its nodes names a head: some programs never do.
 func (h *Hold) NoteHello(from hotline.Party, hello *link.Hello) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -37,7 +37,8 @@ func (n *heldNode) expectDelay(t *testing.T, when string, want time.Duration) {
 	}
 }
 
-// Promise: after a start, signatures wait until the peers have answered, and never beyond the limit.
+// Promise: after a start, signatures wait until the peers have answered, and never beyond the
+// limit.
 func TestHoldEndsWithTheHellos(t *testing.T) {
 	head := &hotline.PeerHead{Size: 1}
 	for name, c := range map[string]struct {

@@ -54,7 +54,8 @@ func PagesNobody(f ready.Finding) bool {
 }
 
 // isUnprovenClaim reports whether a finding rests on the unsigned word of another party or a
-// witness, who could make it come and go. Such a finding is not paged sooner for having been absent.
+// witness, who could make it come and go. Such a finding is not paged sooner for having been
+// absent.
 func isUnprovenClaim(f *ready.Finding) bool {
 	return f.Code == ready.LogDisputed || f.Code == ready.WitnessRefuses
 }
@@ -74,7 +75,8 @@ type Schedule struct {
 	clockPages int
 	clockSeen  time.Time // when clockContradicted was last found
 
-	// claims holds when each unproven claim may be paged next, by findingKey. It outlasts the history.
+	// claims holds when each unproven claim may be paged next, by findingKey. It outlasts the
+	// history.
 	claims map[string]time.Time
 }
 

@@ -369,7 +369,8 @@ func (s *Composer) inheritStrictestTLP(m *Message) {
 		m.Kind == hotline.KindEvidence || m.Kind == hotline.KindRetract) {
 		label = hotline.StrictestTLP(label, m.known.Case.StrictestLabel())
 	}
-	// A warning may be stricter than its detection. That of a further party tells of the same event.
+	// A warning may be stricter than its detection. That of a further party tells of the same
+	// event.
 	if m.Kind == hotline.KindAssessment {
 		for _, e := range m.known.Case.Ours(hotline.KindAssessment, hotline.KindAlert) {
 			label = hotline.StrictestTLP(label, e.Label())

@@ -80,8 +80,8 @@ func hexByte(s string, at int) (plain string, length int) {
 
 var headerWords = lazy.Regexp(`=\?[^?\s]+\?[BbQq]\?[^?\s]*\?=(?:\s*=\?[^?\s]+\?[BbQq]\?[^?\s]*\?=)*`)
 
-// decodeHeaderWords returns what the encoded words in the headers of mails say. Values are in ASCII,
-// so it reads any character set as that.
+// decodeHeaderWords returns what the encoded words in the headers of mails say. Values are in
+// ASCII, so it reads any character set as that.
 func decodeHeaderWords(text string) string {
 	decoder := mime.WordDecoder{CharsetReader: func(_ string, in io.Reader) (io.Reader, error) { return in, nil }}
 	var out strings.Builder

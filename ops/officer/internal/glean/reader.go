@@ -16,8 +16,8 @@ import (
 // maxDepth limits the encodings inside each other, such as those of a mail in a mail.
 const maxDepth = 3
 
-// reader turns a text or a file into plain lines. What may or may not be encoded, as C:\new.example,
-// it gives in both readings.
+// reader turns a text or a file into plain lines. What may or may not be encoded, as
+// C:\new.example, it gives in both readings.
 type reader struct {
 	ctx       context.Context
 	visit     func(line string)
@@ -75,8 +75,8 @@ func (r *reader) readText(text string, depth int) {
 	r.readLines(text)
 }
 
-// readBase64 reads what a run stands for. Many a long word looks like base64, so a run that need not
-// be one counts only if it gives text.
+// readBase64 reads what a run stands for. Many a long word looks like base64, so a run that need
+// not be one counts only if it gives text.
 func (r *reader) readBase64(run base64Run, depth int) {
 	data := run.decode()
 	switch {

@@ -95,8 +95,8 @@ func visitHosts(word string, visit func(string)) {
 
 func isOfOtherScript(r rune) bool { return r > unicode.MaxLatin1 && !unicode.Is(unicode.Latin, r) }
 
-// visitLeadingHost drops endings from a word until it ends in a top-level domain. It goes on if that
-// may just as well be a file's extension, or the first word of the next sentence.
+// visitLeadingHost drops endings from a word until it ends in a top-level domain. It goes on if
+// that may just as well be a file's extension, or the first word of the next sentence.
 func visitLeadingHost(word string, visit func(string)) {
 	const longestName = 320 // of a mail address
 	for name := word; ; {

@@ -139,8 +139,8 @@ type Known struct {
 	Elsewhere []*Entry
 	Hits      []hotline.Hit
 
-	// Earlier holds what came before the statements of [Known.RaisedByUs], once HasEarlier is set. A
-	// value that we had under a wider label by then keeps that one.
+	// Earlier holds what came before the statements of [Known.RaisedByUs], once HasEarlier is set.
+	// A value that we had under a wider label by then keeps that one.
 	Earlier    []*Entry
 	HasEarlier bool
 

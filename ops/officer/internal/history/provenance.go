@@ -289,9 +289,9 @@ func (k *Known) OwesToOthers(bodies ...hotline.Body) bool {
 	return slices.ContainsFunc(bodies, func(b hotline.Body) bool { return slices.ContainsFunc(Values(b), isOwed) })
 }
 
-// RaisedByUs returns our statements outside the case from which values of the bodies have a stricter
-// label than the given one, by what has been fetched so far. Such a statement may be strict for
-// another of its values, as a handover is for its strictest attack; see [Known.Earlier].
+// RaisedByUs returns our statements outside the case from which values of the bodies have a
+// stricter label than the given one, by what has been fetched so far. Such a statement may be
+// strict for another of its values, as a handover is for its strictest attack; see [Known.Earlier].
 func (k *Known) RaisedByUs(label hotline.TLP, bodies ...hotline.Body) (list []*Entry) {
 	for _, b := range bodies {
 		for _, value := range Values(b) {

@@ -15,11 +15,12 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// A suspension is in no entry, so no other party misses it when our nodes go back to a snapshot. The
-// authority's desk remembers it instead. Unlike a statement it cannot have been taken back, so the
-// desk repeats it unasked.
+// A suspension is in no entry, so no other party misses it when our nodes go back to a snapshot.
+// The authority's desk remembers it instead. Unlike a statement it cannot have been taken back, so
+// the desk repeats it unasked.
 
-// suspensionsDir is the place in a home with an empty file for each key that this desk has suspended.
+// suspensionsDir is the place in a home with an empty file for each key that this desk has
+// suspended.
 const suspensionsDir = "suspended"
 
 // RememberSuspension notes in an authority's home that a key is suspended.

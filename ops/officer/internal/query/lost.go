@@ -191,7 +191,8 @@ func waitsAmong(drafts []*hotline.Statement, r *kept.Record) bool {
 	return slices.ContainsFunc(drafts, r.IsOutdatedBy)
 }
 
-// Fresh returns a context that ends with ctx, and whose requests get no answer that an act has kept.
+// Fresh returns a context that ends with ctx, and whose requests get no answer that an act has
+// kept.
 func Fresh(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	fresh, cancel := context.WithTimeout(desk.TrackStale(context.Background()), timeout)
 	stop := context.AfterFunc(ctx, cancel)

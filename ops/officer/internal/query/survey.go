@@ -151,7 +151,8 @@ func (s *Gatherer) SurveyEarlier(ctx context.Context, known *history.Known, k ho
 	r.Gather.Inbox.Before = inOrder[len(inOrder)-1].Index
 	entries, _, _ := s.openNewestOfEachParty(ctx, r)
 
-	// A handover only quotes our detections. Whoever warns under RED of a detection has chosen that.
+	// A handover only quotes our detections. Whoever warns under RED of a detection has chosen
+	// that.
 	hasHandover := slices.ContainsFunc(strict, func(e *history.Entry) bool { return e.Kind == hotline.KindHandover })
 	known.Earlier = slices.DeleteFunc(entries, func(e *history.Entry) bool {
 		return e.Code != "" || !e.Kind.Rules().Delivered && !hasHandover

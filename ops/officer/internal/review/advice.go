@@ -205,8 +205,8 @@ func (x *adviser) addWrongAct() {
 	}
 }
 
-// addsAttackByReader reports whether a follow-up has a new row from a warned state to us. A row from
-// elsewhere may show who steers our host, and is no mistake.
+// addsAttackByReader reports whether a follow-up has a new row from a warned state to us. A row
+// from elsewhere may show who steers our host, and is no mistake.
 func (x *adviser) addsAttackByReader() bool {
 	rows := view.TrafficOf(x.Body).Rows
 	for _, e := range x.Around.Case.Entries {

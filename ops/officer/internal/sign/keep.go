@@ -34,8 +34,8 @@ func (s *Signer) Remember(signed [][]byte, bodies []hotline.Body) {
 	}
 }
 
-// submitAndKeep submits a statement or a draft, and keeps a record of it if the group takes it. What
-// the record needs from the group is fetched concurrently, so it costs no round trip.
+// submitAndKeep submits a statement or a draft, and keeps a record of it if the group takes it.
+// What the record needs from the group is fetched concurrently, so it costs no round trip.
 func (s *Signer) submitAndKeep(ctx context.Context, req *desk.SubmitRequest) (*desk.SubmitView, error) {
 	st, err := hotline.Parse(req.Statement)
 	if err != nil || s.Offline() || !kept.Keeps(&st.Header) {
