@@ -50,7 +50,7 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 	}
 	if ours, groups := j.ourDirectory().Generation, accepted.Directory(j.party).Generation; ours > groups {
 		r.Next = []Step{{Text: fmt.Sprintf("This folder has closed generation %d of the log, but the group has not. "+
-			"If a recovery is under way, finish it. Only if the recovery ended with \"Nothing is lost\", run:", groups),
+			"If a recovery is under way, finish it. Only if the recovery has let the old log go on, run:", groups),
 			Command: "hotline directory update " + strict.Shell(from) + " --keep-generation --dir " + strict.Shell(j.Dir)}}
 	}
 	r.Next = append(r.Next, j.stepsForMissingGroupKeys()...)
