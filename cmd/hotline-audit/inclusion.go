@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/chain"
 )
 
 // inclusionFlags holds the flags for checking an inclusion proof, which needs no exported log.

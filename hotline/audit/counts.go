@@ -4,8 +4,8 @@ import (
 	"io"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/render"
-	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/dossier"
-	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
 )
 
 // Dossier summarizes a folder of evidence about one case (SPEC §7.12).

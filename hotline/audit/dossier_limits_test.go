@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/testnet/greedy"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/export"
 )
 
 // Head is the content of an export's export.json: whose log it is, and which part of it.

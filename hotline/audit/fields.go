@@ -2,7 +2,7 @@ package audit
 
 import (
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/render"
+	"example.org/hotline/hotline/audit/render"
 )
 
 // Field is one named value of a body, in English.

@@ -1,6 +1,6 @@
 package audit
 
-import "example.org/hotline/hotline/audit/internal/judge"
+import "example.org/hotline/hotline/audit/judge"
 
 // Log describes one export and the result of its replay.
 type Log = judge.Log

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/testnet/quick"
 )

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/export"
-	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 )
 
 // FuzzBundle: on any bytes the reader of bundles neither panics nor reads more than a record's

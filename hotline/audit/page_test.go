@@ -16,9 +16,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/judge"
-	"example.org/hotline/hotline/audit/internal/render"
 	"example.org/hotline/hotline/audit/internal/spill"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/long"

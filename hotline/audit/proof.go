@@ -5,8 +5,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/judge"
-	"example.org/hotline/hotline/audit/internal/render"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 // Inclusion is a verified proof that an entry is in a party's log, with the log's witnesses

@@ -6,9 +6,9 @@ import (
 	"runtime/debug"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/export"
-	"example.org/hotline/hotline/audit/internal/judge"
-	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 )
 
 // Options configures an audit. The zero value works; set Convention to pin the convention.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/internal/human"
 )
 

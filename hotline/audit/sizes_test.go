@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/crypto/tlog"
-	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/export"
 )
 
 // huge is more than any machine could read before the test times out. The files are sparse.

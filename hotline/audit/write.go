@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/render"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/internal/paths"
+	"example.org/hotline/hotline/paths"
 )
 
 // Promise: a desk that can't open a UDP socket works over TCP. If that fails too, it names both

@@ -14,7 +14,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/paths"
+	"example.org/hotline/hotline/paths"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/shaper"
+	"example.org/hotline/hotline/shaper"
 )
 
 // peerConn is one QUIC connection to one node of a peer. Once each side has sent a hello, both may

@@ -14,8 +14,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/shaper"
-	"example.org/hotline/hotline/internal/wake"
+	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/wake"
 )
 
 // Peer is another party with its nodes from the directory in force.

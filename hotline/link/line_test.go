@@ -18,7 +18,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/shaper"
+	"example.org/hotline/hotline/shaper"
 )
 
 func pair(t testing.TB) (a, b *station) {

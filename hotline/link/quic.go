@@ -11,7 +11,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/shaper"
+	"example.org/hotline/hotline/shaper"
 )
 
 // ALPN is the name of the protocol between parties.

@@ -15,7 +15,7 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/shaper"
+	"example.org/hotline/hotline/shaper"
 )
 
 // longLine is a line between two hosts with a delay, a rate and random loss in each direction.

@@ -16,7 +16,7 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/shaper"
+	"example.org/hotline/hotline/shaper"
 )
 
 // router carries packets in memory until the test cuts it.

@@ -11,10 +11,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
-	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/store"

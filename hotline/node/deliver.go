@@ -14,7 +14,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/documents"
@@ -23,6 +22,7 @@ import (
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/wake"
 )
 
 // deliverer sends our statements to peers while this node leads, and retries each until its receipt

@@ -9,10 +9,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
-	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/node/internal/retired"
 	"example.org/hotline/hotline/store"
 )

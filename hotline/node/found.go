@@ -10,9 +10,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/membership"
-	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/recovery"
 )

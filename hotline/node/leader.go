@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
@@ -17,6 +16,7 @@ import (
 	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/wake"
 )
 
 // leader carries out the ledger's effects and commits its deadlines while this node leads. A new

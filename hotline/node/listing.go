@@ -1,6 +1,6 @@
 package node
 
-import "example.org/hotline/hotline/internal/listing"
+import "example.org/hotline/hotline/listing"
 
 // listingDetails returns what a desk needs to list our nodes and officers.
 func (n *Node) listingDetails() *listing.Details {

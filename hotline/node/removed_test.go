@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/internal/inplace"
+	"example.org/hotline/hotline/inplace"
 )
 
 // Promise: a node whose log has been taken away signs no receipt, not even for a statement that it

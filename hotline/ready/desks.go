@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/visits"
+	"example.org/hotline/hotline/visits"
 )
 
 // mergedVisits returns what all nodes together know about desks, and whether that is complete. It

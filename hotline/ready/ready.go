@@ -16,8 +16,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/listing"
-	"example.org/hotline/hotline/internal/visits"
+	"example.org/hotline/hotline/listing"
+	"example.org/hotline/hotline/visits"
 )
 
 // Severity says how close the problem in a finding is to causing a missed warning.

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/visits"
 )
 
 const (

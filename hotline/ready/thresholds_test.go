@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/visits"
 )
 
 // Promise: a finding begins, and gets worse, exactly at its threshold.

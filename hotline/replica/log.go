@@ -18,7 +18,7 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
 
-	"example.org/hotline/hotline/internal/inplace"
+	"example.org/hotline/hotline/inplace"
 )
 
 // errCorrupt is the error with which a member stops when its stored log, term or vote is damaged.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft-wal/metadb"
 
-	"example.org/hotline/hotline/internal/inplace"
+	"example.org/hotline/hotline/inplace"
 )
 
 // Promise: a member commits nothing to files that its next start would not find, and stops.

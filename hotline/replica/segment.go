@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/types"
 
-	"example.org/hotline/hotline/internal/inplace"
+	"example.org/hotline/hotline/inplace"
 )
 
 // segmentFS creates the log's segment files. On a journalling file system, a sync costs two writes

@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/wake"
 )
 
 // Entries reads a range of entries from the log files, in order. It stops at the end of the files.

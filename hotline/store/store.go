@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/inplace"
+	"example.org/hotline/hotline/inplace"
 	"example.org/hotline/hotline/ledger"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/chain"
+	"example.org/hotline/hotline/chain"
 )
 
 // MergedWithNodeCache returns d merged with the documents in nodeCacheDir, where a node stores

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/chain"
+	"example.org/hotline/hotline/chain"
 )
 
 // knownSet is the verification cache on disk: a set of documents that OpenDocuments has accepted.

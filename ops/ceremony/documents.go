@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/chain"
+	"example.org/hotline/hotline/chain"
 )
 
 // MaxDocumentFiles limits the *.cbor files in a folder of documents.

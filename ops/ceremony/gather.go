@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/chain"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/docfs"
 )
 

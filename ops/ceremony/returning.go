@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/chain"
+	"example.org/hotline/hotline/chain"
 )
 
 // OldFolderHint says what to do about a directory that was signed in an old copy of the party's

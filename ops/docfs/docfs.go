@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/ops/chain"
 )
 
 // Limits on a folder or an archive.

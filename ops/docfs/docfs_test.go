@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/chain"
+	"example.org/hotline/hotline/chain"
 )
 
 func pack(t *testing.T, headers ...zip.FileHeader) *bytes.Reader {

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"

@@ -12,9 +12,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/setup/internal/parcel"
 )
 

@@ -16,8 +16,8 @@ import (
 	"go4.org/netipx"
 	"golang.org/x/net/idna"
 
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/ipvalue"
 	"example.org/hotline/ops/strict"

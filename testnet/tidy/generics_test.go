@@ -21,10 +21,10 @@ var genericHomes = map[string][]string{
 	// The released link.Line, replica.Config and desk.Serve have *quic.Conn in their signatures.
 	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/internal/", "hotline/link", "hotline/node",
 		"hotline/node/", "hotline/replica"},
-	"hotline/audit/internal/spill": {"hotline/audit/internal/judge", "hotline/audit/internal/percentile",
-		"hotline/audit/internal/tally", "hotline/audit/internal/timebounds"},
+	"hotline/audit/internal/spill": {"hotline/audit/judge", "hotline/audit/percentile",
+		"hotline/audit/tally", "hotline/audit/internal/timebounds"},
 	// Groups has two short methods.
-	"hotline/audit/internal/tally": {"hotline/audit", "hotline/audit/internal/render"},
+	"hotline/audit/tally": {"hotline/audit", "hotline/audit/render"},
 }
 
 // Promise: the project stays quick to build. The compiler builds all methods of a generic type

@@ -236,7 +236,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/articles", "hotline/internal/listing", "hotline/internal/visits", "hotline/rota", "ops/console/internal/planner",
+		"hotline/articles", "hotline/listing", "hotline/visits", "hotline/rota", "ops/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
 		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs",
 		"ops/officer/internal/answers", "ops/internal/worklist"}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/chain"
 	"example.org/hotline/testnet/internal/disk"
 	"example.org/hotline/testnet/internal/network"
 )

@@ -5,9 +5,9 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/oncall"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/oncall"
 	"example.org/hotline/ops/officer/suspended"
 )
 

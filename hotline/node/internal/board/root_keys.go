@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/lineage"
-	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 )
 

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/attention"
-	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/store"
 )
 

@@ -12,10 +12,10 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
-	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/node/internal/witness"
 	"example.org/hotline/hotline/store"
 )

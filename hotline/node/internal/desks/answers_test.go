@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/attention"
@@ -25,6 +24,7 @@ import (
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/node/internal/witness"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/visits"
 )
 
 // answering is a dispatcher whose ledger holds one case: XB's warning.

@@ -6,9 +6,9 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/keyring"
-	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/node/internal/witness"
 	"example.org/hotline/hotline/store"
 )

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/logscan"
 )
 
 const (

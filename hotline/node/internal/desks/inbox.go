@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/attention"
-	"example.org/hotline/hotline/node/internal/logscan"
 )
 
 // Inbox lists statements, newest first, using the store's index to skip other entries. If the

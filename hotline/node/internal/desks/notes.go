@@ -8,10 +8,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/keyring"
-	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 )

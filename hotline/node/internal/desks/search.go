@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/logscan"
 )
 
 // listDecryptedBodies sends one page of statements with their opened bodies. It leaves out the

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/visits"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/visits"
 )
 
 // Promise: a desk counts as seen each minute while one of its connections is open, and a restart

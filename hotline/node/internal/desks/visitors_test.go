@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/visits"
 )
 
 // Promise: a node's record of desks follows the other nodes and the open connections. It assumes a

@@ -16,9 +16,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/wake"
 	"example.org/hotline/ops/ceremony"
 )
 

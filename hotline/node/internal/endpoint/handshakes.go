@@ -10,7 +10,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/paths"
+	"example.org/hotline/hotline/paths"
 )
 
 // Limits on unfinished QUIC handshakes. Each one holds about 28 KB, even if the caller's address is

@@ -12,10 +12,10 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/internal/paths"
-	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/paths"
 	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/shaper"
 )
 
 // routeTo returns the route to a node, which it creates at the first dial.

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/internal/paths"
+	"example.org/hotline/hotline/paths"
 	"example.org/hotline/hotline/replica"
 )
 

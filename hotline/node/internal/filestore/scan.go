@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/group"
-	"example.org/hotline/hotline/node/internal/logscan"
 )
 
 // sweepInterval is the time between two searches for orphaned files.

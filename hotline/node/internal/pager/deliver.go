@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/wake"
 	"example.org/hotline/ops/page"
 )
 

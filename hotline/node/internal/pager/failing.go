@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/wake"
 	"example.org/hotline/ops/page"
 )
 

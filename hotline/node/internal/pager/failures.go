@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/wake"
 )
 
 // When a page fails, the node's log tells the technician to call the officers. That would be a

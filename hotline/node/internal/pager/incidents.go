@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/wake"
 	"example.org/hotline/ops/page"
 )
 

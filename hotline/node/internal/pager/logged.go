@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/merge"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/wake"
 	"example.org/hotline/ops/page"
 )
 

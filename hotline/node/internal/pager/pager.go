@@ -60,12 +60,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/wake"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
 )

@@ -21,8 +21,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/node/internal/group"
-	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/store"
 )
 

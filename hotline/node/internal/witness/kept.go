@@ -12,10 +12,10 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/chain"
 )
 
 const (

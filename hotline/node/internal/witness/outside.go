@@ -11,9 +11,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
-	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/wake"
 )
 
 const (

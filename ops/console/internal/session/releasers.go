@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/oncall"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/oncall"
 	"example.org/hotline/ops/officer/suspended"
 )
 

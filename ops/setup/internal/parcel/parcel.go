@@ -23,8 +23,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/chain"
 	"example.org/hotline/ops/strict"
 )
 

@@ -1,0 +1,16 @@
+package tally
+
+import "example.org/hotline/hotline/audit/judge"
+
+// addWarning counts a finding about a warning, and notes whether that has a receipt.
+func (c *conductCounter) addWarning(a *judge.Act, key findingKey) *Finding {
+	key.status = a.Status
+	f := c.add(a.Party, key, a.To, a.Case)
+	if a.Receipts == judge.NoReceipt {
+		f.NoReceipt++
+		f.NoReceiptFrom = withParty(f.NoReceiptFrom, a.To)
+	} else {
+		f.ReceiptFrom = withParty(f.ReceiptFrom, a.To)
+	}
+	return f
+}
