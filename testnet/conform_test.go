@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/testnet/internal/builds"
 	"example.org/hotline/testnet/internal/conform"
 	"example.org/hotline/testnet/internal/network"

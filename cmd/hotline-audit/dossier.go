@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 const exitCodeOfCheck = "dossier --check without --html: 4 a text of the dossier is not verified."

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // reviewFlags holds the flags of the command hotline-audit review.

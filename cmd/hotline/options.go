@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/strict"
-	"example.org/hotline/ops/strict/dayonly"
+	"example.org/hotline/ops/input/dayonly"
+	"example.org/hotline/ops/input/strict"
 )
 
 // normalizeFlagValues normalises the value of every flag that is set. "--text -" is read from

@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/recovery"
-	"example.org/hotline/ops/strict"
 )
 
 func newAddressCmd(path *string) *cobra.Command {

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // A node without its data knows only its folder of documents. If that still lists it as the only

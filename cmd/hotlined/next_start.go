@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // adviceOnNextStart says what would stop the next start of a node. A running node has read its

@@ -16,9 +16,9 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/recovery"
-	"example.org/hotline/ops/strict"
 )
 
 func newReadyCmd(path *string) *cobra.Command {

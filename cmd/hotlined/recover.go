@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/recovery"
-	"example.org/hotline/ops/strict"
 )
 
 const recoverHelp = `recover leads a party back after a reverted snapshot, or after half or more of its nodes have lost

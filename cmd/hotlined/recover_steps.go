@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/recovery"
-	"example.org/hotline/ops/strict"
 )
 
 // This file words the result of hotlined recover: what it knows, and what people do next.

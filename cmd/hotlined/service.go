@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/instrument"
-	"example.org/hotline/ops/strict"
 )
 
 // A technician runs check, found and restore from a shell, usually as root, on a node that

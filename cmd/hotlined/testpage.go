@@ -23,8 +23,8 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/page"
-	"example.org/hotline/ops/strict"
 )
 
 func newTestPageCmd(path *string) *cobra.Command {

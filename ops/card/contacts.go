@@ -15,9 +15,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // ContactsFile is the name of the file of telephone numbers in the home directory. It holds

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // MaxDraft limits a draft in bytes. A convention of hotline.MaxParties is far smaller.

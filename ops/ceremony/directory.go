@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // MaxPage is the largest size in bytes of party.toml, the file from which a party's directory is

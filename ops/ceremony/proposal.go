@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // Proposal describes a new version of a convention. Version 1 needs Name, Profile, Parties and

@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // MaxPublicFile limits a public key file, in bytes. The largest real one, of an ML-DSA-44 key with

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // millis is a duration in milliseconds with the text form 1h30m0s.

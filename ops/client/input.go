@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // Detection describes an attack that the party has noticed. It needs a Key, and Text or

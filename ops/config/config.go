@@ -16,7 +16,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/deploy"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // maxSize limits a configuration file, in bytes. It leaves room for a territory of

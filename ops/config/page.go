@@ -19,9 +19,9 @@ import (
 	"golang.org/x/net/idna"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/internal/request"
 	"example.org/hotline/ops/page/kinds"
-	"example.org/hotline/ops/strict"
 )
 
 // Limits of page channels.

@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // Proxy is the HTTP proxy that a node or a desk tries when it cannot reach a node directly. An

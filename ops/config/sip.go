@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // DefaultRing is how long a channel of kind sip lets a telephone ring.

@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/console/internal/write"
-	"example.org/hotline/ops/internal/handbook"
+	"example.org/hotline/ops/docs/handbook"
 	"example.org/hotline/ops/internal/homekey"
 	"example.org/hotline/ops/officer"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // scriptReader validates a script file, collecting errors with their line numbers.

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // Limits of a script.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // Desks copy: a request takes the rows of its warning, and a warning those of the inquiry that it

@@ -12,9 +12,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/ipvalue"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/reading"
 )
 
 // STIX and MISP input is reduced to traffic records. Only this file decides which addresses of a

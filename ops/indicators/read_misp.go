@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode"
 
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // inputTag is a tag in any of its forms: a text, an object with a name or value, or a link to one.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/indicators/internal/stixpattern"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // Limits on the values in the combinations of one pattern, and of all patterns of a report.

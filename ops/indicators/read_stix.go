@@ -11,8 +11,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/internal/ipvalue"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/reading"
 )
 
 // stixJSON holds the address-related properties of a STIX 2.0 or 2.1 object from the input.

@@ -16,11 +16,11 @@ import (
 	"golang.org/x/text/width"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/ipscope"
-	"example.org/hotline/ops/internal/ipvalue"
-	"example.org/hotline/ops/internal/reading"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/strict"
 )
 
 // observable is one value of an indicator, typed for STIX and MISP.

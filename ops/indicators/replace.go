@@ -3,7 +3,7 @@ package indicators
 import (
 	"net/netip"
 
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // ReplaceAddresses returns text with each IP address for which hide is true replaced by with. It

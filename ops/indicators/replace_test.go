@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // Promise: nobody is warned about the note that the program itself adds to undated rows.

@@ -32,7 +32,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/spared"
+	"example.org/hotline/ops/indicators/spared"
 )
 
 // The formats of reports.

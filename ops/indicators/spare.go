@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"example.org/hotline/ops/internal/ipvalue"
-	"example.org/hotline/ops/spared"
+	"example.org/hotline/ops/indicators/spared"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // sparing returns why a value must not be blocked, whatever its author says. For a network it also

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/spared"
+	"example.org/hotline/ops/indicators/spared"
 )
 
 // Promise: no format blocks a node, the DNS, a public suffix or what the reader lists. All block

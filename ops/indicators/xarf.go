@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // xarfReport is an abuse report in XARF 4. It goes to a provider outside the convention, so it

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // standInTime is the start or the end of a substitution, which the file calls a cover.

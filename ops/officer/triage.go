@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/hitrules"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/sensor/hitrules"
 )
 
 // FilterHits returns the hits that match every word of a query. A word is an address or a network

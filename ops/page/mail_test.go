@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/enclosed"
+	"example.org/hotline/ops/input/enclosed"
 )
 
 // taken is one mail as the server prints it.

@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/internal/keypair"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/keypair"
+	"example.org/hotline/ops/input/strict"
 )
 
 // Open returns a pager for channels without addresses of individual officers: every page goes to

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // noteCase is a feed with one hit, which has a note or lacks it.

@@ -11,7 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // maxCached limits the cache of classified Suricata rules. A full cache is cleared.

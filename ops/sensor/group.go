@@ -7,7 +7,7 @@ import (
 	"net/netip"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/ipscope"
+	"example.org/hotline/ops/input/ipscope"
 )
 
 // eventGroupID holds the values by which events are grouped into one hit. A hit about reflectors

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // intelMQDecoder decodes IntelMQ events (data harmonisation, "Data Format"), flat or nested

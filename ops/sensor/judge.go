@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // setTime sets the time of an observation from a timestamp that a program wrote.

@@ -19,8 +19,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/ipscope"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/strict"
 )
 
 // maxNetworkFile limits a file of networks, in bytes. It is large enough for a regional Internet

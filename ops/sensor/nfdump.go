@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/ipscope"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/reading"
 )
 
 // minReply is the packet size in bytes from which a reply suggests amplification. Ordinary DNS and

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // plainly reads one object with encoding/json alone. twice reports a name that occurs twice in the

@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/spelling"
-	"example.org/hotline/ops/internal/hitrules"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/sensor/hitrules"
 )
 
 // noteFlags is a bit set of caveats about a hit. Each becomes one note for the operator.

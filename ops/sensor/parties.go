@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/networks"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/strict"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // paste reads a feed as a desk reads a file of observations. It returns nil if the text is refused.

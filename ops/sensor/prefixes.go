@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/networks"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/strict"
 )
 
 // MaxPrefixes limits a party's own prefix list.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // shadowserverDecoder decodes the rows of one report of the Shadowserver Foundation.

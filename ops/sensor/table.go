@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/reading"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // xarfTypes gives the incident type for the types of XARF 4. Any other type is misuse that is no

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 )
 
 // zeekNotice is the meaning of some of Zeek's notices.

@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 	"example.org/hotline/ops/terms"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 var changeStart = lazy.Regexp(`(^|\s)[\w.-]+=`)

@@ -10,8 +10,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // Promise: a job that takes a key out of one convention gives the same job for the party's other

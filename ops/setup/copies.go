@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // differingCopy is a file of a node or an officer that differs from the party's file from which

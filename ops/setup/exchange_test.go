@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 	"example.org/hotline/testnet/quick"
 )
 

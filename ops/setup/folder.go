@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // folder is a party's folder, as one run has read it. Every part of the run shares it.

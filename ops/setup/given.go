@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/sensor"
-	"example.org/hotline/ops/strict"
 )
 
 // This file sees to it that no answer given in advance is dropped. An answer to a question that is

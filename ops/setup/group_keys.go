@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // groupPassphrase returns the passphrase of the group's keys, generating a random one on first use.

@@ -19,9 +19,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/sensor"
-	"example.org/hotline/ops/strict"
 )
 
 // ConfigFile is the name of a node's configuration in its folder.

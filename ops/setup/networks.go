@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/sensor"
-	"example.org/hotline/ops/strict"
 )
 
 // none is the default answer to an optional question.

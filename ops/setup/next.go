@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/setup/internal/parcel"
-	"example.org/hotline/ops/strict"
 )
 
 // sendDir is the subfolder with the one file that the party has to send.

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // notesFile lies outside the public folder, so that no other party's file can take its place.

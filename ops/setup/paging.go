@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/internal/request"
-	"example.org/hotline/ops/strict"
 )
 
 // pagingFile holds the answers on how people are woken, as the tables of a node's configuration.

@@ -12,10 +12,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/setup/internal/parcel"
-	"example.org/hotline/ops/strict"
 )
 
 // receive takes in what --from names. It verifies all documents before it saves any.

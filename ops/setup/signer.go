@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // signer holds the root key, and signs the party's directories.

@@ -20,10 +20,10 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/datadir"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/recovery"
-	"example.org/hotline/ops/strict"
 )
 
 // Node is the folder of a node on the machine on which the node runs.

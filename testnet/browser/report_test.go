@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
 )

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // maxValues limits the values in one sentence about a correction.

@@ -10,7 +10,7 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/strict"
 )
 
 // AddressForm describes the addresses of a service. The zero value accepts any line of text.

@@ -12,16 +12,16 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/flood"
-	"example.org/hotline/ops/internal/ipscope"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // The names of the choices, as [officer.Failure.Field] gives them.

@@ -8,10 +8,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // This file helps the officer to choose the period of a log.

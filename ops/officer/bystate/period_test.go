@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer/view"
 )
 

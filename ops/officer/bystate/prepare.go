@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/ends"

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/flood"
-	"example.org/hotline/ops/internal/ipscope"
+	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
 )

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"

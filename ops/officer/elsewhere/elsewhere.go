@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/cases"
 	"example.org/hotline/ops/officer/internal/query"

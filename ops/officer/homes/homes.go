@@ -9,9 +9,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/strict"
 )
 
 // Home is the folder of an officer for one convention.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/settle"

@@ -13,11 +13,11 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/sensor"
+	"example.org/hotline/ops/sensor/hitrules"
 )
 
 // Formatter turns models into phrases in the reader's language. It knows nothing of widths or

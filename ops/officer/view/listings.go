@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/indicators/spared"
 	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/spared"
 )
 
 // AddListings adds the addresses of a case in groups: added, no longer listed, disputed and retracted.

@@ -17,9 +17,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/setup"
-	"example.org/hotline/ops/strict"
 	"example.org/hotline/testnet/internal/network"
 )
 

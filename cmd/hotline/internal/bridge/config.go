@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // ConfigFile is the name of the bridge's configuration in the home directory of its key.

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/spared"
+	"example.org/hotline/ops/indicators/spared"
 )
 
 // listPoll is how often a feed looks at the file of its spared values.

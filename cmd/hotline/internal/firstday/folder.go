@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // Limits of an officer's folder, which is read into memory.

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // maxEntries limits the entries of one officer.

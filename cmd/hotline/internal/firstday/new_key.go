@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // This file gives an installed home the officer's new key. The home keeps all its files, and the

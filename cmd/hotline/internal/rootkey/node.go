@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/setup"
-	"example.org/hotline/ops/strict"
 )
 
 func newNodeCmd(a *cli.App) *cobra.Command {

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/setup"
-	"example.org/hotline/ops/strict"
 )
 
 func newOfficerCmd(a *cli.App) *cobra.Command {

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/setup"
-	"example.org/hotline/ops/strict"
 )
 
 const lockOutHelp = "allow a directory that locks every officer out, when all keys are stolen"

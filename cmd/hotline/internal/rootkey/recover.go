@@ -21,11 +21,11 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/setup"
-	"example.org/hotline/ops/strict"
 )
 
 func newRecoverCmd(a *cli.App) *cobra.Command {

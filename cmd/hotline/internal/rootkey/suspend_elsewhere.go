@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/homes"
-	"example.org/hotline/ops/strict"
 )
 
 // suspensionsElsewhere says which of the authority's other conventions list a suspended officer, by

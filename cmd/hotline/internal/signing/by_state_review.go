@@ -11,11 +11,11 @@ import (
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // This file shows the table of an act with many states to its drafter and its releaser, and then

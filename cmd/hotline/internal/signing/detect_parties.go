@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/ops/networks"
+	"example.org/hotline/ops/input/networks"
 )
 
 // readPartyNetworks fetches the parties' lists. A reporter may not read them, and a failure must

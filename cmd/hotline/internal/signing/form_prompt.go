@@ -14,11 +14,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/input/dayonly"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict/dayonly"
 )
 
 // promptForm prompts for the missing answers of a form, shows the whole statement, and signs and

@@ -15,9 +15,9 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
-	"example.org/hotline/ops/strict"
 )
 
 // TrafficFileFlag is the name of the flag that takes a file of observed attack traffic.

@@ -14,10 +14,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // newQuestionCmd returns the command group for questions put to the convention's parties, with ask

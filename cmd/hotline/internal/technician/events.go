@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/client"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 func newEventsCmd(a *cli.App) *cobra.Command {

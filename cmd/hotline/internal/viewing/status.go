@@ -12,12 +12,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/withdrawn"
-	"example.org/hotline/ops/strict"
 )
 
 func newStatusCmd(a *cli.App) *cobra.Command {

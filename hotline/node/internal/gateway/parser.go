@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/confine"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/enclosed"
+	"example.org/hotline/ops/input/enclosed"
 )
 
 // Parser is the name of Parse for confine.Serve.

@@ -15,7 +15,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/group"
-	"example.org/hotline/ops/enclosed"
+	"example.org/hotline/ops/input/enclosed"
 )
 
 // dropBox is a location where other programs put files with envelopes: the directory "in", or a

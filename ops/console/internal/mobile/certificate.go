@@ -14,8 +14,8 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/internal/keypair"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/keypair"
+	"example.org/hotline/ops/input/strict"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/net/idna"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // config is the checked table [mobile] of an officer's settings.

@@ -23,8 +23,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 	"example.org/hotline/testnet/desktest"
 	_ "example.org/hotline/testnet/quick"
 )

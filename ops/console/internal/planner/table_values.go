@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // These patterns recognize values by their form, so the language of the headings and the order of

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor/hitrules"
 )
 
 var hitsTemplate = web.NewTemplate[*hitsPage]("hits")

@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // shownNotes is how many of the newest notes a case shows unfolded.

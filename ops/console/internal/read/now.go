@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor/hitrules"
 )
 
 var nowTemplate = web.NewTemplate[*nowPage]("now")

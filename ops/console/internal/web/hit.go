@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
-	"example.org/hotline/ops/internal/hitrules"
+	"example.org/hotline/ops/sensor/hitrules"
 )
 
 // HitRow is a hit as cells of text, with the steps that this officer may take.

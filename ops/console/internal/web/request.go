@@ -31,9 +31,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/console/internal/auth"
 	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // Response is what a view returns: a page ([Template.Show]), a redirect or a download.

@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )

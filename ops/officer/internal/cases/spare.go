@@ -9,14 +9,14 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/indicators/spared"
+	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/spared"
 )
 
 // CompleteReport gives the report of a statement what its export needs from our log and our

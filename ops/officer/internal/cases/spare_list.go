@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/flood"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/profile"
 )

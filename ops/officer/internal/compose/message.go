@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"

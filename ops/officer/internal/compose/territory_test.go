@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer/internal/profile"
 )
 

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/enclosed"
+	"example.org/hotline/ops/input/enclosed"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/query"

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/ipvalue"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/sensor"
 )

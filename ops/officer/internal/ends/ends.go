@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/sensor"
 )

@@ -9,14 +9,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/dayonly"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
-	"example.org/hotline/ops/strict/dayonly"
 )
 
 // Normalized returns a copy of the answers with party codes, ids, times and networks converted to

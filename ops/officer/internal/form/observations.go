@@ -9,14 +9,14 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/ipvalue"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // NoRows is the value of the field "observation" that omits the observations of the hit or the

@@ -12,7 +12,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // Addresses returns the IP addresses in a text, with repetitions.

@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/strict"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/strict"
 )
 
 // maxDepth limits the encodings inside each other, such as those of a mail in a mail.

@@ -10,9 +10,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/ipscope"
+	"example.org/hotline/ops/indicators/spared"
+	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/spared"
 )
 
 // Foreign returns those origin networks of a warning that are not its author's, but wholly or in

@@ -10,13 +10,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // Reader counts our events of a week, and reads the counts of other parties.

@@ -8,8 +8,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/view"
 )
 

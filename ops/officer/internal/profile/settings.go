@@ -14,11 +14,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/indicators/spared"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/sensor"
-	"example.org/hotline/ops/spared"
-	"example.org/hotline/ops/strict"
 )
 
 // SettingsFile is the name of the settings in an officer's home directory.

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 )

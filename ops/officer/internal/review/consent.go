@@ -7,10 +7,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/strict"
 )
 
 // A doubt is a caution that stops an act, because the statement would disclose, accuse, unblock or

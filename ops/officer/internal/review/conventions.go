@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // addOtherConventions names the addresses of a warning or a request that only a state of another

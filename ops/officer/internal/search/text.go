@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
 
-	"example.org/hotline/ops/internal/defang"
-	"example.org/hotline/ops/internal/ipvalue"
+	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipvalue"
 )
 
 // variants maps letters that people interchange, and that Unicode does not decompose, to one form.

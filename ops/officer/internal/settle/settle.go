@@ -9,11 +9,11 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // Dialogue is a conversation with one officer.

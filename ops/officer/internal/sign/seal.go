@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/internal/flood"
+	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/draft"

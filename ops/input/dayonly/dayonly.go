@@ -1,0 +1,20 @@
+// Package dayonly recognises a date without a time of day. As the end of a vote or a notice, such a
+// date means the end of that day.
+package dayonly
+
+import (
+	"strings"
+	"time"
+
+	"example.org/hotline/ops/input/strict"
+)
+
+// Date returns the date of a text that [strict.Time] reads as 00:00 because it names no time of
+// day. For any other text it returns "".
+func Date(text string) string {
+	t, _, err := strict.Time(text)
+	if err != nil || strings.Contains(text, ":") {
+		return ""
+	}
+	return t.Format(time.DateOnly)
+}
