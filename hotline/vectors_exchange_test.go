@@ -18,7 +18,7 @@ import (
 	. "example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const exchangeHead = `# The exchange at the head of CORE.md, in bytes. Its keys are public: never use them.

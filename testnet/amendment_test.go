@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/internal/faults"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/internal/story"

@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet/internal/invariants"
 	"example.org/hotline/testnet/internal/network"
 )

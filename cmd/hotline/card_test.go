@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/card"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // TestCommandsOnCardsAreThere: each command on a card and on a printed sheet is a complete command

@@ -15,7 +15,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/posted"
 	"example.org/hotline/testnet/quick"

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/technician"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 // Promise: the ladder in the help works for the officers that setup proposes. Faults of both sides

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // TestWhoWillLeaveIsAPartyUntilThen: officers can write to a party that will leave until the

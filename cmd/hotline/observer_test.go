@@ -15,9 +15,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/card"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // observedSeat is the machine of XB-L1 in a convention of XA, XB and the observers.

@@ -18,9 +18,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 func newAddressCmd(path *string) *cobra.Command {

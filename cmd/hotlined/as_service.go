@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotlined/internal/service"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // What root can do in a shell says little about the service. So on a packaged node, check and

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 const backupHelp = `backup fetches the log and its state from the node that runs on this machine, restores them

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a new password of the proxy or of a page channel is a finding, as a new setting

@@ -14,14 +14,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/cmd/internal/imports"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/imports"
 )
 
 // importResult is the outcome of importing one document.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: the journal learns the priority of each line, and other readers of the log see no

@@ -1,4 +1,4 @@
-// Hotlined is the daemon of one node of a party. It reads its configuration (package ops/config)
+// Hotlined is the daemon of one node of a party. It reads its configuration (package ops/party/config)
 // and runs one node (package hotline/node). Start with run; check verifies the configuration,
 // documents and keys without starting a node.
 package main
@@ -35,10 +35,10 @@ import (
 	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/manual"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // Exit codes, as `hotlined help exit-codes` documents them.

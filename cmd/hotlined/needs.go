@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/cmd/hotlined/internal/service"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
 )
 

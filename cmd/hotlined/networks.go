@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: check shows the networks of each party, so that a gap in the lists is seen.

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // adviceOnNextStart says what would stop the next start of a node. A running node has read its

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 func loadPrepared(t *testing.T) (*config.Config, string) {

@@ -15,10 +15,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/instrument"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/instrument"
+	"example.org/hotline/ops/party/recovery"
 )
 
 func newReadyCmd(path *string) *cobra.Command {

@@ -21,9 +21,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 const recoverHelp = `recover leads a party back after a reverted snapshot, or after half or more of its nodes have lost

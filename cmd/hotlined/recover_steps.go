@@ -10,9 +10,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // This file words the result of hotlined recover: what it knows, and what people do next.

@@ -18,7 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // The command goes over the control socket. SIGHUP reloads too, but brings no answer back, and

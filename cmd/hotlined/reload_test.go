@@ -17,7 +17,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 func watchFile(t *testing.T, path string) *configWatch {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // enabledUnits is where systemctl enable makes its links.

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // newRestoreCmd returns the command that makes a data directory from a backup.

@@ -14,10 +14,10 @@ import (
 	"syscall"
 
 	"example.org/hotline/cmd/hotlined/internal/service"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // A technician runs check, found and restore from a shell, usually as root, on a node that

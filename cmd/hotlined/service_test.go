@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 func writeFile(t *testing.T, path, text string) {

@@ -22,9 +22,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 func newTestPageCmd(path *string) *cobra.Command {

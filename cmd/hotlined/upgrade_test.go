@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: only data that another program has used count as upgraded, and not for ever.

@@ -6,10 +6,10 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // checkWitnesses reads the files of the outside witnesses, and prints what their operators need.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Promise: the steps of a recovery name the new log for outside witnesses and for the caches of the

@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/addresses"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // SetAddresses changes how an officer is paged, on every node of the group and without a restart.

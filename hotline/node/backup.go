@@ -19,10 +19,10 @@ import (
 	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/pager"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/datadir"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/datadir"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // ServeBackup writes the answer to one request of a [BackupJob]. The caller must admit only the

@@ -24,8 +24,8 @@ import (
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // initComponentsBeforeStore builds the components that must exist before the store and the keys are

@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/hotline/node/internal/integrity"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // SnapshotNow makes a snapshot at once. A member does so by itself when its log has grown.

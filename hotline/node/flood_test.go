@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a flood makes few pages, the log records exactly those, and it is a finding. A third

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/membership"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // A group of several nodes is founded once, by a person. A node with an empty data directory cannot

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/node/internal/documents"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // An empty data directory looks the same before the first start as when its volume is not mounted.

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // hasRunMark returns the path of the one mark in a node's keys folder.

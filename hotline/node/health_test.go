@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: each loop that a guarantee needs shows that it turns, and none of a sound node counts as

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // next returns a new directory of the party with this number, after applying f to every officer.

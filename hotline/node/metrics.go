@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/node/internal/reminder"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // metrics holds the Prometheus metrics. They reveal no content, but they do show when a party is

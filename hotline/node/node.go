@@ -24,9 +24,9 @@ import (
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Options are settings that do not come from the configuration.

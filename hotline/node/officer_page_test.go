@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // nextPage returns the first of the pages that holds want.

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Promise: a directory of ours under a skipped number is refused, since it would never be in force.

@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/litewitness"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline/node/internal/filestore"
 	"example.org/hotline/hotline/node/internal/gateway"
 	"example.org/hotline/hotline/node/internal/retired"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // peerServices are the components that talk to other parties.

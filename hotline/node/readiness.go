@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // readinessReport returns this node's part of the readiness check: version, disk, channels, lines

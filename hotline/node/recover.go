@@ -19,9 +19,9 @@ import (
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/keyring"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Recovery is the result of one run of Recover.

@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/heads"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // This file works out what a recovery carries over from its sources. An earlier run of the same

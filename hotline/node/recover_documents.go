@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/documents"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // importBackupDocuments writes the documents of a backup to the node's folder, because a new log

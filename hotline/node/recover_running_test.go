@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet/quick"
 )
 

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // source is a copy of our log that a recovery reads: a backup, or a data directory. A data

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // halt stops a party's only node.

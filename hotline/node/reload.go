@@ -1,8 +1,8 @@
 package node
 
 import (
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // ReloadPages has the node page with the channels and officers of cfg, and reads their secrets and

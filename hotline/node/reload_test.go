@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 func reloadPages(t *testing.T, n *node.Node, channels ...config.Page) {

@@ -24,9 +24,9 @@ import (
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Restore makes a node's data directory from the backup in dir. It starts no node. It verifies the

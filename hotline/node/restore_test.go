@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet/powercut"
 )
 

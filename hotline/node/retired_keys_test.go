@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet/quick"
 )
 

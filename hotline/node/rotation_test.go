@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet/quick"
 )
 

@@ -28,8 +28,8 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // localServices are the components that serve the party's own people and check its own log.

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/quick"
 )
 

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/quick"
 )
 

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/posted"
 	"example.org/hotline/testnet/virtual"
 )

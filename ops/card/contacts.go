@@ -14,10 +14,10 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // ContactsFile is the name of the file of telephone numbers in the home directory. It holds

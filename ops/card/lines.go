@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/instrument"
 )
 
 func (d *Deck) headerLines(title string) []string {

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/instrument"
 )
 
 //go:embed sheets.html

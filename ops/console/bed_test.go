@@ -21,8 +21,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/config"
 	_ "example.org/hotline/testnet/quick"
 )
 

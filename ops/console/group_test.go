@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // group is XA's group: one real node on loopback, with the bed's clock. XB has a log but no running

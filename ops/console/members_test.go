@@ -15,9 +15,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"

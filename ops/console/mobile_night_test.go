@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/config"
 )
 
 // draftRequest has XA-O1 draft a FLASH request to XB for XA-R1.

@@ -18,9 +18,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/lineage"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // A home may hold a convention or a directory of ours that is signed, but that the group never got

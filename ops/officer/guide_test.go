@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // guided returns the questions of a form for an officer of XA, under a convention in which two

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/unlock"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // Homes returns the directories with the settings of an officer: rootDir itself, and each directory

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // TestEachConventionHasAHome: an officer's home directory holds the settings of one convention, and

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 	_ "example.org/hotline/testnet/quick"
 )
 

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // shortLog is the log of a party in memory, the oldest statement first.

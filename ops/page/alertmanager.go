@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Alertmanager resolves an alert that is not posted again within alertLife, so the pages of a dead

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a client certificate that is only for servers gets a warning. The channel still opens,

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/tunnel"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // maxLoginPause limits how long pages stay away from a proxy that has refused the login. It is

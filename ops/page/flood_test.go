@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // flooding returns the address of a server that sends begin and then bytes without end or line

@@ -9,7 +9,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Item is content for a ticket queue or a webhook. Unlike a page, it may hold what a statement

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/internal/request"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/request"
 )
 
 // scriptedConn is a server that says fixed bytes, whatever it hears, and then hangs up.

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // OpenHeartbeat returns the function that sends one heartbeat, or nil if cfg has none. It reads the

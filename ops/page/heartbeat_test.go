@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a heartbeat counts only if the service knows its address, and no error gives that

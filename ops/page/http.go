@@ -14,8 +14,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/internal/request"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/request"
 )
 
 // httpChannel sends a page as a sentence, in one request for each address. A page is delivered if

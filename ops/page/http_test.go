@@ -24,8 +24,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/internal/request"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/request"
 )
 
 type seenRequest struct {

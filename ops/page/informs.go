@@ -1,9 +1,9 @@
 package page
 
 import (
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/internal/request"
-	"example.org/hotline/ops/page/kinds"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/kinds"
+	"example.org/hotline/ops/party/request"
 )
 
 // Informs reports whether the named channel only informs, as syslog and chats do: a page that it

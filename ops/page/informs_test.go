@@ -3,7 +3,7 @@ package page
 import (
 	"testing"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: syslog and chats only inform, and check warns of a node that has nothing else.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // mailer sends a page as one mail to each officer with an address, and for the others as one mail

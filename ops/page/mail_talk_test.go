@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // talk is a fake SMTP server whose replies the test chooses.

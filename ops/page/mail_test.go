@@ -15,8 +15,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/enclosed"
+	"example.org/hotline/ops/party/config"
 )
 
 // taken is one mail as the server prints it.

@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/keypair"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/config"
 )
 
 // Open returns a pager for channels without addresses of individual officers: every page goes to

@@ -28,7 +28,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // Event is the reason for a notice. A page about an item that is no duty has the item's cause as

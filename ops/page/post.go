@@ -8,7 +8,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Post mails files through the SMTP server of a paging channel.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a queued SMS is not delivered, and not submitted again. Another officer's, the next

@@ -23,7 +23,7 @@ import (
 	"go.uber.org/goleak"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: closed pagers and channels leave no goroutine.

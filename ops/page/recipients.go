@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // recipient is an address, with the officers who read it and their language.

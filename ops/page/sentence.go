@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // formatSentence returns the notice as one sentence for a person. Status and precedence come first,

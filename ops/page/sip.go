@@ -11,9 +11,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page/internal/call"
 	"example.org/hotline/ops/page/internal/contain"
+	"example.org/hotline/ops/party/config"
 )
 
 const (

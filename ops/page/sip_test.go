@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // exchange is a real SIPp that plays testdata/exchange.xml, which says what each number does.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // syslog writes a page as one RFC 5424 message over TCP with octet counting (RFC 6587 §3.4.1) or

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // webhook posts the JSON of a page with the signature headers of the Standard Webhooks

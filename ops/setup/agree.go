@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/terms"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/terms"
 )
 
 // receivedDraftFile holds a draft that people may read, but have not yet compared. Setup never

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // typists answer each question with the next line that they have for its flag, or with its default.

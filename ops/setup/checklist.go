@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // writeChecklist writes the recovery kit, and the record of the ceremony, which both people sign on

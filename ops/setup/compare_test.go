@@ -16,9 +16,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/quick"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Promise: a job that takes a key out of one convention gives the same job for the party's other

@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/card"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // differingCopy is a file of a node or an officer that differs from the party's file from which

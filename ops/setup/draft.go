@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // writeDraftIfDue drafts what is ours to draft: a new convention, the same again for a late party,

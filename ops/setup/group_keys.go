@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // groupPassphrase returns the passphrase of the group's keys, generating a random one on first use.

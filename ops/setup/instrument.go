@@ -12,9 +12,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // instrumentFile holds the convention's short name, if it has one. That is no key of notesFile,

@@ -14,8 +14,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/config"
 )
 
 // editSettings changes the text of a node's configuration.

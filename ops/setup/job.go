@@ -10,8 +10,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // jobFile names the job that was confirmed but has not finished, and the number of its directory.

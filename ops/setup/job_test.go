@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // doJob runs a job on a party's folder, interrupting it once at each question.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // The root key needs two people, so they may sign the addition of a node and the removal of another

@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // keyMaker makes the keys of the party, its officers and its nodes.

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // copiedFile lies in the kit, and has a line with the digest and the name of each file of settings

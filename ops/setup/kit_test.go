@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/quick"
 )
 

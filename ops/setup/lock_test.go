@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // hesitantPeople do something else before they agree.

@@ -12,10 +12,10 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // moveNodes signs a directory in which nodes have new addresses, and keep their names, keys and

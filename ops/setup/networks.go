@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // A party's only node cannot be replaced by another, so it gets a new TLS key under its old name.

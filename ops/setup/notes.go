@@ -8,8 +8,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // notesFile lies outside the public folder, so that no other party's file can take its place.

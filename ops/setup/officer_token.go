@@ -12,9 +12,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // This file keeps an officer's home in step when their key moves into, out of or between tokens.

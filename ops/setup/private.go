@@ -8,8 +8,8 @@ import (
 	"runtime"
 	"strings"
 
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // openSecrets returns the keys and other secrets in a node's folder to which other users have

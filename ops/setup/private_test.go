@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/quick"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // listedDir is the subfolder for the public files of nodes and officers whose folders were moved

@@ -11,10 +11,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup/internal/parcel"
 )
 

@@ -14,10 +14,10 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // recoveryGap is how far a recovery advances the directory's number. Other parties may hold

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/config"
 )
 
 // editedSettings is /etc/hotline/XB-2/hotlined.toml after a technician's edits.

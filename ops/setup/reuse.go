@@ -7,9 +7,9 @@ import (
 	"os"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // servesFile names the convention of the group's keys. It lies beside them, to be copied with them.

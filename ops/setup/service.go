@@ -17,9 +17,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // servicePaths holds the paths that the packaged systemd unit hotlined@NAME uses.

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // installedService is a node that is installed on this machine.

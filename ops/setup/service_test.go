@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: under systemd the folder is installed for the service, hotlined checks it there, and

@@ -18,12 +18,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/datadir"
+	"example.org/hotline/ops/party/instrument"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Node is the folder of a node on the machine on which the node runs.

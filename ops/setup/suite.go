@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // unstatedSuite is the suite assumed for a party without a version file. Releases that wrote no

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/terms"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/terms"
 )
 
 // Promise: whichever value a drafter changes, the summary has the article with the new value.

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/crypto/token/tokentest"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }

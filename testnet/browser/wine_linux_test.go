@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"
 )
 

@@ -62,7 +62,7 @@ var ruleCases = map[string][]ruleCase{
 	},
 	"no package imports a later folder": {
 		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/keys", "")}, ""},
-		{fixture{"hotline/node/a.go": goFile(modulePath+"/ops/config", "")}, ""},
+		{fixture{"hotline/node/a.go": goFile(modulePath+"/ops/party/config", "")}, ""},
 		{fixture{"hotline/replica/a_test.go": goFile(modulePath+"/testnet", "")}, ""},
 		{fixture{"cmd/testnet/a.go": goFile(modulePath+"/testnet", "")}, ""},
 		{fixture{"crypto/keys/a.go": goFile(modulePath+"/hotline", "")}, "a.go:3: crypto/keys may not import hotline"},

@@ -136,7 +136,7 @@ func TestEachProgramKeepsItsRulesForModules(t *testing.T) {
 func TestAuditorKeepsItsRulesForLinks(t *testing.T) {
 	for _, dep := range listLinked(t, "hotline-audit", "{{.ImportPath}}") {
 		for _, banned := range []string{"github.com/hashicorp/raft", "github.com/quic-go/", "github.com/emiago/sipgo",
-			modulePath + "/ops/ceremony", modulePath + "/hotline/ready"} {
+			modulePath + "/ops/party/ceremony", modulePath + "/hotline/ready"} {
 			if strings.HasPrefix(dep, banned) {
 				t.Errorf("hotline-audit links %s", dep)
 			}

@@ -15,9 +15,9 @@ var signers = map[string]bool{
 	"ops/officer/internal/sign/sign.go: Countersign": true,
 
 	// Public documents, and the group's own statements, which hold nobody's new words.
-	"ops/ceremony/convention.go: Finish":               false,
-	"ops/ceremony/directory.go: SignDirectory":         false,
-	"ops/ceremony/rehearsal.go: asSuccessorOf":         false,
+	"ops/party/ceremony/convention.go: Finish":         false,
+	"ops/party/ceremony/directory.go: SignDirectory":   false,
+	"ops/party/ceremony/rehearsal.go: asSuccessorOf":   false,
 	"hotline/node/internal/composer/composer.go: Sign": false,
 }
 

@@ -17,7 +17,7 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const (

@@ -8,10 +8,10 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // Home is the folder of an officer for one convention.

@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
 )

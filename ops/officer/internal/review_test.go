@@ -13,12 +13,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // scene is a statement of XA-O1 in an AMBER case whose victim is in the networks of XB. It begins

@@ -6,8 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Promise: a desk says who named a root key beside all that rests on it, whichever directory a

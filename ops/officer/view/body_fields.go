@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/internal/business"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/options"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // AddContent adds the body of a statement. A position shows the words of the chosen option.

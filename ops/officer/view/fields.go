@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Fields collects the rows that describe a statement. Each Add method returns its receiver.

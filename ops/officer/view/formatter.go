@@ -11,11 +11,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/ops/sensor/hitrules"
 )

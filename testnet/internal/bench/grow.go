@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/internal/network"
 )
 

@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/internal/nats"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/internal/wan"

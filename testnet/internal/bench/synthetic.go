@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/internal/network"
 )
 

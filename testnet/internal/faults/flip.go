@@ -14,7 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/internal/disk"
 	"example.org/hotline/testnet/internal/invariants"
 	"example.org/hotline/testnet/internal/network"

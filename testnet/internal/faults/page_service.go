@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/internal/network"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet/long"
 )
 

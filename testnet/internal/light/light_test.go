@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/internal/light"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // HoldBack takes the last party out of a network that has not started. admit signs the amendment

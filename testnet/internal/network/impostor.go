@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // SignAmendment returns the next version, changed by edit, in force at once, and signed only by the

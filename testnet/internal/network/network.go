@@ -30,8 +30,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -296,7 +296,7 @@ func FreePorts(n int) ([]string, error) {
 	return nil, fmt.Errorf("no free udp port on loopback: %w", last)
 }
 
-// makeParty makes the keys of a party with ops/ceremony, and its nodes and officers.
+// makeParty makes the keys of a party with ops/party/ceremony, and its nodes and officers.
 func (w *Network) makeParty(p *Party, addrs []string) error {
 	p.dir = filepath.Join(w.Dir, string(p.Code))
 	pass, cost := []byte(Passphrase), keys.TestnetCost()

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Officer is one officer of a party with key and documents, as on their own machine. Every act goes

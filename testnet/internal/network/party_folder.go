@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup"
 )
 

@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Node is one node of a party: a process that can be started, stopped, killed and frozen.

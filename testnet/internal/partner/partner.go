@@ -15,10 +15,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/setup"
 	"example.org/hotline/testnet/internal/network"
 )

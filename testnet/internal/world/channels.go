@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // The nodes of the virtual network page over the real channels, whose servers are here.

@@ -11,10 +11,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
 )
 
 // ConfigFile is the name of the bridge's configuration in the home directory of its key.

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // filter is a server that refuses for good whatever holds a certain word.

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/ops/setup"
 )

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/homes"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // ChooseConvention points a.Home at the folder that --instrument names. It never falls back on a

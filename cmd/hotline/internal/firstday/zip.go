@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/docfs"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/docfs"
 )
 
 const unpackHint = "unpack it, and name your own folder"

@@ -9,9 +9,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 )
 

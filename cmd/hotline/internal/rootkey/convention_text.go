@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/terms"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/terms"
 )
 
 // findEarlierVersions returns documents with the predecessor of c, from before or from near one of

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup"
 )
 

@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup"
 )
 

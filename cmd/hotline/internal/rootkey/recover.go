@@ -20,11 +20,11 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/ops/setup"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/party/instrument"
 	"example.org/hotline/ops/setup"
 )
 

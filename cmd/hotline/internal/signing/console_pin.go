@@ -10,8 +10,8 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // openAll is [officer.OpenAll], with a second chance for a PIN that was mistyped at a terminal.

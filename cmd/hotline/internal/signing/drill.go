@@ -12,11 +12,11 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/player"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // newFormCmds returns a command for each kind of statement that officers compose. Kinds that are

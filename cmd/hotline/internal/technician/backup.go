@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // newBackupCmd returns the command that fetches a backup, from which a party that has lost its

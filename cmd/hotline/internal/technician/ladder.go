@@ -17,11 +17,11 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/ladder"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/suspended"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/ladder"
 )
 
 // newLadderCmd returns the commands that show and change who is paged when a duty is overdue.

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/tlog"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/instrument"
 )
 
 const previousHelp = "With --previous only new entries are fetched. The others come from an earlier backup or full\n" +

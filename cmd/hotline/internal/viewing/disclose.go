@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // ConfirmDisclosure names the author and the label of each statement whose body is about to be

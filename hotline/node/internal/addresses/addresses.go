@@ -29,9 +29,9 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/datadir"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/datadir"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/nodetest"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a bad change is refused, and a good one reaches the other node, which is told to test

@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/datadir"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/datadir"
 )
 
 // setting is an officer's address on one channel, or their language.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a configured address is in doubt only from the return of a removed name until somebody

@@ -35,7 +35,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // nameLayout has no colons, which FAT and Windows forbid.

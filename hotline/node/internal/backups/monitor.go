@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 )
 
 const (

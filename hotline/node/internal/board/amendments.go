@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // maxEntriesPerRead limits the entries that one call of amendments.read looks at.

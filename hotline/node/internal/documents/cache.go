@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/wake"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // CacheDir is the cache's folder in the data directory, the only place where the packaged service

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // CheckReturningKeys refuses a directory of ours that brings back a key which the group has taken

@@ -32,8 +32,8 @@ import (
 	"example.org/hotline/hotline/node/internal/confine"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 const (

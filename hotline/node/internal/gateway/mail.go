@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // OpenMail opens the one of these page channels that carries envelopes, if any does. The gateway

@@ -10,8 +10,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/confine"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/enclosed"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Parser is the name of Parse for confine.Serve.

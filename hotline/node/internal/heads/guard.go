@@ -36,7 +36,7 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Guard collects the heads of our log that peers have proven, and decides whether the node may

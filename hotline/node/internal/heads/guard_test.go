@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Promise: if a restored node waits for a party without nodes, its error names that party and the

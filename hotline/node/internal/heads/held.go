@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // TakeHeld takes a party's answer from a file, for a program that names no heads in its hellos

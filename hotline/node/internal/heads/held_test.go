@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/nodetest"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Promise: a file counts as a peer's answer only with that party's signature, and an export only

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/logscan"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // AnswerHello answers a peer's greeting. It refuses a peer with another convention, since the peer

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Promise: a node that recovers from a lost log signs nothing until the new generation is open.

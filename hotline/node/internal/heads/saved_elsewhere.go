@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"path/filepath"
 
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // SavedIn returns the heads that peers had shown to the node of a data directory, and that its log

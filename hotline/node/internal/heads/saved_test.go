@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/nodetest"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // helloWithHead returns a hello with a signed head of XA's first generation.

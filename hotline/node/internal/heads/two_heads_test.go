@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/nodetest"
-	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/party/recovery"
 )
 
 // Promise: each head that a peer shows is checked, also after a newer one that fits.

@@ -32,7 +32,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Keyring holds the node's TLS key, and the retired, current and next keys of its group. The

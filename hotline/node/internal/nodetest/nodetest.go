@@ -27,7 +27,7 @@ import (
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 	_ "example.org/hotline/testnet/quick" // for virtual timers under the race detector
 	"example.org/hotline/testnet/virtual"
 )

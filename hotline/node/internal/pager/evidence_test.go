@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // newTestPager returns a pager whose channels are never used. L1 has an address on the phone.

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/nodetest"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // errorCount counts the lines that a log gets at the level of errors.

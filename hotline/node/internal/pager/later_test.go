@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/nodetest"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/quick"
 )
 

@@ -66,8 +66,8 @@ import (
 	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/wake"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // Config is what a Pager needs.

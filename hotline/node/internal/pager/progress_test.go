@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: the report follows a real page from its first attempt to its end. A stuck node takes

@@ -23,8 +23,8 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/nodetest"
 	"example.org/hotline/hotline/node/internal/pulse"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // services plays the services behind the channels phone and team.

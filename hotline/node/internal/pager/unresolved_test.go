@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // Promise: a page that expires unless refreshed is refreshed even if the log dates its acceptance

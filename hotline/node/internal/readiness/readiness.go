@@ -32,7 +32,7 @@ import (
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // Checker decides whether the party can warn and be warned.

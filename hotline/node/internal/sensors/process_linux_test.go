@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/node/internal/confine"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
 )
 

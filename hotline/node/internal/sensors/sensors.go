@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/hotline/node/internal/confine"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
 )
 

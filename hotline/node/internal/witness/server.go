@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/party/config"
 )
 
 // maxAnswer limits the answer of an outside witness, in bytes. It holds several ML-DSA lines.

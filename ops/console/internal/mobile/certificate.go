@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/keypair"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const (

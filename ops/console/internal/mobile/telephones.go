@@ -13,9 +13,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const (

@@ -5,10 +5,10 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // maxChanges limits the sentences about one amendment that Now shows unasked.

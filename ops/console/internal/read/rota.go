@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/console/internal/planner"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/console/internal/auth"
 	"example.org/hotline/ops/internal/homekey"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const MaxFile = 11 * auth.MaxForm // JSON can turn each byte of a request into six, and sealing adds a third

@@ -22,10 +22,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Config describes an archive.

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Promise: an answer that the officer has emptied does not come back from the assessment.

@@ -18,9 +18,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/internal/homekey"
 	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const (

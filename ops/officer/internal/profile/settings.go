@@ -12,12 +12,12 @@ import (
 
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/indicators/spared"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/instrument"
 	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/instrument"
 	"example.org/hotline/ops/sensor"
 )
 

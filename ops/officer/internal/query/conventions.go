@@ -8,10 +8,10 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/homes"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // The lists of networks are in the log, which only that convention's key can read. So an officer

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/courier"
@@ -20,6 +19,7 @@ import (
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // Unsigned is a complete statement without a signature: exactly the content that Sign signs.

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
@@ -20,6 +19,7 @@ import (
 	"example.org/hotline/ops/officer/internal/query"
 	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const victim = "203.0.113.1"

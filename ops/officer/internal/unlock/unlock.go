@@ -14,10 +14,10 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/agent"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // passphraseAttempts is the number of times that an officer may type a passphrase.

@@ -16,9 +16,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/docfs"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/party/docfs"
 )
 
 // Limits of one Search.

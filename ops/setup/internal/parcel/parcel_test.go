@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/docfs"
+	"example.org/hotline/ops/party/docfs"
 )
 
 const sender = `{"party": "XB", "suite": 1}`

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 // FuzzCompile: any text either is refused with a line, or gives a ladder that the protocol accepts
@@ -16,7 +16,7 @@ func FuzzCompile(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	for _, name := range append(files, "testdata/good.toml", "../deploy/ladder.example.toml") {
+	for _, name := range append(files, "testdata/good.toml", "../../deploy/ladder.example.toml") {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			f.Fatal(err)

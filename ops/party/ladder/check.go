@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/page/kinds"
+	"example.org/hotline/ops/party/kinds"
 )
 
 // ChannelTypes lists the types that a ladder file may give a page channel. A node's configuration

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/ops/page/kinds"
+	"example.org/hotline/ops/party/kinds"
 )
 
 // TestExamplePagesWork: without its comment signs, the example file has one valid channel of each

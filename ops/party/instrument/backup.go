@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // IsBackupOfAnotherConvention reports whether a backup's documents show that it is not of this

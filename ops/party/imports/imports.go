@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // OutcomeSuperseded is the outcome for a directory for which Superseded holds.

@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected faults in testdata/bad; read them afterwards")
@@ -90,7 +90,7 @@ func TestBadLaddersAreRefusedWithTheirLine(t *testing.T) {
 // TestExampleIsGood: the shipped example compiles to the officers that its comments promise, over a
 // winter with changes of the clocks.
 func TestExampleIsGood(t *testing.T) {
-	text, err := os.ReadFile("../deploy/ladder.example.toml")
+	text, err := os.ReadFile("../../deploy/ladder.example.toml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -303,7 +303,7 @@ targets = ["XA-A1"]
 // Promise: a cover in the past is no fault, even if its officers and its shift are gone. A cover in
 // the future is checked.
 func TestLeaveThatIsOverIsNoFault(t *testing.T) {
-	example, err := os.ReadFile("../deploy/ladder.example.toml")
+	example, err := os.ReadFile("../../deploy/ladder.example.toml")
 	if err != nil {
 		t.Fatal(err)
 	}

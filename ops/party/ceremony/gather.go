@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/docfs"
+	"example.org/hotline/ops/party/docfs"
 )
 
 // Gathered is one unverified document found by GatherDocuments.

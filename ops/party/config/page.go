@@ -20,8 +20,8 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/internal/request"
-	"example.org/hotline/ops/page/kinds"
+	"example.org/hotline/ops/party/kinds"
+	"example.org/hotline/ops/party/request"
 )
 
 // Limits of page channels.

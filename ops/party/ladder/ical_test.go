@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 // Promise: an independent reader, with its own time zone rules, finds the watches at the local

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/internal/request"
+	"example.org/hotline/ops/party/request"
 )
 
 // Officer holds the language and the addresses with which one officer is paged.

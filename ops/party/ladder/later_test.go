@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 // Promise: a file with a later from changes only the watches of its own days. A stand-in whom it

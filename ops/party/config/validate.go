@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/instrument"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // Limits of durations and numbers in the configuration.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 // withCovers returns a ladder with XA-L1 by day and XA-L2 by night, an hour ahead of UTC. Each

@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/party/ladder"
 )
 
 // Promise: the example ladder can be put in force on any day, even after the leaves in the example
 // are over.
 func TestExampleCanBePutInForceToday(t *testing.T) {
-	text, err := os.ReadFile("../deploy/ladder.example.toml")
+	text, err := os.ReadFile("../../deploy/ladder.example.toml")
 	if err != nil {
 		t.Fatal(err)
 	}

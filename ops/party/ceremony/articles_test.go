@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 // changeEach makes the smallest change to each value below v in turn, and calls check meanwhile.
