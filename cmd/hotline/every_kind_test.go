@@ -42,7 +42,7 @@ var (
 	aTask        = []string{"task"}
 )
 
-const byNodes = "nodes send it by themselves, and the tests of hotline/node make them"
+const byNodes = "nodes send it by themselves, and the tests of ops/node make them"
 
 var sentKinds = []sentKind{
 	{kind: hotline.KindAlert, pages: true, shows: anAttack, send: func(d *openDesk) { d.alertAlone() }},

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"

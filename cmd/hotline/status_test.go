@@ -15,9 +15,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/drill"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/page"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
 )

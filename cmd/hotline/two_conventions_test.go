@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/quick"

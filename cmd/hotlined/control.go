@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 )
 
 // The control socket lets commands on a node's machine talk to the running node without an

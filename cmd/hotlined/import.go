@@ -16,9 +16,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/imports"

@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 )

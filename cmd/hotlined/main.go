@@ -1,5 +1,5 @@
 // Hotlined is the daemon of one node of a party. It reads its configuration (package ops/party/config)
-// and runs one node (package hotline/node). Start with run; check verifies the configuration,
+// and runs one node (package ops/node). Start with run; check verifies the configuration,
 // documents and keys without starting a node.
 package main
 
@@ -32,11 +32,11 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/logqueue"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/manual"
-	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/node"
+	"example.org/hotline/ops/node/logqueue"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 )

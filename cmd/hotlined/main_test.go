@@ -21,7 +21,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"
 	_ "example.org/hotline/testnet/quick"

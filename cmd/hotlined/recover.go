@@ -19,9 +19,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
 )

@@ -17,7 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 )
 

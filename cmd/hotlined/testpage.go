@@ -20,10 +20,10 @@ import (
 	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/node"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
 )
 

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 )

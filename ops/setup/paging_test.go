@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/page"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/request"
 	"example.org/hotline/testnet/quick"

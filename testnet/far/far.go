@@ -17,7 +17,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet"

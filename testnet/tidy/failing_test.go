@@ -62,14 +62,14 @@ var ruleCases = map[string][]ruleCase{
 	},
 	"no package imports a later folder": {
 		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/keys", "")}, ""},
-		{fixture{"hotline/node/a.go": goFile(modulePath+"/ops/party/config", "")}, ""},
+		{fixture{"ops/node/a.go": goFile(modulePath+"/ops/party/config", "")}, ""},
 		{fixture{"hotline/replica/a_test.go": goFile(modulePath+"/testnet", "")}, ""},
 		{fixture{"cmd/testnet/a.go": goFile(modulePath+"/testnet", "")}, ""},
 		{fixture{"crypto/keys/a.go": goFile(modulePath+"/hotline", "")}, "a.go:3: crypto/keys may not import hotline"},
-		{fixture{"hotline/audit/a.go": goFile(modulePath+"/hotline/node", "")}, "may not import hotline/node"},
-		{fixture{"ops/page/a.go": goFile(modulePath+"/cmd/internal/tty", "")}, "may not import cmd/internal/tty"},
+		{fixture{"hotline/audit/a.go": goFile(modulePath+"/ops/node", "")}, "may not import ops/node"},
+		{fixture{"ops/node/page/a.go": goFile(modulePath+"/cmd/internal/tty", "")}, "may not import cmd/internal/tty"},
 		{fixture{"cmd/hotline/a.go": goFile(modulePath+"/testnet", "")}, "may not import testnet"},
-		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/hotlinetest", "")}, "may not import hotline/hotlinetest"},
+		{fixture{"ops/node/a.go": goFile(modulePath+"/hotline/hotlinetest", "")}, "may not import hotline/hotlinetest"},
 	},
 	"the packages that decide import only each other": {
 		{trusting(goFile(modulePath+"/hotline", "")), ""},

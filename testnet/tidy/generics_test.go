@@ -19,8 +19,8 @@ var genericHomes = map[string][]string{
 	"github.com/gaissmai/bart":         {"ops/input/networks"},
 	"github.com/benbjohnson/immutable": {"hotline/replica"},
 	// The released link.Line, replica.Config and desk.Serve have *quic.Conn in their signatures.
-	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/internal/", "hotline/link", "hotline/node",
-		"hotline/node/", "hotline/replica"},
+	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/internal/", "hotline/link", "ops/node",
+		"ops/node/", "hotline/replica"},
 	"hotline/audit/internal/spill": {"hotline/audit/judge", "hotline/audit/percentile",
 		"hotline/audit/tally", "hotline/audit/internal/timebounds"},
 	// Groups has two short methods.

@@ -199,9 +199,9 @@ var folders = []string{"crypto", "hotline", "ops", "cmd", "testnet"}
 // folderOf returns the folder of the top level whose imports a package may have.
 func folderOf(dir string) string {
 	switch {
-	case dir == "cmd/testnet", dir == "hotline/hotlinetest", dir == "hotline/node/internal/nodetest":
+	case dir == "cmd/testnet", dir == "hotline/hotlinetest", dir == "ops/node/internal/nodetest":
 		return "testnet" // aids for tests, which no other program may link
-	case strings.HasPrefix(dir+"/", "hotline/node/"):
+	case strings.HasPrefix(dir+"/", "ops/node/"):
 		return "ops" // the daemon reads a party's files
 	}
 	folder, _, _ := strings.Cut(dir, "/")

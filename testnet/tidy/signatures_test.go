@@ -15,10 +15,10 @@ var signers = map[string]bool{
 	"ops/officer/internal/sign/sign.go: Countersign": true,
 
 	// Public documents, and the group's own statements, which hold nobody's new words.
-	"ops/party/ceremony/convention.go: Finish":         false,
-	"ops/party/ceremony/directory.go: SignDirectory":   false,
-	"ops/party/ceremony/rehearsal.go: asSuccessorOf":   false,
-	"hotline/node/internal/composer/composer.go: Sign": false,
+	"ops/party/ceremony/convention.go: Finish":       false,
+	"ops/party/ceremony/directory.go: SignDirectory": false,
+	"ops/party/ceremony/rehearsal.go: asSuccessorOf": false,
+	"ops/node/internal/composer/composer.go: Sign":   false,
 }
 
 // Promise: no statement of an officer is signed without the check before signing.

@@ -149,7 +149,7 @@ func TestListForReviewersKeepsItsRules(t *testing.T) {
 			t.Errorf("%s: there is no %s", architecture, span)
 		}
 	}
-	const components = "hotline/node/internal/"
+	const components = "ops/node/internal/"
 	for _, f := range r.files {
 		name, isComponent := strings.CutPrefix(path.Dir(f.path), components)
 		if f.parsed != nil && !f.isTest() && strings.Contains(string(f.text), components+`nodetest"`) {

@@ -18,8 +18,8 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/replica"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/testnet/internal/network"
 )
 

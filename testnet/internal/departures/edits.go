@@ -14,28 +14,28 @@ const violationEnv = "HOTLINE_DEPARTURE"
 // the misbehaviour is in the added files.
 var Edits = []builds.Edit{
 	{"hotline/ledger/simulated_violation.go", "", violatingLedgerSource},
-	{"hotline/node/simulated_violation.go", "", violatingNodeSource},
-	{"hotline/node/peers.go", "func (n *Node) wirePeers() {\n", "func (n *Node) wirePeers() {\n	thisNode = n\n"},
+	{"ops/node/simulated_violation.go", "", violatingNodeSource},
+	{"ops/node/peers.go", "func (n *Node) wirePeers() {\n", "func (n *Node) wirePeers() {\n	thisNode = n\n"},
 
 	// Make the daemon print network.StartupMessage at startup, for which Node.Start waits.
 	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + network.StartupMessage + "\")\n	log.Info(\"node is up\","},
 	// Let the cheating node keep signing, although its peers hold tree heads that its log
 	// contradicts.
-	{"hotline/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.SimulatesAnyViolation() {\n		return nil\n	}\n"},
+	{"ops/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.SimulatesAnyViolation() {\n		return nil\n	}\n"},
 
 	// Let the node export a forged log, and sign tenders for it ("rewrite", "two-logs").
-	{"hotline/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},
-	{"hotline/node/internal/desks/dispatcher.go", "d.Exporter.export(ctx, r.Export, send)", "d.ExportTo(who.Name, func() error { return d.Exporter.export(ctx, r.Export, send) }, send)"},
-	{"hotline/node/services.go", "desks.Dispatcher{", "desks.Dispatcher{ExportTo: n.exportRealOrForged, "},
-	{"hotline/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.signTenderForParty(x.peer, a.Index)"},
+	{"ops/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},
+	{"ops/node/internal/desks/dispatcher.go", "d.Exporter.export(ctx, r.Export, send)", "d.ExportTo(who.Name, func() error { return d.Exporter.export(ctx, r.Export, send) }, send)"},
+	{"ops/node/services.go", "desks.Dispatcher{", "desks.Dispatcher{ExportTo: n.exportRealOrForged, "},
+	{"ops/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.signTenderForParty(x.peer, a.Index)"},
 	// Let the node sign receipts for a forged log ("two-logs"), or for a statement that it does not
 	// log ("unlogged").
-	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.signReceiptForSender(i)\n"},
-	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if shouldReceiptWithoutLogging(c) {\n		return thisNode.receiptWithoutLogging(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
+	{"ops/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.signReceiptForSender(i)\n"},
+	{"ops/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if shouldReceiptWithoutLogging(c) {\n		return thisNode.receiptWithoutLogging(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
 	// Let the ledger backdate an alert ("backdate"), or leave out a detection ("undetected").
 	{"hotline/ledger/submit.go", "index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)", "index := r.addBackdateOrOmit(st, sent)"},
 	// Let a relaying node claim to have logged an envelope that it passed on ("carrier").
-	{"hotline/node/relay_recorder.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.logOrFakeRelay(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
+	{"ops/node/relay_recorder.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.logOrFakeRelay(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
 	// Let the ledger leave out that an acknowledgement is overdue ("silent").
 	{"hotline/ledger/deadline.go", "	c := d.Clocks[d.Next]\n	d.Next++\n",
 		"	c := d.Clocks[d.Next]\n	d.Next++\n	if SimulatesViolation(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},

@@ -13,7 +13,7 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/testnet/internal/network"
 )
 

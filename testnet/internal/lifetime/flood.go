@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/page"
 	"example.org/hotline/testnet/internal/network"
 )
 

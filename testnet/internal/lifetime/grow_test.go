@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )

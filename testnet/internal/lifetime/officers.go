@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/page"
+	"example.org/hotline/ops/node/page"
 )
 
 // ladderOfXA is XA's escalation ladder. Its first rungs page a single officer.

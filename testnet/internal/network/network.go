@@ -29,7 +29,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"

@@ -22,7 +22,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"

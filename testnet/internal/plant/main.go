@@ -3,7 +3,7 @@
 //
 //	go run ./testnet/internal/plant -seed 7 -faults 40 ./crypto/tlog ./hotline/store
 //	go run ./testnet/internal/plant -match 'call .*Sync' ./crypto/keys
-//	go run ./testnet/internal/plant -since HEAD~3 ./ops/page
+//	go run ./testnet/internal/plant -since HEAD~3 ./ops/node/page
 //
 // There are four kinds of fault:
 //

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"
 )

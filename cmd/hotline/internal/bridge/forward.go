@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
+	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/page"
 )
 
 // newSink returns the sink for a target's kind.

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/logqueue"
+	"example.org/hotline/ops/node/logqueue"
 	"example.org/hotline/ops/officer/view"
 )
 
