@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/testnet/internal/bench"
 	"example.org/hotline/testnet/internal/network"
 )

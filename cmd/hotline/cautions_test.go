@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/testnet"
 )
 
@@ -38,12 +38,12 @@ func TestEveryCautionIsShownEverywhere(t *testing.T) {
 		return string(text)
 	}
 	script, manual := read("testdata/cautions/all.txt"), read("../../ops/docs/INTEGRATORS.md")
-	codes := regexp.MustCompile(`Code = "([a-z-]+)"`).FindAllStringSubmatch(read("../../ops/officer/internal/review/review.go"), -1)
+	codes := regexp.MustCompile(`Code = "([a-z-]+)"`).FindAllStringSubmatch(read("../../ops/officer/review/review.go"), -1)
 	if codes == nil {
 		t.Fatal("package review has no codes")
 	}
 	// A flood takes several pages in the browser, so each side has a test of its own.
-	floodAtTerminal, floodInBrowser := read("testdata/by_state/rounds.txt"), read("../../ops/console/flood_log_test.go")
+	floodAtTerminal, floodInBrowser := read("testdata/by_state/rounds.txt"), read("../../ops/officer/console/flood_log_test.go")
 	lists := read("firstday_linux_test.go") // only commands send them
 	for _, m := range codes {
 		inScript := regexp.MustCompile(`(?m)^(! )?cautioned (\S+,)?` + m[1] + `[, ]`).MatchString(script)

@@ -19,9 +19,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/quick"
 )

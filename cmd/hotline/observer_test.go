@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/party/ceremony"
 )

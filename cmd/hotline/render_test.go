@@ -201,8 +201,8 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.Traffic](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
 	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go",
-		"../../ops/internal/prose/vote.go", "../../ops/internal/business/vote.go",
-		"../../ops/internal/prose/attendance.go", "../../ops/internal/sources/sources.go"}
+		"../../ops/officer/prose/vote.go", "../../ops/officer/business/vote.go",
+		"../../ops/officer/prose/attendance.go", "../../ops/officer/sources/sources.go"}
 	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil {

@@ -25,8 +25,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/console"
 )
 
 // This file has the three doors of TestSameAnswersSignTheSameAtEachDoor.

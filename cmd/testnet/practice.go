@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet"
 )

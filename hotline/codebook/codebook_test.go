@@ -105,7 +105,7 @@ func situationCodes(t *testing.T) map[string][]string {
 	codes := map[string][]string{
 		"role": constants(t, dir+"line.go", "Role"),
 		"turn": constants(t, dir+"line.go", "Turn"),
-		"said": constants(t, "../../ops/officer/internal/answers/remarks.go", "RemarkKind"),
+		"said": constants(t, "../../ops/officer/answers/remarks.go", "RemarkKind"),
 		"by":   hotline.FactCodes["actor"][1:],       // the first is "not assessed"
 		"done": named(t, hotline.Request.String)[1:], // the last word tells the request to stop
 		"due":  {"first", "list"},
@@ -114,7 +114,7 @@ func situationCodes(t *testing.T) map[string][]string {
 		[]hotline.Duty{hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyAwaitReply, hotline.DutyReply}) {
 		codes["due"] = append(codes["due"], d.String())
 	}
-	source(t, "../../ops/internal/prose/victim.go", func(n ast.Node) {
+	source(t, "../../ops/officer/prose/victim.go", func(n ast.Node) {
 		if lit, ok := n.(*ast.BasicLit); ok {
 			code, isWord := strings.CutPrefix(literal(lit), "console.word-")
 			if isWord && code != "ground" {

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/lineage"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
 

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/elapsed"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 )
 

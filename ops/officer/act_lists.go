@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )

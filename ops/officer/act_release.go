@@ -7,12 +7,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/draft"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/review"
-	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -8,10 +8,10 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/review"
-	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/agenda"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/group"
-	"example.org/hotline/ops/officer/internal/review"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/agenda"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
 

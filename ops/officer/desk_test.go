@@ -15,12 +15,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/guide"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/plan"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/plan"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 )
 

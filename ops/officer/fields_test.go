@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/form"
 )
 
 // sampleOf returns an answer that a field accepts.

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/party/ceremony"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/officer/internal/unlock"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/party/instrument"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/agent"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/kept"
-	"example.org/hotline/ops/officer/internal/unlock"
+	"example.org/hotline/ops/officer/agent"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/kept"
+	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/testnet/greedy"
 	"example.org/hotline/testnet/quick"
 )

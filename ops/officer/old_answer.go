@@ -3,8 +3,8 @@ package officer
 import (
 	"context"
 
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/query"
 )
 
 // CodeOldAnswer is the code of a failure that comes with a result, which may be out of date.

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/terminal"
 )
 

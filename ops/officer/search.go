@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/group"
-	"example.org/hotline/ops/officer/internal/search"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/search"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -12,11 +12,11 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/archive"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/unlock"
+	"example.org/hotline/ops/officer/archive"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/party/ceremony"
 )
 

@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor/hitrules"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/plan"
 )
 
 // Promise: a defanged address that the desk reads in one place, it reads in all.

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/failure"
 )
 
 // Trial is the result of testing the line: we sent a TEST text, and the other party receipted it.

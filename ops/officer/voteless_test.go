@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/review"
 )
 
 // Promise: a member without a vote learns before it signs that its position will not count.

@@ -8,14 +8,14 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/guide"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/officer/internal/review"
-	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 

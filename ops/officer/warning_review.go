@@ -10,10 +10,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/review"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
 

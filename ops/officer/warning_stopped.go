@@ -5,9 +5,9 @@ import (
 	"context"
 
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/guide"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // MaxRowsText limits the observations of a command, in bytes.

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/party/ceremony"
 )
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/announce"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/announce"
 )
 
 // testLines sends a TEST from an operator to each other party.

@@ -10,8 +10,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/announce"
-	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/officer/announce"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/sensor"
 )
 

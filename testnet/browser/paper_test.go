@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/browser"
 )

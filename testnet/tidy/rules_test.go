@@ -236,10 +236,10 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/articles", "hotline/listing", "hotline/visits", "hotline/rota", "ops/console/internal/planner",
-		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
-		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs",
-		"ops/officer/internal/answers", "ops/internal/worklist"}
+		"hotline/articles", "hotline/listing", "hotline/visits", "hotline/rota", "ops/officer/console/internal/planner",
+		"hotline/timeline", "hotline/spelling", "ops/officer/history", "ops/officer/plan", "ops/officer/review",
+		"ops/officer/compose", "ops/officer/guide", "ops/officer/draft", "ops/officer/needs",
+		"ops/officer/answers", "ops/officer/worklist"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
 )

@@ -3,7 +3,7 @@ package bystate
 import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // AllWrong returns what a correction takes back, with the addresses that were only in a list.

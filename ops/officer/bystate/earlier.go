@@ -7,11 +7,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/sources"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/needs"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 

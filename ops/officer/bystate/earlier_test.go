@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/history"
 )
 
 // Promise: a later round asks a state again unless a deadline still runs for its reply. A last

@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/view"
 )
 

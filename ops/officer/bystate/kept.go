@@ -16,10 +16,10 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/homekey"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )

@@ -17,10 +17,10 @@ import (
 	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
 

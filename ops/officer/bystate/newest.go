@@ -4,7 +4,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/officer/sources"
 )
 
 // NewerRound returns the newest round of a flood if it is newer than a sample, or else nil, and

@@ -9,9 +9,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/draft"
-	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/reading/flood"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // A server behind address translation, or a load balancer, logs a private address as the target.

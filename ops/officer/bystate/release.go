@@ -10,15 +10,15 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/draft"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/needs"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 

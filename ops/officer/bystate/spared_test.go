@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/cases"
+	"example.org/hotline/ops/officer/cases"
 )
 
 // Promise: a saved list marks what its receiver spares, in a column at the end, or is not saved. The

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -15,12 +15,12 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/reading/flood"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/review"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -17,10 +17,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/cases"
-	"example.org/hotline/ops/officer/internal/query"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
 

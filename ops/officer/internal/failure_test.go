@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/failure"
 )
 
 // Promise: an officer who stops a command is not told that the network is down.

@@ -9,12 +9,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/guide"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 )
 

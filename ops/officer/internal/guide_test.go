@@ -5,8 +5,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // Promise: no tool blocks the name of a sensor's rule, however it is spelled.

@@ -11,10 +11,10 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/profile"
-	"example.org/hotline/ops/officer/internal/review"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // tryForm fills in a form as a command does. about may be nil.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/history"
 )
 
 // Promise: the check before signing finds an address in the digits of any script.

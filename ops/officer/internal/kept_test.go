@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/internal/kept"
+	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
 )

@@ -13,9 +13,9 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/form"
-	"example.org/hotline/ops/officer/internal/settle"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/settle"
 )
 
 // pastedSample is a kind of text. $A is an attacker, $V the victim, and $P a bystander, such as a

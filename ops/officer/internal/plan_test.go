@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/plan"
 )
 
 // Promise: where no list says whose a target is, its row goes without it. A target goes only to the

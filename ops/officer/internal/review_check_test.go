@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 )
 
 const source, victim = "198.51.100.7", "203.0.113.1"

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/review"
 )
 
 // Promise: an officer who tells a victim that the traffic is stopped learns of a further state that

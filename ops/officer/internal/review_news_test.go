@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/sources"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/sources"
 )
 
 // Promise: nothing is called new beside a sample, whose list may have had it, or may have more.

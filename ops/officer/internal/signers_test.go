@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 )
 

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/review"
 )
 
 const secretHost = "pump.example.org"

@@ -6,9 +6,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/business"
-	"example.org/hotline/ops/internal/worklist"
+	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Promise: the answers to one flood are one alarm, and push no other FLASH down. A warning in one

@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/internal/worklist"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // decideLines returns what our party must decide or do, whichever officer does it. Alarms come first,

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -8,10 +8,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/worklist"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // block is one situation in the brief. What we must do in it stands under a heading of its own.

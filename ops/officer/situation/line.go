@@ -7,10 +7,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/sources"
-	"example.org/hotline/ops/internal/worklist"
-	"example.org/hotline/ops/officer/internal/answers"
+	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Line is how an attack stands between us and one other state.

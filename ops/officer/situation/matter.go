@@ -6,10 +6,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/internal/business"
-	"example.org/hotline/ops/internal/worklist"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Matter is a request for help, a call for consultations, a vote, a notice or the like, with what

@@ -5,8 +5,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
 

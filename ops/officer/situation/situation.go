@@ -22,10 +22,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/internal/worklist"
-	"example.org/hotline/ops/officer/internal/answers"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Board is all that is open under one convention.

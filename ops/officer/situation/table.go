@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
 

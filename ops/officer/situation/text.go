@@ -7,11 +7,11 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/business"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/internal/worklist"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // Writer puts situations into the reader's words.

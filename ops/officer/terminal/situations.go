@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/worklist"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/worklist"
 )
 
 // WriteAttacks prints each attack of an overview with the commands of its tasks, and counts the

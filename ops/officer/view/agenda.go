@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/business"
-	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/policy"
 )
 
 // Agenda is what is open at an officer's desk.

@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/internal/sources"
-	"example.org/hotline/ops/officer/internal/answers"
+	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/sources"
 )
 
 // Attack is the row of one attack, which every list shows. [Formatter.AttackText] words it.

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/answers"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // wordLine is the line of text in an attack's row that tells what one state has said last.

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Trouble says what has gone wrong with a statement, or what a case needs next. It returns "" if

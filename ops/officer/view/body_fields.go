@@ -10,11 +10,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/business"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/options"
-	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/options"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 )
 

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/business"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // AddResultAndVotes adds the result of a question, and every position with its proof. now tells

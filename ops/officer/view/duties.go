@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // Side is the party that must act on a duty.

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 )
 

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/internal/sources"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/sources"
 )
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/indicators/spared"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // AddListings adds the addresses of a case in groups: added, no longer listed, disputed and retracted.

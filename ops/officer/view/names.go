@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // PartyName returns the code of a state, after its name if the book has one; see

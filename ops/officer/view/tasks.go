@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Overview holds all that is open at a desk, in the parts in which it is read. Screens do not lay

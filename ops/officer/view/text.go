@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Clock returns a time as ISO 8601 in UTC, the same in every language.

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/sources"
-	"example.org/hotline/ops/officer/internal/answers"
+	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/sources"
 )
 
 // TrafficOf is like hotline.TrafficOf, and also reads the body of an automatic alert.

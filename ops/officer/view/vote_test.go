@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/internal/business"
+	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/view"
 )
 

@@ -62,7 +62,7 @@ func byWay(byReason map[string]string) map[string]string {
 // listRoutes returns the patterns of the desk. Its table is not exported, so this reads the source.
 func (c *crawl) listRoutes() (patterns []string) {
 	for _, name := range []string{"routes.go", "server.go", "internal/read/routes.go", "internal/write/routes.go"} {
-		source, err := os.ReadFile(filepath.Join(repository, "ops/console", name))
+		source, err := os.ReadFile(filepath.Join(repository, "ops/officer/console", name))
 		c.must(err)
 		for _, m := range regexp.MustCompile(`"([A-Z]+ /[^"]*)"`).FindAllSubmatch(source, -1) {
 			patterns = append(patterns, string(m[1]))

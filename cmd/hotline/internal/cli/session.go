@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/terminal"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/announce"
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/announce"
+	"example.org/hotline/ops/officer/card"
 )
 
 // offerToAnnounce offers to send the lists and TESTs that the party's log lacks.

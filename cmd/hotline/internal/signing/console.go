@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/firstday"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/console"
 )
 
 func newConsoleCmd(a *cli.App) *cobra.Command {

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/cmd/hotline/internal/watch"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/terminal"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/officer/card"
 )
 
 // newCardCmd returns the command that prints the emergency cards. It contacts no node, because the

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/view"
 )
 

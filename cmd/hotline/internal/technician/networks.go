@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/announce"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/announce"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )

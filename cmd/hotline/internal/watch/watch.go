@@ -18,9 +18,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/elapsed"
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )

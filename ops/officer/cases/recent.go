@@ -1,0 +1,133 @@
+package cases
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// Lately is how long after its last statement a case counts as recent.
+	Lately = hotline.Time(7 * 24 * time.Hour / time.Millisecond)
+	// maxRecentCases limits the recent cases that one call fetches. An officer who wants to warn
+	// may wait for them on a thin line.
+	maxRecentCases = 32
+	// maxKeptCases limits those that several calls gather.
+	maxKeptCases = 2 * maxAttackCases
+	// maxRecentCandidates limits the newest cases among which they are sought, in the index alone.
+	maxRecentCandidates = 4096
+)
+
+// Lister lists the cases of our log, as [Index.Newest] does.
+type Lister interface {
+	Newest(skip, limit int) (list []CaseFile, total int)
+}
+
+// Recent keeps the recent cases that were read last, so that a screen which is drawn again and
+// again reads only what has changed. It is safe for concurrent use.
+type Recent struct {
+	mu   sync.Mutex
+	kept []*history.Case
+}
+
+// IndexSince returns an index of only the statements since a time, and whether it has them all.
+func (s *Reader) IndexSince(ctx context.Context, since hotline.Time) (index *Index, complete bool) {
+	index = new(Index)
+	listed, err := s.Conn.List(ctx, &group.Filter{Since: since}, maxReportListed, 0)
+	if err != nil {
+		return index, false
+	}
+	index.indexStatements(listed.Items)
+	return index, !listed.More
+}
+
+// EndedAttacks returns the rows of the attacks that have ended recently, outside the cases in which
+// one of open goes on. complete is false if some cases were not read.
+func (s *Reader) EndedAttacks(ctx context.Context, r *Recent, all Lister, open []view.Attack,
+	status *desk.StatusView) (rows []view.Attack, complete bool) {
+	mayBegin := func(e CaseEntry) bool { return slices.Contains(beginningKinds, e.Kind) }
+	v := profile.Viewpoint(&s.Profile)
+	read, complete := s.readRecent(ctx, r, all, s.Time()-Lately, func(f *CaseFile) bool {
+		// The list of open attacks has a limit, so a case that it lacks need not have ended.
+		return slices.ContainsFunc(f.Entries, mayBegin) && !goesOnIn(open, f.ID) && f.mayHaveEnded(v)
+	})
+	return slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return a.First.GoesOn() }), complete
+}
+
+// WithdrawnAttacks returns the rows of each case in which another state has retracted something
+// since a time, or may have reported an end. complete is false if some cases were not read.
+func (s *Reader) WithdrawnAttacks(ctx context.Context, r *Recent, all Lister, since hotline.Time, open []view.Attack,
+	status *desk.StatusView) (byCase [][]view.Attack, complete bool) {
+	read, complete := s.readRecent(ctx, r, all, since, func(f *CaseFile) bool {
+		goesOn := goesOnIn(open, f.ID)
+		return slices.ContainsFunc(f.Entries, func(e CaseEntry) bool {
+			mayEnd := !goesOn && (casefile.IsReport(e.Kind) || e.Kind == hotline.KindThirdPartyReport)
+			return e.Time >= since && e.from != s.Party() && (e.Kind == hotline.KindRetract || mayEnd)
+		})
+	})
+	for _, c := range read {
+		if rows := s.rowsOf([]*history.Case{c}, status); rows != nil {
+			byCase = append(byCase, rows)
+		}
+	}
+	return byCase, complete
+}
+
+// mayHaveEnded reports false if the index alone proves that no attack of the case has ended.
+func (f *CaseFile) mayHaveEnded(v casefile.Viewpoint) bool {
+	isUnknown := func(e CaseEntry) bool { return casefile.MayHoldPhrase(e.Kind) && !e.opened }
+	if !f.Complete || slices.ContainsFunc(f.Entries, isUnknown) {
+		return true
+	}
+	return slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return !a.GoesOn() })
+}
+
+func goesOnIn(open []view.Attack, id hotline.CaseID) bool {
+	return slices.ContainsFunc(open, func(a view.Attack) bool { return a.First.GoesOn() && slices.Contains(a.Cases, id) })
+}
+
+// readRecent reads the newest of the wanted cases that have changed since a time.
+func (s *Reader) readRecent(ctx context.Context, r *Recent, all Lister, since hotline.Time,
+	isWanted func(*CaseFile) bool) (read []*history.Case, complete bool) {
+	newest, total := all.Newest(0, maxRecentCandidates)
+	recent := slices.DeleteFunc(slices.Clone(newest), func(f CaseFile) bool { return f.Entries[len(f.Entries)-1].Time < since })
+	complete = len(recent) < len(newest) || len(newest) == total
+	index := &Index{files: map[hotline.CaseID]*CaseFile{}}
+	var ids []hotline.CaseID
+	for _, f := range recent {
+		if isWanted(&f) {
+			index.files[f.ID] = &f
+			ids = append(ids, f.ID)
+		}
+	}
+	r.mu.Lock()
+	index.live = r.kept
+	r.mu.Unlock()
+	var chosen []hotline.CaseID
+	fetches := 0
+	for _, id := range ids[:min(len(ids), maxKeptCases)] {
+		if index.kept(id) == nil {
+			if fetches == maxRecentCases {
+				continue
+			}
+			fetches++
+		}
+		chosen = append(chosen, id)
+	}
+	read, _ = s.readUnlessKept(ctx, index, chosen)
+	// A case that has failed is nil. Keep the others, so that the next call gets further.
+	read = slices.DeleteFunc(read, func(c *history.Case) bool { return c == nil })
+	r.mu.Lock()
+	r.kept = read
+	r.mu.Unlock()
+	return read, complete && len(read) == len(ids)
+}

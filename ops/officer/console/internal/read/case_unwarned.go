@@ -1,0 +1,49 @@
+package read
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/unwarned"
+	"example.org/hotline/ops/officer/view"
+)
+
+// unwarnedParties words [view.Case.Unwarned].
+type unwarnedParties struct {
+	Follows []unwarned.Notice // what happens at each deadline
+	Path    string            // of the form that warns another party; "" if this officer cannot
+}
+
+// newUnwarnedParties returns nil if every party is warned.
+func newUnwarnedParties(r *web.Request, i *session.Session, c *view.Case) *unwarnedParties {
+	u := &unwarnedParties{Follows: unwarned.Notices(r.Context(), i.Reader(), r.Formatter(), c)}
+	for n := range u.Follows {
+		u.Follows[n].Text = r.ShortenTimes(u.Follows[n].Text)
+	}
+	if u.Follows == nil {
+		return nil
+	}
+	if i.MaySignKind(hotline.KindAssessment) {
+		u.Path = "/warn/" + i.Name + "?about=" + c.ID.ID.String()
+	}
+	return u
+}
+
+// warnableParties returns the parties that can get a warning which we have sent to others.
+func warnableParties(i *session.Session, c *view.Case) (list []hotline.Party) {
+	if len(c.Alerts) == 0 || c.ID.Party != i.Party() || !i.MaySignKind(hotline.KindAssessment) {
+		return nil
+	}
+	named := append(c.File.Notified(i.Party()), i.Party())
+	for _, alert := range c.Alerts {
+		named = append(named, alert.Header.To...)
+	}
+	for _, m := range i.Convention().Parties {
+		if !slices.Contains(named, m.Party) && i.Convention().Carries(hotline.KindAlert, c.Status, i.Party(), m.Party) {
+			list = append(list, m.Party)
+		}
+	}
+	return list
+}

@@ -1,0 +1,23 @@
+package read
+
+import (
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/view"
+)
+
+// questionCount is a question in a case, with its count and its verdict.
+type questionCount struct {
+	Path     string
+	Question string
+	Verdict  string
+	Bar      *casefile.VoteBar // nil if there is no count to draw
+	Rows     []view.Row
+}
+
+func newQuestionCount(r *web.Request, i *session.Session, q *view.Counted) questionCount {
+	rows := web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows
+	return questionCount{Path: "/statement/" + i.Name + "/" + q.ID.String(), Question: q.Asks.Text,
+		Verdict: rows[0].Value, Bar: casefile.NewVoteBar(q.Count, r.Now()), Rows: rows[1:]}
+}

@@ -1,0 +1,120 @@
+package web
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Words is the data of the part "words": what an author has written.
+type Words struct {
+	Text     string
+	Language string // a language tag, or ""
+}
+
+// Shorten cuts a text after some columns, and marks the cut.
+func Shorten(text string, columns int) string {
+	if part := view.Cut(text, columns); part != text {
+		return part + "…"
+	}
+	return text
+}
+
+// Wording is what the author of a statement says in sentences.
+type Wording struct {
+	Title    string
+	Advice   []string // the coded advice
+	Words    string   // free text
+	Language string   // of Words
+	Notes    []string // what the reader must know to understand the rows
+	// TitleLeads is set if the title says more than the headline, which is made from codes.
+	TitleLeads bool
+}
+
+// Quoted returns the free text with its language.
+func (w Wording) Quoted() Words { return Words{w.Words, w.Language} }
+
+// NewWording returns the sentences of a body.
+func NewWording(format *view.Formatter, body hotline.Body) Wording {
+	w := Wording{Title: view.TitleOf(body), Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
+	w.Notes = prose.ControlServer(format.Book, view.IncidentFactsOf(body), view.TrafficOf(body))
+	if f := view.FactsOf(body); f != nil {
+		w.Advice = format.TranslateCodes("advice", f.Advice)
+		w.TitleLeads = w.Title != "" && !prose.NamesAttack(f)
+	}
+	return w
+}
+
+// StatementPanel is a statement laid out for reading.
+type StatementPanel struct {
+	Wording
+	Header  *hotline.Header
+	ID      hotline.ID // the statement's id; zero until it is signed
+	Facts   *hotline.Facts
+	Fields  []view.Row
+	Meaning []string // remarks on what the statement does not imply
+
+	Retracted bool
+}
+
+// NewLocalTimeFields returns an empty list of rows whose times show this machine's local time too.
+func NewLocalTimeFields(b *codebook.Book) *view.Fields {
+	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
+}
+
+// NewStatementPanel lays out a statement and its fields.
+func NewStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *StatementPanel {
+	l := &StatementPanel{Header: h, ID: id, Facts: view.FactsOf(body), Wording: NewWording(b.Formatter, body)}
+	for _, row := range b.Rows {
+		if row.Name == "" {
+			l.Meaning = append(l.Meaning, row.Value)
+		} else if row.Label != "acknowledge" && !repeatsWords(row, l.Words) {
+			// The browser leaves out the row "acknowledge", which shows a terminal command.
+			l.Fields = append(l.Fields, row)
+		}
+	}
+	return l
+}
+
+// wordsLabels names the rows that can hold the text of [view.TextOf].
+var wordsLabels = []string{"text", "note", "questions", "subject"}
+
+// protocolLabels names the rows that say who signed a statement and when, and what it refers to.
+var protocolLabels = []string{"codes", "from", "signed-by", "waits-for", "case", "re", "supersedes", "issued",
+	"assessed", "language"}
+
+// repeatsWords reports whether a row only repeats what the template "words" shows.
+func repeatsWords(row view.Row, words string) bool {
+	return row.Label == "translation" ||
+		slices.Contains(wordsLabels, row.Label) && strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == words
+}
+
+// RepliedToExcerpt returns the first words of another party's statement that a header answers, or
+// nil.
+func (r *Request) RepliedToExcerpt(i *session.Session, h *hotline.Header) *Quotation {
+	if h.Re == nil {
+		return nil
+	}
+	o := i.CachedStatement(r.Context(), *h.Re)
+	if o == nil || o.Body == nil || o.Header.From == i.Party() {
+		return nil
+	}
+	words := r.Formatter().FirstWords(o.Body)
+	if words == "" {
+		return nil
+	}
+	return &Quotation{words, "/statement/" + i.Name + "/" + h.Re.String(), IfStricter(o.Label(), h.TLP)}
+}
+
+// NewCardFields is NewLocalTimeFields for a statement that is read, and not signed.
+func NewCardFields(b *codebook.Book) *view.Fields {
+	fields := NewLocalTimeFields(b)
+	fields.Brief = true
+	return fields
+}

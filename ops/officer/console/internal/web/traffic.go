@@ -1,0 +1,37 @@
+package web
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/officer/sources"
+	"example.org/hotline/ops/officer/view"
+)
+
+// NewTrafficTable lays out all observations of a body. It folds the sample of a flood.
+func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) view.TrafficTable {
+	traffic := view.TrafficOf(body)
+	t := view.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
+	t.Summary = sources.Summary(b, body)
+	return t
+}
+
+// StrikeWrong marks the rows with an end that a correction has taken back.
+func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
+	isWrong := func(end string) bool { return slices.Contains(wrong, ipvalue.WithoutPort(end)) }
+	for n, row := range t.Rows {
+		t.Rows[n].WrongSource = isWrong(row.Source)
+		t.Rows[n].Wrong = isWrong(row.Source) || isWrong(row.Target)
+	}
+	return t
+}
+
+// hasIPv6 reports whether a table has an IPv6 address, which is too long for a column.
+func hasIPv6(t view.TrafficTable) bool {
+	return slices.ContainsFunc(t.Rows, func(row view.TrafficCells) bool {
+		return strings.Count(row.Source, ":") > 1 || strings.Count(row.Target, ":") > 1
+	})
+}

@@ -1,0 +1,66 @@
+package write
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/console/internal/unsent"
+	"example.org/hotline/ops/officer/console/internal/web"
+)
+
+// beginAct carries the answers of a form over to that of the act which the officer has chosen, and
+// goes there.
+func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response, error) {
+	act, _ := hotline.KindByName(r.PostForm.Get(beginButton))
+	if act != hotline.KindAlert && act != hotline.KindInquiry && act != hotline.KindThirdPartyReport {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	a, err := i.Composer().ReadAttack(r.Context(), 0, from.About, from.Answers)
+	if err != nil {
+		return nil, err
+	}
+	to := &unsent.Form{Instrument: i.Name, Kind: act.String(), At: r.Now()}
+	answers, keepsHit := a.Begin(act, from.Answers, r.Language())
+	if keepsHit {
+		to.About = from.About
+	}
+	if act == hotline.KindAlert {
+		to.Kind = unsent.WarningForm
+	}
+	if r.wouldTickWrongState(i, a, act) {
+		answers[schema.To] = []string{} // as if the officer had taken the tick away
+	}
+	to.Answers = answers
+	// Without news, the door leads back to the words that the officer has already written.
+	if left := r.Site.Unsent.FindSavedVersion(to); left == nil || from.Kind != unsent.DoorForm || hasOtherRows(to, left) {
+		keepStricterLabel(to, left)
+		if err := r.Site.Unsent.Put(to); err != nil {
+			return nil, err
+		}
+	}
+	if from.URL() != to.URL() {
+		r.deleteForm(from)
+	}
+	return web.Redirect(to.URL()), nil
+}
+
+// hasOtherRows reports whether a form has rows or ends that an earlier one lacks.
+func hasOtherRows(u, earlier *unsent.Form) bool {
+	return slices.ContainsFunc(append([]string{schema.Observation}, endFields...), func(name string) bool {
+		return len(u.Answers[name]) > 0 && !slices.Equal(u.Answers[name], earlier.Answers[name])
+	})
+}
+
+// keepStricterLabel gives a form the label of the one that it replaces, which may be nil, if that
+// is stricter than its own.
+func keepStricterLabel(u, replaced *unsent.Form) {
+	if replaced == nil {
+		return
+	}
+	if label := web.NarrowLabel(replaced.Answers.Text(schema.TLP)); label < web.NarrowLabel(u.Answers.Text(schema.TLP)) {
+		u.Answers[schema.TLP] = replaced.Answers[schema.TLP]
+	}
+}

@@ -1,0 +1,58 @@
+package write
+
+import (
+	"bytes"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/console/internal/session"
+)
+
+// Package bystate decides all about the log of a flood. The console only holds the log and the
+// officer's answers, in memory, so that none of it reaches the disk.
+
+// floodLifetime is how long a log is held after the officer last changed an answer.
+const floodLifetime = time.Hour
+
+// floodLogs holds the log that the officer works on. A new one replaces it.
+type floodLogs struct {
+	current atomic.Pointer[floodLog]
+	lines   atomic.Int64 // how far the newest reading has come
+}
+
+// floodLog is a log with what the officer has chosen so far.
+type floodLog struct {
+	in     *session.Session
+	expiry *time.Timer
+	packed atomic.Pointer[bytes.Buffer] // nil once it is dropped, though a review may still refer to it
+
+	mu      sync.Mutex
+	reading bystate.Reading
+	counts  *bystate.Log
+	answers officer.Answers
+	earlier []string           // the targets of the round before, until they are proposed
+	urgency hotline.Precedence // what the form has last proposed; it is sent unless the officer changes it
+	spread  *bystate.Spread    // for the chosen targets, or nil
+	failure *officer.Failure   // why there is no spread, or nil
+}
+
+func floodPath(i *session.Session) string { return "/flood/" + i.Name }
+
+// find returns the log of a session, or nil.
+func (l *floodLogs) find(i *session.Session) *floodLog {
+	if x := l.current.Load(); x != nil && x.in.SharesState(i) {
+		return x
+	}
+	return nil
+}
+
+// drop forgets a log, which may be nil.
+func (l *floodLogs) drop(x *floodLog) {
+	if x != nil && l.current.CompareAndSwap(x, nil) {
+		x.packed.Store(nil)
+	}
+}

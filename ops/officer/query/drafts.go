@@ -1,0 +1,256 @@
+package query
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/plan"
+	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// BadDraft is the error for a draft that fails verification on this machine. Other drafts are not
+// affected.
+type BadDraft struct {
+	ID hotline.ID
+	*failure.Failure
+}
+
+func (d *BadDraft) Unwrap() error { return d.Failure }
+
+// Drafts returns the drafts that wait for a signature and can still be released.
+func (s *Log) Drafts(ctx context.Context) ([]view.Draft, error) {
+	list, _, err := s.StoredDrafts(ctx)
+	return slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) }), err
+}
+
+// StoredDrafts returns the drafts that the group holds, expired ones too. Their signatures are
+// verified, and each body is the one that its header commits to. The drafts that fail these checks
+// are in bad.
+func (s *Log) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDraft, err error) {
+	if x := snapshotOf(ctx); x != nil {
+		return slices.Clone(x.Drafts), x.bad, nil
+	}
+	err = s.Conn.Client.Stream(ctx, &desk.Request{Drafts: &desk.DraftsRequest{}}, func(r *desk.Reply) error {
+		if r.Draft == nil || len(list)+len(bad) >= hotline.MaxDrafts {
+			return failure.BadAnswer("no draft")
+		}
+		if d, err := s.openDraft(r.Draft); err != nil {
+			bad = append(bad, &BadDraft{r.Draft.ID, badDraftFailure(r.Draft.ID, err)})
+		} else {
+			list = append(list, *d)
+		}
+		return nil
+	})
+	return list, bad, err
+}
+
+// openDraft verifies a draft and opens its body.
+func (s *Log) openDraft(v *desk.DraftView) (*view.Draft, error) {
+	st, err := hotline.Parse(v.Raw)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Verify(st); err != nil {
+		return nil, err
+	}
+	body, err := view.OpenBody(st, v.Body, v.Blind)
+	return &view.Draft{Statement: st, Since: v.Since, Body: body}, err
+}
+
+// badDraftFailure returns the failure of a draft that does not verify.
+func badDraftFailure(id hotline.ID, cause error) *failure.Failure {
+	code := hotline.CodeOf(cause)
+	return failure.Explain(failure.Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it",
+		"bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
+}
+
+// FindDraft finds a waiting draft by a prefix of its id, and returns it with its copies for further
+// addressees. A draft that was already released gives the code duplicate; one that does not verify
+// gives a BadDraft.
+func (s *Log) FindDraft(ctx context.Context, id string) (*view.Draft, error) {
+	list, bad, err := s.StoredDrafts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d, err := findByPrefix(list, id, "hotline release lists the drafts that wait",
+		func(d *view.Draft) string { return d.Statement.ID.String() })
+	if failure.IsNotFound(err) {
+		if i := slices.IndexFunc(bad, func(d *BadDraft) bool { return strings.HasPrefix(d.ID.String(), id) }); i >= 0 {
+			err = bad[i]
+		} else if _, st, unsent := s.Conn.Find(ctx, id); unsent == nil {
+			err = failure.Say(hotline.CodeDuplicate, "hotline retract "+st.ID.Short()+" takes it back",
+				"sent-already", "id", st.ID.Short())
+			if st.Header.Kind == hotline.KindDetection || st.Header.From != s.Party() { // The officer means its case.
+				err = failure.WithHint(err, "no draft has this id: hotline release lists the drafts that wait")
+			}
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return draft.Whole(d, list), nil
+}
+
+// Draft finds a draft by a prefix of its id, and checks that this officer can release it.
+func (s *Log) Draft(ctx context.Context, id string) (*view.Draft, error) {
+	d, err := s.FindDraft(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkReleasable(d); err != nil {
+		return nil, err
+	}
+	return d, nil
+}
+
+// checkReleasable refuses a draft that this officer cannot release.
+func (s *Log) checkReleasable(d *view.Draft) error {
+	if next := d.Next(); next != s.Self.Key.ID() {
+		return failure.Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
+			"officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
+	}
+	if d.Expired(s.Time()) {
+		return failure.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
+			"old-draft", "id", d.Statement.ID.Short())
+	}
+	if d.Body == nil {
+		return failure.Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release",
+			"unread-draft", "id", d.Statement.ID.Short())
+	}
+	return nil
+}
+
+// DraftsInCase returns what this officer releases by a prefix of a case's id: all its alerts that
+// wait, such as one for each victim, or else its only draft, with the lists that follow it. It
+// returns nil if nothing waits in the case.
+func (s *Log) DraftsInCase(ctx context.Context, id string) (list []*view.Draft, err error) {
+	all, err := s.Drafts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	waiting := wholeDraftsInCase(all, needs.StripPartyPrefix(id))
+	if len(waiting) == 0 {
+		return nil, nil
+	}
+	own := slices.DeleteFunc(slices.Clone(waiting), func(d *view.Draft) bool { return d.Next() != s.Self.Key.ID() })
+	if len(own) == 0 {
+		return nil, s.checkReleasable(waiting[0])
+	}
+
+	in := own[0].Statement.Header.Case
+	list = slices.DeleteFunc(slices.Clone(own), func(d *view.Draft) bool { return !draft.IsAlertInCase(&d.Statement.Header, in) })
+	if len(list) == 0 {
+		if err := s.checkCaseMeansDraft(ctx, own); err != nil {
+			return nil, err
+		}
+		list = append(own, draft.ListsReleasedWith(own[0], all)...)
+	}
+	for _, d := range list {
+		if err := s.checkReleasable(d); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// wholeDraftsInCase returns the drafts in the case with a prefix, without those that leave with
+// another.
+func wholeDraftsInCase(all []view.Draft, prefix string) (list []*view.Draft) {
+	isPart := map[hotline.ID]bool{}
+	for i := range all {
+		d := &all[i]
+		if in := d.Statement.Header.Case; in == nil || !strings.HasPrefix(in.ID.String(), prefix) || isPart[d.Statement.ID] {
+			continue
+		}
+		whole := draft.Whole(d, all)
+		if slices.ContainsFunc(list, func(x *view.Draft) bool { return x.Statement.ID == whole.Statement.ID }) {
+			continue
+		}
+		for _, part := range slices.Concat(whole.Further, draft.ListsReleasedWith(whole, all)) {
+			isPart[part.Statement.ID] = true
+		}
+		list = append(list, whole)
+	}
+	return slices.DeleteFunc(list, func(d *view.Draft) bool { return isPart[d.Statement.ID] })
+}
+
+// checkCaseMeansDraft refuses unless the id of a case can only mean the first of its drafts.
+func (s *Log) checkCaseMeansDraft(ctx context.Context, drafts []*view.Draft) error {
+	if len(drafts) > 1 {
+		ids := seq.Map(drafts, func(d *view.Draft) string { return d.Statement.ID.Short() })
+		return failure.Say(hotline.CodeReference, "hotline release ID releases one of them",
+			"several-drafts", "list", strings.Join(ids, ", "))
+	}
+
+	// A case has the id of its first statement. If that was a draft of ours, the officer may only be
+	// repeating its release, which must not sign another statement.
+	d := drafts[0].Statement
+	if d.Header.Case.Party != s.Party() {
+		return nil
+	}
+	_, first, err := s.Conn.Find(ctx, d.Header.Case.ID.String())
+	if hotline.CodeOf(err) == hotline.CodeNotFound {
+		return nil
+	} else if err != nil || len(first.Header.Authors) < 2 {
+		return err
+	}
+	return failure.Say(hotline.CodeDuplicate, "hotline release "+d.ID.Short()+" releases the draft that waits in its case",
+		"sent-already", "id", first.ID.Short())
+}
+
+// CheckTurnAgain runs CheckTurn just before the signature. An act asks for the drafts and the case
+// at once, and a correction could pass from one to the other between the answers. So the case is
+// read outside the act.
+func (s *Log) CheckTurnAgain(ctx context.Context, d *view.Draft) error {
+	drafts, err := s.Drafts(ctx)
+	if err != nil {
+		return err
+	}
+	outside, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	defer context.AfterFunc(ctx, cancel)()
+	c, err := s.History(outside, *d.Statement.Header.Case)
+	if failure.IsSingleStatementError(err) {
+		return nil // the check has told the officer that it is incomplete
+	} else if err != nil {
+		return err
+	}
+	return draft.CheckTurn(c, d, drafts)
+}
+
+// DraftAsksAboutHit reports whether a draft is an ACTUAL inquiry that names every listed source
+// address of a hit, and goes only to parties that the hit came from.
+func DraftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
+	q, ok := d.Body.(*hotline.Inquiry)
+	from := h.SeenFrom()
+	return ok && d.Statement.Header.Status == hotline.Actual && len(from) > 0 &&
+		seq.Covers(from, d.Statement.Header.To) && seq.Covers(q.Networks, plan.HostPrefixes(h.From))
+}
+
+// FindDraftInquiries returns the draft inquiries about the given hits, by hit key. Such a hit
+// stays in triage until its inquiry is released. The draft is found by its content, so no state is
+// replicated, and nodes of two versions show the same.
+func (s *Log) FindDraftInquiries(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*view.Draft) {
+	byHitKey = map[string]*view.Draft{}
+	if !slices.ContainsFunc(hits, func(h hotline.Hit) bool { return len(h.SeenFrom()) > 0 }) {
+		return byHitKey
+	}
+	drafts, err := s.Drafts(ctx)
+	s.Warn(err)
+	for i := range hits {
+		for j := range drafts {
+			if DraftAsksAboutHit(&drafts[j], &hits[i]) {
+				byHitKey[hits[i].Key] = &drafts[j]
+			}
+		}
+	}
+	return byHitKey
+}

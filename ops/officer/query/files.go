@@ -1,0 +1,30 @@
+package query
+
+import (
+	"context"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/sources"
+)
+
+// IsFileRetracted reports whether its author has retracted the statement that names a file, or the
+// one whose sample that completes, or the whole flood. An older desk retracts a request without its
+// list or its later rounds.
+func (s *Log) IsFileRetracted(ctx context.Context, st *hotline.Statement) (bool, error) {
+	if st.InCase() == nil {
+		return false, nil
+	}
+	c, err := s.History(ctx, *st.InCase())
+	if err != nil {
+		return false, err
+	}
+	h, e := &st.Header, c.Find(st.ID)
+	if e != nil && sources.IsList(h, e.Body) {
+		sample := c.File.Find(*h.Re)
+		isTakenBack := sample != nil && sample.From == h.From && sources.IsTakenBack(c.File, sample)
+		if isTakenBack || c.File.Retraction(h.From, *h.Re) != nil {
+			return true, nil
+		}
+	}
+	return c.File.Retraction(h.From, st.ID) != nil, nil
+}

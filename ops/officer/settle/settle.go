@@ -1,0 +1,207 @@
+// Package settle asks an officer about what is uncertain in a pasted text, one question at a time.
+package settle
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Dialogue is a conversation with one officer.
+type Dialogue struct {
+	Book    *codebook.Book
+	Context reading.Context
+	Memory  reading.Memory
+	// Ask returns the answer of one of the options, or any text if there are none.
+	Ask func(question string, options []form.Choice) (string, error)
+}
+
+// Settle adds corrections to a text until no question is left. It leaves a text that cannot be read
+// as it is, for the form to refuse.
+func (d *Dialogue) Settle(text *string) (err error) {
+	for err == nil {
+		switch read, unread := reading.Read(d.Context, *text); {
+		case unread == nil && read.Unassigned != nil:
+			err = d.assign(text, read.Unassigned)
+		case unread == nil && read.FirstOpen() != nil && read.FirstOpen().Open.Cause == reading.InMail:
+			err = d.confirmClaim(text, read.FirstOpen())
+		case unread == nil && read.FirstOpen() != nil:
+			err = d.correct(text, read.FirstOpen())
+		case unread == nil && reading.Unread(read) != nil:
+			err = d.complete(text, reading.Unread(read)[0])
+		default:
+			return nil
+		}
+	}
+	return err
+}
+
+func (d *Dialogue) assign(text *string, q *reading.Question) error {
+	b := d.Book
+	why := codebook.Key("write.rows-assign")
+	if q.MayBeProxied() {
+		why = "write.rows-forwarded"
+	}
+	intro := b.Text(why, "line", strconv.Itoa(q.Line)) + " " + view.OneLine(q.Text) + "\n"
+	if ready := d.readyAnswers(*text, q); ready != nil {
+		answer, err := d.Ask(intro, append(ready, option("", b.Text("write.pick"))))
+		if err != nil || answer != "" {
+			*text = d.Memory.Correct(d.Context, *text, answer)
+			return err
+		}
+		intro = ""
+	}
+	a := reading.Assignment{}
+	for _, role := range reading.Roles {
+		var options []form.Choice
+		for _, x := range q.For(role) {
+			if !slices.Contains(slices.Collect(maps.Values(a)), x.Name) {
+				options = append(options, option(x.Name, view.OneLine(x.String())))
+			}
+		}
+		if options == nil {
+			continue
+		}
+		answer, err := d.Ask(intro+b.Text(codebook.Key("write.role-"+role)), append(options, option("", b.Text("write.role-none"))))
+		if err != nil {
+			return err
+		}
+		a[role], intro = answer, ""
+	}
+	*text = d.Memory.Correct(d.Context, *text, q.Answer(a))
+	return nil
+}
+
+// readyAnswers returns the officer's earlier answer about the same fields, or else the likely one.
+func (d *Dialogue) readyAnswers(text string, q *reading.Question) (list []form.Choice) {
+	if known := d.Memory.Recall(q); known != "" {
+		return []form.Choice{option(known, d.Book.Text("write.rows-as-before")+" "+view.OneLine(known))}
+	} else if !q.IsLikely() {
+		return nil
+	}
+	for _, offer := range reading.Offers(d.Context, text) {
+		var rows []string
+		for _, row := range offer.Rows {
+			rows = append(rows, row.Summary())
+		}
+		if rows != nil {
+			list = append(list, option(offer.Correction, strings.Join(rows, ", ")))
+		}
+	}
+	return list
+}
+
+// complete asks for a value that the rows lack, although the text may have it.
+func (d *Dialogue) complete(text *string, p *reading.Problem) error {
+	b, args := d.Book, []string{"line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text)}
+	if p.Cause == reading.PortSide {
+		answer, err := d.Ask(b.Text("write.row-ask-port", args...), []form.Choice{
+			option(reading.PortOfTarget, b.Text("write.role-target")), option(reading.PortOfSource, b.Text("write.role-source")),
+			option(reading.WithoutPort, b.Text("write.role-none"))})
+		if err == nil {
+			*text = reading.Correct(*text, answer)
+		}
+		return err
+	}
+	question, isValid, correction := codebook.Key("write.row-ask-zone"), reading.IsZone, reading.SetZone
+	if p.Cause == reading.UnknownDate {
+		question, isValid, correction = "write.row-ask-date", reading.IsDate, reading.SetDate
+	}
+	answer, err := d.Ask(b.Text(question, args...)+"\n"+b.Text("write.row-no-time"), nil)
+	if err == nil && answer == "" {
+		*text = reading.Correct(*text, reading.WithoutTime)
+	} else if err == nil && isValid(answer) {
+		*text = reading.Correct(*text, correction(answer))
+	}
+	return err
+}
+
+func (d *Dialogue) correct(text *string, row *reading.Row) error {
+	b, question := d.Book, codebook.Key("write.row-ask")
+	var options []form.Choice
+	switch row.Open.Cause {
+	case reading.Direction:
+		options = []form.Choice{option(row.Confirm(), row.Direction(false)), option(row.Swap(), row.Direction(true)),
+			option(row.Drop(), b.Text("write.row-drop"))}
+	case reading.DayOrMonth:
+		options = []form.Choice{option(reading.DayFirst, b.Text("write.row-day-first")),
+			option(reading.MonthFirst, b.Text("write.row-month-first"))}
+	case reading.TimeElsewhere:
+		options = []form.Choice{option(row.Open.UseTime(), b.Text("write.row-use-time")),
+			option(row.Open.IgnoreTime(), b.Text("write.row-ignore-time"))}
+	default:
+		question = "write.row-ask-zone"
+	}
+	answer, err := d.Ask(b.Text(question, "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text)), options)
+	if err == nil && options != nil {
+		*text = reading.Correct(*text, answer)
+	} else if err == nil && reading.IsZone(answer) {
+		*text = reading.Correct(*text, reading.SetZone(answer))
+	}
+	return err
+}
+
+// confirmClaim asks what an address in a mail is.
+func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
+	b := d.Book
+	words := func(source, target string) string {
+		switch {
+		case target == "":
+			return b.Text("write.role-source") + ": " + source
+		case source == "":
+			return b.Text("write.role-target") + ": " + target
+		}
+		return source + " -> " + target
+	}
+	line := b.Text("write.flood-line", "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text))
+	answer, err := d.Ask(b.Text("write.rows-mail")+"\n"+line, []form.Choice{
+		option(row.Confirm(), words(row.Source, row.Target)), option(row.Swap(), words(row.Target, row.Source)),
+		option(row.Drop(), b.Text("write.row-drop"))})
+	if err == nil {
+		*text = reading.Correct(*text, answer)
+	}
+	return err
+}
+
+// ChooseLinks offers the links of a text and their hosts once, and returns those that the officer
+// wants to send as indicators.
+func (d *Dialogue) ChooseLinks(text *string) (chosen []string, _ error) {
+	plain, err := strict.Text([]byte(*text))
+	if err != nil || strings.Contains(string(plain), "\n"+reading.LinksOffered) {
+		return nil, nil
+	}
+	read, err := reading.Read(d.Context, *text)
+	if err != nil || len(read.Rows) == 0 {
+		return nil, nil // The form says why.
+	}
+	left := reading.Links(read)
+	left = seq.Without(left, indicators.FilterUnrecognised(left)...)
+	if len(left) > 0 {
+		*text = reading.Correct(string(plain), reading.LinksOffered)
+	}
+	for len(left) > 0 {
+		options := []form.Choice{option("", d.Book.Text("write.rows-links-done"))}
+		for _, link := range left {
+			options = append(options, option(link, link))
+		}
+		answer, err := d.Ask(d.Book.Text("write.rows-links"), options)
+		if err != nil || answer == "" {
+			return chosen, err
+		}
+		chosen = append(chosen, answer)
+		left = seq.Without(left, answer)
+	}
+	return chosen, nil
+}
+
+// option returns an answer with the words in which the officer sees it.
+func option(answer, words string) form.Choice { return form.Choice{Answer: answer, Words: words} }

@@ -1,0 +1,111 @@
+package sign
+
+import (
+	"context"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/courier"
+	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/kept"
+	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Signer signs statements and submits them. It stores each submission on disk until the outcome
+// is known, so that a retry is idempotent.
+type Signer struct {
+	*query.Log
+	Key     keys.Signer
+	Courier *courier.Courier
+
+	bodies kept.Bodies // see Remember
+}
+
+// Sign signs a statement and its further parts, unless its check has found something to which the
+// officer has not consented. It records a batch on disk, so that preparing the same message again
+// resumes it.
+func (s *Signer) Sign(u *Unsigned, given review.Consent) (signed [][]byte, err error) {
+	if err := review.Admit(u.check, given); err != nil {
+		return nil, err
+	}
+	for _, part := range append([]*Unsigned{u}, u.Further...) {
+		raw := part.signed
+		if raw == nil {
+			if raw, err = hotline.Sign(part.Header, part.payload, s.Key); err != nil {
+				return nil, err
+			}
+		}
+		signed = append(signed, raw)
+	}
+	if u.act != nil {
+		err = u.act.save(signed)
+	}
+	return signed, err
+}
+
+// Countersign is Sign for a draft with all its parts. found is the result of its check.
+func (s *Signer) Countersign(d *view.Draft, found *review.Check, given review.Consent) (signed [][]byte, err error) {
+	if err := review.Admit(found, given); err != nil {
+		return nil, err
+	}
+	for _, part := range append([]*view.Draft{d}, d.Further...) {
+		raw, err := hotline.Countersign(part.Statement.Raw, s.Key)
+		if err != nil {
+			return nil, err
+		}
+		signed = append(signed, raw)
+	}
+	return signed, nil
+}
+
+// NewNote is a note that an officer is about to sign. The fields are those of [hotline.CaseNote].
+type NewNote struct {
+	Case   hotline.CaseID
+	Status hotline.Status
+	Act    hotline.NoteAct
+	Owner  string
+	Call   hotline.ID
+	Text   string
+}
+
+// Note signs a note and gives it to our group. It returns the owner and the open call of the case
+// afterwards, or nil if the node could not tell. The check before signing does not apply: the note
+// is sealed to our party alone, and is no statement. If a colleague was faster to call the
+// director, or to end the call, the text is kept as a plain note.
+func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
+	if !s.Directory().KeepsLog() {
+		return nil, failure.Say(hotline.CodeDenied, "", "notes-no-nodes")
+	}
+	if len(n.Text) > hotline.MaxNoteText {
+		return nil, failure.Say(hotline.CodeTooLarge, "", "note-too-long", "size", len(n.Text), "most", hotline.MaxNoteText)
+	}
+	raw, err := hotline.SignCaseNote(hotline.CaseNote{Convention: s.Convention().ID, Case: n.Case, Status: n.Status,
+		Issued: s.Time(), Act: n.Act, Owner: n.Owner, Call: n.Call}, n.Text, &s.Directory().Directory, s.Key)
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.Conn.Client.Do(ctx, &desk.Request{Note: &desk.NoteRequest{Note: raw}})
+	switch code := hotline.CodeOf(err); {
+	case code == hotline.CodeDuplicate && n.Act == hotline.NoteCalls, code == hotline.CodeNotOwed && n.Act == hotline.NoteEndsCall:
+		if n.Text == "" {
+			return nil, failure.WithHint(err, "hotline note "+n.Case.ID.Short()+" shows the notes and the call")
+		}
+		b, failed := s.Note(ctx, NewNote{Case: n.Case, Status: n.Status, Act: hotline.NoteWrites, Text: n.Text})
+		if failed == nil {
+			s.Warn(failure.WithHint(err, "your text is kept as a note: hotline note "+n.Case.ID.Short()+" shows it"))
+		}
+		return b, failed
+	case code == hotline.CodeVersion:
+		return nil, failure.Say(code, failure.Explain(err).Text, "notes-too-new")
+	case code == hotline.CodeLadder:
+		return nil, failure.Say(code, "telephone a superior; an authority can name a director with hotline ladder", "no-director")
+	case code == hotline.CodeUnknown:
+		return nil, failure.WithHint(err, "read the notes of the case before you write this one again")
+	case err != nil || r.Notebook == nil:
+		return nil, err
+	}
+	return new(query.NotebookWithoutNotes(r.Notebook)), nil
+}

@@ -1,0 +1,376 @@
+// Package worklist makes one list of all that is open at a desk. It gives each item its section,
+// and says whether all is calm. Package situation groups the items. Now, the telephone, status,
+// watch, the handover and the report only lay that out, so that none of them forgets what another
+// knows. A screen that leaves out a section or a kind does so by name.
+//
+// The list is made from parts that are already read, so no alarm waits for it. The package does no
+// I/O.
+package worklist
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Kind says what an item is, and so which of its fields are set.
+type Kind uint8
+
+// The kinds of item.
+const (
+	Task       Kind = iota // a duty, a draft, a setback or the next step of a case; it has Task
+	Business               // a notice, a vote or the like; it has Task, which may be the duty to reply
+	Attack                 // one attack, or all requests about one flood; it has Attack
+	MarkedCase             // a case that is disputed or late; it has Marked
+	UnsentList             // it has Unsent
+	Hits                   // the sensor hits that wait; Notice has their number
+	Amendment              // a new version of the convention; it has Notice
+	// Notice is what else the group lists: a readiness finding, a suspended key, a draft that this
+	// officer cannot read, or something that only a newer node knows. It has Notice.
+	Notice
+	numKinds
+)
+
+var kindNames = [numKinds]string{"task", "business", "attack", "marked case", "unsent list", "hits", "amendment", "notice"}
+
+// String names a kind for tests and logs. It returns "" beyond the last kind.
+func (k Kind) String() string {
+	if k >= numKinds {
+		return ""
+	}
+	return cmp.Or(kindNames[k], "unnamed")
+}
+
+// Section says who must act on an item, and how soon.
+type Section uint8
+
+// The sections, in the order of a list.
+const (
+	Alarm     Section = iota + 1 // it rings until this officer acts
+	Ours                         // this officer must act soon
+	Colleague                    // our party must act, and this officer cannot
+	Waiting                      // another party must act, or nobody
+	Later                        // this officer must act, but has more than a day
+)
+
+// String names a section for tests and logs.
+func (s Section) String() string {
+	return [...]string{"none", "alarm", "ours", "colleague", "waiting", "later"}[s]
+}
+
+// Item is one thing that is open.
+type Item struct {
+	Kind    Kind
+	Section Section
+	Status  hotline.Status
+	// Precedence says how soon somebody must act. It is 0 if nothing says so, as for a report that
+	// is due in a month.
+	Precedence hotline.Precedence
+	TLP        hotline.TLP     // the strictest label of what the item quotes; 0 if it quotes nothing
+	Case       *hotline.CaseID // of the first, if it stands for several; nil outside a case
+	// Rings is set for an alarm, also for one that only a colleague can end.
+	Rings bool
+	// Follows is set for a report that is due after another one of the same party and case.
+	Follows bool
+	// Flood is set for each of several answers to one flood that ring. They are one alarm.
+	Flood *view.AttackCard
+
+	Task   *view.Task
+	Attack *view.Attack // see [view.FoldCards]
+	Marked *view.MarkedCase
+	Unsent *view.UnsentList
+	Notice *desk.Item
+
+	isOwn bool // the task is this officer's to do
+}
+
+// List is all that is open under one convention. The overview says what it may lack.
+type List struct {
+	*view.Overview
+	Items []Item // by section, and in each the most urgent first
+	// InRows holds the tasks that the rows of attacks stand for. They are not among Items.
+	InRows []Item
+
+	self hotline.Party
+	now  hotline.Time
+}
+
+// Self returns our party.
+func (l *List) Self() hotline.Party { return l.self }
+
+// Now returns the group's time at which the list was made.
+func (l *List) Now() hotline.Time { return l.now }
+
+// New makes the list from the parts that were read for a status. now is the group's time.
+func New(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
+	l := &List{Overview: o, self: status.Party, now: now}
+	l.Items = Alarms(&o.Agenda, o.Attacks)
+	rows := view.FoldCards(o.Attacks)
+	for n := range rows {
+		a := &rows[n]
+		l.add(Item{Kind: Attack, Attack: a, Status: a.Status, Precedence: a.Precedence, TLP: a.TLP, Case: &a.ID})
+	}
+	l.addTasks(rows)
+	for n := range o.Unsent {
+		l.add(Item{Kind: UnsentList, Unsent: &o.Unsent[n], Status: o.Unsent[n].Status})
+	}
+	l.addNotices(status)
+	for n := range o.Marked {
+		c := &o.Marked[n]
+		it := Item{Kind: MarkedCase, Marked: c, Status: c.Marks[0].Status, Case: &c.ID}
+		if c.Header != nil {
+			it.TLP = c.Header.TLP
+		}
+		l.add(it)
+	}
+	slices.SortStableFunc(l.Items, func(x, y Item) int { return cmp.Compare(x.Section, y.Section) })
+	return l
+}
+
+// CountMessages returns for how many messages a task to acknowledge stands. A correction counts
+// once.
+func CountMessages(t *view.Task) uint64 {
+	if t.Correction != nil {
+		return 1
+	}
+	return max(1, t.Count)
+}
+
+// Alarms returns only the items that ring, the most urgent first. The answers to a flood follow the
+// other alarms of their urgency, so that they push none out of sight. attacks may be out of date.
+func Alarms(a *view.Agenda, attacks []view.Attack) (items []Item) {
+	l := &List{Overview: &view.Overview{Agenda: *a}}
+	answers := map[*view.AttackCard]int{}
+	for n := range a.Alarms {
+		answers[floodOf(&a.Alarms[n], attacks)]++
+	}
+	for n := range a.Alarms {
+		it := itemOf(Task, &a.Alarms[n])
+		it.Rings = true
+		if flood := floodOf(it.Task, attacks); answers[flood] > 1 {
+			it.Flood = flood
+		}
+		l.add(it)
+	}
+	place := func(it Item) int {
+		if it.Flood != nil {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(l.Items, func(x, y Item) int {
+		return cmp.Or(view.CompareUrgency(x.Task, y.Task), place(x)-place(y))
+	})
+	return l.Items
+}
+
+// floodOf returns the flood of ours to which a task is one state's answer, or nil. A warning, a
+// request or a correction in such a case is news of its own.
+func floodOf(t *view.Task, attacks []view.Attack) *view.AttackCard {
+	isAnswer := t.Class == hotline.DutyAcknowledge && t.Header != nil && t.Body != nil && t.Correction == nil &&
+		(t.Header.Kind == hotline.KindReply || t.Header.Kind == hotline.KindText)
+	if !isAnswer || t.Case == nil || t.Item.AllCases {
+		return nil
+	}
+	if n := slices.IndexFunc(attacks, func(a view.Attack) bool { return a.ID == *t.Case }); n >= 0 {
+		return attacks[n].Card
+	}
+	return nil
+}
+
+func (l *List) add(it Item) {
+	it.Section = l.sectionOf(&it)
+	l.Items = append(l.Items, it)
+}
+
+func itemOf(k Kind, t *view.Task) Item {
+	return Item{Kind: k, Task: t, Status: t.Status, Precedence: PrecedenceOf(t), TLP: t.TLP(), Case: t.Case}
+}
+
+// addTasks adds the tasks that do not ring, and the open business. rows are the attacks, folded.
+func (l *List) addTasks(rows []view.Attack) {
+	var items, resting []Item
+	for n := range l.Tasks {
+		items = append(items, l.taskItem(Task, &l.Tasks[n], true))
+	}
+	for n := range l.Waits {
+		items = append(items, l.taskItem(Task, &l.Waits[n], false))
+	}
+	for _, t := range l.Business {
+		if t.Business.HasEnded(l.now) {
+			continue
+		}
+		n := slices.IndexFunc(items, func(it Item) bool { return isAbout(it.Task, &t) })
+		switch it := l.taskItem(Business, &t, t.Action != 0); {
+		case n >= 0:
+			items[n] = l.taskItem(Business, withBusiness(*items[n].Task, &t), items[n].isOwn)
+		case it.Section == Waiting:
+			resting = append(resting, it) // in the order in which the parties take turns
+		default:
+			items = append(items, it)
+		}
+	}
+	markFollowingReports(items)
+	slices.SortStableFunc(items, func(x, y Item) int { return CompareTasks(&x, &y) })
+	for _, it := range slices.Concat(items, resting) {
+		isOnCard := slices.ContainsFunc(rows, func(a view.Attack) bool { return a.Card.Holds(it.Task) })
+		if it.Kind == Task && (isOnCard || it.Task.IsToldBy(l.Attacks)) {
+			l.InRows = append(l.InRows, it)
+		} else {
+			l.Items = append(l.Items, it)
+		}
+	}
+}
+
+func (l *List) taskItem(k Kind, t *view.Task, isOwn bool) Item {
+	it := itemOf(k, t)
+	it.isOwn = isOwn
+	it.Section = l.sectionOf(&it)
+	return it
+}
+
+// isAbout reports whether a task is our one duty to answer the call or the request for help of a
+// row. After an interim answer, that is the duty's subject.
+func isAbout(duty, row *view.Task) bool {
+	isReply := func(a business.Answer) bool { return a.ID == duty.Subject }
+	isAnswer := duty.Class == hotline.DutyConsult || duty.Class == hotline.DutyAssist
+	return isAnswer && duty.Count <= 1 && duty.Item.Cause == desk.CauseDuty &&
+		(duty.Subject == row.Subject || slices.ContainsFunc(row.Business.Answers, isReply))
+}
+
+// withBusiness returns a duty that says all that a row of business does.
+func withBusiness(duty view.Task, row *view.Task) *view.Task {
+	duty.Subject, duty.Header, duty.Body = row.Subject, row.Header, row.Body
+	duty.Business, duty.Quoted = row.Business, row.Quoted
+	return &duty
+}
+
+// ChangesBusiness reports whether a statement of a kind can change the open business.
+func ChangesBusiness(k hotline.Kind) bool {
+	return slices.Contains(casefile.KindsFor(hotline.KindAdvanceNotice, hotline.KindConsult, hotline.KindReply,
+		hotline.KindQuestion, hotline.KindPosition, hotline.KindQuietPosition, hotline.KindTally,
+		hotline.KindAssistanceRequest, hotline.KindAssistanceResponse,
+		hotline.KindAdmission, hotline.KindFinding, hotline.KindSuspension), k)
+}
+
+// Rests reports whether an item is business about which our party needs to do nothing. Screens give
+// it a heading of its own, since we wait for nothing either.
+func Rests(it Item) bool { return it.Kind == Business && it.Section == Waiting }
+
+// CompareTasks orders two items that have a task and do not ring, also of different conventions.
+func CompareTasks(x, y *Item) int {
+	a, b := x.Task, y.Task
+	switch {
+	case x.Section != y.Section:
+		return cmp.Compare(x.Section, y.Section)
+	case x.Section == Later:
+		return view.CompareDeadlines(a, b)
+	case x.Section == Ours && a.Rank != b.Rank:
+		return a.Rank - b.Rank
+	}
+	return cmp.Or(view.CompareUrgency(a, b), view.CompareDeadlines(a, b))
+}
+
+// markFollowingReports sets Follows, and sorts the items by deadline.
+func markFollowingReports(items []Item) {
+	type debt struct {
+		in hotline.CaseID
+		by hotline.Party // "" for our party
+	}
+	seen := map[debt]bool{}
+	slices.SortStableFunc(items, func(x, y Item) int { return view.CompareDeadlines(x.Task, y.Task) })
+	for n := range items {
+		t := items[n].Task
+		if t.Case == nil || t.Count > 1 || t.Deadline == 0 || !slices.Contains(casefile.ReportDuties, t.Class) {
+			continue
+		}
+		d := debt{in: *t.Case}
+		if t.Class.AwaitsReport() {
+			d.by = t.Peer
+		}
+		items[n].Follows = seen[d]
+		seen[d] = true
+	}
+}
+
+// addNotices adds what the group lists and no task stands for.
+func (l *List) addNotices(status *desk.StatusView) {
+	hits := &desk.Item{Cause: desk.CauseHit, DutyRow: desk.DutyRow{Count: status.Triage}}
+	var notices []Item
+	items := view.AttentionFromStatus(status).Items
+	for n := range items {
+		x := &items[n]
+		it := Item{Kind: Notice, Notice: x, Status: x.Duty.Status, Precedence: x.Duty.Precedence, Case: x.Duty.Case}
+		switch {
+		case x.Cause == desk.CauseHit:
+			hits.Count = max(hits.Count, x.Count)
+			if l.pagesUrgently(x) {
+				hits.Duty, hits.Who = x.Duty, x.Who
+			}
+		case x.Version != 0:
+			it.Kind = Amendment
+			notices = append(notices, it)
+		case x.Cause == desk.CauseDraft && !l.hasTask(x), IsNotice(x):
+			notices = append(notices, it)
+		}
+	}
+	if hits.Count > 0 {
+		l.add(Item{Kind: Hits, Notice: hits, Status: hotline.Actual})
+	}
+	for _, it := range notices {
+		if !l.hasAdmission(it.Notice) {
+			l.add(it)
+		}
+	}
+}
+
+// IsNotice reports whether something that the group lists is about no statement, and asks for no
+// call. An agenda has no task for it.
+func IsNotice(x *desk.Item) bool {
+	return x.Cause != desk.CauseDuty && x.Duty.Subject.IsZero() && x.Step != desk.StepTelephone && x.Cause != "lists-lost"
+}
+
+// hasAdmission reports whether a row of business stands for the admission about which the group has
+// paged.
+func (l *List) hasAdmission(x *desk.Item) bool {
+	return x.Cause == "admission" && x.Count <= 1 && x.Duty.Case != nil && slices.ContainsFunc(l.Business, func(t view.Task) bool {
+		return t.Header.Kind == hotline.KindAdmission && t.Peer == x.Duty.Peer && *t.Case == *x.Duty.Case
+	})
+}
+
+// hasTask reports whether a task stands for a draft.
+func (l *List) hasTask(draft *desk.Item) bool {
+	isDraft := func(t view.Task) bool { return t.Subject == draft.Duty.Subject }
+	standsFor := func(t view.Task) bool {
+		return isDraft(t) || slices.ContainsFunc(t.Parts, isDraft) || slices.ContainsFunc(t.Together, isDraft)
+	}
+	return slices.ContainsFunc(l.Alarms, standsFor) || slices.ContainsFunc(l.Tasks, standsFor) ||
+		slices.ContainsFunc(l.Waits, standsFor)
+}
+
+// In returns the items of some sections.
+func (l *List) In(sections ...Section) []Item {
+	return slices.DeleteFunc(slices.Clone(l.Items), func(it Item) bool { return !slices.Contains(sections, it.Section) })
+}
+
+// Without returns the list without the items that a screen shows elsewhere, or must not show. It
+// says nothing of calm; ask the whole list.
+func (l *List) Without(omit func(Item) bool) *List {
+	rest := *l
+	rest.Items = slices.DeleteFunc(slices.Clone(l.Items), omit)
+	rest.InRows = slices.DeleteFunc(slices.Clone(l.InRows), omit)
+	return &rest
+}
+
+// WithoutAlarms returns the list without the alarms that a screen shows in another place.
+func (l *List) WithoutAlarms(isShown func(view.Task) bool) *List {
+	return l.Without(func(it Item) bool { return it.Rings && isShown(*it.Task) })
+}
+
+// ForHandover returns the list as both officers of a handover see it.
+func (l *List) ForHandover() *List { return l.Without(IsBesideHandover) }
