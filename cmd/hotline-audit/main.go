@@ -17,11 +17,11 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/internal/help"
+	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/manual"
 )
 
 func main() {

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"example.org/hotline/cmd/internal/help"
+	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/manual"
 	"example.org/hotline/ops/officer"
 )
 

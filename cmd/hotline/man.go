@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/ops/manual"
+	"example.org/hotline/cmd/internal/manual"
 )
 
 // newManCmd returns the command that generates the man pages.

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"

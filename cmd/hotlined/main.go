@@ -28,12 +28,12 @@ import (
 
 	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/cmd/internal/help"
+	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/manual"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/node/logqueue"
 	"example.org/hotline/ops/node/page"

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )

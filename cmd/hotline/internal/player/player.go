@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/cmd/hotline/internal/player"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"

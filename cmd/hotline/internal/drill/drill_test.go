@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/input/strict"
 )
 
-const example = "../deploy/drill.example.toml"
+const example = "../../../../ops/deploy/drill.example.toml"
 
 func readExample(t testing.TB) string {
 	t.Helper()
