@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 )
 

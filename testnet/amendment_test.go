@@ -17,10 +17,10 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/testnet/internal/faults"
-	"example.org/hotline/testnet/internal/network"
-	"example.org/hotline/testnet/internal/story"
+	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/story"
 )
 
 // amendment is a network of two parties, with the programs of an older release beside these.

@@ -24,8 +24,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
-	"example.org/hotline/testnet/internal/bench"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/bench"
+	"example.org/hotline/testnet/network"
 )
 
 var pastCases = flag.Int("cases", 10_000, "number of past cases in BenchmarkDesk")

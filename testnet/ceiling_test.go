@@ -15,9 +15,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // takenBack is a warning of XA that is later retracted or corrected, under any label.

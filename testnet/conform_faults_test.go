@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/conform"
+	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/conform"
 	"example.org/hotline/testnet/long"
 )
 

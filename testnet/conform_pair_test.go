@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
-	"example.org/hotline/testnet/internal/invariants"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/invariants"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: hotlined and the peer warn each other, and the audit of both logs is clean.

@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/conform"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/conform"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // peerModule is the second implementation, from the root of this module.

@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"example.org/hotline/testnet/internal/crawl"
+	"example.org/hotline/testnet/crawl"
 	"example.org/hotline/testnet/long"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 )
 

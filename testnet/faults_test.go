@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/faults"
+	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
 )
 

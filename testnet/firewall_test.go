@@ -17,11 +17,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/invariants"
-	"example.org/hotline/testnet/internal/netns"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/netns"
+	"example.org/hotline/testnet/network"
 )
 
 const proxyPassword = "correct-horse-9"

@@ -22,10 +22,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/light"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/light"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // lastWithoutFloods is the last release that cannot split a flood by state. Another party may

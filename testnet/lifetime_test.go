@@ -45,7 +45,7 @@ func TestLifetimeFollowsTheRunbook(t *testing.T) {
 	printed := slices.Concat(slices.Collect(maps.Values(blocks))...)
 	for _, line := range slices.Concat(played, slices.Collect(maps.Keys(unplayedCommands))) {
 		if !slices.Contains(printed, line) && !strings.Contains(string(book), "`"+line+"`") {
-			t.Errorf("the manuals no longer print %q: change it in testnet/internal/lifetime too", line)
+			t.Errorf("the manuals no longer print %q: change it in testnet/lifetime too", line)
 		}
 	}
 	for _, section := range playedSections {

@@ -2,7 +2,7 @@ package testnet
 
 import (
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/internal/invariants"
+	"example.org/hotline/testnet/invariants"
 )
 
 // Exported logs, and the duties in them.

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/faults"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: in a group with nodes of the last release and of this one, a warning goes its whole way

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/internal/network"
-	"example.org/hotline/testnet/internal/story"
+	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/story"
 )
 
 // The parts of a network.

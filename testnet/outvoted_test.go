@@ -13,10 +13,10 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/faults"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // release09 is the last release that said nothing of what a majority does to a party.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/departures"
-	"example.org/hotline/testnet/internal/lifetime"
+	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/departures"
+	"example.org/hotline/testnet/lifetime"
 )
 
 // TestEditsFitTheSources fails before any build if a changed source no longer fits an edit.

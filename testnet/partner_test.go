@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/setup"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 )
 

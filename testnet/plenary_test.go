@@ -19,10 +19,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/network"
-	"example.org/hotline/testnet/internal/verifier"
+	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/verifier"
 )
 
 var plenaryParties = flag.Int("plenary.parties", 0, "parties that answer the question to all, from 26; 0 skips that test")

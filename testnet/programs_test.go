@@ -17,9 +17,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/builds"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // team is a network of daemons, with the hotline command and a reader's key at XB.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet/internal/story"
+	"example.org/hotline/testnet/story"
 )
 
 // Promise: the hits of the demonstration are new whenever it runs.

@@ -3,12 +3,12 @@ package testnet
 import (
 	"context"
 
-	"example.org/hotline/testnet/internal/bench"
-	"example.org/hotline/testnet/internal/conform"
-	"example.org/hotline/testnet/internal/departures"
-	"example.org/hotline/testnet/internal/faults"
-	"example.org/hotline/testnet/internal/lifetime"
-	"example.org/hotline/testnet/internal/partner"
+	"example.org/hotline/testnet/bench"
+	"example.org/hotline/testnet/conform"
+	"example.org/hotline/testnet/departures"
+	"example.org/hotline/testnet/faults"
+	"example.org/hotline/testnet/lifetime"
+	"example.org/hotline/testnet/partner"
 )
 
 // The runs that make their own parties, for the verbs of cmd/testnet.

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 )
 

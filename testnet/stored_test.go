@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/builds"
 )
 
 var checksStored = flag.Bool("stored", false, "build the last release, and open what it stores")

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: the sender of an unanswered FLASH is shown the peer's number, and can take the item. A

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // sessionBlocks matches the fenced blocks of the tutorial.

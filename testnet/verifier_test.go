@@ -8,7 +8,7 @@ import (
 	"os/exec"
 	"testing"
 
-	"example.org/hotline/testnet/internal/verifier"
+	"example.org/hotline/testnet/verifier"
 )
 
 // otherVerifier checks the exports of a run with the verifier that shares no code with this

@@ -11,7 +11,7 @@ import (
 	"github.com/miekg/pkcs11"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/crypto/token/tokentest"
+	"example.org/hotline/testnet/tokentest"
 )
 
 var pin = []byte(tokentest.PIN)

@@ -12,8 +12,8 @@ import (
 	"github.com/miekg/pkcs11"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/crypto/token/tokentest"
 	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/tokentest"
 )
 
 // card wraps SoftHSM to imitate the limits of a smart card.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/crypto/token/tokentest"
+	"example.org/hotline/testnet/tokentest"
 )
 
 func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }

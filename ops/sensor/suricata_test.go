@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-const sampleFeed = "../../testnet/internal/story/testdata/sample-eve.ndjson"
+const sampleFeed = "../../testnet/story/testdata/sample-eve.ndjson"
 
 func mustPrefixes(t testing.TB, list ...string) *Prefixes {
 	t.Helper()

@@ -13,10 +13,10 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/crypto/token/tokentest"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/testnet/tokentest"
 )
 
 func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }

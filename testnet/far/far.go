@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/virtual"
 )
 

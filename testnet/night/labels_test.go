@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet/internal/world"
+	"example.org/hotline/testnet/world"
 )
 
 // Promise: no value that we have only under RED or AMBER+STRICT leaves wider, through any act: not

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/world"
+	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(nothingLeaves) }) }

@@ -46,8 +46,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/world"
 	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/world"
 )
 
 var (

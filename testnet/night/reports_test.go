@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/officer"
 	printed "example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/testnet/internal/world"
+	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(reportsKeepLabels) }) }

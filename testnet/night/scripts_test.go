@@ -21,8 +21,8 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/testnet/internal/world"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/world"
 )
 
 // stage is for a short story without faults, in which scripts act for three parties. Unlike a night, it

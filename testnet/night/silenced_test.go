@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet/internal/world"
+	"example.org/hotline/testnet/world"
 )
 
 // Promise: no statement of another party keeps our warning from a person. A script's warning leaves,

@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/testnet/internal/world"
 	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/world"
 )
 
 // Promise: a file of 20 MiB follows its statement whole over a line that is cut five times on the

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/world"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/world"
 )
 
 var (

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet/internal/world"
+	"example.org/hotline/testnet/world"
 )
 
 // The officers of the virtual network detect, decide, write, answer and sleep at random times from

@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet/internal/verifier"
-	"example.org/hotline/testnet/internal/world"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/verifier"
+	"example.org/hotline/testnet/world"
 )
 
 // assembly is a question to a network of five parties, with the disclosed bodies of the question

@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/internal/world"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/world"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet/internal/world"
+	"example.org/hotline/testnet/world"
 )
 
 var virtualYears = flag.Int("virtual.years", 0, "years of virtual time with key renewals; 0 skips that test")
