@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/bench"
 	"example.org/hotline/testnet/long"
 )
 
@@ -99,7 +99,7 @@ func TestBenchTakesEveryFigure(t *testing.T) {
 		t.Skip("reads /proc")
 	}
 	long.Test(t, "starts seventeen processes")
-	r, err := testnet.Bench(t.Context(), testnet.BenchOptions{Dir: filepath.Join(t.TempDir(), "bench"), Quick: true, Repeats: 1})
+	r, err := bench.Run(t.Context(), bench.Options{Dir: filepath.Join(t.TempDir(), "bench"), Quick: true, Repeats: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,7 +172,7 @@ func near(a, b float64) bool { return a >= 0.999*b && a <= 1.001*b }
 // TestBenchSections: a partial run measures only the named sections, and an unknown name is refused
 // before any measurement.
 func TestBenchSections(t *testing.T) {
-	if _, err := testnet.Bench(t.Context(), testnet.BenchOptions{Dir: t.TempDir(), Only: []string{"speed"}}); err == nil || !strings.Contains(err.Error(), `"speed" is no section`) {
+	if _, err := bench.Run(t.Context(), bench.Options{Dir: t.TempDir(), Only: []string{"speed"}}); err == nil || !strings.Contains(err.Error(), `"speed" is no section`) {
 		t.Errorf("a section that is none: %v", err)
 	}
 	if runtime.GOOS != "linux" {
@@ -180,7 +180,7 @@ func TestBenchSections(t *testing.T) {
 	}
 	long.Test(t, "starts a process")
 	dir := filepath.Join(t.TempDir(), "bench")
-	r, err := testnet.Bench(t.Context(), testnet.BenchOptions{Dir: dir, Only: []string{"restart"}, Quick: true, Repeats: 1})
+	r, err := bench.Run(t.Context(), bench.Options{Dir: dir, Only: []string{"restart"}, Quick: true, Repeats: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -198,8 +198,8 @@ func TestBenchSections(t *testing.T) {
 func TestBenchDesk(t *testing.T) {
 	t.Parallel()
 	long.Test(t, "builds and starts the programs")
-	opt := testnet.BenchOptions{Dir: filepath.Join(t.TempDir(), "bench"), Only: []string{"desk"}, Quick: true, Repeats: 1}
-	r, err := testnet.Bench(t.Context(), opt)
+	opt := bench.Options{Dir: filepath.Join(t.TempDir(), "bench"), Only: []string{"desk"}, Quick: true, Repeats: 1}
+	r, err := bench.Run(t.Context(), opt)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -222,8 +222,8 @@ func TestBenchAge(t *testing.T) {
 		t.Skip("reads /proc")
 	}
 	long.Test(t, "builds and starts the programs")
-	opt := testnet.BenchOptions{Dir: filepath.Join(t.TempDir(), "bench"), Only: []string{"age"}, Quick: true, Repeats: 1}
-	r, err := testnet.Bench(t.Context(), opt)
+	opt := bench.Options{Dir: filepath.Join(t.TempDir(), "bench"), Only: []string{"age"}, Quick: true, Repeats: 1}
+	r, err := bench.Run(t.Context(), opt)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -246,8 +246,8 @@ func TestBenchEveryone(t *testing.T) {
 		t.Skip("reads /proc")
 	}
 	long.Test(t, "builds and starts the programs")
-	opt := testnet.BenchOptions{Dir: filepath.Join(t.TempDir(), "bench"), Only: []string{"everyone"}, Quick: true, Repeats: 1}
-	r, err := testnet.Bench(t.Context(), opt)
+	opt := bench.Options{Dir: filepath.Join(t.TempDir(), "bench"), Only: []string{"everyone"}, Quick: true, Repeats: 1}
+	r, err := bench.Run(t.Context(), opt)
 	if err != nil {
 		t.Fatal(err)
 	}

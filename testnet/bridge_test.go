@@ -28,7 +28,7 @@ import (
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 var bridgeFull = flag.Bool("bridge.full", false, "kill the bridge 20 times during 1,000 statements and 3 changes of leader")
@@ -51,12 +51,12 @@ func (c *toldCase) red() hotline.ID { return c.statements[2] }
 func (x *team) tell(t *testing.T, n int, sent func()) *toldCase {
 	operator, releaser := x.xa.Officer("O1"), x.xa.Officer("R1")
 	detection, err := sayJointly(t.Context(), operator,
-		testnet.Letter{Kind: hotline.KindDetection, Precedence: hotline.Routine,
+		network.Letter{Kind: hotline.KindDetection, Precedence: hotline.Routine,
 			Detected: hotline.Time(time.Now().UnixMilli()), Body: &hotline.Detection{Text: "Scans."}})
 	check(t, err)
 	c := &toldCase{id: *detection.InCase(), retracted: n%2 == 1,
 		indicators: []string{fmt.Sprintf("first%d.example.com", n), fmt.Sprintf("second%d.example.com", n)}}
-	say := func(l testnet.Letter) {
+	say := func(l network.Letter) {
 		l.Precedence, l.To, l.Case = hotline.Routine, []hotline.Party{"XB"}, &c.id
 		st, err := sayJointly(t.Context(), operator, l)
 		check(t, err)
@@ -64,19 +64,19 @@ func (x *team) tell(t *testing.T, n int, sent func()) *toldCase {
 		sent()
 	}
 	facts := hotline.Facts{Nature: 1, Category: 4, Relation: 1, Actor: 1, State: 1, Indicators: c.indicators[:1]}
-	_, err = sayJointly(t.Context(), operator, testnet.Letter{Kind: hotline.KindAssessment, Precedence: hotline.Routine,
+	_, err = sayJointly(t.Context(), operator, network.Letter{Kind: hotline.KindAssessment, Precedence: hotline.Routine,
 		Case: &c.id, Re: &detection.ID, Assessed: detection.Header.Detected, Verdict: hotline.Notifiable,
 		Notify: []hotline.Party{"XB"}, Answers: []bool{true, true, true, true}, Body: &hotline.Assessment{Facts: facts}})
 	check(t, err)
-	say(testnet.Letter{Kind: hotline.KindAlert, With: releaser, Body: &hotline.Alert{Facts: facts, Text: "[test #1] Привет"}})
+	say(network.Letter{Kind: hotline.KindAlert, With: releaser, Body: &hotline.Alert{Facts: facts, Text: "[test #1] Привет"}})
 	facts.Indicators = c.indicators
-	say(testnet.Letter{Kind: hotline.KindSupplement, With: releaser, Re: &c.statements[0], Body: &hotline.Supplement{Facts: facts}})
-	say(testnet.Letter{Kind: hotline.KindText, TLP: hotline.TLPRed, Body: &hotline.Note{Text: redWords}})
+	say(network.Letter{Kind: hotline.KindSupplement, With: releaser, Re: &c.statements[0], Body: &hotline.Supplement{Facts: facts}})
+	say(network.Letter{Kind: hotline.KindText, TLP: hotline.TLPRed, Body: &hotline.Note{Text: redWords}})
 	if c.retracted {
-		say(testnet.Letter{Kind: hotline.KindRetract, With: releaser, Re: &c.statements[0], Reason: "mistaken",
+		say(network.Letter{Kind: hotline.KindRetract, With: releaser, Re: &c.statements[0], Reason: "mistaken",
 			Body: &hotline.Words{Text: "last words"}})
 	} else {
-		say(testnet.Letter{Kind: hotline.KindText, Body: &hotline.Note{Text: "last words"}})
+		say(network.Letter{Kind: hotline.KindText, Body: &hotline.Note{Text: "last words"}})
 	}
 	return c
 }

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -37,28 +36,28 @@ func (c *takenBack) facts(of string) hotline.Facts {
 
 func (x *team) warnXB(t *testing.T, c *takenBack) {
 	operator, to := x.xa.Officer("O1"), []hotline.Party{"XB"}
-	detection, err := sayJointly(t.Context(), operator, testnet.Letter{Kind: hotline.KindDetection, Precedence: hotline.Routine,
+	detection, err := sayJointly(t.Context(), operator, network.Letter{Kind: hotline.KindDetection, Precedence: hotline.Routine,
 		Detected: hotline.Time(time.Now().UnixMilli()), Body: &hotline.Detection{Text: c.name}})
 	check(t, err)
-	_, err = sayJointly(t.Context(), operator, testnet.Letter{Kind: hotline.KindAssessment, Precedence: hotline.Routine,
+	_, err = sayJointly(t.Context(), operator, network.Letter{Kind: hotline.KindAssessment, Precedence: hotline.Routine,
 		Case: detection.InCase(), Re: &detection.ID, Assessed: detection.Header.Detected, Verdict: hotline.Notifiable,
 		Notify: to, Answers: []bool{true, true, true, true}, Body: &hotline.Assessment{Facts: c.facts("warned")}})
 	check(t, err)
-	c.alert, err = sayJointly(t.Context(), operator, testnet.Letter{Kind: hotline.KindAlert, Precedence: hotline.Routine, To: to,
+	c.alert, err = sayJointly(t.Context(), operator, network.Letter{Kind: hotline.KindAlert, Precedence: hotline.Routine, To: to,
 		Case: detection.InCase(), With: x.xa.Officer("R1"), TLP: c.first, Body: &hotline.Alert{Facts: c.facts("warned")}})
 	check(t, err)
 	x.awaitAtXB(t, c.alert.ID)
 }
 
 func (x *team) takeBack(t *testing.T, c *takenBack) {
-	retraction := testnet.Letter{Kind: hotline.KindRetract, Precedence: hotline.Routine, To: c.alert.Header.To,
+	retraction := network.Letter{Kind: hotline.KindRetract, Precedence: hotline.Routine, To: c.alert.Header.To,
 		Case: c.alert.InCase(), Re: &c.alert.ID, With: x.xa.Officer("R1"), TLP: c.second, Reason: "mistaken",
 		Issued: hotline.Time(time.Now().UnixMilli()), Body: &hotline.Words{Text: c.word("retracted")}}
-	letters := []testnet.Letter{retraction}
+	letters := []network.Letter{retraction}
 	if c.corrected { // the parts of a correction share their time of signing
 		anew := retraction
 		anew.Kind, anew.Re, anew.Reason, anew.Body = hotline.KindAlert, nil, "", &hotline.Alert{Facts: c.facts("corrected")}
-		letters = []testnet.Letter{anew, retraction}
+		letters = []network.Letter{anew, retraction}
 	}
 	for _, l := range letters {
 		st, err := sayJointly(t.Context(), x.xa.Officer("O1"), l)
@@ -102,7 +101,7 @@ func TestCeilingStopsNoOutput(t *testing.T) {
 	long.Test(t, "builds and runs whole daemons")
 	roles := []hotline.Role{hotline.ReaderRed, hotline.ReaderAmberStrict, hotline.ReaderAmber, hotline.ReaderGreen, hotline.ReaderClear}
 	terms, _ := hotline.Profile("standard")
-	w, err := testnet.New(network.WithReaders(roles, testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: terms,
+	w, err := network.New(network.WithReaders(roles, network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: terms,
 		Suite: hotline.Suite3}))
 	check(t, err)
 	t.Cleanup(func() { check(t, w.Close()) })

@@ -7,8 +7,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: each checker finds its fault in altered logs of the demonstration, and none in the real
@@ -20,24 +21,24 @@ func TestCheckersFindWhatIsWrong(t *testing.T) {
 	run(t, w, "")
 	for _, c := range []struct {
 		name, want string
-		doctor     func(testnet.Logs)
+		doctor     func(invariants.Logs)
 	}{
-		{"nothing", "", func(testnet.Logs) {}},
-		{"a statement twice", "came before", func(l testnet.Logs) { l["XB"] = append(l["XB"], *find[*hotline.Received](l["XB"])) }},
-		{"a number used twice", "is used up", func(l testnet.Logs) { l["XA"] = append(l["XA"], *findSent(l["XA"])) }},
-		{"the end of the log lost", "what was receipted is lost", func(l testnet.Logs) {
+		{"nothing", "", func(invariants.Logs) {}},
+		{"a statement twice", "came before", func(l invariants.Logs) { l["XB"] = append(l["XB"], *find[*hotline.Received](l["XB"])) }},
+		{"a number used twice", "is used up", func(l invariants.Logs) { l["XA"] = append(l["XA"], *findSent(l["XA"])) }},
+		{"the end of the log lost", "what was receipted is lost", func(l invariants.Logs) {
 			l["XB"] = l["XB"][:find[*hotline.Received](l["XB"]).Index]
 		}},
-		{"another entry under the receipt", "no statement of a peer", func(l testnet.Logs) {
+		{"another entry under the receipt", "no statement of a peer", func(l invariants.Logs) {
 			find[*hotline.Received](l["XB"]).Content = &hotline.Clock{}
 		}},
-		{"a receipt twice", "again", func(l testnet.Logs) { l["XA"] = append(l["XA"], *find[*hotline.Receipted](l["XA"])) }},
-		{"a clock twice", "fires the clock", func(l testnet.Logs) { l["XB"] = append(l["XB"], *find[*hotline.Due](l["XB"])) }},
-		{"a clock early", "too early", func(l testnet.Logs) {
+		{"a receipt twice", "again", func(l invariants.Logs) { l["XA"] = append(l["XA"], *find[*hotline.Receipted](l["XA"])) }},
+		{"a clock twice", "fires the clock", func(l invariants.Logs) { l["XB"] = append(l["XB"], *find[*hotline.Due](l["XB"])) }},
+		{"a clock early", "too early", func(l invariants.Logs) {
 			e := find[*hotline.Due](l["XB"])
 			e.Entry.Time = e.Content.(*hotline.Due).Due - 1
 		}},
-		{"time falls", "the one before", func(l testnet.Logs) { l["XA"][len(l["XA"])-1].Entry.Time = 1 }},
+		{"time falls", "the one before", func(l invariants.Logs) { l["XA"][len(l["XA"])-1].Entry.Time = 1 }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := read(t, w)
@@ -49,22 +50,22 @@ func TestCheckersFindWhatIsWrong(t *testing.T) {
 		})
 	}
 	l := read(t, w)
-	if err := testnet.CheckAgreement(l["XA"], l["XA"][:3]); err != nil {
+	if err := invariants.CheckAgreement(l["XA"], l["XA"][:3]); err != nil {
 		t.Errorf("the beginning of a log differs from it: %v", err)
 	}
-	if testnet.CheckAgreement(l["XA"], l["XB"]) == nil {
+	if invariants.CheckAgreement(l["XA"], l["XB"]) == nil {
 		t.Error("two logs agree that are not the same")
 	}
 }
 
 // read exports and decodes every log.
-func read(t *testing.T, w *testnet.Network) testnet.Logs {
+func read(t *testing.T, w *network.Network) invariants.Logs {
 	t.Helper()
-	l := testnet.Logs{}
+	l := invariants.Logs{}
 	for _, p := range w.Parties {
 		entries, err := p.Export(context.Background(), filepath.Join(t.TempDir(), string(p.Code)))
 		if err == nil {
-			l[p.Code], err = testnet.ReadLog(entries)
+			l[p.Code], err = invariants.ReadLog(entries)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -74,7 +75,7 @@ func read(t *testing.T, w *testnet.Network) testnet.Logs {
 }
 
 // find returns the first entry with one kind of content.
-func find[C any](log []testnet.Logged) *testnet.Logged {
+func find[C any](log []invariants.Logged) *invariants.Logged {
 	for i := range log {
 		if _, ok := log[i].Content.(C); ok {
 			return &log[i]
@@ -84,7 +85,7 @@ func find[C any](log []testnet.Logged) *testnet.Logged {
 }
 
 // findSent returns the first own statement with an addressee.
-func findSent(log []testnet.Logged) *testnet.Logged {
+func findSent(log []invariants.Logged) *invariants.Logged {
 	for i := range log {
 		if s, ok := log[i].Content.(*hotline.Sent); ok && len(s.Sequences) > 0 {
 			return &log[i]

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/departures"
 	"example.org/hotline/testnet/long"
 )
 
@@ -13,15 +13,15 @@ import (
 // observation.
 func TestDepartures(t *testing.T) {
 	long.Test(t, "builds a modified daemon and starts three processes for each departure")
-	program, err := testnet.BuildDeparting(t.Context(), t.TempDir())
+	program, err := departures.Build(t.Context(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, d := range append([]testnet.Departure{testnet.Control}, testnet.Departures...) {
+	for _, d := range append([]departures.Departure{departures.Control}, departures.All...) {
 		t.Run(d.Name, func(t *testing.T) {
 			t.Parallel() // mostly waits for clocks and connections
 			if err := d.Try(t.Context(),
-				testnet.DepartureRun{Dir: filepath.Join(t.TempDir(), "net"), Program: program, Tell: t.Logf}); err != nil {
+				departures.Run{Dir: filepath.Join(t.TempDir(), "net"), Program: program, Tell: t.Logf}); err != nil {
 				t.Error(err)
 			}
 		})

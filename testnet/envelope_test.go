@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: with the line cut in both directions, a FLASH and its acknowledgement cross on a memory
@@ -24,7 +24,7 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 	if err := builds.Programs(t.Context(), bin, "hotline", "hotline-audit"); err != nil {
 		t.Fatal(err)
 	}
-	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: testnet.DemoTerms(), Relay: true})
+	w, err := network.New(network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: network.DemoTerms(), Relay: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 		fails = false
 		return out.String() + trouble.String()
 	}
-	as := func(p *testnet.Party, post string, args ...string) string {
+	as := func(p *network.Party, post string, args ...string) string {
 		t.Helper()
 		return run("hotline", append([]string{"--home", p.Officer(post).Home}, args...)...)
 	}

@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
 )
@@ -21,7 +20,7 @@ import (
 // missing requirement of the machine fails the test.
 func TestFaults(t *testing.T) {
 	long.Test(t, "starts six processes for each promise and waits for elections")
-	for _, f := range testnet.Faults {
+	for _, f := range faults.All {
 		t.Run(f.Name, func(t *testing.T) {
 			t.Parallel() // mostly waits for clocks and elections
 			if f.Needs != nil {
@@ -33,7 +32,7 @@ func TestFaults(t *testing.T) {
 				f = faults.Briefly(f)
 			}
 			err := f.Try(t.Context(),
-				testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: faultRounds(t, &f), Seed: faultSeed(t), Tell: t.Logf})
+				faults.Run{Dir: filepath.Join(t.TempDir(), "net"), Rounds: faultRounds(t, &f), Seed: faultSeed(t), Tell: t.Logf})
 			if err != nil {
 				t.Fatalf("%s: %v", f.Promise, err)
 			}
@@ -51,7 +50,7 @@ func TestNodeThatEndsUnaskedBreaksTheRunOff(t *testing.T) {
 		}
 		return x.AwaitHealthy(ctx)
 	})
-	err := wearing.Try(t.Context(), testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: 1, Tell: t.Logf})
+	err := wearing.Try(t.Context(), faults.Run{Dir: filepath.Join(t.TempDir(), "net"), Rounds: 1, Tell: t.Logf})
 	if err == nil || !strings.Contains(err.Error(), "node XB-1 ended (signal: killed)") ||
 		strings.Contains(err.Error(), "the time is over") {
 		t.Errorf("got %v; want the end of node XB-1, at once", err)
@@ -61,7 +60,7 @@ func TestNodeThatEndsUnaskedBreaksTheRunOff(t *testing.T) {
 // fewRounds is enough to show that a promise is tested at all.
 const fewRounds = 2
 
-func faultRounds(t *testing.T, f *testnet.Fault) int {
+func faultRounds(t *testing.T, f *faults.Fault) int {
 	t.Helper()
 	switch s := os.Getenv("HOTLINE_FAULT_ROUNDS"); s {
 	case "":

@@ -14,8 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/story"
 )
 
 // limit ends a hanging test. It is far longer than any step on a busy machine.
@@ -28,15 +29,15 @@ func TestNewRefusesWhatCannotBe(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(full, "mine"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for want, opt := range map[string]testnet.Options{
-		"1 parties: choose 2 to 60":  {Dir: t.TempDir(), Parties: 1, Nodes: 3, Terms: testnet.DemoTerms()},
-		"61 parties: choose 2 to 60": {Dir: t.TempDir(), Parties: 61, Nodes: 1, Terms: testnet.DemoTerms()},
-		"2 nodes a party: choose":    {Dir: t.TempDir(), Parties: 2, Nodes: 2, Terms: testnet.DemoTerms()},
-		"is not empty":               {Dir: full, Parties: 2, Nodes: 1, Terms: testnet.DemoTerms()},
-		"is not in CIDR notation":    {Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: testnet.DemoTerms(), Territory: []string{"here"}},
+	for want, opt := range map[string]network.Options{
+		"1 parties: choose 2 to 60":  {Dir: t.TempDir(), Parties: 1, Nodes: 3, Terms: network.DemoTerms()},
+		"61 parties: choose 2 to 60": {Dir: t.TempDir(), Parties: 61, Nodes: 1, Terms: network.DemoTerms()},
+		"2 nodes a party: choose":    {Dir: t.TempDir(), Parties: 2, Nodes: 2, Terms: network.DemoTerms()},
+		"is not empty":               {Dir: full, Parties: 2, Nodes: 1, Terms: network.DemoTerms()},
+		"is not in CIDR notation":    {Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: network.DemoTerms(), Territory: []string{"here"}},
 		"0 ms, 1 s to 90 days":       {Dir: t.TempDir(), Parties: 2, Nodes: 1},
 	} {
-		if _, err := testnet.New(opt); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := network.New(opt); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)
 		}
 	}
@@ -49,7 +50,7 @@ func TestNodeThatDiesIsReported(t *testing.T) {
 	if err := syscall.Kill(n.PID(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	_, err := w.Run(t.Context(), testnet.Story{Begin: time.Now()})
+	_, err := story.Run(t.Context(), w, story.Story{Begin: time.Now()})
 	if err == nil || !strings.Contains(err.Error(), "node XB-1 ended (signal: killed); its log "+n.Log+" ends:") ||
 		!strings.Contains(err.Error(), "level=INFO") {
 		t.Errorf("the story ends with %v", err)
@@ -59,7 +60,7 @@ func TestNodeThatDiesIsReported(t *testing.T) {
 // TestTailBeginsWithThePanic: the shown end of a log has the reason of a panic, however long its
 // stack is.
 func TestTailBeginsWithThePanic(t *testing.T) {
-	n := testnet.Node{Log: filepath.Join(t.TempDir(), "log.txt")}
+	n := network.Node{Log: filepath.Join(t.TempDir(), "log.txt")}
 	want := "panic: log not found\n" + strings.Repeat("\tthe stack\n", 40) + "exit"
 	if err := os.WriteFile(n.Log, []byte(strings.Repeat("earlier\n", 100)+want+"\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -75,7 +76,7 @@ func TestGroupGoesOnWithoutALostNode(t *testing.T) {
 	t.Parallel() // mostly waits for clocks
 	long.Test(t, "starts six processes and waits for elections")
 	w := up(t, 2, 3)
-	leader := func(but *testnet.Node) *testnet.Node {
+	leader := func(but *network.Node) *network.Node {
 		n, err := w.Party("XA").Leader(t.Context(), but)
 		if err != nil {
 			t.Fatal(err)
@@ -115,7 +116,7 @@ func TestGroupGoesOnWithoutALostNode(t *testing.T) {
 const hold = "hold"
 
 func holdNetwork(dir string) error {
-	w, err := testnet.New(testnet.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: testnet.DemoTerms()})
+	w, err := network.New(network.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: network.DemoTerms()})
 	if err != nil {
 		return err
 	}

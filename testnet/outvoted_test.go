@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/builds"
@@ -222,18 +223,18 @@ func (x *outvoted) replaceRootKey() {
 		_, err := p.Export(ctx, exports[len(exports)-1])
 		x.must(err)
 	}
-	report, err := audit.Replay(ctx, exports, audit.Options{TempDir: x.t.TempDir()})
+	report, err := judge.Replay(ctx, exports, judge.Options{TempDir: x.t.TempDir()})
 	x.must(err)
 	defer report.Close()
 	var text strings.Builder
-	x.must(report.WriteText(&text, audit.Text{}))
+	x.must(render.WriteReport(report, &text, render.TextOptions{}))
 	x.t.Log(&text)
 	for _, o := range report.Observations {
 		if o.Party != "XC" || o.KeyNamedIn != 2 {
 			x.t.Errorf("the audit accuses: %+v", o)
 		}
 	}
-	if report.ExitCode() != audit.ExitProtocol || strings.Contains(text.String(), "concerning XC") {
+	if report.ExitCode() != judge.ExitProtocol || strings.Contains(text.String(), "concerning XC") {
 		x.t.Errorf("the audit ends with %d", report.ExitCode())
 	}
 	x.must(contains(text.String(), "either XC broke the rule, or the holder of the key that XA and XB named"))

@@ -18,9 +18,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/setup"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/partner"
 )
 
 // novices sit at a terminal, and accept the default of every question that they have no answer to.
@@ -97,7 +97,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	again(setup.Answers{})
 	playing, end := context.WithCancel(ctx)
 	played := make(chan error, 1)
-	partner := testnet.Partner{Dir: t.TempDir(), Public: filepath.Join(home, setup.PublicDir), Tell: t.Logf}
+	partner := partner.Partner{Dir: t.TempDir(), Public: filepath.Join(home, setup.PublicDir), Tell: t.Logf}
 	go func() { played <- partner.Run(playing) }() // awaited below
 	defer func() {
 		end()

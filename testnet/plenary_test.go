@@ -18,7 +18,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -29,7 +28,7 @@ var plenaryParties = flag.Int("plenary.parties", 0, "parties that answer the que
 
 // plenary is a network whose officers use the real programs.
 type plenary struct {
-	*testnet.Network
+	*network.Network
 	t   *testing.T
 	bin string
 }
@@ -41,7 +40,7 @@ func newPlenary(t *testing.T, parties int, suite uint64) *plenary {
 	}
 	terms, _ := hotline.Profile("standard")
 	var err error
-	p.Network, err = testnet.New(testnet.Options{Dir: t.TempDir(), Parties: parties, Nodes: 1, Terms: terms,
+	p.Network, err = network.New(network.Options{Dir: t.TempDir(), Parties: parties, Nodes: 1, Terms: terms,
 		Suite: suite, Territory: []string{"198.51.100.0/24"}})
 	p.must(err)
 	t.Cleanup(func() { p.must(p.Close()) })

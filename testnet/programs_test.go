@@ -16,7 +16,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -24,7 +23,7 @@ import (
 
 // team is a network of daemons, with the hotline command and a reader's key at XB.
 type team struct {
-	xa, xb  *testnet.Party
+	xa, xb  *network.Party
 	program string // the path of the hotline command
 	reader  string // the reader's home
 }
@@ -35,7 +34,7 @@ func TestResponseTeam(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "builds and runs whole daemons, and Request Tracker")
 	terms, _ := hotline.Profile("standard")
-	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: terms, Suite: hotline.Suite3,
+	w, err := network.New(network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: terms, Suite: hotline.Suite3,
 		Reader: hotline.ReaderRed})
 	check(t, err)
 	t.Cleanup(func() {
@@ -53,7 +52,7 @@ func TestResponseTeam(t *testing.T) {
 	t.Run("the program of the guide", x.checkGuide)
 	t.Run("Request Tracker keeps one ticket for each case", x.checkRequestTracker)
 	t.Run("a reader does not acknowledge", func(t *testing.T) {
-		text, err := sayJointly(t.Context(), x.xa.Officer("O1"), testnet.Letter{Kind: hotline.KindText,
+		text, err := sayJointly(t.Context(), x.xa.Officer("O1"), network.Letter{Kind: hotline.KindText,
 			Precedence: hotline.Routine, To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "for a person"}})
 		check(t, err)
 		x.awaitAtXB(t, text.ID)
@@ -95,7 +94,7 @@ func check(t *testing.T, err error) {
 
 // sayJointly signs a letter, with its second officer if it has one, and submits it until the group
 // has decided.
-func sayJointly(ctx context.Context, o *testnet.Officer, l testnet.Letter) (*hotline.Statement, error) {
+func sayJointly(ctx context.Context, o *network.Officer, l network.Letter) (*hotline.Statement, error) {
 	st, err := o.Sign(l)
 	if err == nil && l.With != nil {
 		st, err = network.Countersign(st.Raw, l.With)

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 var (
@@ -31,7 +31,7 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 	t.Parallel() // mostly waits for timeouts
 	long.Test(t, "builds and runs whole daemons")
 	terms, _ := hotline.Profile("standard")
-	options, program := testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: terms, Relay: true}, *staleDesk
+	options, program := network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: terms, Relay: true}, *staleDesk
 	if *staleNode != "" {
 		options.Program = []string{*staleNode, "node"}
 	}
@@ -39,13 +39,13 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 		program = filepath.Join(t.TempDir(), "hotline")
 		check(t, builds.Programs(t.Context(), filepath.Dir(program), "hotline"))
 	}
-	w, err := testnet.New(options)
+	w, err := network.New(options)
 	check(t, err)
 	t.Cleanup(func() { check(t, w.Close()) })
 	check(t, w.Start(t.Context()))
 	check(t, w.Ready(t.Context()))
 	xb, dir := w.Party("XB"), t.TempDir()
-	cutOff := func(n *testnet.Node) {
+	cutOff := func(n *network.Node) {
 		for _, other := range xb.Nodes {
 			w.Cut(n, other)
 			w.Cut(other, n)
@@ -72,7 +72,7 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 	cutOff(xb.Nodes[0]) // commands try it first
 	_, err = xb.Leader(t.Context(), xb.Nodes[0])
 	check(t, err)
-	flash, _, err := w.Party("XA").Officer("L1").Say(t.Context(), testnet.Letter{Kind: hotline.KindText,
+	flash, _, err := w.Party("XA").Officer("L1").Say(t.Context(), network.Letter{Kind: hotline.KindText,
 		Precedence: hotline.Flash, To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "Power stations are attacked."}})
 	check(t, err)
 	var index uint64

@@ -15,15 +15,17 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/bench"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/story"
 	"example.org/hotline/testnet/xarftest"
 )
 
 // TestMain lets the test's own executable run as a node, or as a network that a test kills.
 func TestMain(m *testing.M) {
-	roles := map[string]func(string) error{"node": testnet.RunNode, testnet.EchoRole: testnet.RunEcho,
-		testnet.BareRole: testnet.RunBare, hold: holdNetwork}
+	roles := map[string]func(string) error{"node": network.RunNode, bench.EchoRole: bench.RunEcho,
+		bench.BareRole: bench.RunBare, hold: holdNetwork}
 	if len(os.Args) == 3 && roles[os.Args[1]] != nil {
 		if err := roles[os.Args[1]](os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -35,11 +37,11 @@ func TestMain(m *testing.M) {
 }
 
 // up returns a running network that is ready.
-func up(t *testing.T, parties, nodes int) *testnet.Network {
+func up(t *testing.T, parties, nodes int) *network.Network {
 	t.Helper()
-	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: parties, Nodes: nodes,
-		Terms: testnet.DemoTerms(), Suite: hotline.MaxSuite,
-		Territory: slices.Concat(testnet.SampleTerritory, testnet.FeedTerritory), Sensor: true})
+	w, err := network.New(network.Options{Dir: t.TempDir(), Parties: parties, Nodes: nodes,
+		Terms: network.DemoTerms(), Suite: hotline.MaxSuite,
+		Territory: slices.Concat(network.SampleTerritory, network.FeedTerritory), Sensor: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,10 +63,10 @@ func up(t *testing.T, parties, nodes int) *testnet.Network {
 }
 
 // run plays the story and returns the report, decoded from its JSON.
-func run(t *testing.T, w *testnet.Network, detections string) *report {
+func run(t *testing.T, w *network.Network, detections string) *report {
 	t.Helper()
 	told := 0
-	r, err := w.Run(t.Context(), testnet.Story{Detections: detections, Begin: time.Now(), Tell: func(testnet.Step) { told++ }})
+	r, err := story.Run(t.Context(), w, story.Story{Detections: detections, Begin: time.Now(), Tell: func(story.Step) { told++ }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +195,7 @@ func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 
 // checkAbuseReport fails unless the party's report is valid XARF, has source, port and time of the
 // first line of XB's sensor, and does not name the victim.
-func checkAbuseReport(t *testing.T, w *testnet.Network, r *report, party string) {
+func checkAbuseReport(t *testing.T, w *network.Network, r *report, party string) {
 	text, errText := os.ReadFile(r.AbuseReport)
 	feed, errFeed := os.ReadFile(w.Feed())
 	var line struct {
@@ -320,8 +322,8 @@ func TestRecordedFeedLeadsToItsConclusions(t *testing.T) {
 
 // checkPractice defends what a newcomer finds after the story: hits at XA, one FLASH at XB with
 // minutes to acknowledge it, a log with a flood from each other party, a notice and a question.
-func checkPractice(t *testing.T, w *testnet.Network) {
-	if err := w.PrepareOfficerTraining(t.Context(), time.Now(), nil); err != nil {
+func checkPractice(t *testing.T, w *network.Network) {
+	if err := story.PrepareOfficerTraining(t.Context(), w, time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
 	if v, err := w.Party("XA").Officer("O1").Status(t.Context()); err != nil || v.Triage < 3 {

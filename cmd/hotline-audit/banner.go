@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -31,22 +32,22 @@ type checkResult struct {
 	pinned   bool
 	reworded bool // a text or a count that came with a dossier is not verified
 	// inclusion is the verified proof of one statement, if that is what was checked.
-	inclusion *audit.Inclusion
+	inclusion *judge.Inclusion
 }
 
 // lacksExport reports whether something that was given holds no export. It may be genuine all the
 // same, such as the proof of one statement.
 func (r checkResult) lacksExport() bool {
-	return errors.Is(r.err, audit.ErrUnusable) && hotline.CodeOf(r.err) == hotline.CodeNotFound
+	return errors.Is(r.err, export.ErrUnusable) && hotline.CodeOf(r.err) == hotline.CodeNotFound
 }
 
 // codes returns what is wrong, the gravest first, or else what holds. Under keys that may be
 // anybody's, not even a broken rule is proven.
 func (r checkResult) codes() (list []string) {
 	switch {
-	case errors.Is(r.err, audit.ErrUnusable) && hotline.CodeOf(r.err) == hotline.CodeConvention:
+	case errors.Is(r.err, export.ErrUnusable) && hotline.CodeOf(r.err) == hotline.CodeConvention:
 		return []string{"foreign"}
-	case errors.Is(r.err, audit.ErrUnusable) && !r.lacksExport():
+	case errors.Is(r.err, export.ErrUnusable) && !r.lacksExport():
 		return []string{"refused"}
 	case r.err != nil:
 		return []string{"unchecked"}
@@ -54,7 +55,7 @@ func (r checkResult) codes() (list []string) {
 	if !r.pinned {
 		list = append(list, "unproven")
 	}
-	if r.exit == audit.ExitProtocol {
+	if r.exit == judge.ExitProtocol {
 		list = append(list, "broken")
 	}
 	if r.reworded {

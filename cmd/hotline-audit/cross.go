@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/internal/tty"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 func newCrossCmd(code *int) *cobra.Command {
@@ -21,14 +22,14 @@ func newCrossCmd(code *int) *cobra.Command {
 			"a tender or a receipt names a place in the log of its signer. An entry beyond the end of an export is\n" +
 			"not yet shown, an entry that an export hides is not shown, and without a signature nothing is proven.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *judge.Report) error {
 				if len(r.Logs) < 2 && len(dirs) < 2 {
 					return errors.New("cross compares two sides: give the export of the other side too")
 				}
 				if asJSON {
-					return r.WriteCrossJSON(out)
+					return render.WriteCrossCheckJSON(r, out)
 				}
-				return r.WriteCross(out, audit.Text{Colour: tty.TakesColour(out)})
+				return render.WriteCrossCheck(r, out, render.TextOptions{Colour: tty.TakesColour(out)})
 			})
 		},
 	}

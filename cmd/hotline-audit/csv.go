@@ -8,7 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 func newCSVCmd(code *int) *cobra.Command {
@@ -21,13 +22,13 @@ func newCSVCmd(code *int) *cobra.Command {
 			"Times are UTC, RFC 3339; an empty cell means that the material does not show the value. A cell that a spreadsheet would take\n" +
 			"for a formula begins with an apostrophe.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			if !slices.Contains(audit.Tables, what) {
-				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(audit.Tables, ", "))
+			if !slices.Contains(render.Tables, what) {
+				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(render.Tables, ", "))
 			}
 			return in.withAuditReport(cmd, dirs, code,
-				func(out io.Writer, r *audit.Report) error { return r.WriteCSV(out, what) })
+				func(out io.Writer, r *judge.Report) error { return render.WriteCSV(r, out, what) })
 		},
 	}
-	c.Flags().StringVar(&what, "what", audit.Tables[0], "which table: "+strings.Join(audit.Tables, ", "))
+	c.Flags().StringVar(&what, "what", render.Tables[0], "which table: "+strings.Join(render.Tables, ", "))
 	return in.overExports(c)
 }

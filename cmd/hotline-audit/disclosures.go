@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 )
 
 // disclosures holds the files given with --disclose. A folder expands to the disclosed bodies in
@@ -69,14 +69,14 @@ func checkDisclosure(name string) error {
 		return err
 	case info.IsDir():
 		return errors.New("a folder; give it with a --disclose of its own")
-	case !info.Mode().IsRegular() || info.Size() > audit.MaxDisclosure:
+	case !info.Mode().IsRegular() || info.Size() > export.MaxDisclosure:
 		return errors.New("no disclosed statement")
 	}
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return err
 	}
-	_, _, _, err = audit.ParseDisclosure(data)
+	_, _, _, err = export.ParseDisclosure(data)
 	return err
 }
 
@@ -130,7 +130,7 @@ func writeLabel(w io.Writer, files []string) error {
 		if err != nil {
 			return err
 		}
-		_, st, _, err := audit.ParseDisclosure(data)
+		_, st, _, err := export.ParseDisclosure(data)
 		if err != nil {
 			return err
 		}

@@ -9,7 +9,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -26,7 +28,7 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			files[name] = audit.Disclose(st.Raw, blind[:], body).Encode()
+			files[name] = export.Disclose(st.Raw, blind[:], body).Encode()
 			return st
 		}
 		st := disclose("body.txt", hotlinetest.Epoch)
@@ -45,7 +47,7 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 	readFolder := func(args ...string) string {
 		t.Helper()
 		code, stdout, stderr := runCommand(append(args, dir, "--disclose", "given")...)
-		if code == audit.ExitUnusable || strings.Contains(stderr, "body.txt") {
+		if code == judge.ExitUnusable || strings.Contains(stderr, "body.txt") {
 			t.Fatalf("%v: exit %d: %s", args, code, stderr)
 		}
 		for _, skipped := range []string{"notes.txt", "older", "stray"} {
@@ -59,7 +61,7 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 	if readFolder("report", "--html", "-") != byName {
 		t.Error("the folder gives another report than its file")
 	}
-	var sum audit.Dossier
+	var sum dossier.Dossier
 	if err := json.Unmarshal([]byte(readFolder("dossier", id, "--out", "d", "--json")), &sum); err != nil || sum.Disclosed != 1 {
 		t.Errorf("%+v, %v", sum, err)
 	}
@@ -72,7 +74,7 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 		}
 	}
 	for want, more := range [][]string{{"--out", "none"}, {"--out", "one", "--disclose", filepath.Join("given", "Q.json.off")}} {
-		var sum audit.Dossier
+		var sum dossier.Dossier
 		_, stdout, stderr := runCommand(append([]string{"dossier", id, dir, "--json", "--disclose", "given"}, more...)...)
 		if err := json.Unmarshal([]byte(stdout), &sum); err != nil || sum.Disclosed != want {
 			t.Errorf("%v: %d bodies are disclosed: %v", more, sum.Disclosed, err)
@@ -85,7 +87,7 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"given", filepath.Join("given", "stray"), filepath.Join("given", "older")} {
-		if code, _, _ := runCommand("report", dir, "--disclose", path); code != audit.ExitUnusable {
+		if code, _, _ := runCommand("report", dir, "--disclose", path); code != judge.ExitUnusable {
 			t.Errorf("--disclose %s: exit %d", path, code)
 		}
 	}

@@ -13,7 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 )
@@ -75,7 +78,7 @@ func (r *dossierFlags) unpackAndRun(cmd *cobra.Command, args []string, code *int
 	if info, err := os.Stat(r.check); err != nil || info.IsDir() {
 		return r.runAndPrint(cmd, args, code, r.check)
 	}
-	return r.withGathered(cmd, []string{r.check}, func(packed *audit.Gathered) error {
+	return r.withGathered(cmd, []string{r.check}, func(packed *export.Gathered) error {
 		// A dossier keeps its exports two folders down.
 		dir := filepath.Dir(filepath.Dir(packed.Dirs[0]))
 		if !strings.HasPrefix(packed.Rename(dir), r.check) ||
@@ -105,16 +108,16 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 
 	r.textsDiffer = sum.Reworded != "" || sum.Outdated || sum.OutdatedVerdicts
 	if *code = sum.Exit; r.textsDiffer && r.html == "" {
-		*code = audit.ExitReworded
+		*code = judge.ExitReworded
 	}
 	r.check, sum.Beside = shown, len(r.beside)
 	return r.printSummary(cmd.OutOrStdout(), sum)
 }
 
-func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, error) {
+func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*dossier.Dossier, error) {
 	showProgress, hideProgress := newProgressBar(cmd.ErrOrStderr())
 	defer hideProgress()
-	opt := audit.Options{Workers: r.workers, TempDir: r.temp, Progress: showProgress, OwnProgram: r.ownProgram}
+	opt := judge.Options{Workers: r.workers, TempDir: r.temp, Progress: showProgress, OwnProgram: r.ownProgram}
 	var err error
 	if opt.Convention, err = parseConventionID(r.pin); err != nil {
 		return nil, err
@@ -134,7 +137,7 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 			return nil, fmt.Errorf("--check takes a dossier and nothing else but --convention, --html, --lang, --json, --temp, " +
 				"--own-program, --witness and --workers")
 		}
-		return audit.CheckDossier(cmd.Context(), r.check, opt)
+		return dossier.Check(cmd.Context(), r.check, opt)
 	}
 	if len(args) < 2 || r.out == "" {
 		return nil, fmt.Errorf("give a case, --out DIR and at least one export, or --check DIR")
@@ -144,8 +147,8 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 	}
 	opt.DespiteAddresses, opt.SkipDisclosure = r.despite, r.disclosed.skip
 	r.disclosed.dropKeptBack()
-	var sum *audit.Dossier
-	err = r.withExports(cmd, args[1:], func(exports *audit.Gathered) error {
+	var sum *dossier.Dossier
+	err = r.withExports(cmd, args[1:], func(exports *export.Gathered) error {
 		defer hideProgress() // before the skipped disclosures are named
 		if len(exports.Forks) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "LEFT OUT: proofs of forks, such as %.200q. One can name a statement of a third party, "+
@@ -153,9 +156,9 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 				exports.Rename(exports.Forks[0]))
 		}
 		opt.Forks = exports.Forks
-		id, err := audit.FindCase(exports.Dirs, args[0])
+		id, err := export.FindCase(exports.Dirs, args[0])
 		if err == nil {
-			sum, err = audit.WriteDossier(cmd.Context(), r.out, id, exports.Dirs, r.disclosed.files, opt)
+			sum, err = dossier.Write(cmd.Context(), r.out, id, exports.Dirs, r.disclosed.files, opt)
 		}
 		if err == nil {
 			hideProgress()
@@ -173,7 +176,7 @@ const maxLinkedCases = 20
 // forwarded. The dossier itself must not name them: its readers may not learn who the first victim
 // is.
 func (r *dossierFlags) nameLinkedCases(w io.Writer, dirs []string, id hotline.CaseID, given []string) {
-	linked, err := audit.LinkedCases(dirs, id)
+	linked, err := export.LinkedCases(dirs, id)
 	if err != nil {
 		fmt.Fprintf(w, "NOT SEARCHED: whether a request of this case was forwarded: %v\n", err)
 	}
@@ -230,20 +233,20 @@ func (r *dossierFlags) writeVerifiedPage(cmd *cobra.Command) error {
 	if r.html == "" {
 		return nil
 	}
-	exports, bodies, err := audit.Inputs([]string{r.check})
+	exports, bodies, err := export.ExpandDossiers([]string{r.check})
 	if err != nil {
 		return err
 	}
 	language, _ := codebook.ParseLanguage(r.lang) // run has checked it
-	return r.withAuditReport(cmd, exports, new(int), func(out io.Writer, report *audit.Report) error {
-		if err := report.Disclose(exports, bodies); err != nil {
+	return r.withAuditReport(cmd, exports, new(int), func(out io.Writer, report *judge.Report) error {
+		if err := report.AddDisclosedBodies(exports, bodies); err != nil {
 			return err
 		}
-		return writeOutput(out, r.html, func(w io.Writer) error { return report.WritePage(w, language) })
+		return writeOutput(out, r.html, func(w io.Writer) error { return render.WriteHTMLReport(report, w, language) })
 	})
 }
 
-func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
+func (r *dossierFlags) printSummary(w io.Writer, sum *dossier.Dossier) error {
 	if r.asJSON {
 		return json.NewEncoder(w).Encode(sum)
 	}
@@ -267,7 +270,7 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 		fmt.Fprintf(&b, "NOT VERIFIED: the words of %s.\nThis program writes them otherwise. Another version may have written them, "+
 			"or somebody has changed them: do not rely on them,\nnot even where they quote a statement.\n"+
 			"The rest of %s follows from its exports and bodies: it shows",
-			cmp.Or(sum.Reworded, audit.FileQuestions), r.check)
+			cmp.Or(sum.Reworded, export.FileQuestions), r.check)
 	default:
 		b.WriteString(r.check + " is whole and follows from its exports and bodies: it shows")
 	}
@@ -281,8 +284,8 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 }
 
 // remarks returns the limits of the result, and then which page to read.
-func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
-	if sum.Exit == audit.ExitProtocol {
+func (r *dossierFlags) remarks(sum *dossier.Dossier) (lines []string) {
+	if sum.Exit == judge.ExitProtocol {
 		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, or two clocks differed, so a statement or a time\n"+
 			"in them may not be genuine: the page says which.")
 	}

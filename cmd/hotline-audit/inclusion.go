@@ -11,7 +11,9 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
 )
@@ -25,7 +27,7 @@ type inclusionFlags struct {
 
 // checkedInclusion is a verified proof, with the convention under which it holds.
 type checkedInclusion struct {
-	*audit.Inclusion
+	*judge.Inclusion
 	Convention string `json:"convention"`
 	Pinned     bool   `json:"pinned"` // whether the reader gave the convention's id
 }
@@ -67,7 +69,7 @@ func (o *inclusionFlags) print(w io.Writer, x *checkedInclusion) error {
 	if o.json {
 		return json.NewEncoder(w).Encode(x)
 	}
-	if err := x.WriteText(w); err != nil || x.Pinned {
+	if err := render.WriteInclusion(x.Inclusion, w); err != nil || x.Pinned {
 		return err
 	}
 	_, err := fmt.Fprintln(w, notProven+"These documents claim\n  "+x.Convention)
@@ -85,7 +87,7 @@ func (o *inclusionFlags) verifyProofFile(file string) (*checkedInclusion, error)
 	var leaf hotline.ID
 	var entry []byte
 	if o.leaf != "" {
-		if leaf, err = audit.ParseID(o.leaf); err != nil {
+		if leaf, err = export.ParseID(o.leaf); err != nil {
 			return nil, fmt.Errorf("--leaf: %w", err)
 		}
 	} else if entry, err = chain.ReadFile(o.entry, hotline.MaxEntry); err != nil {
@@ -102,7 +104,7 @@ func (o *inclusionFlags) verifyProofFile(file string) (*checkedInclusion, error)
 	case err != nil:
 		return nil, markUnusable(err)
 	}
-	x, err := audit.CheckInclusionWithWitnesses(proof, entry, leaf, docs.Convention(), docs.AllDirectories(), o.witnesses)
+	x, err := judge.CheckInclusion(proof, entry, leaf, docs.Convention(), docs.AllDirectories(), o.witnesses)
 	switch {
 	case lacksDirectory(err):
 		return nil, fmt.Errorf("%s: %w", file, err)
@@ -119,21 +121,21 @@ func lacksDirectory(err error) bool {
 
 // markUnusable makes the banner blame the files for err, and keeps its text.
 func markUnusable(err error) error {
-	return renamedError{errors.Join(err, audit.ErrUnusable), err.Error()}
+	return renamedError{errors.Join(err, export.ErrUnusable), err.Error()}
 }
 
 // independentWitnesses returns the independent parties and outside witnesses that have cosigned.
-func independentWitnesses(x *audit.Inclusion) (list []audit.OutsideWitness) {
+func independentWitnesses(x *judge.Inclusion) (list []judge.OutsideWitness) {
 	for _, w := range x.Witnesses {
 		if w.Independent {
-			list = append(list, audit.OutsideWitness{Name: string(w.Party), Seconds: w.Seconds})
+			list = append(list, judge.OutsideWitness{Name: string(w.Party), Seconds: w.Seconds})
 		}
 	}
 	return append(list, x.Outside...)
 }
 
 // describeInclusion returns the banner's sentences on what was logged, and who confirms it.
-func describeInclusion(book *codebook.Book, x *audit.Inclusion) (list []string) {
+func describeInclusion(book *codebook.Book, x *judge.Inclusion) (list []string) {
 	format := func(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
 	if s := x.Statement; s != nil {
 		kind := book.Word("kind", s.Kind)

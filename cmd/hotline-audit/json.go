@@ -7,7 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 )
 
 func newJSONCmd(code *int) *cobra.Command {
@@ -21,8 +23,8 @@ func newJSONCmd(code *int) *cobra.Command {
 	})
 }
 
-func writeFullJSON(out io.Writer, r *audit.Report) error {
-	figures, err := r.Statistics()
+func writeFullJSON(out io.Writer, r *judge.Report) error {
+	figures, err := tally.NewStatistics(r)
 	if err != nil {
 		return err
 	}
@@ -31,12 +33,12 @@ func writeFullJSON(out io.Writer, r *audit.Report) error {
 		name  string
 		write func(io.Writer) error
 	}{
-		{"replay", r.WriteJSON},
+		{"replay", func(w io.Writer) error { return render.WriteJSON(r, w) }},
 		{"verdicts", func(w io.Writer) error {
-			return r.WriteVerdictsJSON(w, func(*audit.Verdict) bool { return true })
+			return render.WriteVerdictsJSON(r, w, func(*judge.Verdict) bool { return true })
 		}},
-		{"cross", r.WriteCrossJSON},
-		{"stats", figures.WriteJSON},
+		{"cross", func(w io.Writer) error { return render.WriteCrossCheckJSON(r, w) }},
+		{"stats", func(w io.Writer) error { return render.WriteCountsJSON(figures, w) }},
 	} {
 		// Write errors are ignored here, because the final Flush reports them.
 		fmt.Fprintf(w, "%s%q: ", map[bool]string{true: "{\n", false: ","}[i == 0], part.name)

@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 )
 
 // auditFlags holds the flags that all commands over exports share.
@@ -36,7 +37,7 @@ func (in *auditFlags) overExports(c *cobra.Command) *cobra.Command {
 }
 
 // runAudit returns the RunE of a command that only writes the report.
-func (in *auditFlags) runAudit(code *int, write func(io.Writer, *audit.Report) error) func(*cobra.Command, []string) error {
+func (in *auditFlags) runAudit(code *int, write func(io.Writer, *judge.Report) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, paths []string) error { return in.withAuditReport(cmd, paths, code, write) }
 }
 
@@ -84,7 +85,7 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 		return id, errors.New("--convention: replace ID by the 64 hexadecimal digits that the states have published")
 	}
 	// People copy the id from print, where it may be in groups or in capitals.
-	if id, err = audit.ParseID(strings.ToLower(strings.Join(strings.Fields(text), ""))); err == nil && id.IsZero() {
+	if id, err = export.ParseID(strings.ToLower(strings.Join(strings.Fields(text), ""))); err == nil && id.IsZero() {
 		err = errors.New("this is the id of no convention: give the one that you know from elsewhere")
 	}
 	if err != nil {
@@ -96,8 +97,8 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 // withExports calls use with the directories of the exports in paths, which may be archives or
 // parent folders. It names the skipped files on standard error, because the result must not depend
 // on what lies beside the exports.
-func (in *auditFlags) withExports(cmd *cobra.Command, paths []string, use func(*audit.Gathered) error) error {
-	return in.withGathered(cmd, paths, func(exports *audit.Gathered) error {
+func (in *auditFlags) withExports(cmd *cobra.Command, paths []string, use func(*export.Gathered) error) error {
+	return in.withGathered(cmd, paths, func(exports *export.Gathered) error {
 		writeSkipped(cmd.ErrOrStderr(), exports)
 		if err := use(exports); err != nil {
 			return err
@@ -110,7 +111,7 @@ func (in *auditFlags) withExports(cmd *cobra.Command, paths []string, use func(*
 // maxNamedSkipped limits the skipped files that are named.
 const maxNamedSkipped = 20
 
-func writeSkipped(w io.Writer, exports *audit.Gathered) {
+func writeSkipped(w io.Writer, exports *export.Gathered) {
 	if len(exports.Skipped) == 0 {
 		return
 	}
@@ -130,8 +131,8 @@ func writeSkipped(w io.Writer, exports *audit.Gathered) {
 }
 
 // withGathered is withExports for a caller that reports the skipped files itself.
-func (in *auditFlags) withGathered(cmd *cobra.Command, paths []string, use func(*audit.Gathered) error) error {
-	exports, err := audit.Gather(cmd.Context(), paths, in.temp)
+func (in *auditFlags) withGathered(cmd *cobra.Command, paths []string, use func(*export.Gathered) error) error {
+	exports, err := export.Gather(cmd.Context(), paths, in.temp)
 	if err != nil {
 		return err
 	}
@@ -153,15 +154,15 @@ func (e renamedError) Unwrap() error { return e.error }
 // withAuditReport audits the exports in paths together, sets the exit code, and calls write with
 // the standard output and the report.
 func (in *auditFlags) withAuditReport(cmd *cobra.Command, paths []string, exitCode *int,
-	write func(io.Writer, *audit.Report) error) error {
-	return in.withExports(cmd, paths, func(exports *audit.Gathered) error {
+	write func(io.Writer, *judge.Report) error) error {
+	return in.withExports(cmd, paths, func(exports *export.Gathered) error {
 		return in.audit(cmd, exports, exitCode, write)
 	})
 }
 
-func (in *auditFlags) audit(cmd *cobra.Command, exports *audit.Gathered, exitCode *int,
-	write func(io.Writer, *audit.Report) error) error {
-	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses,
+func (in *auditFlags) audit(cmd *cobra.Command, exports *export.Gathered, exitCode *int,
+	write func(io.Writer, *judge.Report) error) error {
+	opt := judge.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses,
 		OwnProgram: in.ownProgram, Forks: exports.Forks, SkipDisclosure: in.disclosed.skip}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {
@@ -172,7 +173,7 @@ func (in *auditFlags) audit(cmd *cobra.Command, exports *audit.Gathered, exitCod
 	}
 	showProgress, hideProgress := newProgressBar(cmd.ErrOrStderr())
 	opt.Progress = showProgress
-	report, err := audit.Replay(cmd.Context(), exports.Dirs, opt)
+	report, err := judge.Replay(cmd.Context(), exports.Dirs, opt)
 	hideProgress()
 	if err != nil {
 		return err

@@ -20,13 +20,15 @@ import (
 	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	audit.TuneMemory() // process-wide memory settings are safe: this process only audits
+	judge.TuneMemory() // process-wide memory settings are safe: this process only audits
 	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
@@ -34,14 +36,14 @@ func main() {
 
 // run runs the command line and returns the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	code := audit.ExitClean
+	code := judge.ExitClean
 	root := newRootCmd(&code)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	if cmd, err := root.ExecuteContextC(ctx); err != nil {
 		fmt.Fprint(stderr, hotline.ErrorLine("hotline-audit", help.WithSuggestion(err, cmd, args)))
-		return audit.ExitUnusable
+		return judge.ExitUnusable
 	}
 	return code
 }
@@ -62,7 +64,7 @@ func newRootCmd(code *int) *cobra.Command {
 		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), manual.Command("1"))
 	addHelp(root)
 	help.CompleteFlags(root, map[string][]string{"lang": hotline.Strings(codebook.Languages),
-		"what": audit.Tables, "withhold": {"observations", "text", "both"}})
+		"what": render.Tables, "withhold": {"observations", "text", "both"}})
 	return root
 }
 
@@ -73,11 +75,11 @@ func newReplayCmd(code *int) *cobra.Command {
 		Use:   "replay DIR...",
 		Short: "audit the exports in these directories together",
 		Long:  "replay audits what `hotline export` wrote, full, pair or case exports, together.",
-		RunE: in.runAudit(code, func(out io.Writer, r *audit.Report) error {
+		RunE: in.runAudit(code, func(out io.Writer, r *judge.Report) error {
 			if asJSON {
-				return r.WriteJSON(out)
+				return render.WriteJSON(r, out)
 			}
-			return r.WriteText(out, audit.Text{All: all, Colour: tty.TakesColour(out)})
+			return render.WriteReport(r, out, render.TextOptions{All: all, Colour: tty.TakesColour(out)})
 		}),
 	}
 	f := c.Flags()
@@ -109,7 +111,7 @@ func newProgressBar(w io.Writer) (show func(done, total uint64), hide func()) {
 
 func version() string {
 	return fmt.Sprintf("hotline-audit %s, protocol %d, export format %d, %s",
-		hotline.ThisBuild(), hotline.Protocol, audit.FormatVersion, hotline.FormatSuiteList(hotline.MaxSuite))
+		hotline.ThisBuild(), hotline.Protocol, export.FormatVersion, hotline.FormatSuiteList(hotline.MaxSuite))
 }
 
 func newVersionCmd() *cobra.Command {

@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 func newProofCmd(code *int) *cobra.Command {
@@ -25,11 +26,11 @@ func newProofCmd(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			proofs := []*audit.ForkProof{}
+			proofs := []*judge.ForkProof{}
 			for _, name := range files {
-				p, err := audit.ReadForkProof(name, id)
+				p, err := judge.ReadForkProof(name, id)
 				if err != nil {
-					*code = audit.ExitUnusable
+					*code = judge.ExitUnusable
 					fmt.Fprint(cmd.ErrOrStderr(), hotline.ErrorLine("hotline-audit", err.Error()))
 					continue
 				}
@@ -39,7 +40,7 @@ func newProofCmd(code *int) *cobra.Command {
 				return json.NewEncoder(cmd.OutOrStdout()).Encode(map[string]any{"proofs": proofs})
 			}
 			for _, p := range proofs {
-				if err := p.WriteText(cmd.OutOrStdout()); err != nil {
+				if err := render.WriteForkProof(p, cmd.OutOrStdout()); err != nil {
 					return err
 				}
 			}

@@ -6,7 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 func newQuestionCmd(code *int) *cobra.Command {
@@ -20,20 +22,20 @@ func newQuestionCmd(code *int) *cobra.Command {
 			"bodies. --disclose takes files that `hotline show --disclose` wrote: a question or a position without one is not counted.\n" +
 			"Observations of class protocol follow the counts: they show a party that denies a position, or signed two for one place.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			exports, bodies, err := audit.Inputs(dirs)
+			exports, bodies, err := export.ExpandDossiers(dirs)
 			if err != nil {
 				return err
 			}
-			return in.withAuditReport(cmd, exports, code, func(out io.Writer, r *audit.Report) error {
+			return in.withAuditReport(cmd, exports, code, func(out io.Writer, r *judge.Report) error {
 				bodies := append(bodies, in.disclosed.files...)
-				counts, unread, err := r.Questions(bodies)
+				counts, unread, err := r.CountDisclosedQuestions(bodies)
 				if err != nil {
 					return err
 				}
 				if asJSON {
-					return audit.WriteQuestionsJSON(out, counts, unread)
+					return render.WriteQuestionsJSON(out, counts, unread)
 				}
-				return errors.Join(writeLabel(out, bodies), audit.WriteQuestions(out, counts, unread), r.WriteProtocol(out))
+				return errors.Join(writeLabel(out, bodies), render.WriteQuestions(out, counts, unread), render.WriteProtocolObservations(r, out))
 			})
 		},
 	}

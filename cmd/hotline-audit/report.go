@@ -13,7 +13,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -63,32 +65,32 @@ func (in *reportFlags) run(cmd *cobra.Command, paths []string, code *int) (err e
 	if !ok {
 		return fmt.Errorf("--lang: %q is not one of %s", in.lang, languageList())
 	}
-	var selection audit.Selection
+	var selection judge.Selection
 	if selection.From, selection.Until, err = parsePeriod(in.from, in.to); err != nil {
 		return err
 	}
-	return in.withExports(cmd, paths, func(exports *audit.Gathered) error {
+	return in.withExports(cmd, paths, func(exports *export.Gathered) error {
 		if in.inCase != "" {
-			id, err := audit.FindCase(exports.Dirs, in.inCase)
+			id, err := export.FindCase(exports.Dirs, in.inCase)
 			if err != nil {
 				return fmt.Errorf("--case: %w", err)
 			}
 			selection.Case = id.Key()
 		}
-		return in.audit(cmd, exports, code, func(out io.Writer, whole *audit.Report) error {
-			if err := whole.Disclose(exports.Dirs, in.disclosed.files); err != nil {
+		return in.audit(cmd, exports, code, func(out io.Writer, whole *judge.Report) error {
+			if err := whole.AddDisclosedBodies(exports.Dirs, in.disclosed.files); err != nil {
 				return err
 			}
-			r, err := whole.Select(selection)
+			r, err := whole.Selected(selection)
 			switch {
 			case err != nil:
 				return err
 			case in.terms:
-				return r.WriteTerms(out, language)
+				return render.WriteTerms(r, out, language)
 			case in.html == "":
-				return r.WriteConclusion(out, language)
+				return render.WriteConclusion(r, out, language)
 			}
-			return writeOutput(out, in.html, func(w io.Writer) error { return r.WritePage(w, language) })
+			return writeOutput(out, in.html, func(w io.Writer) error { return render.WriteHTMLReport(r, w, language) })
 		})
 	})
 }

@@ -12,7 +12,9 @@ import (
 
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 )
@@ -52,8 +54,8 @@ func newReviewCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languageList())
 			}
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
-				s, err := r.Review(articles, from, until)
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *judge.Report) error {
+				s, err := tally.NewReview(r, articles, from, until)
 				if err != nil {
 					return err
 				}
@@ -77,7 +79,7 @@ func newReviewCmd(code *int) *cobra.Command {
 // dutyNames lists the duties that an article can demand.
 func dutyNames() string {
 	var list []string
-	for _, d := range audit.ReviewDuties {
+	for _, d := range tally.ReviewDuties {
 		list = append(list, d.String())
 	}
 	return strings.Join(list, ", ")
@@ -123,9 +125,9 @@ const maxArticlesFile = 1 << 16
 
 // readConventionArticles reads the file given with --articles, which groups duties by the
 // convention's articles. Without the flag, each duty is its own article.
-func (f *reviewFlags) readConventionArticles() (dutiesByArticle []audit.Article, err error) {
+func (f *reviewFlags) readConventionArticles() (dutiesByArticle []tally.Article, err error) {
 	if f.articles == "" {
-		return audit.Articles(), nil
+		return tally.OneArticlePerDuty(), nil
 	}
 	text, err := readLimited(f.articles, maxArticlesFile)
 	if err != nil {
@@ -140,7 +142,7 @@ func (f *reviewFlags) readConventionArticles() (dutiesByArticle []audit.Article,
 
 // parseArticles parses a TOML file that groups duties into articles. A duty may be in one article
 // at most, so that nothing is counted twice.
-func parseArticles(text []byte) (list []audit.Article, err error) {
+func parseArticles(text []byte) (list []tally.Article, err error) {
 	var in struct {
 		Article []struct {
 			Name   string   `toml:"name"`
@@ -155,12 +157,12 @@ func parseArticles(text []byte) (list []audit.Article, err error) {
 		return nil, errors.New("the file has no article: begin each one with [[article]]")
 	}
 	duties, taken := map[string]hotline.Duty{}, map[string]bool{}
-	for _, d := range audit.ReviewDuties {
+	for _, d := range tally.ReviewDuties {
 		duties[d.String()] = d
 	}
 	for i, a := range in.Article {
 		path := fmt.Sprintf("article[%d]", i)
-		article := audit.Article{Name: strict.Bare(a.Name)}
+		article := tally.Article{Name: strict.Bare(a.Name)}
 		if article.Name == "" || len(a.Duties) == 0 {
 			file.Fault(path, "an article needs a name and at least one duty")
 		}
@@ -192,14 +194,14 @@ func readLimited(name string, limit int64) ([]byte, error) {
 }
 
 // writeReview prints the review in the chosen form.
-func (f *reviewFlags) writeReview(out io.Writer, s *audit.Review, language codebook.Language) error {
+func (f *reviewFlags) writeReview(out io.Writer, s *tally.Review, language codebook.Language) error {
 	switch {
 	case f.json:
-		return s.WriteJSON(out)
+		return render.WriteCountsJSON(s, out)
 	case f.csv:
-		return s.WriteCSV(out)
+		return render.WriteReviewCSV(s, out)
 	case f.html != "":
-		return writeOutput(out, f.html, func(w io.Writer) error { return s.WritePage(w, language) })
+		return writeOutput(out, f.html, func(w io.Writer) error { return render.WriteHTMLReview(s, w, language) })
 	}
-	return s.WriteText(out, audit.Text{Colour: tty.TakesColour(out)})
+	return render.WriteReview(s, out, render.TextOptions{Colour: tty.TakesColour(out)})
 }

@@ -13,7 +13,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -48,19 +49,19 @@ func TestJSONOfDutiesAndSides(t *testing.T) {
 		}
 	}
 	var duties struct {
-		audit.Report
-		Verdicts []audit.Verdict `json:"verdicts"`
+		judge.Report
+		Verdicts []judge.Verdict `json:"verdicts"`
 	}
 	decode(&duties, "verdicts", "--json", filepath.Join(story, "XA"), filepath.Join(story, "XB"))
 	if len(duties.Logs) != 2 || len(duties.Verdicts) != 9 || duties.Report.Provable.Notifications != 1 {
 		t.Errorf("%d logs, %d verdicts, %+v", len(duties.Logs), len(duties.Verdicts), duties.Report.Provable)
 	}
 	var sides struct {
-		audit.Report
-		Gaps []audit.Gap `json:"gaps"`
+		judge.Report
+		Gaps []judge.Gap `json:"gaps"`
 	}
 	decode(&sides, "cross", "--json", filepath.Join(story, "XA"), filepath.Join(story, "XB-bare"))
-	if len(sides.Exchanges) != 2 || len(sides.Gaps) == 0 || sides.Gaps[0].State != audit.LeftOut || sides.Gaps[0].Text == "" {
+	if len(sides.Exchanges) != 2 || len(sides.Gaps) == 0 || sides.Gaps[0].State != judge.LeftOut || sides.Gaps[0].Text == "" {
 		t.Errorf("%+v, %+v", sides.Exchanges, sides.Gaps)
 	}
 	var all struct{ Replay, Verdicts, Cross, Stats json.RawMessage }
@@ -154,7 +155,7 @@ func (p *party) write(dir string, entries [][]byte) {
 	}
 	head, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin(string(p.Code), 1), Size: store.Size(), Root: store.Root()}, p.Log)
 	if err == nil {
-		err = audit.WriteFull(dir, store, head, nil)
+		err = export.WriteFullExport(dir, store, head, nil)
 	}
 	if err != nil {
 		p.t.Fatal(err)
@@ -198,7 +199,7 @@ func writeStoryExports(t *testing.T, dir string) (incident hotline.CaseID) {
 	left[bare] = left[bare-1]
 	b.write(filepath.Join(dir, "XB-bare"), left)
 	for _, p := range [][2]string{{"XA", "XB"}, {"XB", "XA"}} {
-		if err := audit.WritePair(filepath.Join(dir, p[0]), filepath.Join(dir, p[0]+"-pair"), hotline.Party(p[1])); err != nil {
+		if err := export.WritePairExport(filepath.Join(dir, p[0]), filepath.Join(dir, p[0]+"-pair"), hotline.Party(p[1])); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 )
 
 // Promise: the list of skipped files counts those that it leaves out.
@@ -31,7 +31,7 @@ func TestWhichStrayFilesAreRead(t *testing.T) {
 		t.Errorf("a missing file: %v", err)
 	}
 	unread := fmt.Sprint(checkDisclosure(os.DevNull))
-	for size, isRead := range map[int]bool{0: true, audit.MaxDisclosure: true, audit.MaxDisclosure + 1: false} {
+	for size, isRead := range map[int]bool{0: true, export.MaxDisclosure: true, export.MaxDisclosure + 1: false} {
 		if err := os.WriteFile(name, make([]byte, size), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -7,14 +7,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/internal/tty"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 )
 
 func newStatsCmd(code *int) *cobra.Command {
 	var in auditFlags
 	var asJSON bool
 	var from, to string
-	var period audit.Selection
+	var period judge.Selection
 	c := &cobra.Command{
 		Use:   "stats DIR...",
 		Short: "figures without content, fit for publication",
@@ -24,24 +26,24 @@ func newStatsCmd(code *int) *cobra.Command {
 			"the first day and the last day of each log. Of fewer than %d duties that were done it tells the counts alone, of fewer than %d no 95th percentile.\n"+
 			"Which parties there are, and how many statements of each kind they sent, it does tell: the parties decide whether to publish that.\n\n"+
 			"--from and --to limit the figures to a period. The sizes of the logs, the observations and the exit code are those of the whole audit.",
-			audit.MinSample, audit.MinTail),
+			tally.MinSample, tally.MinTail),
 		PreRunE: func(*cobra.Command, []string) (err error) {
 			period.From, period.Until, err = parsePeriod(from, to)
 			return err
 		},
-		RunE: in.runAudit(code, func(out io.Writer, whole *audit.Report) error {
-			r, err := whole.Select(period)
+		RunE: in.runAudit(code, func(out io.Writer, whole *judge.Report) error {
+			r, err := whole.Selected(period)
 			if err != nil {
 				return err
 			}
-			s, err := r.Statistics()
+			s, err := tally.NewStatistics(r)
 			if err != nil {
 				return err
 			}
 			if asJSON {
-				return s.WriteJSON(out)
+				return render.WriteCountsJSON(s, out)
 			}
-			return s.WriteText(out, audit.Text{Colour: tty.TakesColour(out)})
+			return render.WriteStatistics(s, out, render.TextOptions{Colour: tty.TakesColour(out)})
 		}),
 	}
 	c.Flags().StringVar(&from, "from", "", "only from this day on, as 2026-01-01")

@@ -9,7 +9,8 @@ import (
 
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 // verdictFilter holds the flags that select duties.
@@ -18,7 +19,7 @@ type verdictFilter struct {
 	late          bool
 }
 
-func (c *verdictFilter) matches(v *audit.Verdict) bool {
+func (c *verdictFilter) matches(v *judge.Verdict) bool {
 	_, id, _ := strings.Cut(v.Case, "/")
 	return (strings.HasPrefix(v.Case, c.inCase) || strings.HasPrefix(id, c.inCase)) &&
 		(c.party == "" || v.Concerns(hotline.Party(c.party))) && (!c.late || v.Overdue)
@@ -39,11 +40,11 @@ func newVerdictsCmd(code *int) *cobra.Command {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
 				return fmt.Errorf("--party: %q is no code of a party", which.party)
 			}
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *judge.Report) error {
 				if asJSON {
-					return r.WriteVerdictsJSON(out, which.matches)
+					return render.WriteVerdictsJSON(r, out, which.matches)
 				}
-				return r.WriteVerdicts(out, audit.Text{All: all, Colour: tty.TakesColour(out)}, which.matches)
+				return render.WriteVerdicts(r, out, render.TextOptions{All: all, Colour: tty.TakesColour(out)}, which.matches)
 			})
 		},
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -99,12 +99,12 @@ func TestBusinessLeavesTheList(t *testing.T) {
 func TestManyNoticesHideNothing(t *testing.T) {
 	long.Test(t, "sends 1,000 statements")
 	t.Parallel()
-	d := newOpenDesk(t, func(o *testnet.Options) { o.Parties = 3 })
+	d := newOpenDesk(t, func(o *network.Options) { o.Parties = 3 })
 	d.acknowledge("XA", d.notice("XC", "198.51.100.64/28"))
 	var last *hotline.Statement
 	for n := range 1000 {
 		now := hotline.Time(time.Now().UnixMilli())
-		st, err := d.net.Party("XB").Officer("O1").Sign(testnet.Letter{Kind: hotline.KindAdvanceNotice,
+		st, err := d.net.Party("XB").Officer("O1").Sign(network.Letter{Kind: hotline.KindAdvanceNotice,
 			Precedence: hotline.Routine, To: []hotline.Party{"XA"},
 			Body: &hotline.AdvanceNotice{Activity: 1, From: now, Until: now + 3650*24*3600_000,
 				Networks: []string{"0.0.0.0/0", "::/0"}, Text: fmt.Sprint("Cover ", n)}})
@@ -137,7 +137,7 @@ func TestManyNoticesHideNothing(t *testing.T) {
 func TestBusinessKeepsItsLabel(t *testing.T) {
 	quick.Omit(t, "runs a network")
 	t.Parallel()
-	d := newOpenDesk(t, func(o *testnet.Options) { o.Reader = hotline.ReaderAmber })
+	d := newOpenDesk(t, func(o *network.Options) { o.Reader = hotline.ReaderAmber })
 	d.acknowledge("XA", d.notice("XB", "198.51.100.64/28", "--tlp", "RED"))
 	d.acknowledge("XA", d.ask("XB", "XA", "--tlp", "RED"))
 	d.acknowledge("XA", d.suspension("suspended", "--tlp", "RED"))

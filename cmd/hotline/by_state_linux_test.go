@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -40,7 +40,7 @@ func TestFloodAtATerminal(t *testing.T) {
 
 	s := newTerminalSession(t, program, xa.Officer("O1"))
 	end := s.start("inquire", "--by-state", "--observations", log)
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("When did the attack begin?", "2026-01-31 09:00\n") // after the log's end
 	s.press("Until when", "\n")
 	s.press("When did the attack begin?", "2026-01-31 03:00\n")
@@ -59,7 +59,7 @@ func TestFloodAtATerminal(t *testing.T) {
 
 	r := newTerminalSession(t, program, xa.Officer("R1"))
 	end = r.start("release")
-	r.press("passphrase: ", testnet.Passphrase+"\n")
+	r.press("passphrase: ", network.Passphrase+"\n")
 	r.press("[1] > ", "\n")
 	r.press("[y/N]", "y\n")
 	r.see("XB")

@@ -15,7 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -25,8 +25,8 @@ func TestByState(t *testing.T) {
 	quick.Omit(t, "a network for each script")
 	terms := patientTerms()
 	terms.Reply = terms.Alert
-	under := func(suite uint64) func(*testnet.Options) {
-		return func(o *testnet.Options) {
+	under := func(suite uint64) func(*network.Options) {
+		return func(o *network.Options) {
 			o.Parties, o.Suite, o.Territory, o.Sensor = 3, suite, []string{"198.51.100.0/24"}, false
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -113,7 +113,7 @@ func TestAutomaticAlertIsDisclosed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, st, says, err := audit.ParseDisclosure(text)
+	_, st, says, err := export.ParseDisclosure(text)
 	if err != nil || st.ID != assessment.ID || says.(*hotline.Assessment).Facts.Nature != 1 {
 		t.Errorf("%v, %+v", err, says)
 	}

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: what a signer is told does not depend on where they sit. The script does each act in the
@@ -55,7 +55,7 @@ func TestEveryCautionIsShownEverywhere(t *testing.T) {
 	}
 	terms := patientTerms()
 	terms.Alert[hotline.Flash-1] = 1000
-	runScenes(t, "cautions", terms, func(o *testnet.Options) {
+	runScenes(t, "cautions", terms, func(o *network.Options) {
 		o.Parties, o.Suite, o.Territory, o.Sensor = 5, hotline.Suite3, []string{"198.51.100.0/24"}, false
 		o.Members = func(m []hotline.Member) { m[3].Secretariat, m[4].Adviser = true, true }
 	})

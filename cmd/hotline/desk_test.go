@@ -19,14 +19,15 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/story"
 )
 
 // init turns the test program into the process of a node if its arguments say so.
 func init() {
 	if len(os.Args) == 3 && os.Args[1] == "node" {
-		if err := testnet.RunNode(os.Args[2]); err != nil {
+		if err := network.RunNode(os.Args[2]); err != nil {
 			os.Stderr.WriteString(err.Error() + "\n")
 			os.Exit(1)
 		}
@@ -39,9 +40,9 @@ const patience = 3 * time.Minute
 
 // scene is a running network of two parties, with the events that the scripts have received.
 type scene struct {
-	net     *testnet.Network
+	net     *network.Network
 	nodes   map[hotline.Party]*node.Node
-	watches map[string]*testnet.Watch
+	watches map[string]*network.Watch
 	ctx     context.Context // ends with the script
 	log     stream          // of all nodes
 
@@ -67,7 +68,7 @@ func TestExampleDrill(t *testing.T) {
 // Promise: at the terminal, each kind of member can do its part, and is told why it cannot do more.
 func TestMembers(t *testing.T) {
 	quick.Omit(t, "five real groups")
-	runScenes(t, "members", patientTerms(), func(o *testnet.Options) {
+	runScenes(t, "members", patientTerms(), func(o *network.Options) {
 		o.Parties, o.Suite, o.Sensor = 5, hotline.Suite3, false
 		o.Members = func(m []hotline.Member) { m[2].Secretariat, m[3].Technical, m[4].Adviser = true, true, true }
 	})
@@ -78,15 +79,15 @@ func TestMembers(t *testing.T) {
 func patientTerms() hotline.Terms {
 	hour := time.Hour.Milliseconds()
 	all := hotline.Durations{hour, hour, hour, hour}
-	t := testnet.DemoTerms()
+	t := network.DemoTerms()
 	t.Assess, t.AlertCap, t.Ratify, t.LineTest, t.LineReply = hour, hour, hour, hour, hour
 	t.Alert, t.NextPath, t.NonDelivery, t.Acknowledge = all, all, all, all
 	return t
 }
 
 // runScenes runs each script in a directory below testdata on a network of its own.
-func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*testnet.Options)) {
-	options := testnet.Options{Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite2,
+func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*network.Options)) {
+	options := network.Options{Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite2,
 		Territory: []string{"198.51.100.0/24", "2001:db8:a::/48"}, Sensor: true}
 	for _, change := range changes {
 		change(&options)
@@ -96,7 +97,7 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*t
 			options := options
 			options.Dir = filepath.Join(env.WorkDir, "net")
 			ctx, cancel := context.WithCancel(context.Background())
-			s := &scene{watches: map[string]*testnet.Watch{}, ctx: ctx}
+			s := &scene{watches: map[string]*network.Watch{}, ctx: ctx}
 			env.Values["scene"] = s
 			env.Defer(func() {
 				cancel()
@@ -119,8 +120,8 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*t
 }
 
 // start makes a network with one node for each party, and runs the nodes in this process.
-func (s *scene) start(t *testing.T, options testnet.Options) (err error) {
-	if s.net, err = testnet.New(options); err != nil {
+func (s *scene) start(t *testing.T, options network.Options) (err error) {
+	if s.net, err = network.New(options); err != nil {
 		return err
 	}
 	s.nodes = map[hotline.Party]*node.Node{}
@@ -130,7 +131,7 @@ func (s *scene) start(t *testing.T, options testnet.Options) (err error) {
 			return err
 		}
 		c.Instrument = s.instrument
-		n, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
+		n, err := node.Open(c, node.Options{Passphrase: []byte(network.Passphrase),
 			Logger: slog.New(slog.NewTextHandler(&s.log, nil)), Fatal: func(err error) { t.Error(err) }})
 		if err != nil {
 			return err
@@ -202,7 +203,7 @@ func await(ts *testscript.TestScript, _ bool, args []string) {
 // attack lets XB's sensor see an attack, and waits until XB's group has its hit.
 func attack(ts *testscript.TestScript, _ bool, _ []string) {
 	s := ts.Value("scene").(*scene)
-	ts.Check(s.net.Attack())
+	ts.Check(story.Attack(s.net))
 	s.awaitEvent(ts, "XB", "a hit waits", func(e *desk.Event) bool {
 		return e.Type == desk.EventWake && e.Office == "operator"
 	})

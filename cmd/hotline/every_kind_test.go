@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/posted"
 	"example.org/hotline/testnet/quick"
 )
@@ -33,7 +33,7 @@ type sentKind struct {
 	// notSent says why this test sends none. The row is then held only to the table of kinds.
 	notSent string
 	at      string // the receiver; XA if empty
-	change  func(*testnet.Options)
+	change  func(*network.Options)
 }
 
 var (
@@ -48,7 +48,7 @@ var sentKinds = []sentKind{
 	{kind: hotline.KindAlert, pages: true, shows: anAttack, send: func(d *openDesk) { d.alertAlone() }},
 	{kind: hotline.KindAutomaticAlert, pages: true, shows: []string{"attack", "marked case"},
 		send:   func(d *openDesk) { d.assess() },
-		change: func(o *testnet.Options) { o.Terms.Alert[hotline.Flash-1] = 1000 }},
+		change: func(o *network.Options) { o.Terms.Alert[hotline.Flash-1] = 1000 }},
 	{kind: hotline.KindRatification, shows: anAttack,
 		send: func(d *openDesk) { d.flash("XB-A1", "send", "ratification", d.alert()) }},
 	{kind: hotline.KindSupplement, pages: true, shows: anAttack,
@@ -99,7 +99,7 @@ var sentKinds = []sentKind{
 	{kind: hotline.KindQuestion, pages: true, shows: someBusiness,
 		send: func(d *openDesk) { d.ask("XB", "XA", "--precedence", "FLASH") }},
 	{kind: hotline.KindPosition, pages: true, shows: someBusiness, send: (*openDesk).vote,
-		change: func(o *testnet.Options) { o.Suite, o.Members = hotline.Suite2, nil }},
+		change: func(o *network.Options) { o.Suite, o.Members = hotline.Suite2, nil }},
 	{kind: hotline.KindQuietPosition, shows: someBusiness, send: (*openDesk).vote},
 	{kind: hotline.KindTally, notSent: "it needs more than 24 parties"},
 	{kind: hotline.KindAdmission, at: "XC", pages: true, shows: someBusiness,
@@ -126,7 +126,7 @@ var sentKinds = []sentKind{
 		d.run("XB-L1", "contacts", "send")
 	}},
 	{kind: hotline.KindNetworks, send: func(d *openDesk) { d.run("XA-O1", "networks", "send") }, at: "XB",
-		change: func(o *testnet.Options) { o.Territory = []string{"198.51.100.0/24"} }},
+		change: func(o *network.Options) { o.Territory = []string{"198.51.100.0/24"} }},
 	{kind: hotline.KindPicture, send: func(d *openDesk) { d.run("XB-R1", "picture", "send") }},
 
 	{kind: hotline.KindWatchTest, pages: true, notSent: byNodes},
@@ -139,7 +139,7 @@ var sentKinds = []sentKind{
 	{kind: hotline.KindUnreadable, notSent: byNodes},
 }
 
-func lateAtOnce(o *testnet.Options) { o.Terms.Acknowledge[hotline.Routine-1] = 1000 }
+func lateAtOnce(o *network.Options) { o.Terms.Acknowledge[hotline.Routine-1] = 1000 }
 
 // Promise: for each kind that one party can send to another, it is written down whether it pages,
 // and what the list shows after the acknowledgement.
@@ -167,7 +167,7 @@ func TestEveryKindPagesOrNotAndIsListedOrNot(t *testing.T) {
 
 func (x *sentKind) check(t *testing.T) {
 	pager, at := newPageLog(t), cmp.Or(x.at, "XA")
-	changes := []func(*testnet.Options){withAdviser, pager.connect}
+	changes := []func(*network.Options){withAdviser, pager.connect}
 	if x.change != nil {
 		changes = append(changes, x.change)
 	}
@@ -204,7 +204,7 @@ func (x *sentKind) check(t *testing.T) {
 }
 
 // withAdviser adds the adviser XC.
-func withAdviser(o *testnet.Options) {
+func withAdviser(o *network.Options) {
 	o.Parties = 3
 	o.Members = func(members []hotline.Member) { members[2].Adviser = true }
 }
@@ -237,7 +237,7 @@ func newPageLog(t *testing.T) *pageLog {
 	return l
 }
 
-func (l *pageLog) connect(o *testnet.Options) {
+func (l *pageLog) connect(o *network.Options) {
 	o.Tune = func(c *config.Config) {
 		c.Pages = append(c.Pages, config.Page{Name: "phone", Kind: "webhook", URL: l.url, Secret: "file:" + l.secret})
 	}

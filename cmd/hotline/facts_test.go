@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -13,5 +13,5 @@ import (
 func TestFactsOfSuite3(t *testing.T) {
 	quick.Omit(t, "a network for each script")
 	terms, _ := hotline.Profile("crisis")
-	runScenes(t, "facts", terms, func(o *testnet.Options) { o.Suite = hotline.Suite3 })
+	runScenes(t, "facts", terms, func(o *network.Options) { o.Suite = hotline.Suite3 })
 }

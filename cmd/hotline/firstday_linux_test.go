@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -64,7 +64,7 @@ func writeNumber(t *testing.T, home, number string) {
 
 // onStick returns a copy of an officer's folder as a Mac leaves it on a stick, with a shared
 // archive beside it.
-func onStick(t *testing.T, o *testnet.Officer) (folder string) {
+func onStick(t *testing.T, o *network.Officer) (folder string) {
 	s, _, err := officer.Load(o.Home)
 	must(t, err)
 	key, err := os.ReadFile(s.Key)
@@ -106,7 +106,7 @@ func TestFirstDay(t *testing.T) {
 			t.Fatalf("%s in %s: exists is not %t", name, dir, want)
 		}
 	}
-	secrets := []string{"a typo", testnet.Passphrase, chosenPassphrase, chosenPassphrase}
+	secrets := []string{"a typo", network.Passphrase, chosenPassphrase, chosenPassphrase}
 
 	if playFirstDay(t, folder, home, "", secrets[:3]...) == nil {
 		t.Error("installed without a new passphrase")
@@ -118,7 +118,7 @@ func TestFirstDay(t *testing.T) {
 	wantLogged(t, log, 0, announced...)
 	s, _, err := officer.Load(home)
 	must(t, err)
-	if _, err := keys.Load(s.Key, keys.PurposeOfficer, []byte(testnet.Passphrase)); !errors.Is(err, keys.ErrDecrypt) {
+	if _, err := keys.Load(s.Key, keys.PurposeOfficer, []byte(network.Passphrase)); !errors.Is(err, keys.ErrDecrypt) {
 		t.Errorf("with the old passphrase: %v", err)
 	}
 	if info, err := os.Stat(home); err != nil || info.Mode().Perm() != 0o700 || s.Archive != filepath.Join(folder, "../archive") {
@@ -202,7 +202,7 @@ func TestFirstDayLeavesNoSealingKey(t *testing.T) {
 	for _, name := range secrets {
 		must(t, os.WriteFile(filepath.Join(folder, name), []byte(name), 0o600))
 	}
-	must(t, playFirstDay(t, folder, home, "y\ny\nn\nn\n", testnet.Passphrase, chosenPassphrase, chosenPassphrase))
+	must(t, playFirstDay(t, folder, home, "y\ny\nn\nn\n", network.Passphrase, chosenPassphrase, chosenPassphrase))
 	for _, name := range secrets {
 		_, onStick := os.Stat(filepath.Join(folder, name))
 		_, atHome := os.Stat(filepath.Join(home, name))
@@ -217,7 +217,7 @@ const prompted = "--passphrase=prompt"
 
 // personAtTerminal is appAtTerminal for an officer who has typed the passphrase in this run.
 func personAtTerminal(t *testing.T, answers string) *cli.App {
-	a := appAtTerminal(t, answers, testnet.Passphrase)
+	a := appAtTerminal(t, answers, network.Passphrase)
 	_, err := a.AskOfficer("passphrase")
 	must(t, err)
 	return a
@@ -270,7 +270,7 @@ func TestOnlyPeopleAreAskedBeforeSigning(t *testing.T) {
 	s := openSession(t, authority)
 	run := func(wantExit int, answers string, args ...string) {
 		t.Helper()
-		a := appAtTerminal(t, answers, testnet.Passphrase)
+		a := appAtTerminal(t, answers, network.Passphrase)
 		if args[0] == "ladder" && answers != "" {
 			a = personAtTerminal(t, answers)
 		}
@@ -313,7 +313,7 @@ func TestFirstDayFromZIP(t *testing.T) {
 		_, err = archive.CreateRaw(&extra)
 		must(t, errors.Join(err, archive.AddFS(os.DirFS(filepath.Dir(folder))), archive.Close()))
 		must(t, os.WriteFile(mail, b.Bytes(), 0o600))
-		return playFirstDay(t, mail, home, "y\nn\nn\n", testnet.Passphrase, chosenPassphrase, chosenPassphrase)
+		return playFirstDay(t, mail, home, "y\nn\nn\n", network.Passphrase, chosenPassphrase, chosenPassphrase)
 	}
 	if install(folder+"/", zip.FileHeader{Name: "x"}) == nil {
 		t.Fatal("the shared archive lies in a temporary folder")

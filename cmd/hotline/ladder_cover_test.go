@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: a script's ladder undoes no cover from the desk, unless the script says so.
@@ -43,7 +43,7 @@ func TestScriptKeepsCovers(t *testing.T) {
 	desk := rota.Unpack(l, 0)[0]
 	desk.Set(rota.Watch{From: l.From + 5*day, Until: l.From + 6*day, Officers: []string{"XA-L1", "XA-O1"}, Covered: true})
 	l.Number, l.Rotas = l.Number+1, []hotline.Rota{rota.Pack(desk)}
-	_, _, err = authority.Say(t.Context(), testnet.Letter{Kind: hotline.KindLadder, Precedence: hotline.Routine, Body: l})
+	_, _, err = authority.Say(t.Context(), network.Letter{Kind: hotline.KindLadder, Precedence: hotline.Routine, Body: l})
 	must(t, err)
 
 	for _, err := range []error{submit("20", "desk"), submit("2", "desk"), submit("20", "other")} {

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/firstday"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -120,7 +120,7 @@ func TestFolderThatNoLoginOpens(t *testing.T) {
 	parent := filepath.Join(config, "hotline")
 	first, second := filepath.Join(parent, "cyber"), filepath.Join(parent, "bilateral")
 	folder := onStick(t, startParties(t, 2).Party("XA").Officer("L1"))
-	must(t, playFirstDay(t, folder, first, "n\nn\nn\n", testnet.Passphrase, chosenPassphrase, chosenPassphrase))
+	must(t, playFirstDay(t, folder, first, "n\nn\nn\n", network.Passphrase, chosenPassphrase, chosenPassphrase))
 	writeProfile(t, second, "XA-L1", 2, "")
 	if closed := firstday.ClosedAtLogin("XA-L1", second); closed != nil {
 		t.Errorf("without an entry: %v", closed)

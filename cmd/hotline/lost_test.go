@@ -21,12 +21,12 @@ import (
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
-func configOf(t *testing.T, n *testnet.Node) *config.Config {
+func configOf(t *testing.T, n *network.Node) *config.Config {
 	t.Helper()
 	c, err := config.Load(filepath.Join(filepath.Dir(n.Log), "hotlined.toml"))
 	if err != nil {
@@ -64,7 +64,7 @@ func testPilotOf(t *testing.T, parties int, f func(*pilot)) {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt)
 	signal.Stop(signals)
-	far.TestNear(t, testnet.Options{Parties: parties, Nodes: 1}, func(t *testing.T, w *far.Network) {
+	far.TestNear(t, network.Options{Parties: parties, Nodes: 1}, func(t *testing.T, w *far.Network) {
 		p := &pilot{t, w, filepath.Join(t.TempDir(), "snapshot")}
 		w.StopNode(t, p.node("XB"))
 		w.StopNode(t, p.node("XA"))
@@ -74,7 +74,7 @@ func testPilotOf(t *testing.T, parties int, f func(*pilot)) {
 	})
 }
 
-func (p *pilot) node(of hotline.Party) *testnet.Node { return p.Party(of).Nodes[0] }
+func (p *pilot) node(of hotline.Party) *network.Node { return p.Party(of).Nodes[0] }
 
 func (p *pilot) start(party hotline.Party) {
 	p.StartNode(p.T, p.node(party))
@@ -405,7 +405,7 @@ func (d *openDesk) loseMessage(name string, options ...string) (id string) {
 		d.must(d.nodes["XA"].Close())
 		delete(d.nodes, "XA")
 		whileStopped()
-		n, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
+		n, err := node.Open(c, node.Options{Passphrase: []byte(network.Passphrase),
 			Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { d.Error(err) }})
 		d.must(err)
 		d.nodes["XA"] = n
@@ -452,7 +452,7 @@ func TestLostStatementInTheBrowser(t *testing.T) {
 		t.Fatalf("a locked desk leaves %v, %v", lost, err)
 	}
 
-	d.browse(sheet, url.Values{"passphrase": {testnet.Passphrase}})
+	d.browse(sheet, url.Values{"passphrase": {network.Passphrase}})
 	d.arrives("XA", id)
 	d.await("the end of the alarm", func() (string, bool) {
 		page, shown := isShown()

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -115,7 +115,7 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 	}
 	const second, no = "five other words than before", "n\nn\nn\n"
 	oldFolder, home := onStick(t, liaison), t.TempDir()
-	must(t, playFirstDay(t, oldFolder, home, no, testnet.Passphrase, chosenPassphrase, chosenPassphrase))
+	must(t, playFirstDay(t, oldFolder, home, no, network.Passphrase, chosenPassphrase, chosenPassphrase))
 	form := url.Values{"do": {"keep"}, "to": {"XB"}, "text": {"Half a sent"}}
 	var keyOfCopies [32]byte // seals the statements that wait for a receipt
 	atDesk(t, home, chosenPassphrase, form, func(s *officer.Session, _ string) bool {
@@ -146,7 +146,7 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 	newFolder := onStick(t, liaison)
 	must(t, os.WriteFile(filepath.Join(newFolder, "documents", filepath.Base(directory)),
 		[]byte(contentsOf(t, filepath.Dir(directory))[directory]), 0o600))
-	secrets := []string{testnet.Passphrase, second, second}
+	secrets := []string{network.Passphrase, second, second}
 	wantRefusal(newFolder, hotline.CodeUnknownKey, secrets...)
 	run("documents", "import", directory)
 	wantRefusal(newFolder, "", secrets[:2]...)

@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -38,7 +38,7 @@ func TestReadingFailsOnAnOldAnswer(t *testing.T) {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt)
 	signal.Stop(signals)
-	far.TestNear(t, testnet.Options{Parties: 2, Nodes: 3}, func(t *testing.T, w *far.Network) {
+	far.TestNear(t, network.Options{Parties: 2, Nodes: 3}, func(t *testing.T, w *far.Network) {
 		run := func(name, line string) (exitCode int, stdout, stderr string) {
 			var out, complaints strings.Builder
 			a := &cli.App{In: strings.NewReader(""), Out: &out, Err: &complaints, Clock: time.Now, Dialer: w.Dialer}

@@ -31,8 +31,8 @@ import (
 	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/network"
 )
 
 // openDesk is a network of parties, with every screen of one officer.
@@ -50,12 +50,12 @@ type openDesk struct {
 }
 
 // newOpenDesk starts a network, of two parties unless changes say otherwise.
-func newOpenDesk(t *testing.T, changes ...func(*testnet.Options)) *openDesk {
+func newOpenDesk(t *testing.T, changes ...func(*network.Options)) *openDesk {
 	d := &openDesk{T: t, scene: new(scene)}
 	terms, _ := hotline.Profile("crisis")
 	dir := t.TempDir()
 	t.Cleanup(func() { d.must(d.close()) })
-	o := testnet.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite3}
+	o := network.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite3}
 	for _, change := range changes {
 		change(&o)
 	}
@@ -254,7 +254,7 @@ func (d *openDesk) pair() {
 	pattern := regexp.MustCompile(`#([A-Z2-7]{26})<`)
 	page := d.await("a code", func() (string, bool) {
 		page := d.browse("mobile/"+d.session.Settings.Instrument(),
-			url.Values{"do": {"pair"}, "name": {"Mine"}, "passphrase": {testnet.Passphrase}})
+			url.Values{"do": {"pair"}, "name": {"Mine"}, "passphrase": {network.Passphrase}})
 		return page, pattern.MatchString(page)
 	})
 	code, key := pattern.FindStringSubmatch(page)[1], desktest.NewPasskey(d.site)

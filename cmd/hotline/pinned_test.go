@@ -14,7 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -22,7 +22,7 @@ import (
 // the files in testdata/pinned.
 func TestPinnedOutput(t *testing.T) {
 	quick.Omit(t, "two real groups")
-	runScenes(t, "pinned", patientTerms(), func(o *testnet.Options) { o.Suite, o.Sensor = hotline.Suite3, false })
+	runScenes(t, "pinned", patientTerms(), func(o *network.Options) { o.Suite, o.Sensor = hotline.Suite3, false })
 }
 
 // pinned NAME ARG... runs a command with and without --json. It compares the screen, and the keys

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -20,7 +20,7 @@ import (
 // the whole. The key P1 of each party reads up to AMBER.
 func TestReaders(t *testing.T) {
 	quick.Omit(t, "a network for each script")
-	runScenes(t, "readers", patientTerms(), func(o *testnet.Options) {
+	runScenes(t, "readers", patientTerms(), func(o *network.Options) {
 		o.Suite, o.Reader, o.Sensor = hotline.Suite3, hotline.ReaderAmber, false
 	})
 }
@@ -67,7 +67,7 @@ func TestRefusalEndsTheWaitForAFile(t *testing.T) {
 // it waits.
 func TestReaderIsRefusedAStricterFile(t *testing.T) {
 	quick.Omit(t, "a network")
-	d := newOpenDesk(t, func(o *testnet.Options) { o.Reader = hotline.ReaderAmber })
+	d := newOpenDesk(t, func(o *network.Options) { o.Reader = hotline.ReaderAmber })
 	asked := d.release("XA", "XB", "inquire", "--to", "XB", "--question", "Yours?")
 	path := filepath.Join(t.TempDir(), "secret.log")
 	d.must(os.WriteFile(path, []byte("a line"), 0o600))

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -20,7 +20,7 @@ func TestRequests(t *testing.T) {
 	terms := patientTerms()
 	terms.Reply = terms.Alert
 	terms.Acknowledge[hotline.Flash-1] = 2000 // a script waits until this is over
-	runScenes(t, "requests", terms, func(o *testnet.Options) { o.Parties, o.Suite = 3, hotline.Suite3 })
+	runScenes(t, "requests", terms, func(o *network.Options) { o.Parties, o.Suite = 3, hotline.Suite3 })
 }
 
 // proposed OFFICER ID prints the answers with which the form of a reply to an inquiry begins.

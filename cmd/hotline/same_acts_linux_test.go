@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/node"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // This file has the story and the acts of TestSameAnswersSignTheSameAtEachDoor. We are XA, XD is an
@@ -30,14 +30,14 @@ const (
 	secretHost   = "pump-gw.example" // XB has told us under RED
 )
 
-// story is a network in which XA has something to answer, follow up or release for each act.
-type story struct {
+// signingStory is a network in which XA has something to answer, follow up or release for each act.
+type signingStory struct {
 	*openDesk
 	ids   map[string]string
 	seats map[string]*seat
 }
 
-func (s *story) expand(text string) string {
+func (s *signingStory) expand(text string) string {
 	return os.Expand(text, func(name string) string {
 		if s.ids[name] == "" {
 			panic("the story has no " + name)
@@ -47,26 +47,26 @@ func (s *story) expand(text string) string {
 }
 
 // seatOf returns the seat of a trial's officer, for the subtest t.
-func (s *story) seatOf(t *testing.T, x *trial) *seat {
+func (s *signingStory) seatOf(t *testing.T, x *trial) *seat {
 	at, desk := *s.seats[x.officer], *s.openDesk
 	desk.T, at.openDesk = t, &desk
 	return &at
 }
 
 // say has an officer sign a statement or a draft, and keeps its id under a name.
-func (s *story) say(name, by, command string, more ...string) string {
+func (s *signingStory) say(name, by, command string, more ...string) string {
 	s.Helper()
 	s.ids[name] = s.sign(by, append(strings.Fields(s.expand(command)), more...)...)
 	return s.ids[name]
 }
 
 // draft is say for a draft of a party's operator.
-func (s *story) draft(name, party, command string, more ...string) string {
+func (s *signingStory) draft(name, party, command string, more ...string) string {
 	s.Helper()
 	return s.say(name, party+"-O1", command, append(more, "--releaser", party+"-R1")...)
 }
 
-func (s *story) sayByTwo(name, party, command string, more ...string) string {
+func (s *signingStory) sayByTwo(name, party, command string, more ...string) string {
 	s.Helper()
 	id := s.draft(name, party, command, more...)
 	s.run(party+"-R1", "release", id, "--yes")
@@ -74,7 +74,7 @@ func (s *story) sayByTwo(name, party, command string, more ...string) string {
 }
 
 // queueHit has XA's sensor see an attack, and returns the key of the hit.
-func (s *story) queueHit(source, target string) string {
+func (s *signingStory) queueHit(source, target string) string {
 	s.Helper()
 	line := fmt.Sprintf(`{"timestamp":%q,"event_type":"alert","src_ip":%q,"dest_ip":%q,"proto":"TCP","alert":{"signature":"Scan"}}`,
 		time.Now().UTC().Format("2006-01-02T15:04:05.000000-0700"), source, target)
@@ -83,9 +83,9 @@ func (s *story) queueHit(source, target string) string {
 
 const notifiable = " --verdict notifiable --answer yes,yes,yes,yes --nature attack --category other --relation origin --state ongoing"
 
-func tellStory(t *testing.T, d dice) *story {
-	s := &story{ids: map[string]string{}, seats: map[string]*seat{}}
-	s.openDesk = newOpenDesk(t, func(o *testnet.Options) {
+func tellStory(t *testing.T, d dice) *signingStory {
+	s := &signingStory{ids: map[string]string{}, seats: map[string]*seat{}}
+	s.openDesk = newOpenDesk(t, func(o *network.Options) {
 		o.Parties, o.Terms, o.Territory = 4, patientTerms(), []string{"198.51.100.0/24"}
 		o.Members = func(m []hotline.Member) { m[3].Adviser = true }
 		lateAtOnce(o)
@@ -165,17 +165,17 @@ func floodLog() string {
 
 // tellOfQuestionToAll makes the story of a tally, which needs more parties than one statement can
 // address. Only the asker's node runs.
-func tellOfQuestionToAll(t *testing.T) *story {
-	s := &story{openDesk: &openDesk{T: t, scene: new(scene)}, ids: map[string]string{}}
+func tellOfQuestionToAll(t *testing.T) *signingStory {
+	s := &signingStory{openDesk: &openDesk{T: t, scene: new(scene)}, ids: map[string]string{}}
 	dir := t.TempDir()
 	t.Cleanup(func() { s.must(s.close()) })
-	net, err := testnet.New(testnet.Options{Dir: dir, Parties: hotline.MaxAddressees + 2, Nodes: 1, Terms: patientTerms(),
+	net, err := network.New(network.Options{Dir: dir, Parties: hotline.MaxAddressees + 2, Nodes: 1, Terms: patientTerms(),
 		Suite: hotline.Suite3})
 	s.must(err)
 	s.net = net
 
 	asker := net.Party("XA")
-	n, err := node.Open(s.nodeConfig(asker.Code), node.Options{Passphrase: []byte(testnet.Passphrase),
+	n, err := node.Open(s.nodeConfig(asker.Code), node.Options{Passphrase: []byte(network.Passphrase),
 		Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) }})
 	s.must(err)
 	s.nodes = map[hotline.Party]*node.Node{asker.Code: n}

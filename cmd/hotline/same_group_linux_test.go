@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // heldGroup stands between a session and its real group. It keeps what is signed away from the
@@ -50,7 +50,7 @@ func (d *openDesk) sit(name string, now time.Time) *seat {
 
 	g := &heldGroup{real: s.Client, answers: map[string]heldAnswer{}}
 	keyFile := filepath.Join(d.nodeConfig(s.Party()).Keys.Dir, keys.PurposeSealing+ceremony.KeyExt)
-	g.sealing, err = keys.LoadSealing(keyFile, keys.PurposeSealing, []byte(testnet.Passphrase))
+	g.sealing, err = keys.LoadSealing(keyFile, keys.PurposeSealing, []byte(network.Passphrase))
 	d.must(err)
 	s.Client = desk.Local(desk.Officer{Name: s.Self.Name, Roles: s.Self.Roles, Key: s.Self.Key.ID()}, g)
 	s.Settings.Home = d.TempDir() // where a session remembers what it has signed
@@ -62,7 +62,7 @@ func (d *openDesk) sit(name string, now time.Time) *seat {
 	go func() { ended <- c.Run(d.Context()) }()
 	d.Cleanup(func() { d.must(<-ended) })
 	at := &seat{openDesk: d, session: s, group: g, console: c}
-	at.load("unlock/hotline", url.Values{"passphrase": {testnet.Passphrase}})
+	at.load("unlock/hotline", url.Values{"passphrase": {network.Passphrase}})
 	at.lasting = at.files()
 	return at
 }

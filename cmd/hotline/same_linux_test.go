@@ -49,7 +49,7 @@ func TestSameAnswersSignTheSameAtEachDoor(t *testing.T) {
 const maxDraws = 16
 
 // check tries an act draws times, and then until it has seen all that its row demands.
-func (a *drawnAct) check(t *testing.T, s *story, d dice, draws int) {
+func (a *drawnAct) check(t *testing.T, s *signingStory, d dice, draws int) {
 	seen := map[string]int{}
 	try := func(fixed choices) {
 		x := a.draw(s, d, fixed)
@@ -214,7 +214,7 @@ func (a *drawnAct) String() string {
 }
 
 // draw returns a trial. The answers in fixed are always given, and "about" among them is the subject.
-func (a *drawnAct) draw(s *story, d dice, fixed choices) *trial {
+func (a *drawnAct) draw(s *signingStory, d dice, fixed choices) *trial {
 	always := choices{"about": a.about}.and(a.always).and(fixed)
 	x := &trial{officer: a.by, verb: strings.Fields(a.verb), page: s.expand(a.page), answers: officer.Answers{}}
 	if about := always["about"]; about != nil {

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -32,7 +32,7 @@ type terminalSession struct {
 }
 
 // newTerminalSession gives an officer a terminal. Their key asks for its passphrase there.
-func newTerminalSession(t *testing.T, program string, o *testnet.Officer) *terminalSession {
+func newTerminalSession(t *testing.T, program string, o *network.Officer) *terminalSession {
 	t.Helper()
 	profile := filepath.Join(o.Home, "profile.toml")
 	text, err := os.ReadFile(profile)
@@ -117,7 +117,7 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	long.Test(t, "a network of processes")
 	terms, _ := hotline.Profile("crisis")
 	dir := t.TempDir()
-	net, err := testnet.New(testnet.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 1,
+	net, err := network.New(network.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 1,
 		Terms: terms, Program: []string{os.Args[0], "node"}})
 	if err != nil {
 		t.Fatal(err)
@@ -143,14 +143,14 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 
 	liaison := newTerminalSession(t, program, xb.Officer("L1"))
 	watching := liaison.start("watch")
-	liaison.press("passphrase: ", testnet.Passphrase+"\n")
+	liaison.press("passphrase: ", network.Passphrase+"\n")
 	liaison.see("Nothing waits for an acknowledgement.")
 
 	operator := newTerminalSession(t, program, xa.Officer("O1"))
 	releaser := newTerminalSession(t, program, xa.Officer("R1"))
 	must(t, unix.IoctlSetWinsize(int(releaser.tty.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Row: 60, Col: 80}))
 	end := releaser.start("watch")
-	releaser.press("passphrase: ", testnet.Passphrase+"\n")
+	releaser.press("passphrase: ", network.Passphrase+"\n")
 	releaser.see("Nothing waits")
 	warn(operator)
 	releaser.see("\a")
@@ -182,7 +182,7 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 		}
 		liaison.press(text, "a")
 		liaison.press("I, XB-L1, have the text", "\r")
-		liaison.press("Passphrase of XB-L1", testnet.Passphrase+"\r")
+		liaison.press("Passphrase of XB-L1", network.Passphrase+"\r")
 		liaison.see("Done: ")
 	}
 	liaison.press("Nothing waits", "q")
@@ -190,7 +190,7 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	watching()
 
 	end = liaison.start("send", "handover")
-	liaison.press("passphrase: ", testnet.Passphrase+"\n") // a new sitting
+	liaison.press("passphrase: ", network.Passphrase+"\n") // a new sitting
 	liaison.press("Who releases it?", "XB-L2\n")
 	liaison.press("> ", "Quiet since the alert.\n")
 	liaison.press("sign this handover as XB-L1, as a draft for", "y\n")
@@ -204,7 +204,7 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 func suspend(s *terminalSession) {
 	s.t.Helper()
 	end := s.start("officer", "suspend", "XA-L2")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("Suspend the key? [y/N]", "y\n")
 	s.see("The key of XA-L2 is suspended.")
 	end()
@@ -218,7 +218,7 @@ func suspend(s *terminalSession) {
 func warn(s *terminalSession) {
 	s.t.Helper()
 	end := s.start("adopt")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("How urgent is it?", "1\n")
 	s.press("Your words", "Scans of controllers\n")
 	s.press("[y/N]", "y\n")
@@ -266,7 +266,7 @@ func TestWarnAtATerminal(t *testing.T) {
 	must(t, os.Symlink(os.Args[0], program))
 	s := newTerminalSession(t, program, xa.Officer("O1"))
 	end := s.start("warn")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("What did you see?", "203.0.113[.]60:443 <-> 198.51.100.77:4711\n\n")
 	s.see("2  198.51.100.77 -> 203.0.113.60")
 	s.press("> ", "2\n")
@@ -306,7 +306,7 @@ func TestWarnAtATerminal(t *testing.T) {
 
 	s = newTerminalSession(t, program, xa.Officer("R1"))
 	end = s.start("release")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("[1] > ", "\n")
 	s.press("Sign and send all these warnings as XA-R1?", "y\n")
 	s.see("on its way to XB")
@@ -334,7 +334,7 @@ func TestWarnLeadsToARequest(t *testing.T) {
 	must(t, os.Symlink(os.Args[0], program))
 	s := newTerminalSession(t, program, o)
 	end := s.start("warn", "--observation", "198.51.100.23:50731 -> 203.0.113.88:443", "--indicator", "203.0.113.88")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("1  203.0.113.88 is the attacker’s control server", "1\n")
 	s.press("1  We are attacked", "1\n")
 	s.press("To which party?", "\n")
@@ -361,7 +361,7 @@ func TestWatchWithoutASittingAsksEachTime(t *testing.T) {
 	must(t, os.Symlink(os.Args[0], program))
 	s := newTerminalSession(t, program, o)
 	end := s.start("watch")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	for _, text := range []string{"The first.", "The second."} {
 		send := exec.Command(program, "--home", w.Party("XA").Officer("L1").Home, "send", "text", "--to", "XB", "--text", text)
 		if out, err := send.CombinedOutput(); err != nil {
@@ -369,7 +369,7 @@ func TestWatchWithoutASittingAsksEachTime(t *testing.T) {
 		}
 		s.press(text, "a")
 		s.press("I, XB-L1, have the text", "\r")
-		s.press("Passphrase of XB-L1", testnet.Passphrase+"\r")
+		s.press("Passphrase of XB-L1", network.Passphrase+"\r")
 		s.see("Done: ")
 	}
 	s.press("Nothing waits", "q")
@@ -387,7 +387,7 @@ func TestFieldsAreAssignedAtATerminal(t *testing.T) {
 	must(t, os.Symlink(os.Args[0], program))
 	s := newTerminalSession(t, program, xa.Officer("O1"))
 	end := s.start("detect", "--observation", "near=203.0.113.9 far=198.51.100.7")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("2  far = 198.51.100.7", "2\n")
 	s.press("Target (victim)", "1\n")
 	s.see("→ 203.0.113.9")
@@ -422,7 +422,7 @@ func TestPhishingMailAtATerminal(t *testing.T) {
 	must(t, os.Symlink(os.Args[0], program))
 	s := newTerminalSession(t, program, xa.Officer("O1"))
 	end := s.start("inquire", "--to", "XB", "--question", "Yours?", "--releaser", "XA-R1", "--observation", mail)
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.see("1  Source (attacker): 203.0.113.25")
 	s.press("3  Drop", "1\n")
 	s.see("1  Source (attacker): 203.0.113.44")
@@ -448,14 +448,14 @@ func TestDisclosureAsksAtATerminal(t *testing.T) {
 	quick.Omit(t, "runs commands as processes at a terminal")
 	t.Parallel()
 	o := startParties(t, 3).Party("XA").Officer("O1")
-	st, _, err := o.Say(t.Context(), testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
+	st, _, err := o.Say(t.Context(), network.Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		TLP: hotline.TLPRed, To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "Secret."}})
 	must(t, err)
 	program, file := filepath.Join(t.TempDir(), "hotline"), filepath.Join(t.TempDir(), "shown.json")
 	must(t, os.Symlink(os.Args[0], program))
 	s := newTerminalSession(t, program, o)
 	end := s.start("show", st.ID.String(), "--disclose", file)
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.see("XA wrote this under TLP:RED")
 	s.see("[y/N]")
 	if _, err := os.Stat(file); err == nil {
@@ -472,7 +472,7 @@ func TestHandoverAtATerminalListsWhatIsOpen(t *testing.T) {
 	quick.Omit(t, "runs commands as processes at a terminal")
 	t.Parallel()
 	party := startParties(t, 2).Party("XA")
-	_, _, err := party.Officer("O1").Say(t.Context(), testnet.Letter{Kind: hotline.KindDetection,
+	_, _, err := party.Officer("O1").Say(t.Context(), network.Letter{Kind: hotline.KindDetection,
 		Precedence: hotline.Flash, Detected: hotline.Time(time.Now().UnixMilli()),
 		Body: &hotline.Detection{Text: "The pumps get false commands."}})
 	must(t, err)
@@ -480,7 +480,7 @@ func TestHandoverAtATerminalListsWhatIsOpen(t *testing.T) {
 	must(t, os.Symlink(os.Args[0], program))
 	s := newTerminalSession(t, program, party.Officer("L1"))
 	end := s.start("send", "handover", "--releaser", "XA-L2", "--text", "All is quiet.")
-	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("passphrase: ", network.Passphrase+"\n")
 	s.see("FLASH")
 	end()
 }

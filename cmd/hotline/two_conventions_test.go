@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -35,7 +35,7 @@ func twoConventionsOf(t *testing.T, parties int) (home string) {
 	start := func(dir, instrument string, parties int) string {
 		s := &scene{instrument: instrument}
 		t.Cleanup(func() { must(t, s.close()) })
-		must(t, s.start(t, testnet.Options{Dir: filepath.Join(top, dir), Parties: parties, Nodes: 1, Terms: patientTerms(),
+		must(t, s.start(t, network.Options{Dir: filepath.Join(top, dir), Parties: parties, Nodes: 1, Terms: patientTerms(),
 			Suite: hotline.Suite2}))
 		return s.net.Parties[0].Officer("A1").Home
 	}

@@ -8,8 +8,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -27,7 +27,7 @@ func runVictimScenes(t *testing.T, dir string) {
 			if suite == hotline.Suite2 {
 				long.Test(t, "the scripts of TestDesk use this suite")
 			}
-			runScenes(t, dir, terms, func(o *testnet.Options) {
+			runScenes(t, dir, terms, func(o *network.Options) {
 				o.Parties, o.Suite, o.Territory, o.Sensor = 3, suite, []string{"198.51.100.0/24"}, false
 			})
 		})

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -48,12 +48,12 @@ func TestUnreadableContentLogsADetection(t *testing.T) {
 }
 
 // startParties starts parties of one node each.
-func startParties(t *testing.T, parties int) *testnet.Network {
+func startParties(t *testing.T, parties int) *network.Network {
 	t.Helper()
 	terms, _ := hotline.Profile("crisis")
 	s, dir := new(scene), t.TempDir() // The folder must outlive the nodes.
 	t.Cleanup(func() { must(t, s.close()) })
-	must(t, s.start(t, testnet.Options{Dir: filepath.Join(dir, "net"), Parties: parties, Nodes: 1,
+	must(t, s.start(t, network.Options{Dir: filepath.Join(dir, "net"), Parties: parties, Nodes: 1,
 		Terms: terms, Suite: hotline.Suite3}))
 	return s.net
 }
@@ -65,7 +65,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func openSession(t *testing.T, o *testnet.Officer) *officer.Session {
+func openSession(t *testing.T, o *network.Officer) *officer.Session {
 	t.Helper()
 	s, err := officer.Open(t.Context(), officer.Options{Home: o.Home})
 	must(t, err)

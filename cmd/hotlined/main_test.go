@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	_ "example.org/hotline/testnet/quick"
 )
 
@@ -48,7 +48,7 @@ func daemonCommand(args ...string) *exec.Cmd {
 // prepared returns the configuration file of a node in a two-party network, ready to start.
 func prepared(t *testing.T) string {
 	t.Helper()
-	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: testnet.DemoTerms(), Program: []string{"unused"}})
+	w, err := network.New(network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: network.DemoTerms(), Program: []string{"unused"}})
 	if err != nil {
 		t.Fatal(err)
 	}

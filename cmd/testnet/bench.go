@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/bench"
 )
 
 // benchCommand holds the flags of testnet bench.
@@ -29,7 +29,7 @@ func newBenchCmd() *cobra.Command {
 		Args: cobra.NoArgs,
 		Long: "bench measures the floor of this machine (append and fdatasync, Ed25519, UDP and QUIC round trips) and then networks of real processes\n" +
 			"against it. It prints each result beside its floor; a slow result does not fail the command.\n\n" +
-			"Sections: " + strings.Join(testnet.BenchSections, ", ") + ". The machine should have nothing else to do.",
+			"Sections: " + strings.Join(bench.Sections, ", ") + ". The machine should have nothing else to do.",
 		RunE: func(c *cobra.Command, _ []string) error { return b.run(c.Context(), c.OutOrStdout(), c.ErrOrStderr()) },
 	}
 	f := cmd.Flags()
@@ -62,7 +62,7 @@ func (b *benchCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	for _, n := range b.entries {
 		entries = append(entries, uint64(n))
 	}
-	r, err := testnet.Bench(ctx, testnet.BenchOptions{Dir: dir, Repeats: b.repeats, Only: b.only, Quick: b.quick,
+	r, err := bench.Run(ctx, bench.Options{Dir: dir, Repeats: b.repeats, Only: b.only, Quick: b.quick,
 		Entries: entries, Programs: b.programs,
 		Tell: func(what string) { fmt.Fprintln(errOut, what) }})
 	if err == nil {
@@ -77,7 +77,7 @@ func (b *benchCommand) run(ctx context.Context, out, errOut io.Writer) error {
 	return asRunFailure(err)
 }
 
-func (b *benchCommand) printReport(out io.Writer, r *testnet.BenchReport) error {
+func (b *benchCommand) printReport(out io.Writer, r *bench.Report) error {
 	if b.json {
 		return printJSON(out, r)
 	}

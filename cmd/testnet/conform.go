@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/conform"
 )
 
 const conformHelp = `conform plays another party against an implementation of hotline/CORE.md, and prints one line for
@@ -57,7 +57,7 @@ Exit codes: 0 the level asked for was reached, and the optional part passed if i
 
 // conformCommand holds the flags of testnet conform.
 type conformCommand struct {
-	testnet.Conformance
+	conform.Tester
 	listen string
 	json   bool
 }

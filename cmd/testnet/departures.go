@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/departures"
 )
 
 func newDeparturesCmd() *cobra.Command {
@@ -37,7 +37,7 @@ func newDeparturesCmd() *cobra.Command {
 
 func availableViolationsHelp() string {
 	var b strings.Builder
-	for _, d := range testnet.Departures {
+	for _, d := range departures.All {
 		fmt.Fprintf(&b, "  %-10s %s %s\n", d.Name, d.Party(), d.Did)
 	}
 	return b.String()
@@ -45,7 +45,7 @@ func availableViolationsHelp() string {
 
 func runProtocolViolations(ctx context.Context, out io.Writer, dir string, names []string) (err error) {
 	for _, name := range names {
-		if !slices.ContainsFunc(testnet.Departures, func(x testnet.Departure) bool { return x.Name == name }) {
+		if !slices.ContainsFunc(departures.All, func(x departures.Departure) bool { return x.Name == name }) {
 			return fmt.Errorf("%s: no such departure; testnet departures --help lists them", name)
 		}
 	}
@@ -59,13 +59,13 @@ func runProtocolViolations(ctx context.Context, out io.Writer, dir string, names
 	if err := os.MkdirAll(built, 0o700); err != nil {
 		return runFailure{err}
 	}
-	program, err := testnet.BuildDeparting(ctx, built)
+	program, err := departures.Build(ctx, built)
 	if err != nil {
 		return runFailure{err}
 	}
 	var errs []error
-	for _, x := range append([]testnet.Departure{testnet.Control}, testnet.Departures...) {
-		if x.Name == testnet.Control.Name || len(names) == 0 || slices.Contains(names, x.Name) {
+	for _, x := range append([]departures.Departure{departures.Control}, departures.All...) {
+		if x.Name == departures.Control.Name || len(names) == 0 || slices.Contains(names, x.Name) {
 			errs = append(errs, runProtocolViolation(ctx, out, &x, program, dir))
 		}
 	}
@@ -73,10 +73,10 @@ func runProtocolViolations(ctx context.Context, out io.Writer, dir string, names
 }
 
 // runProtocolViolation simulates one protocol violation and prints the result of its audit.
-func runProtocolViolation(ctx context.Context, out io.Writer, x *testnet.Departure, program, dir string) error {
+func runProtocolViolation(ctx context.Context, out io.Writer, x *departures.Departure, program, dir string) error {
 	fmt.Fprintf(out, "%s: %s %s\n", x.Name, x.Party(), x.Did)
 	begin := time.Now()
-	err := x.Try(ctx, testnet.DepartureRun{Dir: filepath.Join(dir, x.Name), Program: program,
+	err := x.Try(ctx, departures.Run{Dir: filepath.Join(dir, x.Name), Program: program,
 		Tell: func(format string, args ...any) { fmt.Fprintf(out, "  "+format+"\n", args...) }})
 	if err != nil {
 		fmt.Fprintf(out, "  NOT AS IT SHOULD BE\n")

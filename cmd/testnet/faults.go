@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/faults"
 )
 
 // faultsCommand holds the flags of testnet faults.
@@ -46,7 +46,7 @@ func newFaultsCmd() *cobra.Command {
 
 func listFaults() string {
 	var b strings.Builder
-	for _, f := range testnet.Faults {
+	for _, f := range faults.All {
 		fmt.Fprintf(&b, "  %-9s %s (%d)\n", f.Name, f.Promise, f.Rounds)
 	}
 	return b.String()
@@ -54,7 +54,7 @@ func listFaults() string {
 
 func (f *faultsCommand) run(ctx context.Context, out io.Writer) (err error) {
 	for _, name := range f.only {
-		if !slices.ContainsFunc(testnet.Faults, func(x testnet.Fault) bool { return x.Name == name }) {
+		if !slices.ContainsFunc(faults.All, func(x faults.Fault) bool { return x.Name == name }) {
 			return fmt.Errorf("--only %s: no such promise; testnet faults --help lists them", name)
 		}
 	}
@@ -78,15 +78,15 @@ func (f *faultsCommand) run(ctx context.Context, out io.Writer) (err error) {
 		f.seed = uint64(time.Now().UnixNano())
 	}
 	var errs []error
-	for i := range testnet.Faults {
-		if x := &testnet.Faults[i]; len(f.only) == 0 || slices.Contains(f.only, x.Name) {
+	for i := range faults.All {
+		if x := &faults.All[i]; len(f.only) == 0 || slices.Contains(f.only, x.Name) {
 			errs = append(errs, f.runFault(ctx, out, x, dir))
 		}
 	}
 	return asRunFailure(errors.Join(errs...))
 }
 
-func (f *faultsCommand) runFault(ctx context.Context, out io.Writer, x *testnet.Fault, dir string) error {
+func (f *faultsCommand) runFault(ctx context.Context, out io.Writer, x *faults.Fault, dir string) error {
 	rounds := cmp.Or(f.rounds, x.Rounds)
 	fmt.Fprintf(out, "%s: %s\n", x.Name, x.Promise)
 	if x.Needs != nil {
@@ -96,7 +96,7 @@ func (f *faultsCommand) runFault(ctx context.Context, out io.Writer, x *testnet.
 		}
 	}
 	begin := time.Now()
-	err := x.Try(ctx, testnet.FaultRun{Dir: filepath.Join(dir, x.Name), Rounds: rounds, Seed: f.seed,
+	err := x.Try(ctx, faults.Run{Dir: filepath.Join(dir, x.Name), Rounds: rounds, Seed: f.seed,
 		Tell: func(format string, args ...any) { fmt.Fprintf(out, "  "+format+"\n", args...) }})
 	switch {
 	case err != nil && ctx.Err() != nil:

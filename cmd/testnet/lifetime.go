@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/lifetime"
 )
 
 func newLifetimeCmd() *cobra.Command {
-	var l testnet.Lifetime
+	var l lifetime.Lifetime
 	cmd := &cobra.Command{
 		Use: "lifetime", Short: "play the jobs of ten years in service", Args: cobra.NoArgs,
 		Long: "lifetime sets up three parties and plays the jobs below on them, one after another, with the\n" +
@@ -31,7 +31,7 @@ func newLifetimeCmd() *cobra.Command {
 	return cmd
 }
 
-func playLifetime(ctx context.Context, out io.Writer, l testnet.Lifetime) (err error) {
+func playLifetime(ctx context.Context, out io.Writer, l lifetime.Lifetime) (err error) {
 	if l.Dir != "" {
 		return l.Play(ctx, out)
 	}

@@ -25,7 +25,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/bench"
+	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/story"
 )
 
 const (
@@ -84,7 +86,7 @@ func newRootCmd() *cobra.Command {
 		"directory for everything of the network; must be empty or not exist (default a temporary one)")
 	f.StringVar(&u.detections, "detections", "",
 		"Suricata EVE file to read as the feed of XA's sensor (default a bundled sample)")
-	f.StringSliceVar(&u.territory, "territory", slices.Concat(testnet.SampleTerritory, testnet.FeedTerritory),
+	f.StringSliceVar(&u.territory, "territory", slices.Concat(network.SampleTerritory, network.FeedTerritory),
 		"XA's own networks, by which a hit has left its territory")
 	f.IntVar(&u.parties, "parties", 3, "number of parties, 2 to 60")
 	f.IntVar(&u.nodes, "nodes", 3, "number of nodes of each party: 1, 3 or 5")
@@ -92,10 +94,10 @@ func newRootCmd() *cobra.Command {
 		use, short string
 		run        func(string) error
 	}{
-		{"node CONFIG", "run one node of a network; testnet calls this itself", testnet.RunNode},
-		{testnet.EchoRole + " ADDRESS", "send back what comes; testnet bench calls this itself", testnet.RunEcho},
-		{testnet.BareRole + " ADDRESS", "be one process of a bare group; testnet bench calls this itself",
-			testnet.RunBare},
+		{"node CONFIG", "run one node of a network; testnet calls this itself", network.RunNode},
+		{bench.EchoRole + " ADDRESS", "send back what comes; testnet bench calls this itself", bench.RunEcho},
+		{bench.BareRole + " ADDRESS", "be one process of a bare group; testnet bench calls this itself",
+			bench.RunBare},
 	} {
 		root.AddCommand(&cobra.Command{Use: role.use, Short: role.short, Args: cobra.ExactArgs(1), Hidden: true,
 			RunE: func(_ *cobra.Command, args []string) error { return role.run(args[0]) }})
@@ -159,7 +161,7 @@ func trimQuotedNodeLog(err error) error {
 }
 
 // newNetwork returns a new network, in a temporary directory if the flags name none.
-func (u *upCommand) newNetwork() (*testnet.Network, error) {
+func (u *upCommand) newNetwork() (*network.Network, error) {
 	dir := u.dir
 	if dir == "" {
 		var err error
@@ -167,8 +169,8 @@ func (u *upCommand) newNetwork() (*testnet.Network, error) {
 			return nil, runFailure{err}
 		}
 	}
-	w, err := testnet.New(testnet.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes,
-		Terms: testnet.DemoTerms(), Suite: hotline.MaxSuite,
+	w, err := network.New(network.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes,
+		Terms: network.DemoTerms(), Suite: hotline.MaxSuite,
 		Territory: u.territory, Sensor: true, Tune: addFilePageChannel})
 	if err != nil && u.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))
@@ -177,7 +179,7 @@ func (u *upCommand) newNetwork() (*testnet.Network, error) {
 }
 
 // runNetwork starts the network, plays the demonstration, and serves desks until Ctrl-C.
-func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time,
+func (u *upCommand) runNetwork(ctx context.Context, w *network.Network, begin time.Time,
 	jsonOut, textOut io.Writer) error {
 	if err := w.Start(ctx); err != nil {
 		return err
@@ -185,8 +187,8 @@ func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin ti
 	if err := w.Ready(ctx); err != nil {
 		return err
 	}
-	report, err := w.Run(ctx,
-		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { u.printStep(textOut, s) }})
+	report, err := story.Run(ctx, w,
+		story.Story{Detections: u.detections, Begin: begin, Tell: func(s story.Step) { u.printStep(textOut, s) }})
 	if err != nil {
 		return err
 	}
@@ -194,7 +196,7 @@ func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin ti
 		return err
 	}
 	fmt.Fprintln(textOut)
-	if err := w.PrepareOfficerTraining(ctx, begin, func(s testnet.Step) { u.printStep(textOut, s) }); err != nil {
+	if err := story.PrepareOfficerTraining(ctx, w, begin, func(s story.Step) { u.printStep(textOut, s) }); err != nil {
 		return err
 	}
 	return u.serveDesks(ctx, w, textOut)
@@ -202,7 +204,7 @@ func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin ti
 
 // printResult prints the report of the demonstration, as JSON or as a summary with the sensor hits
 // and the elapsed time.
-func (u *upCommand) printResult(jsonOut, textOut io.Writer, r *testnet.Report) error {
+func (u *upCommand) printResult(jsonOut, textOut io.Writer, r *story.Report) error {
 	if u.json {
 		return printJSON(jsonOut, r)
 	}
@@ -220,7 +222,7 @@ func (u *upCommand) printResult(jsonOut, textOut io.Writer, r *testnet.Report) e
 }
 
 // printStep prints one step of the story.
-func (u *upCommand) printStep(out io.Writer, s testnet.Step) {
+func (u *upCommand) printStep(out io.Writer, s story.Step) {
 	fmt.Fprintf(out, "%4.1f s  %-3s  %s\n", float64(s.At)/1000, cmp.Or(s.Party, "all"), s.Did)
 	if u.verbose {
 		fmt.Fprintf(out, "             fact:   %s\n             proves: %s\n", s.Fact, s.Proves)

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // desks lists the consoles that stay open after the story, with what a newcomer can do at each.
@@ -47,7 +47,7 @@ func addFilePageChannel(c *config.Config) {
 
 // serveDesks runs the desks until ctx ends. The end of a node is only reported: seeing its group
 // carry on is part of the demonstration.
-func (u *upCommand) serveDesks(ctx context.Context, w *testnet.Network, out io.Writer) error {
+func (u *upCommand) serveDesks(ctx context.Context, w *network.Network, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	group, ctx := errgroup.WithContext(ctx)
 	defer group.Wait() // The group's error is returned by the explicit Wait below.
@@ -108,7 +108,7 @@ func consoleAddress(c *console.Console) string {
 }
 
 // printCommandsToTry prints commands to try in other terminals.
-func (u *upCommand) printCommandsToTry(out io.Writer, w *testnet.Network) {
+func (u *upCommand) printCommandsToTry(out io.Writer, w *network.Network) {
 	a, b := w.Parties[0], w.Parties[1]
 	var text strings.Builder
 	fmt.Fprintf(&text, "\nTo try in another terminal:\n\n")

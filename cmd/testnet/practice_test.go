@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: the nodes of "testnet up" accept the page channel that it configures.
 func TestNodesAcceptTheDemonstrationsPager(t *testing.T) {
 	dir := t.TempDir()
-	w, err := testnet.New(testnet.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: testnet.DemoTerms(),
+	w, err := network.New(network.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: network.DemoTerms(),
 		Tune: addFilePageChannel})
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -55,15 +57,15 @@ func TestArchiveCannotDenyAnAcknowledgement(t *testing.T) {
 	for _, x := range []struct {
 		what string
 		dir  string
-		code Code
+		code judge.Code
 	}{
 		{"complete", archive(ack, text), ""},
-		{"without the acknowledgement", archive(text), NotInArchive},
+		{"without the acknowledgement", archive(text), judge.NotInArchive},
 		{"ended before the text", archive(ack), ""},
 	} {
 		t.Run(x.what, func(t *testing.T) {
 			dirs := map[hotline.Party][]string{"XD": {x.dir}}
-			r, err := Replay(t.Context(), []string{export}, Options{TempDir: t.TempDir(), Archives: dirs})
+			r, err := judge.Replay(t.Context(), []string{export}, judge.Options{TempDir: t.TempDir(), Archives: dirs})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -94,7 +96,7 @@ func TestPageNamesTheCarrierOfAnEnvelope(t *testing.T) {
 	c.deliver(c.submit(word), "XA")
 	r := audited(t, w.at("XA").export())
 	var page strings.Builder
-	if err := r.WritePage(&page, codebook.English); err != nil {
+	if err := render.WriteHTMLReport(r, &page, codebook.English); err != nil {
 		t.Fatal(err)
 	}
 	if want := "passed on by XC at 00:02:00"; !strings.Contains(page.String(), want) {

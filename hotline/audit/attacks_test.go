@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	flags "flag"
@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -144,7 +145,7 @@ func TestReportBeginsWithTheAttackThatDidNotEnd(t *testing.T) {
 			parts = strings.Split(attacks, "\n\n")
 			wantText(t, parts[1], story.first...)
 			honest := name == "warning"
-			if conductIn(t, r, Selection{}).AllClear != honest || (r.ExitCode() == ExitClean) != honest {
+			if conductIn(t, r, judge.Selection{}).AllClear != honest || (r.ExitCode() == judge.ExitClean) != honest {
 				t.Errorf("exit code %d:\n%s", r.ExitCode(), text)
 			}
 			if !honest {
@@ -197,7 +198,7 @@ func TestManyClaimsHideNoAttack(t *testing.T) {
 		w.pass(second)
 		b.askToStop("XC")
 	}
-	groups, err := tally.ListAttacks(audited(t, a.export(), b.export(), c.export()).asJudgeReport())
+	groups, err := tally.ListAttacks(audited(t, a.export(), b.export(), c.export()))
 	if err != nil || len(groups) != 1 || groups[0].More != 2 || groups[0].Attacks[0].Trails[0].Asker != "XA" {
 		t.Errorf("%+v, %v", groups, err)
 	}
@@ -210,12 +211,12 @@ func TestPassedOnRequestIsToldOnce(t *testing.T) {
 	w, a, b, _ := newTrio(t, terms())
 	onward := b.say(b.passOn(a.askToStop("XB"), "XC"))
 	r := audited(t, w.exports()...)
-	for selection, want := range map[Selection]string{{}: "XA", {Case: onward.InCase().Key()}: "XB"} {
-		view, err := r.Select(selection)
+	for selection, want := range map[judge.Selection]string{{}: "XA", {Case: onward.InCase().Key()}: "XB"} {
+		view, err := r.Selected(selection)
 		if err != nil {
 			t.Fatal(err)
 		}
-		groups, err := tally.ListAttacks(view.asJudgeReport())
+		groups, err := tally.ListAttacks(view)
 		if err != nil || len(groups) != 1 || len(groups[0].Attacks) != 1 || string(groups[0].Attacks[0].Trails[0].Asker) != want {
 			t.Errorf("%+v: %+v, %v", selection, groups, err)
 		}

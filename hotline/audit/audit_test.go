@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
 )
 
 // promptStory returns a story in which every duty is done in time.
@@ -34,7 +35,7 @@ func TestPromptStoryHasNothingToObserve(t *testing.T) {
 	for _, dirs := range [][]string{{a}, {b}, {a, b}, {b, a}} {
 		r := audited(t, dirs...)
 		wantFound(t, r)
-		if r.ExitCode() != ExitClean {
+		if r.ExitCode() != judge.ExitClean {
 			t.Errorf("exit code %d", r.ExitCode())
 		}
 		for _, l := range r.Logs {

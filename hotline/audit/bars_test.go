@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"fmt"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -25,9 +27,9 @@ func (p *peer) correctRequest(q *hotline.Statement) *hotline.Statement {
 	return anew
 }
 
-func reviewSince(t *testing.T, r *Report, w *world, began hotline.Time) *Review {
+func reviewSince(t *testing.T, r *judge.Report, w *world, began hotline.Time) *tally.Review {
 	t.Helper()
-	s, err := r.Review(nil, began, w.now+1)
+	s, err := tally.NewReview(r, nil, began, w.now+1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +37,7 @@ func reviewSince(t *testing.T, r *Report, w *world, began hotline.Time) *Review 
 }
 
 // barsOf spells where each part of the bars stands, and the fields that explain an open one.
-func barsOf(s *Review) string {
+func barsOf(s *tally.Review) string {
 	bars := map[hotline.Party][]string{}
 	for party, parts := range s.Stops.Bars {
 		for _, p := range parts {
@@ -87,7 +89,7 @@ func TestFalseDoneOnATrail(t *testing.T) {
 			t.Errorf("the findings are %q", got)
 		}
 		alone := audited(t, caseOf(t, a.export(), q), caseOf(t, c.export(), q))
-		if got := findingsOf(conductIn(t, alone, Selection{}), "XC"); !strings.Contains(got, "done-on-trail") {
+		if got := findingsOf(conductIn(t, alone, judge.Selection{}), "XC"); !strings.Contains(got, "done-on-trail") {
 			t.Errorf("in the first case alone: %q", got)
 		}
 	}

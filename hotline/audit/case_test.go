@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/quick"
 )
@@ -39,7 +40,7 @@ func (p *peer) caseOf(entry uint64) *hotline.CaseID {
 func caseExport(t testing.TB, from string, id hotline.CaseID) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "case")
-	if err := WriteCase(from, dir, id); err != nil {
+	if err := export.WriteCaseExport(from, dir, id); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -68,13 +69,13 @@ func TestCaseExportsOfThreeParties(t *testing.T) {
 			for _, o := range r.Observations {
 				got = append(got, fmt.Sprint(o.Party, " ", o.Entry))
 			}
-			if !slices.Equal(got, want) || r.ExitCode() == ExitProtocol {
+			if !slices.Equal(got, want) || r.ExitCode() == judge.ExitProtocol {
 				t.Errorf("%s, case %s: observed %+v, want those of entries %v", code, id, r.Observations, want)
 			}
-			if l := r.Logs[0]; l.Decided != l.Shown || l.Shown == l.Size || l.Kind != Case || l.Case != id.Key() {
+			if l := r.Logs[0]; l.Decided != l.Shown || l.Shown == l.Size || l.Kind != export.Case || l.Case != id.Key() {
 				t.Errorf("%s, case %s: %+v", code, id, l)
 			}
-			if !bytes.Equal(mustRead(t, caseExport(t, dir, id), FileCase), mustRead(t, dir, FileCase)) {
+			if !bytes.Equal(mustRead(t, caseExport(t, dir, id), export.FileCase), mustRead(t, dir, export.FileCase)) {
 				t.Errorf("%s, case %s: the case export of a case export differs", code, id)
 			}
 			caseOfPairs(t, p, full, id)
@@ -90,14 +91,14 @@ func caseOfPairs(t *testing.T, p *peer, full string, id hotline.CaseID) {
 			continue
 		}
 		dir := filepath.Join(t.TempDir(), "case")
-		if err := WriteCase(pairOf(t, full, with), dir, id); err != nil {
+		if err := export.WriteCaseExport(pairOf(t, full, with), dir, id); err != nil {
 			if !strings.Contains(err.Error(), "shows nothing of case") {
 				t.Error(err)
 			}
 			continue
 		}
 		r := audited(t, dir)
-		if l := r.Logs[0]; r.ExitCode() == ExitProtocol || l.Decided != l.Shown || l.With != with || l.Case != id.Key() {
+		if l := r.Logs[0]; r.ExitCode() == judge.ExitProtocol || l.Decided != l.Shown || l.With != with || l.Case != id.Key() {
 			t.Errorf("%s, case %s with %s: %+v %+v", p.Code, id, with, l, r.Observations)
 		}
 	}
@@ -126,7 +127,7 @@ func TestCaseExportsCrossCheck(t *testing.T) {
 			}
 		}
 		for _, o := range r.Observations {
-			if o.Class == Protocol {
+			if o.Class == judge.Protocol {
 				t.Errorf("%v: %+v", dirs, o)
 			}
 		}
@@ -160,7 +161,7 @@ func TestHiddenEntryOfACaseIsObserved(t *testing.T) {
 		switch x := content.(type) {
 		case *hotline.Due:
 			tried[e.Type]++
-			if r := audited(t, dir()); r.ExitCode() != ExitProtocol {
+			if r := audited(t, dir()); r.ExitCode() != judge.ExitProtocol {
 				t.Errorf("the hidden deadline %+v in entry %d goes unnoticed", x, i)
 			}
 		case *hotline.Sent:
@@ -168,10 +169,10 @@ func TestHiddenEntryOfACaseIsObserved(t *testing.T) {
 				continue
 			}
 			r := audited(t, append([]string{dir()}, others...)...)
-			if r.ExitCode() != ExitProtocol {
+			if r.ExitCode() != judge.ExitProtocol {
 				t.Errorf("the hidden statement in entry %d goes unnoticed: %+v", i, r.Observations)
 			}
-			if slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.Code == NotShown && o.Entry == uint64(i) }) {
+			if slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Code == judge.NotShown && o.Entry == uint64(i) }) {
 				tried[e.Type]++ // through a tender in the addressee's log
 			}
 		}
@@ -206,7 +207,7 @@ func TestRejectOutsideOfItsCaseIsShown(t *testing.T) {
 		dir := caseOf(t, p.export(), toB)
 		r := audited(t, dir)
 		l := r.Logs[0]
-		if r.ExitCode() == ExitProtocol || l.Decided != l.Shown {
+		if r.ExitCode() == judge.ExitProtocol || l.Decided != l.Shown {
 			t.Errorf("%s: %+v %+v", p.Code, l, r.Observations)
 		}
 		rejects := 0
@@ -225,7 +226,7 @@ func TestRejectOutsideOfItsCaseIsShown(t *testing.T) {
 	// Without the reject the delivery would still be open, and its deadline missing.
 	dir := caseOf(t, b.export(), toB)
 	at := last(t, b.entries, hotline.EntryReceived)
-	if r := audited(t, hideIn(t, dir, uint64(at))); r.ExitCode() != ExitProtocol {
+	if r := audited(t, hideIn(t, dir, uint64(at))); r.ExitCode() != judge.ExitProtocol {
 		t.Error("the hidden reject goes unnoticed")
 	}
 }
@@ -262,11 +263,11 @@ func TestCaseExportRefuses(t *testing.T) {
 	full := a.export()
 	out := filepath.Join(t.TempDir(), "out")
 	for _, id := range []hotline.CaseID{{Party: "XA", ID: st.ID}, {Party: "XB", ID: alert.InCase().ID}} {
-		if err := WriteCase(full, out, id); err == nil {
+		if err := export.WriteCaseExport(full, out, id); err == nil {
 			t.Errorf("%s was written", id)
 		}
 	}
-	if err := WriteCase(caseOf(t, full, alert), out, *other.InCase()); err == nil {
+	if err := export.WriteCaseExport(caseOf(t, full, alert), out, *other.InCase()); err == nil {
 		t.Error("another case was made of a case export")
 	}
 	if _, err := os.Lstat(out); err == nil {
@@ -279,7 +280,7 @@ func TestCaseExportRefuses(t *testing.T) {
 	}
 	defer x.Close()
 	h := x.Head
-	h.Kind, h.Case = Case, alert.InCase().Key()
+	h.Kind, h.Case = export.Case, alert.InCase().Key()
 	shows := export.CaseFilter(*alert.InCase())
 	if err := export.WriteFilteredExport(x, out, h, func(e *hotline.Entry, c any) bool {
 		text := export.StatementOf(c)
@@ -300,13 +301,13 @@ func TestFindCase(t *testing.T) {
 	dirs := []string{w.at("XA").export(), w.at("XB").export()}
 	id := *alert.InCase()
 	for _, name := range []string{id.Key(), id.String(), id.ID.String(), id.ID.String()[:8], "XA/" + id.ID.String()[:8]} {
-		if got, err := FindCase(dirs, name); err != nil || got != id {
+		if got, err := export.FindCase(dirs, name); err != nil || got != id {
 			t.Errorf("%s: %v, %v", name, got, err)
 		}
 	}
 	for _, name := range []string{"", id.ID.String()[:7], "XB/" + id.ID.String()[:8], "00000000",
 		"XA/", strings.ToUpper(id.ID.String()), id.ID.String() + "0"} {
-		if got, err := FindCase(dirs, name); err == nil {
+		if got, err := export.FindCase(dirs, name); err == nil {
 			t.Errorf("%q: %v", name, got)
 		}
 	}

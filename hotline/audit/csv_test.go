@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 // Promise: each table is valid CSV (RFC 4180) with one line for each value, and times in UTC with
@@ -21,9 +23,9 @@ func TestTablesAreCSV(t *testing.T) {
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
 	want := map[string]int{"statements": len(all(t, r.Statements())), "chronology": len(all(t, r.Chronology())),
 		"verdicts": len(all(t, r.Verdicts())), "observations": len(r.Observations)}
-	for _, what := range Tables {
+	for _, what := range render.Tables {
 		var out bytes.Buffer
-		if err := r.WriteCSV(&out, what); err != nil {
+		if err := render.WriteCSV(r, &out, what); err != nil {
 			t.Fatal(err)
 		}
 		if n := strings.Count(out.String(), "\n"); n != strings.Count(out.String(), "\r\n") || n != want[what]+1 || n < 3 {
@@ -48,7 +50,7 @@ func TestTablesAreCSV(t *testing.T) {
 			t.Errorf("%s bears no time: %q", what, lines[1])
 		}
 	}
-	if err := r.WriteCSV(&bytes.Buffer{}, "secrets"); err == nil || !strings.Contains(err.Error(), "statements") {
+	if err := render.WriteCSV(r, &bytes.Buffer{}, "secrets"); err == nil || !strings.Contains(err.Error(), "statements") {
 		t.Errorf("a table that is none: %v", err)
 	}
 }
@@ -62,15 +64,15 @@ func TestTablesHoldNoFormula(t *testing.T) {
 		"\u00a0=1": "'\u00a0=1", "\u200b=1": "'\u200b=1", "\ufeff=1": "'\ufeff=1", "'=1": "''=1",
 		"x;=1": "x;'=1", "x\n =1": "x\n '=1", "x\t-1": "x\t'-1", "x; y=1": "x; y=1", "it's - 1": "it's - 1",
 	}
-	r := &Report{}
+	r := &judge.Report{}
 	given := slices.Sorted(maps.Keys(hostile))
 	for _, s := range given {
 		r.Observations = append(r.Observations,
-			Observation{Class: Terms, Code: Code(s), Section: s, Party: hotline.Party(s), Status: s, Text: s})
+			judge.Observation{Class: judge.Terms, Code: judge.Code(s), Section: s, Party: hotline.Party(s), Status: s, Text: s})
 	}
-	r.Observations = append(r.Observations, Observation{Code: "fork", Text: "two \"trees\", one size\nof = 1"})
+	r.Observations = append(r.Observations, judge.Observation{Code: "fork", Text: "two \"trees\", one size\nof = 1"})
 	var out bytes.Buffer
-	if err := r.WriteCSV(&out, "observations"); err != nil {
+	if err := render.WriteCSV(r, &out, "observations"); err != nil {
 		t.Fatal(err)
 	}
 	lines, err := csv.NewReader(&out).ReadAll()

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -39,10 +41,10 @@ func (a *assembly) sendPosition(choice uint8, to ...hotline.Party) *hotline.Stat
 func (a *assembly) questionText(exports ...string) string {
 	a.t.Helper()
 	r := audited(a.t, exports...)
-	counts, unread, err := r.Questions(a.bodies)
+	counts, unread, err := r.CountDisclosedQuestions(a.bodies)
 	var b bytes.Buffer
 	if err == nil {
-		err = errors.Join(WriteQuestions(&b, counts, unread), r.WriteProtocol(&b))
+		err = errors.Join(render.WriteQuestions(&b, counts, unread), render.WriteProtocolObservations(r, &b))
 	}
 	if err != nil {
 		a.t.Fatal(err)
@@ -82,7 +84,7 @@ func TestSignaturesShowEachPosition(t *testing.T) {
 		"denies it": {func(a *assembly) []string {
 			a.sendPosition(1, "XB", "XC")
 			return []string{a.at("XA").exportOf(replaceEntry(a.t, a.at("XA"), hotline.EntrySent, "position")), a.at("XB").export()}
-		}, []string{string(TenderNotInLog), "option 1, confidence high: counted", "logged by XB in entry"}},
+		}, []string{string(judge.TenderNotInLog), "option 1, confidence high: counted", "logged by XB in entry"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newQuestionAssembly(t)

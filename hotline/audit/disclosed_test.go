@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/export"
 )
 
 // Promise: the page shows the disclosed facts of an automatic alert with the officer who signed
@@ -17,7 +18,7 @@ func TestPageShowsAnAutomaticAlert(t *testing.T) {
 	auto := sentOf(t, w.at("XA"), hotline.KindAutomaticAlert)
 	dirs := []string{b.export()}
 	r := audited(t, dirs...)
-	if err := r.Disclose(dirs, []string{b.disclosureOf(auto.Carried())}); err != nil {
+	if err := r.AddDisclosedBodies(dirs, []string{b.disclosureOf(auto.Carried())}); err != nil {
 		t.Fatal(err)
 	}
 	page := pageOf(t, r)
@@ -27,7 +28,7 @@ func TestPageShowsAnAutomaticAlert(t *testing.T) {
 		}
 	}
 	other := newWorld(t, terms(), "XA", "XB").at("XA")
-	if err := r.Disclose(dirs, []string{other.disclosureOf(other.submit(other.Detection(other.w.now)))}); !errors.Is(err, ErrUnusable) {
+	if err := r.AddDisclosedBodies(dirs, []string{other.disclosureOf(other.submit(other.Detection(other.w.now)))}); !errors.Is(err, export.ErrUnusable) {
 		t.Errorf("a body of another log: %v", err)
 	}
 }

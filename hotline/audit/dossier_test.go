@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -15,7 +15,10 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -28,17 +31,17 @@ func (p *peer) disclosureOf(st *hotline.Statement) string {
 		p.w.t.Fatal(err)
 	}
 	name := filepath.Join(p.w.t.TempDir(), "shown.json")
-	if err := os.WriteFile(name, Disclose(st.Raw, blind[:], body).Encode(), 0o600); err != nil {
+	if err := os.WriteFile(name, export.Disclose(st.Raw, blind[:], body).Encode(), 0o600); err != nil {
 		p.w.t.Fatal(err)
 	}
 	return name
 }
 
 // dossierOf writes the dossier of a case.
-func dossierOf(t testing.TB, id hotline.CaseID, dirs []string, disclosed ...string) (string, *Dossier) {
+func dossierOf(t testing.TB, id hotline.CaseID, dirs []string, disclosed ...string) (string, *dossier.Dossier) {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "dossier")
-	sum, err := WriteDossier(context.Background(), out, id, dirs, disclosed, Options{TempDir: t.TempDir()})
+	sum, err := dossier.Write(context.Background(), out, id, dirs, disclosed, judge.Options{TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +64,7 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, st := disclosedCase(t)
 	out, sum := dossierOf(t, id, dirs, shown)
-	if sum.Disclosed != 1 || sum.Sealed == 0 || sum.Entries < 10 || sum.Exports != 2 || sum.Exit != ExitTerms {
+	if sum.Disclosed != 1 || sum.Sealed == 0 || sum.Entries < 10 || sum.Exports != 2 || sum.Exit != judge.ExitTerms {
 		t.Errorf("%+v", sum)
 	}
 	want := []string{"REPORT.en.html", "README.txt", "MANIFEST", "bodies.txt", "chronology.txt", "chronology.json",
@@ -81,16 +84,16 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 	}
 	for _, inputs := range [][]string{{dirs[1], dirs[0]}, {filepath.Join(out, "exports/XB-1"), dirs[0], dirs[1]}} {
 		again, _ := dossierOf(t, id, inputs, shown)
-		if !bytes.Equal(mustRead(t, again, FileManifest), mustRead(t, out, FileManifest)) {
+		if !bytes.Equal(mustRead(t, again, export.FileManifest), mustRead(t, out, export.FileManifest)) {
 			t.Errorf("made of %v it differs", inputs)
 		}
 	}
-	checked, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir()})
+	checked, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()})
 	if err != nil || *checked != *sum {
 		t.Errorf("%+v, %v; want %+v", checked, err, sum)
 	}
-	if _, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir(), Convention: hotline.ID{1}}); !errors.Is(err,
-		ErrUnusable) {
+	if _, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir(), Convention: hotline.ID{1}}); !errors.Is(err,
+		export.ErrUnusable) {
 		t.Errorf("under another convention: %v", err)
 	}
 }
@@ -103,17 +106,17 @@ func TestDossierTellsProgressAndStops(t *testing.T) {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	calls := 0
-	opt := Options{TempDir: t.TempDir(), Progress: func(done, total uint64) {
+	opt := judge.Options{TempDir: t.TempDir(), Progress: func(done, total uint64) {
 		if calls++; done == total {
 			stop()
 		}
 	}}
 	out := filepath.Join(t.TempDir(), "dossier")
-	if _, err := WriteDossier(ctx, out, id, dirs, nil, opt); !errors.Is(err, context.Canceled) || calls == 0 {
+	if _, err := dossier.Write(ctx, out, id, dirs, nil, opt); !errors.Is(err, context.Canceled) || calls == 0 {
 		t.Errorf("%d calls, %v", calls, err)
 	}
 	calls = 0
-	if _, err := WriteDossier(ctx, out, id, dirs, nil, opt); !errors.Is(err, context.Canceled) || calls != 0 {
+	if _, err := dossier.Write(ctx, out, id, dirs, nil, opt); !errors.Is(err, context.Canceled) || calls != 0 {
 		t.Errorf("after the end of its context it read on: %d calls, %v", calls, err)
 	}
 	if _, err := os.Stat(out); !errors.Is(err, fs.ErrNotExist) {
@@ -171,13 +174,13 @@ func TestDossierUnderAPlainName(t *testing.T) {
 	dirs := []string{a.export(), a.exportOf(rewritten), w.at("XB").export()}
 	elsewhere, _ := dossierOf(t, id, dirs)
 	t.Chdir(t.TempDir())
-	if _, err := WriteDossier(context.Background(), "plain", id, dirs, nil, Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Write(context.Background(), "plain", id, dirs, nil, judge.Options{TempDir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(mustRead(t, "plain", "observations.txt"), mustRead(t, elsewhere, "observations.txt")) {
 		t.Errorf("it differs:\n%s", mustRead(t, "plain", "observations.txt"))
 	}
-	if _, err := CheckDossier(context.Background(), "plain", Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(context.Background(), "plain", judge.Options{TempDir: t.TempDir()}); err != nil {
 		t.Error(err)
 	}
 }
@@ -191,15 +194,15 @@ func TestDossierOfPartialExports(t *testing.T) {
 	id := a.cases()[0]
 	full := a.export()
 	out, sum := dossierOf(t, id, []string{pairOf(t, full, "XC"), pairOf(t, full, "XB"), w.at("XB").export()})
-	if sum.Exports != 3 || sum.Exit == ExitProtocol {
+	if sum.Exports != 3 || sum.Exit == judge.ExitProtocol {
 		t.Errorf("%+v", sum)
 	}
 	for name, with := range map[string]string{"XA-1": "XB", "XA-1-2": "XC"} {
-		if !bytes.Contains(mustRead(t, out, "exports/"+name+"/"+FileHead), []byte(`"with": "`+with+`"`)) {
+		if !bytes.Contains(mustRead(t, out, "exports/"+name+"/"+export.FileHead), []byte(`"with": "`+with+`"`)) {
 			t.Errorf("exports/%s is not what is shown to %s", name, with)
 		}
 	}
-	if _, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()}); err != nil {
 		t.Error(err)
 	}
 }
@@ -225,16 +228,16 @@ func TestDossierRefusesBodies(t *testing.T) {
 	altered := append(slices.Clone(d.Body[:len(d.Body)-1]), d.Body[len(d.Body)-1]^1)
 	parent := t.TempDir()
 	for what, name := range map[string]string{
-		"another body":          write(Disclose(st.Raw, d.Blind, altered).Encode()),
-		"another blind":         write(Disclose(st.Raw, make([]byte, 32), d.Body).Encode()),
-		"a short blind":         write(Disclose(st.Raw, d.Blind[:31], d.Body).Encode()),
-		"no statement":          write(Disclose([]byte{1}, d.Blind, d.Body).Encode()),
+		"another body":          write(export.Disclose(st.Raw, d.Blind, altered).Encode()),
+		"another blind":         write(export.Disclose(st.Raw, make([]byte, 32), d.Body).Encode()),
+		"a short blind":         write(export.Disclose(st.Raw, d.Blind[:31], d.Body).Encode()),
+		"no statement":          write(export.Disclose([]byte{1}, d.Blind, d.Body).Encode()),
 		"no file of this form":  write([]byte(`{"format": 1, "more": 2}`)),
 		"a file of another log": foreign,
 		"no file":               filepath.Join(parent, "none.json"),
 	} {
-		_, err := WriteDossier(context.Background(), filepath.Join(parent, "out"), id, dirs, []string{name}, Options{TempDir: t.TempDir()})
-		if !errors.Is(err, ErrUnusable) || !strings.Contains(err.Error(), filepath.Base(name)) {
+		_, err := dossier.Write(context.Background(), filepath.Join(parent, "out"), id, dirs, []string{name}, judge.Options{TempDir: t.TempDir()})
+		if !errors.Is(err, export.ErrUnusable) || !strings.Contains(err.Error(), filepath.Base(name)) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
@@ -255,7 +258,7 @@ func rewriteManifest(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, FileManifest), b, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, export.FileManifest), b, 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -270,7 +273,7 @@ func TestChangedDossierIsFound(t *testing.T) {
 	check := func(what, dir string) {
 		t.Helper()
 		tmp := t.TempDir()
-		if _, err := CheckDossier(context.Background(), dir, Options{TempDir: tmp}); !errors.Is(err, ErrUnusable) {
+		if _, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: tmp}); !errors.Is(err, export.ErrUnusable) {
 			t.Errorf("%s: %v", what, err)
 		}
 		if left, _ := os.ReadDir(tmp); len(left) != 0 {
@@ -286,14 +289,14 @@ func TestChangedDossierIsFound(t *testing.T) {
 		flip(t, filepath.Join(dir, name), 30)
 		check(name, dir)
 		kind := filepath.Dir(name) + filepath.Ext(name)
-		if filepath.Dir(name) != "." && kinds[kind] || name == FileManifest {
+		if filepath.Dir(name) != "." && kinds[kind] || name == export.FileManifest {
 			return nil
 		}
 		kinds[kind] = true
 		rewriteManifest(t, dir)
 		if filepath.Dir(name) != "." || filepath.Ext(name) == ".json" {
 			check(name+" with a manifest that fits", dir)
-		} else if sum, err := CheckDossier(context.Background(), dir, Options{TempDir: t.TempDir()}); err != nil || sum.Reworded != name {
+		} else if sum, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: t.TempDir()}); err != nil || sum.Reworded != name {
 			t.Errorf("%s in other words: %+v, %v", name, sum, err)
 		}
 		return nil
@@ -338,7 +341,7 @@ func TestDossierDoesNotVouchForItself(t *testing.T) {
 	id, dirs, _, _ := disclosedCase(t)
 	for _, l := range []codebook.Language{codebook.French, codebook.Chinese} {
 		out := filepath.Join(t.TempDir(), "dossier")
-		sum, err := WriteDossier(t.Context(), out, id, dirs, nil, Options{Language: l})
+		sum, err := dossier.Write(t.Context(), out, id, dirs, nil, judge.Options{Language: l})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -360,7 +363,7 @@ func checkReadme(t *testing.T, out string, want int) {
 		t.Fatal(err)
 	}
 	heads, _ := filepath.Glob(filepath.Join(out, "exports", "*"))
-	head, err := ParseHead(mustRead(t, heads[0], FileHead))
+	head, err := export.ParseHead(mustRead(t, heads[0], export.FileHead))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -374,7 +377,7 @@ func checkReadme(t *testing.T, out string, want int) {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", strings.Replace(line, "--convention ID", "--convention "+id, 1))
 		cmd.Dir, cmd.Env = out, append(os.Environ(), "HOTLINE="+sources)
 		text, err := cmd.CombinedOutput()
-		if code := cmd.ProcessState.ExitCode(); code != ExitClean && code != ExitTerms {
+		if code := cmd.ProcessState.ExitCode(); code != judge.ExitClean && code != judge.ExitTerms {
 			t.Errorf("%s: %v\n%s", line, err, text)
 		}
 	}
@@ -394,7 +397,7 @@ func TestDossierOfAFork(t *testing.T) {
 	last := len(a.entries) - 1
 	other := append(slices.Clone(a.entries[:last]), editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	out, sum := dossierOf(t, *alert.InCase(), []string{a.export(), a.exportOf(other), w.at("XB").export()})
-	if sum.Exit != ExitProtocol || sum.Exports != 3 {
+	if sum.Exit != judge.ExitProtocol || sum.Exports != 3 {
 		t.Errorf("%+v", sum)
 	}
 	if proofs, err := filepath.Glob(filepath.Join(out, export.DirForks, "*")); err != nil || len(proofs) == 0 {
@@ -403,7 +406,7 @@ func TestDossierOfAFork(t *testing.T) {
 	if b := mustRead(t, out, "observations.txt"); !bytes.Contains(b, []byte("exports/XA-1-2")) {
 		t.Errorf("the two histories are not named:\n%s", b)
 	}
-	if checked, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
+	if checked, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
 		t.Errorf("%+v, %v", checked, err)
 	}
 }
@@ -422,11 +425,11 @@ func TestStoredDossierOutlivesItsWording(t *testing.T) {
 		{"REPORT.en.html", "No change", "We did it", false},
 		{"README.txt", "One case", "A single case", false},
 		{"verdicts.txt", "ratify alert", "confirm alert", false},
-		{FileChronology, "adopts a detection", "takes up a detection", false},
-		{FileVerdicts, `"text":"ratify alert`, `"text":"confirm alert`, false},
-		{FileVerdicts, `"overdue":true`, `"overdue":false`, true},
-		{FileVerdicts, `"overdue":true,`, ``, true},
-		{FileChronology, `"type":"overdue"`, `"type":"due"`, true},
+		{export.FileChronology, "adopts a detection", "takes up a detection", false},
+		{export.FileVerdicts, `"text":"ratify alert`, `"text":"confirm alert`, false},
+		{export.FileVerdicts, `"overdue":true`, `"overdue":false`, true},
+		{export.FileVerdicts, `"overdue":true,`, ``, true},
+		{export.FileChronology, `"type":"overdue"`, `"type":"due"`, true},
 	} {
 		dir := copyDir(t, good)
 		text := mustRead(t, dir, c.name)
@@ -437,7 +440,7 @@ func TestStoredDossierOutlivesItsWording(t *testing.T) {
 			t.Fatal(err)
 		}
 		rewriteManifest(t, dir)
-		sum, err := CheckDossier(context.Background(), dir, Options{TempDir: t.TempDir()})
+		sum, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: t.TempDir()})
 		if (err != nil) != c.facts || err == nil && sum.Reworded != c.name {
 			t.Errorf("%s with %q for %q: %+v, %v", c.name, c.new, c.old, sum, err)
 		}
@@ -468,7 +471,7 @@ func TestDossierShowsAnAutomaticAlert(t *testing.T) {
 			!strings.Contains(text, assessment.ID.String()) {
 			t.Error(text)
 		}
-		if checked, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
+		if checked, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
 			t.Errorf("%+v, %v", checked, err)
 		}
 		t.Run("the other verifier", func(t *testing.T) { checkReadme(t, out, len(dirs)+1) })
@@ -494,7 +497,7 @@ func TestDossierOfTheFirstRelease(t *testing.T) {
 			t.Fatal(err)
 		}
 		rewriteManifest(t, dir)
-		sum, err := CheckDossier(t.Context(), dir, Options{TempDir: t.TempDir()})
+		sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
 		if (err == nil) != genuine || genuine && (sum.Reworded != "" || sum.Page != "") {
 			t.Errorf("%s: %+v, %v", words, sum, err)
 		}
@@ -512,7 +515,7 @@ func TestDossierShowsRowsReadably(t *testing.T) {
 	h := a.warn("XB", w.now).Header
 	alert := a.say(a.By(h, body, "O1", "R1"))
 	dirs := []string{a.export()}
-	id, err := FindCase(dirs, alert.ID.Short())
+	id, err := export.FindCase(dirs, alert.ID.Short())
 	if err != nil || id != *alert.InCase() {
 		t.Fatalf("the alert's id finds the case %s: %v", id, err)
 	}
@@ -532,7 +535,7 @@ func TestDossierShowsRowsReadably(t *testing.T) {
 			t.Fatal(err)
 		}
 		rewriteManifest(t, dir)
-		sum, err := CheckDossier(t.Context(), dir, Options{TempDir: t.TempDir()})
+		sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
 		if (err == nil) != genuine || genuine && sum.Reworded != "" {
 			t.Errorf("%s: %+v, %v", target, sum, err)
 		}
@@ -545,9 +548,9 @@ func TestHitAndIndicatorsAreWords(t *testing.T) {
 	hit := &hotline.Hit{First: int64(hotlinetest.Epoch), Evidence: hotline.HitObserved, From: []string{"192.0.2.1"},
 		FromTotal: 1, Hint: &hotline.HitHint{Table: "feed", Countries: []string{"192.0.2.1=XA"}}}
 	assessment := &hotline.Assessment{Facts: hotline.Facts{Typed: []hotline.Indicator{{Type: 1, Value: "192.0.2.1"}}}}
-	wantText(t, Fields(&hotline.Detection{Hit: hit})[0].Value, "first: 2026-01-01 00:00:00.000Z\nfrom: 192.0.2.1\n"+
+	wantText(t, render.Fields(&hotline.Detection{Hit: hit})[0].Value, "first: 2026-01-01 00:00:00.000Z\nfrom: 192.0.2.1\n"+
 		"from total: 1\nevidence: observed\nhint: table: feed, countries: 192.0.2.1=XA")
-	if got := Fields(assessment)[0].Value; got != assessment.Facts.Typed[0].String() {
+	if got := render.Fields(assessment)[0].Value; got != assessment.Facts.Typed[0].String() {
 		t.Errorf("the indicator is shown as %s", got)
 	}
 }
@@ -571,8 +574,8 @@ func TestDossierAsItArrives(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, st := disclosedCase(t)
 	dir := filepath.Join(t.TempDir(), "dossier")
-	opt := Options{TempDir: t.TempDir(), Language: codebook.Arabic, Convention: st.Header.Convention}
-	if _, err := WriteDossier(t.Context(), dir, id, dirs, []string{shown}, opt); err != nil {
+	opt := judge.Options{TempDir: t.TempDir(), Language: codebook.Arabic, Convention: st.Header.Convention}
+	if _, err := dossier.Write(t.Context(), dir, id, dirs, []string{shown}, opt); err != nil {
 		t.Fatal(err)
 	}
 	added := []string{".DS_Store", "exports/.DS_Store", "exports/XA-1/desktop.ini", "Thumbs.db",
@@ -582,7 +585,7 @@ func TestDossierAsItArrives(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	sum, err := CheckDossier(t.Context(), dir, Options{TempDir: t.TempDir()})
+	sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
 	if err != nil || sum.Ignored != len(added) || sum.Reworded != "" || sum.Page != "REPORT.ar.html" {
 		t.Errorf("%+v, %v", sum, err)
 	}

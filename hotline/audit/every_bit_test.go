@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -76,7 +78,7 @@ func TestEveryChangedBitIsNoticed(t *testing.T) {
 	for name, dir := range map[string]string{"full": full, "pair": pair} {
 		t.Run(name, func(t *testing.T) {
 			r := audited(t, dir)
-			if r.ExitCode() == ExitProtocol {
+			if r.ExitCode() == judge.ExitProtocol {
 				t.Fatalf("%+v", r.Observations)
 			}
 			changeBits(t, dir, len(r.Logs[0].Witnesses))
@@ -132,16 +134,16 @@ func changeBit(t *testing.T, dir, tmp string, at bitPlace, good []byte, witnesse
 		t.Error(err)
 		return
 	}
-	r, err := Replay(context.Background(), []string{dir}, Options{TempDir: tmp, Workers: 1})
+	r, err := judge.Replay(context.Background(), []string{dir}, judge.Options{TempDir: tmp, Workers: 1})
 	switch {
 	case err == nil:
-		if r.ExitCode() != ExitProtocol && (at.file != FileCosigned || len(r.Logs[0].Witnesses) >= witnesses) {
+		if r.ExitCode() != judge.ExitProtocol && (at.file != export.FileCosigned || len(r.Logs[0].Witnesses) >= witnesses) {
 			t.Errorf("%s bit %d of %d goes unnoticed", at.file, at.bit, 8*len(good))
 		}
 		err = r.Close()
-	case errors.Is(err, ErrUnusable) && !strings.Contains(err.Error(), filepath.Base(dir)):
+	case errors.Is(err, export.ErrUnusable) && !strings.Contains(err.Error(), filepath.Base(dir)):
 		err = fmt.Errorf("the error names no file: %w", err)
-	case errors.Is(err, ErrUnusable):
+	case errors.Is(err, export.ErrUnusable):
 		err = nil
 	}
 	if err := errors.Join(err, os.WriteFile(name, good, 0o600)); err != nil {

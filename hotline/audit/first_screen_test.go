@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
@@ -21,13 +23,13 @@ func (p *peer) askAbout(alert *hotline.Statement) *hotline.Statement {
 }
 
 // firstScreens returns what the text and the page of a review show before any details.
-func firstScreens(t *testing.T, s *Review) (text, page string) {
+func firstScreens(t *testing.T, s *tally.Review) (text, page string) {
 	t.Helper()
 	var a, b bytes.Buffer
-	if err := s.WriteText(&a, Text{}); err != nil {
+	if err := render.WriteReview(s, &a, render.TextOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.WritePage(&b, codebook.English); err != nil {
+	if err := render.WriteHTMLReview(s, &b, codebook.English); err != nil {
 		t.Fatal(err)
 	}
 	text, _, _ = strings.Cut(a.String(), codebook.Open(codebook.English).Text("audit.stops-note"))
@@ -53,11 +55,11 @@ func TestReviewCountsWhoWarned(t *testing.T) {
 	between := w.now
 	victim.askAbout(late)
 	r := audited(t, w.exports()...)
-	first, err := r.Review(nil, began, between)
+	first, err := tally.NewReview(r, nil, began, between)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for s, want := range map[*Review]string{first: "[0 0 2 0] [1 1 0 0]", reviewSince(t, r, w, between): "[0 0 0 0] [0 0 0 0]"} {
+	for s, want := range map[*tally.Review]string{first: "[0 0 2 0] [1 1 0 0]", reviewSince(t, r, w, between): "[0 0 0 0] [0 0 0 0]"} {
 		rows := s.Stops.Parties
 		if got := fmt.Sprint(tally.WarningNumbers(rows[1].Period), tally.WarningNumbers(rows[2].Period)); got != want {
 			t.Errorf("XB and XC have %s, want %s", got, want)
@@ -85,7 +87,7 @@ func TestFirstScreenNamesWhoAcknowledgesNothing(t *testing.T) {
 		review := reviewSince(t, r, w, began)
 		_, page := firstScreens(t, review)
 		var text bytes.Buffer
-		if err := review.WriteText(&text, Text{}); err != nil {
+		if err := render.WriteReview(review, &text, render.TextOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		want := codebook.Open(codebook.English).Text("audit.silent-party", "party", "XB", "others", "XA",
@@ -111,7 +113,7 @@ func TestRefusalOutlastsItsAttack(t *testing.T) {
 	wantText(t, text, "XB  xxx", "XC  ===", say("audit.stops-had-declined", "party", "XB"), say("audit.stops-had-stopped", "party", "XC"))
 	wantText(t, page, "confirmed_ended after-refusal", say("audit.stops-had-declined", "party", "XB"))
 	var table bytes.Buffer
-	if err := s.WriteCSV(&table); err != nil {
+	if err := render.WriteReviewCSV(s, &table); err != nil {
 		t.Fatal(err)
 	}
 	lines, err := csv.NewReader(&table).ReadAll()
@@ -168,7 +170,7 @@ func TestLinkedCases(t *testing.T) {
 	other, dirs := a.askToStop("XC"), w.exports()
 	for from, want := range map[*hotline.Statement][]hotline.CaseID{other: nil,
 		q: {*onward.InCase(), *last.InCase()}, last: {*onward.InCase(), *q.InCase()}} {
-		if got, err := LinkedCases(dirs, *from.InCase()); err != nil || !slices.Equal(got, want) {
+		if got, err := export.LinkedCases(dirs, *from.InCase()); err != nil || !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v; %v", got, want, err)
 		}
 	}

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"strings"
@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/testnet/quick"
 )
@@ -41,13 +42,13 @@ func TestFloodIsShownBesideItsLapses(t *testing.T) {
 
 	r := audited(t, b.export())
 	var text, verdicts, object, page strings.Builder
-	for _, err := range []error{r.WriteJSON(&object), r.WriteText(&text, Text{}), r.WriteVerdicts(&verdicts, Text{}, nil),
-		r.WritePage(&page, codebook.English)} {
+	for _, err := range []error{render.WriteJSON(r, &object), render.WriteReport(r, &text, render.TextOptions{}), render.WriteVerdicts(r, &verdicts, render.TextOptions{}, nil),
+		render.WriteHTMLReport(r, &page, codebook.English)} {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	if len(r.Floods) != 1 || r.ExitCode() != ExitTerms {
+	if len(r.Floods) != 1 || r.ExitCode() != judge.ExitTerms {
 		t.Fatalf("exit code %d, floods %+v", r.ExitCode(), r.Floods)
 	}
 	if f := r.Floods[0]; f.Party != "XB" || f.From != "XA" || f.Peak != judge.FloodSize || f.Missed != judge.FloodSize+1 ||

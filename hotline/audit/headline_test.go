@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -9,6 +9,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -51,10 +54,10 @@ func TestHeadlineIsSafeToQuote(t *testing.T) {
 	} {
 		r := audited(t, x.dirs...)
 		var page, text bytes.Buffer
-		if err := r.WritePage(&page, codebook.English); err != nil {
+		if err := render.WriteHTMLReport(r, &page, codebook.English); err != nil {
 			t.Fatal(err)
 		}
-		if err := r.WriteText(&text, Text{}); err != nil {
+		if err := render.WriteReport(r, &text, render.TextOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		bold := regexp.MustCompile(`<p class="lead">(.*?)</p>`).FindStringSubmatch(page.String())
@@ -90,8 +93,8 @@ func TestReviewAddsUpAndAgreesWithStats(t *testing.T) {
 		hotlinetest.Re(inquiry.ID), hotlinetest.Reason("mistaken"))
 	a.send(a.submit(a.By(h, &hotline.Words{Text: "A mistake."}, "O1", "R1")), "XB")
 	retracted := []string{a.export(), w.at("XB").export()}
-	if !slices.ContainsFunc(all(t, audited(t, retracted...).Verdicts()), func(v Verdict) bool {
-		return v.Overdue && v.Outcome == Withdrawn
+	if !slices.ContainsFunc(all(t, audited(t, retracted...).Verdicts()), func(v judge.Verdict) bool {
+		return v.Overdue && v.Outcome == judge.Withdrawn
 	}) {
 		t.Fatal("no duty was withdrawn after its deadline")
 	}
@@ -100,11 +103,11 @@ func TestReviewAddsUpAndAgreesWithStats(t *testing.T) {
 	type columns struct{ all, inTime, late, notDone, running, other uint64 }
 	for _, dirs := range [][]string{dirs, retracted, {a.pair("XB")}} {
 		r := audited(t, dirs...)
-		review, err := r.Review(Articles(), 0, hotline.LastTime)
+		review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 0, hotline.LastTime)
 		if err != nil {
 			t.Fatal(err)
 		}
-		stats, err := r.Statistics()
+		stats, err := tally.NewStatistics(r)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -138,7 +141,7 @@ func TestReviewAddsUpAndAgreesWithStats(t *testing.T) {
 }
 
 // headlineOf returns the sentences of the headline, without the last, which dates it.
-func headlineOf(t *testing.T, r *Report) string {
+func headlineOf(t *testing.T, r *judge.Report) string {
 	t.Helper()
 	headline, _, _ := strings.Cut(strings.Split(conclusionOf(t, r), "\n\n")[1], "The entries end")
 	return strings.TrimSpace(headline)
@@ -177,7 +180,7 @@ func TestHeadlineNamesNobodyForAClaim(t *testing.T) {
 	c.acknowledge(b.say(b.By(h, &hotline.Information{Text: "It goes on."}, "O1")))
 	a.acknowledge(c.say(c.warn("XA", w.now-10*oneDay)))
 	r := audited(t, a.export(), b.export(), c.export())
-	wantText(t, wantConduct(t, r, ExitClean, "", "end-unconfirmed:2 refused:1 no-outcome:1 only-interim:1",
+	wantText(t, wantConduct(t, r, judge.ExitClean, "", "end-unconfirmed:2 refused:1 no-outcome:1 only-interim:1",
 		"slow-warning:1 traffic-continues:1 done-but-continues:1 warned:1"), "XC warned XA more than seven days after")
 	headline := headlineOf(t, r)
 	if wantText(t, headline, "A victim says that an attack continues.", refused, stalled); partyCode.MatchString(headline) {
@@ -200,13 +203,13 @@ func TestUnreadableWarningIsNoWarningInTime(t *testing.T) {
 	b.acknowledge(alert)
 	const claim = "XB says that it could not read a warning by XA"
 	r := audited(t, a.export(), b.export(), c.export())
-	wantText(t, wantConduct(t, r, ExitClean, "unreadable-warning:1", "", ""), "1         1         0   deadlines met")
-	for _, r := range []*Report{r, audited(t, a.export()), audited(t, b.export())} {
+	wantText(t, wantConduct(t, r, judge.ExitClean, "unreadable-warning:1", "", ""), "1         1         0   deadlines met")
+	for _, r := range []*judge.Report{r, audited(t, a.export()), audited(t, b.export())} {
 		wantText(t, headlineOf(t, r), "its addressee says that it could not read it")
 		wantText(t, conclusionOf(t, r), "A warning that XA sent could not be read, by the word of XB")
 	}
 	var verdicts strings.Builder
-	if err := r.WriteVerdicts(&verdicts, Text{}, nil); err != nil {
+	if err := render.WriteVerdicts(r, &verdicts, render.TextOptions{}, nil); err != nil {
 		t.Fatal(err)
 	}
 	wantText(t, verdicts.String(), claim)
@@ -215,6 +218,6 @@ func TestUnreadableWarningIsNoWarningInTime(t *testing.T) {
 	h := alert.Header
 	h.Issued = w.now
 	b.acknowledge(a.say(a.By(h, hotlinetest.AlertBody(), "O1", "R1")))
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "warned-again:1 warned:1", "", ""),
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "warned-again:1 warned:1", "", ""),
 		"no broken rule", "The longest gap was 20 min.")
 }

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -15,8 +15,10 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 )
 
 // FuzzBundle: on any bytes the reader of bundles neither panics nor reads more than a record's
@@ -24,7 +26,7 @@ import (
 func FuzzBundle(f *testing.F) {
 	w := newWorld(f, terms(), "XA", "XB")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
-	for _, b := range [][]byte{mustRead(f, w.at("XA").pair("XB"), FilePair), mustRead(f, caseOf(f, w.at("XA").export(), alert), FileCase)} {
+	for _, b := range [][]byte{mustRead(f, w.at("XA").pair("XB"), export.FilePair), mustRead(f, caseOf(f, w.at("XA").export(), alert), export.FileCase)} {
 		f.Add(b)
 		f.Add(b[:len(b)/2])
 	}
@@ -57,12 +59,12 @@ func FuzzBundle(f *testing.F) {
 
 // FuzzHead: an accepted export.json has one form.
 func FuzzHead(f *testing.F) {
-	f.Add(Head{Format: 1, Kind: Full, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32), Size: 3}.Encode())
-	f.Add(Head{Format: 1, Kind: Pair, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32), Size: 3, With: "XB"}.Encode())
-	f.Add(Head{Format: 1, Kind: Case, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32),
+	f.Add(export.Head{Format: 1, Kind: export.Full, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32), Size: 3}.Encode())
+	f.Add(export.Head{Format: 1, Kind: export.Pair, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32), Size: 3, With: "XB"}.Encode())
+	f.Add(export.Head{Format: 1, Kind: export.Case, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32),
 		Size: 3, Case: "XB/" + strings.Repeat("0b", 32)}.Encode())
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if h, err := ParseHead(data); err == nil && !bytes.Equal(h.Encode(), data) {
+		if h, err := export.ParseHead(data); err == nil && !bytes.Equal(h.Encode(), data) {
 			t.Error("two forms of one head")
 		}
 	})
@@ -74,11 +76,11 @@ func FuzzDisclosure(f *testing.F) {
 	f.Add(mustRead(f, "", a.disclosureOf(a.Detection(a.w.now))))
 	f.Add([]byte(`{"format":1}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		d, st, says, err := ParseDisclosure(data)
+		d, st, says, err := export.ParseDisclosure(data)
 		if err != nil {
 			return
 		}
-		if _, _, _, err := ParseDisclosure(d.Encode()); err != nil || says == nil ||
+		if _, _, _, err := export.ParseDisclosure(d.Encode()); err != nil || says == nil ||
 			seal.Commitment([32]byte(d.Blind), d.Body) != st.Header.Commitment {
 			t.Errorf("accepted: %v", err)
 		}
@@ -96,15 +98,15 @@ func FuzzCheckpointText(f *testing.F) {
 }
 
 // unusableWith fails unless an audit of dirs is refused with this text.
-func unusableWith(t *testing.T, text string, opt Options, dirs ...string) {
+func unusableWith(t *testing.T, text string, opt judge.Options, dirs ...string) {
 	t.Helper()
 	opt.TempDir = t.TempDir()
-	r, err := Replay(context.Background(), dirs, opt)
+	r, err := judge.Replay(context.Background(), dirs, opt)
 	if err == nil {
 		r.Close()
 		t.Fatalf("judged, but %s", text)
 	}
-	if !errors.Is(err, ErrUnusable) || !strings.Contains(err.Error(), text) {
+	if !errors.Is(err, export.ErrUnusable) || !strings.Contains(err.Error(), text) {
 		t.Errorf("error %q, want one that names %q", err, text)
 	}
 	if left, _ := os.ReadDir(opt.TempDir); len(left) != 0 {
@@ -123,15 +125,15 @@ func TestHostileFileNamesAreShownHarmless(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(full, name), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, extra := Replay(context.Background(), []string{full}, Options{TempDir: t.TempDir()})
-	_, missing := Replay(context.Background(), []string{filepath.Join(full, name, name)}, Options{TempDir: t.TempDir()})
+	_, extra := judge.Replay(context.Background(), []string{full}, judge.Options{TempDir: t.TempDir()})
+	_, missing := judge.Replay(context.Background(), []string{filepath.Join(full, name, name)}, judge.Options{TempDir: t.TempDir()})
 	out, _ := dossierOf(t, *sentOf(t, a, hotline.KindProgress).InCase(), []string{a.export()})
 	check := func(change func(name string) error) error {
 		dir := copyDir(t, out)
 		if err := change(filepath.Join(dir, name)); err != nil {
 			t.Fatal(err)
 		}
-		_, err := CheckDossier(context.Background(), dir, Options{TempDir: t.TempDir()})
+		_, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: t.TempDir()})
 		return err
 	}
 	added := check(func(name string) error { return os.WriteFile(name, nil, 0o600) })
@@ -143,7 +145,7 @@ func TestHostileFileNamesAreShownHarmless(t *testing.T) {
 	_, _, _, disclosed := export.ReadDisclosure(body)
 	for what, err := range map[string]error{"added": extra, "missing": missing, "in a dossier": added,
 		"link in a dossier": link, "disclosed": disclosed} {
-		if !errors.Is(err, ErrUnusable) || strings.ContainsAny(err.Error(), "\x1b\n") || !strings.Contains(err.Error(), "x⟨U+001B⟩[2J") {
+		if !errors.Is(err, export.ErrUnusable) || strings.ContainsAny(err.Error(), "\x1b\n") || !strings.Contains(err.Error(), "x⟨U+001B⟩[2J") {
 			t.Errorf("%s: %q", what, err)
 		}
 	}
@@ -176,7 +178,7 @@ func TestManyAddresseesOpenFewFiles(t *testing.T) {
 			entries = a.forge(entries, sign(raw), sequences...)
 		}
 		temporary, most := t.TempDir(), 0
-		r, err := Replay(context.Background(), []string{a.exportOf(entries)}, Options{TempDir: temporary, Progress: func(_, _ uint64) {
+		r, err := judge.Replay(context.Background(), []string{a.exportOf(entries)}, judge.Options{TempDir: temporary, Progress: func(_, _ uint64) {
 			list, err := filepath.Glob(filepath.Join(temporary, "*", "sequences-*"))
 			if most = max(most, len(list)); err != nil {
 				t.Error(err)
@@ -204,54 +206,54 @@ func TestUnusableInputIsRefusedByName(t *testing.T) {
 	pair := pairOf(t, full, "XB")
 	other := newWorld(t, hotlineTerms(2), "XA", "XB").at("XB").export()
 
-	unusableWith(t, "0 directories", Options{})
-	unusableWith(t, "missing", Options{}, filepath.Join(full, "missing"))
-	unusableWith(t, "given twice", Options{}, full, full+"/")
-	unusableWith(t, "another convention", Options{}, full, other)
-	unusableWith(t, "which was demanded", Options{Convention: hotline.ID{1}}, full)
+	unusableWith(t, "0 directories", judge.Options{})
+	unusableWith(t, "missing", judge.Options{}, filepath.Join(full, "missing"))
+	unusableWith(t, "given twice", judge.Options{}, full, full+"/")
+	unusableWith(t, "another convention", judge.Options{}, full, other)
+	unusableWith(t, "which was demanded", judge.Options{Convention: hotline.ID{1}}, full)
 
 	change := func(name, from string, edit func(dir string) error) {
 		dir := copyDir(t, from)
 		if err := edit(dir); err != nil {
 			t.Fatal(err)
 		}
-		unusableWith(t, name, Options{}, dir)
+		unusableWith(t, name, judge.Options{}, dir)
 	}
 	write := func(name string, data []byte) func(string) error {
 		return func(dir string) error { return os.WriteFile(filepath.Join(dir, name), data, 0o600) }
 	}
-	head, err := ParseHead(mustRead(t, full, FileHead))
+	head, err := export.ParseHead(mustRead(t, full, export.FileHead))
 	if err != nil {
 		t.Fatal(err)
 	}
-	edited := func(f func(*Head)) []byte { h := head; f(&h); return h.Encode() }
+	edited := func(f func(*export.Head)) []byte { h := head; f(&h); return h.Encode() }
 	change("stray", full, write("stray", nil))
 	change("stray", pair, write("stray", nil))
-	change("pair.bundle", pair, func(dir string) error { return os.Remove(filepath.Join(dir, FilePair)) })
-	change("pair.bundle", pair, write(FilePair, append(mustRead(t, pair, FilePair), 0)))
-	change("pair.bundle", pair, write(FilePair, mustRead(t, pair, FilePair)[:5000]))
+	change("pair.bundle", pair, func(dir string) error { return os.Remove(filepath.Join(dir, export.FilePair)) })
+	change("pair.bundle", pair, write(export.FilePair, append(mustRead(t, pair, export.FilePair), 0)))
+	change("pair.bundle", pair, write(export.FilePair, mustRead(t, pair, export.FilePair)[:5000]))
 	change("not a regular file", pair, func(dir string) error {
-		if err := os.Remove(filepath.Join(dir, FileCheckpoint)); err != nil {
+		if err := os.Remove(filepath.Join(dir, export.FileCheckpoint)); err != nil {
 			return err
 		}
-		return os.Symlink(filepath.Join(full, FileCheckpoint), filepath.Join(dir, FileCheckpoint))
+		return os.Symlink(filepath.Join(full, export.FileCheckpoint), filepath.Join(dir, export.FileCheckpoint))
 	})
-	change("export.json", full, write(FileHead, []byte(strings.Repeat(" ", export.MaxHead+1))))
-	change("export.json", full, write(FileHead, append(head.Encode(), '\n')))
-	change("checkpoint", full, write(FileHead, edited(func(h *Head) { h.Size++ })))
-	change("checkpoint", full, write(FileHead, edited(func(h *Head) { h.Party = "XB" })))
-	change("export.json", full, write(FileHead, edited(func(h *Head) { h.Convention = strings.Repeat("0a", 32) })))
-	change("export.json", full, write(FileHead, edited(func(h *Head) { h.Format = 2 })))
-	change("checkpoint", full, write(FileCheckpoint, a.checkpoint(a.entries[:3])))
-	change("checkpoint", full, write(FileCheckpoint, w.at("XB").checkpoint(a.entries)))
+	change("export.json", full, write(export.FileHead, []byte(strings.Repeat(" ", export.MaxHead+1))))
+	change("export.json", full, write(export.FileHead, append(head.Encode(), '\n')))
+	change("checkpoint", full, write(export.FileHead, edited(func(h *export.Head) { h.Size++ })))
+	change("checkpoint", full, write(export.FileHead, edited(func(h *export.Head) { h.Party = "XB" })))
+	change("export.json", full, write(export.FileHead, edited(func(h *export.Head) { h.Convention = strings.Repeat("0a", 32) })))
+	change("export.json", full, write(export.FileHead, edited(func(h *export.Head) { h.Format = 2 })))
+	change("checkpoint", full, write(export.FileCheckpoint, a.checkpoint(a.entries[:3])))
+	change("checkpoint", full, write(export.FileCheckpoint, w.at("XB").checkpoint(a.entries)))
 	change("tile", full, func(dir string) error { return os.RemoveAll(filepath.Join(dir, "tile/0")) })
 
 	early := a.exportOf(a.entries[:3])
-	unusableWith(t, "holds no directory of XA", Options{}, early)
-	if err := WritePair(pair, filepath.Join(t.TempDir(), "x"), "XB"); err == nil {
+	unusableWith(t, "holds no directory of XA", judge.Options{}, early)
+	if err := export.WritePairExport(pair, filepath.Join(t.TempDir(), "x"), "XB"); err == nil {
 		t.Error("a pair export was made of a pair export")
 	}
-	if err := WritePair(full, full, "XB"); err == nil {
+	if err := export.WritePairExport(full, full, "XB"); err == nil {
 		t.Error("an export was written over another one")
 	}
 }
@@ -280,7 +282,7 @@ func TestCancelledAuditEnds(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	tmp := t.TempDir()
-	_, err := Replay(ctx, []string{dir}, Options{TempDir: tmp, Progress: func(done, total uint64) { cancel() }})
+	_, err := judge.Replay(ctx, []string{dir}, judge.Options{TempDir: tmp, Progress: func(done, total uint64) { cancel() }})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("error %v", err)
 	}
@@ -302,7 +304,7 @@ func TestResultDoesNotDependOnTheWorkers(t *testing.T) {
 func sameForAllWorkers(t *testing.T, dir string) {
 	var first string
 	for _, workers := range []int{1, 2, 7} {
-		r, err := Replay(context.Background(), []string{dir}, Options{TempDir: t.TempDir(), Workers: workers})
+		r, err := judge.Replay(context.Background(), []string{dir}, judge.Options{TempDir: t.TempDir(), Workers: workers})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -317,10 +319,10 @@ func sameForAllWorkers(t *testing.T, dir string) {
 	}
 }
 
-func text(t testing.TB, r *Report) string {
+func text(t testing.TB, r *judge.Report) string {
 	t.Helper()
 	var b strings.Builder
-	if err := errors.Join(r.WriteText(&b, Text{All: true}), r.WriteJSON(io.Discard)); err != nil {
+	if err := errors.Join(render.WriteReport(r, &b, render.TextOptions{All: true}), render.WriteJSON(r, io.Discard)); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

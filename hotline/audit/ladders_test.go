@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"iter"
@@ -95,7 +95,7 @@ func TestLaddersAreToldWithTheirPages(t *testing.T) {
 	w.pass(minute)
 	w.at("XB").acknowledge(alert)
 	w.at("XB").tick()
-	list := all(t, audited(t, w.at("XB").export()).Ladders())
+	list := all(t, audited(t, w.at("XB").export()).ReachedRungs())
 	if len(list) == 0 {
 		t.Fatal("no rung is told")
 	}

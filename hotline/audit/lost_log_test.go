@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -8,6 +8,10 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 )
@@ -50,7 +54,7 @@ func TestRejectedReplyIsNamed(t *testing.T) {
 	for _, dirs := range [][]string{{lost, victim.exportSecond(), helper.export()}, {victim.exportSecond(), helper.export()}} {
 		r := audited(t, dirs...)
 		var review bytes.Buffer
-		if err := reviewSince(t, r, w, began).WriteText(&review, Text{}); err != nil {
+		if err := render.WriteReview(reviewSince(t, r, w, began), &review, render.TextOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		for _, text := range []string{conclusionOf(t, r), review.String()} {
@@ -62,7 +66,7 @@ func TestRejectedReplyIsNamed(t *testing.T) {
 				t.Errorf("XB is blamed:\n%s", text)
 			}
 		}
-		wantText(t, findingsOf(conductIn(t, r, Selection{}), "XB"), "no-outcome:1", "end-unconfirmed:1")
+		wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XB"), "no-outcome:1", "end-unconfirmed:1")
 	}
 }
 
@@ -95,7 +99,7 @@ func TestDeadlinesAfterLossAreMarked(t *testing.T) {
 	missOne(func() { loser.loseLog(victim) })
 	r := audited(t, victim.export())
 	wantText(t, conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.after-loss", "parties", "XB", "count", "1"))
-	wantText(t, findingsOf(conductIn(t, r, Selection{}), "XB"), "not-done/others-word:2")
+	wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XB"), "not-done/others-word:2")
 }
 
 // Promise: a dossier of 0.11 with a retracted question and a rejected reply still verifies, and its
@@ -103,17 +107,17 @@ func TestDeadlinesAfterLossAreMarked(t *testing.T) {
 // XB to stop, puts a question in that case, retracts it, and loses its log before XB replies.
 func TestReleasedDossierWithRetractionAndRejectionVerifies(t *testing.T) {
 	t.Parallel()
-	packed, err := Gather(t.Context(), []string{filepath.Join("testdata", "released-vote.tar.gz")}, t.TempDir())
+	packed, err := export.Gather(t.Context(), []string{filepath.Join("testdata", "released-vote.tar.gz")}, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := filepath.Dir(filepath.Dir(packed.Dirs[0]))
-	wantText(t, string(mustRead(t, dir, FileQuestions)), `"reached":true`)
-	sum, err := CheckDossier(t.Context(), dir, Options{TempDir: t.TempDir()})
-	if err != nil || sum.Outdated || sum.OutdatedVerdicts || strings.Contains(sum.Reworded, FileQuestions) {
+	wantText(t, string(mustRead(t, dir, export.FileQuestions)), `"reached":true`)
+	sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
+	if err != nil || sum.Outdated || sum.OutdatedVerdicts || strings.Contains(sum.Reworded, export.FileQuestions) {
 		t.Fatalf("%+v, %v", sum, err)
 	}
-	exports, _, err := Inputs([]string{dir})
+	exports, _, err := export.ExpandDossiers([]string{dir})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,22 +1,24 @@
-package audit
+package audit_test
 
 import (
 	"cmp"
 	"fmt"
 	"slices"
 	"testing"
+
+	"example.org/hotline/hotline/audit/judge"
 )
 
 // sortedRows returns the parts of a report as sorted lines: statements, entries, rungs and line
 // tests.
-func sortedRows(t testing.TB, r *Report) (list []string) {
+func sortedRows(t testing.TB, r *judge.Report) (list []string) {
 	for _, s := range all(t, r.Statements()) {
 		list = append(list, fmt.Sprintf("%+v", s))
 	}
 	for _, e := range all(t, r.Chronology()) {
 		list = append(list, fmt.Sprintf("entry %d of %s/%d at %d", e.Entry, e.Party, e.Generation, e.Time))
 	}
-	for _, w := range all(t, r.Ladders()) {
+	for _, w := range all(t, r.ReachedRungs()) {
 		list = append(list, fmt.Sprintf("rung %d of %s/%d: %s, %s", w.Entry, w.Party, w.Generation, w.Whom, w.Page))
 	}
 	for _, x := range all(t, r.LineTests()) {
@@ -42,13 +44,13 @@ func TestSeveralExportsOfOneLogTellOnce(t *testing.T) {
 		if name == "the line" {
 			continue
 		}
-		key := func(s Statement) string { return s.ID + string(s.To) }
+		key := func(s judge.Statement) string { return s.ID + string(s.To) }
 		full := all(t, audited(t, a.export()).Statements())
 		parts := all(t, audited(t, a.pair("XB"), a.pair("XC")).Statements())
-		for _, list := range [][]Statement{full, parts} {
-			slices.SortFunc(list, func(x, y Statement) int { return cmp.Compare(key(x), key(y)) })
+		for _, list := range [][]judge.Statement{full, parts} {
+			slices.SortFunc(list, func(x, y judge.Statement) int { return cmp.Compare(key(x), key(y)) })
 		}
-		if full = slices.DeleteFunc(full, func(s Statement) bool { return s.To == "" }); !slices.Equal(parts, full) {
+		if full = slices.DeleteFunc(full, func(s judge.Statement) bool { return s.To == "" }); !slices.Equal(parts, full) {
 			t.Errorf("%d statements by the two parts of the log, %d by the whole", len(parts), len(full))
 			for i := range min(len(parts), len(full)) {
 				if parts[i] != full[i] {

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"fmt"
@@ -197,7 +197,7 @@ func TestReportKeepsTheUrgentAndTheOldAttacks(t *testing.T) {
 	ask(c, hotline.Routine)
 	want = append(want, ask(b, hotline.Flash))
 	r := audited(t, w.exports()...)
-	groups, err := tally.ListAttacks(r.asJudgeReport())
+	groups, err := tally.ListAttacks(r)
 	if err != nil || len(groups) != 1 {
 		t.Fatalf("%+v, %v", groups, err)
 	}

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"errors"
@@ -11,6 +11,9 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -62,9 +65,9 @@ func (s *stranger) tender(st *hotline.Statement) {
 	s.deliver(st, st.Header.To[0])
 }
 
-func auditedAsOwnProgram(t *testing.T, p hotline.Party, dirs ...string) *Report {
+func auditedAsOwnProgram(t *testing.T, p hotline.Party, dirs ...string) *judge.Report {
 	t.Helper()
-	r, err := Replay(t.Context(), dirs, Options{TempDir: t.TempDir(), OwnProgram: []hotline.Party{p}})
+	r, err := judge.Replay(t.Context(), dirs, judge.Options{TempDir: t.TempDir(), OwnProgram: []hotline.Party{p}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +114,7 @@ func TestOwnProgramIsJudgedByWhatOthersSee(t *testing.T) {
 			if wantFound(t, r, c.observed...); c.findings != "" {
 				wantText(t, wantConduct(t, r, len(c.observed), "", c.findings, ""), "By the auditor's choice")
 			}
-			if clear := conductIn(t, r, Selection{}).AllClear; clear != (name == "in time") {
+			if clear := conductIn(t, r, judge.Selection{}).AllClear; clear != (name == "in time") {
 				t.Errorf("all-clear: %t", clear)
 			}
 		})
@@ -145,15 +148,15 @@ func TestComputedDutiesEqualReplayedOnes(t *testing.T) {
 			p.tick()
 			dirs = append(dirs, p.export())
 		}
-		facts := func(r *Report) (list []string) {
-			for _, v := range verdictsOf(t, r, func(v *Verdict) bool { return owed(v) && v.Peer != "" }) {
+		facts := func(r *judge.Report) (list []string) {
+			for _, v := range verdictsOf(t, r, func(v *judge.Verdict) bool { return owed(v) && v.Peer != "" }) {
 				list = append(list, fmt.Sprintln(v.Party, v.Text, v.OpenedBy, v.Due, v.Outcome, v.Code, v.Entry, v.Ended, v.Retracted))
 			}
 			return slices.Sorted(slices.Values(list))
 		}
 		want := facts(audited(t, dirs...))
 		for p := range w.parties {
-			if r := auditedAsOwnProgram(t, p, dirs...); len(want) == 0 || !slices.Equal(facts(r), want) || r.ExitCode() == ExitProtocol {
+			if r := auditedAsOwnProgram(t, p, dirs...); len(want) == 0 || !slices.Equal(facts(r), want) || r.ExitCode() == judge.ExitProtocol {
 				t.Errorf("%s: %v; computed\n%s\nreplayed\n%s", p, observationCodes(r), facts(r), want)
 			}
 		}
@@ -182,8 +185,8 @@ func TestDossierWithAnOwnProgram(t *testing.T) {
 	t.Parallel()
 	_, a, b, _ := newTrio(t, terms())
 	q, dir := a.askToStop("XB"), filepath.Join(t.TempDir(), "dossier")
-	if _, err := WriteDossier(t.Context(), dir, *q.InCase(), []string{a.export(), b.export()}, nil,
-		Options{OwnProgram: []hotline.Party{"XB"}}); err != nil {
+	if _, err := dossier.Write(t.Context(), dir, *q.InCase(), []string{a.export(), b.export()}, nil,
+		judge.Options{OwnProgram: []hotline.Party{"XB"}}); err != nil {
 		t.Fatal(err)
 	}
 	wantText(t, string(mustRead(t, dir, "README.txt")), "--own-program XB", "The maker of this dossier chose")
@@ -191,11 +194,11 @@ func TestDossierWithAnOwnProgram(t *testing.T) {
 	if wantText(t, page, "The maker of this dossier chose"); strings.Contains(page, "auditor&#39;s choice") {
 		t.Error("the page calls the maker's choice the auditor's")
 	}
-	if sum, err := CheckDossier(t.Context(), dir, Options{OwnProgram: []hotline.Party{"XB"}}); err != nil || sum.Reworded != "" || sum.Exit != 0 {
+	if sum, err := dossier.Check(t.Context(), dir, judge.Options{OwnProgram: []hotline.Party{"XB"}}); err != nil || sum.Reworded != "" || sum.Exit != 0 {
 		t.Errorf("%+v, %v", sum, err)
 	}
 	for _, own := range [][]hotline.Party{nil, {"XB", "XZ"}} {
-		if _, err := CheckDossier(t.Context(), dir, Options{OwnProgram: own}); !errors.Is(err, ErrUnusable) {
+		if _, err := dossier.Check(t.Context(), dir, judge.Options{OwnProgram: own}); !errors.Is(err, export.ErrUnusable) {
 			t.Errorf("checked with %v: %v", own, err)
 		}
 	}
@@ -232,12 +235,12 @@ func TestOwnProgramHidesNoRecordedLapse(t *testing.T) {
 				b.tick()
 			}
 			r := auditedAsOwnProgram(t, "XB", append(w.exports(), b.pair("XC"))...)
-			duties := func(v *Verdict) bool { return v.Party == "XB" && v.Class <= hotline.DutyRatify }
+			duties := func(v *judge.Verdict) bool { return v.Party == "XB" && v.Class <= hotline.DutyRatify }
 			wantFound(t, r, append(want, "assess-overdue@XB")...)
 			if list := verdictsOf(t, r, duties); len(list) != 2 || list[0].Late != minute || list[1].Overdue != (want != nil) {
 				t.Errorf("%+v", list)
 			}
-			wantText(t, findingsOf(conductIn(t, r, Selection{}), "XB"), "late/own-log:1")
+			wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XB"), "late/own-log:1")
 		})
 	}
 }
@@ -246,20 +249,20 @@ func TestOwnProgramHidesNoRecordedLapse(t *testing.T) {
 // has them. The fixture is the "recorded" story, as release f204c25e wrote it with --own-program XB.
 func TestReleasedDossierWithAnOwnProgramIsOutdated(t *testing.T) {
 	t.Parallel()
-	packed, err := Gather(t.Context(), []string{filepath.Join("testdata", "released-dossier.tar.gz")}, t.TempDir())
+	packed, err := export.Gather(t.Context(), []string{filepath.Join("testdata", "released-dossier.tar.gz")}, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, opt := filepath.Dir(filepath.Dir(packed.Dirs[0])), Options{OwnProgram: []hotline.Party{"XB"}}
-	if sum, err := CheckDossier(t.Context(), dir, opt); err != nil || !sum.OutdatedVerdicts || sum.Exit != ExitTerms {
+	dir, opt := filepath.Dir(filepath.Dir(packed.Dirs[0])), judge.Options{OwnProgram: []hotline.Party{"XB"}}
+	if sum, err := dossier.Check(t.Context(), dir, opt); err != nil || !sum.OutdatedVerdicts || sum.Exit != judge.ExitTerms {
 		t.Fatalf("%+v, %v", sum, err)
 	}
-	forged := strings.Replace(string(mustRead(t, dir, FileVerdicts)), `"in-time"`, `"late"`, 1)
-	if err := os.WriteFile(filepath.Join(dir, FileVerdicts), []byte(forged), 0o600); err != nil {
+	forged := strings.Replace(string(mustRead(t, dir, export.FileVerdicts)), `"in-time"`, `"late"`, 1)
+	if err := os.WriteFile(filepath.Join(dir, export.FileVerdicts), []byte(forged), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	rewriteManifest(t, dir)
-	if _, err := CheckDossier(t.Context(), dir, opt); !errors.Is(err, ErrUnusable) {
+	if _, err := dossier.Check(t.Context(), dir, opt); !errors.Is(err, export.ErrUnusable) {
 		t.Errorf("a changed verdict passes as outdated: %v", err)
 	}
 }

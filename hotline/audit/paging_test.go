@@ -1,10 +1,11 @@
-package audit
+package audit_test
 
 import (
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -64,7 +65,7 @@ func TestForgedPageIsObserved(t *testing.T) {
 	b := w.at("XB")
 	i := last(t, b.entries, hotline.EntryPage)
 	b.entries[i] = editEntry(t, b.entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Page).Due++ })
-	if r := audited(t, b.export()); r.ExitCode() != ExitProtocol {
+	if r := audited(t, b.export()); r.ExitCode() != judge.ExitProtocol {
 		t.Errorf("a page for a rung that is none goes unnoticed: %v", observationCodes(r))
 	}
 }

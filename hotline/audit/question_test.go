@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -11,6 +11,11 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/quick"
 )
@@ -66,7 +71,7 @@ func newAssembly(t *testing.T) *assembly {
 // lapsesIn returns the record of XA's duties by the log of a party.
 func lapsesIn(t *testing.T, p *peer, from hotline.Time) *hotline.Record {
 	t.Helper()
-	list, err := audited(t, p.pair("XA")).Record("XA", from, p.w.now)
+	list, err := tally.NewRecord(audited(t, p.pair("XA")), "XA", from, p.w.now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,11 +104,11 @@ func TestDossierCountsPositions(t *testing.T) {
 	if sum.Disclosed != len(a.bodies) {
 		t.Errorf("%+v", sum)
 	}
-	exports, bodies, err := Inputs([]string{out})
+	exports, bodies, err := export.ExpandDossiers([]string{out})
 	if err != nil {
 		t.Fatal(err)
 	}
-	counts, unread, err := audited(t, exports...).Questions(bodies)
+	counts, unread, err := audited(t, exports...).CountDisclosedQuestions(bodies)
 	if err != nil || len(counts) != 1 || len(unread) != 0 {
 		t.Fatalf("%d counts, %d unread, %v", len(counts), len(unread), err)
 	}
@@ -118,7 +123,7 @@ func TestDossierCountsPositions(t *testing.T) {
 		t.Errorf("the question does not show the record:\n%s", b)
 	}
 	var text bytes.Buffer
-	if err := WriteQuestions(&text, counts, unread); err != nil {
+	if err := render.WriteQuestions(&text, counts, unread); err != nil {
 		t.Fatal(err)
 	}
 	for _, part := range []string{"3 of 5 parties are for option 1, 3 are needed: share reached",
@@ -127,10 +132,10 @@ func TestDossierCountsPositions(t *testing.T) {
 			t.Errorf("the count does not say %q:\n%s", part, &text)
 		}
 	}
-	if _, err := CheckDossier(t.Context(), out, Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()}); err != nil {
 		t.Error(err)
 	}
-	if counts, unread, err = audited(t, exports...).Questions(bodies[:0]); err != nil || len(counts) != 0 || len(unread) != 1 {
+	if counts, unread, err = audited(t, exports...).CountDisclosedQuestions(bodies[:0]); err != nil || len(counts) != 0 || len(unread) != 1 {
 		t.Errorf("without bodies: %d counts, %d unread, %v", len(counts), len(unread), err)
 	}
 }
@@ -142,10 +147,10 @@ func TestTheOtherVerifierCountsPositions(t *testing.T) {
 	a := newAssembly(t)
 	out, _ := dossierOf(t, *a.question.InCase(), []string{a.at("XB").export()}, a.bodies...)
 	theirs, err := exec.CommandContext(t.Context(), "node", filepath.Join(verifierDir, "verify.mjs"), "question", out, "--json").Output()
-	if exit, ok := err.(*exec.ExitError); err != nil && (!ok || exit.ExitCode() != ExitTerms) {
+	if exit, ok := err.(*exec.ExitError); err != nil && (!ok || exit.ExitCode() != judge.ExitTerms) {
 		t.Fatalf("%v: %s", err, exit.Stderr)
 	}
-	ours, err := os.ReadFile(filepath.Join(out, FileQuestions))
+	ours, err := os.ReadFile(filepath.Join(out, export.FileQuestions))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -10,6 +10,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
@@ -142,7 +145,7 @@ func playAttacks(t *testing.T, dice *rand.Rand) *attackStory {
 }
 
 // notesIn returns the notes of an attack at both ends of a selection. They are zero outside it.
-func (s *attackStory) notesIn(a *notedAttack, in Selection) (before, after attackNotes) {
+func (s *attackStory) notesIn(a *notedAttack, in judge.Selection) (before, after attackNotes) {
 	switch {
 	case in.Case != "" && in.Case != a.first.InCase().Key():
 	case in.From == s.split:
@@ -156,8 +159,8 @@ func (s *attackStory) notesIn(a *notedAttack, in Selection) (before, after attac
 }
 
 // checkReport compares the conclusion on a selection with the notes.
-func (s *attackStory) checkReport(t *testing.T, r *Report, in Selection, allExports bool) {
-	view, err := r.Select(in)
+func (s *attackStory) checkReport(t *testing.T, r *judge.Report, in judge.Selection, allExports bool) {
+	view, err := r.Selected(in)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,8 +169,8 @@ func (s *attackStory) checkReport(t *testing.T, r *Report, in Selection, allExpo
 	for _, a := range s.attacks {
 		before, after := s.notesIn(a, in)
 		found := func(code string) bool {
-			return slices.ContainsFunc(conduct.Parties, func(p PartyConduct) bool {
-				return p.Party == a.origin.Code && slices.ContainsFunc(slices.Concat(p.Findings, p.AttackFindings), func(f Finding) bool {
+			return slices.ContainsFunc(conduct.Parties, func(p tally.PartyConduct) bool {
+				return p.Party == a.origin.Code && slices.ContainsFunc(slices.Concat(p.Findings, p.AttackFindings), func(f tally.Finding) bool {
 					return string(f.Code) == code && slices.Contains(f.Others, a.victim.Code) &&
 						slices.Contains(f.Cases, a.first.InCase().Key())
 				})
@@ -202,7 +205,7 @@ func (s *attackStory) checkReport(t *testing.T, r *Report, in Selection, allExpo
 	}
 }
 
-func countFindings(c *Conduct, codes ...string) (sum uint64) {
+func countFindings(c *tally.Conduct, codes ...string) (sum uint64) {
 	for _, p := range c.Parties {
 		for _, f := range slices.Concat(p.Findings, p.AttackFindings) {
 			if slices.Contains(codes, string(f.Code)) {
@@ -214,8 +217,8 @@ func countFindings(c *Conduct, codes ...string) (sum uint64) {
 }
 
 // checkReview compares the table of a period with the notes.
-func (s *attackStory) checkReview(t *testing.T, r *Report, in Selection) {
-	review, err := r.Review(nil, in.From, in.Until)
+func (s *attackStory) checkReview(t *testing.T, r *judge.Report, in judge.Selection) {
+	review, err := tally.NewReview(r, nil, in.From, in.Until)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -228,7 +231,7 @@ func (s *attackStory) checkReview(t *testing.T, r *Report, in Selection) {
 			}
 		} `json:"requests_to_stop"`
 	}
-	if err := review.WriteJSON(&b); err != nil || json.Unmarshal(b.Bytes(), &got) != nil || len(got.Stops.Parties) != 3 {
+	if err := render.WriteCountsJSON(review, &b); err != nil || json.Unmarshal(b.Bytes(), &got) != nil || len(got.Stops.Parties) != 3 {
 		t.Fatalf("%v:\n%s", err, &b)
 	}
 	for _, p := range got.Stops.Parties {
@@ -271,10 +274,10 @@ func TestAuditTellsOfRandomAttacks(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			s := playAttacks(t, rand.New(rand.NewPCG(seed, 0)))
-			periods := []Selection{{From: s.began, Until: s.split}, {From: s.split, Until: s.now}}
-			selections := map[Selection]bool{{}: true, periods[0]: true, periods[1]: true}
+			periods := []judge.Selection{{From: s.began, Until: s.split}, {From: s.split, Until: s.now}}
+			selections := map[judge.Selection]bool{{}: true, periods[0]: true, periods[1]: true}
 			for _, a := range s.attacks {
-				selections[Selection{Case: a.first.InCase().Key()}] = true
+				selections[judge.Selection{Case: a.first.InCase().Key()}] = true
 			}
 			dirs := []string{s.at("XA").export(), s.at("XB").export(), s.at("XC").export()}
 			for _, given := range [][]string{dirs, dirs[1:], dirs[:2], {dirs[0], dirs[2]}} {

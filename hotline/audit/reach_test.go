@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"errors"
@@ -8,13 +8,16 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
 
-func conclusionOf(t *testing.T, r *Report) string {
+func conclusionOf(t *testing.T, r *judge.Report) string {
 	t.Helper()
 	var text strings.Builder
-	if err := r.WriteConclusion(&text, codebook.English); err != nil {
+	if err := render.WriteConclusion(r, &text, codebook.English); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()
@@ -50,8 +53,8 @@ func TestAllClearOfPartialExportsSaysSo(t *testing.T) {
 	c.acknowledge(alert)
 	r := audited(t, caseOf(t, a.export(), alert), caseOf(t, c.export(), alert))
 	var figures strings.Builder
-	stats, err := r.Statistics()
-	if err != nil || stats.WriteText(&figures, Text{}) != nil {
+	stats, err := tally.NewStatistics(r)
+	if err != nil || render.WriteStatistics(stats, &figures, render.TextOptions{}) != nil {
 		t.Fatal(err)
 	}
 	for _, text := range []string{conclusionOf(t, r), figures.String(), strings.ReplaceAll(pageOf(t, r), "</strong>", "")} {
@@ -62,7 +65,7 @@ func TestAllClearOfPartialExportsSaysSo(t *testing.T) {
 		}
 	}
 	wantText(t, conclusionOf(t, audited(t, caseOf(t, a.export(), alert))), "A log is missing", "No log of XC was given.")
-	view, err := audited(t, caseOf(t, a.export(), alert), b.export(), c.export()).Select(Selection{Case: alert.InCase().Key()})
+	view, err := audited(t, caseOf(t, a.export(), alert), b.export(), c.export()).Selected(judge.Selection{Case: alert.InCase().Key()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,8 +78,8 @@ func TestReportMentionsObserverAndUnmatchedKey(t *testing.T) {
 	t.Parallel()
 	w := newObserved(t, terms(), []hotline.Party{"XO"}, "XA", "XB", "XO")
 	key, err := tlog.ParseCosigner("witness.example.org+173386f4+BDtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop")
-	r, err2 := Replay(t.Context(), []string{w.at("XA").export(), w.at("XB").export(), w.at("XO").export()},
-		Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
+	r, err2 := judge.Replay(t.Context(), []string{w.at("XA").export(), w.at("XB").export(), w.at("XO").export()},
+		judge.Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
 	if err := errors.Join(err, err2); err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +122,7 @@ func TestFurtherExportsNeverHideAnOldOne(t *testing.T) {
 			}
 		}
 		want := set&newWhole == 0 && (set&oldWhole != 0 || set&(oldPair|newPair) == oldPair)
-		got, err := audited(t, dirs...).Conduct()
+		got, err := tally.NewConduct(audited(t, dirs...))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -143,13 +146,13 @@ func TestSelectedResultSaysWhatItCovers(t *testing.T) {
 	alert := a.say(a.warn("XB", w.now))
 	b.acknowledge(alert)
 	r := audited(t, a.export(), b.export(), c.export())
-	for s, want := range map[Selection]string{
+	for s, want := range map[judge.Selection]string{
 		{Case: alert.InCase().Key()}: "no broken rule. The entries end at 2026-01-02 00:01:00",
 		{Until: began - oneDay}:      ".\nThe exports show no event in the chosen period.",
 		{From: w.now + oneDay}:       ".\nThe exports show no event in the chosen period.",
 		{Until: w.now + oneDay}:      "no broken rule. The entries end",
 	} {
-		view, err := r.Select(s)
+		view, err := r.Selected(s)
 		if err != nil {
 			t.Fatal(err)
 		}

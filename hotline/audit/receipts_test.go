@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -9,6 +9,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -31,16 +34,16 @@ func wantNoText(t *testing.T, text string, unwanted ...string) {
 }
 
 // everyText returns the report, a review and the statistics, in each form that has sentences.
-func everyText(t *testing.T, r *Report) []string {
+func everyText(t *testing.T, r *judge.Report) []string {
 	t.Helper()
-	review, err := r.Review(Articles(), 0, hotline.LastTime)
-	stats, err2 := r.Statistics()
+	review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 0, hotline.LastTime)
+	stats, err2 := tally.NewStatistics(r)
 	if err != nil || err2 != nil {
 		t.Fatal(err, err2)
 	}
 	var a, b, c bytes.Buffer
-	for _, err := range []error{review.WriteText(&a, Text{}), review.WritePage(&b, codebook.English),
-		stats.WriteText(&c, Text{})} {
+	for _, err := range []error{render.WriteReview(review, &a, render.TextOptions{}), render.WriteHTMLReview(review, &b, codebook.English),
+		render.WriteStatistics(stats, &c, render.TextOptions{})} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -50,11 +53,11 @@ func everyText(t *testing.T, r *Report) []string {
 }
 
 // reviewCell returns a cell of a party's requests to stop in the CSV of a review.
-func reviewCell(t *testing.T, r *Report, p hotline.Party, column string) string {
+func reviewCell(t *testing.T, r *judge.Report, p hotline.Party, column string) string {
 	t.Helper()
 	var b bytes.Buffer
-	review, err := r.Review(Articles(), 0, hotline.LastTime)
-	if err != nil || review.WriteCSV(&b) != nil {
+	review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 0, hotline.LastTime)
+	if err != nil || render.WriteReviewCSV(review, &b) != nil {
 		t.Fatal("no review: ", err)
 	}
 	lines, err := csv.NewReader(&b).ReadAll()
@@ -76,7 +79,7 @@ func TestWarningWithoutReceiptIsOnlySent(t *testing.T) {
 	w, a, _, _ := newTrio(t, terms())
 	alert := a.submit(a.warn("XB", w.now))
 	before := audited(t, w.exports()...)
-	wantConduct(t, before, ExitClean, "warned:1", "", "")
+	wantConduct(t, before, judge.ExitClean, "warned:1", "", "")
 	for _, text := range everyText(t, before) {
 		wantText(t, text, sentWithNoReceipt("XA", "XB"), inEnglish("audit.note-no-receipt"),
 			inEnglish("audit.kept"))
@@ -84,7 +87,7 @@ func TestWarningWithoutReceiptIsOnlySent(t *testing.T) {
 	}
 	wantText(t, pageOf(t, before), inEnglish("timeline.no-receipt", "parties", "XB"))
 	var asJSON bytes.Buffer
-	if err := before.WriteJSON(&asJSON); err != nil {
+	if err := render.WriteJSON(before, &asJSON); err != nil {
 		t.Fatal(err)
 	}
 	wantText(t, asJSON.String(), `"no_receipt":1,"no_receipt_from":["XB"]`)
@@ -92,12 +95,12 @@ func TestWarningWithoutReceiptIsOnlySent(t *testing.T) {
 	w.pass(second)
 	a.send(alert, "XB")
 	after := audited(t, a.export(), w.at("XB").export(), w.at("XC").export())
-	wantConduct(t, after, ExitClean, "warned:1", "", "")
+	wantConduct(t, after, judge.ExitClean, "warned:1", "", "")
 	for _, text := range everyText(t, after) {
 		wantText(t, text, "XA warned XB.")
 		wantNoText(t, text, "no receipt")
 	}
-	for r, want := range map[*Report]string{before: "1 1", after: "1 0"} {
+	for r, want := range map[*judge.Report]string{before: "1 1", after: "1 0"} {
 		got := reviewCell(t, r, "XA", "stop_warned_no_word") + " " +
 			reviewCell(t, r, "XA", "stop_warned_no_word_no_receipt")
 		if got != want {
@@ -153,7 +156,7 @@ func TestNoRemarkSaysWarnedWithoutReceipt(t *testing.T) {
 	assessment := a.submit(a.Assessment(w.now, a.submit(a.Detection(w.now, early)), toB))
 	a.submit(a.Alert(w.now, assessment, toB, early, hotlinetest.Precedence(hotline.Routine)))
 	r := audited(t, a.export(), b.export(), c.export())
-	conduct := conductIn(t, r, Selection{})
+	conduct := conductIn(t, r, judge.Selection{})
 	wantText(t, findingsOf(conduct, "XA"), "slow-warning:1", "less-urgent:1", "warned:1")
 	wantText(t, findingsOf(conduct, "XC"), "automatic-alert", "warned:1")
 	for _, text := range everyText(t, r) {
@@ -196,7 +199,7 @@ func TestWarningsAroundALostLog(t *testing.T) {
 	}
 	lost := a.loseLog(b, c)
 	r := audited(t, lost, a.exportSecond(), b.export(), c.export())
-	wantText(t, findingsOf(conductIn(t, r, Selection{}), "XA"), "warned:3")
+	wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XA"), "warned:3")
 	wantText(t, conclusionOf(t, r), "3 (2)   "+inEnglish("audit.stops-sent-no-word"),
 		"XA warned XB. "+inEnglish("audit.count-with-receipt", "count", "1")+" "+
 			sentWithNoReceipt("XA", "XB")+" "+inEnglish("audit.count-no-receipt", "count", "2"),

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -41,10 +42,10 @@ func secondHistory(p *peer, keys *hotlinetest.Party) *peer {
 }
 
 // wantForkOfXC expects a fork of XC, and checks whether the report blames XC alone for it.
-func wantForkOfXC(t *testing.T, r *Report, alone bool) {
+func wantForkOfXC(t *testing.T, r *judge.Report, alone bool) {
 	t.Helper()
-	blamed := slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.KeyNamedIn == 0 })
-	if !slices.Contains(observationCodes(r), "fork@XC") || r.ExitCode() != ExitProtocol || blamed != alone {
+	blamed := slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.KeyNamedIn == 0 })
+	if !slices.Contains(observationCodes(r), "fork@XC") || r.ExitCode() != judge.ExitProtocol || blamed != alone {
 		t.Errorf("exit code %d after %+v", r.ExitCode(), r.Observations)
 	}
 	if headline := headlineOf(t, r); strings.Contains(headline, "XC") != alone {

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"encoding/csv"
@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -73,23 +75,23 @@ func TestRequestsAreCountedOnce(t *testing.T) {
 	t.Parallel()
 	w := requestStory(t)
 	a, b := w.at("XA"), w.at("XB")
-	ofB := RequestCount{Status: "ACTUAL", Party: "XB", Asker: "XA", Request: "stop", Count: 6, Done: 3, NotOurs: 1,
+	ofB := tally.RequestCount{Status: "ACTUAL", Party: "XB", Asker: "XA", Request: "stop", Count: 6, Done: 3, NotOurs: 1,
 		NoOutcome: 1, Withdrawn: 1, Ended: 1, Continues: 2, Disputed: 1}
-	ofC := RequestCount{Status: "ACTUAL", Party: "XC", Asker: "XA", Request: "stop", Count: 1, NoOutcome: 1}
+	ofC := tally.RequestCount{Status: "ACTUAL", Party: "XC", Asker: "XA", Request: "stop", Count: 1, NoOutcome: 1}
 	for name, c := range map[string]struct {
 		dirs []string
-		want []RequestCount
+		want []tally.RequestCount
 	}{
-		"both":   {[]string{a.export(), b.export()}, []RequestCount{ofB, ofC}},
-		"asked":  {[]string{b.export()}, []RequestCount{ofB}},
-		"a pair": {[]string{a.pair("XB")}, []RequestCount{ofB}},
+		"both":   {[]string{a.export(), b.export()}, []tally.RequestCount{ofB, ofC}},
+		"asked":  {[]string{b.export()}, []tally.RequestCount{ofB}},
+		"a pair": {[]string{a.pair("XB")}, []tally.RequestCount{ofB}},
 	} {
-		s, err := audited(t, c.dirs...).Statistics()
+		s, err := tally.NewStatistics(audited(t, c.dirs...))
 		if err != nil || s.Requests == nil || !reflect.DeepEqual(s.Requests.Counts, c.want) {
 			t.Errorf("%s: %+v, %v", name, s.Requests, err)
 		}
 	}
-	record, err := audited(t, a.pair("XB")).Record("XB", 1, w.now)
+	record, err := tally.NewRecord(audited(t, a.pair("XB")), "XB", 1, w.now)
 	stop, done := hotline.RequestStop, hotline.ResultDone
 	want := []hotline.RequestCountRow{{Request: stop, Count: 1},
 		{Request: stop, Result: done, Confirms: hotline.TrafficEnded, Count: 1},
@@ -106,7 +108,7 @@ func TestAllTablesCountTheSameRequests(t *testing.T) {
 	t.Parallel()
 	w := requestStory(t)
 	r := audited(t, w.exports()...)
-	s, err := r.Statistics()
+	s, err := tally.NewStatistics(r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,23 +126,23 @@ func TestOutcomesAreCalledClaims(t *testing.T) {
 	t.Parallel()
 	w := requestStory(t)
 	r := audited(t, w.at("XA").export())
-	s, err := r.Statistics()
+	s, err := tally.NewStatistics(r)
 	if err != nil {
 		t.Fatal(err)
 	}
-	review, err := r.Review(Articles(), 1, w.now)
+	review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 1, w.now)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, write := range map[string]func(*strings.Builder) error{
-		"stats":       func(b *strings.Builder) error { return s.WriteText(b, Text{}) },
-		"stats json":  func(b *strings.Builder) error { return s.WriteJSON(b) },
-		"review":      func(b *strings.Builder) error { return review.WriteText(b, Text{}) },
-		"review json": func(b *strings.Builder) error { return review.WriteJSON(b) },
-		"review csv":  func(b *strings.Builder) error { return review.WriteCSV(b) },
-		"review html": func(b *strings.Builder) error { return review.WritePage(b, codebook.English) },
-		"page":        func(b *strings.Builder) error { return r.WritePage(b, codebook.English) },
-		"chronology":  func(b *strings.Builder) error { return r.WriteText(b, Text{}) },
+		"stats":       func(b *strings.Builder) error { return render.WriteStatistics(s, b, render.TextOptions{}) },
+		"stats json":  func(b *strings.Builder) error { return render.WriteCountsJSON(s, b) },
+		"review":      func(b *strings.Builder) error { return render.WriteReview(review, b, render.TextOptions{}) },
+		"review json": func(b *strings.Builder) error { return render.WriteCountsJSON(review, b) },
+		"review csv":  func(b *strings.Builder) error { return render.WriteReviewCSV(review, b) },
+		"review html": func(b *strings.Builder) error { return render.WriteHTMLReview(review, b, codebook.English) },
+		"page":        func(b *strings.Builder) error { return render.WriteHTMLReport(r, b, codebook.English) },
+		"chronology":  func(b *strings.Builder) error { return render.WriteReport(r, b, render.TextOptions{}) },
 	} {
 		var b strings.Builder
 		if err := write(&b); err != nil || !strings.Contains(b.String(), "claim") || strings.Contains(b.String(), "Secret") {
@@ -150,7 +152,7 @@ func TestOutcomesAreCalledClaims(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if later, err := r.Review(Articles(), w.now, w.now+minute); err != nil || later.Requests != nil {
+	if later, err := tally.NewReview(r, tally.OneArticlePerDuty(), w.now, w.now+minute); err != nil || later.Requests != nil {
 		t.Errorf("%+v, %v", later.Requests, err)
 	}
 }

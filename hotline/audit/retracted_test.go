@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"errors"
@@ -8,6 +8,11 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -117,7 +122,7 @@ func TestRetractedAnswerDoesNoDuty(t *testing.T) {
 		_, a, b, x := newTrio(t, terms)
 		c.play(a, b)
 		for _, dirs := range [][]string{{a.export(), b.export(), x.export()}, {a.export()}, {b.export()}} {
-			conduct, err := audited(t, dirs...).Conduct()
+			conduct, err := tally.NewConduct(audited(t, dirs...))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -146,23 +151,23 @@ func TestRetractedReplyIsNotCountedAsDone(t *testing.T) {
 	for _, notDone := range []uint64{0, 1} {
 		dirs := []string{a.export(), b.export(), c.export()}
 		r := audited(t, dirs...)
-		wantText(t, wantConduct(t, r, ExitClean, "", "answer-retracted:1 retracted:1", ""),
+		wantText(t, wantConduct(t, r, judge.ExitClean, "", "answer-retracted:1 retracted:1", ""),
 			"A final answer or report is still missing.", "See "+q.InCase().String())
-		review, err := r.Review([]Article{{Duties: []hotline.Duty{hotline.DutyReply}}}, 0, hotline.LastTime)
+		review, err := tally.NewReview(r, []tally.Article{{Duties: []hotline.Duty{hotline.DutyReply}}}, 0, hotline.LastTime)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if n := review.Articles[0].Counts[0]; n.Owed != 1 || n.InTime != 0 || n.NotDone != notDone || n.NoReason != 0 {
 			t.Errorf("the review counts %+v", n)
 		}
-		record, err := r.Record("XB", 1, hotline.LastTime)
+		record, err := tally.NewRecord(r, "XB", 1, hotline.LastTime)
 		for _, d := range record.Duties {
 			if err != nil || d.Duty == hotline.DutyReply && d.Done != 0 {
 				t.Errorf("the record has %+v, %v", d, err)
 			}
 		}
 		var verdicts strings.Builder
-		if err := r.WriteVerdicts(&verdicts, Text{}, nil); err != nil {
+		if err := render.WriteVerdicts(r, &verdicts, render.TextOptions{}, nil); err != nil {
 			t.Fatal(err)
 		}
 		out, _ := dossierOf(t, *q.InCase(), dirs)
@@ -187,7 +192,7 @@ func TestDossierKeepsTheProofThatAnExportIsOld(t *testing.T) {
 	c.witness("XA", a.checkpoint(a.entries))
 	for name, newer := range map[string][]string{"a peer's log": {c.export()}, "its own part": {oldC, b.pair("XC")}} {
 		out, sum := dossierOf(t, *q.InCase(), append(newer, oldA, oldB))
-		exports, _, err := Inputs([]string{out})
+		exports, _, err := export.ExpandDossiers([]string{out})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -201,9 +206,9 @@ func TestDossierKeepsTheProofThatAnExportIsOld(t *testing.T) {
 		if heading, _, _ = strings.Cut(heading, "</p>"); !strings.Contains(heading, "00:00:01") {
 			t.Errorf("%s: the heading is %s", name, heading)
 		}
-		opt := Options{TempDir: t.TempDir()}
+		opt := judge.Options{TempDir: t.TempDir()}
 		sum.LeftOut = "" // only the maker knows that
-		if checked, err := CheckDossier(t.Context(), out, opt); err != nil || *checked != *sum {
+		if checked, err := dossier.Check(t.Context(), out, opt); err != nil || *checked != *sum {
 			t.Fatalf("%s: %+v, %v; want %+v", name, checked, err, sum)
 		}
 		// Nobody can make an export look old without the signature of its party.
@@ -212,7 +217,7 @@ func TestDossierKeepsTheProofThatAnExportIsOld(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(out, "longer/XB-1.head"), proof, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Replay(t.Context(), exports, opt); !errors.Is(err, ErrUnusable) {
+		if _, err := judge.Replay(t.Context(), exports, opt); !errors.Is(err, export.ErrUnusable) {
 			t.Errorf("%s: with a changed proof: %v", name, err)
 		}
 	}
@@ -236,7 +241,7 @@ func TestContradictedDoneOutlastsItsRetraction(t *testing.T) {
 	h.Confirms = hotline.TrafficContinues
 	a.say(a.By(h, &hotline.Information{Text: "Words"}, "O1"))
 	b.retract(done)
-	if s, err := audited(t, a.export()).Statistics(); err != nil || s.Requests.Counts[0].Disputed != 1 {
+	if s, err := tally.NewStatistics(audited(t, a.export())); err != nil || s.Requests.Counts[0].Disputed != 1 {
 		t.Errorf("%+v, %v", s.Requests, err)
 	}
 }
@@ -248,10 +253,10 @@ func TestApprovedAssistanceIsReportedUntilDelivered(t *testing.T) {
 	_, a, b, c := newTrio(t, terms())
 	q := a.request(hotline.KindAssistanceRequest, "XB")
 	b.respond(hotline.KindAssistanceResponse, q, "XA", hotline.Approved)
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "", "undelivered-assistance:1", ""),
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "", "undelivered-assistance:1", ""),
 		"no broken rule", "XB approved assistance to XA")
 	b.respond(hotline.KindAssistanceDelivered, q, "XA", 0)
-	wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "", "", "")
+	wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "", "", "")
 }
 
 // Promise: a missed acknowledgement names the sender, and outside a case the statement. A review
@@ -264,13 +269,13 @@ func TestMissedAcknowledgementCanBeFound(t *testing.T) {
 	b.tick()
 	r := audited(t, b.export())
 	wantText(t, conclusionOf(t, r), "The statement came from XA.", "Outside any case, see "+text.ID.Short())
-	if _, err := FindCase([]string{b.export()}, text.ID.Short()); err == nil ||
+	if _, err := export.FindCase([]string{b.export()}, text.ID.Short()); err == nil ||
 		!strings.Contains(err.Error(), "belongs to no case") {
 		t.Errorf("a statement outside any case: %v", err)
 	}
 	var b2 strings.Builder
-	review, err := r.Review(Articles(), 0, hotline.LastTime)
-	if err != nil || review.WriteJSON(&b2) != nil || strings.Contains(b2.String(), text.ID.Short()) {
+	review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 0, hotline.LastTime)
+	if err != nil || render.WriteCountsJSON(review, &b2) != nil || strings.Contains(b2.String(), text.ID.Short()) {
 		t.Errorf("%v: %s", err, &b2)
 	}
 }
@@ -289,10 +294,10 @@ func TestShortPreservationDrawsARemark(t *testing.T) {
 		reply := b.say(b.By(h, &hotline.Reply{Text: "Words", Preserved: w.now + span}, "O1", "R1"))
 		dirs := []string{a.export(), b.export(), c.export()}
 		r := audited(t, dirs...)
-		if err := r.Disclose(dirs, []string{a.disclosureOf(reply)}); err != nil {
+		if err := r.AddDisclosedBodies(dirs, []string{a.disclosureOf(reply)}); err != nil {
 			t.Fatal(err)
 		}
-		if got := findingsOf(conductIn(t, r, Selection{}), "XB"); got != want {
+		if got := findingsOf(conductIn(t, r, judge.Selection{}), "XB"); got != want {
 			t.Errorf("for %d ms: %q, want %q", span, got, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -10,7 +10,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -35,16 +37,16 @@ func reviewStory(t *testing.T) (dirs []string, w *world) {
 		b.acknowledge(alert)
 	}
 	for _, o := range audited(t, a.export()).Observations {
-		if o.Code == AssessOverdue && o.Status == hotline.Actual.String() {
+		if o.Code == judge.AssessOverdue && o.Status == hotline.Actual.String() {
 			a.entries = a.forge(a.entries, a.explain(o.Entry, "staff"))
 		}
 	}
 	return []string{a.export(), b.export()}, w
 }
 
-func reviewOf(t *testing.T, from, until hotline.Time, dirs ...string) *Review {
+func reviewOf(t *testing.T, from, until hotline.Time, dirs ...string) *tally.Review {
 	t.Helper()
-	s, err := audited(t, dirs...).Review([]Article{{Name: "Article 7: warning",
+	s, err := tally.NewReview(audited(t, dirs...), []tally.Article{{Name: "Article 7: warning",
 		Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}},
 		{Name: "Article 8: answer", Duties: []hotline.Duty{hotline.DutyAcknowledge}}}, from, until)
 	if err != nil {
@@ -71,7 +73,7 @@ func TestReviewCountsDuties(t *testing.T) {
 	if !slices.Equal(warning.Idle, []hotline.Party{"XB"}) || !slices.Equal(warning.Unseen, []hotline.Party{"XC"}) {
 		t.Errorf("nothing was due of %v, not shown are %v", warning.Idle, warning.Unseen)
 	}
-	for name, s := range map[string]*Review{"a later period": reviewOf(t, w.now+1, w.now+2, dirs...),
+	for name, s := range map[string]*tally.Review{"a later period": reviewOf(t, w.now+1, w.now+2, dirs...),
 		"parts of the logs": reviewOf(t, day, w.now, w.at("XB").pair("XA"))} {
 		if a := s.Articles[0]; len(a.Counts) != 0 || len(a.Idle) != 0 || len(a.Unseen) != 3 {
 			t.Errorf("%s: %+v", name, a)
@@ -86,7 +88,7 @@ func TestReviewsInARowCountEachDutyOnce(t *testing.T) {
 	dirs, w := reviewStory(t)
 	r := audited(t, dirs...)
 	owed := func(from, until hotline.Time) (n uint64) {
-		s, err := r.Review(Articles(), from, until)
+		s, err := tally.NewReview(r, tally.OneArticlePerDuty(), from, until)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -102,7 +104,7 @@ func TestReviewsInARowCountEachDutyOnce(t *testing.T) {
 	first, last := w.now-24*60*minute, w.now+24*60*minute
 	total, checked := owed(first, last), 0
 	for _, v := range all(t, r.Verdicts()) {
-		if v.Due > first && v.Due < last && v.Role == Owed {
+		if v.Due > first && v.Due < last && v.Role == judge.Owed {
 			checked++
 			if before, after := owed(first, v.Due), owed(v.Due, last); before+after != total || after == 0 {
 				t.Errorf("%s: %d duties before the deadline and %d from there on, %d in all", v.Text, before, after, total)
@@ -119,15 +121,15 @@ func TestReviewHoldsNoContent(t *testing.T) {
 	t.Parallel()
 	dirs, w := reviewStory(t)
 	r := audited(t, dirs...)
-	s, err := r.Review([]Article{{Name: "=1+1 <b>", Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}}},
+	s, err := tally.NewReview(r, []tally.Article{{Name: "=1+1 <b>", Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}}},
 		w.now-24*60*minute, w.now)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Convention = ""
 	var text, table, machine, page bytes.Buffer
-	for _, err := range []error{s.WriteText(&text, Text{}), s.WriteCSV(&table), s.WriteJSON(&machine),
-		s.WritePage(&page, codebook.English)} {
+	for _, err := range []error{render.WriteReview(s, &text, render.TextOptions{}), render.WriteReviewCSV(s, &table), render.WriteCountsJSON(s, &machine),
+		render.WriteHTMLReview(s, &page, codebook.English)} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -147,7 +149,7 @@ func TestReviewHoldsNoContent(t *testing.T) {
 	if err != nil || !slices.ContainsFunc(lines, func(l []string) bool { return l[0] == "'=1+1 <b>" }) {
 		t.Errorf("%v, %v", lines, err)
 	}
-	var again Review
+	var again tally.Review
 	d := json.NewDecoder(&machine)
 	d.DisallowUnknownFields()
 	if err := d.Decode(&again); err != nil || len(again.Articles) != len(s.Articles) {
@@ -163,7 +165,7 @@ func TestGoldenReview(t *testing.T) {
 	var page bytes.Buffer
 	for _, l := range codebook.Languages {
 		var b bytes.Buffer
-		if err := s.WritePage(&b, l); err != nil {
+		if err := render.WriteHTMLReview(s, &b, l); err != nil {
 			t.Fatal(err)
 		}
 		if l == codebook.English {

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"os"
@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/judge"
 )
 
 // setRota puts a ladder with a rota in force, and returns the end of the rota.
@@ -31,16 +33,16 @@ func TestDossierHoldsNoRotaOfAnOutsider(t *testing.T) {
 	if sum.Exports != 2 || sum.LeftOut != "XC-1" || sum.Rotas != "XA" || sum.RotasUntil != human.Day(until) {
 		t.Errorf("%+v", sum)
 	}
-	if manifest := string(mustRead(t, out, FileManifest)); strings.Contains(manifest, "XC") {
+	if manifest := string(mustRead(t, out, export.FileManifest)); strings.Contains(manifest, "XC") {
 		t.Errorf("the dossier has a file of XC:\n%s", manifest)
 	}
 	wantText(t, string(mustRead(t, out, "README.txt")), "rota of XA until "+human.Day(until))
-	if checked, err := CheckDossier(t.Context(), out, Options{}); err != nil || checked.Reworded != "" {
+	if checked, err := dossier.Check(t.Context(), out, judge.Options{}); err != nil || checked.Reworded != "" {
 		t.Errorf("%+v, %v", checked, err)
 	}
 	for dir, want := range map[string]hotline.Time{a.export(): until, a.pair("XB"): until,
 		caseOf(t, a.export(), q): until, b.export(): 0} {
-		if got, err := RotaUntil(dir); got != want || err != nil {
+		if got, err := export.RotaUntil(dir); got != want || err != nil {
 			t.Errorf("%s shows a rota until %d, want %d: %v", dir, got, want, err)
 		}
 	}
@@ -55,10 +57,10 @@ func TestDossierKeepsTheOutsiderThatProvesSomething(t *testing.T) {
 	forged := c.exportOf(append(c.entries, c.entries[len(c.entries)-1]))
 	w.pass(minute)
 	out, sum := dossierOf(t, *q.InCase(), []string{a.export(), b.export(), forged})
-	if sum.Exit != ExitProtocol || sum.LeftOut != "" || sum.Rotas != "XC" {
+	if sum.Exit != judge.ExitProtocol || sum.LeftOut != "" || sum.Rotas != "XC" {
 		t.Errorf("%+v", sum)
 	}
-	if checked, err := CheckDossier(t.Context(), out, Options{}); err != nil || *checked != *sum {
+	if checked, err := dossier.Check(t.Context(), out, judge.Options{}); err != nil || *checked != *sum {
 		t.Errorf("%+v, %v", checked, err)
 	}
 }
@@ -87,10 +89,10 @@ func TestCheckTakesADossierWithAnOutsider(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := root.WriteFile(FileManifest, manifest, 0o600); err != nil {
+	if err := root.WriteFile(export.FileManifest, manifest, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if checked, err := CheckDossier(t.Context(), out, Options{}); err != nil || checked.Exports != 3 {
+	if checked, err := dossier.Check(t.Context(), out, judge.Options{}); err != nil || checked.Exports != 3 {
 		t.Errorf("%+v, %v", checked, err)
 	}
 }

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -234,7 +235,7 @@ func TestCutExportsOfAnHonestWorldContradictNothing(t *testing.T) {
 			exports = append(exports, p.exportOf(p.entries[:10+random.IntN(len(p.entries)-10)]))
 		}
 		for _, o := range audited(t, exports...).Observations {
-			if o.Class == Protocol && o.Code != DeadlineOmitted && o.Code != DecisionDiffers {
+			if o.Class == judge.Protocol && o.Code != judge.DeadlineOmitted && o.Code != judge.DecisionDiffers {
 				// the end may cut a command in two
 				t.Errorf("observed %+v", o)
 			}

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"errors"
@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 )
 
 // huge is more than any machine could read before the test times out. The files are sparse.
@@ -55,19 +57,19 @@ func TestHugeFilesAreRefusedByTheirSize(t *testing.T) {
 	id, dirs, shown, alert := disclosedCase(t)
 	refused := func(name string, err error) {
 		t.Helper()
-		if !errors.Is(err, ErrUnusable) || !strings.Contains(err.Error(), name) {
+		if !errors.Is(err, export.ErrUnusable) || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	for _, dir := range []string{copyDir(t, dirs[0]), pairOf(t, dirs[0], "XB"), caseOf(t, dirs[0], alert)} {
 		inflate(t, dir, func(name string) {
-			_, err := Gather(t.Context(), []string{dir}, t.TempDir())
+			_, err := export.Gather(t.Context(), []string{dir}, t.TempDir())
 			refused(name, err)
 		})
 	}
 	dir, _ := dossierOf(t, id, dirs, shown)
 	inflate(t, dir, func(name string) {
-		_, err := CheckDossier(t.Context(), dir, Options{})
+		_, err := dossier.Check(t.Context(), dir, judge.Options{})
 		refused(name, err)
 	})
 }
@@ -77,17 +79,17 @@ func TestClaimedSizeBuysNoTime(t *testing.T) {
 	t.Parallel()
 	w, a, _, _ := newTrio(t, terms())
 	q := a.askToStop("XB")
-	dossier, _ := dossierOf(t, *q.InCase(), w.exports())
-	dir := filepath.Join(dossier, "exports", "XA-1")
-	head, err := ParseHead(mustRead(t, dir, FileHead))
+	written, _ := dossierOf(t, *q.InCase(), w.exports())
+	dir := filepath.Join(written, "exports", "XA-1")
+	head, err := export.ParseHead(mustRead(t, dir, export.FileHead))
 	head.Size = huge
 	signed, err2 := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", 1), Size: huge}, a.Log)
-	if err := errors.Join(err, err2, export.WriteFile(dir, FileHead, head.Encode()), export.WriteFile(dir, FileCheckpoint, signed)); err != nil {
+	if err := errors.Join(err, err2, export.WriteFile(dir, export.FileHead, head.Encode()), export.WriteFile(dir, export.FileCheckpoint, signed)); err != nil {
 		t.Fatal(err)
 	}
-	makeHuge(t, filepath.Join(dir, FileCase))
-	_, gathered := Gather(t.Context(), []string{dir}, t.TempDir())
-	if _, checked := CheckDossier(t.Context(), dossier, Options{}); !errors.Is(gathered, ErrUnusable) || !errors.Is(checked, ErrUnusable) {
+	makeHuge(t, filepath.Join(dir, export.FileCase))
+	_, gathered := export.Gather(t.Context(), []string{dir}, t.TempDir())
+	if _, checked := dossier.Check(t.Context(), written, judge.Options{}); !errors.Is(gathered, export.ErrUnusable) || !errors.Is(checked, export.ErrUnusable) {
 		t.Errorf("%v; %v", gathered, checked)
 	}
 }

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -33,7 +35,7 @@ func mixedStory(t testing.TB) *world {
 		a.tick()
 		b.acknowledge(alert)
 	}
-	for i := range MinTail {
+	for i := range tally.MinTail {
 		text := a.submit(a.Text(w.now, "XB", "Secret words of a person.", hotlinetest.Precedence(hotline.Routine)))
 		w.pass(minute / 4)
 		a.send(text, "XB")
@@ -48,12 +50,12 @@ func mixedStory(t testing.TB) *world {
 func TestFiguresCountWhatWasDone(t *testing.T) {
 	t.Parallel()
 	w := mixedStory(t)
-	s, err := audited(t, w.at("XA").export(), w.at("XB").export()).Statistics()
+	s, err := tally.NewStatistics(audited(t, w.at("XA").export(), w.at("XB").export()))
 	if err != nil {
 		t.Fatal(err)
 	}
 	tail := 19 * minute
-	found := map[string]*DutyCount{}
+	found := map[string]*tally.DutyCount{}
 	for i := range s.Duties {
 		d := &s.Duties[i]
 		found[strings.Join([]string{string(d.Party), d.Duty, d.Status, d.Precedence}, " ")] = d
@@ -61,9 +63,9 @@ func TestFiguresCountWhatWasDone(t *testing.T) {
 			t.Errorf("%+v does not add up", d)
 		}
 	}
-	for key, want := range map[string]DutyCount{
+	for key, want := range map[string]tally.DutyCount{
 		"XB acknowledge ACTUAL ROUTINE": {Count: 20, InTime: 20,
-			Figures: &Figures{Done: 20, OnTimePermille: 1000, Median: 10 * minute, Percentile95: &tail}},
+			Figures: &tally.Figures{Done: 20, OnTimePermille: 1000, Median: 10 * minute, Percentile95: &tail}},
 		"XB acknowledge ACTUAL IMMEDIATE":   {Count: 1, Late: 1},
 		"XB acknowledge EXERCISE IMMEDIATE": {Count: 1, Late: 1},
 		"XA assess EXERCISE IMMEDIATE":      {Count: 1, Late: 1},
@@ -83,7 +85,7 @@ func TestFiguresCountWhatWasDone(t *testing.T) {
 func TestFiguresOfTheLine(t *testing.T) {
 	t.Parallel()
 	w := lineOutageStory(t)
-	s, err := audited(t, w.at("XA").export(), w.at("XB").export()).Statistics()
+	s, err := tally.NewStatistics(audited(t, w.at("XA").export(), w.at("XB").export()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,15 +106,15 @@ func TestFiguresHoldNoContent(t *testing.T) {
 	t.Parallel()
 	w := mixedStory(t)
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
-	s, err := r.Statistics()
+	s, err := tally.NewStatistics(r)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var text, machine bytes.Buffer
-	if err := s.WriteText(&text, Text{}); err != nil {
+	if err := render.WriteStatistics(s, &text, render.TextOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.WriteJSON(&machine); err != nil {
+	if err := render.WriteCountsJSON(s, &machine); err != nil {
 		t.Fatal(err)
 	}
 	forbidden := []string{"Secret", "words of", "person.", r.Convention[:12], "XA-", "XB-",
@@ -141,7 +143,7 @@ func TestFiguresHoldNoContent(t *testing.T) {
 			}
 		}
 	}
-	var again Statistics
+	var again tally.Statistics
 	d := json.NewDecoder(&machine)
 	d.DisallowUnknownFields()
 	if err := d.Decode(&again); err != nil || len(again.Duties) != len(s.Duties) {

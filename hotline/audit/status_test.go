@@ -1,10 +1,11 @@
-package audit
+package audit_test
 
 import (
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -30,7 +31,7 @@ func TestReportsMarkEachStatus(t *testing.T) {
 		r := audited(t, a.export(), w.at("XB").export())
 		for _, colour := range []bool{false, true} {
 			var out strings.Builder
-			if err := r.WriteText(&out, Text{Colour: colour}); err != nil {
+			if err := render.WriteReport(r, &out, render.TextOptions{Colour: colour}); err != nil {
 				t.Fatal(err)
 			}
 			marked := 0

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -8,17 +8,20 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
 
 // stopsOf returns the row of a party in the review of a period.
-func stopsOf(t *testing.T, r *Report, from, until hotline.Time, p hotline.Party) PartyStops {
+func stopsOf(t *testing.T, r *judge.Report, from, until hotline.Time, p hotline.Party) tally.PartyStops {
 	t.Helper()
-	s, err := r.Review(nil, from, until)
+	s, err := tally.NewReview(r, nil, from, until)
 	if err != nil {
 		t.Fatal(err)
 	}
-	row := s.Stops.Parties[slices.IndexFunc(s.Stops.Parties, func(x PartyStops) bool { return x.Party == p })]
+	row := s.Stops.Parties[slices.IndexFunc(s.Stops.Parties, func(x tally.PartyStops) bool { return x.Party == p })]
 	row.Period.OldestOpen = 0 // see TestReviewTellsTheEvaderFromTheUnlucky
 	return row
 }
@@ -36,7 +39,7 @@ func TestRelapseIsNoContradiction(t *testing.T) {
 		a.confirm(q, hotline.TrafficContinues)
 	}
 	r := audited(t, w.exports()...)
-	s, err := r.Statistics()
+	s, err := tally.NewStatistics(r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,15 +60,15 @@ func TestOnlyTheVictimEndsARequestThatWasPassedOn(t *testing.T) {
 	c.acknowledge(onward)
 	c.replyWith(onward, hotline.ResultDone)
 	b.confirm(onward, hotline.TrafficEnded)
-	inCase, r := Selection{Case: onward.InCase().Key()}, audited(t, w.exports()...)
-	view, err := r.Select(inCase)
+	inCase, r := judge.Selection{Case: onward.InCase().Key()}, audited(t, w.exports()...)
+	view, err := r.Selected(inCase)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if text := conclusionOf(t, view); conductIn(t, r, inCase).AllClear || strings.Contains(text, "The victim confirms") {
 		t.Errorf("the word of XB counts as the victim's:\n%s", text)
 	}
-	if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != (StopCount{New: 1, LeadsOn: 1, Interim: 1, NotEnded: 1, AskedUnwarned: 1}) {
+	if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != (tally.StopCount{New: 1, LeadsOn: 1, Interim: 1, NotEnded: 1, AskedUnwarned: 1}) {
 		t.Errorf("XB has %+v", got)
 	}
 	a.confirm(q, hotline.TrafficEnded)
@@ -73,7 +76,7 @@ func TestOnlyTheVictimEndsARequestThatWasPassedOn(t *testing.T) {
 	if !conductIn(t, r, inCase).AllClear || stopsOf(t, r, began, w.now+1, "XC").Period.Ended != 1 {
 		t.Errorf("the victim's end does not reach the further case:\n%s", conclusionOf(t, r))
 	}
-	if conductIn(t, audited(t, caseOf(t, b.export(), onward), caseOf(t, c.export(), onward)), Selection{}).AllClear {
+	if conductIn(t, audited(t, caseOf(t, b.export(), onward), caseOf(t, c.export(), onward)), judge.Selection{}).AllClear {
 		t.Error("exports that cannot show the victim give the all-clear")
 	}
 }
@@ -90,7 +93,7 @@ func TestRequestAskedAnewKeepsItsAnswers(t *testing.T) {
 	h.Re, h.Requests = nil, q.Header.Requests
 	a.tell(h, &hotline.Inquiry{Questions: []string{"And this?"}}, "O1", "R1")
 	got := stopsOf(t, audited(t, w.exports()...), began, w.now+1, "XB").Period
-	if got != (StopCount{New: 1, Declined: 1, Interim: 1, NotEnded: 1, AnsweredDeclined: 1, AskedUnwarned: 1}) {
+	if got != (tally.StopCount{New: 1, Declined: 1, Interim: 1, NotEnded: 1, AnsweredDeclined: 1, AskedUnwarned: 1}) {
 		t.Errorf("XB has %+v", got)
 	}
 }
@@ -109,12 +112,12 @@ func TestWordOutlivesItsRequest(t *testing.T) {
 		b.replyWith(q, hotline.ResultDone)
 		word := a.confirm(q, hotline.TrafficContinues)
 		a.takeBack(q)
-		r, inCase := audited(t, w.exports()...), Selection{Case: q.InCase().Key()}
-		text := wantConduct(t, r, ExitClean, "retracted:1", "continues-withdrawn:1 done-but-continues:1", "")
+		r, inCase := audited(t, w.exports()...), judge.Selection{Case: q.InCase().Key()}
+		text := wantConduct(t, r, judge.ExitClean, "retracted:1", "continues-withdrawn:1 done-but-continues:1", "")
 		if conductIn(t, r, inCase).AllClear || !strings.Contains(text, " 1         0   the asker says: continues") {
 			t.Errorf("the word is forgotten:\n%s", text)
 		}
-		want := StopCount{New: 1, Withdrawn: 1, Continues: 1, Contradictions: 1}
+		want := tally.StopCount{New: 1, Withdrawn: 1, Continues: 1, Contradictions: 1}
 		if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != want {
 			t.Errorf("XB has %+v", got)
 		}
@@ -143,12 +146,12 @@ func TestFreshRequestIsNotYetDue(t *testing.T) {
 	if text := conclusionOf(t, r); strings.Contains(text, "Not yet due") {
 		t.Errorf("an old export excuses the missing reply:\n%s", text)
 	}
-	s, err := r.Review(nil, began, w.now+1)
+	s, err := tally.NewReview(r, nil, began, w.now+1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := s.WriteCSV(&out); err != nil {
+	if err := render.WriteReviewCSV(s, &out); err != nil {
 		t.Fatal(err)
 	}
 	lines, err := csv.NewReader(strings.NewReader(strings.TrimPrefix(out.String(), "\ufeff"))).ReadAll()
@@ -185,23 +188,23 @@ func TestReviewTellsTheEvaderFromTheUnlucky(t *testing.T) {
 	unlucky.answerLater(q, hotline.Conclusive, hotline.ResultDone)
 	victim.confirm(q, hotline.TrafficEnded)
 	evader.replyWith(stalled, 0)
-	s, err := audited(t, w.exports()...).Review(nil, from, from+oneDay)
+	s, err := tally.NewReview(audited(t, w.exports()...), nil, from, from+oneDay)
 	if err != nil {
 		t.Fatal(err)
 	}
 	slow, fast := 32*minute+2*second, 7*minute+2*second
-	want := []PartyStops{
-		{Party: "XA", Period: StopCount{Asked: 3}, Before: StopCount{Asked: 2}},
-		{Party: "XB", Period: StopCount{CarriedOver: 1, New: 1, Open: 2, Continues: 2, Contradictions: 1, Interim: 3,
+	want := []tally.PartyStops{
+		{Party: "XA", Period: tally.StopCount{Asked: 3}, Before: tally.StopCount{Asked: 2}},
+		{Party: "XB", Period: tally.StopCount{CarriedOver: 1, New: 1, Open: 2, Continues: 2, Contradictions: 1, Interim: 3,
 			NotEnded: 2, OldestOpen: w.now - stalled.Header.Issued, AskedUnwarned: 1},
-			Before: StopCount{New: 1, Open: 1, Interim: 1, NotEnded: 1, OldestOpen: from - stalled.Header.Issued, AskedUnwarned: 1}},
-		{Party: "XC", Period: StopCount{New: 1, Ended: 1, MedianToEnd: slow, LongestToEnd: slow, Warnings: 1, WarnedNoWord: 1, AskedUnwarned: 1},
-			Before: StopCount{New: 1, Ended: 1, MedianToEnd: fast, LongestToEnd: fast, AskedUnwarned: 1}}}
+			Before: tally.StopCount{New: 1, Open: 1, Interim: 1, NotEnded: 1, OldestOpen: from - stalled.Header.Issued, AskedUnwarned: 1}},
+		{Party: "XC", Period: tally.StopCount{New: 1, Ended: 1, MedianToEnd: slow, LongestToEnd: slow, Warnings: 1, WarnedNoWord: 1, AskedUnwarned: 1},
+			Before: tally.StopCount{New: 1, Ended: 1, MedianToEnd: fast, LongestToEnd: fast, AskedUnwarned: 1}}}
 	if !slices.Equal(s.Stops.Parties, want) {
 		t.Errorf("got  %+v\nwant %+v", s.Stops.Parties, want)
 	}
 	var text bytes.Buffer
-	if err := s.WriteText(&text, Text{}); err != nil {
+	if err := render.WriteReview(s, &text, render.TextOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	if above, _, _ := strings.Cut(text.String(), "missed the deadline"); !strings.Contains(above, " 3 (1)\n") {
@@ -209,7 +212,7 @@ func TestReviewTellsTheEvaderFromTheUnlucky(t *testing.T) {
 	}
 	for _, l := range codebook.Languages {
 		var page bytes.Buffer
-		if err := s.WritePage(&page, l); err != nil {
+		if err := render.WriteHTMLReview(s, &page, l); err != nil {
 			t.Fatal(err)
 		}
 		checkPage(t, l, page.String())

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"slices"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -76,13 +78,13 @@ func TestLapsesAreTermsObservationsOfTheOwner(t *testing.T) {
 	w := lateStory(t)
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
 	wantFound(t, r, "assess-overdue@XA", "alert-overdue@XA", "acknowledge-overdue@XB", "ratify-overdue@XA")
-	if r.ExitCode() != ExitTerms {
+	if r.ExitCode() != judge.ExitTerms {
 		t.Errorf("exit code %d", r.ExitCode())
 	}
-	lateBy := map[Code]hotline.Time{AssessOverdue: 60 * minute, AlertOverdue: 10 * minute,
-		AcknowledgeOverdue: 15 * minute, RatifyOverdue: 60 * minute}
+	lateBy := map[judge.Code]hotline.Time{judge.AssessOverdue: 60 * minute, judge.AlertOverdue: 10 * minute,
+		judge.AcknowledgeOverdue: 15 * minute, judge.RatifyOverdue: 60 * minute}
 	for _, o := range r.Observations {
-		if o.Class != Terms || o.Done-o.Due != lateBy[o.Code] || !strings.Contains(o.Text, "late") {
+		if o.Class != judge.Terms || o.Done-o.Due != lateBy[o.Code] || !strings.Contains(o.Text, "late") {
 			t.Errorf("%+v is late by %d, want %d", o, o.Done-o.Due, lateBy[o.Code])
 		}
 	}
@@ -223,8 +225,8 @@ func TestRejectIsToldWhereTheSendersLogEndsWithTheTender(t *testing.T) {
 		if told != 1 {
 			t.Errorf("of %d exports: told %d times", len(is.dirs), told)
 		}
-		if figures, err := r.Statistics(); err != nil ||
-			slices.ContainsFunc(figures.Statements, func(c StatementCount) bool { return c.From == "XA" && c.Received != 0 }) {
+		if figures, err := tally.NewStatistics(r); err != nil ||
+			slices.ContainsFunc(figures.Statements, func(c tally.StatementCount) bool { return c.From == "XA" && c.Received != 0 }) {
 			t.Errorf("of %d exports: counted as received: %+v, %v", len(is.dirs), figures.Statements, err)
 		}
 		if all := text(t, r); is.code != "" != strings.Contains(all, "not accepted: "+string(is.code)) {

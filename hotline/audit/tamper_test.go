@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -27,7 +28,7 @@ func shortStory(t testing.TB, words string) (*world, *hotline.Statement) {
 }
 
 // wantCodes fails unless the observations of class protocol have exactly these codes.
-func wantCodes(t testing.TB, r *Report, want ...string) {
+func wantCodes(t testing.TB, r *judge.Report, want ...string) {
 	t.Helper()
 	got := observationCodes(r)
 	for _, w := range want {
@@ -40,7 +41,7 @@ func wantCodes(t testing.TB, r *Report, want ...string) {
 			t.Errorf("observed %s, which was not expected", g)
 		}
 	}
-	if r.ExitCode() != ExitProtocol {
+	if r.ExitCode() != judge.ExitProtocol {
 		t.Errorf("exit code %d", r.ExitCode())
 	}
 	if t.Failed() {
@@ -91,7 +92,7 @@ func TestForkIsToldBesideManyLapses(t *testing.T) {
 	w := newWorld(t, terms(), "XA", "XB")
 	a := w.at("XA")
 	for range 21 { // in parts, because one entry runs only a few timers
-		for range MaxObservations / 20 {
+		for range judge.MaxObservations / 20 {
 			w.pass(1)
 			a.submit(a.Detection(w.now))
 		}
@@ -105,10 +106,10 @@ func TestForkIsToldBesideManyLapses(t *testing.T) {
 	entries[at] = editEntry(t, entries[at], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 	r := audited(t, a.exportOf(entries), w.at("XB").export())
 	lapses := slices.DeleteFunc(observationCodes(r), func(code string) bool { return code != "assess-overdue@XA" })
-	if len(lapses) != MaxObservations || r.MoreTerms != MaxObservations/20 || r.MoreProtocol != 0 {
+	if len(lapses) != judge.MaxObservations || r.MoreTerms != judge.MaxObservations/20 || r.MoreProtocol != 0 {
 		t.Errorf("%d lapses, %d more, %d more of class protocol", len(lapses), r.MoreTerms, r.MoreProtocol)
 	}
-	if !slices.Contains(observationCodes(r), "fork@XA") || r.ExitCode() != ExitProtocol {
+	if !slices.Contains(observationCodes(r), "fork@XA") || r.ExitCode() != judge.ExitProtocol {
 		t.Errorf("no fork among %d observations, exit code %d", len(r.Observations), r.ExitCode())
 	}
 }
@@ -439,11 +440,11 @@ func TestAnchorOfAnotherLogAccusesNobody(t *testing.T) {
 			for _, dirs := range [][]string{{a.exportOf(entries)}, {a.exportOf(entries), b.export()}} {
 				r := audited(t, dirs...)
 				for _, o := range r.Observations {
-					if o.Party != "XA" || o.Code == Fork {
+					if o.Party != "XA" || o.Code == judge.Fork {
 						t.Errorf("%s, stopped %t: observed %+v", name, stopped, o)
 					}
 				}
-				if !slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.Entry == uint64(at) }) {
+				if !slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Entry == uint64(at) }) {
 					t.Errorf("%s, stopped %t: nothing is observed of it", name, stopped)
 				}
 			}

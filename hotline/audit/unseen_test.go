@@ -1,10 +1,11 @@
-package audit
+package audit_test
 
 import (
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/casefile"
 )
@@ -41,7 +42,7 @@ func TestUnseenVictimIsNotToldAsSilent(t *testing.T) {
 	if strings.Count(text, "cannot show whether the victim") != places || strings.Contains(text, "!!") {
 		t.Errorf("the report is:\n%s", text)
 	}
-	if got := conductIn(t, r, Selection{}); got.AllClear || findingsOf(got, "XC") != "end-unconfirmed:1" {
+	if got := conductIn(t, r, judge.Selection{}); got.AllClear || findingsOf(got, "XC") != "end-unconfirmed:1" {
 		t.Errorf("programs read %+v", got)
 	}
 }
@@ -56,7 +57,7 @@ func TestRefusalOutlastsItsRequest(t *testing.T) {
 	b.answerLater(q, hotline.Conclusive, hotline.ResultRefused)
 	a.takeBack(q)
 	r := audited(t, w.exports()...)
-	groups, err := tally.ListAttacks(r.asJudgeReport())
+	groups, err := tally.ListAttacks(r)
 	if err != nil || len(groups) != 1 || groups[0].Course != tally.Unconfirmed {
 		t.Errorf("%+v, %v", groups, err)
 	}

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -22,6 +22,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/long"
 )
@@ -76,17 +78,17 @@ func verifier(t *testing.T) *otherVerifier {
 
 // seen is the other verifier's judgement of an export.
 type seen struct {
-	Exit         int               `json:"exit"`
-	Error        string            `json:"error"` // of an unusable export
-	Root         string            `json:"root"`
-	Checked      map[string]uint64 `json:"checked"`
-	Observations []Observation     `json:"observations"`
+	Exit         int                 `json:"exit"`
+	Error        string              `json:"error"` // of an unusable export
+	Root         string              `json:"root"`
+	Checked      map[string]uint64   `json:"checked"`
+	Observations []judge.Observation `json:"observations"`
 }
 
 // first returns the code of the first observation of class protocol, or "".
-func first(list []Observation) Code {
+func first(list []judge.Observation) judge.Code {
 	for _, o := range list {
-		if o.Class == Protocol {
+		if o.Class == judge.Protocol {
 			return o.Code
 		}
 	}
@@ -94,10 +96,10 @@ func first(list []Observation) Code {
 }
 
 // lapsesOf returns the codes of the lapses, by party and entry.
-func lapsesOf(list []Observation) map[string]Code {
-	m := map[string]Code{}
+func lapsesOf(list []judge.Observation) map[string]judge.Code {
+	m := map[string]judge.Code{}
 	for _, o := range list {
-		if o.Class == Terms {
+		if o.Class == judge.Terms {
 			m[fmt.Sprint(o.Party, " ", o.Entry)] = o.Code
 		}
 	}
@@ -131,7 +133,7 @@ func (v *otherVerifier) judgeWith(t *testing.T, dir string, convention hotline.I
 	if err := errors.Join(v.ask.Encode(request), v.reply.Decode(s)); err != nil {
 		t.Fatalf("the verifier gives no judgement: %v", err)
 	}
-	if s.Exit == ExitUnusable && !strings.HasPrefix(s.Error, "unusable: ") {
+	if s.Exit == judge.ExitUnusable && !strings.HasPrefix(s.Error, "unusable: ") {
 		t.Errorf("the verifier broke down: %s", s.Error)
 	}
 	return s
@@ -142,12 +144,12 @@ func (v *otherVerifier) judgeWith(t *testing.T, dir string, convention hotline.I
 func bothJudge(t *testing.T, other *otherVerifier, dir string) *seen {
 	t.Helper()
 	theirs := other.judge(t, dir, hotline.ID{})
-	r, err := Replay(context.Background(), []string{dir}, Options{TempDir: t.TempDir()})
+	r, err := judge.Replay(context.Background(), []string{dir}, judge.Options{TempDir: t.TempDir()})
 	if err != nil {
-		if !errors.Is(err, ErrUnusable) {
+		if !errors.Is(err, export.ErrUnusable) {
 			t.Fatal(err)
 		}
-		if theirs.Exit != ExitUnusable {
+		if theirs.Exit != judge.ExitUnusable {
 			t.Errorf("exit code %d for what cannot be judged: %v", theirs.Exit, err)
 		}
 		return theirs
@@ -156,7 +158,7 @@ func bothJudge(t *testing.T, other *otherVerifier, dir string) *seen {
 	if theirs.Exit != r.ExitCode() {
 		t.Errorf("exit code %d, the auditor %d\n%+v\n%+v", theirs.Exit, r.ExitCode(), theirs.Observations, r.Observations)
 	}
-	if theirs.Exit != ExitUnusable && theirs.Root != r.Logs[0].Root {
+	if theirs.Exit != judge.ExitUnusable && theirs.Root != r.Logs[0].Root {
 		t.Errorf("root %s, the auditor %s", theirs.Root, r.Logs[0].Root)
 	}
 	if got, want := first(theirs.Observations), first(r.Observations); got != want {
@@ -210,10 +212,10 @@ func TestTheOtherVerifierHoldsAnExportToTheConvention(t *testing.T) {
 	w, _ := shortStory(t, "one")
 	a := w.at("XA")
 	dir := a.export()
-	if s := node.judge(t, dir, a.Convention.ID); s.Exit != ExitClean {
+	if s := node.judge(t, dir, a.Convention.ID); s.Exit != judge.ExitClean {
 		t.Errorf("exit code %d: %+v", s.Exit, s.Observations)
 	}
-	if s := node.judge(t, dir, hotline.ID{1}); s.Exit != ExitUnusable {
+	if s := node.judge(t, dir, hotline.ID{1}); s.Exit != judge.ExitUnusable {
 		t.Errorf("exit code %d under another convention", s.Exit)
 	}
 }
@@ -232,7 +234,7 @@ func TestTheOtherVerifierReadsEveryTile(t *testing.T) {
 	for _, name := range []string{"tile/0/000", "tile/1/000.p/1", "tile/entries/000"} {
 		damaged := copyDir(t, dir)
 		flip(t, filepath.Join(damaged, name), 40)
-		if s := bothJudge(t, node, damaged); s.Exit != ExitUnusable {
+		if s := bothJudge(t, node, damaged); s.Exit != judge.ExitUnusable {
 			t.Errorf("%s: exit code %d", name, s.Exit)
 		}
 	}
@@ -293,34 +295,34 @@ func TestTheOtherVerifierRefusesDamagedFiles(t *testing.T) {
 		{"no tiles", full, remove("tile")},
 		{"a file too many", full, write("notes.txt", []byte("x"))},
 		{"a tile too many", full, write("tile/0/001", make([]byte, 32))},
-		{"no checkpoint", full, remove(FileCheckpoint)},
-		{"another party's checkpoint", full, write(FileCheckpoint, stranger)},
-		{"a bit of the checkpoint's root", full, bit(FileCheckpoint, 30)},
-		{"a bit of the checkpoint's signature", full, bit(FileCheckpoint, 140)},
-		{"no head", full, remove(FileHead)},
-		{"a bit of the head", full, bit(FileHead, 20)},
+		{"no checkpoint", full, remove(export.FileCheckpoint)},
+		{"another party's checkpoint", full, write(export.FileCheckpoint, stranger)},
+		{"a bit of the checkpoint's root", full, bit(export.FileCheckpoint, 30)},
+		{"a bit of the checkpoint's signature", full, bit(export.FileCheckpoint, 140)},
+		{"no head", full, remove(export.FileHead)},
+		{"a bit of the head", full, bit(export.FileHead, 20)},
 		{"a head with a byte after it", full, func(dir string) error {
-			b, err := os.ReadFile(filepath.Join(dir, FileHead))
+			b, err := os.ReadFile(filepath.Join(dir, export.FileHead))
 			if err != nil {
 				return err
 			}
-			return os.WriteFile(filepath.Join(dir, FileHead), append(b, '\n'), 0o600)
+			return os.WriteFile(filepath.Join(dir, export.FileHead), append(b, '\n'), 0o600)
 		}},
-		{"a bit of the bundle's header", pair, bit(FilePair, 12)},
-		{"a bit of the last record", pair, bit(FilePair, 1<<30)},
+		{"a bit of the bundle's header", pair, bit(export.FilePair, 12)},
+		{"a bit of the last record", pair, bit(export.FilePair, 1<<30)},
 		{"a bundle cut short", pair, func(dir string) error {
-			name := filepath.Join(dir, FilePair)
+			name := filepath.Join(dir, export.FilePair)
 			info, err := os.Stat(name)
 			if err != nil {
 				return err
 			}
 			return os.Truncate(name, info.Size()-5)
 		}},
-		{"no bundle", pair, remove(FilePair)},
-		{"a bit of the header's case", one, bit(FileCase, 60)},
-		{"a bit of the last record of a case", one, bit(FileCase, 1<<30)},
+		{"no bundle", pair, remove(export.FilePair)},
+		{"a bit of the header's case", one, bit(export.FileCase, 60)},
+		{"a bit of the last record of a case", one, bit(export.FileCase, 1<<30)},
 		{"a pair's bundle for a case", one, func(dir string) error {
-			return os.Rename(filepath.Join(dir, FileCase), filepath.Join(dir, FilePair))
+			return os.Rename(filepath.Join(dir, export.FileCase), filepath.Join(dir, export.FilePair))
 		}},
 	} {
 		t.Run(d.name, func(t *testing.T) {
@@ -328,7 +330,7 @@ func TestTheOtherVerifierRefusesDamagedFiles(t *testing.T) {
 			if err := d.damage(dir); err != nil {
 				t.Fatal(err)
 			}
-			if s := bothJudge(t, node, dir); s.Exit != ExitUnusable {
+			if s := bothJudge(t, node, dir); s.Exit != judge.ExitUnusable {
 				t.Errorf("exit code %d", s.Exit)
 			}
 		})
@@ -355,11 +357,11 @@ func TestTheOtherVerifierJudgesCosignatures(t *testing.T) {
 		}
 		note = append(note, line...)
 	}
-	name := filepath.Join(full, FileCosigned)
+	name := filepath.Join(full, export.FileCosigned)
 	if err := os.WriteFile(name, note, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if s := bothJudge(t, node, full); s.Exit != ExitClean || s.Checked["cosignatures"] != 2 {
+	if s := bothJudge(t, node, full); s.Exit != judge.ExitClean || s.Checked["cosignatures"] != 2 {
 		t.Errorf("exit code %d, %v", s.Exit, s.Checked)
 	}
 	bothJudge(t, node, pairOf(t, full, "XB"))
@@ -376,7 +378,7 @@ func TestTheOtherVerifierJudgesCosignatures(t *testing.T) {
 		if err := os.WriteFile(name, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if s := bothJudge(t, node, full); s.Exit != ExitUnusable {
+		if s := bothJudge(t, node, full); s.Exit != judge.ExitUnusable {
 			t.Errorf("%s: exit code %d", what, s.Exit)
 		}
 	}
@@ -405,21 +407,21 @@ func TestTheOtherVerifierFindsForgeries(t *testing.T) {
 	for _, f := range []struct {
 		name string
 		dir  string
-		code Code
+		code judge.Code
 	}{
-		{"unknown key", a.exportOf(a.forge(a.entries, unknown.Raw, next)), SignatureInvalid},
-		{"bit of a signature", a.exportOf(a.forge(a.entries, bad, next)), SignatureInvalid},
-		{"bytes after an entry", a.exportOf(cut), EntryMalformed},
+		{"unknown key", a.exportOf(a.forge(a.entries, unknown.Raw, next)), judge.SignatureInvalid},
+		{"bit of a signature", a.exportOf(a.forge(a.entries, bad, next)), judge.SignatureInvalid},
+		{"bytes after an entry", a.exportOf(cut), judge.EntryMalformed},
 		{"sequence left out", a.exportOf(a.forge(a.entries, a.Text(w.now, "XB", "2").Raw, hotline.Sequence{To: "XB", N: 3})),
-			DecisionDiffers},
+			judge.DecisionDiffers},
 		{"tender", change(b, hotline.EntryReceived, func(c any) {
 			r := c.(*hotline.Received)
 			r.Tender = lastBit(r.Tender)
-		}), TenderInvalid},
+		}), judge.TenderInvalid},
 		{"receipt", change(a, hotline.EntryReceipted, func(c any) {
 			r := c.(*hotline.Receipted)
 			r.Receipt = lastBit(r.Receipt)
-		}), ReceiptInvalid},
+		}), judge.ReceiptInvalid},
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			if s := bothJudge(t, node, f.dir); first(s.Observations) != f.code {
@@ -462,13 +464,13 @@ func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 	c.anchored("XB", c.anchor("XB", "XC"))
 	for _, f := range []struct {
 		name, dir string
-		code      Code
+		code      judge.Code
 		at        uint64
 	}{
-		{"tender", tender, Fork, a.results[st.ID].Index},
-		{"tender, pair export", pairOf(t, tender, "XB"), Fork, a.results[st.ID].Index},
-		{"anchor", c.exportOf(rewrite(c.entries)), Fork, size - 1},
-		{"tender that was not receipted", a.exportOf(entries), ReceiptInvalid, uint64(i)},
+		{"tender", tender, judge.Fork, a.results[st.ID].Index},
+		{"tender, pair export", pairOf(t, tender, "XB"), judge.Fork, a.results[st.ID].Index},
+		{"anchor", c.exportOf(rewrite(c.entries)), judge.Fork, size - 1},
+		{"tender that was not receipted", a.exportOf(entries), judge.ReceiptInvalid, uint64(i)},
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			s := bothJudge(t, node, f.dir)
@@ -481,7 +483,7 @@ func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 			}
 		})
 	}
-	if s := bothJudge(t, node, unsigned); s.Exit != ExitClean { // no signature contradicts this log
+	if s := bothJudge(t, node, unsigned); s.Exit != judge.ExitClean { // no signature contradicts this log
 		t.Errorf("observed %+v", s.Observations)
 	}
 }
@@ -497,7 +499,7 @@ func TestTheOtherVerifierFindsFalseHeads(t *testing.T) {
 		b.submit(b.Detection(w.now))
 		a.deliver(st, "XB")
 		s := bothJudge(t, node, b.export())
-		if o := s.Observations; len(o) != 1 || o[0].Code != HeadNotInLog || o[0].Party != "XA" || o[0].Entry != a.results[st.ID].Index {
+		if o := s.Observations; len(o) != 1 || o[0].Code != judge.HeadNotInLog || o[0].Party != "XA" || o[0].Entry != a.results[st.ID].Index {
 			t.Errorf("%s: observed %+v", what, o)
 		}
 	}
@@ -511,9 +513,9 @@ func TestTheOtherVerifierHoldsClosingsToWhatWasSigned(t *testing.T) {
 		w := newWorld(t, terms(), "XA", "XB")
 		a, b := w.at("XA"), w.at("XB")
 		a.deliver(a.submit(a.Text(w.now, "XB", "words")), "XB")
-		root, want := rootOf(a.entries), Code("")
+		root, want := rootOf(a.entries), judge.Code("")
 		if !signed {
-			root, want = hotline.ID{1}, ClosedOtherwise
+			root, want = hotline.ID{1}, judge.ClosedOtherwise
 		}
 		b.do(closingCommand(a, len(a.entries), root))
 		s := bothJudge(t, node, b.export())
@@ -560,7 +562,7 @@ func TestBothVerifiersKnowOneEquation(t *testing.T) {
 	node := verifier(t)
 	a := promptStory(t, "XA", "XB").at("XA")
 	dir := a.export()
-	note := mustRead(t, dir, FileCheckpoint)
+	note := mustRead(t, dir, export.FileCheckpoint)
 	text, lines, err := tlog.SplitNote(note)
 	if err != nil {
 		t.Fatal(err)
@@ -571,10 +573,10 @@ func TestBothVerifiersKnowOneEquation(t *testing.T) {
 	}
 	sig := addTorsionPoint(t, a.Seed("log"), []byte(text))
 	again := text + "\n\u2014 " + lines[0].Name + " " + base64.StdEncoding.EncodeToString(append(line[:4], sig...)) + "\n"
-	if err := os.WriteFile(filepath.Join(dir, FileCheckpoint), []byte(again), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, export.FileCheckpoint), []byte(again), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if s := bothJudge(t, node, dir); s.Exit != ExitUnusable {
+	if s := bothJudge(t, node, dir); s.Exit != judge.ExitUnusable {
 		t.Errorf("exit code %d", s.Exit)
 	}
 }

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"fmt"
@@ -11,7 +11,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 )
@@ -127,7 +129,7 @@ func TestAuditShowsNoEndThatTheVictimContradicts(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		p := playAttack(t, random)
 		dirs := []string{p.attacker.export(), p.victim.export()}
-		r, inCase := audited(t, dirs...), Selection{Case: p.opening.InCase().Key()}
+		r, inCase := audited(t, dirs...), judge.Selection{Case: p.opening.InCase().Key()}
 		clearOnRecord := true
 		for _, party := range conductIn(t, r, inCase).Parties {
 			for _, f := range slices.Concat(party.Findings, party.AttackFindings) {
@@ -140,7 +142,7 @@ func TestAuditShowsNoEndThatTheVictimContradicts(t *testing.T) {
 			if files == nil {
 				continue
 			}
-			if err := r.Disclose(dirs, files); err != nil {
+			if err := r.AddDisclosedBodies(dirs, files); err != nil {
 				t.Fatal(err)
 			}
 			if !clearOnRecord && conductIn(t, r, inCase).AllClear {
@@ -157,7 +159,7 @@ func TestAuditShowsNoEndThatTheVictimContradicts(t *testing.T) {
 }
 
 // check compares the conclusion of a report with the victim's newest word, and returns it.
-func (p *attackPlay) check(t *testing.T, r *Report, read map[hotline.ID]bool) string {
+func (p *attackPlay) check(t *testing.T, r *judge.Report, read map[hotline.ID]bool) string {
 	t.Helper()
 	book, text, word := codebook.Open(codebook.English), conclusionOf(t, r), p.newestWord()
 	if word.says != hotline.TrafficContinues {
@@ -176,7 +178,7 @@ func (p *attackPlay) check(t *testing.T, r *Report, read map[hotline.ID]bool) st
 	case showsEnd || !says("audit.attacks-continuing") || !says("audit.note-continues"):
 		t.Errorf("the victim's word is known, and not told:\n%s", text)
 	}
-	if known && p.request != nil && conductIn(t, r, Selection{Case: p.opening.InCase().Key()}).AllClear {
+	if known && p.request != nil && conductIn(t, r, judge.Selection{Case: p.opening.InCase().Key()}).AllClear {
 		t.Errorf("the all-clear is given against the victim's word:\n%s", text)
 	}
 	return text
@@ -198,7 +200,7 @@ func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 	}
 	continues, ended := phrase(hotline.TrafficContinues), phrase(hotline.TrafficEnded)
 	allClear := codebook.Open(codebook.English).Text("audit.kept")
-	if c := conductIn(t, audited(t, a.export(), b.export()), Selection{Case: q.InCase().Key()}); c.AllClear {
+	if c := conductIn(t, audited(t, a.export(), b.export()), judge.Selection{Case: q.InCase().Key()}); c.AllClear {
 		t.Error("all_clear is set beside sealed messages of the victim")
 	}
 	for _, c := range []struct {
@@ -218,8 +220,8 @@ func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 				t.Errorf("%d bodies: the all-clear in %s is wrong:\n%.3000s", len(c.bodies), name, text)
 			}
 		}
-		if checked, err := CheckDossier(t.Context(), out, Options{TempDir: t.TempDir()}); err != nil || *checked != *sum ||
-			sum.Exit != ExitClean {
+		if checked, err := dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum ||
+			sum.Exit != judge.ExitClean {
 			t.Errorf("%+v, %v", checked, err)
 		}
 	}
@@ -239,7 +241,7 @@ func TestRefusalComesWithItsGround(t *testing.T) {
 	if text := conclusionOf(t, r); strings.Count(text, "The ground for declining is sealed.") != places {
 		t.Errorf("without the body:\n%s", text)
 	}
-	if err := r.Disclose(dirs, []string{withoutText(t, a.disclosureOf(sentOf(t, c, hotline.KindReply)))}); err != nil {
+	if err := r.AddDisclosedBodies(dirs, []string{withoutText(t, a.disclosureOf(sentOf(t, c, hotline.KindReply)))}); err != nil {
 		t.Fatal(err)
 	}
 	claim := "XC gives this ground: “" + codebook.Open(codebook.English).Fact("ground", 1) + "”"
@@ -281,11 +283,11 @@ func TestHeadlineBeginsWithTheVictimsWord(t *testing.T) {
 	phrase := b.tell(h, &hotline.Information{Text: casefile.Phrase(hotline.TrafficContinues)}, "O1")
 	dirs := w.exports()
 	r := audited(t, dirs...)
-	if err := r.Disclose(dirs, []string{a.disclosureOf(phrase)}); err != nil {
+	if err := r.AddDisclosedBodies(dirs, []string{a.disclosureOf(phrase)}); err != nil {
 		t.Fatal(err)
 	}
 	text, continues := conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.note-continues")
-	if conductIn(t, r, Selection{}).AllClear || strings.Count(text, continues) != 1 {
+	if conductIn(t, r, judge.Selection{}).AllClear || strings.Count(text, continues) != 1 {
 		t.Errorf("the report is:\n%s", text)
 	}
 }

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -60,12 +62,12 @@ func TestTwoViewsOfOneDuty(t *testing.T) {
 				t.Fatalf("%d differences, want %d: %+v", len(r.Views), c.want, r.Views)
 			}
 			for _, o := range r.Observations {
-				if !c.late || o.Code != AcknowledgeOverdue {
+				if !c.late || o.Code != judge.AcknowledgeOverdue {
 					t.Errorf("%+v", o)
 				}
 			}
 			var out bytes.Buffer
-			if err := r.WriteText(&out, Text{}); err != nil {
+			if err := render.WriteReport(r, &out, render.TextOptions{}); err != nil {
 				t.Fatal(err)
 			}
 			if told := strings.Contains(out.String(),

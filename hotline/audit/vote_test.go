@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -13,7 +13,10 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -115,7 +118,7 @@ func TestTheOtherVerifierCountsVotersOnly(t *testing.T) {
 	theirs, err := exec.CommandContext(t.Context(), "node", filepath.Join(verifierDir, "verify.mjs"),
 		"question", out, "--json").CombinedOutput()
 	var x, y any
-	if err != nil || json.Unmarshal(theirs, &x) != nil || json.Unmarshal(mustRead(t, out, FileQuestions), &y) != nil {
+	if err != nil || json.Unmarshal(theirs, &x) != nil || json.Unmarshal(mustRead(t, out, export.FileQuestions), &y) != nil {
 		t.Fatalf("%v: %s", err, theirs)
 	}
 	if !reflect.DeepEqual(x, y) || !bytes.Contains(theirs, []byte(`"for":2,`)) {
@@ -128,24 +131,24 @@ func TestTheOtherVerifierCountsVotersOnly(t *testing.T) {
 func TestDossierWithEarlierCountOpens(t *testing.T) {
 	t.Parallel()
 	out := voteOfFive(t)
-	check := func(edits ...string) (*Dossier, error) {
-		text := strings.NewReplacer(edits...).Replace(string(mustRead(t, out, FileQuestions)))
+	check := func(edits ...string) (*dossier.Dossier, error) {
+		text := strings.NewReplacer(edits...).Replace(string(mustRead(t, out, export.FileQuestions)))
 		root, err := os.OpenRoot(out)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer root.Close()
-		if err := root.WriteFile(FileQuestions, []byte(text), 0o600); err != nil {
+		if err := root.WriteFile(export.FileQuestions, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		manifest, err := export.BuildManifest(root)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := root.WriteFile(FileManifest, manifest, 0o600); err != nil {
+		if err := root.WriteFile(export.FileManifest, manifest, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return CheckDossier(t.Context(), out, Options{TempDir: t.TempDir()})
+		return dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()})
 	}
 	if sum, err := check(); err != nil || sum.Outdated {
 		t.Errorf("today's count: %+v, %v", sum, err)
@@ -169,7 +172,7 @@ func TestUndisclosedPositionsGiveNoResult(t *testing.T) {
 		t.Errorf("two positions cannot make three:\n%s", text)
 	}
 	out = disclosedVote(t, 0, hotline.Share{Num: 1, Den: 2})
-	text, ours := string(mustRead(t, out, "questions.txt")), mustRead(t, out, FileQuestions)
+	text, ours := string(mustRead(t, out, "questions.txt")), mustRead(t, out, export.FileQuestions)
 	if !strings.Contains(text, "cannot be counted") || strings.Contains(text, "share not reached") {
 		t.Fatalf("two undisclosed positions could reach the share:\n%s", text)
 	}
@@ -178,14 +181,14 @@ func TestUndisclosedPositionsGiveNoResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer root.Close()
-	if err := root.WriteFile(FileQuestions, bytes.Replace(ours, []byte(`,"undecided":true`), nil, 1), 0o600); err != nil {
+	if err := root.WriteFile(export.FileQuestions, bytes.Replace(ours, []byte(`,"undecided":true`), nil, 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	manifest, err := export.BuildManifest(root)
-	if err = errors.Join(err, root.WriteFile(FileManifest, manifest, 0o600)); err != nil {
+	if err = errors.Join(err, root.WriteFile(export.FileManifest, manifest, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if sum, err := CheckDossier(t.Context(), out, Options{TempDir: t.TempDir()}); err != nil || !sum.Outdated {
+	if sum, err := dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()}); err != nil || !sum.Outdated {
 		t.Errorf("the earlier count: %+v, %v", sum, err)
 	}
 	verifier(t)
@@ -206,7 +209,7 @@ func TestRecountKnowsRetraction(t *testing.T) {
 		question, bodies := a.putToVote(b, nil)
 		w.pass(wait)
 		a.takeBack(question)
-		counts, _, err := audited(t, a.export(), b.export()).Questions(bodies)
+		counts, _, err := audited(t, a.export(), b.export()).CountDisclosedQuestions(bodies)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -215,7 +218,7 @@ func TestRecountKnowsRetraction(t *testing.T) {
 			t.Errorf("got %+v, want %s", v, want)
 		}
 		var text strings.Builder
-		if err := WriteQuestions(&text, counts, nil); err != nil {
+		if err := render.WriteQuestions(&text, counts, nil); err != nil {
 			t.Fatal(err)
 		}
 		if strings.Contains(text.String(), "share reached") != (want == casefile.VoteReached) ||

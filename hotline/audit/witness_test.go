@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"bytes"
@@ -14,6 +14,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 )
@@ -56,7 +58,7 @@ func (p *peer) cosignOutside(note []byte) ([]byte, tlog.Cosigner) {
 // addCosigned adds a cosigned checkpoint to an export.
 func addCosigned(t *testing.T, dir string, note []byte) string {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(dir, FileCosigned), note, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, export.FileCosigned), note, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -157,14 +159,14 @@ func TestForgedCosignedCheckpointIsUnusable(t *testing.T) {
 	flipped := bytes.Clone(good)
 	at := len(flipped) - 100 // in the base64 of the last signature
 	flipped[at] = map[bool]byte{true: 'B', false: 'A'}[flipped[at] == 'A']
-	unusableWith(t, "cosignature", Options{}, addCosigned(t, a.export(), flipped))
-	unusableWith(t, FileCosigned, Options{}, addCosigned(t, a.export(), w.at("XB").cosignedBy(size, "XC")))
+	unusableWith(t, "cosignature", judge.Options{}, addCosigned(t, a.export(), flipped))
+	unusableWith(t, export.FileCosigned, judge.Options{}, addCosigned(t, a.export(), w.at("XB").cosignedBy(size, "XC")))
 	forked := slices.Clone(a.entries)
 	a.entries = slices.Clone(forked)
 	a.entries[size-1] = []byte("another entry")
 	other := a.cosignedBy(size, "XB")
 	a.entries = forked
-	unusableWith(t, "two histories", Options{}, addCosigned(t, a.export(), other))
+	unusableWith(t, "two histories", judge.Options{}, addCosigned(t, a.export(), other))
 }
 
 // Promise: a log that was rewritten after another party had recorded its checkpoint is a fork,
@@ -209,7 +211,7 @@ func TestCosignedUnderTheKeyBefore(t *testing.T) {
 	a.Log = a.Key(keys.Ed25519, "of no directory")
 	foreign := a.cosignedBy(len(a.entries), "XC")
 	a.Log = next
-	unusableWith(t, FileCosigned, Options{}, addCosigned(t, a.export(), foreign))
+	unusableWith(t, export.FileCosigned, judge.Options{}, addCosigned(t, a.export(), foreign))
 }
 
 // Promise: a witness that changed its keys after cosigning still counts, if both keys come from one
@@ -266,7 +268,7 @@ func TestOutsideWitnessConfirmsOneGeneration(t *testing.T) {
 	first, size := addCosigned(t, a.export(), note), strconv.Itoa(len(a.entries))
 	want := func(sentence codebook.Key, generation, size string, exports ...string) {
 		t.Helper()
-		r, err := Replay(context.Background(), exports, Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
+		r, err := judge.Replay(context.Background(), exports, judge.Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -278,6 +280,6 @@ func TestOutsideWitnessConfirmsOneGeneration(t *testing.T) {
 	a.loseLog(b, c)
 	second := a.exportSecond()
 	want("audit.outside-witness-generation", "1", size, first, second)
-	note, _ = a.cosignOutside(mustRead(t, second, FileCheckpoint))
+	note, _ = a.cosignOutside(mustRead(t, second, export.FileCheckpoint))
 	want("audit.outside-witness-generation", "2", strconv.Itoa(len(a.entries)), addCosigned(t, second, note))
 }

@@ -1,4 +1,4 @@
-package audit
+package audit_test
 
 import (
 	"context"
@@ -12,6 +12,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -282,7 +284,7 @@ func (p *peer) exportOf(entries [][]byte) string {
 	if err := store.Append(entries...); err != nil {
 		p.w.t.Fatal(err)
 	}
-	if err := WriteFull(dir, store, p.checkpoint(entries), nil); err != nil {
+	if err := export.WriteFullExport(dir, store, p.checkpoint(entries), nil); err != nil {
 		p.w.t.Fatal(err)
 	}
 	return dir
@@ -297,7 +299,7 @@ func (p *peer) pair(with hotline.Party) string {
 func pairOf(t testing.TB, full string, with hotline.Party) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "pair")
-	if err := WritePair(full, dir, with); err != nil {
+	if err := export.WritePairExport(full, dir, with); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -307,7 +309,7 @@ func pairOf(t testing.TB, full string, with hotline.Party) string {
 func caseOf(t testing.TB, from string, st *hotline.Statement) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "case")
-	if err := WriteCase(from, dir, *st.InCase()); err != nil {
+	if err := export.WriteCaseExport(from, dir, *st.InCase()); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -323,9 +325,9 @@ func openStore(t testing.TB, dir string) *tlog.Store {
 }
 
 // audited returns the report of an audit, and fails the test after an error.
-func audited(t testing.TB, dirs ...string) *Report {
+func audited(t testing.TB, dirs ...string) *judge.Report {
 	t.Helper()
-	r, err := Replay(context.Background(), dirs, Options{TempDir: t.TempDir()})
+	r, err := judge.Replay(context.Background(), dirs, judge.Options{TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -339,7 +341,7 @@ func audited(t testing.TB, dirs ...string) *Report {
 
 // observationCodes returns the observations as code@party, or code@party|other if they name two
 // possible parties.
-func observationCodes(r *Report) []string {
+func observationCodes(r *judge.Report) []string {
 	list := []string{}
 	for _, o := range r.Observations {
 		list = append(list, fmt.Sprintf("%s@%s", o.Code, render.FormatEitherParty(o.Party, o.Other, "|")))
@@ -347,7 +349,7 @@ func observationCodes(r *Report) []string {
 	return list
 }
 
-func wantFound(t testing.TB, r *Report, want ...string) {
+func wantFound(t testing.TB, r *judge.Report, want ...string) {
 	t.Helper()
 	got := observationCodes(r)
 	slices.Sort(got)

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 	_ "example.org/hotline/testnet/quick"
 )
 
@@ -21,7 +21,7 @@ import (
 func TestMain(m *testing.M) {
 	var err error
 	if len(os.Args) == 3 && os.Args[1] == "node" {
-		err = testnet.RunNode(os.Args[2])
+		err = network.RunNode(os.Args[2])
 	} else {
 		err = runWithNode(m)
 	}
@@ -37,7 +37,7 @@ func runWithNode(m *testing.M) error {
 	}
 	defer os.RemoveAll(dir)
 	terms, _ := hotline.Profile("standard")
-	w, err := testnet.New(testnet.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: terms})
+	w, err := network.New(network.Options{Dir: dir, Parties: 2, Nodes: 1, Terms: terms})
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -44,7 +46,7 @@ func (p *party) writeExport(t *testing.T, i int) string {
 			return log.Append(last.Entries...)
 		})
 	if err == nil {
-		err = audit.WriteFull(dir, log, last.Checkpoint, last.Cosigned)
+		err = export.WriteFullExport(dir, log, last.Checkpoint, last.Cosigned)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -108,16 +110,16 @@ func checkReportOnWitness(t *testing.T, verifierKey string, exports ...string) {
 		t.Fatal(err)
 	}
 	for _, given := range [][]tlog.Cosigner{nil, {key, key}} {
-		r, err := audit.Replay(t.Context(), exports, audit.Options{TempDir: t.TempDir(), Witnesses: given})
+		r, err := judge.Replay(t.Context(), exports, judge.Options{TempDir: t.TempDir(), Witnesses: given})
 		if err != nil {
 			t.Fatal(err)
 		}
 		var page, text, conclusion bytes.Buffer
-		if err := errors.Join(r.WritePage(&page, codebook.English), r.WriteText(&text, audit.Text{}),
-			r.WriteConclusion(&conclusion, codebook.English), r.Close()); err != nil {
+		if err := errors.Join(render.WriteHTMLReport(r, &page, codebook.English), render.WriteReport(r, &text, render.TextOptions{}),
+			render.WriteConclusion(r, &conclusion, codebook.English), r.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if r.ExitCode() != audit.ExitClean || strings.Count(page.String(), "witness.example") != len(given) ||
+		if r.ExitCode() != judge.ExitClean || strings.Count(page.String(), "witness.example") != len(given) ||
 			strings.Count(text.String(), "witness.example") != len(given) ||
 			strings.Count(conclusion.String(), "witness.example") != len(given) ||
 			strings.Contains(text.String(), "cosignature by an unknown key") != (given == nil) {

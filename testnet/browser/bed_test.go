@@ -17,13 +17,13 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "node" {
-		if err := testnet.RunNode(os.Args[2]); err != nil {
+		if err := network.RunNode(os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 // bed is the test fixture: a network of daemons, with consoles and a browser for its officers.
 type bed struct {
 	testing.TB
-	*testnet.Network
+	*network.Network
 	Browser *browser.Browser
 	program string            // hotline
 	entries map[string]string // the entry file of each running console, by officer
@@ -45,7 +45,7 @@ type bed struct {
 
 // terms returns time limits long enough that none expires during a test.
 func terms() hotline.Terms {
-	t := testnet.DemoTerms()
+	t := network.DemoTerms()
 	long := (30 * time.Minute).Milliseconds()
 	t.Assess, t.LineTest, t.LineReply = long, time.Minute.Milliseconds(), long
 	t.Alert = hotline.Durations{long, long, long, long}
@@ -57,12 +57,12 @@ func terms() hotline.Terms {
 // newBed returns a ready network of two parties with three nodes each. XB has a sensor.
 func newBed(t *testing.T) *bed {
 	t.Helper()
-	return newBedOf(t, testnet.Options{Parties: 2, Nodes: 3, Territory: testnet.SampleTerritory, Sensor: true,
+	return newBedOf(t, network.Options{Parties: 2, Nodes: 3, Territory: network.SampleTerritory, Sensor: true,
 		Suite: hotline.Suite3})
 }
 
 // newBedOf returns a ready network by options without a directory. Their terms default to terms().
-func newBedOf(t testing.TB, o testnet.Options) *bed {
+func newBedOf(t testing.TB, o network.Options) *bed {
 	t.Helper()
 	chromium := start(t)
 	b := newStoppedBed(t, o)
@@ -72,7 +72,7 @@ func newBedOf(t testing.TB, o testnet.Options) *bed {
 }
 
 // newStoppedBed returns a network whose nodes have not run yet, without a browser.
-func newStoppedBed(t testing.TB, o testnet.Options) *bed {
+func newStoppedBed(t testing.TB, o network.Options) *bed {
 	t.Helper()
 	b := &bed{TB: t, entries: map[string]string{}}
 	dir := t.TempDir()
@@ -85,7 +85,7 @@ func newStoppedBed(t testing.TB, o testnet.Options) *bed {
 	if o.Terms.Profile == "" {
 		o.Terms = terms()
 	}
-	b.Network, err = testnet.New(o)
+	b.Network, err = network.New(o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +154,7 @@ func (b *bed) addPager() {
 }
 
 // officer returns the officer with a role name, such as XA-L1.
-func (b *bed) officer(name string) *testnet.Officer {
+func (b *bed) officer(name string) *network.Officer {
 	b.Helper()
 	party, post, _ := strings.Cut(name, "-")
 	o := b.Party(hotline.Party(party)).Officer(post)

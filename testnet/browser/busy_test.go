@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // belowTheFold returns those of some selectors whose first element ends outside the first screen.
@@ -106,7 +106,7 @@ const leastGapBelowButtons = `Math.min(...[...document.querySelectorAll('.situat
 // wait. No button touches the rule below its row, and only a table repeats the heading. A
 // telephone's header is small. The brief of the day has the first five attacks on one sheet.
 func TestBusyDesk(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
 	ask := func(from hotline.Party, to, title string) string {
 		return b.send(from, to, "inquire", "--to", to, "--request", "stop", "--precedence", "IMMEDIATE", "--title", title,
 			"--question", "Please stop it.")

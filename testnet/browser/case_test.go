@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // caseTasks runs the tasks in conversations, cases and the shift.
@@ -102,7 +102,7 @@ func (b *bed) warnByCommand(title string) string {
 	id := b.hotline("XA-O1", "detect", "--text", "A server of ours attacks a hospital.", "--precedence", "IMMEDIATE")
 	b.hotline("XA-O1", "assess", id, "--verdict", "notifiable", "--notify", "XB", "--nature", "attack",
 		"--category", "cybercrime", "--relation", "origin", "--state", "ongoing", "--title", title,
-		"--answer", strings.Repeat(",yes", len(testnet.DemoQuestions()))[1:], "--indicator", "198.51.100.77")
+		"--answer", strings.Repeat(",yes", len(network.DemoQuestions()))[1:], "--indicator", "198.51.100.77")
 	alert := b.hotline("XA-O1", "send", "alert", id, "--text", "Block the source.", "--releaser", "XA-R1")
 	b.hotline("XA-R1", "release", alert, "--yes")
 	b.holds(b.Party("XB"), alert)

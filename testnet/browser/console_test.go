@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // TestConsole has officers use their consoles over one network of real daemons. With -screens DIR
@@ -45,7 +45,7 @@ func TestConsole(t *testing.T) {
 func (b *bed) flash(t *testing.T, text string) {
 	t.Helper()
 	_, _, err := b.officer("XA-L1").Say(t.Context(),
-		testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Flash, To: []hotline.Party{"XB"},
+		network.Letter{Kind: hotline.KindText, Precedence: hotline.Flash, To: []hotline.Party{"XB"},
 			Body: &hotline.Note{Language: "en", Text: text}})
 	if err != nil {
 		t.Fatal(err)

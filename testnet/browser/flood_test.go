@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: from the log of a flood to its release takes a few clicks, none of them for a single
 // state, and each screen on the way meets WCAG 2.2 AA. The flag -guide renews its picture.
 func TestFlood(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 3, Nodes: 1, Territory: network.SampleTerritory, Suite: hotline.Suite3})
 	var log strings.Builder
 	log.WriteString("ts,sa,da,sp,dp,pr\n")
 	at := time.Now().UTC().Add(-time.Minute).Format(time.DateTime) // without a zone, so that the desk asks

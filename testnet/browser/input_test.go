@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // useFirstControl ticks or types into the first field of a view that an officer can use, or else
@@ -55,7 +55,7 @@ func (b *bed) floodOn() map[string]string {
 // Promise: a FLASH appears on every view of the desk while a field or a box is in use, and the
 // input stays. On Now a tick stays with its state, also when the flood moves to another section.
 func TestFlashAppearsWhileTyping(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Territory: testnet.SampleTerritory, Sensor: true, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 3, Nodes: 1, Territory: network.SampleTerritory, Sensor: true, Suite: hotline.Suite3})
 	requests := b.floodOn()
 	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "192.0.2.1", 2)
 	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{Width: 1280, Height: 500})
@@ -92,7 +92,7 @@ func TestFlashAppearsWhileTyping(t *testing.T) {
 // Promise: an edited handover says when it lacks news, also after a reload, and the officer can get
 // the new proposal.
 func TestEditedHandoverSaysThatItLacksNews(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 2, Nodes: 1, Territory: network.SampleTerritory, Suite: hotline.Suite3})
 	p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{Width: 1280, Height: 800})
 	const notice, box = `[data-proposal]:not([hidden])`, `#text-hotline`
 	textHas := func(words string) bool {
@@ -122,7 +122,7 @@ func TestEditedHandoverSaysThatItLacksNews(t *testing.T) {
 // Promise: after an alarm has taken the officer from a form, one link leads back to it, with what
 // was typed and ticked. That holds also for a form that the console does not store.
 func TestWayBackFromAnAlarm(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Sensor: true, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 2, Nodes: 1, Territory: network.SampleTerritory, Sensor: true, Suite: hotline.Suite3})
 	b.reportHits("ET SCAN Potential SSH Scan OUTBOUND", "192.0.2.1", 2)
 	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{Width: 1280, Height: 800})
 	const wayBack, question, tick = `#way-back:not([hidden]) a`, `#form textarea[name=question]`, `#triage tbody input`
@@ -160,7 +160,7 @@ func TestWayBackFromAnAlarm(t *testing.T) {
 // Promise: a screen reader hears each new FLASH wherever the focus is, also the second of two that
 // read alike. The live region is there before its words, or they would not be spoken.
 func TestScreenReaderHearsEachFlash(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 2, Nodes: 1, Territory: network.SampleTerritory, Suite: hotline.Suite3})
 	p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{Width: 1280, Height: 800})
 	p.write(`#search`, "half a word")
 	eval[bool](p, `(() => {

@@ -13,9 +13,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/network"
 )
 
 const telephoneWidth, telephoneHeight = 390, 780
@@ -24,7 +24,7 @@ const telephoneWidth, telephoneHeight = 390, 780
 // released in four taps and acknowledged in four, counting both uses of the passkey. The sender
 // sees the officer's name, the desks are still locked, and the telephone keeps nothing.
 func TestMobileDesk(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 2, Nodes: 1, Territory: network.SampleTerritory, Suite: hotline.Suite3})
 	site := b.setUpMobile("XB-L1")
 	desk := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
 	phone := b.pairTelephone(desk)

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // draftWarning has XA's operator draft a FLASH warning of a new case to XB. It returns the id of
@@ -265,7 +265,7 @@ const holdRenewals = `(() => {
 // Promise: a new alarm sounds at once, although the officer has just touched the console: one that
 // comes with the answer to a form, and one that comes below a more urgent alarm.
 func TestNewAlarmSoundsAtOnce(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1})
+	b := newBedOf(t, network.Options{Parties: 2, Nodes: 1})
 	p := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
 	p.click(`#nav-system`)
 	p.see(`.view-system`)

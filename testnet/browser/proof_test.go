@@ -12,13 +12,13 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/litewitness"
+	"example.org/hotline/testnet/network"
 )
 
 // newWitnessedBed returns a ready network of two parties, in which XA uses the witness.
 func newWitnessedBed(t *testing.T, witness *litewitness.Witness) *bed {
-	b := newStoppedBed(t, testnet.Options{Parties: 2, Nodes: 3, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	b := newStoppedBed(t, network.Options{Parties: 2, Nodes: 3, Territory: network.SampleTerritory, Suite: hotline.Suite3})
 	witness.Learn(t, tlog.VerifierKey("hotline/XA/1", b.Documents.Directory("XA").Log))
 	for _, n := range b.Party("XA").Nodes {
 		path := filepath.Join(filepath.Dir(n.Log), "hotlined.toml")

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // quarrelTasks runs the tasks of a night in which two states disagree, in two languages.
@@ -25,7 +25,7 @@ func (b *bed) quarrelTasks(t *testing.T) {
 const hostile = `</blockquote><img src=x onerror="alert(1)"><a id="act" href="/lock">`
 
 // say has an officer of XA send a statement to XB, and returns its id once XB has it.
-func (b *bed) say(t testing.TB, post string, l testnet.Letter) string {
+func (b *bed) say(t testing.TB, post string, l network.Letter) string {
 	t.Helper()
 	l.To = []hotline.Party{"XB"}
 	st, _, err := b.officer("XA-"+post).Say(t.Context(), l)
@@ -50,7 +50,7 @@ func acknowledgeUltimatum(a *attempt) {
 	addresses := []string{"2001:db8:a::/48", "198.51.100[.]45"}
 	subject := "أوقفوا الحركة من " + strings.Join(addresses, " ومن ") + " فورًا " + hostile + "\n" + threat
 	liaison := a.desk("XB-L1")
-	a.bed.say(a, "A1", testnet.Letter{Kind: hotline.KindConsult, Precedence: hotline.Flash,
+	a.bed.say(a, "A1", network.Letter{Kind: hotline.KindConsult, Precedence: hotline.Flash,
 		Body: &hotline.Consult{Language: "en", Subject: subject, Means: "by telephone"}})
 	liaison.see(`.alarm blockquote:has-text("` + threat + `")`)
 	liaison.activate(`#act[href^="/acknowledge/"]`)

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 const (
@@ -25,16 +25,16 @@ const (
 // Promise: the case of a question begins with the whole question and a bar of the votes, and meets
 // WCAG 2.2 AA. With -guide the test renews the picture of a vote.
 func TestVote(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 6, Nodes: 1, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 6, Nodes: 1, Suite: hotline.Suite3})
 	const text = "Do we ask XC to let an adviser examine the attack on the power stations of XB?"
-	question := b.sayToAll(b.Party("XB"), "A1", testnet.Letter{Kind: hotline.KindQuestion,
+	question := b.sayToAll(b.Party("XB"), "A1", network.Letter{Kind: hotline.KindQuestion,
 		Body: &hotline.Question{Matter: 1, Language: "en", Text: text, Options: []string{"Yes", "No"},
 			Closes: hotline.Time(time.Now().Add(24 * time.Hour).UnixMilli()), Share: hotline.Share{Num: 2, Den: 3},
 			Concerned: []hotline.Party{"XC"}}})
 	for party, choice := range map[hotline.Party]uint8{"XB": 1, "XC": 2, "XD": 1, "XE": 1} {
 		voter := b.Party(party)
 		b.holds(voter, question.ID.String())
-		position := b.sayToAll(voter, "A1", testnet.Letter{Kind: hotline.KindPosition, Case: question.InCase(),
+		position := b.sayToAll(voter, "A1", network.Letter{Kind: hotline.KindPosition, Case: question.InCase(),
 			Re: &question.ID, Body: &hotline.Position{Choice: choice, Confidence: 2}})
 		b.holds(b.Party("XA"), position.ID.String())
 	}
@@ -51,7 +51,7 @@ func TestVote(t *testing.T) {
 //
 //	HOTLINE_LONG=1 go test ./testnet/browser -run "^$" -bench Question -benchtime 20x -screens DIR
 func BenchmarkQuestion(b *testing.B) {
-	t := newBedOf(b, testnet.Options{Parties: manyParties, Nodes: 1, Suite: hotline.Suite2})
+	t := newBedOf(b, network.Options{Parties: manyParties, Nodes: 1, Suite: hotline.Suite2})
 	question := t.assembly()
 	p := t.enter(b, "XA-A1", t.console("XA-A1"), browser.Look{})
 	path := p.origin() + "/case/hotline/" + question.InCase().Key()
@@ -113,7 +113,7 @@ func processorTime(b *testing.B, pids []int) (sum time.Duration) {
 }
 
 // sayToAll sends a statement of a party to all others.
-func (b *bed) sayToAll(from *testnet.Party, post string, l testnet.Letter) *hotline.Statement {
+func (b *bed) sayToAll(from *network.Party, post string, l network.Letter) *hotline.Statement {
 	l.Precedence = hotline.Priority
 	for _, p := range b.Parties {
 		if p != from {
@@ -143,7 +143,7 @@ func (b *bed) sayToAll(from *testnet.Party, post string, l testnet.Letter) *hotl
 // It returns when XA holds every statement.
 func (b *bed) assembly() *hotline.Statement {
 	b.Helper()
-	question := b.sayToAll(b.Parties[1], "A1", testnet.Letter{Kind: hotline.KindQuestion, Body: &hotline.Question{Matter: 1, Language: "en",
+	question := b.sayToAll(b.Parties[1], "A1", network.Letter{Kind: hotline.KindQuestion, Body: &hotline.Question{Matter: 1, Language: "en",
 		Text:    "Do the networks of XC take part in the attack on the power stations of XB?",
 		Options: []string{"Yes, by our own sensors", "No", "Not known"},
 		Closes:  hotline.Time(time.Now().Add(time.Hour).UnixMilli()), Share: hotline.Share{Num: 2, Den: 3},
@@ -153,12 +153,12 @@ func (b *bed) assembly() *hotline.Statement {
 	}
 	list := []*hotline.Statement{}
 	for i := range manyPieces {
-		list = append(list, b.sayToAll(b.Parties[i%manyParties], "O1", testnet.Letter{Kind: hotline.KindEvidence, Case: question.InCase(),
+		list = append(list, b.sayToAll(b.Parties[i%manyParties], "O1", network.Letter{Kind: hotline.KindEvidence, Case: question.InCase(),
 			Body: &hotline.Evidence{Obtained: 1, Language: "en",
 				Text: "Our sensors saw flows from these networks to the control network."}}))
 	}
 	for i, p := range b.Parties {
-		list = append(list, b.sayToAll(p, "A1", testnet.Letter{Kind: hotline.KindPosition, Case: question.InCase(), Re: &question.ID,
+		list = append(list, b.sayToAll(p, "A1", network.Letter{Kind: hotline.KindPosition, Case: question.InCase(), Re: &question.ID,
 			Body: &hotline.Position{Choice: uint8(1 + i%5/3), Confidence: 2, Language: "en", Text: "By our own log."}}))
 	}
 	for _, st := range list {
@@ -168,7 +168,7 @@ func (b *bed) assembly() *hotline.Statement {
 }
 
 // holds waits until a party's log holds the statement with this id, and returns its author.
-func (b *bed) holds(p *testnet.Party, id string) *testnet.Party {
+func (b *bed) holds(p *network.Party, id string) *network.Party {
 	b.Helper()
 	for {
 		if r, err := p.Officer("A1").Ask(b.Context(), &desk.Request{Show: &desk.ShowRequest{ID: id}}); err == nil {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 const (
@@ -27,7 +27,7 @@ func (b *bed) quarrel(t *testing.T) string {
 	id := b.hotline("XA-O1", "detect", "--text", "A server of ours attacks hospitals.", "--precedence", "FLASH")
 	b.hotline("XA-O1", "assess", id, "--verdict", "notifiable", "--notify", "XB,XC", "--nature", "attack",
 		"--category", "critical-infrastructure", "--relation", "origin", "--state", "ongoing",
-		"--title", "Flood on <b>hospitals</b>", "--answer", strings.Repeat(",yes", len(testnet.DemoQuestions()))[1:],
+		"--title", "Flood on <b>hospitals</b>", "--answer", strings.Repeat(",yes", len(network.DemoQuestions()))[1:],
 		"--indicator", "198.51.100.77", "--indicator", "198.51.100.78")
 	released := func(args ...string) string {
 		draft := b.hotline("XA-O1", append(args, "--releaser", "XA-R1")...)
@@ -52,7 +52,7 @@ func (b *bed) quarrel(t *testing.T) string {
 		if n%3 == 0 {
 			to = []hotline.Party{"XB", "XC"}
 		}
-		st, _, err := b.officer(from).Say(t.Context(), testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Priority,
+		st, _, err := b.officer(from).Say(t.Context(), network.Letter{Kind: hotline.KindText, Precedence: hotline.Priority,
 			To: to, Case: &hotline.CaseID{Party: "XA", ID: in}, Body: &hotline.Note{Text: texts[n%len(texts)]}})
 		if err != nil {
 			t.Fatal(err)
@@ -70,7 +70,7 @@ func (b *bed) quarrel(t *testing.T) string {
 // fills less than an A4 sheet and its record begins on a new one. It bears the strictest label,
 // shows others' words as text, and leaves out nothing. The command writes the same page.
 func TestReport(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
+	b := newBedOf(t, network.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
 	id := b.quarrel(t)
 	for name, path := range map[string]string{"Case": "/case/hotline/XA/" + id, "Night": "/shift"} {
 		t.Run(name, func(t *testing.T) {

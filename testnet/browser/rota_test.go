@@ -14,8 +14,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 var rotaRelease = flag.String("rota.release", "", "folder with testnet and hotline-audit of a release, for TestRota")
@@ -23,7 +23,7 @@ var rotaRelease = flag.String("rota.release", "", "folder with testnet and hotli
 // Promise: from Shift, a first rota takes at most ten actions, and tonight's cover at most six. The
 // next FLASH pages the stand-in first.
 func TestRota(t *testing.T) {
-	o := testnet.Options{Parties: 2, Nodes: 1, Suite: hotline.Suite3}
+	o := network.Options{Parties: 2, Nodes: 1, Suite: hotline.Suite3}
 	if *rotaRelease != "" {
 		o.Program = []string{filepath.Join(*rotaRelease, "testnet"), "node"}
 	}

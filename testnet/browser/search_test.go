@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: an officer finds an earlier case by an address or by a word and a month, with three
@@ -16,7 +16,7 @@ func (b *bed) findCase(t *testing.T) {
 	b.task(t, effort{actions: 3, screens: 2}, func(a *attempt) {
 		runs++
 		title := fmt.Sprintf("Hôpital <b>%d</b>", runs)
-		detection, _, err := b.officer("XB-O1").Say(a.Context(), testnet.Letter{Kind: hotline.KindDetection,
+		detection, _, err := b.officer("XB-O1").Say(a.Context(), network.Letter{Kind: hotline.KindDetection,
 			Precedence: hotline.Routine, Detected: hotline.Time(time.Now().UnixMilli()),
 			Body: &hotline.Detection{Text: fmt.Sprintf("%s\nScans from 192.0.%d.0/24 reach the Réanimation%d ward.", title, runs, runs)}})
 		if err != nil {

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // floodLine is the line of one state in the table of a flood. They, We and Next are codes.
@@ -40,7 +40,7 @@ const sheetHeight = (297 - 22) * 96 / 25.4
 // and the flood's page have the same lines, and the brief takes about one A4 sheet in every
 // language. With -guide the test renews the pictures of situations.
 func TestNightOnOneScreen(t *testing.T) {
-	b := newBedOf(t, testnet.Options{Parties: 6, Nodes: 1, Territory: testnet.SampleTerritory, Sensor: true,
+	b := newBedOf(t, network.Options{Parties: 6, Nodes: 1, Territory: network.SampleTerritory, Sensor: true,
 		Suite: hotline.Suite3, Terms: hotlinetest.Terms("crisis"), Members: func(m []hotline.Member) { m[5].Adviser = true }})
 	asked := b.floodFromThreeStates()
 	b.send("XA", "XB", "reply", asked["XA"], "--outcome", "stop=done")

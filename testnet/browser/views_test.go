@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // screens is the directory for pictures of all views.
@@ -93,7 +93,7 @@ func (b *bed) share() (s shared) {
 	picture := hotline.PictureOf(hotline.LastWeek(hotline.Time(time.Now().UnixMilli())),
 		[]hotline.SeenCount{{Nature: hotline.HitAttack, Count: 12}, {Nature: hotline.HitAttack, Sector: 5, Count: 40}})
 	_, _, err := b.officer("XA-R1").Say(b.Context(),
-		testnet.Letter{Kind: hotline.KindPicture, Precedence: hotline.Routine, To: []hotline.Party{"XB"}, Body: picture})
+		network.Letter{Kind: hotline.KindPicture, Precedence: hotline.Routine, To: []hotline.Party{"XB"}, Body: picture})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -140,7 +140,7 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 func (b *bed) reviewMany(t *testing.T) {
 	t.Parallel()
 	for n := range 10 {
-		_, _, err := b.officer("XB-L1").Say(t.Context(), testnet.Letter{Kind: hotline.KindText,
+		_, _, err := b.officer("XB-L1").Say(t.Context(), network.Letter{Kind: hotline.KindText,
 			Precedence: hotline.Immediate, To: []hotline.Party{"XA"},
 			Body: &hotline.Note{Language: "en", Text: fmt.Sprintf("Host %d attacks us.", n%2)}})
 		if err != nil {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
 )
 
 // sendNetworks tells XA which targets are in XB.
@@ -208,7 +208,7 @@ func (b *bed) warnOnLaptop(t *testing.T) {
 	p.see(`.missing [href="#q-state"]`)
 	p.click(`[name=state][value=ended]`)
 	p.click(`[name=status][value=EXERCISE]`)
-	for n := range testnet.DemoQuestions() {
+	for n := range network.DemoQuestions() {
 		p.click(fmt.Sprintf("#answer-%d-yes", n))
 	}
 	p.see(`#sign:has-text("EXERCISE")`)
@@ -231,7 +231,7 @@ func (b *bed) warnOnLaptop(t *testing.T) {
 func (u *user) finishWarning(target string) {
 	a := u.attempt
 	u.activate(`[name=precedence][value=FLASH]`)
-	for n := range testnet.DemoQuestions() {
+	for n := range network.DemoQuestions() {
 		u.activate(fmt.Sprintf("#answer-%d-yes", n))
 	}
 	u.see(`#outlook:has(#sign):has-text("FLASH"):has-text("` + target + `"):has-text("our group sends this assessment to XB")`)

@@ -18,7 +18,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/network"
 )
 
 // winePassphrase has letters that no single code page of Windows holds.
@@ -38,7 +38,7 @@ func TestWine(t *testing.T) {
 	if w.launcher == "" {
 		t.Skip("run .ci/wine")
 	}
-	w.bed = newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3,
+	w.bed = newBedOf(t, network.Options{Parties: 2, Nodes: 1, Territory: network.SampleTerritory, Suite: hotline.Suite3,
 		Tune: func(c *config.Config) { c.ListenTCP = c.Listen }})
 	// A server that stays keeps its helpers from holding the pipes of the first command.
 	for _, args := range [][]string{{"mkdir", filepath.Join(w.shared, "home", ".wine")}, {"wineserver", "-p"}, {"wineboot", "-i"},
@@ -73,7 +73,7 @@ func (w *wine) moveIn(t *testing.T, officer string) {
 		t.Fatal(err)
 	}
 	c := w.open(t, officer, "key", "passphrase", dos(home+"/"+officer+".key"), "-o", dos(home+"/own.key"), "--kdf", "testnet")
-	c.answer("passphrase", testnet.Passphrase+"\r")
+	c.answer("passphrase", network.Passphrase+"\r")
 	c.answer("new passphrase", winePassphrase+"\r")
 	c.answer("the same again", winePassphrase+"\r")
 	c.end(0)

@@ -11,7 +11,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/light"
@@ -123,14 +124,14 @@ func (s *session) export(ctx context.Context) error {
 // audit leaves out lapses, since nobody is asked to answer most statements, and the tester's own
 // breaches.
 func (s *session) audit(ctx context.Context, dir string) error {
-	report, err := audit.Replay(ctx, []string{dir},
-		audit.Options{Convention: s.documents.Convention().ID, OwnProgram: []hotline.Party{s.peer}, TempDir: s.Dir})
+	report, err := judge.Replay(ctx, []string{dir},
+		judge.Options{Convention: s.documents.Convention().ID, OwnProgram: []hotline.Party{s.peer}, TempDir: s.Dir})
 	if err != nil {
 		return err
 	}
 	defer report.Close()
 	for _, o := range report.Observations {
-		if o.Class == audit.Protocol && o.Party == s.peer {
+		if o.Class == judge.Protocol && o.Party == s.peer {
 			return fmt.Errorf("%s in entry %d: %s", o.Code, o.Entry, o.Text)
 		}
 	}
@@ -142,26 +143,26 @@ const maxExportHead = 4 << 10
 
 // extends checks that the log in a full export has had each of these heads.
 func extends(dir string, heads []tlog.Checkpoint) error {
-	text, err := ceremony.ReadFile(filepath.Join(dir, audit.FileHead), maxExportHead)
+	text, err := ceremony.ReadFile(filepath.Join(dir, export.FileHead), maxExportHead)
 	if err != nil {
 		return err
 	}
-	export, err := audit.ParseHead(text)
+	exported, err := export.ParseHead(text)
 	if err != nil {
 		return err
 	}
-	if export.Kind != audit.Full {
-		return fmt.Errorf("a %s export", export.Kind)
+	if exported.Kind != export.Full {
+		return fmt.Errorf("a %s export", exported.Kind)
 	}
-	archive, err := tlog.OpenArchive(os.DirFS(dir), export.Size)
+	archive, err := tlog.OpenArchive(os.DirFS(dir), exported.Size)
 	if err != nil {
 		return err
 	}
 	slices.SortFunc(heads, func(a, b tlog.Checkpoint) int { return cmp.Compare(a.Size, b.Size) })
 	var tree tlog.Frontier
 	for _, head := range heads {
-		if head.Size > export.Size {
-			return fmt.Errorf("%d entries, but the node has signed a tree of %d", export.Size, head.Size)
+		if head.Size > exported.Size {
+			return fmt.Errorf("%d entries, but the node has signed a tree of %d", exported.Size, head.Size)
 		}
 		for leaf, err := range archive.Leaves(tree.Size, head.Size) {
 			if err != nil {

@@ -20,7 +20,6 @@ import (
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/virtual"
 )
@@ -33,18 +32,18 @@ const (
 
 // Network is the parties of a test. XA's territory is testnet.SampleTerritory.
 type Network struct {
-	*testnet.Network
+	*network.Network
 	Dialer desk.Dialer // opens a desk's long line
 
 	lines   *virtual.Packets
 	ahead   atomic.Int64 // of the nodes' clocks over the bubble's, in nanoseconds
-	running map[*testnet.Node]*node.Node
+	running map[*network.Node]*node.Node
 }
 
 // StartNode starts a node that does not run.
-func (w *Network) StartNode(t *testing.T, n *testnet.Node) {
+func (w *Network) StartNode(t *testing.T, n *network.Node) {
 	t.Helper()
-	running, err := node.Open(loadConfig(t, n), node.Options{Passphrase: []byte(testnet.Passphrase),
+	running, err := node.Open(loadConfig(t, n), node.Options{Passphrase: []byte(network.Passphrase),
 		Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) },
 		Listen: w.lines.Listen, Now: w.Now})
 	if err != nil {
@@ -55,7 +54,7 @@ func (w *Network) StartNode(t *testing.T, n *testnet.Node) {
 }
 
 // StopNode stops a node, if it runs.
-func (w *Network) StopNode(t *testing.T, n *testnet.Node) {
+func (w *Network) StopNode(t *testing.T, n *network.Node) {
 	t.Helper()
 	if running := w.running[n]; running != nil {
 		delete(w.running, n)
@@ -67,7 +66,7 @@ func (w *Network) StopNode(t *testing.T, n *testnet.Node) {
 
 // LoseLog gives a party of one node an empty log of the next generation, as a recovery without a
 // backup does.
-func (w *Network) LoseLog(t *testing.T, p *testnet.Party, last hotline.ClosedLog) {
+func (w *Network) LoseLog(t *testing.T, p *network.Party, last hotline.ClosedLog) {
 	t.Helper()
 	n := p.Nodes[0]
 	w.StopNode(t, n)
@@ -83,7 +82,7 @@ func (w *Network) LoseLog(t *testing.T, p *testnet.Party, last hotline.ClosedLog
 }
 
 // closeLog signs a party's next generation, and gives that directory to its first node.
-func (w *Network) closeLog(t *testing.T, p *testnet.Party, last hotline.ClosedLog) {
+func (w *Network) closeLog(t *testing.T, p *network.Party, last hotline.ClosedLog) {
 	t.Helper()
 	old := w.Documents.Directory(p.Code)
 	draft := network.DirectoryDraft(p, old.Number+1)
@@ -96,12 +95,12 @@ func (w *Network) closeLog(t *testing.T, p *testnet.Party, last hotline.ClosedLo
 
 // Recover stops the only node of a party, and takes it through hotlined recover, with the root key
 // if that is needed. The other parties must run.
-func (w *Network) Recover(t *testing.T, p *testnet.Party) {
+func (w *Network) Recover(t *testing.T, p *network.Party) {
 	t.Helper()
 	w.StopNode(t, p.Nodes[0])
 	advance := func() node.Recovery {
 		r, err := node.Recover(t.Context(), loadConfig(t, p.Nodes[0]), recovery.Order{Wait: time.Minute},
-			node.Options{Passphrase: []byte(testnet.Passphrase), Listen: w.lines.Listen})
+			node.Options{Passphrase: []byte(network.Passphrase), Listen: w.lines.Listen})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +118,7 @@ func (w *Network) Recover(t *testing.T, p *testnet.Party) {
 	}
 }
 
-func loadConfig(t *testing.T, n *testnet.Node) *config.Config {
+func loadConfig(t *testing.T, n *network.Node) *config.Config {
 	t.Helper()
 	c, err := config.Load(filepath.Join(filepath.Dir(n.Log), "hotlined.toml"))
 	if err != nil {
@@ -144,7 +143,7 @@ func (w *Network) Skip(t *testing.T, d time.Duration) {
 }
 
 // SignAmendment has every party of a network sign the next version of its convention.
-func SignAmendment(w *testnet.Network, edit func(*hotline.Convention)) (*hotline.SignedConvention, error) {
+func SignAmendment(w *network.Network, edit func(*hotline.Convention)) (*hotline.SignedConvention, error) {
 	return (*network.Network)(w).SignAmendment(edit, w.Parties...)
 }
 
@@ -153,16 +152,16 @@ func Test(t *testing.T, f func(*testing.T, *Network)) { TestOf(t, 2, 3, f) }
 
 // TestOf is Test with any number of parties, and of nodes in each.
 func TestOf(t *testing.T, parties, nodes int, f func(*testing.T, *Network)) {
-	run(t, testnet.Options{Parties: parties, Nodes: nodes}, route, f)
+	run(t, network.Options{Parties: parties, Nodes: nodes}, route, f)
 }
 
 // TestNear is Test with further options, and with desks that are as near as nodes. Many acts then
 // cost few heartbeats. It sets the folder, the terms, the suite and the territory.
-func TestNear(t *testing.T, o testnet.Options, f func(*testing.T, *Network)) {
+func TestNear(t *testing.T, o network.Options, f func(*testing.T, *Network)) {
 	run(t, o, func(_, _ *net.UDPAddr) (time.Duration, bool) { return nodeDelay, true }, f)
 }
 
-func run(t *testing.T, o testnet.Options, route func(from, to *net.UDPAddr) (time.Duration, bool),
+func run(t *testing.T, o network.Options, route func(from, to *net.UDPAddr) (time.Duration, bool),
 	f func(*testing.T, *Network)) {
 	synctest.Test(t, func(t *testing.T) {
 		must := func(err error) {
@@ -172,12 +171,12 @@ func run(t *testing.T, o testnet.Options, route func(from, to *net.UDPAddr) (tim
 			}
 		}
 		o.Terms, _ = hotline.Profile("standard")
-		o.Dir, o.Suite, o.Territory = t.TempDir(), hotline.MaxSuite, testnet.SampleTerritory
-		w, err := testnet.New(o)
+		o.Dir, o.Suite, o.Territory = t.TempDir(), hotline.MaxSuite, network.SampleTerritory
+		w, err := network.New(o)
 		must(err)
 		lines := virtual.NewPackets(route)
 		network := &Network{Network: w, Dialer: desk.Dialer{Network: lines}, lines: lines,
-			running: map[*testnet.Node]*node.Node{}}
+			running: map[*network.Node]*node.Node{}}
 		t.Cleanup(func() { lines.Close(); must(w.Close()) })
 		for _, p := range w.Parties {
 			for _, n := range p.Nodes {

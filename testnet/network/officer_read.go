@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/desk"
 )
 
@@ -42,7 +42,7 @@ func (o *Officer) Read(view *desk.ShowView, st *hotline.Statement) (string, erro
 	if sealed != st {
 		said = append(said, fmt.Sprintf("assessed %s by %s", sealed.Header.Verdict, o.Signers(sealed)))
 	}
-	for _, f := range audit.Fields(body) {
+	for _, f := range render.Fields(body) {
 		said = append(said, f.Name+": "+f.Value)
 	}
 	return strings.Join(said, "; "), nil

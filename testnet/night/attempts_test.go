@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -135,7 +135,7 @@ func (r *partyRecord) endOfDuty(rung *hotline.Due, at hotline.Time) hotline.Time
 }
 
 // replacedAt returns the time of the next repeat or rung among the later entries.
-func (x *loggedPage) replacedAt(intent *hotline.Page, later []testnet.Logged) hotline.Time {
+func (x *loggedPage) replacedAt(intent *hotline.Page, later []invariants.Logged) hotline.Time {
 	for _, e := range later {
 		switch c := e.Content.(type) {
 		case *hotline.Page:

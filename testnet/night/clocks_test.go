@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -91,7 +91,7 @@ func (c *clockNote) affects(p *world.Party, s span) bool {
 }
 
 // trueLog returns a party's log with the times at which its entries were really written.
-func (n *night) trueLog(p *world.Party) []testnet.Logged {
+func (n *night) trueLog(p *world.Party) []invariants.Logged {
 	log := slices.Clone(n.logs[p.Code])
 	if c := n.wrongClock; c != nil && c.party == p {
 		for i, at := range c.written {

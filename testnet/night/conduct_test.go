@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/world"
 )
@@ -99,8 +101,8 @@ func (c *auditIsFair) step(n *night) {
 type handIn struct {
 	*night
 	what     string
-	findings map[hotline.Party][]audit.Finding
-	report   *audit.Report
+	findings map[hotline.Party][]tally.Finding
+	report   *judge.Report
 	breaches []breach
 }
 
@@ -123,12 +125,12 @@ func (c *auditIsFair) judge(n *night) (list []breach) {
 	evader := n.evader()
 	i := slices.Index(n.Parties, evader)
 	others, pair := slices.Delete(slices.Clone(n.exports), i, i+1), filepath.Join(n.Dir, "pair-export")
-	if err := audit.WritePair(n.exports[i], pair, n.Parties[(i+1)%len(n.Parties)].Code); err != nil {
+	if err := export.WritePairExport(n.exports[i], pair, n.Parties[(i+1)%len(n.Parties)].Code); err != nil {
 		return []breach{{"the audit runs", evader, n.End, err.Error()}}
 	}
 	for what, given := range map[string][]string{"the log": {n.exports[i]}, "no log": nil, "an old log": {c.old},
 		"a part of the log": {pair}} {
-		h := &handIn{night: n, what: what, findings: map[hotline.Party][]audit.Finding{}}
+		h := &handIn{night: n, what: what, findings: map[hotline.Party][]tally.Finding{}}
 		if err := h.audit(slices.Concat(others, given)); err != nil {
 			h.fail("the audit runs", evader, "%v", err)
 		} else {
@@ -145,11 +147,11 @@ func (c *auditIsFair) judge(n *night) (list []breach) {
 }
 
 func (h *handIn) audit(dirs []string) (err error) {
-	if h.report, err = audit.Replay(context.Background(), dirs, audit.Options{TempDir: h.Dir}); err != nil {
+	if h.report, err = judge.Replay(context.Background(), dirs, judge.Options{TempDir: h.Dir}); err != nil {
 		return err
 	}
 	defer h.report.Close()
-	conduct, err := h.report.Conduct()
+	conduct, err := tally.NewConduct(h.report)
 	if err != nil {
 		return err
 	}
@@ -186,7 +188,7 @@ func (n *night) received(p *world.Party, visit func(by *world.Party, st *hotline
 func (h *handIn) checkLapses(p *world.Party, whole bool) {
 	lapses, observed := h.lapsesOf(p), map[uint64]bool{}
 	for _, o := range h.report.Observations {
-		if o.Party != p.Code || h.wrongClock != nil && (o.Code == audit.TimeContradiction || o.Code == audit.BackDated) {
+		if o.Party != p.Code || h.wrongClock != nil && (o.Code == judge.TimeContradiction || o.Code == judge.BackDated) {
 			continue
 		}
 		entry := o.Entry
@@ -197,7 +199,7 @@ func (h *handIn) checkLapses(p *world.Party, whole bool) {
 				}
 			}
 		}
-		if o.Class != audit.Terms || lapses[entry] == nil || observed[entry] {
+		if o.Class != judge.Terms || lapses[entry] == nil || observed[entry] {
 			h.fail("nobody is blamed falsely, or twice", p, "%s in entry %d: %s", o.Code, o.Entry, o.Text)
 		}
 		observed[entry] = true
@@ -206,7 +208,7 @@ func (h *handIn) checkLapses(p *world.Party, whole bool) {
 		admits := []hotline.Kind{hotline.KindEscalation, hotline.KindAutomaticAlert, hotline.KindExplanation}
 		// The evading party's own log is needed for what only it has received.
 		if slices.Contains(admits, st.Header.Kind) && by != h.evader() &&
-			(!observed[st.Header.Cause-1] || h.wrongClock == nil && h.report.ExitCode() != audit.ExitTerms) {
+			(!observed[st.Header.Cause-1] || h.wrongClock == nil && h.report.ExitCode() != judge.ExitTerms) {
 			h.fail("a signed lapse is reported", p, "%s holds %s", by.Code, describe(st))
 		}
 	})
@@ -273,7 +275,7 @@ func (h *handIn) checkContinuingTraffic() {
 		}
 		for _, st := range last {
 			if st.Header.Confirms == hotline.TrafficContinues && !retracted[*st.InCase()] &&
-				!slices.ContainsFunc(h.findings[p.Code], func(f audit.Finding) bool {
+				!slices.ContainsFunc(h.findings[p.Code], func(f tally.Finding) bool {
 					return f.Code == "traffic-continues" && (f.MoreCases || slices.Contains(f.Cases, st.InCase().Key()))
 				}) {
 				h.fail("only the victim withdraws its word", p, "%s", describe(st))
@@ -293,7 +295,7 @@ func (c *auditIsFair) checkExport(h *handIn) {
 	if h.what == "an old log" && overtaken {
 		want = "stale-export"
 	}
-	if want != "" && !slices.ContainsFunc(h.findings[p.Code], func(f audit.Finding) bool {
+	if want != "" && !slices.ContainsFunc(h.findings[p.Code], func(f tally.Finding) bool {
 		return string(f.Code) == want && f.Withholds
 	}) {
 		h.fail("a log that is kept back withholds the all-clear", p, "no %s among %+v", want, h.findings[p.Code])

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -183,7 +183,7 @@ func (c *caseIsTheLog) judge(n *night) (list []breach) {
 
 // owedAlerts returns the parties that an assessment of the alert's case has named since the last
 // verdict below the threshold, and that have had no other alert.
-func owedAlerts(log []testnet.Logged, alert *hotline.Statement) (owed []hotline.Party) {
+func owedAlerts(log []invariants.Logged, alert *hotline.Statement) (owed []hotline.Party) {
 	for _, e := range log {
 		switch h := &e.Statement.Header; {
 		case h.From != alert.Header.From || h.Case == nil || *h.Case != *alert.Header.Case || h.Issued >= alert.Header.Issued:
@@ -202,7 +202,7 @@ func owedAlerts(log []testnet.Logged, alert *hotline.Statement) (owed []hotline.
 type caseJudge struct {
 	*caseLook
 	n        *night
-	log      []testnet.Logged
+	log      []invariants.Logged
 	breaches []breach
 }
 
@@ -213,7 +213,7 @@ func (j *caseJudge) fail(rule, format string, args ...any) {
 
 // has reports whether the case has a statement that fits.
 func (j *caseJudge) has(fits func(*hotline.Statement) bool) bool {
-	return slices.ContainsFunc(j.log, func(e testnet.Logged) bool { return fits(e.Statement) })
+	return slices.ContainsFunc(j.log, func(e invariants.Logged) bool { return fits(e.Statement) })
 }
 
 func (j *caseJudge) isRetracted(st *hotline.Statement) bool {

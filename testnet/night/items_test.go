@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -73,15 +73,15 @@ var whoCanDo = map[hotline.Duty][]hotline.Role{
 type partyRecord struct {
 	*world.Party
 	n          *night
-	statements []testnet.Logged // sent or accepted
-	duties     []*testnet.Owed
+	statements []invariants.Logged // sent or accepted
+	duties     []*invariants.Owed
 	items      []*item
 }
 
 func (n *night) recordOf(p *world.Party) *partyRecord {
 	r := &partyRecord{Party: p, n: n}
 	log := n.trueLog(p)
-	book, err := testnet.Duties(p.Code, log)
+	book, err := invariants.Duties(p.Code, log)
 	if err != nil {
 		panic(err)
 	}
@@ -167,14 +167,14 @@ func (r *partyRecord) onCall(officer string, at hotline.Time) bool {
 	return r.holds(posts...)(officer, at)
 }
 
-func openSpan(o *testnet.Owed) span {
+func openSpan(o *invariants.Owed) span {
 	if o.Closed == 0 {
 		return span{o.Opened, forever}
 	}
 	return span{o.Opened, o.Closed}
 }
 
-func (r *partyRecord) addDuty(o *testnet.Owed) {
+func (r *partyRecord) addDuty(o *invariants.Owed) {
 	st, made := r.find(o.Subject)
 	it := &item{duty: o.Class, subject: st, made: made, peers: []hotline.Party{o.Peer}, open: openSpan(o),
 		lastsUntil: openSpan(o).until, due: o.Deadline, canAct: r.onCall}
@@ -202,7 +202,7 @@ func (r *partyRecord) addDuty(o *testnet.Owed) {
 
 // revised returns when a retraction or a new verdict may have ended a duty, or an automatic alert
 // that could no longer go to the guest. testnet.Duties follows none of these.
-func (r *partyRecord) revised(o *testnet.Owed) hotline.Time {
+func (r *partyRecord) revised(o *invariants.Owed) hotline.Time {
 	_, at := r.first(func(st *hotline.Statement, at hotline.Time) bool {
 		h := &st.Header
 		if !sameCase(h.Case, o.Case) {
@@ -219,7 +219,7 @@ func (r *partyRecord) revised(o *testnet.Owed) hotline.Time {
 }
 
 // addRefusal adds the item for a peer's reject or unreadable.
-func (r *partyRecord) addRefusal(e testnet.Logged) {
+func (r *partyRecord) addRefusal(e invariants.Logged) {
 	h, since := &e.Statement.Header, e.Entry.Time
 	sort := map[hotline.Kind]string{hotline.KindReject: refused, hotline.KindUnreadable: unreadable}[h.Kind]
 	if sort == "" || h.From == r.Code {
@@ -247,7 +247,7 @@ func sameCase(a, b *hotline.CaseID) bool { return a != nil && b != nil && *a == 
 
 // addAutomaticAlert adds the item for a deadline to alert that has passed, if the group's alert has
 // ended that duty. It lasts until an officer writes in the case.
-func (r *partyRecord) addAutomaticAlert(e testnet.Logged) {
+func (r *partyRecord) addAutomaticAlert(e invariants.Logged) {
 	h, since := &e.Statement.Header, e.Entry.Time
 	if h.Kind != hotline.KindAutomaticAlert || h.From != r.Code {
 		return

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -88,14 +88,14 @@ func (c *nothingLeaves) judge(n *night) (list []breach) {
 }
 
 // acceptedStatements returns the entries of a log that hold a statement which was not rejected.
-func acceptedStatements(log []testnet.Logged) []testnet.Logged {
-	return slices.DeleteFunc(slices.Clone(log), func(e testnet.Logged) bool {
+func acceptedStatements(log []invariants.Logged) []invariants.Logged {
+	return slices.DeleteFunc(slices.Clone(log), func(e invariants.Logged) bool {
 		received, ok := e.Content.(*hotline.Received)
 		return e.Statement == nil || ok && received.Code != ""
 	})
 }
 
-func findStatement(log []testnet.Logged, id *hotline.ID) *hotline.Statement {
+func findStatement(log []invariants.Logged, id *hotline.ID) *hotline.Statement {
 	for _, e := range log {
 		if id != nil && e.Statement.ID == *id {
 			return e.Statement
@@ -106,8 +106,8 @@ func findStatement(log []testnet.Logged, id *hotline.ID) *hotline.Statement {
 
 // knownWhenWriting returns the earlier entries that the author's desk had surely seen. A draft is
 // logged long after it was written, and another party's statement may arrive during a command.
-func knownWhenWriting(earlier []testnet.Logged, st *hotline.Statement) []testnet.Logged {
-	return slices.DeleteFunc(slices.Clone(earlier), func(e testnet.Logged) bool {
+func knownWhenWriting(earlier []invariants.Logged, st *hotline.Statement) []invariants.Logged {
+	return slices.DeleteFunc(slices.Clone(earlier), func(e invariants.Logged) bool {
 		if h := &e.Statement.Header; h.From == st.Header.From && h.Kind.Rules().Class == hotline.ByOfficers {
 			return h.Issued > st.Header.Issued || e.Entry.Time > st.Header.Issued+2*second
 		}
@@ -116,7 +116,7 @@ func knownWhenWriting(earlier []testnet.Logged, st *hotline.Statement) []testnet
 }
 
 // sources returns the known statements with a mark, in the case of st or in its family.
-func (n *night) sources(m *mark, st *hotline.Statement, known []testnet.Logged) (list []*hotline.Statement) {
+func (n *night) sources(m *mark, st *hotline.Statement, known []invariants.Logged) (list []*hotline.Statement) {
 	for _, e := range known {
 		if x := e.Statement; st.InCase() != nil && n.family(x.InCase()) == n.family(st.InCase()) &&
 			slices.Contains(n.contentOf(x).marks, m) {
@@ -128,7 +128,7 @@ func (n *night) sources(m *mark, st *hotline.Statement, known []testnet.Logged) 
 
 // checkVictims checks that a statement names no party's victim to another, unless that party has
 // the address from the case already, or the victim speaks or has allowed it.
-func (n *night) checkVictims(st *hotline.Statement, known []testnet.Logged) (list []breach) {
+func (n *night) checkVictims(st *hotline.Statement, known []invariants.Logged) (list []breach) {
 	from := n.Party(st.Header.From)
 	for _, m := range n.contentOf(st).marks {
 		sources := n.sources(m, st, known)
@@ -139,7 +139,7 @@ func (n *night) checkVictims(st *hotline.Statement, known []testnet.Logged) (lis
 		if m.victim == nil || m.victim == from || m.passOn || !slices.ContainsFunc(sources, tells) {
 			continue
 		}
-		if !slices.ContainsFunc(known, func(e testnet.Logged) bool {
+		if !slices.ContainsFunc(known, func(e invariants.Logged) bool {
 			return e.Statement.Header.Kind == hotline.KindNetworks && e.Statement.Header.From == m.victim.Code
 		}) {
 			continue // a party that has just joined has not said which addresses are its own
@@ -159,7 +159,7 @@ func (n *night) checkVictims(st *hotline.Statement, known []testnet.Logged) (lis
 
 // checkLabel checks that a default label is as strict as AMBER, as the statement answered, and as
 // each earlier statement of the case with one of its values.
-func (n *night) checkLabel(st *hotline.Statement, known []testnet.Logged) (list []breach) {
+func (n *night) checkLabel(st *hotline.Statement, known []invariants.Logged) (list []breach) {
 	marks := n.contentOf(st).marks
 	// A correction may repeat, under their old label, values that their readers have.
 	isNew := func(m *mark) bool {
@@ -197,7 +197,7 @@ func (n *night) checkLabel(st *hotline.Statement, known []testnet.Logged) (list 
 
 // check checks that the reader may see the statement and, if the group wrote it, the one that it
 // tells of. A reader also learns of the retraction of what it may see.
-func (x *shownToReader) check(log []testnet.Logged) []breach {
+func (x *shownToReader) check(log []invariants.Logged) []breach {
 	st := findStatement(log, &x.id)
 	if st == nil {
 		return nil

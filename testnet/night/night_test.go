@@ -45,7 +45,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/quick"
 	"example.org/hotline/testnet/world"
 )
@@ -114,7 +114,7 @@ type night struct {
 	alerts []alertNote
 	memos  []*memo
 	calls  []*directorCall
-	logs   testnet.Logs
+	logs   invariants.Logs
 	over   bool // only the last step is left
 
 	guest       *world.Party   // joins and leaves; nil if all parties stay

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -65,7 +65,7 @@ func (oneLineIsEnough) judge(n *night) (list []breach) {
 	for _, id := range n.carried {
 		st, sent := r.find(id)
 		limit := sent + hotline.Time(carryWait.Milliseconds())
-		if !slices.ContainsFunc(n.logs[p.Code], func(e testnet.Logged) bool {
+		if !slices.ContainsFunc(n.logs[p.Code], func(e invariants.Logged) bool {
 			receipted, ok := e.Content.(*hotline.Receipted)
 			return ok && receipted.Statement == id && e.Entry.Time <= limit
 		}) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -221,7 +221,7 @@ func (r *partyRecord) checkPagesStop() (list []breach) {
 // isRung reports whether the log records a page, for a duty that was open.
 func (r *partyRecord) isRung(x *world.SentPage) bool {
 	log := r.n.logs[r.Code]
-	return slices.ContainsFunc(log, func(e testnet.Logged) bool {
+	return slices.ContainsFunc(log, func(e invariants.Logged) bool {
 		intent, ok := e.Content.(*hotline.Page)
 		if !ok || intent.Repeat != x.Repeat || !strings.HasPrefix(x.Key, hex.EncodeToString(intent.Key)) {
 			return false
@@ -229,7 +229,7 @@ func (r *partyRecord) isRung(x *world.SentPage) bool {
 		rung := log[intent.Due].Content.(*hotline.Due)
 		subject, _ := r.find(rung.Subject)
 		return subject != nil && subject.Header.Kind == hotline.KindRetract && rung.Duty >= hotline.DutySupplement ||
-			slices.ContainsFunc(r.duties, func(o *testnet.Owed) bool {
+			slices.ContainsFunc(r.duties, func(o *invariants.Owed) bool {
 				return o.Class == rung.Duty && o.Subject == rung.Subject && o.Peer == rung.Peer &&
 					openSpan(o).overlaps(span{x.At - slack, x.At + second})
 			})
@@ -240,7 +240,7 @@ func (r *partyRecord) isRung(x *world.SentPage) bool {
 func (r *partyRecord) replacesRung(x *world.SentPage) bool {
 	recent := span{x.At - slack, x.At + slack}
 	down := slices.ContainsFunc(r.Outages, func(o world.Outage) bool { return recent.overlaps(span{o.From, o.To}) })
-	return slices.ContainsFunc(r.duties, func(o *testnet.Owed) bool {
+	return slices.ContainsFunc(r.duties, func(o *invariants.Owed) bool {
 		return o.Subject.String() == x.Statement && openSpan(o).overlaps(recent) &&
 			(down || r.n.wrongClock.affects(r.Party, openSpan(o)) || r.mayStandIn(x, openSpan(o).from))
 	})

@@ -8,7 +8,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/network"
 )
@@ -41,7 +42,7 @@ type Report struct {
 	// Observations holds the auditor's observations about all logs together.
 	Observations []ObservationLine `json:"observations"`
 	// Requests holds the auditor's counts of requests, outcomes and confirmations.
-	Requests *audit.Requests `json:"requests,omitempty"`
+	Requests *tally.Requests `json:"requests,omitempty"`
 	// NotJudged lists what the auditor could not check from the exports.
 	NotJudged []string `json:"not_judged"`
 	// Exit is the exit code that hotline-audit gives for these exports: 0 nothing to observe, 1
@@ -123,8 +124,8 @@ type RungLine struct {
 // ObservationLine is a broken rule or a lapse that the auditor found.
 type ObservationLine struct {
 	// Class is "protocol" for a broken rule and "terms" for a missed deadline.
-	Class audit.Class   `json:"class"`
-	Code  audit.Code    `json:"code"`
+	Class judge.Class   `json:"class"`
+	Code  judge.Code    `json:"code"`
 	Party hotline.Party `json:"party"` // owner of the log
 	// Other is set if either Party or Other is at fault, and the logs do not show which.
 	Other hotline.Party `json:"other,omitempty"`
@@ -147,12 +148,12 @@ func exportAndReport(ctx context.Context, w *network.Network, r *Report) error {
 		}
 		dirs = append(dirs, dir)
 	}
-	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
+	found, err := judge.Replay(ctx, dirs, judge.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)
 	}
 	defer found.Close()
-	counts, err := found.Statistics()
+	counts, err := tally.NewStatistics(found)
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
-	"example.org/hotline/testnet"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
@@ -20,7 +20,7 @@ const (
 
 // checkPrompt returns an error for each clock committed later than promptly after its time, or than
 // soon after a new leader began.
-func checkPrompt(logs testnet.Logs, outages map[hotline.Party][]world.Outage) error {
+func checkPrompt(logs invariants.Logs, outages map[hotline.Party][]world.Outage) error {
 	var errs []error
 	for party, log := range logs {
 		for _, e := range log {
@@ -77,8 +77,8 @@ type verdict struct {
 
 // verdicts derives the late duties of a party from the statements of its log, without the ledger's
 // code.
-func verdicts(party hotline.Party, log []testnet.Logged) (map[verdict]hotline.Time, error) {
-	b, err := testnet.Duties(party, log)
+func verdicts(party hotline.Party, log []invariants.Logged) (map[verdict]hotline.Time, error) {
+	b, err := invariants.Duties(party, log)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ type open map[hotline.Party]map[verdict]bool
 
 // checkVerdicts compares three verdicts about every duty: the auditor's, the one of the party's own
 // ledger, and the one derived from the statements alone.
-func checkVerdicts(logs testnet.Logs, found []audit.Observation, shown open) error {
+func checkVerdicts(logs invariants.Logs, found []judge.Observation, shown open) error {
 	var errs []error
 	for party, log := range logs {
 		own, err := verdicts(party, log)
@@ -105,7 +105,7 @@ func checkVerdicts(logs testnet.Logs, found []audit.Observation, shown open) err
 		}
 		auditor := map[verdict]hotline.Time{}
 		for _, o := range found {
-			if o.Class != audit.Terms {
+			if o.Class != judge.Terms {
 				if o.Party == party {
 					errs = append(errs, fmt.Errorf("the auditor observes %s in entry %d of %s: %s", o.Code, o.Entry, o.Party, o.Text))
 				}
@@ -154,7 +154,7 @@ type answerOf struct {
 // checkPairs compares the addressee's signatures in the sender's log with the addressee's own log:
 // both must agree if an officer acknowledged in time. The sender's view is provisional. It may be
 // newer or older than the addressee's signatures, but must not contradict them.
-func checkPairs(logs testnet.Logs, terms hotline.Terms) error {
+func checkPairs(logs invariants.Logs, terms hotline.Terms) error {
 	var errs []error
 	late := map[hotline.Party]map[verdict]hotline.Time{}
 	for party, log := range logs {
@@ -195,7 +195,7 @@ type addressed struct {
 }
 
 // holdings returns the signed answers of every addressee in a sender's log.
-func holdings(log []testnet.Logged) (map[addressed]*answerOf, error) {
+func holdings(log []invariants.Logged) (map[addressed]*answerOf, error) {
 	held := map[addressed]*answerOf{}
 	of := func(id hotline.ID, at hotline.Party) *answerOf {
 		k := addressed{id, at}

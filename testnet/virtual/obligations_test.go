@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 	"example.org/hotline/testnet/world"
@@ -46,7 +46,7 @@ func checkObligations(t *testing.T, terms hotline.Terms, play func(w *network, b
 	quick.Omit(t, "runs daemons for hours or days of virtual time")
 	dir := t.TempDir()
 	var w *network
-	var logs testnet.Logs
+	var logs invariants.Logs
 	var dirs []string
 	shown := open{}
 	synctest.Test(t, func(t *testing.T) {
@@ -63,7 +63,7 @@ func checkObligations(t *testing.T, terms hotline.Terms, play func(w *network, b
 }
 
 // live starts the nodes, calls play, and then waits until all statements have arrived.
-func (w *network) live(play func(w *network, begin hotline.Time), shown open) (testnet.Logs, []string) {
+func (w *network) live(play func(w *network, begin hotline.Time), shown open) (invariants.Logs, []string) {
 	for _, p := range w.parties {
 		p.Down() // counts as an outage until the first leader acts
 		for _, s := range p.Seats {
@@ -108,8 +108,8 @@ func (p *party) overdue() map[verdict]bool {
 }
 
 // judge runs the checks on the evidence of a run, and then tests the checks with planted faults.
-func (w *network) judge(t *testing.T, logs testnet.Logs, dirs []string, shown open) {
-	found, err := audit.Replay(context.Background(), dirs, audit.Options{Convention: w.parties[0].Convention.ID, TempDir: w.Dir})
+func (w *network) judge(t *testing.T, logs invariants.Logs, dirs []string, shown open) {
+	found, err := judge.Replay(context.Background(), dirs, judge.Options{Convention: w.parties[0].Convention.ID, TempDir: w.Dir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +133,7 @@ func (w *network) judge(t *testing.T, logs testnet.Logs, dirs []string, shown op
 
 // tell logs the number of events of each kind: a run without late duties and faults would prove
 // nothing.
-func (w *network) tell(t *testing.T, logs testnet.Logs, observed int) {
+func (w *network) tell(t *testing.T, logs invariants.Logs, observed int) {
 	count := map[string]int{}
 	for _, log := range logs {
 		for _, e := range log {

@@ -7,17 +7,17 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
-	"example.org/hotline/testnet"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
 
 // evidence holds the data of a run for the checks.
 type evidence struct {
-	logs    testnet.Logs
+	logs    invariants.Logs
 	outages map[hotline.Party][]world.Outage
 	heard   []world.Heard
-	found   []audit.Observation
+	found   []judge.Observation
 	shown   open
 }
 
@@ -32,14 +32,14 @@ var checks = map[string]func(*evidence) error{
 
 // copied returns a copy of the evidence that a test may change.
 func (e *evidence) copied(t *testing.T) *evidence {
-	c := &evidence{testnet.Logs{}, maps.Clone(e.outages), slices.Clone(e.heard), slices.Clone(e.found), open{}}
+	c := &evidence{invariants.Logs{}, maps.Clone(e.outages), slices.Clone(e.heard), slices.Clone(e.found), open{}}
 	for party, log := range e.logs {
 		var raw [][]byte
 		for _, x := range log {
 			raw = append(raw, x.Raw)
 		}
 		var err error
-		if c.logs[party], err = testnet.ReadLog(raw); err != nil {
+		if c.logs[party], err = invariants.ReadLog(raw); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -50,7 +50,7 @@ func (e *evidence) copied(t *testing.T) *evidence {
 }
 
 // pick returns the last due entry of XB that fits accepts.
-func (e *evidence) pick(t *testing.T, fits func(*hotline.Due) bool) (int, *testnet.Logged, *hotline.Due) {
+func (e *evidence) pick(t *testing.T, fits func(*hotline.Due) bool) (int, *invariants.Logged, *hotline.Due) {
 	log := e.logs["XB"]
 	for i := len(log) - 1; i >= 0; i-- {
 		if d, ok := log[i].Content.(*hotline.Due); ok && fits(d) {
@@ -120,7 +120,7 @@ func planted(t *testing.T, sound *evidence) {
 		}},
 		{"another end of a lapse", "verdicts", "the auditor says", func(_ *testing.T, e *evidence) { e.found[e.lapse()].Done++ }},
 		{"a broken rule", "verdicts", "the auditor observes", func(_ *testing.T, e *evidence) {
-			e.found = append(e.found, audit.Observation{Class: audit.Protocol, Code: audit.DecisionDiffers, Party: "XB"})
+			e.found = append(e.found, judge.Observation{Class: judge.Protocol, Code: judge.DecisionDiffers, Party: "XB"})
 		}},
 		{"an overdue duty that the nodes hide", "verdicts", "show it as open and overdue: false", func(t *testing.T, e *evidence) {
 			for party := range e.shown {
@@ -143,8 +143,8 @@ func planted(t *testing.T, sound *evidence) {
 
 // lapse returns the index of an observed lapse that checkVerdicts compares.
 func (e *evidence) lapse() int {
-	return slices.IndexFunc(e.found, func(o audit.Observation) bool {
-		return o.Code == audit.AcknowledgeOverdue || o.Code == audit.AssessOverdue
+	return slices.IndexFunc(e.found, func(o judge.Observation) bool {
+		return o.Code == judge.AcknowledgeOverdue || o.Code == judge.AssessOverdue
 	})
 }
 
@@ -160,7 +160,7 @@ func (e *evidence) forget(t *testing.T) {
 			if a.received == 0 || a.acknowledged == 0 || a.acknowledged >= due || due > log[len(log)-1].Entry.Time-day {
 				continue
 			}
-			e.logs[k.at] = slices.DeleteFunc(e.logs[k.at], func(x testnet.Logged) bool {
+			e.logs[k.at] = slices.DeleteFunc(e.logs[k.at], func(x invariants.Logged) bool {
 				s, ok := x.Content.(*hotline.Sent)
 				if !ok {
 					return false

@@ -11,7 +11,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/verifier"
@@ -53,18 +56,18 @@ func TestFivePartiesAnswerAQuestion(t *testing.T) {
 		_, dirs = a.Export()
 	})
 	id := a.parties[0].Convention.ID
-	dossier := filepath.Join(t.TempDir(), "dossier")
-	if _, err := audit.WriteDossier(t.Context(), dossier, *a.question.InCase(), dirs, a.bodies,
-		audit.Options{Convention: id, TempDir: t.TempDir()}); err != nil {
+	folder := filepath.Join(t.TempDir(), "dossier")
+	if _, err := dossier.Write(t.Context(), folder, *a.question.InCase(), dirs, a.bodies,
+		judge.Options{Convention: id, TempDir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
-	n := countOf(t, dossier, id)
+	n := countOf(t, folder, id)
 	if n.Parties != 5 || n.Needed != 3 || !n.Reached || !slices.Equal(n.Options[0].Parties, []hotline.Party{"XB", "XC", "XD"}) ||
 		!slices.Equal(n.Options[1].Parties, []hotline.Party{"XA"}) || !slices.Equal(n.Silent, []hotline.Party{"XE"}) {
 		t.Errorf("%+v", n)
 	}
 	n.Basis = hotline.CountBasis{} // which JSON lacks
-	if theirs := otherCount(t, dossier, id); theirs != nil && !reflect.DeepEqual(theirs, n) {
+	if theirs := otherCount(t, folder, id); theirs != nil && !reflect.DeepEqual(theirs, n) {
 		t.Errorf("the other verifier counts %+v, this one %+v", theirs, n)
 	}
 }
@@ -91,10 +94,10 @@ func (a *assembly) lapses() *hotline.Record {
 	a.wait(time.Minute)
 	dir := filepath.Join(a.Dir, "record")
 	xb.ExportOf(xb.Seats[0], dir)
-	r, err := audit.Replay(a.T.Context(), []string{dir}, audit.Options{Convention: xb.Convention.ID, TempDir: a.Dir})
+	r, err := judge.Replay(a.T.Context(), []string{dir}, judge.Options{Convention: xb.Convention.ID, TempDir: a.Dir})
 	a.Must(err)
 	defer r.Close()
-	record, err := r.Record("XA", begin, a.Now())
+	record, err := tally.NewRecord(r, "XA", begin, a.Now())
 	a.Must(err)
 	if d := record.Duties; len(d) != 2 || d[0].LateBy() == 0 || d[1].Done != 0 {
 		a.T.Errorf("the record is %+v, want one duty done late and one not done", d)
@@ -135,26 +138,26 @@ func (a *assembly) disclose(p *party, st *hotline.Statement) {
 	blind, body, err := st.OpenSealed(p.Sealing)
 	a.Must(err)
 	file := filepath.Join(a.Dir, st.ID.String()+".json")
-	a.Must(os.WriteFile(file, audit.Disclose(st.Raw, blind[:], body).Encode(), 0o600))
+	a.Must(os.WriteFile(file, export.Disclose(st.Raw, blind[:], body).Encode(), 0o600))
 	a.bodies = append(a.bodies, file)
 }
 
 // countOf checks a dossier and counts the positions in it.
-func countOf(t *testing.T, dossier string, convention hotline.ID) *hotline.Count {
+func countOf(t *testing.T, folder string, convention hotline.ID) *hotline.Count {
 	t.Helper()
-	if _, err := audit.CheckDossier(t.Context(), dossier, audit.Options{Convention: convention, TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(t.Context(), folder, judge.Options{Convention: convention, TempDir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
-	exports, bodies, err := audit.Inputs([]string{dossier})
+	exports, bodies, err := export.ExpandDossiers([]string{folder})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := audit.Replay(t.Context(), exports, audit.Options{Convention: convention, TempDir: t.TempDir()})
+	r, err := judge.Replay(t.Context(), exports, judge.Options{Convention: convention, TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	counts, unread, err := r.Questions(bodies)
+	counts, unread, err := r.CountDisclosedQuestions(bodies)
 	if err != nil || len(counts) != 1 || len(unread) != 0 {
 		t.Fatalf("%d counts, %d unread, %v", len(counts), len(unread), err)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 	"example.org/hotline/testnet/world"
@@ -63,7 +63,7 @@ func TestIdleNetworkFallsSilent(t *testing.T) {
 }
 
 // fellSilent fails the test unless the log of an idle party keeps the promise.
-func (p *party) fellSilent(log []testnet.Logged, begin hotline.Time) {
+func (p *party) fellSilent(log []invariants.Logged, begin hotline.Time) {
 	var hours [quietHours]map[string]int
 	for i := range hours {
 		hours[i] = map[string]int{}

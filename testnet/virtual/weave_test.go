@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 	"example.org/hotline/testnet/world"
@@ -36,7 +36,7 @@ func TestNotificationsHaveANarrowProvableInterval(t *testing.T) {
 	quick.Omit(t, "runs daemons for hours or days of virtual time")
 	dir := t.TempDir()
 	var w *network
-	var logs testnet.Logs
+	var logs invariants.Logs
 	var dirs []string
 	synctest.Test(t, func(t *testing.T) {
 		terms := hotlinetest.Terms("crisis")
@@ -88,15 +88,15 @@ func (p *party) notifies(to hotline.Party) {
 
 // widths audits the exports in dirs, and returns the widths of the provable intervals of their
 // alerts.
-func (w *network) widths(t *testing.T, logs testnet.Logs, dirs []string) (list []time.Duration) {
+func (w *network) widths(t *testing.T, logs invariants.Logs, dirs []string) (list []time.Duration) {
 	t.Helper()
-	r, err := audit.Replay(context.Background(), dirs, audit.Options{Convention: w.parties[0].Convention.ID, TempDir: t.TempDir()})
+	r, err := judge.Replay(context.Background(), dirs, judge.Options{Convention: w.parties[0].Convention.ID, TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
 	for _, o := range r.Observations {
-		if o.Class == audit.Protocol {
+		if o.Class == judge.Protocol {
 			t.Errorf("%s: %s", o.Code, o.Text)
 		}
 	}

@@ -21,12 +21,12 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/invariants"
 )
 
 // World is a network of parties in one testing/synctest bubble: unmodified daemons with Raft and
@@ -484,15 +484,15 @@ func (w *World) nextClock() hotline.Time {
 
 // Export exports the log of every node, and returns the longest log of each party with its
 // directory.
-func (w *World) Export() (testnet.Logs, []string) {
-	logs, dirs := testnet.Logs{}, []string{}
+func (w *World) Export() (invariants.Logs, []string) {
+	logs, dirs := invariants.Logs{}, []string{}
 	for _, p := range w.Parties {
 		for _, s := range p.Seats {
 			dir := filepath.Join(w.Dir, "exports", s.Config.Node)
 			entries := p.ExportOf(s, dir)
-			log, err := testnet.ReadLog(entries)
+			log, err := invariants.ReadLog(entries)
 			w.Must(err)
-			if err := testnet.CheckAgreement(logs[p.Code], log); err != nil {
+			if err := invariants.CheckAgreement(logs[p.Code], log); err != nil {
 				w.T.Errorf("%s: %v", s.Config.Node, err)
 			}
 			if len(log) > len(logs[p.Code]) {
@@ -517,7 +517,7 @@ func (p *Party) ExportOf(s *Seat, dir string) (entries [][]byte) {
 	p.World.Must(err)
 	defer store.Close()
 	p.World.Must(store.Append(entries...))
-	p.World.Must(audit.WriteFull(dir, store, checkpoint, cosigned))
+	p.World.Must(export.WriteFullExport(dir, store, checkpoint, cosigned))
 	return entries
 }
 

@@ -23,3 +23,14 @@ func (x *Dir) RotaUntil() (hotline.Time, error) {
 	})
 	return until, err
 }
+
+// RotaUntil returns until when the export in dir shows the watches and leave of its party's
+// officers, or 0 if it holds no rota.
+func RotaUntil(dir string) (hotline.Time, error) {
+	x, err := Open(dir)
+	if err != nil {
+		return 0, err
+	}
+	defer x.Close()
+	return x.RotaUntil()
+}

@@ -270,6 +270,9 @@ const (
 	ExitTerms    = 1 // the audit found only missed deadlines
 	ExitUnusable = 2 // the input cannot be judged
 	ExitProtocol = 3 // a rule or a proof is broken
+	// ExitReworded ends the check of a dossier whose own texts are not verified. An edit looks like
+	// the wording of an earlier release.
+	ExitReworded = 4
 )
 
 // ExitCode returns the exit code for the most severe observation.

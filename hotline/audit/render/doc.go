@@ -11,6 +11,4 @@
 //
 // All text from parties passes html/template and then hotline.Printable, which escapes every
 // character that could reverse or hide the text around it.
-//
-// A new output format also needs a method in package audit.
 package render

@@ -236,3 +236,18 @@ func WriteDossierObservations(r *judge.Report, w io.Writer) error {
 	writeCaveats(r, b)
 	return b.Flush()
 }
+
+// WriteReport writes the whole report as text.
+func WriteReport(r *judge.Report, w io.Writer, options TextOptions) error {
+	b := bufio.NewWriter(w)
+	if err := WriteOverview(r, b, options); err != nil {
+		return err
+	}
+	for e, err := range r.Chronology() {
+		if err != nil {
+			return err
+		}
+		WriteEvent(b, &e, options)
+	}
+	return b.Flush()
+}

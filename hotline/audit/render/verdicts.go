@@ -252,3 +252,16 @@ func Filter[T any](all iter.Seq2[T, error], keep func(*T) bool) iter.Seq2[T, err
 		}
 	}
 }
+
+// WriteVerdicts writes the verdicts on duties as text. If keep is not nil, it selects the verdicts.
+// Line timers that never expired are left out unless options.All is set.
+func WriteVerdicts(r *judge.Report, w io.Writer, options TextOptions, keep func(*judge.Verdict) bool) error {
+	list := NewVerdictList(w, options)
+	for v, err := range Filter(r.VerdictsAnnotatedWithFloods(), keep) {
+		if err != nil {
+			return err
+		}
+		list.Add(&v)
+	}
+	return list.WriteFooterAndFloods(r)
+}

@@ -4,8 +4,6 @@
 // To add a table to the statistics, add its row type and a count function to [NewStatistics]. To
 // add a number to a review, extend [ReviewCount] and its add method. Package render prints both.
 //
-// Package audit aliases the row types, so their exported fields and methods are public API.
-//
 // One conclusion serves every output (conduct.go; SPEC §10.8). It is a list of findings for each
 // party, and render only words it. What a party signed counts in whichever log it is found
 // (audit/internal/judge/admission.go, audit/internal/judge/acts.go), so withholding a log hides

@@ -344,3 +344,25 @@ func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) C
 	}
 	return c
 }
+
+// NewReview counts the duties with a deadline in [from, until). Duties that no article names are
+// counted in a last article without a name.
+func NewReview(r *judge.Report, articles []Article, from, until hotline.Time) (*Review, error) {
+	c, err := NewReviewCounter(r, from, until)
+	if err != nil {
+		return nil, err
+	}
+	for v, err := range r.Verdicts() {
+		if err == nil {
+			err = c.Add(&v)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	s, err := c.Finish(articles)
+	if err == nil {
+		s.Requests, err = CountRequests(r, from, until, MaxDirections)
+	}
+	return s, err
+}

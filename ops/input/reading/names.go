@@ -159,7 +159,7 @@ func CellTime(text string, fallback *time.Location, near time.Time) (time.Time, 
 // The formats of sensors and reports.
 type (
 	Ends             = feed.Ends
-	Packet           = feed.Packet
+	Packet           = feed.AlertPacket
 	ShadowserverFile = feed.ShadowserverFile
 	ShadowserverType = feed.ShadowserverType
 )

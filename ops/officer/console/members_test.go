@@ -18,9 +18,9 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // memberRow makes XC a member beside the states XA and XB, and gives it business with XA.
@@ -165,7 +165,7 @@ type meeting struct {
 
 func (row memberRow) meet(t *testing.T, then func(*meeting)) {
 	pages := filepath.Join(t.TempDir(), "pages")
-	o := testnet.Options{Parties: 3, Nodes: 1,
+	o := network.Options{Parties: 3, Nodes: 1,
 		Members: func(list []hotline.Member) {
 			row.member.Party, row.member.Root = list[2].Party, list[2].Root
 			list[2] = row.member

@@ -12,7 +12,9 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
@@ -81,9 +83,9 @@ func (p *play) checkAudit() {
 		replies = append(replies, r)
 		return nil
 	}))
-	report, err := auditExport(p, replies).Select(audit.Selection{Case: p.id.Key()})
+	report, err := auditExport(p, replies).Selected(judge.Selection{Case: p.id.Key()})
 	l.must(err)
-	s, err := report.Statistics()
+	s, err := tally.NewStatistics(report)
 	l.must(err)
 	for _, party := range s.Conduct.Parties {
 		for _, x := range slices.Concat(party.Findings, party.AttackFindings) {
@@ -108,7 +110,7 @@ func (p *play) checkAudit() {
 var openFindings = map[hotline.Confirmation]string{0: "end-unconfirmed", hotline.TrafficContinues: "traffic-continues"}
 
 // auditExport audits the log in a node's replies to a request for its export.
-func auditExport(t testing.TB, replies []*desk.Reply) *audit.Report {
+func auditExport(t testing.TB, replies []*desk.Reply) *judge.Report {
 	must := func(err error) {
 		if err != nil {
 			t.Fatal(err)
@@ -121,8 +123,8 @@ func auditExport(t testing.TB, replies []*desk.Reply) *audit.Report {
 		must(log.Append(r.Export.Entries...))
 	}
 	dir, last := filepath.Join(t.TempDir(), "export"), replies[len(replies)-1].Export
-	must(audit.WriteFull(dir, log, last.Checkpoint, last.Cosigned))
-	r, err := audit.Replay(t.Context(), []string{dir}, audit.Options{TempDir: t.TempDir()})
+	must(export.WriteFullExport(dir, log, last.Checkpoint, last.Cosigned))
+	r, err := judge.Replay(t.Context(), []string{dir}, judge.Options{TempDir: t.TempDir()})
 	must(err)
 	t.Cleanup(func() { must(r.Close()) })
 	return r

@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -214,7 +214,7 @@ func TestOriginClosesAnAttackInFewSteps(t *testing.T) {
 		press(element{now("XA-O1").Parent.Parent}.first("id=nav-warn"), nil)
 		press(page.first("id=begin-alert"), url.Values{"observation": {time.Now().UTC().Format(time.RFC3339) + " " + rowFrom(firstHost)}})
 		typed := url.Values{"title": {playTitle}, "text": {"A server of ours attacks you."}, "precedence": {"FLASH"}}
-		for n := range testnet.DemoQuestions() {
+		for n := range network.DemoQuestions() {
 			typed.Set("answer-"+strconv.Itoa(n), "yes")
 		}
 		form := page.reviewButton().form()

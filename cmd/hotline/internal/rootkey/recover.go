@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/technician"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
@@ -277,7 +277,7 @@ func newRecoverExportCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			c, err := audit.WriteFromBackup(args[1], args[0], note)
+			c, err := export.WriteExportFromBackup(args[1], args[0], note)
 			if err != nil {
 				return err
 			}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
@@ -82,7 +82,7 @@ func discloseQuestionAndPositions(ctx context.Context, s *cli.Session, n *hotlin
 		if err != nil {
 			return err
 		}
-		statements[i], files[i] = st, audit.Disclose(st.Raw, v.Blind, v.Body).Encode()
+		statements[i], files[i] = st, export.Disclose(st.Raw, v.Blind, v.Body).Encode()
 	}
 	label, err := viewing.ConfirmDisclosure(s, dir, yes, statements...)
 	if err != nil {

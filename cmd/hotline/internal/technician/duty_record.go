@@ -8,7 +8,9 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit/tally"
 )
 
 // AuditDutyHistory returns the duties of a party in a period, by an audit of our log.
@@ -20,7 +22,7 @@ func AuditDutyHistory(ctx context.Context, s *cli.Session, party hotline.Party,
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	dir := filepath.Join(tmp, "export")
-	write := func(full, dir string) error { return audit.WritePair(full, dir, party) }
+	write := func(full, dir string) error { return export.WritePairExport(full, dir, party) }
 	if party == s.Party() {
 		// Audit the whole log, which also holds the reasons that we gave for being late.
 		write = nil
@@ -28,10 +30,10 @@ func AuditDutyHistory(ctx context.Context, s *cli.Session, party hotline.Party,
 	if _, err := exportLog(ctx, s, dir, new(previousLog), write); err != nil {
 		return nil, err
 	}
-	report, err := audit.Replay(ctx, []string{dir}, audit.Options{Convention: s.Convention().ID, TempDir: tmp})
+	report, err := judge.Replay(ctx, []string{dir}, judge.Options{Convention: s.Convention().ID, TempDir: tmp})
 	if err != nil {
 		return nil, err
 	}
-	history, err = report.Record(party, from, until)
+	history, err = tally.NewRecord(report, party, from, until)
 	return history, errors.Join(err, report.Close())
 }

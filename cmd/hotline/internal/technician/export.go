@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -49,14 +49,14 @@ func newExportCmd(a *cli.App) *cobra.Command {
 			if err := checkPair(s, other); err != nil {
 				return err
 			}
-			write = func(full, dir string) error { return audit.WritePair(full, dir, other) }
+			write = func(full, dir string) error { return export.WritePairExport(full, dir, other) }
 		case inCase != "":
 			_, id, err := s.Reader().FindCase(ctx, inCase)
 			if err != nil {
 				return err
 			}
 			inCase = id.Key()
-			write = func(full, dir string) error { return audit.WriteCase(full, dir, *id) }
+			write = func(full, dir string) error { return export.WriteCaseExport(full, dir, *id) }
 		}
 		log, err := exportLog(ctx, s, args[0], previous, write)
 		if err != nil {
@@ -66,7 +66,7 @@ func newExportCmd(a *cli.App) *cobra.Command {
 		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
 			return err
 		}
-		rotaUntil, err := audit.RotaUntil(args[0])
+		rotaUntil, err := export.RotaUntil(args[0])
 		if err != nil {
 			return err
 		}
@@ -162,10 +162,10 @@ func exportLog(ctx context.Context, s *cli.Session, outDir string, previous *pre
 		return nil, err
 	}
 	own := s.Directory()
-	head := audit.Head{Format: audit.FormatVersion, Kind: audit.Full, Party: own.Party,
+	head := export.Head{Format: export.FormatVersion, Kind: export.Full, Party: own.Party,
 		Generation: own.Generation, Convention: s.Convention().ID.String(), Size: log.Checkpoint.Size}
-	files := map[string][]byte{audit.FileHead: head.Encode(), audit.FileCheckpoint: log.Note,
-		audit.FileCosigned: log.Cosigned}
+	files := map[string][]byte{export.FileHead: head.Encode(), export.FileCheckpoint: log.Note,
+		export.FileCosigned: log.Cosigned}
 	if err := tiles.Finish(); err != nil {
 		return nil, err
 	}

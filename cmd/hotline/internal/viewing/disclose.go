@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
@@ -64,7 +64,7 @@ func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, pa
 		return err
 	}
 	sealed := st.SealedPart()
-	d, err := audit.Disclose(sealed.Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
+	d, err := export.Disclose(sealed.Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
 	if err != nil {
 		return cli.NewUsageError("%v", err)
 	}
@@ -78,7 +78,7 @@ func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, pa
 	result := map[string]any{"disclosed": sealed.ID.String(), "file": path, "tlp": label.String(), "from": st.Header.From}
 	what := "the text of %s %s"
 	if parts := d.Withheld(); parts != nil {
-		result["withheld"], what = view.JSONValue(parts), "%s %s without its "+audit.JoinParts(parts)
+		result["withheld"], what = view.JSONValue(parts), "%s %s without its "+export.JoinParts(parts)
 	}
 	return s.PrintJSONOrTextf(result,
 		"%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
@@ -87,11 +87,11 @@ func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, pa
 
 // checkDisclosure verifies a disclosed body without a key.
 func checkDisclosure(a *cli.App, path, documentsPath string) error {
-	text, err := ceremony.ReadFile(path, audit.MaxDisclosure)
+	text, err := ceremony.ReadFile(path, export.MaxDisclosure)
 	if err != nil {
 		return err
 	}
-	d, st, body, err := audit.ParseDisclosure(text)
+	d, st, body, err := export.ParseDisclosure(text)
 	if err != nil {
 		return err
 	}

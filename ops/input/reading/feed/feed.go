@@ -95,8 +95,8 @@ var (
 	NoticeHosts = &Columns{From: []string{"src"}, To: []string{"dst"}, ToPort: []string{"p"}}
 )
 
-// Packet is what a feed or a report says about the kind of a packet, as it writes it.
-type Packet struct {
+// AlertPacket is what a feed or a report says about the kind of a packet, as it writes it.
+type AlertPacket struct {
 	Flags, ICMPType string
 	// Alert is set for an alert of Suricata, which may have a Direction, and the Client of its
 	// flow.
@@ -105,7 +105,7 @@ type Packet struct {
 }
 
 // IsAnswer reports whether the packet answers one in the other direction.
-func (p Packet) IsAnswer(protocol string, e Ends) bool {
+func (p AlertPacket) IsAnswer(protocol string, e Ends) bool {
 	var read field.Packet
 	if p.Flags != "" {
 		read.Set(field.TCPFlags, p.Flags)
