@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/scan"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // Doubt is a kind of line in a log that is not counted until a person has answered. One answer
@@ -176,7 +176,7 @@ func (s *stream) decide(row *Row, text string, again bool) Action {
 		waits = true
 		d := s.doubtOf(string(kind))
 		if d == nil {
-			d = s.addDoubt(&Doubt{Kind: kind, Line: row.Line, Text: scan.Shorten(text), Row: *row, key: string(kind)})
+			d = s.addDoubt(&Doubt{Kind: kind, Line: row.Line, Text: values.Shorten(text), Row: *row, key: string(kind)})
 		}
 		if !again || d.Lines == 0 {
 			d.Lines++

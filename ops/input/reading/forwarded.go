@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -73,7 +72,7 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 			w.Source = source.Address()
 			return w
 		}
-		d.Line, d.Text, d.Ways = r.Line, scan.Shorten(r.Text), nil
+		d.Line, d.Text, d.Ways = r.Line, values.Shorten(r.Text), nil
 		if !r.SourceIsChain {
 			d.Ways = append(d.Ways, way(CountThem))
 		}

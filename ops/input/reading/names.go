@@ -10,10 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/feed"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/judge"
-	"example.org/hotline/ops/input/reading/rownote"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -114,18 +112,18 @@ func IsZone(text string) bool           { return values.IsZone(text) }
 
 // The notes about the rows of a statement.
 const (
-	AnswerNote = rownote.AnswerNote
-	SampleNote = rownote.SampleNote
+	AnswerNote = values.AnswerNote
+	SampleNote = values.SampleNote
 )
 
-type Undated = rownote.Undated
+type Undated = values.Undated
 
-func IsRowNote(line string) bool                         { return rownote.IsRowNote(line) }
-func IsUndatedNote(line string) bool                     { return rownote.IsUndatedNote(line) }
-func UndatedNote(at hotline.Time) string                 { return rownote.UndatedNote(at) }
-func AddRowNote(b hotline.Body, note string)             { rownote.AddRowNote(b, note) }
-func SetUndatedNotes(b hotline.Body, notes []string)     { rownote.SetUndatedNotes(b, notes) }
-func HasNote(note string, in []string, text string) bool { return rownote.HasNote(note, in, text) }
+func IsRowNote(line string) bool                         { return values.IsRowNote(line) }
+func IsUndatedNote(line string) bool                     { return values.IsUndatedNote(line) }
+func UndatedNote(at hotline.Time) string                 { return values.UndatedNote(at) }
+func AddRowNote(b hotline.Body, note string)             { values.AddRowNote(b, note) }
+func SetUndatedNotes(b hotline.Body, notes []string)     { values.SetUndatedNotes(b, notes) }
+func HasNote(note string, in []string, text string) bool { return values.HasNote(note, in, text) }
 
 // Tables and single values.
 type Table = split.Table
@@ -158,22 +156,22 @@ func CellTime(text string, fallback *time.Location, near time.Time) (time.Time, 
 
 // The formats of sensors and reports.
 type (
-	Ends             = feed.Ends
-	Packet           = feed.AlertPacket
-	ShadowserverFile = feed.ShadowserverFile
-	ShadowserverType = feed.ShadowserverType
+	Ends             = field.Ends
+	Packet           = field.AlertPacket
+	ShadowserverFile = field.ShadowserverFile
+	ShadowserverType = field.ShadowserverType
 )
 
 var (
-	EventColumns      = feed.EventColumns
-	NoticeConnection  = feed.NoticeConnection
-	NoticeHosts       = feed.NoticeHosts
-	ShadowserverTypes = feed.ShadowserverTypes
+	EventColumns      = field.EventColumns
+	NoticeConnection  = field.NoticeConnection
+	NoticeHosts       = field.NoticeHosts
+	ShadowserverTypes = field.ShadowserverTypes
 )
 
-func NoticeEnds(note string, conn, named Ends) Ends      { return feed.NoticeEnds(note, conn, named) }
-func EventEnds(kind, id string, named Ends) Ends         { return feed.EventEnds(kind, id, named) }
-func StatusOfEvent(kind string) string                   { return feed.StatusOfEvent(kind) }
-func StatusOfTag(tag string) string                      { return feed.StatusOfTag(tag) }
+func NoticeEnds(note string, conn, named Ends) Ends      { return field.NoticeEnds(note, conn, named) }
+func EventEnds(kind, id string, named Ends) Ends         { return field.EventEnds(kind, id, named) }
+func StatusOfEvent(kind string) string                   { return field.StatusOfEvent(kind) }
+func StatusOfTag(tag string) string                      { return field.StatusOfTag(tag) }
 func SampledServers(text string) ([]netip.Addr, error)   { return values.SampledServers(text) }
-func ShadowserverFileNamed(name string) ShadowserverFile { return feed.ShadowserverFileNamed(name) }
+func ShadowserverFileNamed(name string) ShadowserverFile { return field.ShadowserverFileNamed(name) }

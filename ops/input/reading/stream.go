@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/judge"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -103,7 +102,7 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 		}
 		if ended && lines.Cut && !split.EndsWhole(batch) {
 			n--
-			cut = &UnreadLine{Line: lines.Count, Text: scan.Shorten(batch[n]), Cut: true}
+			cut = &UnreadLine{Line: lines.Count, Text: values.Shorten(batch[n]), Cut: true}
 			batch = batch[:n]
 		}
 		taken := records.Read(ctx, batch, n)
@@ -184,7 +183,7 @@ func (s *stream) judgeBatch() error {
 	for _, line := range slices.Compact(unread) {
 		s.Unread++
 		if len(s.Samples) < maxUnreadShown {
-			s.Samples = append(s.Samples, UnreadLine{Line: line, Text: scan.Shorten(s.records.TextOf(line))})
+			s.Samples = append(s.Samples, UnreadLine{Line: line, Text: values.Shorten(s.records.TextOf(line))})
 		}
 	}
 	return nil

@@ -37,9 +37,7 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/feed"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -51,8 +49,8 @@ const MaxShownRecords = 200
 type reader struct {
 	*Document
 	splitter *split.Splitter
-	mappings []*mapping            // of a person
-	file     feed.ShadowserverFile // what the name of the text's file says
+	mappings []*mapping             // of a person
+	file     field.ShadowserverFile // what the name of the text's file says
 
 	forwarded correction.Forwarded // a person's choice for a pasted text, or ""
 	proxies   addressSet           // what has forwarded the sources of its records
@@ -94,7 +92,7 @@ func Read(text *split.Text, room int) (*Document, *values.Problem) {
 }
 
 func newReader(text *split.Text) (*reader, *values.Problem) {
-	d := &reader{file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
+	d := &reader{file: field.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
 		Lines: text.Lines, Links: text.Links,
 		Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
 	d.splitter = &split.Splitter{Names: d.Names}
@@ -214,7 +212,7 @@ func (d *reader) keep(r *Record) {
 	}
 	header, message, _ := strings.Cut(r.Text, ": ")
 	if m := repeated().FindStringSubmatch(message); m != nil && r.Count == 0 && split.IsHeader(header) {
-		r.Count = uint64(scan.Number(m[1]))
+		r.Count = uint64(values.Number(m[1]))
 	}
 	own := cmp.Or(r.ownText, r.Text)
 	r.Packet.ReadText(own)

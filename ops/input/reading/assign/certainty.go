@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -39,7 +38,7 @@ func (r *Record) settleEnds(v *split.Record) (certain bool) {
 			rivals = append(rivals, m)
 		}
 	}
-	if i := v.First(field.Target); !hasSource && len(r.Targets) == 1 && len(rivals) == 0 && i >= 0 && scan.ContainsFold(v.Fields[i].Key, "server") {
+	if i := v.First(field.Target); !hasSource && len(r.Targets) == 1 && len(rivals) == 0 && i >= 0 && values.ContainsFold(v.Fields[i].Key, "server") {
 		// A server without a client may be the offender, so the networks decide.
 		r.Plain, r.Targets, r.TargetPort = []values.End{{Addr: r.Targets[0].Addr, Port: cmp.Or(r.Targets[0].Port, r.TargetPort)}}, nil, 0
 		return true
@@ -123,7 +122,7 @@ func (r *Record) takeLoosePort(v *split.Record) {
 	for _, m := range v.Fields {
 		port, _ := values.Port(m.Value)
 		if m.Kind == field.Other && strings.HasSuffix(m.Key, "port") && port != 0 && r.LoosePort == 0 &&
-			field.LeanOf(m.Name) != field.Bystander && !scan.HasAnyWord("re sup ex im", field.WordsOfName(m.Name)) {
+			field.LeanOf(m.Name) != field.Bystander && !values.HasAnyWord("re sup ex im", field.WordsOfName(m.Name)) {
 			r.LoosePort = port
 		}
 	}
@@ -152,7 +151,7 @@ func (r *Record) settleTime(v *split.Record, isKnown bool) (certain bool) {
 	}
 	stray := strayTimes(v)
 	if len(stray) == 1 && r.First.IsZero() && (isKnown || !strings.Contains(stray[0].Name, ".")) &&
-		(field.NamesEventTime(stray[0].Name) || v.Table && !scan.HasAnyWord(field.OtherTimeWords, field.WordsOfName(stray[0].Name))) {
+		(field.NamesEventTime(stray[0].Name) || v.Table && !values.HasAnyWord(field.OtherTimeWords, field.WordsOfName(stray[0].Name))) {
 		_, _ = r.Set(field.First, stray[0].Value, nil) // It is a time.
 		v.Fields[v.Index(stray[0].Key)].Kind = field.First
 		return true
@@ -163,7 +162,7 @@ func (r *Record) settleTime(v *split.Record, isKnown bool) (certain bool) {
 // doubtIngestion leaves out the time at which a collector got a record, if the event has another.
 func (r *Record) doubtIngestion(v *split.Record) {
 	const delay = 5 * time.Minute
-	if i := v.First(field.First); i < 0 || !scan.HasAnyWord(field.IngestionWords, field.WordsOfName(v.Fields[i].Name)) {
+	if i := v.First(field.First); i < 0 || !values.HasAnyWord(field.IngestionWords, field.WordsOfName(v.Fields[i].Name)) {
 		return
 	}
 	for _, m := range strayTimes(v) {

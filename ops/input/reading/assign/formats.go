@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -59,7 +58,7 @@ func isOutgoingLogon(get lookup) bool {
 // mayBeReversed recognises a connection that Sysmon's machine has accepted. Older versions call
 // that machine the source, and only a client's port that calls a service's rules this out.
 func mayBeReversed(get lookup) bool {
-	from, to := scan.Number(get("SourcePort")), scan.Number(get("DestinationPort"))
+	from, to := values.Number(get("SourcePort")), values.Number(get("DestinationPort"))
 	return strings.EqualFold(get("Initiated"), "false") && (from < values.FirstEphemeralPort || to == 0 || to >= values.FirstClientPort)
 }
 

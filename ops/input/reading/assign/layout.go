@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -145,7 +144,7 @@ func (f *filling) dependsOnValues(inText field.Packet) bool {
 	if n, _ := formatOf(v); n >= 0 && namedFormats[n].unless != nil && !namedFormats[n].byAddresses {
 		return true
 	}
-	if i := v.First(field.First); i >= 0 && scan.HasAnyWord(field.IngestionWords, field.WordsOfName(v.Fields[i].Name)) {
+	if i := v.First(field.First); i >= 0 && values.HasAnyWord(field.IngestionWords, field.WordsOfName(v.Fields[i].Name)) {
 		return true // see doubtIngestion
 	}
 	port := v.First(field.Port)

@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -55,7 +54,7 @@ func (d *reader) readLine(line string) *values.Problem {
 		return nil
 	case r.Wordy:
 		d.heading, r.Prose = field.Other, split.IsProse(line)
-		if (r.Prose || !r.First.HasClock || scan.ContainsFold(line, "zone")) && d.readZoneInWords(r.words) {
+		if (r.Prose || !r.First.HasClock || values.ContainsFold(line, "zone")) && d.readZoneInWords(r.words) {
 			r.Zone = values.Zone{}
 		}
 	case d.heading.IsAddress() && len(r.Sources)+len(r.Targets) == 0 && !r.TwoWay:
@@ -163,7 +162,7 @@ func parseLine(line string, names field.Names) (*lineRecord, *values.Problem) {
 // isOnlyReading reports whether a line of an unknown log leaves no doubt: it has one address, or
 // says of each what it is. The judge decides about typed rows and sentences.
 func (r *lineRecord) isOnlyReading(line string) bool {
-	if len(r.Plain) > 0 && scan.ContainsFold(line, "</", `":`) {
+	if len(r.Plain) > 0 && values.ContainsFold(line, "</", `":`) {
 		return false // A piece of XML or JSON may have any address.
 	} else if !r.Logged {
 		return r.Wordy || len(r.Plain) < 2 || len(r.unusedValues) == 0
@@ -195,9 +194,9 @@ func (r *lineRecord) takeUnixTimes() (stamps []values.Stamp) {
 	for i := range r.tokens {
 		t, before := &r.tokens[i], r.at(i-1)
 		if s, ok := values.UnixStamp(t.text); ok && (before.kind != wordToken || values.IsProtocol(before.text) ||
-			scan.HasWord("at time ts timestamp", before.text)) {
+			values.HasWord("at time ts timestamp", before.text)) {
 			s.From, s.To, t.kind = t.from, t.from+len(t.text), stampToken
-			stamps, r.doubtful = append(stamps, s), r.doubtful || !scan.HasWord("at time ts timestamp", before.text)
+			stamps, r.doubtful = append(stamps, s), r.doubtful || !values.HasWord("at time ts timestamp", before.text)
 		}
 	}
 	return stamps
@@ -212,16 +211,16 @@ func (r *lineRecord) collect(line string) *values.Problem {
 		case addressToken:
 			addresses = append(addresses, t)
 		case wordToken:
-			if scan.HasWord("port ports tcp udp", r.at(i-1).text) && scan.IsDigit(t.text[0]) { // a range
+			if values.HasWord("port ports tcp udp", r.at(i-1).text) && values.IsDigit(t.text[0]) { // a range
 				r.unusedValues = append(r.unusedValues, t.text)
 			}
-			r.Wordy = r.Wordy || !scan.HasWord(harmless, t.text)
+			r.Wordy = r.Wordy || !values.HasWord(harmless, t.text)
 		case numberToken:
 			if strings.Contains(t.text, ".") && values.Mistyped().MatchString(t.text) && (r.at(i-1).kind == arrowToken || r.at(i+1).kind == arrowToken ||
-				scan.HasWord("from to", r.at(i-1).text)) {
+				values.HasWord("from to", r.at(i-1).text)) {
 				return values.NewProblem(values.Unreadable, t.text)
 			}
-			if n := len(addresses); scan.HasWord("tcp udp", r.at(i-1).text) && n > 0 && addresses[n-1].Port == 0 { // perhaps its port
+			if n := len(addresses); values.HasWord("tcp udp", r.at(i-1).text) && n > 0 && addresses[n-1].Port == 0 { // perhaps its port
 				r.unusedValues = append(r.unusedValues, t.text)
 			} else if r.at(i-1).kind != wordToken && i > 0 {
 				numbers = append(numbers, t.text)
@@ -270,7 +269,7 @@ func (r *lineRecord) collect(line string) *values.Problem {
 func isSentenceWithoutTime(line string) bool {
 	_, rest := values.FindAddresses(line)
 	words := slices.DeleteFunc(strings.Fields(strings.ToLower(rest)), func(word string) bool {
-		return !strings.ContainsFunc(word, scan.IsLetter) || scan.HasWord(harmless, word) || values.IsProtocol(word)
+		return !strings.ContainsFunc(word, values.IsLetter) || values.HasWord(harmless, word) || values.IsProtocol(word)
 	})
 	return len(words) > 2 && !values.TimeOfDay().MatchString(rest)
 }

@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -73,6 +72,6 @@ func (r *lineRecord) withoutQuotations(line string) string {
 // isName reports whether the word at index i names a user, or the host in a line of syslog.
 func (r *lineRecord) isName(i int) bool {
 	t, before := r.at(i), r.at(i-1)
-	return scan.HasWord("user username", before.text) || before.kind == stampToken && !scan.HasWord("tcp udp icmp", t.text) &&
+	return values.HasWord("user username", before.text) || before.kind == stampToken && !values.HasWord("tcp udp icmp", t.text) &&
 		syslogTag().MatchString(r.words[min(t.from+len(t.text), len(r.words)):])
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -28,7 +27,7 @@ func (r *lineRecord) readNumbers() {
 		switch m := countWord().FindStringSubmatch(t.text); {
 		case m != nil && r.Count == 0 && (before.kind != wordToken || values.IsProtocol(before.text)) && r.standsAlone(i):
 			r.Count, _ = values.ParseWholeNumber(m[1]+m[2], 53)
-		case t.kind != numberToken, scan.HasWord(values.OtherUnits, after.text):
+		case t.kind != numberToken, values.HasWord(values.OtherUnits, after.text):
 			continue
 		case r.Count == 0 && r.readCount(i):
 		case isPort && before.kind == addressToken && r.at(i-2).kind == addressToken && r.at(i-2).Port|before.Port == 0 &&
@@ -72,7 +71,7 @@ func (r *lineRecord) readCount(i int) bool {
 		r.isJoinedBy(',', r.at(unit-1), next); {
 		digits, unit, next = digits+","+next.text, unit+1, r.at(unit+1)
 	}
-	if !scan.HasWord(values.CountUnits, r.at(unit).text) {
+	if !values.HasWord(values.CountUnits, r.at(unit).text) {
 		return false
 	}
 	n, ok := values.ParseWholeNumber(digits, 53)

@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -30,7 +29,7 @@ func (r *lineRecord) readNames() {
 			continue
 		}
 		last := i - 1
-		if t.kind == addressToken && scan.HasWord("user for", r.at(last).text) && r.at(i+1).text == "from" {
+		if t.kind == addressToken && values.HasWord("user for", r.at(last).text) && r.at(i+1).text == "from" {
 			t.nested = true // a login name, which the attacker chose
 			continue
 		}
@@ -42,7 +41,7 @@ func (r *lineRecord) readNames() {
 			r.readNamedNumber(f, i, n)
 			continue
 		}
-		for (f == field.Other || f == field.Address) && r.at(last).kind == wordToken && scan.HasWord(between, r.at(last).text) {
+		for (f == field.Other || f == field.Address) && r.at(last).kind == wordToken && values.HasWord(between, r.at(last).text) {
 			last--
 			f, n = r.nameBefore(last)
 		}
@@ -57,12 +56,12 @@ func (r *lineRecord) readNames() {
 				!before.Glued && before.Port != 0 && t.Port != 0 {
 				before.role = field.Source
 			}
-		case hasFrom && scan.HasWord("on against", word.text):
+		case hasFrom && values.HasWord("on against", word.text):
 			t.role = field.Target
 		}
 		if next := r.at(i + 1); t.role == field.Other && next.nested && next.kind == wordToken &&
-			scan.HasPrefixFold(r.words[next.from:], next.text+")") {
-			if f := r.names.Kind(next.text); (f == field.Source || f == field.Target) && !scan.HasWord("from to", next.text) {
+			values.HasPrefixFold(r.words[next.from:], next.text+")") {
+			if f := r.names.Kind(next.text); (f == field.Source || f == field.Target) && !values.HasWord("from to", next.text) {
 				t.role, next.kind = f, usedToken // as in "198.51.100.77 (attacker)"
 			}
 		}
@@ -106,7 +105,7 @@ func (r *lineRecord) readNamedNumber(f field.Kind, i, n int) {
 	case f == field.Port && isPort && before.kind == addressToken && before.Port == 0:
 		// A scanner's log means the port that was tried.
 		before.Port, before.portInDoubt = port, port < values.FirstClientPort && before.role != field.Target && r.isAlone(before)
-	case f == field.Port && isPort && scan.HasWord("on to against", before.text) && r.TargetPort == 0:
+	case f == field.Port && isPort && values.HasWord("on to against", before.text) && r.TargetPort == 0:
 		r.TargetPort = port
 	case f.IsPort() && isPort && !r.Has(f), (f == field.Count && (before.kind != wordToken || r.at(i-n).text != "count") || f == field.Protocol && field.IsIPProtocol(t.text)) && !r.Has(f):
 		if used, _ := r.Set(f, t.text, nil); !used {
@@ -202,7 +201,7 @@ func (r *lineRecord) extendRole(i, step int) {
 		t, from := r.at(j), r.at(i)
 		a, b := min(from.Mention.To, t.Mention.To), max(from.Mention.From, t.Mention.From)
 		switch {
-		case t.kind == wordToken && scan.HasWord(listWords, t.text):
+		case t.kind == wordToken && values.HasWord(listWords, t.text):
 		case t.kind != addressToken || t.role != field.Other || t.nested != from.nested:
 			return
 		case step < 0 && r.at(j-1).kind == stampToken && r.wordsBetween(a, b) == "" && t.Port == 0 && from.Port != 0:

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -34,7 +33,7 @@ func (r *lineRecord) tokenize(found []values.Mention, stamps []values.Stamp) {
 	r.tokens = make([]token, 0, strings.Count(r.words, " ")+4)
 	depth, quoted := 0, false
 	angles, counted := 0, 0 // how many more "<" than ">" come before the byte at counted
-	for from, to := range scan.TokensOf(r.words) {
+	for from, to := range values.TokensOf(r.words) {
 		t := token{text: strings.ToLower(r.words[from:to]), from: from, nested: depth > 0 || quoted}
 		switch {
 		case t.text == "(":
@@ -43,7 +42,7 @@ func (r *lineRecord) tokenize(found []values.Mention, stamps []values.Stamp) {
 			depth = max(depth-1, 0)
 		case t.text == `"`:
 			quoted = !quoted
-		case t.text[0] == scan.Filler:
+		case t.text[0] == values.Filler:
 			t.kind = stampToken
 			for ; len(found) > 0 && found[0].From < to; found = found[1:] {
 				t.kind, t.Mention = addressToken, found[0]
@@ -60,7 +59,7 @@ func (r *lineRecord) tokenize(found []values.Mention, stamps []values.Stamp) {
 			angles, counted = angles+strings.Count(before, "<")-strings.Count(before, ">"), t.from
 			if t.text == ">" && angles > 0 {
 				t.kind = usedToken // It closes a syslog priority or a mail address.
-			} else if !scan.IsAlphanumeric(t.text[0]) && scan.LengthOfArrow(t.text) > 0 {
+			} else if !values.IsAlphanumeric(t.text[0]) && values.LengthOfArrow(t.text) > 0 {
 				t.kind = arrowToken
 			} else if strings.Trim(t.text, "0123456789.") == "" {
 				t.kind = numberToken

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -81,11 +80,11 @@ func wordBefore(v *split.Record, i int) string {
 		return ""
 	}
 	word := v.Fields[i-1].Value
-	if scan.LengthOfArrow(word) > 0 {
-		return "arrow" + scan.Key(word)[:2]
+	if values.LengthOfArrow(word) > 0 {
+		return "arrow" + values.Key(word)[:2]
 	}
 	mayBeAnyWord := v.OwnText != "" || !v.Words
-	if scan.LettersOf(word) != word || mayBeAnyWord && field.LeanOf(word) == field.Neutral {
+	if values.LettersOf(word) != word || mayBeAnyWord && field.LeanOf(word) == field.Neutral {
 		return ""
 	}
 	return word

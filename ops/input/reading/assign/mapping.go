@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -171,7 +170,7 @@ func layoutOf(v *split.Record) string {
 		keys = append(keys, "?")
 	}
 	slices.Sort(keys)
-	return scan.Key(strings.Join(keys, ","))
+	return values.Key(strings.Join(keys, ","))
 }
 
 // MaxMappings limits the mappings of one text.

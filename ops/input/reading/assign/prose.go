@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -26,7 +25,7 @@ func (d *reader) readText(line string) {
 	if len(stamps) == 0 && d.Prose.UnreadDate == "" {
 		d.Prose.UnreadDate = values.UnreadDayIn(rest)
 	}
-	if len(stamps) == 0 && (values.IsAboutTime(rest) || scan.ContainsFold(rest, "log", "year")) {
+	if len(stamps) == 0 && (values.IsAboutTime(rest) || values.ContainsFold(rest, "log", "year")) {
 		for _, year := range values.Years(rest) {
 			values.AddName(&d.Prose.UnreadYears, year)
 		}
@@ -84,7 +83,7 @@ func (d *reader) readAside(p split.Part) {
 func (d *reader) readTimeOfSending(header string) {
 	_, rest := values.FindAddresses(header)
 	if stamps, _, _ := values.FindStamps(rest); len(stamps) > 0 && stamps[0].Year != 0 && !stamps[0].Either &&
-		!scan.HasPrefixFold(header, "subject") {
+		!values.HasPrefixFold(header, "subject") {
 		d.Prose.Sent = stamps[0]
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -52,7 +51,7 @@ func (d *reader) placeNamed(city string) *time.Location {
 // readZoneInWords reads a zone such as "Warsaw time" in a line without its times, and keeps one
 // that it does not know as unread. It reports whether the line can name no further zone.
 func (d *reader) readZoneInWords(text string) (done bool) {
-	if !scan.ContainsFold(text, "zon", "hor", "time", "zeit", "clock", "uhren", "heures", "relojes", "utc", "gmt") {
+	if !values.ContainsFold(text, "zon", "hor", "time", "zeit", "clock", "uhren", "heures", "relojes", "utc", "gmt") {
 		return false
 	} else if name := bothSeasons().FindString(text); name != "" && d.places < maxPlaces {
 		d.addZone(values.Zone{Text: name, At: d.placeNamed("Berlin")})
@@ -60,7 +59,7 @@ func (d *reader) readZoneInWords(text string) (done bool) {
 	}
 	if z := values.ZoneInText(text); z.At != nil {
 		m := relativeToUTC().FindStringSubmatch(text)
-		if m == nil || !scan.HasWord("UTC GMT", strings.ToUpper(z.Text)) ||
+		if m == nil || !values.HasWord("UTC GMT", strings.ToUpper(z.Text)) ||
 			!slices.ContainsFunc(strings.Fields(m[1]+m[2]), func(word string) bool { return !isQuiet(word) }) {
 			return false
 		}
@@ -69,7 +68,7 @@ func (d *reader) readZoneInWords(text string) (done bool) {
 	}
 	const mostClauses = 64
 	for _, clause := range clauseEnd().Split(text, mostClauses) {
-		words := strings.FieldsFunc(clause, func(r rune) bool { return !scan.IsLetter(r) })
+		words := strings.FieldsFunc(clause, func(r rune) bool { return !values.IsLetter(r) })
 		for i := range words {
 			m := mentionOfClock(words, i)
 			if m.name == "" {
@@ -81,7 +80,7 @@ func (d *reader) readZoneInWords(text string) (done bool) {
 				}
 			}
 			// A line that begins with its time is a log's, and speaks of clocks for other reasons.
-			if m.ofZone || m.ofClock && text[0] != scan.Filler {
+			if m.ofZone || m.ofClock && text[0] != values.Filler {
 				d.Prose.UnreadZone = cmp.Or(d.Prose.UnreadZone, m.name)
 			}
 		}
@@ -93,7 +92,7 @@ func (d *reader) readZoneInWords(text string) (done bool) {
 func (d *reader) readZoneInName(name string) {
 	m := nameInBrackets().FindStringSubmatch(name)
 	if z, _ := values.ZoneOfName(name); z.Text != "" ||
-		!scan.ContainsFold(name, "local") && (m == nil || isQuiet(m[1]) || field.Named(m[1]) != field.Other) {
+		!values.ContainsFold(name, "local") && (m == nil || isQuiet(m[1]) || field.Named(m[1]) != field.Other) {
 		return
 	}
 	if m != nil {
@@ -128,13 +127,13 @@ type clockMention struct {
 	mayBePlace bool   // a city of this name would be the zone
 }
 
-func isQuiet(word string) bool { return scan.HasWord(quietWords, strings.ToLower(word)) }
+func isQuiet(word string) bool { return values.HasWord(quietWords, strings.ToLower(word)) }
 
 // mentionOfClock returns what stands before or after the word at index i, if that is about time.
 func mentionOfClock(words []string, i int) (m clockMention) {
 	const longest = 12 // words of a name
 	is := func(list string, at int) bool {
-		return 0 <= at && at < len(words) && scan.HasWord(list, strings.ToLower(words[at]))
+		return 0 <= at && at < len(words) && values.HasWord(list, strings.ToLower(words[at]))
 	}
 	isCapital := func(at int) bool { return words[at] != strings.ToLower(words[at]) }
 	m.ofZone = is(zoneWords, i) || is("time", i) && is("zone", i+1)

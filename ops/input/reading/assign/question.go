@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -42,7 +41,7 @@ func (x Field) suits(role Role) bool {
 		return false
 	}
 	return x.holds == f || x.holds == field.Address && f.IsAddress() || x.holds == field.Port && f.IsPort() ||
-		f == field.Protocol && values.IsProtocol(values.Protocol(x.Sample)) && (isPosition(x.Name) || scan.ContainsFold(x.Name, "pro"))
+		f == field.Protocol && values.IsProtocol(values.Protocol(x.Sample)) && (isPosition(x.Name) || values.ContainsFold(x.Name, "pro"))
 }
 
 // Assignment has the name of the field for each role. Without source and target, it leaves the
@@ -110,10 +109,10 @@ func (q *Question) withRoles(likely, within string) Assignment {
 }
 
 func newQuestion(v *split.Record) *Question {
-	q := &Question{Text: scan.Shorten(v.Text), Layout: layoutOf(v), all: v}
+	q := &Question{Text: values.Shorten(v.Text), Layout: layoutOf(v), all: v}
 	keys, offered := []string{q.Layout}, map[field.Kind]int{}
 	for i, m := range v.Fields {
-		x := Field{Name: m.Name, Sample: scan.Shorten(m.Value), named: m.Kind, index: i}
+		x := Field{Name: m.Name, Sample: values.Shorten(m.Value), named: m.Kind, index: i}
 		switch port, isPort := values.Port(m.Value); {
 		case m.Whole:
 			if x.holds = field.Address; len(m.Found) == 1 && !m.Found[0].Broken && !m.Found[0].IsNetwork() {
@@ -138,7 +137,7 @@ func newQuestion(v *split.Record) *Question {
 		}
 	}
 	slices.Sort(keys)
-	q.Names = scan.Key(strings.Join(keys, ","))
+	q.Names = values.Key(strings.Join(keys, ","))
 	return q
 }
 
@@ -240,7 +239,7 @@ func (q *Question) likelyPorts(source, target Field) (ofSource, ofTarget string)
 			return ""
 		}
 		return q.best("source-port", func(x Field) int {
-			switch isPort := scan.ContainsFold(x.label, "port") || x.named.IsPort(); {
+			switch isPort := values.ContainsFold(x.label, "port") || x.named.IsPort(); {
 			case !isPort, x.Name == taken, field.LeanOf(x.label) == field.Bystander:
 			case isPosition(x.Name) && x.index == of.index+2 && of.Name != "" && field.LeanOf(x.label) != -claim:
 				return 3 // as in "198.51.100.7 port 22"
@@ -290,17 +289,17 @@ func (q *Question) timeScore(x Field) int {
 	words := field.WordsOfName(x.label)
 	isNumber := !strings.ContainsAny(x.Sample, "-/:")
 	switch {
-	case len(stamps) == 0, !isPosition(x.Name) && scan.HasAnyWord(field.OtherTimeWords, words):
+	case len(stamps) == 0, !isPosition(x.Name) && values.HasAnyWord(field.OtherTimeWords, words):
 		return 0
 	case isNumber && x.named != field.First && !field.NamesEventTime(x.label) && (!isPosition(x.Name) || x.label != "" && q.all.Words):
 		return 0 // Many identifiers look like seconds since 1970.
 	}
 	const named = 1 << 6 // above any completeness
 	n := stamps[0].Completeness()
-	if stamps[0].HasClock && !scan.HasAnyWord(field.IngestionWords, words) && !isPosition(x.Name) && (x.named == field.First || field.NamesEventTime(x.label)) {
+	if stamps[0].HasClock && !values.HasAnyWord(field.IngestionWords, words) && !isPosition(x.Name) && (x.named == field.First || field.NamesEventTime(x.label)) {
 		// Of several, the one that says most plainly that it is the event's counts, and then the
 		// outermost.
-		if n += 4*named - min(strings.Count(x.Name, "."), 2)*named; scan.HasAnyWord("first start event detected occurred", words) {
+		if n += 4*named - min(strings.Count(x.Name, "."), 2)*named; values.HasAnyWord("first start event detected occurred", words) {
 			n += 4 * named
 		}
 	}
@@ -313,7 +312,7 @@ func (q *Question) String() string {
 	const room = 200 - len(", …") // An officer's error cuts a longer value.
 	var list, numbers []string
 	for _, x := range q.Fields {
-		if x.holds == field.Port && x.named == field.Other && !scan.ContainsFold(x.Name, "port") {
+		if x.holds == field.Port && x.named == field.Other && !values.ContainsFold(x.Name, "port") {
 			numbers = append(numbers, x.String())
 		} else {
 			list = append(list, x.String())
@@ -380,13 +379,13 @@ func labelOf(v *split.Record, i int) string {
 	}
 	for before := i - 1; before >= max(i-2, 0); before-- {
 		switch word := v.Fields[before].Value; {
-		case scan.ForwardArrow().MatchString(word):
+		case values.ForwardArrow().MatchString(word):
 			return "to"
-		case word == "" || scan.IsDigit(word[0]) || v.Fields[before].HasAddress():
+		case word == "" || values.IsDigit(word[0]) || v.Fields[before].HasAddress():
 			return ""
-		case field.LeanOf(word) == field.Bystander && !scan.HasWord("via helo ehlo nat oid oids", strings.ToLower(word)):
+		case field.LeanOf(word) == field.Bystander && !values.HasWord("via helo ehlo nat oid oids", strings.ToLower(word)):
 			return "" // It may be the name of the machine that wrote the line.
-		case !scan.HasWord(between, strings.ToLower(word)):
+		case !values.HasWord(between, strings.ToLower(word)):
 			return word
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -292,7 +291,7 @@ func (d *reader) setValues(r *Record, v *split.Record) (certain bool, wrong *val
 			taken[f] = m.Value
 		}
 		// Programs also use these names for durations and for words.
-		if wrong != nil && (v.Table || wrong.Cause != values.Unreadable || m.Kind.IsAddress() || m.Kind.IsPort() && scan.IsDigit(m.Value[0])) {
+		if wrong != nil && (v.Table || wrong.Cause != values.Unreadable || m.Kind.IsAddress() || m.Kind.IsPort() && values.IsDigit(m.Value[0])) {
 			return false, wrong
 		} else if wrong != nil && m.Kind == field.First && len(m.Value) >= len("060102") {
 			unreadTime = m.Value
@@ -330,7 +329,7 @@ func (r *Record) complete(v *split.Record) *values.Problem {
 		}
 	}
 	for word := range strings.FieldsSeq(v.Around) {
-		if r.Protocol == "" && !r.formatted && scan.HasWord("TCP UDP ICMP", strings.ToUpper(word)) {
+		if r.Protocol == "" && !r.formatted && values.HasWord("TCP UDP ICMP", strings.ToUpper(word)) {
 			r.Protocol = values.Protocol(word)
 		}
 	}

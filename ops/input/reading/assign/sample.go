@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -199,8 +198,8 @@ func (d *Document) Sample(q *Question, row hotline.TrafficRow, before int) Sampl
 // locate returns the place of a field's value in a text, or -1. It looks from an index on first.
 func locate(text string, m split.Field, from int) int {
 	continues := func(i, beyond int) bool {
-		return 0 <= i && i < len(text) && (scan.IsAlphanumeric(text[i]) ||
-			text[i] == '.' && 0 <= beyond && beyond < len(text) && scan.IsDigit(text[beyond]))
+		return 0 <= i && i < len(text) && (values.IsAlphanumeric(text[i]) ||
+			text[i] == '.' && 0 <= beyond && beyond < len(text) && values.IsDigit(text[beyond]))
 	}
 	for _, start := range []int{from, 0} {
 		for m.Value != "" {
@@ -229,7 +228,7 @@ func cutAt(text string, spans []span) (pieces []Piece) {
 		pieces, done = append(pieces, Piece{Text: string(gap)}, s.Piece), s.to
 	}
 	tail, _, _ := strings.Cut(text[done:], "\n")
-	return append(pieces, Piece{Text: scan.Shorten("." + tail)[1:]})
+	return append(pieces, Piece{Text: values.Shorten("." + tail)[1:]})
 }
 
 func (d *Document) textBetween(line, before int) string {

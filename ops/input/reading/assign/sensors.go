@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"example.org/hotline/ops/input/reading/feed"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -16,26 +14,26 @@ import (
 // readSensorFormat gives a record the roles and the status that the format of a sensor defines, if
 // the values are in one.
 func (d *reader) readSensorFormat(r *Record, v *split.Record) {
-	r.Packet.ICMPType = v.Get(feed.NoticeConnection.FromPort...) // Zeek writes it in place of the port.
+	r.Packet.ICMPType = v.Get(field.NoticeConnection.FromPort...) // Zeek writes it in place of the port.
 	switch note, kind := v.Get("note"), v.Get("classification.type"); {
 	case v.Get("xarf_version") != "":
 		d.ReadTitle(v.Get("description"))
 		for tag := range strings.SplitSeq(v.Get("tags"), "\n") {
-			d.Status = cmp.Or(d.Status, feed.StatusOfTag(tag))
+			d.Status = cmp.Or(d.Status, field.StatusOfTag(tag))
 		}
 	case kind != "":
-		d.Status = cmp.Or(d.Status, feed.StatusOfEvent(kind))
+		d.Status = cmp.Or(d.Status, field.StatusOfEvent(kind))
 		named := endsIn(v, eventFields)
-		if e := feed.EventEnds(kind, v.Get("classification.identifier"), named); e != named {
+		if e := field.EventEnds(kind, v.Get("classification.identifier"), named); e != named {
 			r.setEnds(e)
 		}
-	case note != "" && (v.Get(feed.NoticeConnection.From...) != "" || noticeName().MatchString(note)):
-		named := endsIn(v, feed.NoticeHosts)
+	case note != "" && (v.Get(field.NoticeConnection.From...) != "" || noticeName().MatchString(note)):
+		named := endsIn(v, field.NoticeHosts)
 		if v.Get("src") != "" && !named.From.IsValid() || v.Get("dst") != "" && !named.To.IsValid() {
 			r.Way |= field.Unclear // a list, or a mistyped address
 		}
 		// A table of one's own may quote a notice, and have other names for its ports.
-		if e := feed.NoticeEnds(note, endsIn(v, feed.NoticeConnection), named); e != named || v.Get("p", "id.orig_h", "id_orig_h") != "" {
+		if e := field.NoticeEnds(note, endsIn(v, field.NoticeConnection), named); e != named || v.Get("p", "id.orig_h", "id_orig_h") != "" {
 			r.setEnds(e)
 		}
 		// A damaged list stays unused, and is named as that.
@@ -50,9 +48,9 @@ func (d *reader) readSensorFormat(r *Record, v *split.Record) {
 	}
 }
 
-var eventFields = &feed.Columns{From: []string{"source.ip"}, To: []string{"destination.ip"}}
+var eventFields = &field.Columns{From: []string{"source.ip"}, To: []string{"destination.ip"}}
 
-var noticeName = scan.Anchored(`\w+::\w+`)
+var noticeName = values.Anchored(`\w+::\w+`)
 
 // readAlert notes which end sent the packet of an alert of Suricata, unless its rule names the
 // target. within is the path to the alert's record.
@@ -61,8 +59,8 @@ func (r *Record) readAlert(v *split.Record, within string) {
 	hasTarget := get("alert.source.ip") != "" && get("alert.target.ip") != ""
 	r.Packet.Oriented = hasTarget || get("flow.src_ip") != "" || get("direction") == "to_server"
 	if (get("alert.signature")+get("alert.signature_id") != "" || get("direction") == "to_client") && !hasTarget {
-		feed.SetAlert(&r.Packet, get("direction"), get("flow.src_ip"),
-			endsIn(v, &feed.Columns{From: []string{within + "src_ip"}, To: []string{within + "dest_ip"}}))
+		field.SetAlert(&r.Packet, get("direction"), get("flow.src_ip"),
+			endsIn(v, &field.Columns{From: []string{within + "src_ip"}, To: []string{within + "dest_ip"}}))
 	}
 }
 
@@ -72,16 +70,16 @@ func (d *reader) readShadowserverRow(r *Record, v *split.Record) {
 	infection := v.Get("infection")
 	_, kind := d.file.TypeOfRow(infection)
 	switch protocol := values.Protocol(v.Get("protocol")); {
-	case kind != nil && kind.Columns == feed.EventColumns && v.Get("src_ip") != "" && v.Get("dst_ip") == "":
+	case kind != nil && kind.Columns == field.EventColumns && v.Get("src_ip") != "" && v.Get("dst_ip") == "":
 		// The source is as it seems, and the target may have another name.
 	case kind != nil && kind.Columns != nil:
 		if e := endsIn(v, kind.Columns); e.From.IsValid() || kind.Columns.MayLackAttacker() {
 			r.setEnds(e)
 		}
 	case v.Get("http_referer_ip") != "":
-		r.setEnds(endsIn(v, feed.RefererColumns))
+		r.setEnds(endsIn(v, field.RefererColumns))
 	case v.Get("ip") != "" && v.Get("asn") != "" && v.Get("geo") != "" && v.Get("dst_ip") == "":
-		r.setEnds(endsIn(v, feed.HostColumns))
+		r.setEnds(endsIn(v, field.HostColumns))
 		r.Guessed |= values.GuessedRoles
 	case infection == "" && v.Get("src_ip") != "" &&
 		(protocol != "TCP" && v.Get("src_geo", "src_naics") != "" || protocol == "UDP" && v.Get("tag") != ""):
@@ -90,7 +88,7 @@ func (d *reader) readShadowserverRow(r *Record, v *split.Record) {
 }
 
 // endsIn returns the addresses and ports in the named values. One that is malformed is left out.
-func endsIn(v *split.Record, c *feed.Columns) (e feed.Ends) {
+func endsIn(v *split.Record, c *field.Columns) (e field.Ends) {
 	e.From, _ = values.Address(v.Get(c.From...))
 	e.To, _ = values.Address(v.Get(c.To...))
 	e.FromPort, _ = values.Port(v.Get(c.FromPort...))
@@ -99,7 +97,7 @@ func endsIn(v *split.Record, c *feed.Columns) (e feed.Ends) {
 }
 
 // setEnds gives a record its final addresses and ports, unless e has no address.
-func (r *Record) setEnds(e feed.Ends) {
+func (r *Record) setEnds(e field.Ends) {
 	if e.From.IsValid() {
 		r.Sources, r.SourcePort = []values.End{{Addr: e.From}}, e.FromPort
 	}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -157,9 +156,9 @@ func (c *Set) Read(line string) *values.Problem {
 		}
 		c.Zone = values.ZoneAtStart(words[1])
 	case strings.HasPrefix(line, MapPrefix), ForwardedIn(line) != "",
-		strings.HasPrefix(line, SkipPrefix) && len(words) == 2 && scan.Number(words[1]) > 0:
+		strings.HasPrefix(line, SkipPrefix) && len(words) == 2 && values.Number(words[1]) > 0:
 		// These were read before the records.
-	case len(words) > 0 && scan.HasWord("use ignore", words[0]):
+	case len(words) > 0 && values.HasWord("use ignore", words[0]):
 		c.Times[strings.Join(words[1:], " ")] = words[0] == "use"
 	case len(words) == 2 && words[0] == "drop":
 		c.Dropped[words[1]] = true

@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/ipscope"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -116,7 +115,7 @@ var (
 // IsIPProtocol tells TCP and 6 from HTTP and TLS, which logs also call protocols.
 func IsIPProtocol(value string) bool {
 	m := protocolValue().FindStringSubmatch(value)
-	return m != nil && (values.IsProtocol(values.Protocol(m[1])) || 0 < scan.Number(m[1]) && scan.Number(m[1]) < 255)
+	return m != nil && (values.IsProtocol(values.Protocol(m[1])) || 0 < values.Number(m[1]) && values.Number(m[1]) < 255)
 }
 
 // Set gives a field its value, and reports whether it was of use. A value that is meant for the

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -78,34 +77,34 @@ var fieldNames = []struct {
 	field   Kind
 	pattern lazy.Pattern
 }{
-	{Source, scan.Anchored(addressName(sourceWords) + `|sa|saddr|idorigh|rhost|remoteaddr|sourcenetworkaddress|sourceidentifier`)},
-	{Target, scan.Anchored(addressName(targetWords) + `|da|daddr|idresph|serverip|serveraddress`)},
-	{SourcePort, scan.Anchored(portName(sourceWords) + `|sport|spt|sp|idorigp`)},
-	{TargetPort, scan.Anchored(portName(targetWords+`|server|service`) + `|dport|dpt|dp|idrespp`)},
-	{Address, scan.Anchored(`(?:local|remote|foreign|peer|your|our)?` + addressWords + `+(?:port)?`)},
-	{Port, scan.Anchored(`(?:local|remote|foreign|peer)?` + portWords + `s?`)},
-	{Zone, scan.Anchored(`tz|(?:event)?timezone|utcoffset|tzoffset|fuseauhoraire|zonahoraria|часовойпояс|时区`)},
-	{Last, scan.Anchored(`(?:date|time|event|flow)?(?:last|end|ended|stop|until)(?:` + timeWords + `|at)*|te|fin|конец|结束时间`)},
-	{First, scan.Anchored(`(?:date|time|event|flow)?(?:first|start|started|begin)(?:` + timeWords + `|at)*|` +
+	{Source, values.Anchored(addressName(sourceWords) + `|sa|saddr|idorigh|rhost|remoteaddr|sourcenetworkaddress|sourceidentifier`)},
+	{Target, values.Anchored(addressName(targetWords) + `|da|daddr|idresph|serverip|serveraddress`)},
+	{SourcePort, values.Anchored(portName(sourceWords) + `|sport|spt|sp|idorigp`)},
+	{TargetPort, values.Anchored(portName(targetWords+`|server|service`) + `|dport|dpt|dp|idrespp`)},
+	{Address, values.Anchored(`(?:local|remote|foreign|peer|your|our)?` + addressWords + `+(?:port)?`)},
+	{Port, values.Anchored(`(?:local|remote|foreign|peer)?` + portWords + `s?`)},
+	{Zone, values.Anchored(`tz|(?:event)?timezone|utcoffset|tzoffset|fuseauhoraire|zonahoraria|часовойпояс|时区`)},
+	{Last, values.Anchored(`(?:date|time|event|flow)?(?:last|end|ended|stop|until)(?:` + timeWords + `|at)*|te|fin|конец|结束时间`)},
+	{First, values.Anchored(`(?:date|time|event|flow)?(?:first|start|started|begin)(?:` + timeWords + `|at)*|` +
 		`(?:log|event|attack|incident|detection|local|utc|gmt|receive|generated?|dev|unix)?(?:` + timeWords + `)+` +
 		`(?:andtime|generated|created|source|ofattack|ofincident|local|range)?|period|ts|rt|when|hour|timeofday|epoch|timecreatedsystemtime|heure|fecha|hora|fechayhora|` +
 		`dateetheure|datum|zeit|uhrzeit|début|inicio|дата|время|датаивремя|начало|日期|时间|开始时间|التاريخ|الوقت`)},
-	{Protocol, scan.Anchored(`(?:ip|l|network)?(?:protocol|proto|transport)(?:transport|name|number|id|identifier)?|pr|prot|` +
+	{Protocol, values.Anchored(`(?:ip|l|network)?(?:protocol|proto|transport)(?:transport|name|number|id|identifier)?|pr|prot|` +
 		`protocole|protocolo|protokoll|протокол|协议|البروتوكول`)},
-	{Count, scan.Anchored(`(?:event|hit|repeat|attempt)?(?:count|cnt)|events|hits|flows|attempts|countofrecords`)},
-	{NATSource, scan.Anchored(translatedName(`src|source|client`, addressWords+`*`) + `|xsrcipaddrport`)},
-	{NATTarget, scan.Anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|xdstipaddrport`)},
-	{NATSourcePort, scan.Anchored(translatedName(`s|src|source|client`, `(?:transport)?port`))},
-	{NATTargetPort, scan.Anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`))},
-	{Label, scan.Anchored(`(?:tlp|trafficlightprotocol)(?:level|label|marking|classification|colou?r)?`)},
-	{Status, scan.Anchored(`status`)},
-	{Direction, scan.Anchored(`direction(?:ality|of(?:the)?(?:attack|traffic|flow))?|(?:if|flow|attack)?dir|` +
+	{Count, values.Anchored(`(?:event|hit|repeat|attempt)?(?:count|cnt)|events|hits|flows|attempts|countofrecords`)},
+	{NATSource, values.Anchored(translatedName(`src|source|client`, addressWords+`*`) + `|xsrcipaddrport`)},
+	{NATTarget, values.Anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|xdstipaddrport`)},
+	{NATSourcePort, values.Anchored(translatedName(`s|src|source|client`, `(?:transport)?port`))},
+	{NATTargetPort, values.Anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`))},
+	{Label, values.Anchored(`(?:tlp|trafficlightprotocol)(?:level|label|marking|classification|colou?r)?`)},
+	{Status, values.Anchored(`status`)},
+	{Direction, values.Anchored(`direction(?:ality|of(?:the)?(?:attack|traffic|flow))?|(?:if|flow|attack)?dir|` +
 		`sens|sentido|richtung|направление|方向|الاتجاه`)},
-	{Flags, scan.Anchored(`flags?|flg`)},
-	{TCPFlags, scan.Anchored(`(?:tcp)+(?:flags?|controlbits)`)},
-	{ICMPType, scan.Anchored(`icmpv?type`)},
-	{History, scan.Anchored(`(?:zeek)?(?:conn|connection)?history`)},
-	{State, scan.Anchored(`(?:zeek)?conn(?:ection)?state`)},
+	{Flags, values.Anchored(`flags?|flg`)},
+	{TCPFlags, values.Anchored(`(?:tcp)+(?:flags?|controlbits)`)},
+	{ICMPType, values.Anchored(`icmpv?type`)},
+	{History, values.Anchored(`(?:zeek)?(?:conn|connection)?history`)},
+	{State, values.Anchored(`(?:zeek)?conn(?:ection)?state`)},
 }
 
 var bracketed = lazy.Regexp(`[(\[].*[)\]]`)
@@ -140,7 +139,7 @@ func Named(name string) Kind {
 	if z, rest := values.ZoneOfName(name); z.At != nil && !strings.EqualFold(name, "utc offset") {
 		name = rest
 	}
-	name = scan.LettersOf(strings.TrimSuffix(Header(name), ".keyword"))
+	name = values.LettersOf(strings.TrimSuffix(Header(name), ".keyword"))
 	if strings.HasSuffix(name, "redirection") || name == "tos" { // IP's type of service is no plural of "to"
 		return Other
 	}

@@ -5,7 +5,6 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -45,10 +44,10 @@ func WordsOfName(name string) (words []string) {
 	var spaced strings.Builder
 	previous := ' '
 	for _, r := range name {
-		if !scan.IsLetter(r) || unicode.IsUpper(r) && unicode.IsLower(previous) {
+		if !values.IsLetter(r) || unicode.IsUpper(r) && unicode.IsLower(previous) {
 			spaced.WriteByte(' ')
 		}
-		if previous = r; scan.IsLetter(r) {
+		if previous = r; values.IsLetter(r) {
 			spaced.WriteRune(unicode.ToLower(r))
 		}
 	}
@@ -66,11 +65,11 @@ func WordsOfName(name string) (words []string) {
 // LeanOf returns what the words of a name suggest.
 func LeanOf(name string) Lean {
 	words := WordsOfName(name)
-	if scan.HasWord("host hostname host.ip origin", strings.ToLower(name)) { // Logs call their own machine so.
+	if values.HasWord("host hostname host.ip origin", strings.ToLower(name)) { // Logs call their own machine so.
 		return Bystander
 	}
 	for _, l := range leanings {
-		if scan.HasAnyWord(l.words, words) {
+		if values.HasAnyWord(l.words, words) {
 			return l.lean
 		}
 	}
@@ -94,6 +93,6 @@ const (
 // NamesEventTime reports whether a name may be that of the time of the event.
 func NamesEventTime(name string) bool {
 	words := WordsOfName(name)
-	return !scan.HasAnyWord(OtherTimeWords, words) &&
-		(values.IsAboutTime(name) || scan.HasAnyWord("created published occurred logged detected seen at ts", words))
+	return !values.HasAnyWord(OtherTimeWords, words) &&
+		(values.IsAboutTime(name) || values.HasAnyWord("created published occurred logged detected seen at ts", words))
 }

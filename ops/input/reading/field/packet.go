@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -49,11 +48,11 @@ const zeekStates = `S[0-3FH]|REJ|RST[OR]|RSTOS0|RSTRH|SHR|OTH`
 var (
 	// tcpdumpFlags also matches "Flags [.]" after defang.Undo has taken its brackets.
 	tcpdumpFlags = lazy.Regexp(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
-	flowFlags    = scan.Anchored(`(?:[C.][E.])?[U.][A.][P.][R.][S.][F.]`)
+	flowFlags    = values.Anchored(`(?:[C.][E.])?[U.][A.][P.][R.][S.][F.]`)
 	flagLetters  = lazy.Regexp(`^[FSRPAUEWC*-]{1,9}$`)
 
-	zeekHistory = scan.Anchored(`[ShHaAdDfFrRcCgGtTwWiIqQxXs^]+`)
-	zeekState   = scan.Anchored(zeekStates)
+	zeekHistory = values.Anchored(`[ShHaAdDfFrRcCgGtTwWiIqQxXs^]+`)
+	zeekState   = values.Anchored(zeekStates)
 
 	icmpAnswer = lazy.Regexp(`(?i)\bicmp.*(?:echo.reply|unreachable|time.exceeded|packet.too.big)`)
 	// icmpTypeInText matches a type by its name, and as Cisco's IOS and nfdump write it with its
@@ -67,20 +66,20 @@ func flagsInText(text string) (f Bits) {
 		return flagsOfLetters(strings.ReplaceAll(m[1]+m[2], ".", "A"))
 	}
 	previous := ""
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return r > 'z' || !scan.IsAlphanumeric(byte(r)) && r != '.' && r != '=' }) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return r > 'z' || !values.IsAlphanumeric(byte(r)) && r != '.' && r != '=' }) {
 		switch bare := strings.Trim(word[strings.IndexByte(word, '=')+1:], "."); {
-		case bare == "" || scan.IsDigit(bare[0]):
+		case bare == "" || values.IsDigit(bare[0]):
 		case (len(word) == 6 || len(word) == 8) && flowFlags().MatchString(word):
 			// A flow has the flags of all its packets, so the client's has SYN and ACK too.
 			if f = flagsOfLetters(word); f&ACK != 0 {
 				f &^= SYN
 			}
 			return f
-		case len(bare) == 6 && scan.HasPrefixFold(bare, "synack", "rstack"):
+		case len(bare) == 6 && values.HasPrefixFold(bare, "synack", "rstack"):
 			f |= flagsOfLetters(strings.ToUpper(bare[:1])) | ACK
-		case len(previous) == 3 && strings.EqualFold(bare, "ack") && scan.HasPrefixFold(previous, "syn", "rst"):
+		case len(previous) == 3 && strings.EqualFold(bare, "ack") && values.HasPrefixFold(previous, "syn", "rst"):
 			f |= flagsOfLetters(strings.ToUpper(previous[:1])) | ACK
-		case len(bare) == 3 && scan.HasWord("FIN SYN RST PSH ACK", bare): // Netfilter's ACK=7 is a number.
+		case len(bare) == 3 && values.HasWord("FIN SYN RST PSH ACK", bare): // Netfilter's ACK=7 is a number.
 			f |= flagsOfLetters(bare[:1])
 		}
 		previous = word[strings.IndexByte(word, '=')+1:]
@@ -94,7 +93,7 @@ func (p *Packet) Set(f Kind, value string) (used bool) {
 	switch flags := flagsInText(strings.ToUpper(value)); {
 	case f == ICMPType && err == nil:
 		p.ICMPType = strconv.Itoa(int(n))
-	case f == ICMPType && scan.ContainsFold(value, "reply", "unreach", "timex", "needfrag"): // pf's words
+	case f == ICMPType && values.ContainsFold(value, "reply", "unreach", "timex", "needfrag"): // pf's words
 		p.Answer = true
 	case f == History && zeekHistory().MatchString(value):
 		p.History = value
@@ -123,7 +122,7 @@ func (p *Packet) ReadText(text string) {
 	if !strings.Contains(strings.ToLower(text), "icmp") {
 		return
 	}
-	p.Answer = p.Answer || scan.ContainsFold(text, "reply", "unreach", "exceeded", "big") && icmpAnswer().MatchString(text)
+	p.Answer = p.Answer || values.ContainsFold(text, "reply", "unreach", "exceeded", "big") && icmpAnswer().MatchString(text)
 	if m := icmpTypeInText().FindStringSubmatch(text); m != nil && p.ICMPType == "" {
 		p.ICMPType = m[1] + m[2] + m[3]
 	}

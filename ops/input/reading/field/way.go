@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -24,13 +23,13 @@ const (
 // wayOf returns the meaning of a direction's value. FortiGate's addresses are those of the session:
 // "outgoing" is an attack by its client, and "incoming" one by its server, wherever the two are.
 func wayOf(value string) Way {
-	switch word := strings.ToLower(scan.LettersOf(value)); {
-	case scan.ForwardArrow().MatchString(value),
-		scan.HasWord("outgoing toserver clienttoserver cs forward original request internal external", word):
+	switch word := strings.ToLower(values.LettersOf(value)); {
+	case values.ForwardArrow().MatchString(value),
+		values.HasWord("outgoing toserver clienttoserver cs forward original request internal external", word):
 		return forward
-	case scan.HasWord("outbound out egress", word), value == "%%14593": // as Windows writes it in XML
+	case values.HasWord("outbound out egress", word), value == "%%14593": // as Windows writes it in XML
 		return Leaving
-	case scan.HasWord("inbound in ingress", word):
+	case values.HasWord("inbound in ingress", word):
 		return Entering
 	}
 	return Unclear
@@ -41,7 +40,7 @@ var directionInText = lazy.Regexp(`(?i)\bserver[_-]to[_-]client\b|\bdirection\W{
 
 // WaysInText returns the directions that a text states outside any field.
 func WaysInText(text string) (w Way) {
-	if scan.ContainsFold(text, "direction", "client") {
+	if values.ContainsFold(text, "direction", "client") {
 		for _, m := range directionInText().FindAllStringSubmatch(text, -1) {
 			w |= wayOf(m[1])
 		}

@@ -43,8 +43,6 @@ import (
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/rownote"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -93,7 +91,7 @@ type judge struct {
 	seen  map[string]int // how often each text has given a row; nil in a stream
 	// opened holds the connections whose first packet the text has shown so far.
 	opened    map[hotline.TrafficRow]bool
-	undated   rownote.Undated        // the copied rows whose time was not observed
+	undated   values.Undated         // the copied rows whose time was not observed
 	daysLater map[*assign.Record]int // how often the log has passed midnight since the date above it
 	lastClock *assign.Record         // the latest record that has a time of day and no date
 	years     map[int]int            // see yearNear
@@ -249,14 +247,14 @@ func (j *judge) rowsOf(r *assign.Record) (rows []Row, wrong *values.Problem) {
 	}
 	text := r.Text
 	if len(rows) > 16 { // a long line must not be hashed again for each of its rows
-		text = scan.Key(text)
+		text = values.Key(text)
 	}
 	for i := range rows {
 		row := &rows[i]
 		row.Line, row.openTime = r.Line, openTime
 		if j.seen != nil {
 			j.seen[text]++
-			row.Key = scan.Key(fmt.Sprint(j.seen[text], text))
+			row.Key = values.Key(fmt.Sprint(j.seen[text], text))
 		}
 		// The sender of an answer is mostly the victim, but in a reflected attack it is the source.
 		if row.answer = j.isAnswer(r, row); row.answer {

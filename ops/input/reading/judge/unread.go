@@ -8,7 +8,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/assign"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -35,7 +34,7 @@ func (j *judge) unreadTime(r *assign.Record, s values.Stamp, around values.Zone)
 		day = j.unreadYear(r, s)
 	}
 	ignored := func(text string) bool {
-		use, decided := j.doc.Corrections.Times[strings.Join(strings.Fields(scan.Shorten(text)), " ")]
+		use, decided := j.doc.Corrections.Times[strings.Join(strings.Fields(values.Shorten(text)), " ")]
 		return text == "" || decided && !use
 	}
 	if s.Unread || !ignored(day) {
@@ -80,7 +79,7 @@ func (j *judge) zoneBeside(s values.Stamp) string {
 func (j *judge) unreadYear(r *assign.Record, s values.Stamp) string {
 	at, _, _ := s.Resolve(values.DayFirst, values.Zone{}, j.latest())
 	for _, year := range append(yearsBeside(r), j.doc.Prose.UnreadYears...) {
-		if n := scan.Number(year); n != at.Year() && n <= j.Now.Year() {
+		if n := values.Number(year); n != at.Year() && n <= j.Now.Year() {
 			return year
 		}
 	}
@@ -111,9 +110,9 @@ func yearsBeside(r *assign.Record) (list []string) {
 		ports = append(ports, e.Port)
 	}
 	for at, year := range values.Years(text) {
-		between := strings.FieldsFunc(text[min(first.To, at):at], func(r rune) bool { return !scan.IsLetter(r) })
+		between := strings.FieldsFunc(text[min(first.To, at):at], func(r rune) bool { return !values.IsLetter(r) })
 		if n := len(between); (n < 2 || strings.EqualFold(between[n-1], "year")) &&
-			(year[0] == '\'' || !slices.Contains(ports, uint16(scan.Number(year)))) {
+			(year[0] == '\'' || !slices.Contains(ports, uint16(values.Number(year)))) {
 			list = append(list, year)
 		}
 	}

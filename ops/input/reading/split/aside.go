@@ -5,7 +5,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -43,7 +42,7 @@ func (s *Splitter) aside(lines []string, i int) (p Part, n int) {
 	case s.inWhois, typedCommand().MatchString(line):
 		n = 1
 	case totalsHeader().MatchString(line):
-		for n = 1; n <= len(next) && next[n-1] != "" && len(next[n-1]) <= maxHeader && scan.IsDigit(next[n-1][0]); n++ {
+		for n = 1; n <= len(next) && next[n-1] != "" && len(next[n-1]) <= maxHeader && values.IsDigit(next[n-1][0]); n++ {
 			if found, _ := values.FindAddresses(next[n-1]); len(found) > 0 {
 				break
 			}
@@ -72,11 +71,11 @@ func (s *Splitter) isWhois(line string) bool {
 	text := strings.TrimSpace(line)
 	key, value, named := strings.Cut(text, ":")
 	switch key = strings.ToLower(key); {
-	case strings.HasPrefix(text, "% "), named && scan.HasWord(whoisKeys, key) && !strings.Contains(value, ">"):
+	case strings.HasPrefix(text, "% "), named && values.HasWord(whoisKeys, key) && !strings.Contains(value, ">"):
 		return true
 	case strings.Contains(text, " - ") && addressRange().MatchString(text) && !s.Names.Kind(key).IsEnd():
 		return true
-	case !s.inWhois || !named || scan.IsDigit(text[0]) || strings.Contains(key, " "):
+	case !s.inWhois || !named || values.IsDigit(text[0]) || strings.Contains(key, " "):
 		return false
 	}
 	f := s.Names.Kind(key)
@@ -94,7 +93,7 @@ func isMailHeader(lines []string, i int) bool {
 		return strings.Contains(line, ":") && (mailHeader().MatchString(line) || traceHeader().MatchString(line)) ||
 			strings.HasSuffix(line, ":") && quoteOpener().MatchString(line[max(len(line)-16, 0):])
 	}
-	return is(i) || scan.HasPrefixFold(strings.TrimSpace(lines[i]), "date:") && (is(i-1) || is(i+1))
+	return is(i) || values.HasPrefixFold(strings.TrimSpace(lines[i]), "date:") && (is(i-1) || is(i+1))
 }
 
 // receivedFrom matches the part of a header Received that names the machine which sent the mail.
@@ -123,7 +122,7 @@ const proseWords = "the your our we you has have been please this that was were 
 func IsProse(line string) bool {
 	n := 0
 	for word := range strings.FieldsSeq(strings.ToLower(line)) {
-		if scan.HasWord(proseWords, word) {
+		if values.HasWord(proseWords, word) {
 			n++
 		}
 	}
@@ -131,5 +130,5 @@ func IsProse(line string) bool {
 		return false
 	}
 	stamps, _, _ := values.FindStamps(line)
-	return len(stamps) == 0 || strings.ContainsFunc(line[:stamps[0].From], scan.IsLetter) // A log begins with its time.
+	return len(stamps) == 0 || strings.ContainsFunc(line[:stamps[0].From], values.IsLetter) // A log begins with its time.
 }

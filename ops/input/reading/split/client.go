@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -21,7 +20,7 @@ var Quotation = lazy.Regexp(`"(?:[^"\\]|\\.)*(?:"|\\?$)`)
 // separate its fields. So a path, a quoted text and a chain of proxies are one field each.
 func Columns(line string) *Record {
 	unquoted := Quotation().ReplaceAllString(line, `""`)
-	if !scan.ContainsFold(line, `"`, " /", "://") || Cells(line) != nil && hasSeparators(unquoted) {
+	if !values.ContainsFold(line, `"`, " /", "://") || Cells(line) != nil && hasSeparators(unquoted) {
 		return Positions(line)
 	}
 	v := &Record{Text: line, Words: true, OwnText: unquoted}
@@ -49,11 +48,11 @@ func Words(line string) (words []string) {
 	_, rest, _ = values.FindStamps(rest)
 	masked := []byte(rest)
 	for _, at := range Quotation().FindAllStringIndex(line, -1) {
-		scan.Blank(masked, at[0], at[1])
+		values.Blank(masked, at[0], at[1])
 	}
 	for _, m := range found {
 		if strings.HasSuffix(line[:m.From], ", ") {
-			scan.Blank(masked, m.From-1, m.From)
+			values.Blank(masked, m.From-1, m.From)
 		}
 	}
 	for _, at := range nonSpace().FindAllIndex(masked, -1) {
@@ -105,7 +104,7 @@ func NamedParts(text string) (parts []Named) {
 // header Forwarded with anything, but the proxy appends its own element.
 func hasNamedParts(text string) bool {
 	i := 0
-	for i < len(text) && (scan.IsLetter(rune(text[i])) || scan.IsDigit(text[i]) || text[i] == '-' || text[i] == '_') {
+	for i < len(text) && (values.IsLetter(rune(text[i])) || values.IsDigit(text[i]) || text[i] == '-' || text[i] == '_') {
 		i++
 	}
 	beginsWithName := i > 0 && i < len(text) && (text[i] == '=' || text[i] == ':' && !strings.HasPrefix(text[i:], ":/"))

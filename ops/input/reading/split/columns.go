@@ -8,7 +8,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -95,7 +94,7 @@ func unknownHeader(line string, next []string) *Table {
 		return nil
 	}
 	t := FindHeader(line, func(headers []string) int {
-		if slices.ContainsFunc(headers, func(h string) bool { return h != "" && scan.IsDigit(h[0]) }) ||
+		if slices.ContainsFunc(headers, func(h string) bool { return h != "" && values.IsDigit(h[0]) }) ||
 			strings.Contains(line, ", ") && len(headers) < 3 { // a greeting above a list
 			return 0
 		}
@@ -119,7 +118,7 @@ func (s *Splitter) joinHeaderWords(line string) (headers []string) {
 			for n > 1 && !s.isOneName(words[:n]) {
 				n--
 			}
-			if name := strings.Join(words[:n], " "); scan.LengthOfArrow(name) == 0 {
+			if name := strings.Join(words[:n], " "); values.LengthOfArrow(name) == 0 {
 				headers = append(headers, name)
 			}
 			words = words[n:]
@@ -131,15 +130,15 @@ func (s *Splitter) joinHeaderWords(line string) (headers []string) {
 func (s *Splitter) isOneName(words []string) bool {
 	f := s.Names.Kind(strings.Join(words, " "))
 	last := words[len(words)-1]
-	if len(words) == 2 && scan.HasWord("In Out", words[0]) && scan.HasWord("Byte Pkt", last) { // nfdump's counters
+	if len(words) == 2 && values.HasWord("In Out", words[0]) && values.HasWord("Byte Pkt", last) { // nfdump's counters
 		return true
 	}
-	if f == field.Direction && !scan.HasWord("attack traffic flow packet direction", strings.ToLower(words[0])) {
+	if f == field.Direction && !values.HasWord("attack traffic flow packet direction", strings.ToLower(words[0])) {
 		return false
 	}
 	// "Source IP Port" is two columns, and so are "src_ip src_port" and "IP Source".
 	return f != field.Other && !(f.IsAddress() && strings.EqualFold(last, "port")) &&
-		!strings.ContainsAny(strings.Join(words, ""), "_.") && strings.ContainsFunc(last, scan.IsLetter)
+		!strings.ContainsAny(strings.Join(words, ""), "_.") && strings.ContainsFunc(last, values.IsLetter)
 }
 
 // assignPorts gives a column named only "Port" to the address before it, where that is certain.
@@ -228,9 +227,9 @@ func (t *pastedTable) alignedRow(line string, hasAddress bool) (p Part, n int) {
 	var words []string
 	for _, at := range nonSpace().FindAllStringIndex(rest, -1) {
 		word, n := line[at[0]:at[1]], len(words)
-		if n > 0 && scan.HasWord("M G T", word) && values.ScaledNumber().MatchString(words[n-1]) {
+		if n > 0 && values.HasWord("M G T", word) && values.ScaledNumber().MatchString(words[n-1]) {
 			words[n-1] += " " + word
-		} else if !scan.ForwardArrow().MatchString(word) {
+		} else if !values.ForwardArrow().MatchString(word) {
 			words = append(words, word)
 		}
 	}
@@ -275,7 +274,7 @@ func (t *pastedTable) rowOf(cells []string, line string) Part {
 	v := &Record{Text: line, Table: true, Fields: make([]Field, 0, len(cells))}
 	for i, cell := range cells {
 		m := NewField(cmp.Or(t.Headers[i], strconv.Itoa(i+1)), cell, t.fields[i])
-		if arrow := strings.TrimSpace(cell); arrow != "" && scan.LengthOfArrow(arrow) == len(arrow) {
+		if arrow := strings.TrimSpace(cell); arrow != "" && values.LengthOfArrow(arrow) == len(arrow) {
 			m.Value, m.Kind = arrow, field.Direction
 		}
 		v.Add(m)

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/net/html"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 var (
@@ -45,19 +45,19 @@ func textOfHTML(source string) (_ string, links []string) {
 			out.WriteString(t.Data)
 			pending, fresh = false, false
 		case kind == html.CommentToken, kind == html.DoctypeToken:
-		case scan.HasWord("script style", t.Data):
+		case values.HasWord("script style", t.Data):
 			hidden = kind == html.StartTagToken
-		case scan.HasWord("td th", t.Data) && opens:
+		case values.HasWord("td th", t.Data) && opens:
 			row.beginCell(t.Attr)
 			pending, fresh = false, true
-		case scan.HasWord("tr table", t.Data):
+		case values.HasWord("tr table", t.Data):
 			if hadCells := row.end(t.Data == "table"); hadCells || !fresh {
 				out.WriteByte('\n')
 			}
 			pending, fresh = false, true
-		case scan.HasWord("s del strike", t.Data):
+		case values.HasWord("s del strike", t.Data):
 			struck = kind == html.StartTagToken
-		case scan.HasWord("br p div li dt pre hr blockquote title h1 h2 h3 h4 h5 h6", t.Data):
+		case values.HasWord("br p div li dt pre hr blockquote title h1 h2 h3 h4 h5 h6", t.Data):
 			if pending = true; t.Data == "pre" {
 				pre = opens
 			}

@@ -11,7 +11,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -137,7 +136,7 @@ func (s *Splitter) flatten(dec *jsontext.Decoder, path string, depth int) (share
 		for dec.PeekKind() == '"' {
 			key, _ := dec.ReadToken()
 			name := key.String()
-			if path != "" && !scan.HasWord("_source fields hits.hits._source hits.hits.fields", path) {
+			if path != "" && !values.HasWord("_source fields hits.hits._source hits.hits.fields", path) {
 				name = path + "." + name
 			}
 			own, inner := s.flatten(dec, name[:min(len(name), maxName)], depth+1)

@@ -19,7 +19,6 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 )
@@ -76,7 +75,7 @@ func decodeMail(text string, into *Text) (string, *values.Problem) {
 		at = softBreak().FindStringIndex(decoded)
 	}
 	if at != nil {
-		return "", &values.Problem{Line: strings.Count(decoded[:at[0]], "\n") + 1, Text: scan.Shorten(decoded[at[0] : at[1]-2]),
+		return "", &values.Problem{Line: strings.Count(decoded[:at[0]], "\n") + 1, Text: values.Shorten(decoded[at[0] : at[1]-2]),
 			Cause: values.MailEncoding}
 	} else if end < len(text) {
 		decoded = strings.TrimSuffix(decoded, "\n") + "\n" + text[end:]
@@ -184,7 +183,7 @@ func showHead(header textproto.MIMEHeader, names []string) (string, *values.Prob
 			return "", values.NewProblem(values.MailEncoding, name+": "+raw)
 		}
 		// A form such as "Source: 198.51.100.77" may follow the head without an empty line.
-		if name != "Subject" && (field.Named(name) == field.Other || scan.HasWord("From To Date", name)) {
+		if name != "Subject" && (field.Named(name) == field.Other || values.HasWord("From To Date", name)) {
 			name = "X-" + name
 		}
 		out.WriteString(name + ": " + cmp.Or(strings.Join(strings.Fields(value), " "), "-") + "\n")
@@ -266,7 +265,7 @@ func decodeBody(transfer, charset, body string) (content []byte, after string, e
 	default:
 		err = errors.New("unknown transfer encoding")
 	}
-	if err != nil || charset == "" || scan.HasWord("utf-8 utf8 us-ascii utf-16", strings.ToLower(charset)) {
+	if err != nil || charset == "" || values.HasWord("utf-8 utf8 us-ascii utf-16", strings.ToLower(charset)) {
 		return content, after, err
 	}
 	in, err := words.CharsetReader(charset, strings.NewReader(string(content)))

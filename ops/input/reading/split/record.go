@@ -10,7 +10,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -60,7 +59,7 @@ func KeyOf(name string) string {
 // NewField returns a field with a name that is safe in a mapping and in a shell.
 func NewField(name, value string, f field.Kind) Field {
 	name = strings.Map(func(r rune) rune {
-		if scan.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune(".-@+", r) {
+		if values.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune(".-@+", r) {
 			return r
 		}
 		return '_'
@@ -153,7 +152,7 @@ func Pairs(line string, names field.Names) *Record {
 }
 
 func isNameByte(c byte) bool {
-	return scan.IsAlphanumeric(c) || c == '_' || c == '.' || c == '-' || c == '@'
+	return values.IsAlphanumeric(c) || c == '_' || c == '.' || c == '-' || c == '@'
 }
 
 // nextName returns the start and the end of the first name of a value from i on, or the end of the
@@ -167,7 +166,7 @@ func nextName(line string, i int, afterSpace bool) (from, sign int) {
 		if isNameByte(line[i]) {
 			continue
 		}
-		if rest := line[i:]; from < i && !scan.IsDigit(line[from]) && (from == 0 || strings.IndexByte(separators, line[from-1]) >= 0) &&
+		if rest := line[i:]; from < i && !values.IsDigit(line[from]) && (from == 0 || strings.IndexByte(separators, line[from-1]) >= 0) &&
 			(rest[0] == '=' && !strings.HasPrefix(rest, "=>") || !afterSpace && strings.HasPrefix(rest, `:"`)) {
 			return from, i
 		} else if rest[0] == '"' && !afterSpace {
@@ -188,7 +187,7 @@ func endOfValue(line string, start int) int {
 		case quoted && c == line[start] && i > start:
 			return i + 1
 		case quoted:
-		case c == ' ', c == '\t', c == ';', c == '|', c == ',' && (i+1 == len(line) || !scan.IsDigit(line[i+1])),
+		case c == ' ', c == '\t', c == ';', c == '|', c == ',' && (i+1 == len(line) || !values.IsDigit(line[i+1])),
 			(c == ']' || c == ')') && !strings.ContainsAny(line[start:min(i, start+maxName)], "[("):
 			return i
 		}
@@ -228,7 +227,7 @@ func Positions(line string) *Record {
 			}
 		}
 		_, rest, _ = values.FindStamps(rest)
-		for from, to := range scan.TokensOf(rest) {
+		for from, to := range values.TokensOf(rest) {
 			if word := line[from:to]; !strings.Contains(`()"`, word) {
 				cells = append(cells, cmp.Or(withPort[from], word))
 			}

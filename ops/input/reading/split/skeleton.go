@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/input/reading/scan"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // Skeleton is a line without its numbers and addresses. Lines with the same Key differ only in
@@ -45,7 +45,7 @@ func (s *Skeleton) Read(line string, withoutQuotations bool) bool {
 	}
 	for i, searched := 0, 0; i < len(line); i = max(i+1, done) {
 		c := line[i]
-		if isInAddress[c] && i >= searched && !scan.IsWordBefore(line, i) {
+		if isInAddress[c] && i >= searched && !values.IsWordBefore(line, i) {
 			var addr netip.Addr
 			var end int
 			if addr, end, searched = addressAt(line, i); addr.IsValid() && len(s.addresses) < mostAddresses {
@@ -55,9 +55,9 @@ func (s *Skeleton) Read(line string, withoutQuotations bool) bool {
 			}
 		}
 		switch {
-		case scan.IsDigit(c) && (!scan.IsWordBefore(line, i) || line[i-1] == 'T'): // not in a name, such as c6a2
+		case values.IsDigit(c) && (!values.IsWordBefore(line, i) || line[i-1] == 'T'): // not in a name, such as c6a2
 			end := i + 1
-			for end < len(line) && scan.IsDigit(line[end]) {
+			for end < len(line) && values.IsDigit(line[end]) {
 				end++
 			}
 			if end-i < longNumber {
@@ -145,7 +145,7 @@ func mayContainAddress(text string) bool {
 // mayBeginAddress is true for "198.51.100.7", "[::1]" and "fe80::1", and false for "DELETE /".
 func mayBeginAddress(text string) bool {
 	rest := strings.TrimLeft(text, "abcdefABCDEF")
-	return rest != "" && (scan.IsDigit(rest[0]) || rest[0] == ':' || rest[0] == '[')
+	return rest != "" && (values.IsDigit(rest[0]) || rest[0] == ':' || rest[0] == '[')
 }
 
 // Place is where a text lies in every line of a skeleton.

@@ -14,8 +14,6 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/rownote"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -118,7 +116,7 @@ func (s *Splitter) next(lines []string) (p Part, n int) {
 	} else if p, n := s.JSON(lines); n > 0 {
 		return p, n
 	}
-	if scan.ContainsFold(line, `"xarf_`, `"classification`, `"note"`) && memberOfFormat().MatchString(line) || s.opensObjectOfEnd(line) {
+	if values.ContainsFold(line, `"xarf_`, `"classification`, `"note"`) && memberOfFormat().MatchString(line) || s.opensObjectOfEnd(line) {
 		return Part{Problem: values.NewProblem(values.Unreadable, line)}, 1
 	}
 	found, _ := values.FindAddresses(line)
@@ -158,7 +156,7 @@ func lineByItself(whole string) (p Part, ok bool) {
 	case strings.HasPrefix(whole, correction.FilePrefix):
 	case strings.HasPrefix(line, correction.Prefix):
 		p.Shape = Correction
-	case rownote.IsUndatedNote(line):
+	case values.IsUndatedNote(line):
 		p.Shape = UndatedNote
 	default:
 		return p, line[0] == '#' && zeekDirective().MatchString(line)
@@ -176,7 +174,7 @@ func (s *Splitter) OutsideTable(row Part) Part {
 
 // loose is next for a line outside a table.
 func (s *Splitter) loose(line string, hasAddress bool, next []string) (p Part, n int) {
-	if item := listNumber().ReplaceAllString(line, ""); !scan.IsDigit(line[0]) || !strings.HasPrefix(values.MarkMonths(item), "\x01") {
+	if item := listNumber().ReplaceAllString(line, ""); !values.IsDigit(line[0]) || !strings.HasPrefix(values.MarkMonths(item), "\x01") {
 		line = item // but not "21. April"
 	}
 	if whole, n := unwrap(line, next); n > 1 {
@@ -229,7 +227,7 @@ func unwrap(line string, next []string) (whole string, n int) {
 		}
 		for word := range strings.SplitSeq(own, " ") {
 			// Netfilter has these names for both the packet and its content.
-			if name, _, ok := strings.Cut(word, "="); ok && !scan.HasWord("LEN ID", name) && names[name] {
+			if name, _, ok := strings.Cut(word, "="); ok && !values.HasWord("LEN ID", name) && names[name] {
 				return line, n
 			}
 		}
@@ -247,13 +245,13 @@ var kibanaLine = lazy.Regexp(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
 // pair returns the name and the value of a line that has one of each, or nil.
 func (s *Splitter) pair(line string) *Pair {
 	const longest = 4 << 10
-	if len(line) > longest || line == "" || scan.IsDigit(line[0]) || !scan.ContainsFold(line, ":", "=", ".", "@", "\t", "  ") {
+	if len(line) > longest || line == "" || values.IsDigit(line[0]) || !values.ContainsFold(line, ":", "=", ".", "@", "\t", "  ") {
 		return nil
 	} else if kibanaLine().MatchString(line) {
 		line = strings.Replace(line, " ", ": ", 1)
 	}
 	m := pairLine().FindStringSubmatch(line)
-	if m == nil || scan.IsDigit(m[1][len(m[1])-1]) && scan.IsDigit(m[2][0]) && line == m[1]+":"+m[2] { // the colon of a time
+	if m == nil || values.IsDigit(m[1][len(m[1])-1]) && values.IsDigit(m[2][0]) && line == m[1]+":"+m[2] { // the colon of a time
 		return nil
 	}
 	return &Pair{NewField(m[1], strings.TrimRight(m[2], ",;"), s.Names.Kind(m[1])), m[1], strings.HasPrefix(line[len(m[1]):], ": ")}

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 )
@@ -118,10 +117,10 @@ func Decode(pasted string) (*Text, error) {
 	for i, line := range lines {
 		if name, ok := strings.CutPrefix(line, correction.FilePrefix); ok {
 			t.File = name
-		} else if n, ok := strings.CutPrefix(strings.TrimSpace(line), correction.SkipPrefix); ok && 0 < scan.Number(n) && scan.Number(n) <= i {
-			t.Remarks.ReadTitle(lines[scan.Number(n)-1])
-			t.Remarks.Skip(scan.Number(n))
-			lines[scan.Number(n)-1] = ""
+		} else if n, ok := strings.CutPrefix(strings.TrimSpace(line), correction.SkipPrefix); ok && 0 < values.Number(n) && values.Number(n) <= i {
+			t.Remarks.ReadTitle(lines[values.Number(n)-1])
+			t.Remarks.Skip(values.Number(n))
+			lines[values.Number(n)-1] = ""
 		} else if text, ok := strings.CutPrefix(strings.TrimSpace(line), correction.MapPrefix); ok {
 			t.Mappings = append(t.Mappings, MappingLine{i + 1, text})
 		} else if choice := correction.ForwardedIn(line); choice != "" {

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // xmlStart matches a start tag, perhaps after the dash with which viewers fold an element.
@@ -125,7 +125,7 @@ func (s *Splitter) nameOfElement(e xml.StartElement, path string, depth int) (na
 	if len(e.Attr) == 1 && strings.EqualFold(e.Attr[0].Name.Local, "name") && e.Name.Local != "Provider" {
 		return join(path, e.Attr[0].Value), nil
 	}
-	if name = join(path, e.Name.Local); scan.HasWord(xmlWrappers, e.Name.Local) || depth == 0 && s.Names.Kind(name) == field.Other {
+	if name = join(path, e.Name.Local); values.HasWord(xmlWrappers, e.Name.Local) || depth == 0 && s.Names.Kind(name) == field.Other {
 		name = path
 	}
 	for _, a := range e.Attr {

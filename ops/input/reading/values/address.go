@@ -8,7 +8,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // End is one end of a connection. Its address is invalid if the text withholds it, as in "*:22" or
@@ -62,20 +61,20 @@ func FindAddresses(text string) (list []Mention, rest string) {
 			m.From, m.To, m.Glued, word = m.From+len(label)+1, m.To+len(label)+1, true, tail
 		}
 		if strings.Count(word, ":") > 4 && hardware().MatchString(strings.TrimRight(word, ".:")) {
-			scan.Blank(left, to-len(word), to)
+			Blank(left, to-len(word), to)
 			continue
 		} else if !ok {
 			continue
 		}
 		m.From, m.To = m.From+from, m.To+from
 		if isVersion(text, m) {
-			scan.Blank(left, m.From, m.To)
+			Blank(left, m.From, m.To)
 			continue
 		}
 		m.Glued = m.Glued || m.From > 1 && strings.Contains("/@", text[m.From-1:m.From]) && text[m.From-2] != ' '
 		m.readSuffix(text)
 		list, done = append(list, m), m.To
-		scan.Blank(left, m.From, m.To)
+		Blank(left, m.From, m.To)
 	}
 	return list, string(left)
 }
@@ -97,7 +96,7 @@ func MayBeAddress(text string) bool {
 
 // nextRun returns the next word from i on that has only the characters of addresses and ports.
 func nextRun(text string, i int) (from, to int) {
-	opens := func(c byte) bool { return scan.IsAlphanumeric(c) || c == '_' || c == '*' }
+	opens := func(c byte) bool { return IsAlphanumeric(c) || c == '_' || c == '*' }
 	for from = i; from < len(text) && !opens(text[from]) && !strings.HasPrefix(text[from:], "::"); {
 		from++
 	}
@@ -116,7 +115,7 @@ func isVersion(text string, m Mention) bool {
 
 // readSuffix reads a port that follows an address in other ways than after a colon or a dot.
 func (m *Mention) readSuffix(text string) {
-	after := text[m.To:min(m.To+scan.MaxQuoted, len(text))]
+	after := text[m.To:min(m.To+MaxQuoted, len(text))]
 	if m.Port != 0 || !strings.ContainsAny(after[:min(len(after), 2)], "]#([/-") {
 		return
 	}
@@ -130,7 +129,7 @@ func (m *Mention) readSuffix(text string) {
 		m.Port = Services[p[1]]
 	} else if p != nil && !strings.HasSuffix(text[:m.From], "//") {
 		m.service = Services[p[1]]
-	} else if len(after) > 1 && after[0] == '-' && scan.IsDigit(after[1]) { // a range of addresses
+	} else if len(after) > 1 && after[0] == '-' && IsDigit(after[1]) { // a range of addresses
 		_, m.To = nextRun(text, m.To)
 		m.Broken = true
 	}
@@ -147,7 +146,7 @@ func ParseRun(word string) (m Mention, ok bool) {
 	if !strings.HasSuffix(word, "::") {
 		word = strings.TrimRight(word, ".:")
 	}
-	if m.To = len(word); scan.HasPrefixFold(word, "::ffff:") && strings.Contains(word, ".") {
+	if m.To = len(word); HasPrefixFold(word, "::ffff:") && strings.Contains(word, ".") {
 		word = word[len("::ffff:"):]
 	}
 	if addr, err := netip.ParseAddr(word); err == nil && addr.Is4() {
@@ -159,7 +158,7 @@ func ParseRun(word string) (m Mention, ok bool) {
 		}
 		addr, err := netip.ParseAddr(p[1])
 		m.Addr, m.Broken = addr, err != nil && !strings.ContainsAny(p[1], "xX*")
-		if p[3] != "" && scan.IsDigit(p[3][0]) {
+		if p[3] != "" && IsDigit(p[3][0]) {
 			m.SetPort(p[3])
 		} else {
 			m.Port = Services[strings.ToLower(p[3])]
@@ -181,7 +180,7 @@ func ParseRun(word string) (m Mention, ok bool) {
 	}
 	addr, err := netip.ParseAddr(host)
 	m.Addr, m.Broken = addr.Unmap().WithZone(""), err != nil
-	if port != "" && scan.IsDigit(port[0]) {
+	if port != "" && IsDigit(port[0]) {
 		m.SetPort(port)
 	} else {
 		m.Port = Services[port]
@@ -190,14 +189,14 @@ func ParseRun(word string) (m Mention, ok bool) {
 }
 
 // IsNetwork reports whether the number after the slash can be the length of a network.
-func (m *Mention) IsNetwork() bool { return m.Slash != "" && scan.Number(m.Slash) < m.Addr.BitLen() }
+func (m *Mention) IsNetwork() bool { return m.Slash != "" && Number(m.Slash) < m.Addr.BitLen() }
 
 // SettleSlashes decides for a line whether numbers after slashes are ports, as Cisco writes them.
 func SettleSlashes(list []Mention) {
 	ports := false
 	for _, m := range list {
 		// Where a line has both ends in this form, an interface before one shows whose log it is.
-		ports = ports || m.Slash != "" && (scan.Number(m.Slash) > m.Addr.BitLen() || m.Glued && len(list) > 1)
+		ports = ports || m.Slash != "" && (Number(m.Slash) > m.Addr.BitLen() || m.Glued && len(list) > 1)
 	}
 	for i := range list {
 		if m := &list[i]; m.Slash != "" && ports {
@@ -239,7 +238,7 @@ func Protocol(text string) string {
 
 // IsProtocol reports whether a word names a protocol above IP.
 func IsProtocol(word string) bool {
-	return scan.HasWord("TCP UDP ICMP ICMP6 ICMPV6 IPV6-ICMP SCTP GRE ESP AH QUIC", strings.ToUpper(word))
+	return HasWord("TCP UDP ICMP ICMP6 ICMPV6 IPV6-ICMP SCTP GRE ESP AH QUIC", strings.ToUpper(word))
 }
 
 // maxSampled limits the result of SampledServers. Zeek samples five.

@@ -3,8 +3,6 @@ package values
 import (
 	"slices"
 	"time"
-
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // StampCache spares the lines of a log the work of reading the same day, hour and zone again. A nil
@@ -29,7 +27,7 @@ func (c *StampCache) In(text string) ([]Stamp, *Problem) {
 // read returns what parse does. tag keeps the results of different functions apart.
 func (c *StampCache) read(tag byte, text string, parse func(string) ([]Stamp, *Problem)) ([]Stamp, *Problem) {
 	const mostHours = 1024
-	if c == nil || len(text) > scan.MaxQuoted {
+	if c == nil || len(text) > MaxQuoted {
 		return parse(text)
 	}
 	c.key = append(append(c.key[:0], tag), text...)
@@ -75,7 +73,7 @@ func sameTimes(a, b []Stamp) bool {
 // value.
 func cutMinutes(text []byte) time.Duration {
 	isSixtieth := func(i int) bool {
-		return text[i] == ':' && '0' <= text[i+1] && text[i+1] <= '5' && scan.IsDigit(text[i+2])
+		return text[i] == ':' && '0' <= text[i+1] && text[i+1] <= '5' && IsDigit(text[i+2])
 	}
 	take := func(i int) time.Duration {
 		digit := time.Duration(text[i] - '0')
@@ -88,7 +86,7 @@ func cutMinutes(text []byte) time.Duration {
 		}
 		since := (10*take(i+1)+take(i+2))*time.Minute + (10*take(i+4)+take(i+5))*time.Second
 		if i += len(":mm:ss"); i < len(text) && text[i] == '.' {
-			for unit := time.Second / 10; unit > 0 && i+1 < len(text) && scan.IsDigit(text[i+1]); unit /= 10 {
+			for unit := time.Second / 10; unit > 0 && i+1 < len(text) && IsDigit(text[i+1]); unit /= 10 {
 				i++
 				since += unit * take(i)
 			}

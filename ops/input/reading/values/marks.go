@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // Marks is what a text says about the handling of its content.
@@ -97,7 +96,7 @@ func (m *Marks) ReadRecord(raw []byte) {
 		text := jsonEscapes.Replace(string(part))
 		m.Label = hotline.StrictestTLP(m.Label, Label(text))
 		if from+len(part) < len(raw) { // The end of a known colour may be cut off.
-			text = strings.TrimRightFunc(text, func(r rune) bool { return scan.IsLetter(r) || r == utf8.RuneError })
+			text = strings.TrimRightFunc(text, func(r rune) bool { return IsLetter(r) || r == utf8.RuneError })
 		}
 		m.readUnknownLabel(text)
 	}
@@ -109,7 +108,7 @@ func (m *Marks) readUnknownLabel(text string) {
 	}
 	for _, at := range anyLabel().FindAllStringSubmatchIndex(text, -1) {
 		if label := text[at[2]:at[3]]; Label(label) == 0 {
-			m.UnknownLabel = cmp.Or(m.UnknownLabel, scan.Shorten(label))
+			m.UnknownLabel = cmp.Or(m.UnknownLabel, Shorten(label))
 		}
 	}
 	if found := numberLabel().FindStringSubmatch(text); found != nil {
@@ -146,7 +145,7 @@ func (m *Marks) ReadTitle(text string) {
 
 // StatusOfTitle returns the status that a title gives to what follows it, or "".
 func StatusOfTitle(text string) string {
-	if !scan.ContainsFold(text, "exercise", "retracted", "test") {
+	if !ContainsFold(text, "exercise", "retracted", "test") {
 		return ""
 	}
 	if s := statusInText().FindStringSubmatch(text); s != nil {
@@ -158,7 +157,7 @@ func StatusOfTitle(text string) string {
 // ReadLabel adds the value of a field that holds a label, with or without "TLP:".
 func (m *Marks) ReadLabel(value string) {
 	if value != "" {
-		if !scan.HasPrefixFold(value, "tlp") {
+		if !HasPrefixFold(value, "tlp") {
 			value = "TLP:" + value
 		}
 		m.ReadLabels(value)

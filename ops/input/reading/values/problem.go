@@ -7,8 +7,6 @@ package values
 
 import (
 	"fmt"
-
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // Guess is a set of things about a row that its line does not state.
@@ -74,7 +72,7 @@ func (p *Problem) Error() string {
 
 // NewProblem returns a problem that quotes a text, and has no line yet.
 func NewProblem(cause Cause, text string) *Problem {
-	return &Problem{Text: scan.Shorten(text), Cause: cause}
+	return &Problem{Text: Shorten(text), Cause: cause}
 }
 
 // CorrectionPrefix begins each line with which a person settles a problem.

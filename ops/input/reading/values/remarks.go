@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // Remarks is what a person should know about a text besides its rows. Each step adds its own.
@@ -103,7 +101,7 @@ const maxNamed = 24
 
 // AddName adds a name to a list of remarks, once.
 func AddName(list *[]string, name string) {
-	switch name = scan.Shorten(name); {
+	switch name = Shorten(name); {
 	case name == "" || len(*list) > maxNamed || slices.Contains(*list, name):
 	case len(*list) == maxNamed:
 		*list = append(*list, "…")

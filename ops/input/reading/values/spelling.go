@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // This file rewrites the loose spellings of offsets and of the halves of the day, and ports with
@@ -30,12 +29,12 @@ func WithPlainTimes(text string) string {
 	}
 	// Each match of a pattern holds one of its signs.
 	replace := func(p lazy.Pattern, signs string, with func(m []string) string) {
-		if scan.ContainsFold(text, strings.Split(signs, " ")...) {
+		if ContainsFold(text, strings.Split(signs, " ")...) {
 			text = p().ReplaceAllStringFunc(text, func(s string) string { return with(p().FindStringSubmatch(s)) })
 		}
 	}
 	replace(halfBefore, "午 上 晨 오", func(m []string) string {
-		switch hour := cmp.Or(scan.Number(m[2]), 12); {
+		switch hour := cmp.Or(Number(m[2]), 12); {
 		case hour > 12:
 			return " " + m[2] + m[3]
 		case m[1] != "", hour == 12 && strings.Contains(m[0], "晚上"):
@@ -72,9 +71,9 @@ func plainOffset(m []string) string {
 	if after != "" && after[0] != ' ' {
 		return m[0] // an address, a date or a time
 	}
-	if clock != "" && sign == "-" && !scan.HasWord("- −", strings.TrimLeft(joint, " ")) && !strings.Contains(joint, "minus") {
+	if clock != "" && sign == "-" && !HasWord("- −", strings.TrimLeft(joint, " ")) && !strings.Contains(joint, "minus") {
 		switch unit := strings.ToLower(strings.TrimSpace(after)); {
-		case minutes != "" && seconds == "", scan.HasWord(CountUnits, unit):
+		case minutes != "" && seconds == "", HasWord(CountUnits, unit):
 			return m[0]
 		case minutes == "" && strings.HasSuffix(joint, " "):
 			return clock + name + " - " + hours + after // ZoneAtStart doubts this form
@@ -112,7 +111,7 @@ func WithWholePorts(line string) (_ string, wrong *Problem) {
 		port, after := rest[m[4]:m[7]], strings.ToLower(rest[m[8]:m[9]])
 		_, isPort := Port(port)
 		switch {
-		case !isPort, after != "" && (after[0] != ' ' || scan.HasWord(CountUnits+" "+OtherUnits, after[1:])):
+		case !isPort, after != "" && (after[0] != ' ' || HasWord(CountUnits+" "+OtherUnits, after[1:])):
 		case kibana, rest[m[2]] == '\t', rest[m[6]] == '0':
 			whole.WriteString(line[done : from+m[5]])
 			done = from + m[6]

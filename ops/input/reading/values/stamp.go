@@ -9,7 +9,6 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // Date is a day as a text gives it. The year is 0 if it has none, and the month if there is no day.
@@ -163,12 +162,12 @@ func FindStamps(text string) (list []Stamp, rest string, wrong *Problem) {
 		colon := strings.IndexByte(text[next:], ':')
 		if colon < 0 {
 			break
-		} else if colon += next; colon == next || !scan.IsDigit(text[colon-1]) {
+		} else if colon += next; colon == next || !IsDigit(text[colon-1]) {
 			next = colon + 1
 			continue
 		}
 		const longestClock = 32
-		if next = max(next, colon-2); !scan.IsDigit(text[next]) {
+		if next = max(next, colon-2); !IsDigit(text[next]) {
 			next++
 		}
 		m := clockPattern().FindStringSubmatchIndex(text[next:min(next+longestClock, len(text))])
@@ -188,7 +187,7 @@ func FindStamps(text string) (list []Stamp, rest string, wrong *Problem) {
 		// In "2026:03:31:07" the time starts after the first colon of the match.
 		if next = m[3] + 1; s.HasClock {
 			list, done, next = append(list, s), s.To, s.To
-			scan.Blank(left, s.From, s.To)
+			Blank(left, s.From, s.To)
 		}
 	}
 	if !slices.ContainsFunc(list, func(s Stamp) bool { return s.Month != 0 }) {
@@ -201,7 +200,7 @@ func FindStamps(text string) (list []Stamp, rest string, wrong *Problem) {
 				return nil, text, NewProblem(Unreadable, d.Text)
 			}
 			list = append(list, Stamp{Date: d, From: m[0], To: m[1]})
-			scan.Blank(left, m[0], m[1])
+			Blank(left, m[0], m[1])
 		}
 		slices.SortFunc(list, func(a, b Stamp) int { return a.From - b.From })
 	}
@@ -210,9 +209,9 @@ func FindStamps(text string) (list []Stamp, rest string, wrong *Problem) {
 
 // isPartOfName reports whether a piece of a text belongs to a version, a path or a file's name.
 func isPartOfName(text string, from, to int) bool {
-	return scan.IsWordBefore(text, from) || scan.IsWordAt(text, to) ||
-		from > 1 && strings.Contains("._@/-", text[from-1:from]) && scan.IsWordBefore(text, from-1) && !scan.IsDigit(text[from-2]) ||
-		to < len(text) && strings.Contains("._-", text[to:to+1]) && scan.IsWordAt(text, to+1)
+	return IsWordBefore(text, from) || IsWordAt(text, to) ||
+		from > 1 && strings.Contains("._@/-", text[from-1:from]) && IsWordBefore(text, from-1) && !IsDigit(text[from-2]) ||
+		to < len(text) && strings.Contains("._-", text[to:to+1]) && IsWordAt(text, to+1)
 }
 
 // readStamp reads a match of clockPattern with the date before it, which starts at or after done,
@@ -235,8 +234,8 @@ func readStamp(text string, done int, m []int) (s Stamp, wrong *Problem) {
 			// Only Suricata and Snort write this form, and they put the month first.
 			s.Month, s.Day, s.Either = s.Day, s.Month, false
 		}
-	} else if before := strings.TrimSuffix(text[start:m[0]], ":"); scan.IsWordBefore(text, m[0]) ||
-		before != "" && scan.IsDigit(before[len(before)-1]) || notATime().MatchString(text[start:m[0]]) {
+	} else if before := strings.TrimSuffix(text[start:m[0]], ":"); IsWordBefore(text, m[0]) ||
+		before != "" && IsDigit(before[len(before)-1]) || notATime().MatchString(text[start:m[0]]) {
 		return Stamp{}, nil
 	} else if sign := strings.TrimRight(before, "+-−"); sign != before && part(3) == "" &&
 		(done == 0 || strings.TrimSpace(sign) != "") {
@@ -244,9 +243,9 @@ func readStamp(text string, done int, m []int) (s Stamp, wrong *Problem) {
 	} else if d := unknownDate().FindStringSubmatchIndex(before); d != nil && done == 0 {
 		s.From, s.Date = start+d[2], Date{Text: before[d[2]:d[3]], Unread: true}
 	}
-	hour, minute, second, half := scan.Number(part(1)), scan.Number(part(2)), scan.Number(part(3)), strings.ToLower(part(5))
+	hour, minute, second, half := Number(part(1)), Number(part(2)), Number(part(3)), strings.ToLower(part(5))
 	if after := strings.TrimPrefix(text[m[1]:], ":"); hour > 23 || minute > 59 || second > 59 ||
-		half != "" && (hour == 0 || hour > 12) || after != "" && scan.IsDigit(after[0]) {
+		half != "" && (hour == 0 || hour > 12) || after != "" && IsDigit(after[0]) {
 		if s.Month != 0 || m[0] == 0 {
 			return s, NewProblem(Unreadable, text[s.From:s.To])
 		}
@@ -261,10 +260,10 @@ func readStamp(text string, done int, m []int) (s Stamp, wrong *Problem) {
 		return s, wrong
 	}
 	if y := yearAfter().FindStringSubmatchIndex(text[s.To:]); y != nil && s.Month != 0 && s.Year == 0 {
-		s.Year, s.To = scan.Number(text[s.To+y[2]:s.To+y[3]]), s.To+y[3]
+		s.Year, s.To = Number(text[s.To+y[2]:s.To+y[3]]), s.To+y[3]
 		// The zone stays outside the stamp, because mappings count it as a word of its own.
 		z := ZoneAtStart(strings.TrimLeft(text[s.To:], " "))
-		if s.Zone.Text == "" && z.At != nil && (len(z.Text) > len("-12") || scan.IsLetter(rune(z.Text[0]))) {
+		if s.Zone.Text == "" && z.At != nil && (len(z.Text) > len("-12") || IsLetter(rune(z.Text[0]))) {
 			s.Zone = z
 		}
 	}
@@ -284,7 +283,7 @@ func (s *Stamp) readZone(text string, iso bool) *Problem {
 		return nil
 	}
 	if z.Text[0] == '-' && !iso && !bracket {
-		if len(after) > 1 && strings.Contains(":-/.", after[:1]) && scan.IsDigit(after[1]) {
+		if len(after) > 1 && strings.Contains(":-/.", after[:1]) && IsDigit(after[1]) {
 			return nil // The end has seconds or a date.
 		}
 		if strings.Contains(z.Text, ":") && !s.hasSeconds {
@@ -314,14 +313,14 @@ func (s *Stamp) readZone(text string, iso bool) *Problem {
 
 // fraction reads the digits after a decimal sign as parts of a second.
 func fraction(digits string) time.Duration {
-	return time.Duration(scan.Number((strings.Trim(digits, ".,") + "000000000")[:9]))
+	return time.Duration(Number((strings.Trim(digits, ".,") + "000000000")[:9]))
 }
 
 // ParseDate reads a match of the patterns for dates, and reports whether the calendar has that day.
 func ParseDate(text string) (d Date, ok bool) {
 	d.Text = text
 	parts := append(dateParts().FindAllString(text, 3), "", "")
-	a, b, c := scan.Number(parts[0]), scan.Number(parts[1]), scan.Number(parts[2])
+	a, b, c := Number(parts[0]), Number(parts[1]), Number(parts[2])
 	if len(parts[2]) == 2 && len(parts[0]) <= 2 {
 		c += 2000
 	}
@@ -355,7 +354,7 @@ func UnixStamp(text string) (Stamp, bool) {
 	if m == nil {
 		return Stamp{}, false
 	}
-	return stampOf(time.Unix(int64(scan.Number(m[1])), int64(fraction(m[2]+m[3])))), true
+	return stampOf(time.Unix(int64(Number(m[1])), int64(fraction(m[2]+m[3])))), true
 }
 
 // dayLike is for text whose months are marked.
@@ -369,7 +368,7 @@ func UnreadDayIn(rest string) string {
 	}
 	for _, m := range dayLike().FindAllStringSubmatchIndex(MarkMonths(rest), maxStamps) {
 		// In lower case, "may" and "mar" are other words.
-		if day := rest[m[2]:m[3]]; day != strings.ToLower(day) || !strings.ContainsFunc(day, scan.IsLetter) {
+		if day := rest[m[2]:m[3]]; day != strings.ToLower(day) || !strings.ContainsFunc(day, IsLetter) {
 			return strings.TrimSpace(day)
 		}
 	}
@@ -390,7 +389,7 @@ func Years(rest string) iter.Seq2[int, string] {
 		}
 		for _, m := range yearLike().FindAllStringSubmatchIndex(rest, maxStamps) {
 			before := rest[max(m[2]-len("year="), 0):m[2]]
-			isPart := m[4] >= 0 || nameBefore().MatchString(before) && !scan.HasPrefixFold(before, "year")
+			isPart := m[4] >= 0 || nameBefore().MatchString(before) && !HasPrefixFold(before, "year")
 			if !isPart && !yield(m[2], rest[m[2]:m[3]]) {
 				return
 			}

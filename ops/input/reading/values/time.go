@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // machineLayouts are the forms that sensors have written, with and without an offset from UTC.
@@ -51,7 +50,7 @@ func IsInRange(at time.Time) bool { return at.UnixMilli() > 0 && at.UTC().Year()
 // unless it is zero, is the date of the report; it tells day from month in 03/04/2026.
 func CellTime(text string, fallback *time.Location, near time.Time) (time.Time, Guess, error) {
 	at, guess, err := MachineTime(text, fallback)
-	if err == nil || len(text) > scan.MaxQuoted {
+	if err == nil || len(text) > MaxQuoted {
 		return at, guess, err
 	}
 	stamps, wrong := StampsOfCell(text)
@@ -110,7 +109,7 @@ func StampsOfCell(text string) ([]Stamp, *Problem) {
 
 // IsTime reports whether a value is nothing but a day, a time or a period.
 func IsTime(text string) bool {
-	if len(text) < len("3:04") || len(text) > scan.MaxQuoted {
+	if len(text) < len("3:04") || len(text) > MaxQuoted {
 		return false
 	}
 	stamps, _ := StampsOfCell(text)

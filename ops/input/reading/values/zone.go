@@ -6,7 +6,6 @@ import (
 	_ "time/tzdata" // for machines without a zone database
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/reading/scan"
 )
 
 // Zone is a time zone as a text gives it. The zero value is none.
@@ -49,19 +48,19 @@ var (
 var wordsAboutTime = strings.Fields("time zone tz offset date heure horaire hora zeit uhr hrs врем пояс 时间 时区 توقيت")
 
 // IsAboutTime reports whether a text has a word for times or zones.
-func IsAboutTime(text string) bool { return scan.ContainsFold(text, wordsAboutTime...) }
+func IsAboutTime(text string) bool { return ContainsFold(text, wordsAboutTime...) }
 
 // ZoneAtStart returns the zone with which text begins, if any.
 func ZoneAtStart(text string) Zone {
-	if text = text[:min(len(text), scan.MaxQuoted)]; text == "" || scan.IsDigit(text[0]) {
+	if text = text[:min(len(text), MaxQuoted)]; text == "" || IsDigit(text[0]) {
 		return Zone{}
-	} else if m := dashAndHours().FindStringSubmatch(text); m != nil && !scan.HasWord(CountUnits, strings.ToLower(m[2])) {
+	} else if m := dashAndHours().FindStringSubmatch(text); m != nil && !HasWord(CountUnits, strings.ToLower(m[2])) {
 		return Zone{Text: m[1]}
 	} else if m := ruleSet().FindStringSubmatch(text); m != nil && !IsProtocol(m[1]) {
 		return Zone{}
 	}
 	word := zoneStart().FindString(text)
-	if word == "" || scan.IsWordAt(text, len(word)) {
+	if word == "" || IsWordAt(text, len(word)) {
 		return Zone{}
 	}
 	if strings.Contains(word, "/") {
@@ -87,7 +86,7 @@ func ZoneAtStart(text string) Zone {
 // parseOffset reads a match of offsetPattern. It returns nil for an offset that no place has.
 func parseOffset(text string) *time.Location {
 	digits := strings.ReplaceAll(strings.TrimLeft(text, "+-−"), ":", "")
-	hours, minutes := scan.Number(digits), 0
+	hours, minutes := Number(digits), 0
 	if len(digits) > 2 {
 		hours, minutes = hours/100, hours%100
 	}
@@ -111,7 +110,7 @@ func ZoneOfValue(value string) Zone {
 
 // PlaceNamed returns the zone that the time zone database names after a city, or nil.
 func PlaceNamed(city string) *time.Location {
-	if !cityName().MatchString(city) || scan.HasWord("North South West", city) {
+	if !cityName().MatchString(city) || HasWord("North South West", city) {
 		return nil
 	}
 	for _, continent := range []string{"Europe/", "Asia/", "America/", "Africa/", "Australia/"} {
@@ -122,7 +121,7 @@ func PlaceNamed(city string) *time.Location {
 	return nil
 }
 
-var cityName = scan.Anchored(`[A-Z][a-z]{2,15}(?: [A-Z][a-z]{2,15})?`)
+var cityName = Anchored(`[A-Z][a-z]{2,15}(?: [A-Z][a-z]{2,15})?`)
 
 // ZoneOfLine returns the zone that a line names apart from its time. words is the line without
 // that.
@@ -137,13 +136,13 @@ func ZoneOfLine(words string, hasClock bool) Zone {
 func ZoneInText(text string) (found Zone) {
 	const mostZones = 64
 	about, bare := IsAboutTime(text), strings.Trim(text, " #()[].:*")
-	if !about && (strings.Contains(bare, " ") || !strings.ContainsAny(bare, "+-−/") && bare == strings.ToLower(bare)) && !scan.ContainsFold(text, "utc", "gmt") {
+	if !about && (strings.Contains(bare, " ") || !strings.ContainsAny(bare, "+-−/") && bare == strings.ToLower(bare)) && !ContainsFold(text, "utc", "gmt") {
 		return found
 	}
 	for _, at := range zoneInText().FindAllStringIndex(text, mostZones) {
 		z := ZoneAtStart(text[at[0]:])
 		alone := len(bare) == len(z.Text)
-		if z.Text == "" || scan.IsWordBefore(text, at[0]) || !about && !alone && !scan.HasPrefixFold(z.Text, "utc", "gmt") {
+		if z.Text == "" || IsWordBefore(text, at[0]) || !about && !alone && !HasPrefixFold(z.Text, "utc", "gmt") {
 			continue
 		}
 		// Of "CST (UTC+8)" and "local time (UTC+3), not UTC", the offset counts.
@@ -154,7 +153,7 @@ func ZoneInText(text string) (found Zone) {
 	if !about || found.Text != "" {
 		return found
 	}
-	if m := zoneInWords().FindStringSubmatch(text); m != nil && !scan.HasPrefixFold(m[1], "local", "universal", "coordinated") {
+	if m := zoneInWords().FindStringSubmatch(text); m != nil && !HasPrefixFold(m[1], "local", "universal", "coordinated") {
 		return Zone{Text: m[1] + m[2]}
 	}
 	return found

@@ -1,6 +1,6 @@
-// Package rownote alone writes and reads the notes in signed text that say what rows have no field
+// Package values alone writes and reads the notes in signed text that say what rows have no field
 // for. Released versions wrote them, so their words are fixed. Add none: a new fact needs a field.
-package rownote
+package values
 
 import (
 	"fmt"

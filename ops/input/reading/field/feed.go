@@ -1,6 +1,6 @@
-// Package feed decides who attacks whom in the formats where the names of the fields mislead. The
+// Package field decides who attacks whom in the formats where the names of the fields mislead. The
 // decoders of sensors and the reader of pasted text both ask here, so that they cannot disagree.
-package feed
+package field
 
 import (
 	"cmp"
@@ -8,8 +8,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/scan"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -55,8 +53,8 @@ func NoticeEnds(note string, conn, named Ends) Ends {
 func EventEnds(kind, identifier string, named Ends) Ends {
 	// Shadowserver reports the attacked host as the source, and the attacker nowhere. The
 	// destination is the honeypot that got the forged query.
-	if (isType(kind, "ddos") || isType(kind, "dos")) && named.From.IsValid() && scan.ContainsFold(identifier, "victim") &&
-		(!named.To.IsValid() || scan.ContainsFold(identifier, "amplif")) {
+	if (isType(kind, "ddos") || isType(kind, "dos")) && named.From.IsValid() && values.ContainsFold(identifier, "victim") &&
+		(!named.To.IsValid() || values.ContainsFold(identifier, "amplif")) {
 		return Ends{To: named.From}
 	}
 	return named
@@ -81,7 +79,7 @@ func StatusOfTag(tag string) string {
 		return "FALSE-POSITIVE"
 	case !values.IsExerciseTag(tag):
 		return ""
-	case scan.ContainsFold(tag, "exercise"):
+	case values.ContainsFold(tag, "exercise"):
 		return "EXERCISE"
 	}
 	return "TEST"
@@ -106,12 +104,12 @@ type AlertPacket struct {
 
 // IsAnswer reports whether the packet answers one in the other direction.
 func (p AlertPacket) IsAnswer(protocol string, e Ends) bool {
-	var read field.Packet
+	var read Packet
 	if p.Flags != "" {
-		read.Set(field.TCPFlags, p.Flags)
+		read.Set(TCPFlags, p.Flags)
 	}
 	if p.ICMPType != "" {
-		read.Set(field.ICMPType, p.ICMPType)
+		read.Set(ICMPType, p.ICMPType)
 	}
 	if p.Alert {
 		SetAlert(&read, p.Direction, p.Client, e)
@@ -125,7 +123,7 @@ func (p AlertPacket) IsAnswer(protocol string, e Ends) bool {
 
 // SetAlert notes which end sent the packet of an alert of Suricata. Older versions write no
 // direction, and still older ones no client of the flow.
-func SetAlert(p *field.Packet, direction, client string, e Ends) {
+func SetAlert(p *Packet, direction, client string, e Ends) {
 	if direction != "" {
 		p.Answer = direction == "to_client"
 	} else if addr, ok := values.Address(client); ok {

@@ -1,5 +1,5 @@
-// Package scan finds words, digits and arrows in a line. It knows nothing about logs.
-package scan
+// Package values finds words, digits and arrows in a line. It knows nothing about logs.
+package values
 
 import (
 	"crypto/sha256"
