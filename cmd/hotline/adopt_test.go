@@ -24,17 +24,17 @@ func TestOperatorChoosesBetweenTwoClaims(t *testing.T) {
 		}
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
 	}), "XC", "XD")
-	form := officer.FormOf(hotline.KindInquiry)
-	if _, err := s.Composer().Fill(t.Context(), form, hit.Key, officer.Answers{}); err == nil ||
+	inquiry := officer.FormOf(hotline.KindInquiry)
+	if _, err := s.Composer().Fill(t.Context(), inquiry, hit.Key, officer.Answers{}); err == nil ||
 		!strings.Contains(err.Error(), "XB,XC list the network of these attacks as theirs") {
 		t.Errorf("%v", err)
 	}
-	m, err := s.Composer().Fill(t.Context(), form, hit.Key, officer.Answers{"to": {"XC"}, "status": {"TEST"}})
+	m, err := s.Composer().Fill(t.Context(), inquiry, hit.Key, officer.Answers{"to": {"XC"}, "status": {"TEST"}})
 	must(t, err)
 	if got := fmt.Sprint(m.To, m.Body.(*hotline.Inquiry).Networks); got != "[XC] [203.0.113.7/32]" {
 		t.Errorf("it asks %s", got)
 	}
-	g, err := s.Composer().Guide(t.Context(), form, hit.Key, officer.Answers{})
+	g, err := s.Composer().Guide(t.Context(), inquiry, hit.Key, officer.Answers{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // ListingState says whether the author of an observation or indicator still stands by it.
@@ -74,7 +74,7 @@ func (r *Report) listings() (list []listed) {
 		add(listed{row: row})
 	}
 	for _, text := range r.Indicators {
-		if !reading.IsRowNote(text) {
+		if !values.IsRowNote(text) {
 			add(listed{indicator: text})
 		}
 	}
@@ -103,7 +103,7 @@ func (r *Report) speaksOf(x listed) bool {
 	switch {
 	case x.indicator != "":
 		return len(r.Typed) > 0 ||
-			slices.ContainsFunc(r.Indicators, func(text string) bool { return !reading.IsRowNote(text) })
+			slices.ContainsFunc(r.Indicators, func(text string) bool { return !values.IsRowNote(text) })
 	case x.network != "":
 		return len(r.Networks) > 0
 	}
@@ -120,7 +120,7 @@ func (r *Report) corrects(earlier []*Report, x listed) bool {
 
 // isSample reports whether rows were left out, with or without their number.
 func (r *Report) isSample() bool {
-	return r.Traffic.Omitted > 0 || reading.HasNote(reading.SampleNote, r.Indicators, r.Text)
+	return r.Traffic.Omitted > 0 || values.HasNote(values.SampleNote, r.Indicators, r.Text)
 }
 
 // RetractWithAlerts marks as retracted the reports that a party signed before it retracted its last

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // STIX and MISP input is reduced to traffic records. Only this file decides which addresses of a
@@ -98,7 +99,7 @@ type trafficRecord struct {
 	ports      []uint16
 	sourcePort uint16
 	protocol   string
-	packet     *reading.Packet // nil unless the report gives flags or a type of ICMP
+	packet     *field.AlertPacket // nil unless the report gives flags or a type of ICMP
 	traffic    bool
 	weak       bool // A weak record is used only if no other traffic record has the same address.
 }
@@ -345,7 +346,7 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 		}
 		for _, f.Port = range ports {
 			f.Answer = k.packet != nil &&
-				k.packet.IsAnswer(k.protocol, reading.Ends{From: f.From, FromPort: cmp.Or(f.FromPort, k.sourcePort), ToPort: f.Port})
+				k.packet.IsAnswer(k.protocol, field.Ends{From: f.From, FromPort: cmp.Or(f.FromPort, k.sourcePort), ToPort: f.Port})
 			c.Findings = append(c.Findings, f)
 		}
 	}
@@ -437,8 +438,8 @@ func (k *trafficRecord) addProtocol(name string) {
 // addPacket adds the TCP flags or the type of ICMP that the report gives, if any.
 func (k *trafficRecord) addPacket(flags, icmpType string) {
 	if flags+icmpType != "" {
-		had := cmp.Or(k.packet, new(reading.Packet))
-		k.packet = &reading.Packet{Flags: fmt.Sprintf("%.40s", strings.TrimSpace(had.Flags+" "+flags)),
+		had := cmp.Or(k.packet, new(field.AlertPacket))
+		k.packet = &field.AlertPacket{Flags: fmt.Sprintf("%.40s", strings.TrimSpace(had.Flags+" "+flags)),
 			ICMPType: fmt.Sprintf("%.8s", cmp.Or(had.ICMPType, icmpType))}
 	}
 }
@@ -459,13 +460,13 @@ func (m marking) and(other marking) marking {
 }
 
 func markingIn(raw []byte) marking {
-	var marks reading.Marks
+	var marks values.Marks
 	marks.ReadRecord(raw)
 	return marking{marks.Label, marks.UnknownLabel != ""}
 }
 
 func markingOf(texts ...string) marking {
-	var marks reading.Marks
+	var marks values.Marks
 	marks.ReadLabels(texts...)
 	return marking{marks.Label, marks.UnknownLabel != ""}
 }
@@ -489,12 +490,12 @@ var victimTag = lazy.Regexp(`(?i)^(misp:category="?targeting data"?|(diamond-mod
 // exclusionReason returns the reason why its title or its tags exclude a part of a report from
 // detection, or "".
 func exclusionReason(title string, tags []string) string {
-	switch status := reading.StatusOfTitle(title); {
+	switch status := values.StatusOfTitle(title); {
 	case status == "RETRACTED":
 		return whyWithdrawn
-	case status != "", slices.ContainsFunc(tags, reading.IsExerciseTag):
+	case status != "", slices.ContainsFunc(tags, values.IsExerciseTag):
 		return whyExercise
-	case slices.ContainsFunc(tags, reading.IsBenignTag):
+	case slices.ContainsFunc(tags, values.IsBenignTag):
 		return whyBenign
 	}
 	return ""

@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // stixJSON holds the address-related properties of a STIX 2.0 or 2.1 object from the input.
@@ -86,7 +87,7 @@ type stixDetails struct {
 }
 
 // stixPacket is what the extensions of traffic say about its packets, or nil.
-type stixPacket struct{ *reading.Packet }
+type stixPacket struct{ *field.AlertPacket }
 
 func (p *stixPacket) UnmarshalJSON(raw []byte) error {
 	var v struct {
@@ -100,7 +101,7 @@ func (p *stixPacket) UnmarshalJSON(raw []byte) error {
 	// Extensions of another form say nothing about packets, and must not make the object
 	// unreadable.
 	if json.Unmarshal(raw, &v) == nil && v.TCP.Flags+v.ICMP.Type != "" {
-		p.Packet = &reading.Packet{Flags: fmt.Sprintf("0x%.8s", v.TCP.Flags), ICMPType: fmt.Sprintf("0x%.8s", v.ICMP.Type)}
+		p.AlertPacket = &field.AlertPacket{Flags: fmt.Sprintf("0x%.8s", v.TCP.Flags), ICMPType: fmt.Sprintf("0x%.8s", v.ICMP.Type)}
 	}
 	return nil
 }
@@ -268,7 +269,7 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 	if o.Type == "marking-definition" {
 		// The label may be in the name, a statement, an extension or a custom property.
 		text := unescape.Replace(string(raw[:min(len(raw), maxJSONText)]))
-		o.tlp = reading.Label(strings.ReplaceAll(text, `"tlp_2_0"`, "tlp"))
+		o.tlp = values.Label(strings.ReplaceAll(text, `"tlp_2_0"`, "tlp"))
 		o.unknown = o.unknown || o.tlp == 0 && colourProperty().MatchString(text)
 	}
 	r.hold(sizeOfSTIXObject + len(o.ID) + len(o.Name) + len(o.Value) + sizeOfTexts(o.Pattern) + sizeOfTexts(o.Refs...) +
@@ -435,9 +436,9 @@ func (r *stixReader) applyMarkings() {
 	for _, o := range r.objects {
 		for _, id := range o.Markings {
 			tlp, ok := defined[looseString(id.lower())]
-			o.tlp = hotline.StrictestTLP(o.tlp, hotline.StrictestTLP(tlp, reading.Label(string(id))))
+			o.tlp = hotline.StrictestTLP(o.tlp, hotline.StrictestTLP(tlp, values.Label(string(id))))
 			o.unknown = o.unknown || unknown[looseString(id.lower())] ||
-				!ok && id != "" && reading.Label(string(id)) == 0
+				!ok && id != "" && values.Label(string(id)) == 0
 		}
 		if o.Type == "note" || o.Type == "opinion" {
 			// Notes and opinions only comment on the objects that they refer to, so they pass on no
@@ -616,7 +617,7 @@ func (r *stixReader) endpointOfObservable(o *inputObject, role trafficRole) endp
 }
 
 func (r *stixReader) addTraffic(o *inputObject) {
-	k := trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), traffic: true, packet: o.Packet.Packet}
+	k := trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), traffic: true, packet: o.Packet.AlertPacket}
 	k.addPort(string(o.Port))
 	k.sourcePort = parsePortOrZero(string(o.SourcePort))
 	for _, p := range o.Protocols {

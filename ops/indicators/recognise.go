@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -321,7 +321,7 @@ func stixAddressType(a netip.Addr) string {
 // detects. The note that a time was not observed is meant as text.
 func FilterUnrecognised(indicators []string) []string {
 	return slices.DeleteFunc(slices.Clone(indicators), func(text string) bool {
-		return parseObservables(text)[0].pattern != "" || reading.IsRowNote(text)
+		return parseObservables(text)[0].pattern != "" || values.IsRowNote(text)
 	})
 }
 

@@ -4,12 +4,12 @@ import (
 	"net/netip"
 	"testing"
 
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // Promise: nobody is warned about the note that the program itself adds to undated rows.
 func TestUndatedNoteIsNoUnrecognisedIndicator(t *testing.T) {
-	if got := FilterUnrecognised([]string{reading.UndatedNote(1772595067000), "a task"}); len(got) != 1 {
+	if got := FilterUnrecognised([]string{values.UndatedNote(1772595067000), "a task"}); len(got) != 1 {
 		t.Errorf("unrecognised: %q", got)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // xarfReport is an abuse report in XARF 4. It goes to a provider outside the convention, so it
@@ -106,7 +106,7 @@ func (r *Report) encodeXARF() ([]byte, error) {
 	if sources == nil {
 		return nil, errors.New("no observation names a source address")
 	}
-	var undated reading.Undated
+	var undated values.Undated
 	undated.Read(r.Traffic.Rows, append([]string{r.Text}, r.Indicators...))
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -122,7 +122,7 @@ func (r *Report) encodeXARF() ([]byte, error) {
 // xarfReportForSource returns the report on the rows of one source. A provider looks up port and
 // time together, so both come from one row, if possible one with an observed time. The evidence
 // lists all rows.
-func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, undated reading.Undated, reporter xarfContact) *xarfReport {
+func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, undated values.Undated, reporter xarfContact) *xarfReport {
 	var lines []byte
 	for _, row := range rows {
 		if lines = fmt.Append(lines, row); undated.Has(row) {
@@ -148,11 +148,11 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, undated reading.
 		Tags:     []string{mispTLPTag(r.TLP), "rsit:" + incident},
 		Evidence: []xarfEvidence{{"text/plain", "All reported observations of this source, in UTC", lines}}}
 	if undated.Has(row) {
-		x.Description += " Caution, " + reading.UndatedNote(row.First) + ", and identifies no subscriber."
+		x.Description += " Caution, " + values.UndatedNote(row.First) + ", and identifies no subscriber."
 		x.Tags = append(x.Tags, "time:not-observed")
 	}
-	if reading.HasNote(reading.AnswerNote, r.Indicators, r.Text) {
-		x.Description += " Caution, " + reading.AnswerNote + "."
+	if values.HasNote(values.AnswerNote, r.Indicators, r.Text) {
+		x.Description += " Caution, " + values.AnswerNote + "."
 	}
 	if r.isSample() {
 		x.Description += " The observations are a sample."

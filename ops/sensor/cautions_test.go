@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // noteCase is a feed with one hit, which has a note or lacks it.
@@ -38,7 +38,7 @@ func TestEveryFeedNotesAnswers(t *testing.T) {
 		return `{"type":"bundle","objects":[{"type":"ipv4-addr","id":"a","value":"$A"},{"type":"ipv4-addr","id":"b","value":"$B"},` +
 			`{"type":"network-traffic","id":"n","src_ref":"a","dst_ref":"b","extensions":` + extensions + `}]}`
 	}
-	checkNote(t, reading.AnswerNote, []noteCase{
+	checkNote(t, values.AnswerNote, []noteCase{
 		{SourceSuricata, eve(`"flow":{"src_ip":"$B"}`), true},
 		{SourceSuricata, eve(`"src_port":80,"dest_port":40112`), true},
 		{SourceSuricata, eve(`"src_port":80,"dest_port":40112,"flow":{"src_ip":"$A"}`), false},

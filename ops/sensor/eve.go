@@ -11,7 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
 )
 
 // maxCached limits the cache of classified Suricata rules. A full cache is cleared.
@@ -212,8 +212,8 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 }
 
 // packet returns what tells a request from an answer. A member of another type tells nothing.
-func (l *eveLine) packet() reading.Packet {
-	p := reading.Packet{Alert: true, ICMPType: string(l.icmpType.raw)}
+func (l *eveLine) packet() field.AlertPacket {
+	p := field.AlertPacket{Alert: true, ICMPType: string(l.icmpType.raw)}
 	if p.Direction, _ = l.direction.stringValue(); p.Direction == "" && bytes.Contains(l.flow.raw, wordSource) {
 		var client jsonMember
 		_ = l.flow.readObject(memberTargets{"src_ip": &client})

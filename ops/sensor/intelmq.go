@@ -9,7 +9,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // intelMQDecoder decodes IntelMQ events (data harmonisation, "Data Format"), flat or nested
@@ -103,7 +104,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 		kind, o.named = unknownIncident, false
 		o.notes |= noteUnknownType
 	}
-	if reading.StatusOfEvent(kind) != "" && !slices.Contains(d.opt.Attacks, kind) {
+	if field.StatusOfEvent(kind) != "" && !slices.Contains(d.opt.Attacks, kind) {
 		return nil, errNothing
 	}
 	if from == "" && to != "" {
@@ -112,7 +113,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 		return nil, errNothing
 	}
 	// Each feed fills "extra" in its own way, so a count in another form breaks no event.
-	if n, ok := reading.Count(strings.Trim(string(d.flat["extra.count"].raw), `"`)); ok {
+	if n, ok := values.Count(strings.Trim(string(d.flat["extra.count"].raw), `"`)); ok {
 		o.attempts = n
 	}
 	if stamp == "" {
@@ -125,7 +126,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setAddresses(from, to); err != nil {
 		return nil, err
 	}
-	o.setEnds(reading.EventEnds(kind, identifier, o.ends()))
+	o.setEnds(field.EventEnds(kind, identifier, o.ends()))
 	identifier = sanitizeForDisplay(identifier, hotline.MaxHitName)
 	return o, o.setSignatureAndNature(d.opt, sanitizeForDisplay(kind, hotline.MaxHitName), identifier, identifier)
 }

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
 )
 
 var (
@@ -70,7 +70,7 @@ func TestSharedShadowserverTypes(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines, ours := strings.Split(strings.TrimSpace(string(list)), "\n")[1:], 0
-	for _, kind := range reading.ShadowserverTypes {
+	for _, kind := range field.ShadowserverTypes {
 		ours += len(strings.Fields(kind.Names))
 	}
 	if ours != len(lines) {
@@ -87,7 +87,7 @@ func TestSharedShadowserverTypes(t *testing.T) {
 		}
 		text := strings.Join(row, ",")
 		got := meaning(t, SourceShadowserver, reportNamed(name), cells[3]+"\n"+text)
-		switch kind := reading.ShadowserverFileNamed(reportNamed(name)).Type; {
+		switch kind := field.ShadowserverFileNamed(reportNamed(name)).Type; {
 		case kind == nil:
 			t.Errorf("%s is not in the table", name)
 		case !strings.Contains(text, "$A"):

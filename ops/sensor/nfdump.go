@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/ipscope"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // minReply is the packet size in bytes from which a reply suggests amplification. Ordinary DNS and
@@ -56,7 +56,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
 	}
-	if public, _ := reading.Address(rec.natFrom); ipscope.IsPublicNameOf(public, o.from) {
+	if public, _ := values.Address(rec.natFrom); ipscope.IsPublicNameOf(public, o.from) {
 		o.from, o.sourcePort = public, rec.natPort
 	}
 	if o.to, err = parseAddress("destination address", rec.to); err != nil {
@@ -155,7 +155,7 @@ func (o *observation) setFlowTime(flowStart, collectorTime string, zone *time.Lo
 		return err
 	}
 	at := o.at
-	got, _, err := reading.MachineTime(collectorTime, zone)
+	got, _, err := values.MachineTime(collectorTime, zone)
 	if err != nil {
 		return nil // without a time of receipt, trust the record
 	}

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // plainly reads one object with encoding/json alone. twice reports a name that occurs twice in the
@@ -193,7 +193,7 @@ func agree(t *testing.T, raw []byte, o *observation, m, alert map[string]any) {
 	t.Helper()
 	from, errFrom := parseAddress("", text(m["src_ip"]))
 	to, errTo := parseAddress("", text(m["dest_ip"]))
-	at, _, errAt := reading.MachineTime(text(m["timestamp"]), time.UTC)
+	at, _, errAt := values.MachineTime(text(m["timestamp"]), time.UTC)
 	if errFrom != nil || errTo != nil || errAt != nil || o.sender != from || o.addressee != to || !o.at.Equal(at) {
 		t.Fatalf("%q: ends or time: %+v", raw, o)
 	}
@@ -231,7 +231,7 @@ func wellFormed(m, alert map[string]any) bool {
 	word := func(v any) bool { _, ok := v.(string); return ok || v == nil }
 	_, errFrom := parseAddress("", text(m["src_ip"]))
 	_, errTo := parseAddress("", text(m["dest_ip"]))
-	_, _, errAt := reading.MachineTime(text(m["timestamp"]), time.UTC)
+	_, _, errAt := values.MachineTime(text(m["timestamp"]), time.UTC)
 	return errFrom == nil && errTo == nil && errAt == nil && alert != nil && alert["source"] == nil && alert["target"] == nil &&
 		whole(m["flow_id"], math.MaxUint64) && whole(m["src_port"], math.MaxUint16) && whole(m["dest_port"], math.MaxUint16) &&
 		whole(alert["gid"], math.MaxUint64) && whole(alert["signature_id"], math.MaxUint64) &&

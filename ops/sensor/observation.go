@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/spelling"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/sensor/hitrules"
 )
 
@@ -64,7 +64,7 @@ var noteTexts = []struct {
 	{noteExposure, "an exposure notice: a service could be abused; no abuse is reported"},
 	{noteUnknownType, "this type of report is unknown here: look up what it means"},
 	{noteOther, "reported misuse that is no attack by this source"},
-	{noteAnswer, reading.AnswerNote},
+	{noteAnswer, values.AnswerNote},
 	{noteRoles, "direction unconfirmed: the sensor names the sender of the packet, not the attacker"},
 	{noteOpposed, "rules suggest opposite attackers for one packet: look at the packet before you act"},
 	{noteSampled, "the sensor names only a sample of the targets: more may have been attacked"},
@@ -123,8 +123,8 @@ type observation struct {
 	moreTargets []netip.Addr // further targets in the same record; each becomes an event
 
 	// A decoder sets these two, and judge acts on them.
-	guessed reading.Guess
-	marks   reading.Marks
+	guessed values.Guess
+	marks   values.Marks
 }
 
 // measure selects what is counted against a threshold to make a hit.

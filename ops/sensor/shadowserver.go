@@ -9,21 +9,22 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // shadowserverDecoder decodes the rows of one report of the Shadowserver Foundation.
 type shadowserverDecoder struct {
 	*tableReader
 	opt  *Options
-	file reading.ShadowserverFile
+	file field.ShadowserverFile
 	seen observation
 }
 
 func newShadowserverDecoder(opt *Options, fileName string) *shadowserverDecoder {
-	d := &shadowserverDecoder{opt: opt, file: reading.ShadowserverFileNamed(fileName)}
+	d := &shadowserverDecoder{opt: opt, file: field.ShadowserverFileNamed(fileName)}
 	addresses := []string{"src_ip", "ip"}
-	if kind := d.file.Type; kind != nil && kind.Columns != nil && kind.Columns != reading.EventColumns {
+	if kind := d.file.Type; kind != nil && kind.Columns != nil && kind.Columns != field.EventColumns {
 		addresses = slices.Concat(kind.Columns.From, kind.Columns.To)
 	}
 	d.tableReader = newTable([][]string{{"timestamp"}, addresses}, "src_ip", "ip", "http_referer_port",
@@ -33,10 +34,10 @@ func newShadowserverDecoder(opt *Options, fileName string) *shadowserverDecoder 
 }
 
 // unknownReport is the meaning of a type that is newer than the table. It never rings as an attack.
-var unknownReport = &reading.ShadowserverType{Incident: unknownIncident, Columns: reading.EventColumns}
+var unknownReport = &field.ShadowserverType{Incident: unknownIncident, Columns: field.EventColumns}
 
 // reportType returns the name and the meaning of the current row's report.
-func (d *shadowserverDecoder) reportType() (string, *reading.ShadowserverType, error) {
+func (d *shadowserverDecoder) reportType() (string, *field.ShadowserverType, error) {
 	if report, kind := d.file.TypeOfRow(d.cellText("infection")); kind != nil || !d.file.IsRenamed() {
 		return sanitizeForDisplay(report, hotline.MaxHitName), cmp.Or(kind, unknownReport), nil
 	}
@@ -58,7 +59,7 @@ func (d *shadowserverDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.readTime(d.tableReader, "timestamp", time.UTC, d.file.Date); err != nil {
 		return nil, err
 	}
-	o.guessed &^= reading.GuessedZone // Shadowserver's times are defined to be in UTC.
+	o.guessed &^= values.GuessedZone // Shadowserver's times are defined to be in UTC.
 	report, kind, err := d.reportType()
 	if err != nil {
 		return nil, err

@@ -12,7 +12,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/split"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 const (
@@ -30,16 +32,16 @@ type tableReader struct {
 	members  memberTargets // the wanted columns, by name
 
 	header   string         // the header line; empty until it is found
-	layout   *reading.Table // nil until the header is found
+	layout   *split.Table   // nil until the header is found
 	columns  map[string]int // the index of each column
 	labels   []int          // the columns that hold a label
 	preamble int            // lines of text that were skipped before the header
 
 	// Titles and headers may give a label or a status to the rows, and a zone to their times.
-	marks reading.Marks
+	marks values.Marks
 	zone  *time.Location
 	// marksOfRows is what marks was at the newest row, or nil before the first.
-	marksOfRows *reading.Marks
+	marksOfRows *values.Marks
 	// zoneTitle is the text that named the zone. A feed saves it, since most zones have no name.
 	zoneTitle string
 
@@ -65,7 +67,7 @@ func (t *tableReader) parseRecord(raw []byte) (err error) {
 		return t.object.read(raw, t.members)
 	}
 	switch line := string(raw); {
-	case t.readHeader(line), reading.IsRule(line):
+	case t.readHeader(line), split.IsRule(line):
 		return errNothing
 	case isComment(raw):
 		t.readTitle(line)
@@ -85,7 +87,7 @@ func (t *tableReader) parseRecord(raw []byte) (err error) {
 func (t *tableReader) readTitle(line string) {
 	line = line[:min(len(line), maxTitle)]
 	t.marks.ReadTitle(line)
-	if zone := reading.ZoneOfTitle(line); zone != nil {
+	if zone := values.ZoneOfTitle(line); zone != nil {
 		t.zone, t.zoneTitle = zone, line
 	}
 }
@@ -111,9 +113,9 @@ func (t *tableReader) readHeader(line string) bool {
 	if t.header != "" && !mayContainWord(line, t.required[0][0]) {
 		return false
 	}
-	layout := reading.FindHeader(line, func(headers []string) int {
+	layout := split.FindHeader(line, func(headers []string) int {
 		for _, group := range t.required {
-			if !slices.ContainsFunc(headers, func(h string) bool { return slices.Contains(group, reading.Header(h)) }) {
+			if !slices.ContainsFunc(headers, func(h string) bool { return slices.Contains(group, field.Header(h)) }) {
 				return 0
 			}
 		}
@@ -125,10 +127,10 @@ func (t *tableReader) readHeader(line string) bool {
 	t.header, t.layout, t.columns, t.preamble = line, layout, map[string]int{}, 0
 	t.labels = nil
 	for i, header := range slices.Backward(layout.Headers) {
-		if reading.IsLabelColumn(header) {
+		if field.IsLabelColumn(header) {
 			t.labels = append(t.labels, i)
 		}
-		if t.columns[reading.Header(header)] = i; strings.ContainsAny(header, "([") {
+		if t.columns[field.Header(header)] = i; strings.ContainsAny(header, "([") {
 			t.readTitle(header)
 		}
 	}
@@ -169,7 +171,7 @@ func (t *tableReader) cellText(names ...string) string {
 		} else if i, ok := t.columns[name]; ok && i < len(t.cells) {
 			text = t.cells[i]
 		}
-		if text = reading.Cell(text); text != "" {
+		if text = values.Cell(text); text != "" {
 			return text
 		}
 	}
@@ -182,7 +184,7 @@ func (t *tableReader) cellPort(names ...string) (uint16, error) {
 	if text == "" {
 		return 0, nil
 	}
-	port, ok := reading.Port(text)
+	port, ok := values.Port(text)
 	if !ok {
 		return 0, fmt.Errorf("%s %q is not a port", names[0], sanitizeForDisplay(text, hotline.MaxHitName))
 	}
@@ -204,13 +206,13 @@ func (t *tableReader) cellAddress(names ...string) (netip.Addr, error) {
 func (o *observation) readTime(t *tableReader, column string, fallback *time.Location, near time.Time) error {
 	zone := t.zone
 	if name := t.cellText("tz", "timezone", "time_zone"); name != "" {
-		if zone = reading.ZoneOfTitle(name); zone == nil {
-			return &reading.Problem{Text: name, Cause: reading.UnknownZone}
+		if zone = values.ZoneOfTitle(name); zone == nil {
+			return &values.Problem{Text: name, Cause: values.UnknownZone}
 		}
 	}
 	var err error
-	if o.at, o.guessed, err = reading.CellTime(t.cellText(column), cmp.Or(zone, fallback), near); zone != nil {
-		o.guessed &^= reading.GuessedZone
+	if o.at, o.guessed, err = values.CellTime(t.cellText(column), cmp.Or(zone, fallback), near); zone != nil {
+		o.guessed &^= values.GuessedZone
 	}
 	return err
 }
@@ -218,13 +220,13 @@ func (o *observation) readTime(t *tableReader, column string, fallback *time.Loc
 // readMarks takes the label and the status of the table's titles and of the current row.
 func (o *observation) readMarks(t *tableReader) {
 	if t.marksOfRows == nil {
-		t.marksOfRows = new(reading.Marks)
+		t.marksOfRows = new(values.Marks)
 	}
 	o.marks, *t.marksOfRows = t.marks, t.marks
 	o.marks.ReadLabel(t.cellText("tlp"))
 	for _, i := range t.labels {
 		if i < len(t.cells) {
-			o.marks.ReadLabel(reading.Cell(t.cells[i]))
+			o.marks.ReadLabel(values.Cell(t.cells[i]))
 		}
 	}
 	o.marks.ReadStatus(t.cellText("status"))
@@ -241,7 +243,7 @@ func (t *tableReader) checkFooter() error {
 
 // setProtocol sets the protocol from its name or number.
 func (o *observation) setProtocol(text string) {
-	if o.protocol = sanitizeForDisplay(reading.Protocol(text), hotline.MaxHitName); text == "" || o.protocol == "UNKNOWN_TRANSPORT" {
+	if o.protocol = sanitizeForDisplay(values.Protocol(text), hotline.MaxHitName); text == "" || o.protocol == "UNKNOWN_TRANSPORT" {
 		o.protocol = "UNKNOWN"
 	}
 }

@@ -16,7 +16,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/split"
 )
 
 const (
@@ -117,10 +118,10 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 			return damagedArchiveError(err)
 		}
 		// A download's own name, such as "download.tmp", must not hide the type of a report.
-		if reading.ShadowserverFileNamed(name).Report == "" || reading.ShadowserverFileNamed(z.Name).Report != "" {
+		if field.ShadowserverFileNamed(name).Report == "" || field.ShadowserverFileNamed(z.Name).Report != "" {
 			name = cmp.Or(z.Name, name)
 		}
-		return u.openByMagic(name, u.limitUnpackedSize(reading.GzipMembers(z, in)), depth+1)
+		return u.openByMagic(name, u.limitUnpackedSize(split.GzipMembers(z, in)), depth+1)
 	case isZIP(head):
 		data, err := io.ReadAll(io.LimitReader(in, maxBufferedZIP+1))
 		if err != nil {

@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // xarfTypes gives the incident type for the types of XARF 4. Any other type is misuse that is no
@@ -89,7 +90,7 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 	if err != nil {
 		return nil, err
 	}
-	attempts, ok := reading.Count(cmp.Or(d.cellText("attempt_count"), "0"))
+	attempts, ok := values.Count(cmp.Or(d.cellText("attempt_count"), "0"))
 	if !ok {
 		return nil, errors.New("attempt_count is not a whole number of at most 32 bits")
 	}
@@ -138,7 +139,7 @@ func (d *xarfDecoder) readTags() (incidentType string, severityFlag noteFlags, e
 	}
 	for _, tag := range tags {
 		switch name, value, _ := strings.Cut(strings.ToLower(tag), ":"); {
-		case reading.StatusOfTag(tag) != "":
+		case field.StatusOfTag(tag) != "":
 			return "", 0, errNothing
 		case name == "rsit" && value != "undetermined" && slices.Contains(hotline.FactCodes["incident"], value):
 			incidentType = value

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // zeekNotice is the meaning of some of Zeek's notices.
@@ -109,7 +110,7 @@ func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
 
 // readSampledServers adds the victims of password guessing, which stand only in a sentence.
 func (d *zeekDecoder) readSampledServers(o *observation) error {
-	list, err := reading.SampledServers(d.cellText("sub"))
+	list, err := values.SampledServers(d.cellText("sub"))
 	if err != nil {
 		return fmt.Errorf("sub: %w", err)
 	}
@@ -126,11 +127,11 @@ func (d *zeekDecoder) readSampledServers(o *observation) error {
 // readEnds sets the addresses and ports of a notice.
 func (d *zeekDecoder) readEnds(o *observation, note string) error {
 	var conn observation
-	id, hosts := reading.NoticeConnection, reading.NoticeHosts
+	id, hosts := field.NoticeConnection, field.NoticeHosts
 	if err := cmp.Or(conn.readEndpoints(d.tableReader, id.From, id.FromPort, id.To, id.ToPort),
 		o.readEndpoints(d.tableReader, hosts.From, nil, hosts.To, hosts.ToPort)); err != nil {
 		return err
 	}
-	o.setEnds(reading.NoticeEnds(note, conn.ends(), o.ends()))
+	o.setEnds(field.NoticeEnds(note, conn.ends(), o.ends()))
 	return nil
 }

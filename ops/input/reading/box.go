@@ -5,12 +5,14 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/assign"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // Box is what a desk shows of a pasted text, so that a person sees how it was read and can change it.
 type Box struct {
 	// Samples has the first record of each layout.
-	Samples []Sample
+	Samples []assign.Sample
 	// Likely settles the samples that are not certain, or is nil.
 	Likely *Offer
 	// Names has the links, and the words that look like a domain or a hash, outside headers and
@@ -32,7 +34,9 @@ func NewBox(read *Result, text string) *Box {
 	t := read.texts[0]
 	b := &Box{Names: namesIn(t.doc).all}
 	for _, q := range read.questions() {
-		isClaim := func(row Row) bool { return row.Line == q.Line && row.Open != nil && row.Open.Cause == InMail }
+		isClaim := func(row judge.Row) bool {
+			return row.Line == q.Line && row.Open != nil && row.Open.Cause == values.InMail
+		}
 		if slices.ContainsFunc(read.Rows, isClaim) {
 			continue // Its sample would call the address the attacker.
 		}
@@ -49,7 +53,7 @@ func NewBox(read *Result, text string) *Box {
 	return b
 }
 
-func lineOf(q *Question) int {
+func lineOf(q *assign.Question) int {
 	if q == nil {
 		return 0
 	}
@@ -58,7 +62,7 @@ func lineOf(q *Question) int {
 
 // questions returns a question for each layout among the first records, and for the one that is
 // unassigned. A list of addresses has none, unless a person has chosen its fields.
-func (r *Result) questions() (list []*Question) {
+func (r *Result) questions() (list []*assign.Question) {
 	t, seen := r.texts[0], map[string]bool{}
 	for i, rec := range t.verdict.Records {
 		_, hasRow := r.rowIn(rec.Line)
@@ -76,7 +80,7 @@ func (r *Result) questions() (list []*Question) {
 
 // rowIn returns the first row of a line.
 func (r *Result) rowIn(line int) (_ hotline.TrafficRow, ok bool) {
-	i, ok := slices.BinarySearchFunc(r.Rows, line, func(row Row, line int) int { return row.Line - line })
+	i, ok := slices.BinarySearchFunc(r.Rows, line, func(row judge.Row, line int) int { return row.Line - line })
 	if !ok {
 		return hotline.TrafficRow{}, false
 	}

@@ -3,6 +3,8 @@ package reading
 import (
 	"strings"
 	"testing"
+
+	"example.org/hotline/ops/input/reading/correction"
 )
 
 // Promise: a sensor's record has the roles and ports that its format means, and a table that only
@@ -132,7 +134,7 @@ func TestFormatsWhoseRolesAFieldChanges(t *testing.T) {
 	})
 	// The answer is for the doubted records alone.
 	mixed := expand.Replace(n6 + `"dos-victim"}` + "\n" + n6 + `"dos-attacker"}`)
-	check(t, desk, [][2]string{{Correct(mixed, Offers(desk, mixed)[0].Correction), "03-14T09:26:53 *>B | 03-14T09:26:53 B>* ?a"}})
+	check(t, desk, [][2]string{{correction.Correct(mixed, Offers(desk, mixed)[0].Correction), "03-14T09:26:53 *>B | 03-14T09:26:53 B>* ?a"}})
 }
 
 // Promise: the rarer forms of a known format give their row.

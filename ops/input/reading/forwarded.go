@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -58,7 +59,7 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 	last := chain[len(chain)-1]
 	d := s.doubtOf(forwardedKey)
 	if d == nil {
-		d = &Doubt{Kind: DoubtRoles, key: forwardedKey}
+		d = &Doubt{Kind: judge.DoubtRoles, key: forwardedKey}
 		s.Doubts = append(s.Doubts, d)
 	}
 	length := 1
@@ -90,18 +91,18 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 // ForwardedOffers returns the choices that settle the first question of a pasted text, if that is
 // about a forwarded address. Unlike a mapping, each also serves the next text of the same server,
 // whatever chains its clients send.
-func ForwardedOffers(c Context, text string) (list []Offer) {
+func ForwardedOffers(c judge.Context, text string) (list []Offer) {
 	asked, err := Read(c, text)
 	if err != nil || asked.Unassigned == nil {
 		return nil
 	}
 	line := asked.Unassigned.Line
 	for _, choice := range []correction.Forwarded{correction.Connected, correction.Last, correction.SecondLast, correction.First} {
-		read, err := Read(c, Correct(text, choice.Correction()))
+		read, err := Read(c, correction.Correct(text, choice.Correction()))
 		if err != nil || lineOf(read.Unassigned) == line {
 			break
 		}
-		i := slices.IndexFunc(read.Rows, func(row Row) bool { return row.Line == line })
+		i := slices.IndexFunc(read.Rows, func(row judge.Row) bool { return row.Line == line })
 		isNew := i >= 0 && !slices.ContainsFunc(list, func(o Offer) bool { return o.Rows[0].Source == read.Rows[i].Source })
 		if isNew {
 			list = append(list, Offer{choice.Correction(), read.Rows[i : i+1]})

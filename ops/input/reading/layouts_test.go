@@ -180,11 +180,11 @@ func TestLayoutsAreReadBack(t *testing.T) {
 				break
 			}
 			open, got := read.FirstOpen(), read.Traffic().String()
-			isSentenceOfMail := l.name == "sentence" && open != nil && open.Open.Cause == InMail
-			if isSentenceOfMail || ambiguous && open != nil && open.Open.Cause == DayOrMonth {
+			isSentenceOfMail := l.name == "sentence" && open != nil && open.Open.Cause == values.InMail
+			if isSentenceOfMail || ambiguous && open != nil && open.Open.Cause == values.DayOrMonth {
 				continue
 			}
-			if open != nil && open.Open.Cause == Direction && open.Protocol == "TCP" && !strings.Contains(text, "[S]") &&
+			if open != nil && open.Open.Cause == values.Direction && open.Protocol == "TCP" && !strings.Contains(text, "[S]") &&
 				open.SourcePort < values.FirstClientPort && open.TargetPort >= values.FirstClientPort {
 				if open = nil; ambiguous {
 					continue

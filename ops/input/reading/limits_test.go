@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/testnet/greedy"
 )
 
@@ -41,7 +42,7 @@ func TestRowsAreLimited(t *testing.T) {
 	} {
 		greedy.Within(t, name, func() {
 			_, err := Read(desk, text)
-			if wrong, ok := errors.AsType[*Problem](err); !ok || wrong.Cause != TooManyRows {
+			if wrong, ok := errors.AsType[*values.Problem](err); !ok || wrong.Cause != values.TooManyRows {
 				t.Errorf("%s: %.200v, want too many rows", name, err)
 			}
 		})

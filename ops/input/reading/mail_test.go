@@ -6,6 +6,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 const (
@@ -71,7 +75,7 @@ const phishingHead = "Received: from relay.example (relay.example [10.0.0.3]) by
 
 // answerAll gives one answer to each open row of a text, and returns the rows that were asked
 // about.
-func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []string) {
+func answerAll(t *testing.T, text *string, answer func(*judge.Row) string) (asked []string) {
 	t.Helper()
 	for range 8 {
 		read, err := Read(desk, *text)
@@ -82,11 +86,11 @@ func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []st
 		if row == nil {
 			break
 		}
-		if row.Open.Cause != InMail || row.Guessed&GuessedRoles == 0 {
+		if row.Open.Cause != values.InMail || row.Guessed&values.GuessedRoles == 0 {
 			t.Fatalf("asked about %+v", row)
 		}
 		asked = append(asked, contract.Replace(row.Source+row.Target))
-		*text = Correct(*text, answer(row))
+		*text = correction.Correct(*text, answer(row))
 	}
 	return asked
 }
@@ -94,7 +98,7 @@ func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []st
 // Promise: an address in a mail's sentence or in a header Received is signed only if a person keeps
 // it.
 func TestMailsAreQuestioned(t *testing.T) {
-	keepSender := func(row *Row) string {
+	keepSender := func(row *judge.Row) string {
 		if row.Source == expand.Replace("$A") {
 			return row.Confirm()
 		}

@@ -3,6 +3,8 @@ package reading
 import (
 	"strings"
 	"testing"
+
+	"example.org/hotline/ops/input/reading/assign"
 )
 
 const askedFields = "line 1 asked: fields"
@@ -99,7 +101,7 @@ func TestMappings(t *testing.T) {
 // Promise: a desk remembers the roles of named fields for the same names, and never of positions.
 func TestMemory(t *testing.T) {
 	memory := Memory(t.TempDir())
-	for text, roles := range map[string]Assignment{
+	for text, roles := range map[string]assign.Assignment{
 		"near=$B far=$A rule=x": {"source": "far", "target": "near"}, "x,y,$B,$A,7": {"source": "4", "target": "3"},
 	} {
 		read, err := Read(desk, expand.Replace(text))

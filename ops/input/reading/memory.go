@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
 )
 
 // Memory is the folder in which a desk keeps the roles that its officer has given to named fields.
@@ -31,7 +32,7 @@ func (m Memory) lines() ([]string, error) {
 }
 
 // Recall returns the correction that has answered a question about the same fields, or "".
-func (m Memory) Recall(q *Question) string {
+func (m Memory) Recall(q *assign.Question) string {
 	lines, _ := m.lines() // The officer is then asked again.
 	for _, line := range lines {
 		if text, ok := strings.CutPrefix(line, q.Names+" "); ok {
@@ -44,7 +45,7 @@ func (m Memory) Recall(q *Question) string {
 }
 
 // Complete returns a text with the remembered answers to its questions.
-func (m Memory) Complete(c Context, text string) string {
+func (m Memory) Complete(c judge.Context, text string) string {
 	if lines, _ := m.lines(); len(lines) == 0 {
 		return text
 	}
@@ -53,15 +54,15 @@ func (m Memory) Complete(c Context, text string) string {
 		if err != nil || read.Unassigned == nil || m.Recall(read.Unassigned) == "" {
 			break
 		}
-		text = Correct(text, m.Recall(read.Unassigned))
+		text = correction.Correct(text, m.Recall(read.Unassigned))
 	}
 	return text
 }
 
 // Correct is like [Correct], and remembers the mappings in the correction if they work. It never
 // remembers positions, which mean other things in the next product's line.
-func (m Memory) Correct(c Context, text, added string) string {
-	text = Correct(text, added)
+func (m Memory) Correct(c judge.Context, text, added string) string {
+	text = correction.Correct(text, added)
 	lines, err := m.lines()
 	if m == "" || err != nil || !strings.Contains(added, correction.MapPrefix) {
 		return text

@@ -7,12 +7,14 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // Offer is a way on from a text that cannot be signed as it is.
 type Offer struct {
-	Correction string // one line or several
-	Rows       []Row  // the first row that each of its lines gives, if that is known yet
+	Correction string      // one line or several
+	Rows       []judge.Row // the first row that each of its lines gives, if that is known yet
 }
 
 // zoneMeanings has the places that use the commonest of doubtfulZones.
@@ -23,7 +25,7 @@ var zoneMeanings = map[string]string{"IST": "+05:30 +02:00 +01:00", "CST": "-06:
 
 // Offers returns the ways to settle the first doubt about a text, or nil if it has none, or one that
 // no correction settles. There is only one if that is likely.
-func Offers(c Context, text string) (list []Offer) {
+func Offers(c judge.Context, text string) (list []Offer) {
 	read, err := Read(c, text)
 	line, corrections := waysOn(read, err)
 	for _, answer := range corrections {
@@ -36,8 +38,8 @@ func Offers(c Context, text string) (list []Offer) {
 
 // waysOn returns the line of the first doubt, and the corrections that would settle it.
 func waysOn(read *Result, err error) (line int, corrections []string) {
-	if wrong, ok := errors.AsType[*Problem](err); ok && wrong.Line > 0 &&
-		!slices.Contains([]Cause{MailEncoding, MailParts, TooManyRows, WrongMapping}, wrong.Cause) {
+	if wrong, ok := errors.AsType[*values.Problem](err); ok && wrong.Line > 0 &&
+		!slices.Contains([]values.Cause{values.MailEncoding, values.MailParts, values.TooManyRows, values.WrongMapping}, wrong.Cause) {
 		return wrong.Line, []string{correction.SkipPrefix + strconv.Itoa(wrong.Line)}
 	} else if err != nil {
 		return 0, nil
@@ -48,29 +50,29 @@ func waysOn(read *Result, err error) (line int, corrections []string) {
 	switch {
 	case row == nil:
 		return 0, nil
-	case row.Open.Cause == Direction:
+	case row.Open.Cause == values.Direction:
 		return row.Line, []string{row.Confirm(), row.Swap()}
-	case row.Open.Cause == InMail:
+	case row.Open.Cause == values.InMail:
 		return row.Line, []string{row.Confirm(), row.Drop()}
-	case row.Open.Cause == DayOrMonth:
-		return row.Line, []string{DayFirst, MonthFirst}
-	case row.Open.Cause == TimeElsewhere:
+	case row.Open.Cause == values.DayOrMonth:
+		return row.Line, []string{correction.DayFirst, correction.MonthFirst}
+	case row.Open.Cause == values.TimeElsewhere:
 		return row.Line, []string{row.Open.UseTime(), row.Open.IgnoreTime()}
 	}
 	for zone := range strings.FieldsSeq(zoneMeanings[strings.ToUpper(row.Open.Text)]) {
-		corrections = append(corrections, SetZone(zone))
+		corrections = append(corrections, correction.SetZone(zone))
 	}
-	return row.Line, append(corrections, WithoutTime)
+	return row.Line, append(corrections, correction.WithoutTime)
 }
 
 // try returns what a correction gives. If goOn is set, it adds the likely corrections of the same
 // kind for further lines, so that one action settles them all.
-func try(c Context, text string, line int, answer string, goOn bool) (_ Offer, ok bool) {
+func try(c judge.Context, text string, line int, answer string, goOn bool) (_ Offer, ok bool) {
 	const mostLines, mostBytes = 8, 1 << 20 // Each further line costs a reading of the text.
 	lines, corrections := []int{line}, []string{answer}
 	for {
 		offer := Offer{Correction: strings.Join(corrections, "\n")}
-		read, err := Read(c, Correct(text, offer.Correction))
+		read, err := Read(c, correction.Correct(text, offer.Correction))
 		next, more := waysOn(read, err)
 		if goOn && len(more) == 1 && !slices.Contains(lines, next) && len(lines) < min(mostLines, mostBytes/len(text)) &&
 			strings.HasPrefix(more[0], answer[:len(correction.MapPrefix)]) {
@@ -80,8 +82,8 @@ func try(c Context, text string, line int, answer string, goOn bool) (_ Offer, o
 			return offer, next != 0 && !slices.Contains(lines, next)
 		}
 		for _, line := range lines {
-			i := slices.IndexFunc(read.Rows, func(row Row) bool { return row.Line >= line })
-			if i = max(i, 0); i < len(read.Rows) && !slices.ContainsFunc(offer.Rows, func(row Row) bool { return row.Key == read.Rows[i].Key }) {
+			i := slices.IndexFunc(read.Rows, func(row judge.Row) bool { return row.Line >= line })
+			if i = max(i, 0); i < len(read.Rows) && !slices.ContainsFunc(offer.Rows, func(row judge.Row) bool { return row.Key == read.Rows[i].Key }) {
 				offer.Rows = append(offer.Rows, read.Rows[i])
 			}
 		}
@@ -96,7 +98,7 @@ func (o Offer) Answers() []string {
 
 // Mappings returns the lines of an offer as values of --map, or nil if they are no mappings. It
 // leaves out the empty roles and the layouts where the text is read alike without them.
-func (o Offer) Mappings(c Context, text string) (list []string) {
+func (o Offer) Mappings(c judge.Context, text string) (list []string) {
 	if !strings.HasPrefix(o.Correction, correction.MapPrefix) {
 		return nil
 	}
@@ -106,9 +108,9 @@ func (o Offer) Mappings(c Context, text string) (list []string) {
 			return strings.HasSuffix(pair, "=") || strings.HasPrefix(pair, "layout=")
 		}), ","))
 	}
-	want, err := Read(c, Correct(text, o.Correction))
-	got, unread := Read(c, Correct(text, correction.MapPrefix+strings.Join(list, "\n"+correction.MapPrefix)))
-	if err != nil || unread != nil || got.Unassigned != nil || !slices.EqualFunc(got.Rows, want.Rows, func(a, b Row) bool {
+	want, err := Read(c, correction.Correct(text, o.Correction))
+	got, unread := Read(c, correction.Correct(text, correction.MapPrefix+strings.Join(list, "\n"+correction.MapPrefix)))
+	if err != nil || unread != nil || got.Unassigned != nil || !slices.EqualFunc(got.Rows, want.Rows, func(a, b judge.Row) bool {
 		return a.TrafficRow == b.TrafficRow && len(a.Unread) == len(b.Unread)
 	}) {
 		return full

@@ -4,6 +4,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"example.org/hotline/ops/input/reading/assign"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
 )
 
 // Promise: a further address makes no doubt unless its name claims a role, and a lone address is
@@ -62,9 +66,9 @@ func TestUnreadIsNotAbsent(t *testing.T) {
 		{"$A hit $B at 2026-03-14 11:26:53 (timezone is UTC+0200)\n#! map source=1,target=3,time=5", ab},
 		{"TimeGenerated,src,dst,AttemptTime\n2026-03-15T10:00:00Z,$A,$B," + at, none + "AttemptTime=03-14 09:26:53Z"},
 		{between, ab + " | unread 22"},
-		{between + PortOfTarget, ab + ":22"},
-		{between + PortOfSource, "03-14T09:26:53 A:22>B"},
-		{between + WithoutPort, ab},
+		{between + correction.PortOfTarget, ab + ":22"},
+		{between + correction.PortOfSource, "03-14T09:26:53 A:22>B"},
+		{between + correction.WithoutPort, ab},
 		{"IP address: $A\nPort: 8443\nTime: " + at, "03-14T09:26:53 A>* ?r | unread 8443"},
 		{at + "scan from $A port 23", "03-14T09:26:53 A>* | unread 23"},
 		{at + "from $A port 123", "03-14T09:26:53 A:123>*"},
@@ -165,7 +169,7 @@ func TestFormatsOfResponseTeams(t *testing.T) {
 		{`{"time":` + when + `,"category":"scanning","confidence":"high","address":[{"ip":"$A"}],"dip":"$B","dport":22}`, ab + ":22"},
 	}
 	for _, x := range cases {
-		if got := strings.Replace(summary(Context{Now: desk.Now}, x[0]), " ?z", "", 1); withoutOtherAddresses(got, x[1]) != x[1] {
+		if got := strings.Replace(summary(judge.Context{Now: desk.Now}, x[0]), " ?z", "", 1); withoutOtherAddresses(got, x[1]) != x[1] {
 			t.Errorf("%s\n got %s\nwant %s", x[0], got, x[1])
 		}
 	}
@@ -226,10 +230,10 @@ func boxOf(t *testing.T, text string) *Box {
 
 // Promise: the box marks what was read, in known formats too, and each choice keeps the ones before.
 func TestBox(t *testing.T) {
-	choose := func(text, value string, role Role) string {
+	choose := func(text, value string, role assign.Role) string {
 		for _, p := range boxOf(t, text).Samples[0].Pieces {
-			if i := slices.IndexFunc(p.Choices, func(c Choice) bool { return c.Role == role }); i >= 0 && p.Text == expand.Replace(value) {
-				return Correct(text, p.Choices[i].Correction)
+			if i := slices.IndexFunc(p.Choices, func(c assign.Choice) bool { return c.Role == role }); i >= 0 && p.Text == expand.Replace(value) {
+				return correction.Correct(text, p.Choices[i].Correction)
 			}
 		}
 		t.Fatalf("%s cannot become %q in %s", value, role, text)
@@ -253,7 +257,7 @@ func TestBox(t *testing.T) {
 	}
 	for _, step := range []struct {
 		value string
-		role  Role
+		role  assign.Role
 		want  string
 	}{
 		{"$B", "source", "B>* ?a"}, {"$D", "target", "B:40112>D:22"}, {"40112", "", "B>D:22"},

@@ -43,7 +43,7 @@ import (
 
 // Result is what texts say.
 type Result struct {
-	Rows           []Row
+	Rows           []judge.Row
 	Omitted        uint64
 	values.Remarks // the marks, and what is in no row
 	// Unzoned is set if a time has no certain zone but the one that a correction may give.
@@ -52,9 +52,9 @@ type Result struct {
 	Corrected bool
 	// Unassigned asks about the first record that gave no row because its fields have no certain
 	// roles. Nothing may be signed while it is set.
-	Unassigned *Question
+	Unassigned *assign.Question
 	// Assigned shows a record that a person's mapping has read, so that they can change it.
-	Assigned *Question
+	Assigned *assign.Question
 
 	texts []judged // for the box and the memory
 }
@@ -62,7 +62,7 @@ type Result struct {
 // judged is one text after the second step, and after the third.
 type judged struct {
 	pasted  string
-	context Context
+	context judge.Context
 	doc     *assign.Document
 	verdict *judge.Verdict
 }
@@ -77,13 +77,13 @@ func (r *Result) Traffic() hotline.Traffic {
 }
 
 // With returns the rows that have one of these guesses.
-func (r *Result) With(g Guess) []Row {
-	return slices.DeleteFunc(slices.Clone(r.Rows), func(row Row) bool { return row.Guessed&g == 0 })
+func (r *Result) With(g values.Guess) []judge.Row {
+	return slices.DeleteFunc(slices.Clone(r.Rows), func(row judge.Row) bool { return row.Guessed&g == 0 })
 }
 
 // FirstOpen returns the first row that a person must settle, or nil.
-func (r *Result) FirstOpen() *Row {
-	if i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.Open != nil }); i >= 0 {
+func (r *Result) FirstOpen() *judge.Row {
+	if i := slices.IndexFunc(r.Rows, func(row judge.Row) bool { return row.Open != nil }); i >= 0 {
 		return &r.Rows[i]
 	}
 	return nil
@@ -91,7 +91,7 @@ func (r *Result) FirstOpen() *Row {
 
 // Read returns the observations in texts. The error is a *Problem for a line that cannot be read at
 // all, or says that a text is in no known encoding.
-func Read(c Context, texts ...string) (*Result, error) {
+func Read(c judge.Context, texts ...string) (*Result, error) {
 	r, matched := new(Result), map[string]bool{}
 	for _, pasted := range texts {
 		text, err := split.Decode(pasted)
@@ -116,7 +116,7 @@ func Read(c Context, texts ...string) (*Result, error) {
 	// A field that no record has is a typing error, unless it is of the record that is asked about.
 	for _, key := range slices.Sorted(maps.Keys(matched)) {
 		if !matched[key] && r.Unassigned == nil {
-			return nil, values.NewProblem(WrongMapping, key)
+			return nil, values.NewProblem(values.WrongMapping, key)
 		}
 	}
 	judge.DateUndatedRows(c, r.Rows)
@@ -159,8 +159,8 @@ func Addresses(r *Result) []string {
 }
 
 // Unread returns the first problem of each cause for which rows lack a value.
-func Unread(r *Result) (list []*Problem) {
-	seen := map[Cause]bool{}
+func Unread(r *Result) (list []*values.Problem) {
+	seen := map[values.Cause]bool{}
 	for _, row := range r.Rows {
 		for _, p := range row.Unread {
 			if !seen[p.Cause] {

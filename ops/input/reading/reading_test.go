@@ -10,13 +10,16 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 func isOurs(a netip.Addr) bool {
 	return netip.MustParsePrefix("198.51.100.0/24").Contains(a) || netip.MustParsePrefix("2001:db8:a::/48").Contains(a)
 }
 
-var desk = Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 5e8, time.UTC), IsSource: isOurs}
+var desk = judge.Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 5e8, time.UTC), IsSource: isOurs}
 
 // In the tables below, $A and $C are ours, and $B and $D another party's.
 var (
@@ -28,9 +31,9 @@ var (
 )
 
 // summary returns the rows of a text in short. A letter after "?" stands for each guess.
-func summary(c Context, text string) string {
+func summary(c judge.Context, text string) string {
 	read, err := Read(c, expand.Replace(text))
-	if wrong, ok := errors.AsType[*Problem](err); ok {
+	if wrong, ok := errors.AsType[*values.Problem](err); ok {
 		return fmt.Sprintf("line %d refused: %s", wrong.Line, causes[wrong.Cause])
 	} else if q := read.Unassigned; q != nil {
 		return fmt.Sprintf("line %d asked: fields", q.Line)
@@ -59,7 +62,7 @@ func summary(c Context, text string) string {
 	return contract.Replace(strings.Join(parts, " | "))
 }
 
-func check(t *testing.T, c Context, cases [][2]string) {
+func check(t *testing.T, c judge.Context, cases [][2]string) {
 	t.Helper()
 	for _, x := range cases {
 		if got := summary(c, x[0]); withoutOtherAddresses(got, x[1]) != x[1] {
@@ -123,7 +126,7 @@ func TestRoles(t *testing.T) {
 		{"scan from 198.51.100 to $B", "line 1 refused: unreadable"},
 		{"$A\n198.51.100", "line 2 refused: unreadable"},
 	})
-	check(t, Context{Now: desk.Now}, [][2]string{
+	check(t, judge.Context{Now: desk.Now}, [][2]string{
 		{at + "TCP $A 40112 $B 22", ssh + " ?r"},
 		{at + "$B, $D", "line 1 asked: direction"},
 	})
@@ -245,13 +248,13 @@ func TestCorrections(t *testing.T) {
 	}
 	for _, step := range [][2]string{
 		{read.Rows[0].Swap(), "line 1 asked: day or month"},
-		{MonthFirst, "line 1 asked: zone"},
-		{SetZone("+05:30"), "03-04T03:56:53 A>B | 03-14T09:26:53 C>D | 03-14T09:26:53 C>D"},
+		{correction.MonthFirst, "line 1 asked: zone"},
+		{correction.SetZone("+05:30"), "03-04T03:56:53 A>B | 03-14T09:26:53 C>D | 03-14T09:26:53 C>D"},
 		{read.Rows[1].Drop(), "03-04T03:56:53 A>B | 03-14T09:26:53 C>D"},
 		{read.Rows[0].Confirm(), "03-04T03:56:53 B>A | 03-14T09:26:53 C>D"},
 		{"#! swop", "line 9 refused: unreadable"},
 	} {
-		text = Correct(text, step[0])
+		text = correction.Correct(text, step[0])
 		check(t, desk, [][2]string{{text, step[1]}})
 	}
 }

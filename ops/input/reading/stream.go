@@ -15,7 +15,7 @@ import (
 
 // StreamOptions say how to read a log.
 type StreamOptions struct {
-	Context Context
+	Context judge.Context
 	// Answers settle the doubts of an earlier reading. Each is the Answer of a [Way], or a
 	// correction such as [SetZone], [SetDate] or [Question.Answer].
 	Answers []string
@@ -35,7 +35,7 @@ type Summary struct {
 
 	Doubts  []*Doubt     // one for each kind of line that is held, in the order of the log
 	Samples []UnreadLine // the first few of the unread lines, and a last line that may be cut off
-	Marks   Marks        // the label and the status that the log states
+	Marks   values.Marks // the label and the status that the log states
 	// Places has the zones that were given as places, with their offsets. HourTwice has the hours
 	// among the times that came twice there.
 	Places, HourTwice []string
@@ -64,7 +64,7 @@ type stream struct {
 	forwarding
 	records *assign.Stream
 	judge   *judge.Stream
-	context Context
+	context judge.Context
 	yield   func(hotline.TrafficRow) error
 	decided map[string]Action // by the key of a doubt
 }

@@ -13,6 +13,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/testnet/greedy"
 	"example.org/hotline/testnet/quick"
 )
@@ -58,11 +61,11 @@ func (l layout) writeLog(r *rand.Rand) string {
 // lies across the end of a batch.
 func TestStreamGivesWhatReadGives(t *testing.T) {
 	quick.Omit(t, "it reads a long log of each layout twice")
-	corrections := SetZone("+02:00") + "\n" + SetDate("2026-03-19")
+	corrections := correction.SetZone("+02:00") + "\n" + correction.SetDate("2026-03-19")
 	for i, l := range layouts {
 		for seed := range max(*seeds/40, 1) {
 			log := l.writeLog(rand.New(rand.NewPCG(uint64(i), uint64(seed))))
-			read, err := Read(desk, Correct(log, corrections))
+			read, err := Read(desk, correction.Correct(log, corrections))
 			if err != nil {
 				t.Fatalf("%s, seed %d: %v", l.name, seed, err)
 			}
@@ -84,23 +87,23 @@ func TestStreamLosesNoLine(t *testing.T) {
 	for _, c := range []struct {
 		log                   string
 		counted, held, unread int
-		doubt                 DoubtKind
+		doubt                 judge.DoubtKind
 	}{
 		{table + "2026-03-14T09:26:53Z,$A,$B\n" + request + "2026-03-14T09:26:54Z,$A,$B\n", 3, 0, 0, ""},
 		{table + "2026-03-14T09:26:53Z,$A,$B\n2026-03-14T09:26:53Z,$A,$B,$C,7\n", 1, 0, 1, ""},
 		{table + "2026-03-14T09:26:53Z,$A,$B\n2026-03-14T25:26:53Z,$A,$B\n2026-03-14T09:26:53Z,,$B\n", 1, 0, 2, ""},
-		{request + "2026-03-14T09:26:53Z a=$A b=$B\n2026-03-14T09:26:54Z a=$C b=$B\n", 1, 2, 0, DoubtRoles},
-		{request + "2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 1, 1, 0, DoubtZone},
-		{request + "03/02/2026 09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, DoubtDayOrder},
-		{request + "09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, DoubtDay},
+		{request + "2026-03-14T09:26:53Z a=$A b=$B\n2026-03-14T09:26:54Z a=$C b=$B\n", 1, 2, 0, judge.DoubtRoles},
+		{request + "2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 1, 1, 0, judge.DoubtZone},
+		{request + "03/02/2026 09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, judge.DoubtDayOrder},
+		{request + "09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, judge.DoubtDay},
 		{request + "$C\n\x00\xff\nX-Note: $C\n" + strings.Repeat("x", 1<<17) + "\n" + request, 2, 0, 4, ""},
-		{"#! zone UTC\n#! count zone\n2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 0, 1, 2, DoubtZone},
+		{"#! zone UTC\n#! count zone\n2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 0, 1, 2, judge.DoubtZone},
 	} {
 		_, s, err := streamOf(t.Context(), strings.NewReader(expand.Replace(c.log)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		var doubt DoubtKind
+		var doubt judge.DoubtKind
 		for _, d := range s.Doubts {
 			doubt += d.Kind
 		}
@@ -163,11 +166,11 @@ func TestStreamLimits(t *testing.T) {
 		log  io.Reader
 		want error
 	}{
-		"empty lines":   {&endless{text: strings.Repeat("\n", 1<<12)}, ErrTooManyLines},
-		"one line":      {&endless{text: strings.Repeat("x", 1<<16)}, ErrTooLarge},
-		"a packed line": {&endless{text: packed}, ErrTooLarge},
-		"half packed":   {strings.NewReader(packed[:len(packed)/2]), ErrDamaged},
-		"ZIP":           {strings.NewReader(string(greedy.ZIP(1, ".log", nil))), ErrNotText},
+		"empty lines":   {&endless{text: strings.Repeat("\n", 1<<12)}, split.ErrTooManyLines},
+		"one line":      {&endless{text: strings.Repeat("x", 1<<16)}, split.ErrTooLarge},
+		"a packed line": {&endless{text: packed}, split.ErrTooLarge},
+		"half packed":   {strings.NewReader(packed[:len(packed)/2]), split.ErrDamaged},
+		"ZIP":           {strings.NewReader(string(greedy.ZIP(1, ".log", nil))), split.ErrNotText},
 	} {
 		greedy.Within(t, name, func() {
 			if _, _, err := streamOf(t.Context(), c.log); !errors.Is(err, c.want) {

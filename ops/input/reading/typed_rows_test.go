@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // refusedAt names the part of a line that cannot be read.
@@ -19,9 +21,9 @@ type refusedAt struct {
 
 // readTyped reads a text in which nothing may stay open.
 func readTyped(t *testing.T, text string) (traffic hotline.Traffic, undated int, refused refusedAt) {
-	read, err := Read(Context{Detected: time.Date(2026, 1, 31, 1, 0, 0, 0, time.UTC),
+	read, err := Read(judge.Context{Detected: time.Date(2026, 1, 31, 1, 0, 0, 0, time.UTC),
 		Now: time.Date(2026, 1, 31, 4, 0, 0, 0, time.UTC), IsSource: netip.MustParsePrefix("198.51.100.0/24").Contains}, text)
-	wrong, _ := errors.AsType[*Problem](err)
+	wrong, _ := errors.AsType[*values.Problem](err)
 	switch {
 	case wrong != nil:
 	case err != nil:
@@ -31,9 +33,9 @@ func readTyped(t *testing.T, text string) (traffic hotline.Traffic, undated int,
 	case read.FirstOpen() != nil:
 		wrong = read.FirstOpen().Open
 	default:
-		return read.Traffic(), len(read.With(NoTime)), refused
+		return read.Traffic(), len(read.With(values.NoTime)), refused
 	}
-	return traffic, 0, refusedAt{wrong.Line, wrong.Text, wrong.Cause == DayOrMonth}
+	return traffic, 0, refusedAt{wrong.Line, wrong.Text, wrong.Cause == values.DayOrMonth}
 }
 
 // Promise: a row reads the same in every ordinary form.

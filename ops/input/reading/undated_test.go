@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // Promise: a note means the rows that had no time and no others, also when they are pasted. Where
@@ -15,7 +17,7 @@ func TestUndatedNoteMeansItsOwnRows(t *testing.T) {
 		return hotline.TrafficRow{First: 1772595067000, Source: source, Target: "203.0.113.9"}
 	}
 	seen, guessed := row("198.51.100.1"), row("198.51.100.2")
-	var u Undated
+	var u values.Undated
 	u.Add(guessed)
 	rows := []hotline.TrafficRow{seen, guessed}
 	notes := u.Notes(rows)
@@ -27,12 +29,12 @@ func TestUndatedNoteMeansItsOwnRows(t *testing.T) {
 		for _, r := range c.rows {
 			lines = append(lines, r.String())
 		}
-		read, err := Read(Context{}, strings.Join(lines, "\n"))
+		read, err := Read(judge.Context{}, strings.Join(lines, "\n"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got []hotline.TrafficRow
-		for _, r := range read.With(NoTime) {
+		for _, r := range read.With(values.NoTime) {
 			got = append(got, r.TrafficRow)
 		}
 		if !slices.Equal(got, c.want) {

@@ -3,6 +3,8 @@ package reading
 import (
 	"slices"
 	"testing"
+
+	"example.org/hotline/ops/input/reading/values"
 )
 
 // Promise: a row gets this year only if nothing beside its day is left unread that could be
@@ -100,7 +102,7 @@ func TestNumberBesideADayMayBeItsTime(t *testing.T) {
 	for _, when := range []string{"2026-03-14 9pm", "14/03/2026 14h05", "14.03.2026 16.05", "2026-03-14 1405Z", "051545Z MAR 14",
 		"Mar 14, 2026 at 9"} {
 		read, err := Read(desk, expand.Replace(when+" CET"+ends))
-		if err != nil || len(Unread(read)) != 1 || Unread(read)[0].Text != when || read.Rows[0].Guessed&NoTime == 0 {
+		if err != nil || len(Unread(read)) != 1 || Unread(read)[0].Text != when || read.Rows[0].Guessed&values.NoTime == 0 {
 			t.Errorf("%s: %s", when, summary(desk, when+" CET"+ends))
 		}
 	}

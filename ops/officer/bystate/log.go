@@ -14,7 +14,11 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/split"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
@@ -36,7 +40,7 @@ const (
 )
 
 // MaxBytes is the size of the largest log.
-const MaxBytes = reading.MaxLogBytes
+const MaxBytes = split.MaxLogBytes
 
 // Reading says where a log is, and how to read it.
 type Reading struct {
@@ -108,8 +112,8 @@ func read(ctx context.Context, s *officer.Session, r Reading, after func(netip.A
 	return &Log{Log: counts, reading: r}, nil
 }
 
-var readingFailures = map[error]string{reading.ErrTooManyLines: "flood-too-long", reading.ErrTooLarge: "flood-too-long",
-	reading.ErrNotText: "flood-not-text", reading.ErrDamaged: "flood-damaged", flood.ErrTooManySources: "flood-sources"}
+var readingFailures = map[error]string{split.ErrTooManyLines: "flood-too-long", split.ErrTooLarge: "flood-too-long",
+	split.ErrNotText: "flood-not-text", split.ErrDamaged: "flood-damaged", flood.ErrTooManySources: "flood-sources"}
 
 func explainReading(err error) error {
 	for cause, text := range readingFailures {
@@ -117,10 +121,10 @@ func explainReading(err error) error {
 			return failure.SayWrong(schema.Observation, text)
 		}
 	}
-	if p, ok := errors.AsType[*reading.Problem](err); ok {
+	if p, ok := errors.AsType[*values.Problem](err); ok {
 		wrong := failure.Explain(form.PasteFailure(p))
 		wrong.Field = FieldLines
-		if p.Cause == reading.WrongMapping {
+		if p.Cause == values.WrongMapping {
 			wrong.Next = "run the command without that answer, and give the --" + FieldLines + " that it then shows"
 		}
 		return wrong
@@ -181,11 +185,11 @@ type Question struct {
 }
 
 var (
-	doubtTexts = map[reading.DoubtKind]codebook.Key{
-		reading.DoubtRoles: "write.flood-ask-roles", reading.DoubtAnswers: "write.flood-ask-answers",
-		reading.DoubtDirection: "write.flood-ask-direction", reading.DoubtOutgoing: "write.flood-ask-outgoing",
-		reading.DoubtZone: "write.flood-ask-zone", reading.DoubtDayOrder: "write.flood-ask-order",
-		reading.DoubtDay: "write.flood-ask-day"}
+	doubtTexts = map[judge.DoubtKind]codebook.Key{
+		judge.DoubtRoles: "write.flood-ask-roles", judge.DoubtAnswers: "write.flood-ask-answers",
+		judge.DoubtDirection: "write.flood-ask-direction", judge.DoubtOutgoing: "write.flood-ask-outgoing",
+		judge.DoubtZone: "write.flood-ask-zone", judge.DoubtDayOrder: "write.flood-ask-order",
+		judge.DoubtDay: "write.flood-ask-day"}
 	actionTexts = map[reading.Action]codebook.Key{reading.LeaveOut: "write.flood-leave-out",
 		reading.UseDayFirst: "write.row-day-first", reading.UseMonthFirst: "write.row-month-first"}
 )
@@ -197,10 +201,10 @@ func (l *Log) Questions(f *view.Formatter) (list []Question) {
 		q := Question{Example: quoteLine(f.Book, d.Line, d.Text), Ways: waysOf(f, d),
 			Text: f.Text(doubtTexts[d.Kind]) + " " + f.Text("write.flood-held", "count", strconv.Itoa(d.Lines))}
 		switch d.Kind {
-		case reading.DoubtZone:
-			q.Typed = typedAnswer(reading.IsZone, reading.SetZone)
-		case reading.DoubtDay:
-			q.Typed = typedAnswer(reading.IsDate, reading.SetDate)
+		case judge.DoubtZone:
+			q.Typed = typedAnswer(values.IsZone, correction.SetZone)
+		case judge.DoubtDay:
+			q.Typed = typedAnswer(correction.IsDate, correction.SetDate)
 		}
 		list = append(list, q)
 	}
@@ -251,7 +255,7 @@ func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
 	case reading.Swap:
 		source = d.Row.Target
 	case reading.CountThem:
-		if d.Kind == reading.DoubtDay {
+		if d.Kind == judge.DoubtDay {
 			return f.Text("write.flood-count-day", "time", f.Clock(d.Row.First))
 		}
 		source = cmp.Or(way.Source, source)

@@ -34,8 +34,8 @@ func TestOnlyAFloodIsReleasedTogether(t *testing.T) {
 			all = append(all, view.Draft{Statement: &hotline.Statement{ID: hotline.ID{byte(n)}, Header: h},
 				Body: &hotline.Inquiry{Language: language, Questions: []string{"Please stop.", question}}})
 		}
-		flood := []*view.Draft{&all[1], &all[3]}
-		for n, want := range [][]*view.Draft{nil, flood, nil, flood} {
+		ofFlood := []*view.Draft{&all[1], &all[3]}
+		for n, want := range [][]*view.Draft{nil, ofFlood, nil, ofFlood} {
 			if got := bystate.Together(all[n].Statement, all[n].Body, all); !slices.Equal(got, want) {
 				t.Errorf("in %q, draft %d goes with %d drafts, want %d", language, n, len(got), len(want))
 			}

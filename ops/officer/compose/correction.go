@@ -86,7 +86,7 @@ func (m *Message) planCorrection(wrong plan.Values) {
 	if slices.Contains(casefile.SaidAnew, m.Kind) {
 		correct = plan.CorrectUnwarned
 	}
-	m.correction = correction{correct(m.known.Case, m.To, wrong), wrong}
+	m.correction = messageCorrection{correct(m.known.Case, m.To, wrong), wrong}
 }
 
 // leaveCosignerToRetractions handles a correction by a statement that one officer signs. Its
@@ -112,14 +112,14 @@ func NoteUnusedReleaser(m *Message, name string) {
 // stricter label, a reader would get the retraction and lose the rest. A restatement repeats the
 // words of what it replaces, to the same readers, with the wrong values marked.
 
-// correction is the part of a message that takes back wrong values.
-type correction struct {
+// messageCorrection is the part of a message that takes back wrong values.
+type messageCorrection struct {
 	plan.Correction
 	wrong plan.Values
 }
 
 // without returns the rows that remain of t.
-func (c *correction) without(t hotline.Traffic) hotline.Traffic {
+func (c *messageCorrection) without(t hotline.Traffic) hotline.Traffic {
 	return c.wrong.TakeBackFromTraffic(t)
 }
 
@@ -140,7 +140,7 @@ func (m *Message) withoutOtherRounds(t hotline.Traffic) hotline.Traffic {
 // sampleOfRelist returns t as a sample of the list that a correction sends anew, if there is one.
 // It holds each source and target of that list at most once, and counts the others. So its total is
 // that of the list, with any rows that the officer has entered.
-func (c *correction) sampleOfRelist(t, entered hotline.Traffic) hotline.Traffic {
+func (c *messageCorrection) sampleOfRelist(t, entered hotline.Traffic) hotline.Traffic {
 	if len(c.Relist) == 0 {
 		return t
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -51,12 +51,12 @@ type Message struct {
 
 	toAll bool // the officer addressed Everybody instead of naming parties
 
-	asked        hotline.Body    // the inquiry that a detection adopts, or nil
-	openUntil    hotline.Time    // when the question of a position closes; 0 if it had closed already
-	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
-	undated      reading.Undated // the rows whose time was not observed
-	typedMarks   reading.Marks   // the label and the status that the author's words name
-	quoted       hotline.TLP     // the label of the text that the desk proposed, or zero
+	asked        hotline.Body   // the inquiry that a detection adopts, or nil
+	openUntil    hotline.Time   // when the question of a position closes; 0 if it had closed already
+	victimBodies []victimBody   // one body for each victim; if set, these are sent instead of Body
+	undated      values.Undated // the rows whose time was not observed
+	typedMarks   values.Marks   // the label and the status that the author's words name
+	quoted       hotline.TLP    // the label of the text that the desk proposed, or zero
 	remarks      []remark
 	logged       []hotline.TrafficRow // the entered rows that come from a log
 
@@ -69,7 +69,7 @@ type Message struct {
 	defaultTLP hotline.TLP    // equals TLP unless the officer has chosen the label
 	raise      *Raise         // why other cases have made the default stricter, or nil
 	told       *history.Told  // what the addressees of a follow-up have been told, or nil
-	correction correction
+	correction messageCorrection
 	// retractsWith releases the retractions of a correction whose own kind has one author.
 	retractsWith *hotline.Officer
 

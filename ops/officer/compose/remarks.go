@@ -11,6 +11,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -49,39 +52,39 @@ func Remarks(m *Message, b *codebook.Book, listed bool) (list []string) {
 func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 	for _, x := range reading.Unread(p) {
 		switch where := []string{"line", strconv.Itoa(x.Line), "text", view.OneLine(x.Text)}; x.Cause {
-		case reading.PortSide:
-			m.addRemark("rows-unread-port", append(where, "target", reading.PortOfTarget, "source", reading.PortOfSource)...)
-		case reading.UnknownDate:
-			m.addRemark("rows-unread-time", append(where, "correction", reading.SetDate("2026-01-31"))...)
+		case values.PortSide:
+			m.addRemark("rows-unread-port", append(where, "target", correction.PortOfTarget, "source", correction.PortOfSource)...)
+		case values.UnknownDate:
+			m.addRemark("rows-unread-time", append(where, "correction", correction.SetDate("2026-01-31"))...)
 		default:
 			zone := "+03:00"
-			if reading.IsZone(x.Text) {
+			if values.IsZone(x.Text) {
 				zone = x.Text
 			}
-			m.addRemark("rows-unread-time", append(where, "correction", reading.SetZone(zone))...)
+			m.addRemark("rows-unread-time", append(where, "correction", correction.SetZone(zone))...)
 		}
 	}
-	isUnread := func(row reading.Row) bool { return row.Unread != nil && row.Unread[0].Cause != reading.PortSide }
-	if rows := slices.DeleteFunc(p.With(reading.NoTime), isUnread); len(rows) > 0 {
+	isUnread := func(row judge.Row) bool { return row.Unread != nil && row.Unread[0].Cause != values.PortSide }
+	if rows := slices.DeleteFunc(p.With(values.NoTime), isUnread); len(rows) > 0 {
 		m.addRemark("rows-undated", "count", strconv.Itoa(len(rows)), "time", view.Clock(rows[0].First))
 	}
-	if len(p.With(reading.GuessedZone)) > 0 {
+	if len(p.With(values.GuessedZone)) > 0 {
 		m.addRemark("rows-unzoned")
 	}
 	m.addListRemark("rows-places", p.Places)
 	m.addListRemark("rows-hour-twice", p.HourTwice)
-	direction := func(row reading.Row) string { return row.Direction(false) }
+	direction := func(row judge.Row) string { return row.Direction(false) }
 	for _, x := range []struct {
 		name  string
-		guess reading.Guess
-		show  func(reading.Row) string
+		guess values.Guess
+		show  func(judge.Row) string
 	}{
-		{"rows-day", reading.GuessedDay, func(row reading.Row) string {
+		{"rows-day", values.GuessedDay, func(row judge.Row) string {
 			return row.First.Std().Format(time.DateOnly)
 		}},
-		{"rows-roles", reading.GuessedRoles, direction},
-		{"rows-against", reading.AgainstBorder, direction},
-		{"rows-port", reading.GuessedPort, func(row reading.Row) string {
+		{"rows-roles", values.GuessedRoles, direction},
+		{"rows-against", values.AgainstBorder, direction},
+		{"rows-port", values.GuessedPort, func(row judge.Row) string {
 			return strconv.Itoa(int(cmp.Or(row.TargetPort, row.SourcePort)))
 		}},
 	} {
@@ -170,7 +173,7 @@ func (m *Message) addDoubtRemark(in *form.Input, entered, all hotline.Traffic) {
 }
 
 // sawAnswer reports whether the source of a hit, which may be nil, only answered its target.
-func sawAnswer(h *hotline.Hit) bool { return h != nil && slices.Contains(h.Notes, reading.AnswerNote) }
+func sawAnswer(h *hotline.Hit) bool { return h != nil && slices.Contains(h.Notes, values.AnswerNote) }
 
 // TargetsWithoutRow returns how many victims of a hit, which may be nil, are in none of its rows.
 // No list of networks is asked about those. The targets of an inquiry are all the asker's.

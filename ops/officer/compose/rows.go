@@ -13,6 +13,8 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/networks"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/failure"
@@ -259,7 +261,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 		// limit on indicators.
 		t.Rows = plan.InTurns(plan.ByEnds(t.Rows), partyOf)
 	}
-	reading.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
+	values.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
 		return failure.InvalidBody(err)
 	}
@@ -267,7 +269,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 	if kept >= len(t.Rows) {
 		return nil
 	}
-	reading.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:kept]))
+	values.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:kept]))
 	m.addRemark("rows-cut", "count", strconv.Itoa(len(t.Rows)-kept))
 	if m.Kind == hotline.KindDetection {
 		m.addCutTargetsRemark(t.Rows[:kept], t.Rows[kept:], partyOf)
@@ -279,12 +281,12 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 // notes that they need to weigh them.
 func (s *Composer) setTrafficFor(m *Message, r *plan.Audience, t hotline.Traffic, readers []hotline.Party) error {
 	if len(t.Rows) > 0 && t.Omitted < r.Traffic.Omitted {
-		reading.AddRowNote(m.Body, reading.SampleNote)
+		values.AddRowNote(m.Body, values.SampleNote)
 	}
 	if h := r.Case.Hit; sawAnswer(h) && slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool {
 		return slices.Contains(h.From, row.Source)
 	}) {
-		reading.AddRowNote(m.Body, reading.AnswerNote)
+		values.AddRowNote(m.Body, values.AnswerNote)
 	}
 	return s.setTraffic(m, t, readers, nil)
 }
@@ -303,12 +305,12 @@ func (s *Composer) enteredTraffic(m *Message, in *form.Input) (_ hotline.Traffic
 	m.addPastedRowsRemarks(p)
 	m.addFutureRowsRemark(plan.Merge(p.Traffic(), c.Traffic), s.Time())
 	for _, row := range p.Rows {
-		if in.IsLog && row.Guessed&reading.NoTime == 0 {
+		if in.IsLog && row.Guessed&values.NoTime == 0 {
 			m.logged = append(m.logged, row.TrafficRow)
 		}
 	}
 	m.undated = c.Undated()
-	for _, row := range p.With(reading.NoTime) {
+	for _, row := range p.With(values.NoTime) {
 		m.undated.Add(row.TrafficRow)
 	}
 	history.ReadUndated(&m.undated, m.asked)
@@ -330,10 +332,10 @@ func AnyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 }
 
 // ReadingContext returns what helps to read pasted rows. detected is the case's time, or 0.
-func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading.Context {
+func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) judge.Context {
 	// We warn of traffic from our territory, and ask about traffic into it.
 	inbound := k == hotline.KindInquiry || k == hotline.KindInformation && s.isAttacked()
-	c := reading.Context{Now: s.Time().Std(), Inbound: inbound}
+	c := judge.Context{Now: s.Time().Std(), Inbound: inbound}
 	var territory networks.Table // A large state has 40,000 networks, and a log a million lines.
 	for _, network := range profile.OurNetworks(&s.Profile) {
 		territory.Add(network)
@@ -392,7 +394,7 @@ func (s *Composer) checkEndsAreSeen(in *form.Input, entered hotline.Traffic) err
 // applyPastedMarks keeps the label and the status that a pasted text has. A label narrows the
 // default. A status is never taken from the text, which an attacker may have shaped: the author
 // must give it.
-func (m *Message) applyPastedMarks(marks reading.Marks, in *form.Input) error {
+func (m *Message) applyPastedMarks(marks values.Marks, in *form.Input) error {
 	if own := hotline.StrictestTLP(m.TLP, hotline.TLPAmber); marks.Label != 0 && in.TLP == 0 && marks.Label < own {
 		m.TLP = marks.Label
 		m.addRemark("rows-label", "tlp", marks.Label.String())

@@ -32,8 +32,8 @@ type bed struct {
 	testing.TB
 	XA, XB  *hotlinetest.Party
 	further []*hotlinetest.Party
-	Group   *group
-	Second  *group // group under a second convention; nil means there is none
+	Group   *fakeGroup
+	Second  *fakeGroup // group under a second convention; nil means there is none
 	Console *Console
 	Browser *browser
 	closed  []error     // errors of conventions that failed to open
@@ -167,7 +167,7 @@ func (b *bed) Refresh() {
 }
 
 // session opens the session of an officer with a key file, as the command does.
-func (b *bed) session(g *group, post string) *officer.Session {
+func (b *bed) session(g *fakeGroup, post string) *officer.Session {
 	b.Helper()
 	home := b.TempDir()
 	b.writeKey(home, keys.PurposeOfficer, b.XA.Officer(post))

@@ -25,7 +25,7 @@ func newBedWithoutNodes(t *testing.T, post string, further ...*hotlinetest.Party
 	machine := t.TempDir()
 	b.writeKey(machine, keys.PurposeSealing, b.XA.Sealing)
 	b.profile = fmt.Sprintf("sealing = %q\narchive = %q\n", filepath.Join(machine, "sealing.key"), filepath.Join(machine, "archive"))
-	g := &group{documents: [][]byte{b.XA.Convention.Raw}}
+	g := &fakeGroup{documents: [][]byte{b.XA.Convention.Raw}}
 	for _, p := range append(further, b.XA, b.XB) {
 		g.documents = append(g.documents, p.Directory(1).Raw)
 	}
@@ -89,7 +89,7 @@ func TestColleaguesKnowWhoHasTheFile(t *testing.T) {
 	unanswered := prose.English("console.carry-unanswered", "party", "XB")
 	b.Browser.Get("/").Has(unanswered).Lacks(has, "Give this file")
 
-	b.run(b.session(&group{documents: [][]byte{b.XA.Convention.Raw, b.XA.Directory(1).Raw, b.XB.Directory(1).Raw}}, "L1"))
+	b.run(b.session(&fakeGroup{documents: [][]byte{b.XA.Convention.Raw, b.XA.Directory(1).Raw, b.XB.Directory(1).Raw}}, "L1"))
 	b.Until("/", has).Lacks("Give this file")
 	b.Until("/shift", has)
 	b.readEnvelopes(b.XB.Acknowledgement(b.Time(), request))

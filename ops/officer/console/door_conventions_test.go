@@ -19,7 +19,7 @@ import (
 
 // newBedOfTwoPairs starts an operator's desk for the conventions "bilateral" with XC and "cyber"
 // with XB, in that order. The given states have sent their networks.
-func newBedOfTwoPairs(t *testing.T, listing ...hotline.Party) (b *bed, cyber *group) {
+func newBedOfTwoPairs(t *testing.T, listing ...hotline.Party) (b *bed, cyber *fakeGroup) {
 	clock := new(stillClock)
 	var sessions []*officer.Session
 	for _, c := range []struct {

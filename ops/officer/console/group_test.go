@@ -22,9 +22,9 @@ import (
 	"example.org/hotline/ops/party/config"
 )
 
-// group is XA's group: one real node on loopback, with the bed's clock. XB has a log but no running
+// fakeGroup is XA's group: one real node on loopback, with the bed's clock. XB has a log but no running
 // node, so that a test decides what arrives and what is receipted.
-type group struct {
+type fakeGroup struct {
 	b         *bed
 	node      *node.Node
 	directory *hotline.Directory // of XA
@@ -83,9 +83,9 @@ func (b *bed) writeKey(dir, purpose string, key encryptable) {
 }
 
 // startGroup runs a group until the test ends, and waits until it has logged its documents.
-func (b *bed) startGroup() *group {
+func (b *bed) startGroup() *fakeGroup {
 	socket := b.socket()
-	g := &group{b: b, directory: oneNode(b.XA, socket), peer: hotlinetest.NewJournal(b.XB, hotlinetest.Epoch),
+	g := &fakeGroup{b: b, directory: oneNode(b.XA, socket), peer: hotlinetest.NewJournal(b.XB, hotlinetest.Epoch),
 		further: map[hotline.Party]*hotlinetest.Journal{}, taken: map[hotline.ID]bool{}}
 	g.peer.Voters = 1
 	g.documents = [][]byte{b.XA.Convention.Raw, b.XA.SignDirectory(g.directory), b.XB.SignDirectory(oneNode(b.XB, b.socket()))}
@@ -128,7 +128,7 @@ func (b *bed) startGroup() *group {
 }
 
 // Await waits until the group has done something by itself.
-func (g *group) Await(what string, done func() bool) {
+func (g *fakeGroup) Await(what string, done func() bool) {
 	g.b.Helper()
 	for limit := time.Now().Add(patience); !done(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(limit) {
@@ -138,7 +138,7 @@ func (g *group) Await(what string, done func() bool) {
 }
 
 // Ask returns the replies to a request of a colleague who has every role.
-func (g *group) Ask(r *desk.Request) (list []*desk.Reply) {
+func (g *fakeGroup) Ask(r *desk.Request) (list []*desk.Reply) {
 	g.b.Helper()
 	who := desk.Officer{Name: "XA-O2", Roles: hotline.Roles}
 	g.b.must(g.node.Handle(g.b.Context(), who, r, func(reply *desk.Reply) error {
@@ -152,7 +152,7 @@ func (g *group) Ask(r *desk.Request) (list []*desk.Reply) {
 }
 
 // party returns another party of the convention, and its log.
-func (g *group) party(code hotline.Party) (*hotlinetest.Party, *hotlinetest.Journal) {
+func (g *fakeGroup) party(code hotline.Party) (*hotlinetest.Party, *hotlinetest.Journal) {
 	if code == "XB" {
 		return g.b.XB, g.peer
 	}
@@ -165,7 +165,7 @@ func (g *group) party(code hotline.Party) (*hotlinetest.Party, *hotlinetest.Jour
 }
 
 // Take logs statements: those of XA as a desk submits them, and others as their node delivers them.
-func (g *group) Take(list ...*hotline.Statement) {
+func (g *fakeGroup) Take(list ...*hotline.Statement) {
 	g.b.Helper()
 	for _, st := range list {
 		g.taken[st.ID] = true
@@ -185,10 +185,10 @@ func (g *group) Take(list ...*hotline.Statement) {
 
 // Receipt lets XB log a statement of XA, and brings its receipt back. It returns the index of the
 // entry in XB's log.
-func (g *group) Receipt(id hotline.ID) uint64 { return g.ReceiptOf("XB", id) }
+func (g *fakeGroup) Receipt(id hotline.ID) uint64 { return g.ReceiptOf("XB", id) }
 
 // ReceiptOf is Receipt for any party.
-func (g *group) ReceiptOf(code hotline.Party, id hotline.ID) uint64 {
+func (g *fakeGroup) ReceiptOf(code hotline.Party, id hotline.ID) uint64 {
 	b := g.b
 	b.Helper()
 	to, log := g.party(code)
@@ -212,23 +212,23 @@ func (g *group) ReceiptOf(code hotline.Party, id hotline.ID) uint64 {
 }
 
 // Report puts hits into triage.
-func (g *group) Report(hits ...hotline.Hit) {
+func (g *fakeGroup) Report(hits ...hotline.Hit) {
 	g.b.Helper()
 	g.Ask(&desk.Request{Hits: &desk.HitsRequest{Hits: hits}})
 }
 
-func (g *group) Status() *desk.StatusView {
+func (g *fakeGroup) Status() *desk.StatusView {
 	g.b.Helper()
 	return g.Ask(&desk.Request{Status: &desk.StatusRequest{}})[0].Status
 }
 
-func (g *group) Show(id hotline.ID) *desk.ShowView {
+func (g *fakeGroup) Show(id hotline.ID) *desk.ShowView {
 	g.b.Helper()
 	return g.Ask(&desk.Request{Show: &desk.ShowRequest{ID: id.String()}})[0].Show
 }
 
 // Drafts returns the drafts that wait.
-func (g *group) Drafts() (list []*desk.DraftView) {
+func (g *fakeGroup) Drafts() (list []*desk.DraftView) {
 	g.b.Helper()
 	for _, r := range g.Ask(&desk.Request{Drafts: &desk.DraftsRequest{}}) {
 		list = append(list, r.Draft)
@@ -237,13 +237,13 @@ func (g *group) Drafts() (list []*desk.DraftView) {
 }
 
 // Statements returns the newest statements in the log, the newest first.
-func (g *group) Statements() []desk.InboxItem {
+func (g *fakeGroup) Statements() []desk.InboxItem {
 	g.b.Helper()
 	return g.Ask(&desk.Request{Inbox: &desk.InboxRequest{Limit: hotline.MaxDeskInbox}})[0].Inbox.Items
 }
 
 // Signed returns the statements that officers have sent from their consoles, the newest first.
-func (g *group) Signed() []desk.InboxItem {
+func (g *fakeGroup) Signed() []desk.InboxItem {
 	g.b.Helper()
 	return slices.DeleteFunc(g.Statements(), func(it desk.InboxItem) bool {
 		return g.taken[it.ID] || it.Kind.Rules().Class != hotline.ByOfficers
@@ -262,7 +262,7 @@ type relay struct {
 }
 
 // startRelay answers desks with the key of one of XA's nodes until the test ends.
-func (g *group) startRelay(name string) *relay {
+func (g *fakeGroup) startRelay(name string) *relay {
 	b := g.b
 	cert, err := b.XA.Nodes[name].Certificate()
 	b.must(err)
@@ -329,7 +329,7 @@ func (r *relay) Alter(alter func(*desk.Request, *desk.Reply)) {
 }
 
 // AlterStatus is Alter for the status alone. The console fetches it anew.
-func (g *group) AlterStatus(alter func(*desk.StatusView)) {
+func (g *fakeGroup) AlterStatus(alter func(*desk.StatusView)) {
 	g.Alter(func(_ *desk.Request, r *desk.Reply) {
 		if r.Status != nil {
 			alter(r.Status)

@@ -68,7 +68,7 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 }
 
 // holds checks the numbers of waiting hits and drafts.
-func (g *group) holds(t *testing.T, hits, drafts uint64) {
+func (g *fakeGroup) holds(t *testing.T, hits, drafts uint64) {
 	t.Helper()
 	if v := g.Status(); v.Triage != hits || v.Drafts != drafts {
 		t.Errorf("%d hits and %d drafts wait, not %d and %d", v.Triage, v.Drafts, hits, drafts)

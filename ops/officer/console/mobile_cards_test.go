@@ -34,7 +34,7 @@ func TestTelephoneIsCalmOnlyWithTheWholeConsole(t *testing.T) {
 	t.Parallel()
 	b := newParties(t, hotline.Suite2)
 	b.Group, b.Second = b.startGroup(), b.startGroup()
-	open := func(g *group, name string) (*desktest.MobileSite, *officer.Session) {
+	open := func(g *fakeGroup, name string) (*desktest.MobileSite, *officer.Session) {
 		site := desktest.NewMobileSite(t, b.Now())
 		b.profile = site.Settings
 		s := b.session(g, "L1")

@@ -12,7 +12,7 @@ import (
 // officer has just signed.
 func (c *Console) fetchAhead(r *web.Request) {
 	if i, err := r.SessionFromURL(); err == nil {
-		i.Reader().Expect(r.Context(), needs(r, i))
+		i.Reader().Expect(r.Context(), needsOfRequest(r, i))
 	} else {
 		c.signing.FetchAhead(r)
 	}
@@ -21,8 +21,8 @@ func (c *Console) fetchAhead(r *web.Request) {
 	}
 }
 
-// needs returns what the view of a request reads first.
-func needs(r *web.Request, i *session.Session) officer.Needs {
+// needsOfRequest returns what the view of a request reads first.
+func needsOfRequest(r *web.Request, i *session.Session) officer.Needs {
 	id := r.PathValue("id")
 	switch r.Pattern {
 	case "GET /case/{instrument}/{party}/{id}":

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/policy"
@@ -50,7 +50,7 @@ type Input struct {
 	StillSeen []string
 	// Marks are a label or a status in the author's words. They change nothing and refuse nothing,
 	// because a sentence may speak of another text's label or of an earlier exercise.
-	Marks reading.Marks
+	Marks values.Marks
 
 	Allowed []netip.Addr // what the officer lets others read, though it is not ours
 	Quoted  hotline.TLP  // the label of the text that the desk proposed, or zero

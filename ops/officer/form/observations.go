@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/failure"
@@ -27,7 +29,7 @@ const NoRows = "none"
 // the rows that a correction would give at now. If now is 0, such a refusal is left to a later call.
 func (in *Input) parseTraffic(a Answers, now hotline.Time) error {
 	// Use a leap year, so that a date without a year is valid even on 29 February.
-	anyDay := reading.Context{Now: time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)}
+	anyDay := judge.Context{Now: time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)}
 	in.Observations = NonEmptyValues(a, schema.Observation)
 	if _, err := ParseEnds(a); err != nil {
 		return err
@@ -37,7 +39,7 @@ func (in *Input) parseTraffic(a Answers, now hotline.Time) error {
 	switch {
 	case err == nil:
 	case now != 0:
-		return withOffers(err, in.Observations, reading.Context{Now: now.Std()})
+		return withOffers(err, in.Observations, judge.Context{Now: now.Std()})
 	case slices.ContainsFunc(in.Observations, hasOffers):
 		return nil
 	default:
@@ -86,44 +88,44 @@ func ParseEnds(a Answers) (said ends.Said, err error) {
 }
 
 // PasteFailure returns the refusal that names the cause of a problem.
-func PasteFailure(p *reading.Problem) error {
+func PasteFailure(p *values.Problem) error {
 	args := []any{"line", p.Line, "text", view.OneLine(p.Text)}
 	switch p.Cause {
-	case reading.DayOrMonth:
+	case values.DayOrMonth:
 		return failure.SayWrong(schema.Observation, "row-date", args...)
-	case reading.Direction:
+	case values.Direction:
 		return failure.SayWrong(schema.Observation, "row-direction", args...)
-	case reading.UnknownZone:
+	case values.UnknownZone:
 		return failure.SayWrong(schema.Observation, "row-zone", args...)
-	case reading.PeriodOrOffset:
+	case values.PeriodOrOffset:
 		return failure.SayWrong(schema.Observation, "row-period", args...)
-	case reading.EndBeforeStart:
+	case values.EndBeforeStart:
 		return failure.SayWrong(schema.Observation, "row-end", args...)
-	case reading.Misaligned:
+	case values.Misaligned:
 		return failure.SayWrong(schema.Observation, "row-cells", args...)
-	case reading.MailEncoding:
+	case values.MailEncoding:
 		return failure.SayWrong(schema.Observation, "row-mail", args...)
-	case reading.MailParts:
+	case values.MailParts:
 		return failure.SayWrong(schema.Observation, "row-mail-parts", args...)
-	case reading.TimeElsewhere:
+	case values.TimeElsewhere:
 		return failure.SayWrong(schema.Observation, "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
-	case reading.InMail:
+	case values.InMail:
 		return failure.SayWrong(schema.Observation, "row-in-mail", args...)
-	case reading.WrongMapping:
+	case values.WrongMapping:
 		return failure.SayWrong(schema.Observation, "rows-map", "text", view.OneLine(p.Text))
-	case reading.TooManyRows:
+	case values.TooManyRows:
 		return failure.SayWrong(schema.Observation, "rows-too-many", "line", p.Line)
 	}
 	return failure.SayWrong(schema.Observation, "row-unread", args...)
 }
 
 // ReadObservations reads the field "observation". Its rows may still need a person's decision.
-func ReadObservations(given []string, c reading.Context) (*reading.Result, error) {
+func ReadObservations(given []string, c judge.Context) (*reading.Result, error) {
 	if len(given) == 0 || len(given) == 1 && strings.EqualFold(strings.TrimSpace(given[0]), NoRows) {
 		return new(reading.Result), nil
 	}
 	read, err := reading.Read(c, given...)
-	if wrong, ok := errors.AsType[*reading.Problem](err); ok {
+	if wrong, ok := errors.AsType[*values.Problem](err); ok {
 		return nil, PasteFailure(wrong)
 	} else if err != nil {
 		return nil, failure.SayWrong(schema.Observation, "rows-encoding")
@@ -149,7 +151,7 @@ func explainNoRows(read *reading.Result) error {
 }
 
 // ReadCertainObservations is ReadObservations, but refuses what a person would be asked about.
-func ReadCertainObservations(given []string, c reading.Context) (*reading.Result, error) {
+func ReadCertainObservations(given []string, c judge.Context) (*reading.Result, error) {
 	read, err := ReadObservations(given, c)
 	switch {
 	case err != nil:
@@ -165,7 +167,7 @@ func ReadCertainObservations(given []string, c reading.Context) (*reading.Result
 }
 
 // withOffers adds to a refusal the options that answer its question, and the row that each gives.
-func withOffers(refusal error, given []string, c reading.Context) error {
+func withOffers(refusal error, given []string, c judge.Context) error {
 	for _, text := range given {
 		offers := reading.ForwardedOffers(c, text)
 		isForAll := len(given) == 1 || offers != nil
@@ -186,7 +188,7 @@ func withOffers(refusal error, given []string, c reading.Context) error {
 
 // optionOf says how to give an offer. An option applies to all texts of a command, so unless
 // isForAll is set, the answer goes into the one text.
-func optionOf(offer reading.Offer, text string, isForAll bool, c reading.Context) string {
+func optionOf(offer reading.Offer, text string, isForAll bool, c judge.Context) string {
 	if mappings := offer.Mappings(c, text); mappings != nil {
 		return "--map " + strings.Join(mappings, " --map ")
 	}
@@ -196,17 +198,17 @@ func optionOf(offer reading.Offer, text string, isForAll bool, c reading.Context
 	return "the added line “" + strings.ReplaceAll(offer.Correction, "\n", "” with “") + "”"
 }
 
-func describeOffer(offer reading.Offer, way string, c reading.Context) string {
+func describeOffer(offer reading.Offer, way string, c judge.Context) string {
 	var rows []string
 	for _, row := range offer.Rows {
-		if c.IsSource != nil || row.Guessed&reading.GuessedRoles == 0 { // The networks may not be known yet.
+		if c.IsSource != nil || row.Guessed&values.GuessedRoles == 0 { // The networks may not be known yet.
 			rows = append(rows, row.Summary())
 		}
 	}
 	if rows == nil {
 		return way + " goes on from here"
 	}
-	if slices.ContainsFunc(offer.Rows, func(row reading.Row) bool { return row.Open != nil }) {
+	if slices.ContainsFunc(offer.Rows, func(row judge.Row) bool { return row.Open != nil }) {
 		return way + " leads to a further question about " + strings.Join(rows, ", ")
 	}
 	return way + " gives " + strings.Join(rows, ", ")

@@ -9,6 +9,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -103,7 +105,7 @@ func (s *Asker) readForAct(k hotline.Kind, answers form.Answers) (_ *reading.Res
 	if err != nil {
 		return new(reading.Result), as, false
 	}
-	isClaim := func(row reading.Row) bool { return row.Open != nil && row.Open.Cause == reading.InMail }
+	isClaim := func(row judge.Row) bool { return row.Open != nil && row.Open.Cause == values.InMail }
 	unsure = read.Unassigned != nil || slices.ContainsFunc(read.Rows, isClaim)
 	if k != 0 {
 		return read, as, unsure
@@ -112,10 +114,10 @@ func (s *Asker) readForAct(k hotline.Kind, answers form.Answers) (_ *reading.Res
 	if err != nil {
 		return read, as, true
 	}
-	unsure = unsure || !slices.EqualFunc(read.Rows, inbound.Rows, func(a, b reading.Row) bool {
-		return a.Source == b.Source && a.Target == b.Target && (a.Guessed|b.Guessed)&reading.GuessedRoles == 0
+	unsure = unsure || !slices.EqualFunc(read.Rows, inbound.Rows, func(a, b judge.Row) bool {
+		return a.Source == b.Source && a.Target == b.Target && (a.Guessed|b.Guessed)&values.GuessedRoles == 0
 	})
-	if len(inbound.With(reading.AgainstBorder)) < len(read.With(reading.AgainstBorder)) {
+	if len(inbound.With(values.AgainstBorder)) < len(read.With(values.AgainstBorder)) {
 		return inbound, hotline.KindInquiry, unsure
 	}
 	return read, as, unsure

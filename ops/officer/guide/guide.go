@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/failure"
@@ -136,7 +138,7 @@ func (s *Asker) fitQuestionsToMember(g *Guide, answers form.Answers) {
 }
 
 // ContextOfRows returns what helps to read the rows in the answers to a form of kind k.
-func (s *Asker) ContextOfRows(k hotline.Kind, a form.Answers) reading.Context {
+func (s *Asker) ContextOfRows(k hotline.Kind, a form.Answers) judge.Context {
 	detected, _ := form.ParseTime(a, schema.Detected) // the form refuses a bad time
 	return s.ReadingContext(k, detected)
 }
@@ -569,15 +571,15 @@ func toldChoices(told *history.Told) []form.Choice {
 	if told == nil {
 		return list
 	}
-	var values []string
+	var given []string
 	for _, row := range told.Traffic.Rows {
-		values = append(values, row.Source)
+		given = append(given, row.Source)
 	}
 	for _, row := range told.Traffic.Rows {
-		values = append(values, row.Target)
+		given = append(given, row.Target)
 	}
-	for _, value := range slices.Concat(values, told.Facts.Indicators, told.Facts.Networks) {
-		if value != "" && !reading.IsRowNote(value) && !slices.Contains(list, form.Choice{Answer: value}) {
+	for _, value := range slices.Concat(given, told.Facts.Indicators, told.Facts.Networks) {
+		if value != "" && !values.IsRowNote(value) && !slices.Contains(list, form.Choice{Answer: value}) {
 			list = append(list, form.Choice{Answer: value})
 		}
 	}

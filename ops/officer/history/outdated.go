@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -64,7 +64,7 @@ type reportList struct {
 func listOf(b hotline.Body) reportList {
 	l := reportList{rows: view.TrafficOf(b).Rows}
 	if f := view.FactsOf(b); f != nil {
-		l.values, l.hasFacts = slices.DeleteFunc(slices.Concat(f.Indicators, f.Networks), reading.IsUndatedNote), true
+		l.values, l.hasFacts = slices.DeleteFunc(slices.Concat(f.Indicators, f.Networks), values.IsUndatedNote), true
 		for _, x := range f.Typed {
 			l.values = append(l.values, x.Value)
 		}

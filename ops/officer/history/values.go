@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/glean"
 	"example.org/hotline/ops/officer/view"
 )
@@ -119,7 +119,7 @@ func Texts(b hotline.Body) (list []string) {
 }
 
 // Undated returns the rows of the case whose time was not observed.
-func (c *Case) Undated() (u reading.Undated) {
+func (c *Case) Undated() (u values.Undated) {
 	for _, e := range c.Entries {
 		ReadUndated(&u, e.Body)
 	}
@@ -127,7 +127,7 @@ func (c *Case) Undated() (u reading.Undated) {
 }
 
 // ReadUndated adds to u the rows of a body whose time it says was not observed. b may be nil.
-func ReadUndated(u *reading.Undated, b hotline.Body) {
+func ReadUndated(u *values.Undated, b hotline.Body) {
 	if rows := view.TrafficOf(b).Rows; len(rows) > 0 {
 		u.Read(rows, Texts(b))
 	}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -230,7 +230,7 @@ func (r *Restatement) add(e *history.Entry) {
 		r.Facts.Measures, r.Facts.Help = cmp.Or(facts.Measures, old.Measures), cmp.Or(facts.Help, old.Help)
 		r.Facts.Indicators, r.Facts.Networks = seq.Union(old.Indicators, facts.Indicators), seq.Union(old.Networks, facts.Networks)
 		// These notes count the rows of one report, so the restatement gets its own.
-		r.Facts.Indicators = slices.DeleteFunc(r.Facts.Indicators, reading.IsUndatedNote)
+		r.Facts.Indicators = slices.DeleteFunc(r.Facts.Indicators, values.IsUndatedNote)
 		r.Facts.Typed = seq.Union(old.Typed, facts.Typed)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -32,7 +32,7 @@ func (r *Restatement) Text(heading string, wrong Values) (text, language string)
 	for _, b := range r.worded {
 		// The report may be the restatement of an earlier correction.
 		lines := strings.Split(strings.TrimPrefix(view.TextOf(b), heading), "\n")
-		w := wrong.Mark(strings.TrimSpace(strings.Join(slices.DeleteFunc(lines, reading.IsUndatedNote), "\n")), hotline.MaxText)
+		w := wrong.Mark(strings.TrimSpace(strings.Join(slices.DeleteFunc(lines, values.IsUndatedNote), "\n")), hotline.MaxText)
 		if w == "" {
 			continue
 		}

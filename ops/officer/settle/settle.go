@@ -10,6 +10,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/assign"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/seq"
@@ -19,7 +23,7 @@ import (
 // Dialogue is a conversation with one officer.
 type Dialogue struct {
 	Book    *codebook.Book
-	Context reading.Context
+	Context judge.Context
 	Memory  reading.Memory
 	// Ask returns the answer of one of the options, or any text if there are none.
 	Ask func(question string, options []form.Choice) (string, error)
@@ -32,7 +36,7 @@ func (d *Dialogue) Settle(text *string) (err error) {
 		switch read, unread := reading.Read(d.Context, *text); {
 		case unread == nil && read.Unassigned != nil:
 			err = d.assign(text, read.Unassigned)
-		case unread == nil && read.FirstOpen() != nil && read.FirstOpen().Open.Cause == reading.InMail:
+		case unread == nil && read.FirstOpen() != nil && read.FirstOpen().Open.Cause == values.InMail:
 			err = d.confirmClaim(text, read.FirstOpen())
 		case unread == nil && read.FirstOpen() != nil:
 			err = d.correct(text, read.FirstOpen())
@@ -45,7 +49,7 @@ func (d *Dialogue) Settle(text *string) (err error) {
 	return err
 }
 
-func (d *Dialogue) assign(text *string, q *reading.Question) error {
+func (d *Dialogue) assign(text *string, q *assign.Question) error {
 	b := d.Book
 	why := codebook.Key("write.rows-assign")
 	if q.MayBeProxied() {
@@ -60,8 +64,8 @@ func (d *Dialogue) assign(text *string, q *reading.Question) error {
 		}
 		intro = ""
 	}
-	a := reading.Assignment{}
-	for _, role := range reading.Roles {
+	a := assign.Assignment{}
+	for _, role := range assign.Roles {
 		var options []form.Choice
 		for _, x := range q.For(role) {
 			if !slices.Contains(slices.Collect(maps.Values(a)), x.Name) {
@@ -82,7 +86,7 @@ func (d *Dialogue) assign(text *string, q *reading.Question) error {
 }
 
 // readyAnswers returns the officer's earlier answer about the same fields, or else the likely one.
-func (d *Dialogue) readyAnswers(text string, q *reading.Question) (list []form.Choice) {
+func (d *Dialogue) readyAnswers(text string, q *assign.Question) (list []form.Choice) {
 	if known := d.Memory.Recall(q); known != "" {
 		return []form.Choice{option(known, d.Book.Text("write.rows-as-before")+" "+view.OneLine(known))}
 	} else if !q.IsLikely() {
@@ -101,41 +105,41 @@ func (d *Dialogue) readyAnswers(text string, q *reading.Question) (list []form.C
 }
 
 // complete asks for a value that the rows lack, although the text may have it.
-func (d *Dialogue) complete(text *string, p *reading.Problem) error {
+func (d *Dialogue) complete(text *string, p *values.Problem) error {
 	b, args := d.Book, []string{"line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text)}
-	if p.Cause == reading.PortSide {
+	if p.Cause == values.PortSide {
 		answer, err := d.Ask(b.Text("write.row-ask-port", args...), []form.Choice{
-			option(reading.PortOfTarget, b.Text("write.role-target")), option(reading.PortOfSource, b.Text("write.role-source")),
-			option(reading.WithoutPort, b.Text("write.role-none"))})
+			option(correction.PortOfTarget, b.Text("write.role-target")), option(correction.PortOfSource, b.Text("write.role-source")),
+			option(correction.WithoutPort, b.Text("write.role-none"))})
 		if err == nil {
-			*text = reading.Correct(*text, answer)
+			*text = correction.Correct(*text, answer)
 		}
 		return err
 	}
-	question, isValid, correction := codebook.Key("write.row-ask-zone"), reading.IsZone, reading.SetZone
-	if p.Cause == reading.UnknownDate {
-		question, isValid, correction = "write.row-ask-date", reading.IsDate, reading.SetDate
+	question, isValid, correct := codebook.Key("write.row-ask-zone"), values.IsZone, correction.SetZone
+	if p.Cause == values.UnknownDate {
+		question, isValid, correct = "write.row-ask-date", correction.IsDate, correction.SetDate
 	}
 	answer, err := d.Ask(b.Text(question, args...)+"\n"+b.Text("write.row-no-time"), nil)
 	if err == nil && answer == "" {
-		*text = reading.Correct(*text, reading.WithoutTime)
+		*text = correction.Correct(*text, correction.WithoutTime)
 	} else if err == nil && isValid(answer) {
-		*text = reading.Correct(*text, correction(answer))
+		*text = correction.Correct(*text, correct(answer))
 	}
 	return err
 }
 
-func (d *Dialogue) correct(text *string, row *reading.Row) error {
+func (d *Dialogue) correct(text *string, row *judge.Row) error {
 	b, question := d.Book, codebook.Key("write.row-ask")
 	var options []form.Choice
 	switch row.Open.Cause {
-	case reading.Direction:
+	case values.Direction:
 		options = []form.Choice{option(row.Confirm(), row.Direction(false)), option(row.Swap(), row.Direction(true)),
 			option(row.Drop(), b.Text("write.row-drop"))}
-	case reading.DayOrMonth:
-		options = []form.Choice{option(reading.DayFirst, b.Text("write.row-day-first")),
-			option(reading.MonthFirst, b.Text("write.row-month-first"))}
-	case reading.TimeElsewhere:
+	case values.DayOrMonth:
+		options = []form.Choice{option(correction.DayFirst, b.Text("write.row-day-first")),
+			option(correction.MonthFirst, b.Text("write.row-month-first"))}
+	case values.TimeElsewhere:
 		options = []form.Choice{option(row.Open.UseTime(), b.Text("write.row-use-time")),
 			option(row.Open.IgnoreTime(), b.Text("write.row-ignore-time"))}
 	default:
@@ -143,15 +147,15 @@ func (d *Dialogue) correct(text *string, row *reading.Row) error {
 	}
 	answer, err := d.Ask(b.Text(question, "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text)), options)
 	if err == nil && options != nil {
-		*text = reading.Correct(*text, answer)
-	} else if err == nil && reading.IsZone(answer) {
-		*text = reading.Correct(*text, reading.SetZone(answer))
+		*text = correction.Correct(*text, answer)
+	} else if err == nil && values.IsZone(answer) {
+		*text = correction.Correct(*text, correction.SetZone(answer))
 	}
 	return err
 }
 
 // confirmClaim asks what an address in a mail is.
-func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
+func (d *Dialogue) confirmClaim(text *string, row *judge.Row) error {
 	b := d.Book
 	words := func(source, target string) string {
 		switch {
@@ -167,7 +171,7 @@ func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
 		option(row.Confirm(), words(row.Source, row.Target)), option(row.Swap(), words(row.Target, row.Source)),
 		option(row.Drop(), b.Text("write.row-drop"))})
 	if err == nil {
-		*text = reading.Correct(*text, answer)
+		*text = correction.Correct(*text, answer)
 	}
 	return err
 }
@@ -176,7 +180,7 @@ func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
 // wants to send as indicators.
 func (d *Dialogue) ChooseLinks(text *string) (chosen []string, _ error) {
 	plain, err := strict.Text([]byte(*text))
-	if err != nil || strings.Contains(string(plain), "\n"+reading.LinksOffered) {
+	if err != nil || strings.Contains(string(plain), "\n"+correction.LinksOffered) {
 		return nil, nil
 	}
 	read, err := reading.Read(d.Context, *text)
@@ -186,7 +190,7 @@ func (d *Dialogue) ChooseLinks(text *string) (chosen []string, _ error) {
 	left := reading.Links(read)
 	left = seq.Without(left, indicators.FilterUnrecognised(left)...)
 	if len(left) > 0 {
-		*text = reading.Correct(string(plain), reading.LinksOffered)
+		*text = correction.Correct(string(plain), correction.LinksOffered)
 	}
 	for len(left) > 0 {
 		options := []form.Choice{option("", d.Book.Text("write.rows-links-done"))}

@@ -170,13 +170,13 @@ func firstLostAmendment(ctx context.Context, s *cli.Session, inForce uint64) (*h
 // reportForUnreachableGroup turns a failure to reach the group into a readiness report with that
 // finding. It returns nil for local errors.
 func reportForUnreachableGroup(a *cli.App, err error) *ready.Report {
-	failure := officer.Explain(err)
+	explained := officer.Explain(err)
 	var f ready.Finding
 	switch {
-	case failure.Effect == officer.Unreachable:
-		f = ready.NotRunning.Finding("no node of the group answers this desk: " + failure.Text)
-	case failure.Code == string(hotline.CodeDenied):
-		f = ready.NoOfficer.Finding(failure.Text)
+	case explained.Effect == officer.Unreachable:
+		f = ready.NotRunning.Finding("no node of the group answers this desk: " + explained.Text)
+	case explained.Code == string(hotline.CodeDenied):
+		f = ready.NoOfficer.Finding(explained.Text)
 	default:
 		return nil
 	}
@@ -184,7 +184,7 @@ func reportForUnreachableGroup(a *cli.App, err error) *ready.Report {
 	report := new(ready.Report)
 	if settings, documents, err := officer.Load(a.Home); err == nil {
 		report.Party = hotline.Party(settings.Party)
-		if d := documents.Directory(report.Party); d != nil && failure.Effect == officer.Unreachable {
+		if d := documents.Directory(report.Party); d != nil && explained.Effect == officer.Unreachable {
 			f.Fix += adviceOnAddresses(d.Nodes)
 		}
 	}

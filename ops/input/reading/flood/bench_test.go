@@ -16,7 +16,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/split"
 )
 
 // writeFlood writes a log of ten minutes in which 20,000 sources take part.
@@ -65,7 +66,7 @@ func BenchmarkLogToLists(b *testing.B) {
 		return flow(at, netip.AddrPortFrom(netip.MustParseAddr(source), uint16(1024+r.IntN(64000))),
 			netip.AddrPortFrom(victim, 443), "TCP", "......S.")
 	}
-	for _, lines := range []int{100_000, reading.MaxLogLines} {
+	for _, lines := range []int{100_000, split.MaxLogLines} {
 		b.Run(fmt.Sprint("nginx/", lines), func(b *testing.B) { measure(b, writeFlood(b, "", lines, nginxLine), lines) })
 	}
 	b.Run("JSON/100000", func(b *testing.B) { measure(b, writeFlood(b, "", 100_000, jsonLine), 100_000) })
@@ -79,7 +80,7 @@ func measure(b *testing.B, name string, lines int) {
 		runtime.ReadMemStats(&m)
 		peak = max(peak, m.HeapInuse)
 	}
-	o, lists := options(reading.SetZone("UTC")), owners()
+	o, lists := options(correction.SetZone("UTC")), owners()
 	o.Progress = noteHeap
 	lists.Of = func(a netip.Addr) []hotline.Party {
 		return []hotline.Party{hotline.Party([]byte{'X', 'C' + a.As16()[15]%20})}

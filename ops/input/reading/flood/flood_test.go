@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/networks"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/testnet/greedy"
 )
 
@@ -32,7 +33,7 @@ func owners() Owners {
 
 func options(answers ...string) (o Options) {
 	ours := netip.MustParsePrefix("203.0.113.0/24")
-	o.Context = reading.Context{Now: start.Add(24 * time.Hour), Inbound: true,
+	o.Context = judge.Context{Now: start.Add(24 * time.Hour), Inbound: true,
 		IsSource: func(a netip.Addr) bool { return !ours.Contains(a) }}
 	o.Answers = answers
 	return o
@@ -129,7 +130,7 @@ func TestEachStateGetsItsOwnSources(t *testing.T) {
 }
 
 // way returns the answer to the only doubt of a log that has an action, and gives a source.
-func way(t *testing.T, l *Log, kind reading.DoubtKind, action reading.Action, source string) string {
+func way(t *testing.T, l *Log, kind judge.DoubtKind, action reading.Action, source string) string {
 	t.Helper()
 	if len(l.Doubts) != 1 || l.Doubts[0].Kind != kind {
 		t.Fatalf("got %d doubts, want one about %s: %+v", len(l.Doubts), kind, l.Summary)
@@ -151,9 +152,9 @@ func TestLateForwardedForIsAskedAbout(t *testing.T) {
 	expect(t, "unasked", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*5010")
 	expect(t, "held", l.Held, 50)
 	for answer, want := range map[string]string{
-		way(t, l, reading.DoubtRoles, reading.UseLast, "198.51.100.201"): "XA: 198.51.100.1*5010 198.51.100.201*30 2001:db8:a::7*20",
-		way(t, l, reading.DoubtRoles, reading.CountThem, "192.0.2.80"):   "XC: 192.0.2.80*30 192.0.2.81*20; XA: 198.51.100.1*5010",
-		way(t, l, reading.DoubtRoles, reading.LeaveOut, ""):              "XA: 198.51.100.1*5010",
+		way(t, l, judge.DoubtRoles, reading.UseLast, "198.51.100.201"): "XA: 198.51.100.1*5010 198.51.100.201*30 2001:db8:a::7*20",
+		way(t, l, judge.DoubtRoles, reading.CountThem, "192.0.2.80"):   "XC: 192.0.2.80*30 192.0.2.81*20; XA: 198.51.100.1*5010",
+		way(t, l, judge.DoubtRoles, reading.LeaveOut, ""):              "XA: 198.51.100.1*5010",
 	} {
 		again := read(t, log, options(answer))
 		expect(t, answer, sent(splitOf(t, again, 1, owners())), want)
@@ -196,9 +197,9 @@ func TestAnswersToOurUsersAreAskedAbout(t *testing.T) {
 	l := read(t, log, options(zone))
 	expect(t, "unasked", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*3000")
 	expect(t, "held and left out", [2]int{l.Held, l.LeftOut}, [2]int{60, 30})
-	left := read(t, log, options(zone, way(t, l, reading.DoubtAnswers, reading.LeaveOut, "")))
+	left := read(t, log, options(zone, way(t, l, judge.DoubtAnswers, reading.LeaveOut, "")))
 	expect(t, "left out", sent(splitOf(t, left, 1, owners())), "XA: 198.51.100.1*3000")
-	reflected := read(t, log, options(zone, way(t, l, reading.DoubtAnswers, reading.CountThem, "")))
+	reflected := read(t, log, options(zone, way(t, l, judge.DoubtAnswers, reading.CountThem, "")))
 	expect(t, "reflected", sent(splitOf(t, reflected, 1, owners())), "XC: 192.0.2.5*30 192.0.2.6*30; XA: 198.51.100.1*3000")
 }
 

@@ -11,6 +11,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/values"
 )
 
 const (
@@ -51,9 +53,9 @@ func TestForwardedAddressIsAskedAbout(t *testing.T) {
 				t.Fatalf("got %+v", l.Summary)
 			}
 			for answer, want := range map[string]string{
-				way(t, l, reading.DoubtRoles, reading.UseLast, client):  "XA: 198.51.100.7*6",
-				way(t, l, reading.DoubtRoles, reading.UseFirst, forged): "XA: 198.51.100.7*3; XC: 192.0.2.9*3",
-				way(t, l, reading.DoubtRoles, reading.CountThem, proxy): "XC: 192.0.2.80*6",
+				way(t, l, judge.DoubtRoles, reading.UseLast, client):  "XA: 198.51.100.7*6",
+				way(t, l, judge.DoubtRoles, reading.UseFirst, forged): "XA: 198.51.100.7*3; XC: 192.0.2.9*3",
+				way(t, l, judge.DoubtRoles, reading.CountThem, proxy): "XC: 192.0.2.80*6",
 			} {
 				expect(t, answer, sent(splitOf(t, read(t, log, options("zone UTC", answer)), 1, owners())), want)
 			}
@@ -68,7 +70,7 @@ func TestTwoProxiesAreSkipped(t *testing.T) {
 	for name, format := range behindProxy {
 		log := format[0] + linesOf(format[1], 1, inner, client) + linesOf(format[1], 3, inner, client+", "+outer) +
 			linesOf(format[1], 2, inner, forged+", "+client+", "+outer+", 10.0.0.3")
-		answer := way(t, read(t, log, options("zone UTC")), reading.DoubtRoles, reading.UseSecondLast, client)
+		answer := way(t, read(t, log, options("zone UTC")), judge.DoubtRoles, reading.UseSecondLast, client)
 		expect(t, name, sent(splitOf(t, read(t, log, options("zone UTC", answer)), 1, owners())), "XA: 198.51.100.7*6")
 	}
 
@@ -76,7 +78,7 @@ func TestTwoProxiesAreSkipped(t *testing.T) {
 	log := linesOf(`2026-03-20T10:00:00Z "GET / HTTP/1.1" 503 "curl" "$CHAIN"`, 2, "", client+", "+outer)
 	field := read(t, log, options()).Doubts[0].Ways[0]
 	expect(t, "chain", strings.Join(field.Chain, " "), client+" "+outer)
-	answer := way(t, read(t, log, options(field.Answer)), reading.DoubtRoles, reading.UseSecondLast, client)
+	answer := way(t, read(t, log, options(field.Answer)), judge.DoubtRoles, reading.UseSecondLast, client)
 	expect(t, "unknown", sent(splitOf(t, read(t, log, options(field.Answer, answer)), 1, owners())), "XA: 198.51.100.7*2")
 }
 
@@ -90,7 +92,7 @@ func TestRefererIsNoForwardedAddress(t *testing.T) {
 		expect(t, fields, sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.7*4")
 
 		log := linesOf(start+fields+` "$CHAIN"`, 4, "192.0.2.80", "198.51.100.7")
-		answer := way(t, read(t, log, options()), reading.DoubtRoles, reading.UseLast, "198.51.100.7")
+		answer := way(t, read(t, log, options()), judge.DoubtRoles, reading.UseLast, "198.51.100.7")
 		expect(t, fields, sent(splitOf(t, read(t, log, options(answer)), 1, owners())), "XA: 198.51.100.7*4")
 	}
 }
@@ -227,7 +229,7 @@ func TestMappingOfPastedTextIsRefused(t *testing.T) {
 	log := linesOf(`2026-03-20T10:00:00Z "GET /a/b HTTP/1.1" 503 $PEER 203.0.113.60`, 2, "198.51.100.7", "")
 	for _, answer := range []string{"map source=8,target=9,time=1,layout=188dc39f8d", "map source=5,time=1"} {
 		_, err := Read(t.Context(), strings.NewReader(log), options(answer))
-		if p, ok := errors.AsType[*reading.Problem](err); !ok || p.Cause != reading.WrongMapping {
+		if p, ok := errors.AsType[*values.Problem](err); !ok || p.Cause != values.WrongMapping {
 			t.Errorf("%s: got %v", answer, err)
 		}
 	}

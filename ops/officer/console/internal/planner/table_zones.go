@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer"
 )
 
@@ -42,7 +42,7 @@ func isOtherZone(word string, inBrackets bool, ours *time.Location, now hotline.
 	} else if len(word) < len("CET") {
 		return false
 	}
-	named := reading.ZoneAtStart(strings.ReplaceAll(word, " ", ""))
+	named := values.ZoneAtStart(strings.ReplaceAll(word, " ", ""))
 	if named.Text == "" {
 		return false
 	}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
@@ -466,7 +466,7 @@ func pointsOfHeadline(r *web.Request, h *hotline.Header) (list []bulletPoint) {
 func (m *message) foldUndatedNotes(r *web.Request) {
 	var own []string
 	for line := range strings.SplitSeq(m.Words, "\n") {
-		if reading.IsUndatedNote(line) {
+		if values.IsUndatedNote(line) {
 			m.Details = append(m.Details, view.Row{Name: r.Label("note"), Value: line, Quote: line})
 		} else {
 			own = append(own, line)

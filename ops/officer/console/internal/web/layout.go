@@ -131,14 +131,14 @@ func (r *Request) newLayout(v *Response) *layout {
 	if f.Path == "/search" {
 		f.Query = r.TypedWords("q")
 	}
-	var cases, hits uint64
+	var inCases, hits uint64
 	for _, i := range r.Sessions() {
 		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, formatRoleList(r.Book, i.Self.Roles)
 		f.MayWarn, f.mayTriage = f.MayWarn || i.MayWarn(), f.mayTriage || i.Profile().MayTriage()
 		p := i.CurrentStatus()
 		if p.Status != nil {
 			open := i.FindCases(officer.CaseFilter{Open: true}, 0)
-			cases, hits = cases+uint64(open.Total), hits+p.Status.Triage
+			inCases, hits = inCases+uint64(open.Total), hits+p.Status.Triage
 		}
 		if v := p.Status; v != nil && len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 			f.ActNow = r.Text("attention.act-now")
@@ -157,7 +157,7 @@ func (r *Request) newLayout(v *Response) *layout {
 	}
 	f.AlarmSoundState = r.Site.Sessions.CurrentAlarmSoundState(r.Book)
 	f.Mobile = r.MobileStatuses()
-	f.addNavigation(r, cases, hits)
+	f.addNavigation(r, inCases, hits)
 	return f
 }
 

@@ -16,6 +16,11 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/input/reading/assign"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading/split"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
@@ -70,7 +75,7 @@ func (t *pastedTable) IsSettled() bool {
 
 // pastedSample is one line of the text, in pieces.
 type pastedSample struct {
-	reading.Sample
+	assign.Sample
 	ID     string
 	Pieces []pastedPiece
 }
@@ -116,7 +121,7 @@ func pastedText(value string) string {
 			return -1
 		}
 		return r
-	}, reading.WithoutColours(value)), " \n")
+	}, split.WithoutColours(value)), " \n")
 }
 
 // newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
@@ -142,7 +147,7 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 		t.Zones = zoneOffsets
 	}
 	open := read.FirstOpen()
-	if t.Question == "" && open != nil && open.Open.Cause == reading.InMail {
+	if t.Question == "" && open != nil && open.Open.Cause == values.InMail {
 		t.Question = r.TranslateFormText("rows-mail")
 	}
 	for n := range read.Rows {
@@ -187,7 +192,7 @@ func (r *request) addUnreadParts(t *pastedTable, read *reading.Result) {
 
 // newTableOfNames offers the links and names of a text that has no row yet, or returns nil.
 func (r *request) newTableOfNames(text string) *pastedTable {
-	read, err := reading.Read(reading.Context{Now: r.Now().Std()}, text)
+	read, err := reading.Read(judge.Context{Now: r.Now().Std()}, text)
 	if err != nil || len(read.Rows) > 0 || reading.Links(read) == nil {
 		return nil
 	}
@@ -217,7 +222,7 @@ func (r *request) addPastedBox(t *pastedTable, read *reading.Result, text string
 	}
 }
 
-func (r *request) newPastedSample(sample reading.Sample, id string) pastedSample {
+func (r *request) newPastedSample(sample assign.Sample, id string) pastedSample {
 	x := pastedSample{Sample: sample, ID: id}
 	for _, piece := range sample.Pieces {
 		p := pastedPiece{Text: piece.Text, Name: piece.Name, Role: string(piece.Role)}
@@ -231,22 +236,22 @@ func (r *request) newPastedSample(sample reading.Sample, id string) pastedSample
 	return x
 }
 
-func (r *request) newPastedQuestion(p *reading.Problem) pastedQuestion {
+func (r *request) newPastedQuestion(p *values.Problem) pastedQuestion {
 	ask := func(key codebook.Key) string {
 		return r.Text(key, "line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text))
 	}
 	switch p.Cause {
-	case reading.PortSide:
+	case values.PortSide:
 		return pastedQuestion{Text: ask("write.row-ask-port"), Answers: []web.Option{
-			{Value: reading.PortOfTarget, Text: r.TranslateFormText("role-target")},
-			{Value: reading.PortOfSource, Text: r.TranslateFormText("role-source")},
-			{Value: reading.WithoutPort, Text: r.TranslateFormText("role-none")}}}
-	case reading.UnknownDate:
+			{Value: correction.PortOfTarget, Text: r.TranslateFormText("role-target")},
+			{Value: correction.PortOfSource, Text: r.TranslateFormText("role-source")},
+			{Value: correction.WithoutPort, Text: r.TranslateFormText("role-none")}}}
+	case values.UnknownDate:
 		return pastedQuestion{Text: ask("write.row-ask-date") + " " + r.TranslateFormText("row-no-time"), Date: true}
 	}
 	q := pastedQuestion{Text: ask("write.row-ask-zone") + " " + r.TranslateFormText("row-no-time")}
-	if reading.IsZone(p.Text) { // Another time of the text has it.
-		q.Answers = []web.Option{{Value: reading.SetZone(p.Text), Text: p.Text}}
+	if values.IsZone(p.Text) { // Another time of the text has it.
+		q.Answers = []web.Option{{Value: correction.SetZone(p.Text), Text: p.Text}}
 	}
 	return q
 }
@@ -266,10 +271,10 @@ func (t *pastedTable) offerIndicators(a officer.Answers) {
 
 func postedCorrections(sent url.Values) (list []string) {
 	if zone := sent.Get("rows-zone"); zone != "" {
-		list = append(list, reading.SetZone(zone))
+		list = append(list, correction.SetZone(zone))
 	}
-	if day := strings.TrimSpace(sent.Get("rows-date")); reading.IsDate(day) {
-		list = append(list, reading.SetDate(day))
+	if day := strings.TrimSpace(sent.Get("rows-date")); correction.IsDate(day) {
+		list = append(list, correction.SetDate(day))
 	}
 	if correction := sent.Get("rows-correction"); correction != "" {
 		list = append(list, correction)
@@ -297,41 +302,41 @@ func withTickedIndicators(sent url.Values) url.Values {
 	return sent
 }
 
-func (r *request) newPastedRow(row *reading.Row) pastedRow {
+func (r *request) newPastedRow(row *judge.Row) pastedRow {
 	const (
-		ofTime  = reading.GuessedZone | reading.GuessedDay | reading.NoTime
-		ofRoles = reading.GuessedRoles | reading.AgainstBorder
+		ofTime  = values.GuessedZone | values.GuessedDay | values.NoTime
+		ofRoles = values.GuessedRoles | values.AgainstBorder
 	)
-	has := func(g reading.Guess) bool { return row.Guessed&g != 0 }
+	has := func(g values.Guess) bool { return row.Guessed&g != 0 }
 	// No time is today's for a clock at 0, so each keeps its date, which may be the guess.
 	start := row.TrafficRow
 	start.Last = 0 // the author sees the end of every period, the table only that of a long one
 	cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{start}}, 1, 0).Rows[0]
-	if has(reading.NoTime) {
+	if has(values.NoTime) {
 		cells.Seen = r.TranslateFormText("row-undated")
 	} else if row.Last != 0 {
 		cells.Seen += " – " + web.UTCTime(row.Last, row.First)
 	}
 	x := pastedRow{ID: "row-" + row.Key, Protocol: cells.Protocol, Count: cells.Count, Open: row.Open != nil,
 		Time:   pastedCell{cells.Seen, has(ofTime)},
-		Source: pastedCell{cells.Source, has(ofRoles) || has(reading.GuessedPort) && row.SourcePort != 0},
-		Target: pastedCell{cells.Target, has(ofRoles) || has(reading.GuessedPort) && row.TargetPort != 0}}
+		Source: pastedCell{cells.Source, has(ofRoles) || has(values.GuessedPort) && row.SourcePort != 0},
+		Target: pastedCell{cells.Target, has(ofRoles) || has(values.GuessedPort) && row.TargetPort != 0}}
 	offer := func(correction string, text codebook.Key) {
 		x.Corrections = append(x.Corrections, web.Option{Value: correction, Text: r.Text(text)})
 	}
-	if row.Open != nil && row.Open.Cause == reading.DayOrMonth {
-		offer(reading.DayFirst, "write.row-day-first")
-		offer(reading.MonthFirst, "write.row-month-first")
+	if row.Open != nil && row.Open.Cause == values.DayOrMonth {
+		offer(correction.DayFirst, "write.row-day-first")
+		offer(correction.MonthFirst, "write.row-month-first")
 	}
-	if row.Open != nil && row.Open.Cause == reading.TimeElsewhere {
+	if row.Open != nil && row.Open.Cause == values.TimeElsewhere {
 		x.Time.Guessed = true
 		offer(row.Open.UseTime(), "write.row-use-time")
 		offer(row.Open.IgnoreTime(), "write.row-ignore-time")
 	}
-	if row.Open != nil && row.Open.Cause == reading.InMail {
+	if row.Open != nil && row.Open.Cause == values.InMail {
 		x.Claim = view.OneLine(row.Open.Text)
 	}
-	if has(ofRoles) || row.Open != nil && row.Open.Cause == reading.Direction {
+	if has(ofRoles) || row.Open != nil && row.Open.Cause == values.Direction {
 		offer(row.Confirm(), "write.row-confirm")
 	}
 	offer(row.Swap(), "write.row-swap")
