@@ -13,7 +13,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 )
 
 // paste reads a feed as a desk reads a file of observations. It returns nil if the text is refused.
@@ -22,7 +21,7 @@ func paste(t *testing.T, name, text string) *reading.Result {
 		text += "\n#! file " + name
 	}
 	territory := territoryXA(t)
-	read, _ := reading.Read(judge.Context{Now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC),
+	read, _ := reading.Read(reading.Context{Now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC),
 		IsSource: func(a netip.Addr) bool { return territory.overlaps(netip.PrefixFrom(a, a.BitLen())) }}, text)
 	return read
 }

@@ -5,7 +5,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/assign"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -34,7 +33,7 @@ func NewBox(read *Result, text string) *Box {
 	t := read.texts[0]
 	b := &Box{Names: namesIn(t.doc).all}
 	for _, q := range read.questions() {
-		isClaim := func(row judge.Row) bool {
+		isClaim := func(row Row) bool {
 			return row.Line == q.Line && row.Open != nil && row.Open.Cause == values.InMail
 		}
 		if slices.ContainsFunc(read.Rows, isClaim) {
@@ -80,7 +79,7 @@ func (r *Result) questions() (list []*assign.Question) {
 
 // rowIn returns the first row of a line.
 func (r *Result) rowIn(line int) (_ hotline.TrafficRow, ok bool) {
-	i, ok := slices.BinarySearchFunc(r.Rows, line, func(row judge.Row, line int) int { return row.Line - line })
+	i, ok := slices.BinarySearchFunc(r.Rows, line, func(row Row, line int) int { return row.Line - line })
 	if !ok {
 		return hotline.TrafficRow{}, false
 	}

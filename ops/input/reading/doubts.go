@@ -6,21 +6,20 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
 // Doubt is a kind of line in a log that is not counted until a person has answered. One answer
 // serves all such lines.
 type Doubt struct {
-	Kind  judge.DoubtKind
+	Kind  DoubtKind
 	Lines int // how many are held; a line may have several doubts
 
 	// The first such line. An attacker may have written its text, which is shortened.
 	Line int
 	Text string
 	// Row is how that line would be read. It is empty for DoubtRoles.
-	Row judge.Row
+	Row Row
 	// Question has the line's fields for DoubtRoles, so that a person can give any roles. It is nil
 	// if the doubt is only about a forwarded address.
 	Question *assign.Question
@@ -96,17 +95,17 @@ func (d *Doubt) decision(a Action) Way {
 // offer sets the ways of a doubt.
 func (d *Doubt) offer() {
 	switch d.Kind {
-	case judge.DoubtRoles:
+	case DoubtRoles:
 		for _, r := range d.Question.Readings() {
 			d.Ways = append(d.Ways, Way{UseRoles, r.Answer, r.Source, r.Target, r.Chain})
 		}
-	case judge.DoubtDirection, judge.DoubtOutgoing:
+	case DoubtDirection, DoubtOutgoing:
 		d.Ways = []Way{d.decision(CountThem), d.decision(Swap)}
-	case judge.DoubtAnswers, judge.DoubtDay:
+	case DoubtAnswers, DoubtDay:
 		d.Ways = []Way{d.decision(CountThem)}
-	case judge.DoubtZone:
+	case DoubtZone:
 		d.Ways = []Way{{Action: UseUTC, Answer: correction.SetZone("UTC")}}
-	case judge.DoubtDayOrder:
+	case DoubtDayOrder:
 		d.Ways = []Way{{Action: UseDayFirst, Answer: correction.DayFirst}, {Action: UseMonthFirst, Answer: correction.MonthFirst}}
 	}
 	d.Ways = append(d.Ways, d.decision(LeaveOut))
@@ -141,7 +140,7 @@ func (s *stream) holdForRoles(r *assign.Record) bool {
 	}
 	if d == nil {
 		// The answer about a line with more addresses also serves those with fewer.
-		d = &Doubt{Kind: judge.DoubtRoles, Line: r.Line, Text: q.Text, Question: q, key: q.Layout}
+		d = &Doubt{Kind: DoubtRoles, Line: r.Line, Text: q.Text, Question: q, key: q.Layout}
 		s.Doubts = slices.DeleteFunc(s.Doubts, func(fewer *Doubt) bool {
 			isCovered := assign.Covers(d.key, fewer.key)
 			if isCovered {
@@ -158,9 +157,9 @@ func (s *stream) holdForRoles(r *assign.Record) bool {
 
 // decide returns what to do with a row, or "" if it must wait for an answer. again is set if
 // another row of its line waits already.
-func (s *stream) decide(row *judge.Row, text string, again bool) Action {
+func (s *stream) decide(row *Row, text string, again bool) Action {
 	kinds := row.Doubts()
-	isLeftOut := func(kind judge.DoubtKind) bool { return s.decided[string(kind)] == LeaveOut }
+	isLeftOut := func(kind DoubtKind) bool { return s.decided[string(kind)] == LeaveOut }
 	if row.IsOurAnswer() || slices.ContainsFunc(kinds, isLeftOut) {
 		return LeaveOut
 	}
@@ -168,7 +167,7 @@ func (s *stream) decide(row *judge.Row, text string, again bool) Action {
 	for _, kind := range kinds {
 		// Only a correction says what the zone or the order is.
 		decided := s.decided[string(kind)]
-		if (decided == CountThem || decided == Swap) && kind != judge.DoubtZone && kind != judge.DoubtDayOrder {
+		if (decided == CountThem || decided == Swap) && kind != DoubtZone && kind != DoubtDayOrder {
 			if decided == Swap {
 				action = Swap
 			}

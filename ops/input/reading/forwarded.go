@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -59,7 +58,7 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 	last := chain[len(chain)-1]
 	d := s.doubtOf(forwardedKey)
 	if d == nil {
-		d = &Doubt{Kind: judge.DoubtRoles, key: forwardedKey}
+		d = &Doubt{Kind: DoubtRoles, key: forwardedKey}
 		s.Doubts = append(s.Doubts, d)
 	}
 	length := 1
@@ -91,7 +90,7 @@ func (s *stream) holdForwarded(r *assign.Record, chain []values.End) {
 // ForwardedOffers returns the choices that settle the first question of a pasted text, if that is
 // about a forwarded address. Unlike a mapping, each also serves the next text of the same server,
 // whatever chains its clients send.
-func ForwardedOffers(c judge.Context, text string) (list []Offer) {
+func ForwardedOffers(c Context, text string) (list []Offer) {
 	asked, err := Read(c, text)
 	if err != nil || asked.Unassigned == nil {
 		return nil
@@ -102,7 +101,7 @@ func ForwardedOffers(c judge.Context, text string) (list []Offer) {
 		if err != nil || lineOf(read.Unassigned) == line {
 			break
 		}
-		i := slices.IndexFunc(read.Rows, func(row judge.Row) bool { return row.Line == line })
+		i := slices.IndexFunc(read.Rows, func(row Row) bool { return row.Line == line })
 		isNew := i >= 0 && !slices.ContainsFunc(list, func(o Offer) bool { return o.Rows[0].Source == read.Rows[i].Source })
 		if isNew {
 			list = append(list, Offer{choice.Correction(), read.Rows[i : i+1]})

@@ -8,7 +8,6 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 )
 
 const accessLine = `$A - - [14/Mar/2026:09:26:53 +0000] "GET / HTTP/1.1" 200 5 `
@@ -55,7 +54,7 @@ func TestOffersForWebRequests(t *testing.T) {
 		iis     = "#Fields: date time s-ip cs-method s-port c-ip c-port X-Forwarded-For\n2026-03-14 09:26:53 $C GET 443 "
 		json    = `{"time":"2026-03-14T09:26:53Z","request":"GET /","remote_addr":`
 	)
-	inquiry := judge.Context{Now: desk.Now, Inbound: true, IsSource: func(a netip.Addr) bool { return !isOurs(a) }}
+	inquiry := Context{Now: desk.Now, Inbound: true, IsSource: func(a netip.Addr) bool { return !isOurs(a) }}
 	for _, x := range [][2]string{
 		{`$A` + request + ` "$B"`, "B>"},
 		{`10.0.0.2` + request + ` "$B"`, "B>"},
@@ -75,7 +74,7 @@ func TestOffersForWebRequests(t *testing.T) {
 		{json + `"$A","http_x_forwarded_for":"$B, $D"}`, "D> B> A>"},
 	} {
 		text := expand.Replace(x[0])
-		for _, c := range []judge.Context{desk, inquiry} {
+		for _, c := range []Context{desk, inquiry} {
 			var got []string
 			for _, offer := range Offers(c, text) {
 				row := offer.Rows[0]

@@ -7,23 +7,22 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
 var (
 	ours         = netip.MustParseAddr("198.51.100.7")
 	theirs       = netip.MustParseAddr("203.0.113.9")
-	judgeContext = judge.Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 0, time.UTC), IsSource: func(a netip.Addr) bool { return a == ours }}
+	judgeContext = Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 0, time.UTC), IsSource: func(a netip.Addr) bool { return a == ours }}
 )
 
-func rowsOf(t *testing.T, prose assign.Prose, facts ...field.Facts) []judge.Row {
+func rowsOf(t *testing.T, prose assign.Prose, facts ...field.Facts) []Row {
 	t.Helper()
 	doc := &assign.Document{Prose: prose}
 	for i, f := range facts {
 		doc.Records = append(doc.Records, &assign.Record{Facts: f, Line: 2 + i})
 	}
-	verdict, wrong := judge.Rows(judgeContext, doc)
+	verdict, wrong := judgeRows(judgeContext, doc)
 	if wrong != nil {
 		t.Fatal(wrong)
 	}

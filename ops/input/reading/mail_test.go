@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -75,7 +74,7 @@ const phishingHead = "Received: from relay.example (relay.example [10.0.0.3]) by
 
 // answerAll gives one answer to each open row of a text, and returns the rows that were asked
 // about.
-func answerAll(t *testing.T, text *string, answer func(*judge.Row) string) (asked []string) {
+func answerAll(t *testing.T, text *string, answer func(*Row) string) (asked []string) {
 	t.Helper()
 	for range 8 {
 		read, err := Read(desk, *text)
@@ -98,7 +97,7 @@ func answerAll(t *testing.T, text *string, answer func(*judge.Row) string) (aske
 // Promise: an address in a mail's sentence or in a header Received is signed only if a person keeps
 // it.
 func TestMailsAreQuestioned(t *testing.T) {
-	keepSender := func(row *judge.Row) string {
+	keepSender := func(row *Row) string {
 		if row.Source == expand.Replace("$A") {
 			return row.Confirm()
 		}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 )
 
 // Memory is the folder in which a desk keeps the roles that its officer has given to named fields.
@@ -45,7 +44,7 @@ func (m Memory) Recall(q *assign.Question) string {
 }
 
 // Complete returns a text with the remembered answers to its questions.
-func (m Memory) Complete(c judge.Context, text string) string {
+func (m Memory) Complete(c Context, text string) string {
 	if lines, _ := m.lines(); len(lines) == 0 {
 		return text
 	}
@@ -61,7 +60,7 @@ func (m Memory) Complete(c judge.Context, text string) string {
 
 // Correct is like [Correct], and remembers the mappings in the correction if they work. It never
 // remembers positions, which mean other things in the next product's line.
-func (m Memory) Correct(c judge.Context, text, added string) string {
+func (m Memory) Correct(c Context, text, added string) string {
 	text = correction.Correct(text, added)
 	lines, err := m.lines()
 	if m == "" || err != nil || !strings.Contains(added, correction.MapPrefix) {

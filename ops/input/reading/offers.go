@@ -7,14 +7,13 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
 // Offer is a way on from a text that cannot be signed as it is.
 type Offer struct {
-	Correction string      // one line or several
-	Rows       []judge.Row // the first row that each of its lines gives, if that is known yet
+	Correction string // one line or several
+	Rows       []Row  // the first row that each of its lines gives, if that is known yet
 }
 
 // zoneMeanings has the places that use the commonest of doubtfulZones.
@@ -25,7 +24,7 @@ var zoneMeanings = map[string]string{"IST": "+05:30 +02:00 +01:00", "CST": "-06:
 
 // Offers returns the ways to settle the first doubt about a text, or nil if it has none, or one that
 // no correction settles. There is only one if that is likely.
-func Offers(c judge.Context, text string) (list []Offer) {
+func Offers(c Context, text string) (list []Offer) {
 	read, err := Read(c, text)
 	line, corrections := waysOn(read, err)
 	for _, answer := range corrections {
@@ -67,7 +66,7 @@ func waysOn(read *Result, err error) (line int, corrections []string) {
 
 // try returns what a correction gives. If goOn is set, it adds the likely corrections of the same
 // kind for further lines, so that one action settles them all.
-func try(c judge.Context, text string, line int, answer string, goOn bool) (_ Offer, ok bool) {
+func try(c Context, text string, line int, answer string, goOn bool) (_ Offer, ok bool) {
 	const mostLines, mostBytes = 8, 1 << 20 // Each further line costs a reading of the text.
 	lines, corrections := []int{line}, []string{answer}
 	for {
@@ -82,8 +81,8 @@ func try(c judge.Context, text string, line int, answer string, goOn bool) (_ Of
 			return offer, next != 0 && !slices.Contains(lines, next)
 		}
 		for _, line := range lines {
-			i := slices.IndexFunc(read.Rows, func(row judge.Row) bool { return row.Line >= line })
-			if i = max(i, 0); i < len(read.Rows) && !slices.ContainsFunc(offer.Rows, func(row judge.Row) bool { return row.Key == read.Rows[i].Key }) {
+			i := slices.IndexFunc(read.Rows, func(row Row) bool { return row.Line >= line })
+			if i = max(i, 0); i < len(read.Rows) && !slices.ContainsFunc(offer.Rows, func(row Row) bool { return row.Key == read.Rows[i].Key }) {
 				offer.Rows = append(offer.Rows, read.Rows[i])
 			}
 		}
@@ -98,7 +97,7 @@ func (o Offer) Answers() []string {
 
 // Mappings returns the lines of an offer as values of --map, or nil if they are no mappings. It
 // leaves out the empty roles and the layouts where the text is read alike without them.
-func (o Offer) Mappings(c judge.Context, text string) (list []string) {
+func (o Offer) Mappings(c Context, text string) (list []string) {
 	if !strings.HasPrefix(o.Correction, correction.MapPrefix) {
 		return nil
 	}
@@ -110,7 +109,7 @@ func (o Offer) Mappings(c judge.Context, text string) (list []string) {
 	}
 	want, err := Read(c, correction.Correct(text, o.Correction))
 	got, unread := Read(c, correction.Correct(text, correction.MapPrefix+strings.Join(list, "\n"+correction.MapPrefix)))
-	if err != nil || unread != nil || got.Unassigned != nil || !slices.EqualFunc(got.Rows, want.Rows, func(a, b judge.Row) bool {
+	if err != nil || unread != nil || got.Unassigned != nil || !slices.EqualFunc(got.Rows, want.Rows, func(a, b Row) bool {
 		return a.TrafficRow == b.TrafficRow && len(a.Unread) == len(b.Unread)
 	}) {
 		return full

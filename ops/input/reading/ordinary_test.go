@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 )
 
 // Promise: a further address makes no doubt unless its name claims a role, and a lone address is
@@ -169,7 +168,7 @@ func TestFormatsOfResponseTeams(t *testing.T) {
 		{`{"time":` + when + `,"category":"scanning","confidence":"high","address":[{"ip":"$A"}],"dip":"$B","dport":22}`, ab + ":22"},
 	}
 	for _, x := range cases {
-		if got := strings.Replace(summary(judge.Context{Now: desk.Now}, x[0]), " ?z", "", 1); withoutOtherAddresses(got, x[1]) != x[1] {
+		if got := strings.Replace(summary(Context{Now: desk.Now}, x[0]), " ?z", "", 1); withoutOtherAddresses(got, x[1]) != x[1] {
 			t.Errorf("%s\n got %s\nwant %s", x[0], got, x[1])
 		}
 	}

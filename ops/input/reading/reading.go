@@ -36,14 +36,13 @@ import (
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
 
 // Result is what texts say.
 type Result struct {
-	Rows           []judge.Row
+	Rows           []Row
 	Omitted        uint64
 	values.Remarks // the marks, and what is in no row
 	// Unzoned is set if a time has no certain zone but the one that a correction may give.
@@ -62,9 +61,9 @@ type Result struct {
 // judged is one text after the second step, and after the third.
 type judged struct {
 	pasted  string
-	context judge.Context
+	context Context
 	doc     *assign.Document
-	verdict *judge.Verdict
+	verdict *verdict
 }
 
 // Traffic returns the rows as a statement holds them.
@@ -77,13 +76,13 @@ func (r *Result) Traffic() hotline.Traffic {
 }
 
 // With returns the rows that have one of these guesses.
-func (r *Result) With(g values.Guess) []judge.Row {
-	return slices.DeleteFunc(slices.Clone(r.Rows), func(row judge.Row) bool { return row.Guessed&g == 0 })
+func (r *Result) With(g values.Guess) []Row {
+	return slices.DeleteFunc(slices.Clone(r.Rows), func(row Row) bool { return row.Guessed&g == 0 })
 }
 
 // FirstOpen returns the first row that a person must settle, or nil.
-func (r *Result) FirstOpen() *judge.Row {
-	if i := slices.IndexFunc(r.Rows, func(row judge.Row) bool { return row.Open != nil }); i >= 0 {
+func (r *Result) FirstOpen() *Row {
+	if i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.Open != nil }); i >= 0 {
 		return &r.Rows[i]
 	}
 	return nil
@@ -91,7 +90,7 @@ func (r *Result) FirstOpen() *judge.Row {
 
 // Read returns the observations in texts. The error is a *Problem for a line that cannot be read at
 // all, or says that a text is in no known encoding.
-func Read(c judge.Context, texts ...string) (*Result, error) {
+func Read(c Context, texts ...string) (*Result, error) {
 	r, matched := new(Result), map[string]bool{}
 	for _, pasted := range texts {
 		text, err := split.Decode(pasted)
@@ -103,7 +102,7 @@ func Read(c judge.Context, texts ...string) (*Result, error) {
 			return nil, wrong
 		}
 		doc.Remarks = doc.After(r.Remarks)
-		verdict, wrong := judge.Rows(c, doc)
+		verdict, wrong := judgeRows(c, doc)
 		if wrong != nil {
 			return nil, wrong
 		}
@@ -119,7 +118,7 @@ func Read(c judge.Context, texts ...string) (*Result, error) {
 			return nil, values.NewProblem(values.WrongMapping, key)
 		}
 	}
-	judge.DateUndatedRows(c, r.Rows)
+	DateUndatedRows(c, r.Rows)
 	return r, nil
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -19,7 +18,7 @@ func isOurs(a netip.Addr) bool {
 	return netip.MustParsePrefix("198.51.100.0/24").Contains(a) || netip.MustParsePrefix("2001:db8:a::/48").Contains(a)
 }
 
-var desk = judge.Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 5e8, time.UTC), IsSource: isOurs}
+var desk = Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 5e8, time.UTC), IsSource: isOurs}
 
 // In the tables below, $A and $C are ours, and $B and $D another party's.
 var (
@@ -31,7 +30,7 @@ var (
 )
 
 // summary returns the rows of a text in short. A letter after "?" stands for each guess.
-func summary(c judge.Context, text string) string {
+func summary(c Context, text string) string {
 	read, err := Read(c, expand.Replace(text))
 	if wrong, ok := errors.AsType[*values.Problem](err); ok {
 		return fmt.Sprintf("line %d refused: %s", wrong.Line, causes[wrong.Cause])
@@ -62,7 +61,7 @@ func summary(c judge.Context, text string) string {
 	return contract.Replace(strings.Join(parts, " | "))
 }
 
-func check(t *testing.T, c judge.Context, cases [][2]string) {
+func check(t *testing.T, c Context, cases [][2]string) {
 	t.Helper()
 	for _, x := range cases {
 		if got := summary(c, x[0]); withoutOtherAddresses(got, x[1]) != x[1] {
@@ -126,7 +125,7 @@ func TestRoles(t *testing.T) {
 		{"scan from 198.51.100 to $B", "line 1 refused: unreadable"},
 		{"$A\n198.51.100", "line 2 refused: unreadable"},
 	})
-	check(t, judge.Context{Now: desk.Now}, [][2]string{
+	check(t, Context{Now: desk.Now}, [][2]string{
 		{at + "TCP $A 40112 $B 22", ssh + " ?r"},
 		{at + "$B, $D", "line 1 asked: direction"},
 	})

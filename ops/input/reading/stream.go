@@ -8,14 +8,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/assign"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 )
 
 // StreamOptions say how to read a log.
 type StreamOptions struct {
-	Context judge.Context
+	Context Context
 	// Answers settle the doubts of an earlier reading. Each is the Answer of a [Way], or a
 	// correction such as [SetZone], [SetDate] or [Question.Answer].
 	Answers []string
@@ -63,8 +62,8 @@ type stream struct {
 	Summary
 	forwarding
 	records *assign.Stream
-	judge   *judge.Stream
-	context judge.Context
+	judge   *streamJudge
+	context Context
 	yield   func(hotline.TrafficRow) error
 	decided map[string]Action // by the key of a doubt
 }
@@ -87,7 +86,7 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 	if err != nil {
 		return nil, err
 	}
-	s := &stream{records: records, judge: judge.NewStream(o.Context), context: o.Context, yield: yield, decided: decided}
+	s := &stream{records: records, judge: newStreamJudge(o.Context), context: o.Context, yield: yield, decided: decided}
 	s.linesOf = map[netip.Addr]int{}
 	var batch []string
 	var cut *UnreadLine

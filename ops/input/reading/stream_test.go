@@ -14,7 +14,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/testnet/greedy"
 	"example.org/hotline/testnet/quick"
@@ -87,23 +86,23 @@ func TestStreamLosesNoLine(t *testing.T) {
 	for _, c := range []struct {
 		log                   string
 		counted, held, unread int
-		doubt                 judge.DoubtKind
+		doubt                 DoubtKind
 	}{
 		{table + "2026-03-14T09:26:53Z,$A,$B\n" + request + "2026-03-14T09:26:54Z,$A,$B\n", 3, 0, 0, ""},
 		{table + "2026-03-14T09:26:53Z,$A,$B\n2026-03-14T09:26:53Z,$A,$B,$C,7\n", 1, 0, 1, ""},
 		{table + "2026-03-14T09:26:53Z,$A,$B\n2026-03-14T25:26:53Z,$A,$B\n2026-03-14T09:26:53Z,,$B\n", 1, 0, 2, ""},
-		{request + "2026-03-14T09:26:53Z a=$A b=$B\n2026-03-14T09:26:54Z a=$C b=$B\n", 1, 2, 0, judge.DoubtRoles},
-		{request + "2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 1, 1, 0, judge.DoubtZone},
-		{request + "03/02/2026 09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, judge.DoubtDayOrder},
-		{request + "09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, judge.DoubtDay},
+		{request + "2026-03-14T09:26:53Z a=$A b=$B\n2026-03-14T09:26:54Z a=$C b=$B\n", 1, 2, 0, DoubtRoles},
+		{request + "2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 1, 1, 0, DoubtZone},
+		{request + "03/02/2026 09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, DoubtDayOrder},
+		{request + "09:26:53 UTC TCP $A:40112 -> $B:22\n", 1, 1, 0, DoubtDay},
 		{request + "$C\n\x00\xff\nX-Note: $C\n" + strings.Repeat("x", 1<<17) + "\n" + request, 2, 0, 4, ""},
-		{"#! zone UTC\n#! count zone\n2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 0, 1, 2, judge.DoubtZone},
+		{"#! zone UTC\n#! count zone\n2026-03-14 09:26:53 TCP $A:40112 -> $B:22\n", 0, 1, 2, DoubtZone},
 	} {
 		_, s, err := streamOf(t.Context(), strings.NewReader(expand.Replace(c.log)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		var doubt judge.DoubtKind
+		var doubt DoubtKind
 		for _, d := range s.Doubts {
 			doubt += d.Kind
 		}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -21,7 +20,7 @@ type refusedAt struct {
 
 // readTyped reads a text in which nothing may stay open.
 func readTyped(t *testing.T, text string) (traffic hotline.Traffic, undated int, refused refusedAt) {
-	read, err := Read(judge.Context{Detected: time.Date(2026, 1, 31, 1, 0, 0, 0, time.UTC),
+	read, err := Read(Context{Detected: time.Date(2026, 1, 31, 1, 0, 0, 0, time.UTC),
 		Now: time.Date(2026, 1, 31, 4, 0, 0, 0, time.UTC), IsSource: netip.MustParsePrefix("198.51.100.0/24").Contains}, text)
 	wrong, _ := errors.AsType[*values.Problem](err)
 	switch {

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -29,7 +28,7 @@ func TestUndatedNoteMeansItsOwnRows(t *testing.T) {
 		for _, r := range c.rows {
 			lines = append(lines, r.String())
 		}
-		read, err := Read(judge.Context{}, strings.Join(lines, "\n"))
+		read, err := Read(Context{}, strings.Join(lines, "\n"))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -30,7 +29,7 @@ func TestNewYearIsLikeAnyMidnight(t *testing.T) {
 				now := midnight.Add(hours * time.Hour)
 				for _, want := range []time.Time{before, after} {
 					text := head + want.Format(time.Stamp) + line
-					read, err := Read(judge.Context{Now: now}, text)
+					read, err := Read(Context{Now: now}, text)
 					if err != nil || len(read.Rows) != 1 {
 						t.Fatalf("%q at %v: %+v, %v", text, now, read, err)
 					}

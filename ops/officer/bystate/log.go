@@ -15,8 +15,6 @@ import (
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/flood"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
@@ -54,7 +52,7 @@ type Reading struct {
 
 // Log holds the counts of a log, and none of its lines.
 type Log struct {
-	*flood.Log
+	*reading.Flood
 	reading Reading          // with the days of its period
 	aside   []*reading.Doubt // see SetDoubtsAside
 	recount *recount         // the last that Spread has needed, or nil
@@ -70,8 +68,8 @@ func Read(ctx context.Context, s *officer.Session, r Reading) (*Log, error) {
 		return nil, err
 	}
 	if (r.From.IsClock || r.To.IsClock) && l.First != 0 {
-		r.From = r.From.within(l.Log, 0)
-		r.To = r.To.within(l.Log, r.From.Time)
+		r.From = r.From.within(l.Flood, 0)
+		r.To = r.To.within(l.Flood, r.From.Time)
 		if l, err = read(ctx, s, r, nil); err != nil {
 			return nil, err
 		}
@@ -105,15 +103,15 @@ func read(ctx context.Context, s *officer.Session, r Reading, after func(netip.A
 	}
 	c := compose.Composer{Profile: s.Log().Profile}
 	how := reading.StreamOptions{Context: c.ReadingContext(hotline.KindInquiry, 0), Answers: r.Answers, Progress: r.Progress}
-	counts, err := flood.Read(ctx, file, flood.Options{StreamOptions: how, From: r.From.Time, To: r.To.Time, After: after})
+	counts, err := reading.ReadFlood(ctx, file, reading.FloodOptions{StreamOptions: how, From: r.From.Time, To: r.To.Time, After: after})
 	if err != nil {
 		return nil, explainReading(err)
 	}
-	return &Log{Log: counts, reading: r}, nil
+	return &Log{Flood: counts, reading: r}, nil
 }
 
 var readingFailures = map[error]string{split.ErrTooManyLines: "flood-too-long", split.ErrTooLarge: "flood-too-long",
-	split.ErrNotText: "flood-not-text", split.ErrDamaged: "flood-damaged", flood.ErrTooManySources: "flood-sources"}
+	split.ErrNotText: "flood-not-text", split.ErrDamaged: "flood-damaged", reading.ErrTooManySources: "flood-sources"}
 
 func explainReading(err error) error {
 	for cause, text := range readingFailures {
@@ -185,11 +183,11 @@ type Question struct {
 }
 
 var (
-	doubtTexts = map[judge.DoubtKind]codebook.Key{
-		judge.DoubtRoles: "write.flood-ask-roles", judge.DoubtAnswers: "write.flood-ask-answers",
-		judge.DoubtDirection: "write.flood-ask-direction", judge.DoubtOutgoing: "write.flood-ask-outgoing",
-		judge.DoubtZone: "write.flood-ask-zone", judge.DoubtDayOrder: "write.flood-ask-order",
-		judge.DoubtDay: "write.flood-ask-day"}
+	doubtTexts = map[reading.DoubtKind]codebook.Key{
+		reading.DoubtRoles: "write.flood-ask-roles", reading.DoubtAnswers: "write.flood-ask-answers",
+		reading.DoubtDirection: "write.flood-ask-direction", reading.DoubtOutgoing: "write.flood-ask-outgoing",
+		reading.DoubtZone: "write.flood-ask-zone", reading.DoubtDayOrder: "write.flood-ask-order",
+		reading.DoubtDay: "write.flood-ask-day"}
 	actionTexts = map[reading.Action]codebook.Key{reading.LeaveOut: "write.flood-leave-out",
 		reading.UseDayFirst: "write.row-day-first", reading.UseMonthFirst: "write.row-month-first"}
 )
@@ -201,9 +199,9 @@ func (l *Log) Questions(f *view.Formatter) (list []Question) {
 		q := Question{Example: quoteLine(f.Book, d.Line, d.Text), Ways: waysOf(f, d),
 			Text: f.Text(doubtTexts[d.Kind]) + " " + f.Text("write.flood-held", "count", strconv.Itoa(d.Lines))}
 		switch d.Kind {
-		case judge.DoubtZone:
+		case reading.DoubtZone:
 			q.Typed = typedAnswer(values.IsZone, correction.SetZone)
-		case judge.DoubtDay:
+		case reading.DoubtDay:
 			q.Typed = typedAnswer(correction.IsDate, correction.SetDate)
 		}
 		list = append(list, q)
@@ -255,7 +253,7 @@ func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
 	case reading.Swap:
 		source = d.Row.Target
 	case reading.CountThem:
-		if d.Kind == judge.DoubtDay {
+		if d.Kind == reading.DoubtDay {
 			return f.Text("write.flood-count-day", "time", f.Clock(d.Row.First))
 		}
 		source = cmp.Or(way.Source, source)
@@ -284,7 +282,7 @@ type Targets struct {
 	Server string
 }
 
-func (l *Log) chosen(t Targets) (chosen flood.Targets, _ error) {
+func (l *Log) chosen(t Targets) (chosen reading.TargetChoice, _ error) {
 	for _, text := range t.Chosen {
 		networks, err := strict.Networks(text)
 		if err != nil {
@@ -314,7 +312,7 @@ func (l *Log) CheckTargets(t Targets) error {
 	return err
 }
 
-func (l *Log) tally(t Targets) (*flood.Tally, error) {
+func (l *Log) tally(t Targets) (*reading.Tally, error) {
 	if l.Counted == 0 {
 		return nil, failure.SayWrong(schema.Observation, "flood-no-lines")
 	}

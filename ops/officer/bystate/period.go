@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/view"
@@ -29,18 +29,18 @@ func (r *Reading) HasPeriod() bool { return r.From != End{} || r.To != End{} }
 // ParseClock parses a time of day without a date, such as 18:04.
 func ParseClock(text string) (_ End, ok bool) {
 	t, _, err := strict.Time("2000-01-01 " + strings.TrimSpace(text))
-	return End{Time: hotline.TimeOf(t) % flood.Day, IsClock: true}, err == nil
+	return End{Time: hotline.TimeOf(t) % reading.Day, IsClock: true}, err == nil
 }
 
 // within returns an end with its day: the latest that the log covers, or else the nearest. The
 // result is not before notBefore.
-func (e End) within(l *flood.Log, notBefore hotline.Time) End {
+func (e End) within(l *reading.Flood, notBefore hotline.Time) End {
 	if !e.IsClock {
 		return e
 	}
-	t := l.Last - (l.Last-e.Time)%flood.Day
-	if nextIsNearer := t+flood.Day-l.Last < l.First-t; nextIsNearer || t < notBefore {
-		t += flood.Day
+	t := l.Last - (l.Last-e.Time)%reading.Day
+	if nextIsNearer := t+reading.Day-l.Last < l.First-t; nextIsNearer || t < notBefore {
+		t += reading.Day
 	}
 	return End{Time: t}
 }
@@ -104,13 +104,13 @@ func (l *Log) Picture(f *view.Formatter, most int) *Picture {
 	c := l.Course(first, last, most)
 	tick := c.Step
 	for last/tick-c.From/tick >= maxTicks {
-		tick = flood.StepAfter(tick)
+		tick = reading.StepAfter(tick)
 	}
 	layout := "15:04"
 	switch {
 	case c.Step < hotline.Time(time.Minute.Milliseconds()):
 		layout = time.TimeOnly
-	case last-first > flood.Day:
+	case last-first > reading.Day:
 		layout = "01-02 15:04"
 	}
 	p := &Picture{Most: slices.Max(c.Counts)}

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -38,7 +38,7 @@ func TestBareTimeIsOnTheDayOfTheLog(t *testing.T) {
 			from = inMarch(t, c.from)
 		}
 		end, ok := ParseClock(c.clock)
-		got := end.within(&flood.Log{First: inMarch(t, c.first), Last: inMarch(t, c.last)}, from)
+		got := end.within(&reading.Flood{First: inMarch(t, c.first), Last: inMarch(t, c.last)}, from)
 		if !ok || got != (End{Time: inMarch(t, c.want)}) {
 			t.Errorf("%+v: got %s", c, view.Clock(got.Time))
 		}
@@ -55,13 +55,13 @@ func TestPictureShowsTheBeginning(t *testing.T) {
 			log.WriteString(strings.Repeat(line, 9))
 		}
 	}
-	var o flood.Options
+	var o reading.FloodOptions
 	o.Context.Now, o.Context.Inbound = time.UnixMilli(int64(inMarch(t, "21 00:00"))), true
-	counts, err := flood.Read(t.Context(), strings.NewReader(log.String()), o)
+	counts, err := reading.ReadFlood(t.Context(), strings.NewReader(log.String()), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := &Log{Log: counts, reading: Reading{From: End{Time: inMarch(t, "20 18:30")}}}
+	l := &Log{Flood: counts, reading: Reading{From: End{Time: inMarch(t, "20 18:30")}}}
 	p := l.Picture(&view.Formatter{Book: codebook.Open(codebook.English)}, 60)
 	bars := p.Bars
 	high := slices.IndexFunc(bars, func(b Bar) bool { return b.Count == 10 })

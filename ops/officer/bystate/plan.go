@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
@@ -113,7 +113,7 @@ func Resume(ctx context.Context, s *officer.Session, f *view.Formatter, name str
 }
 
 func itemOf(j *job) (*item, error) {
-	list, err := flood.ParseList([]byte(j.List))
+	list, err := reading.ParseList([]byte(j.List))
 	if err != nil {
 		return nil, err
 	}

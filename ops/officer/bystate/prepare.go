@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/ends"
@@ -163,18 +163,18 @@ func checkChoice(s *officer.Session, l *Log, c Choice) (status hotline.Status, e
 type divider struct {
 	*Plan
 	Choice
-	tally *flood.Tally
+	tally *reading.Tally
 
-	owners flood.Owners
-	split  *flood.Split // of the whole period
+	owners reading.AddressOwners
+	split  *reading.SplitByState // of the whole period
 	// unasked holds the chosen requests that a state has not got, and that our word that the
 	// traffic goes on cannot hold.
 	unasked map[hotline.Party][]hotline.Request
 }
 
-func (d *divider) ownersOfSources() flood.Owners {
+func (d *divider) ownersOfSources() reading.AddressOwners {
 	spared := profile.SparedList(d.log.Settings)
-	return flood.Owners{Self: d.log.Party(), Of: d.claims.owners(d.Ignore).Of, IsSpared: func(addr netip.Addr) bool {
+	return reading.AddressOwners{Self: d.log.Party(), Of: d.claims.owners(d.Ignore).Of, IsSpared: func(addr netip.Addr) bool {
 		why, _ := spared.Network(netip.PrefixFrom(addr, addr.BitLen()), nil)
 		return why != ""
 	}}
@@ -191,7 +191,7 @@ func (d *divider) begin(status hotline.Status) (err error) {
 	name.Write([]byte(status.String()))
 	for _, state := range d.split.States {
 		rows := state.Sources.Rows()
-		name.Write(flood.FormatList(rows))
+		name.Write(reading.FormatList(rows))
 		for _, row := range rows {
 			attacked[row.Target] = true
 		}
@@ -256,7 +256,7 @@ func (d *divider) divide(ctx context.Context) error {
 		if j.Step == GoesOn {
 			d.unasked[j.Party] = slices.DeleteFunc(slices.Clone(requests), c.hasRequested)
 		}
-		j.Answers, j.List = d.answersFor(j, c, rows), string(flood.FormatList(rows))
+		j.Answers, j.List = d.answersFor(j, c, rows), string(reading.FormatList(rows))
 		x := &item{Line: &Line{Party: j.Party, Step: j.Step, Later: later[j.Party]}, job: j}
 		x.setRows(rows)
 		if j.Step == Drafted {
@@ -270,11 +270,11 @@ func (d *divider) divide(ctx context.Context) error {
 }
 
 // statesWith returns the states that have sources, and then the others that we have asked before.
-func (d *divider) statesWith(earlier map[hotline.Party]*earlierCase) []flood.State {
+func (d *divider) statesWith(earlier map[hotline.Party]*earlierCase) []reading.StateSources {
 	states := slices.Clone(d.split.States)
 	for _, p := range slices.Sorted(maps.Keys(earlier)) {
-		if !slices.ContainsFunc(states, func(s flood.State) bool { return s.Party == p }) {
-			states = append(states, flood.State{Party: p})
+		if !slices.ContainsFunc(states, func(s reading.StateSources) bool { return s.Party == p }) {
+			states = append(states, reading.StateSources{Party: p})
 		}
 	}
 	return states
@@ -329,7 +329,7 @@ func (d *divider) readLater(ctx context.Context, earlier map[hotline.Party]*earl
 		}
 		for _, s := range state.Sources {
 			if s.Count >= d.Least {
-				x.rows = append(x.rows, flood.Sources{s}.Rows()...)
+				x.rows = append(x.rows, reading.Sources{s}.Rows()...)
 				continue
 			}
 			x.Below++
@@ -342,7 +342,7 @@ func (d *divider) readLater(ctx context.Context, earlier map[hotline.Party]*earl
 }
 
 // sourcesOfStates returns the set of the sources that a split gives to states.
-func sourcesOfStates(split *flood.Split) map[netip.Addr]bool {
+func sourcesOfStates(split *reading.SplitByState) map[netip.Addr]bool {
 	set := map[netip.Addr]bool{}
 	for _, state := range split.States {
 		for _, s := range state.Sources {
@@ -404,7 +404,7 @@ func (d *divider) noteWhatIsNotSent(isLaterRound bool) {
 		for _, t := range others {
 			count += t.Count
 		}
-		named := seq.Map(others[:min(len(others), maxTargetsShown+1)], func(t flood.Target) string { return t.Addr.String() })
+		named := seq.Map(others[:min(len(others), maxTargetsShown+1)], func(t reading.FloodTarget) string { return t.Addr.String() })
 		notes = append(notes, b.Text("write.flood-other-lines", "list", joinTargets(named), "count", decimal(count)))
 	}
 	if public := d.tally.Public; public.IsValid() {
@@ -462,7 +462,7 @@ type NotSent struct {
 	Unlisted int `json:"unlisted"` // are in no state's list
 	Shared   int `json:"shared"`   // are in the lists of several states
 
-	split *flood.Split
+	split *reading.SplitByState
 }
 
 // File returns those of the sources that reach the least count, or nil if there are none. It has
@@ -471,9 +471,9 @@ func (n *NotSent) File() []byte {
 	if n.Own+n.Spared+n.Unlisted+n.Shared == 0 {
 		return nil
 	}
-	file := []byte(flood.ListHeader + ",reason\n")
-	add := func(reason string, sources flood.Sources) {
-		_, rows, _ := strings.Cut(string(flood.FormatList(sources.Rows())), "\n")
+	file := []byte(reading.ListHeader + ",reason\n")
+	add := func(reason string, sources reading.Sources) {
+		_, rows, _ := strings.Cut(string(reading.FormatList(sources.Rows())), "\n")
 		file = append(file, strings.ReplaceAll(rows, "\n", ","+reason+"\n")...)
 	}
 	add("own", n.split.Own)

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/ipscope"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -18,7 +18,7 @@ import (
 // cases, or the whole log would count again.
 
 // privateAmong returns the busiest of the chosen targets that the log gives a private address.
-func privateAmong(t *flood.Tally) (list []string) {
+func privateAmong(t *reading.Tally) (list []string) {
 	for _, target := range t.Chosen {
 		if ipscope.IsPrivate(target.Addr) && len(list) < maxTargetsShown {
 			list = append(list, target.Addr.String())
@@ -47,7 +47,7 @@ func nameOfPrivate(target string) string {
 
 // findAliases sets the other addresses of the act's targets: the private ones that the officer has
 // renamed, or the public ones that they had in an earlier act.
-func (d *divider) findAliases(t *flood.Tally) {
+func (d *divider) findAliases(t *reading.Tally) {
 	d.act.Aliases, d.act.Public = nil, ""
 	if t.Public.IsValid() {
 		d.act.Aliases, d.act.Public = privateAmong(t), t.Public.String()
@@ -78,9 +78,9 @@ func (st *store) keepPublicAddress(a *act) (err error) {
 func (l *Log) TargetsLike(earlier []string) (t Targets) {
 	unlogged := slices.DeleteFunc(slices.Clone(earlier), func(target string) bool {
 		addr := history.Addr(target)
-		return slices.ContainsFunc(l.Targets, func(t flood.Target) bool { return t.Addr == addr })
+		return slices.ContainsFunc(l.Targets, func(t reading.FloodTarget) bool { return t.Addr == addr })
 	})
-	logsPrivate := slices.ContainsFunc(l.Targets, func(t flood.Target) bool { return ipscope.IsPrivate(t.Addr) })
+	logsPrivate := slices.ContainsFunc(l.Targets, func(t reading.FloodTarget) bool { return ipscope.IsPrivate(t.Addr) })
 	if len(unlogged) != 1 || !logsPrivate && l.Untargeted == 0 {
 		return Targets{Chosen: earlier}
 	}

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 )
@@ -53,7 +53,7 @@ func TestSavedListMarksSparedSources(t *testing.T) {
 		if sha256.Sum256([]byte(exact)) != saved.Hash || saved.Marked {
 			b.Errorf("the exact file is not the signed one: %s", exact)
 		}
-		want := flood.ListHeader + ",spared\n"
+		want := reading.ListHeader + ",spared\n"
 		for _, row := range strings.Fields(exact)[1:] {
 			if want += row + ","; strings.Contains(row, ",100.20.0.7,") {
 				want += "own-list"
@@ -69,7 +69,7 @@ func TestSavedListMarksSparedSources(t *testing.T) {
 		b.must(err)
 		node := netip.MustParseAddrPort(s.Documents.Directory("XC").Nodes[0].Addr).Addr()
 		for source, why := range map[string]string{"8.8.8.8": "dns", node.String(): "node"} {
-			list := flood.FormatList([]hotline.TrafficRow{{First: st.Header.Issued, Source: source, Count: 1}})
+			list := reading.FormatList([]hotline.TrafficRow{{First: st.Header.Issued, Source: source, Count: 1}})
 			marked, err := cases.MarkSpared(b.Context(), &cases.Reader{Log: s.Log()}, st, list)
 			if err != nil || !strings.HasSuffix(string(marked), ","+why+"\n") {
 				b.Errorf("%s, %v", marked, err)

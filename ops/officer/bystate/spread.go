@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
@@ -54,7 +54,7 @@ type recount struct {
 
 // laterTally returns the sources that a later round can send, with the counts that it goes by. It
 // returns nil for a first round.
-func (l *Log) laterTally(ctx context.Context, s *officer.Session, f *view.Formatter, c Choice, whole *flood.Tally) (*flood.Tally, error) {
+func (l *Log) laterTally(ctx context.Context, s *officer.Session, f *view.Formatter, c Choice, whole *reading.Tally) (*reading.Tally, error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	chosen, err := l.chosen(c.Targets)
@@ -97,18 +97,18 @@ func (l *Log) laterTally(ctx context.Context, s *officer.Session, f *view.Format
 	// The others count over the whole period, and would offer counts that no state's source
 	// reaches.
 	hasState := sourcesOfStates(split)
-	tally.Sources = slices.DeleteFunc(tally.Sources, func(s flood.Source) bool { return !hasState[s.Addr] })
+	tally.Sources = slices.DeleteFunc(tally.Sources, func(s reading.Source) bool { return !hasState[s.Addr] })
 	return tally, nil
 }
 
-func newSpread(b *codebook.Book, tally *flood.Tally) *Spread {
+func newSpread(b *codebook.Book, tally *reading.Tally) *Spread {
 	x := &Spread{Advice: b.Text("write.flood-least-advice"), Busiest: Grid{{b.Label("source"), b.Label("count")}},
 		Ranges: Grid{{b.Label("count"), b.Text("write.flood-sources"), b.Text("write.flood-at-least")}}}
 	for _, s := range tally.Busiest() {
 		x.Busiest = append(x.Busiest, []string{s.Addr.String(), decimal(s.Count)})
 	}
 	ranges := tally.Ranges()
-	fullest := slices.MaxFunc(ranges, func(a, b flood.Range) int { return a.Sources - b.Sources })
+	fullest := slices.MaxFunc(ranges, func(a, b reading.CountRange) int { return a.Sources - b.Sources })
 	for _, r := range ranges {
 		counts := decimal(r.Least)
 		if r.Most > r.Least {

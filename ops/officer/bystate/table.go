@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/history"
@@ -112,7 +112,7 @@ func (l *Line) Places() (request, list *view.Sent) {
 }
 
 // List returns the state's rows as the file that it gets.
-func (l *Line) List() []byte { return flood.FormatList(l.Rows) }
+func (l *Line) List() []byte { return reading.FormatList(l.Rows) }
 
 // WithoutRows returns a copy of Body that lacks the sample.
 func (l *Line) WithoutRows() hotline.Body {
@@ -252,7 +252,7 @@ func (t *Table) Err() (err error) {
 
 // claims holds the lists of networks by which sources are given to states, ours included.
 type claims struct {
-	of     map[hotline.Party]*flood.Claim
+	of     map[hotline.Party]*reading.NetworkClaim
 	unread []hotline.Party
 }
 
@@ -261,16 +261,16 @@ func readClaims(ctx context.Context, log *query.Log) (*claims, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &claims{map[hotline.Party]*flood.Claim{}, unread}
+	c := &claims{map[hotline.Party]*reading.NetworkClaim{}, unread}
 	for party, list := range lists {
 		networks, err := list.Networks.Prefixes()
 		if err != nil {
 			return nil, err
 		}
-		c.of[party] = &flood.Claim{Sent: list.Sent, Networks: networks}
+		c.of[party] = &reading.NetworkClaim{Sent: list.Sent, Networks: networks}
 	}
-	c.of[log.Party()] = &flood.Claim{Networks: profile.OurNetworks(&log.Profile)}
-	flood.CompareClaims(c.of)
+	c.of[log.Party()] = &reading.NetworkClaim{Networks: profile.OurNetworks(&log.Profile)}
+	reading.CompareClaims(c.of)
 	return c, nil
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/profile"
 )
@@ -16,13 +16,13 @@ import (
 // MarkSpared returns the list of a flood that st has brought, with a last column that says why a
 // source must not be blocked. It fails if a row cannot be read, since that row could name anything.
 func MarkSpared(ctx context.Context, s *Reader, st *hotline.Statement, list []byte) ([]byte, error) {
-	sources, err := flood.ListSources(list)
+	sources, err := reading.ListSources(list)
 	if err != nil {
 		return nil, failure.Say(hotline.CodeMalformed,
 			"hotline file save --exact "+st.ID.Short()+" saves it without marks", "list-unmarked", "id", st.ID.Short())
 	}
 	if status := st.Header.Status; status != hotline.Actual {
-		return flood.MarkList(list, slices.Repeat([]string{strings.ToLower(status.String())}, len(sources))), nil
+		return reading.MarkList(list, slices.Repeat([]string{strings.ToLower(status.String())}, len(sources))), nil
 	}
 
 	ours := profile.SparedList(s.Settings)
@@ -41,7 +41,7 @@ func MarkSpared(ctx context.Context, s *Reader, st *hotline.Statement, list []by
 		why, _ := ours.Network(netip.PrefixFrom(source, source.BitLen()), nodes)
 		reasons[n] = string(why)
 	}
-	return flood.MarkList(list, reasons), nil
+	return reading.MarkList(list, reasons), nil
 }
 
 // nodesAmong returns the sources that our log listed as members' nodes before st.

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
@@ -64,7 +63,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 			m.addRemark("rows-unread-time", append(where, "correction", correction.SetZone(zone))...)
 		}
 	}
-	isUnread := func(row judge.Row) bool { return row.Unread != nil && row.Unread[0].Cause != values.PortSide }
+	isUnread := func(row reading.Row) bool { return row.Unread != nil && row.Unread[0].Cause != values.PortSide }
 	if rows := slices.DeleteFunc(p.With(values.NoTime), isUnread); len(rows) > 0 {
 		m.addRemark("rows-undated", "count", strconv.Itoa(len(rows)), "time", view.Clock(rows[0].First))
 	}
@@ -73,18 +72,18 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 	}
 	m.addListRemark("rows-places", p.Places)
 	m.addListRemark("rows-hour-twice", p.HourTwice)
-	direction := func(row judge.Row) string { return row.Direction(false) }
+	direction := func(row reading.Row) string { return row.Direction(false) }
 	for _, x := range []struct {
 		name  string
 		guess values.Guess
-		show  func(judge.Row) string
+		show  func(reading.Row) string
 	}{
-		{"rows-day", values.GuessedDay, func(row judge.Row) string {
+		{"rows-day", values.GuessedDay, func(row reading.Row) string {
 			return row.First.Std().Format(time.DateOnly)
 		}},
 		{"rows-roles", values.GuessedRoles, direction},
 		{"rows-against", values.AgainstBorder, direction},
-		{"rows-port", values.GuessedPort, func(row judge.Row) string {
+		{"rows-port", values.GuessedPort, func(row reading.Row) string {
 			return strconv.Itoa(int(cmp.Or(row.TargetPort, row.SourcePort)))
 		}},
 	} {

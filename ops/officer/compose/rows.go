@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/networks"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/ends"
@@ -332,10 +331,10 @@ func AnyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 }
 
 // ReadingContext returns what helps to read pasted rows. detected is the case's time, or 0.
-func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) judge.Context {
+func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading.Context {
 	// We warn of traffic from our territory, and ask about traffic into it.
 	inbound := k == hotline.KindInquiry || k == hotline.KindInformation && s.isAttacked()
-	c := judge.Context{Now: s.Time().Std(), Inbound: inbound}
+	c := reading.Context{Now: s.Time().Std(), Inbound: inbound}
 	var territory networks.Table // A large state has 40,000 networks, and a log a million lines.
 	for _, network := range profile.OurNetworks(&s.Profile) {
 		territory.Add(network)

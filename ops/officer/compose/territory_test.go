@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/profile"
 )
 
@@ -36,9 +36,9 @@ func BenchmarkOwnNetworks(b *testing.B) {
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
 			before := processorTime()
 			for b.Loop() {
-				var o flood.Options
+				var o reading.FloodOptions
 				o.Context = c.ReadingContext(hotline.KindInquiry, 0)
-				if l, err := flood.Read(b.Context(), strings.NewReader(log.String()), o); err != nil || l.Counted != lines {
+				if l, err := reading.ReadFlood(b.Context(), strings.NewReader(log.String()), o); err != nil || l.Counted != lines {
 					b.Fatal(l, err)
 				}
 			}

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -131,7 +130,7 @@ func (s Said) evidenceIn(texts []string, h *hotline.Hit) *evidence {
 func (e *evidence) contradicts(row hotline.TrafficRow) bool {
 	fromServer := row.SourcePort != 0 && row.SourcePort < min(row.TargetPort, firstEphemeralPort)
 	// The correction "Keep" confirms who opened a connection. Without ports, it can only mean more.
-	corrected := row.TargetPort == 0 && e.lines[(&judge.Row{TrafficRow: row}).Confirm()]
+	corrected := row.TargetPort == 0 && e.lines[(&reading.Row{TrafficRow: row}).Confirm()]
 	switch {
 	case e.Incident == infectedSystem, fromServer, corrected:
 		return false

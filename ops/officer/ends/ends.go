@@ -17,7 +17,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -92,7 +91,7 @@ func (s Said) Turn(t hotline.Traffic) hotline.Traffic {
 
 // Correct returns pasted texts with a correction for each row that the officer has settled, so that
 // the reader neither asks about its direction nor doubts it.
-func (s Said) Correct(c judge.Context, texts []string) []string {
+func (s Said) Correct(c reading.Context, texts []string) []string {
 	if len(s.Named()) == 0 {
 		return texts
 	}
@@ -115,7 +114,7 @@ func (s Said) Correct(c judge.Context, texts []string) []string {
 
 // TurnRead is Turn for the rows of texts from Correct. It changes r.
 func (s Said) TurnRead(r *reading.Result) {
-	var rows []judge.Row
+	var rows []reading.Row
 	for _, row := range r.Rows {
 		turned, ok := s.turn(row.TrafficRow)
 		if ok {

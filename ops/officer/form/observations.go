@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/ends"
@@ -29,7 +28,7 @@ const NoRows = "none"
 // the rows that a correction would give at now. If now is 0, such a refusal is left to a later call.
 func (in *Input) parseTraffic(a Answers, now hotline.Time) error {
 	// Use a leap year, so that a date without a year is valid even on 29 February.
-	anyDay := judge.Context{Now: time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)}
+	anyDay := reading.Context{Now: time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)}
 	in.Observations = NonEmptyValues(a, schema.Observation)
 	if _, err := ParseEnds(a); err != nil {
 		return err
@@ -39,7 +38,7 @@ func (in *Input) parseTraffic(a Answers, now hotline.Time) error {
 	switch {
 	case err == nil:
 	case now != 0:
-		return withOffers(err, in.Observations, judge.Context{Now: now.Std()})
+		return withOffers(err, in.Observations, reading.Context{Now: now.Std()})
 	case slices.ContainsFunc(in.Observations, hasOffers):
 		return nil
 	default:
@@ -120,7 +119,7 @@ func PasteFailure(p *values.Problem) error {
 }
 
 // ReadObservations reads the field "observation". Its rows may still need a person's decision.
-func ReadObservations(given []string, c judge.Context) (*reading.Result, error) {
+func ReadObservations(given []string, c reading.Context) (*reading.Result, error) {
 	if len(given) == 0 || len(given) == 1 && strings.EqualFold(strings.TrimSpace(given[0]), NoRows) {
 		return new(reading.Result), nil
 	}
@@ -151,7 +150,7 @@ func explainNoRows(read *reading.Result) error {
 }
 
 // ReadCertainObservations is ReadObservations, but refuses what a person would be asked about.
-func ReadCertainObservations(given []string, c judge.Context) (*reading.Result, error) {
+func ReadCertainObservations(given []string, c reading.Context) (*reading.Result, error) {
 	read, err := ReadObservations(given, c)
 	switch {
 	case err != nil:
@@ -167,7 +166,7 @@ func ReadCertainObservations(given []string, c judge.Context) (*reading.Result, 
 }
 
 // withOffers adds to a refusal the options that answer its question, and the row that each gives.
-func withOffers(refusal error, given []string, c judge.Context) error {
+func withOffers(refusal error, given []string, c reading.Context) error {
 	for _, text := range given {
 		offers := reading.ForwardedOffers(c, text)
 		isForAll := len(given) == 1 || offers != nil
@@ -188,7 +187,7 @@ func withOffers(refusal error, given []string, c judge.Context) error {
 
 // optionOf says how to give an offer. An option applies to all texts of a command, so unless
 // isForAll is set, the answer goes into the one text.
-func optionOf(offer reading.Offer, text string, isForAll bool, c judge.Context) string {
+func optionOf(offer reading.Offer, text string, isForAll bool, c reading.Context) string {
 	if mappings := offer.Mappings(c, text); mappings != nil {
 		return "--map " + strings.Join(mappings, " --map ")
 	}
@@ -198,7 +197,7 @@ func optionOf(offer reading.Offer, text string, isForAll bool, c judge.Context) 
 	return "the added line “" + strings.ReplaceAll(offer.Correction, "\n", "” with “") + "”"
 }
 
-func describeOffer(offer reading.Offer, way string, c judge.Context) string {
+func describeOffer(offer reading.Offer, way string, c reading.Context) string {
 	var rows []string
 	for _, row := range offer.Rows {
 		if c.IsSource != nil || row.Guessed&values.GuessedRoles == 0 { // The networks may not be known yet.
@@ -208,7 +207,7 @@ func describeOffer(offer reading.Offer, way string, c judge.Context) string {
 	if rows == nil {
 		return way + " goes on from here"
 	}
-	if slices.ContainsFunc(offer.Rows, func(row judge.Row) bool { return row.Open != nil }) {
+	if slices.ContainsFunc(offer.Rows, func(row reading.Row) bool { return row.Open != nil }) {
 		return way + " leads to a further question about " + strings.Join(rows, ", ")
 	}
 	return way + " gives " + strings.Join(rows, ", ")

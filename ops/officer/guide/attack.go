@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
@@ -105,7 +104,7 @@ func (s *Asker) readForAct(k hotline.Kind, answers form.Answers) (_ *reading.Res
 	if err != nil {
 		return new(reading.Result), as, false
 	}
-	isClaim := func(row judge.Row) bool { return row.Open != nil && row.Open.Cause == values.InMail }
+	isClaim := func(row reading.Row) bool { return row.Open != nil && row.Open.Cause == values.InMail }
 	unsure = read.Unassigned != nil || slices.ContainsFunc(read.Rows, isClaim)
 	if k != 0 {
 		return read, as, unsure
@@ -114,7 +113,7 @@ func (s *Asker) readForAct(k hotline.Kind, answers form.Answers) (_ *reading.Res
 	if err != nil {
 		return read, as, true
 	}
-	unsure = unsure || !slices.EqualFunc(read.Rows, inbound.Rows, func(a, b judge.Row) bool {
+	unsure = unsure || !slices.EqualFunc(read.Rows, inbound.Rows, func(a, b reading.Row) bool {
 		return a.Source == b.Source && a.Target == b.Target && (a.Guessed|b.Guessed)&values.GuessedRoles == 0
 	})
 	if len(inbound.With(values.AgainstBorder)) < len(read.With(values.AgainstBorder)) {

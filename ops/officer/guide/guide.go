@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/ends"
@@ -138,7 +137,7 @@ func (s *Asker) fitQuestionsToMember(g *Guide, answers form.Answers) {
 }
 
 // ContextOfRows returns what helps to read the rows in the answers to a form of kind k.
-func (s *Asker) ContextOfRows(k hotline.Kind, a form.Answers) judge.Context {
+func (s *Asker) ContextOfRows(k hotline.Kind, a form.Answers) reading.Context {
 	detected, _ := form.ParseTime(a, schema.Detected) // the form refuses a bad time
 	return s.ReadingContext(k, detected)
 }

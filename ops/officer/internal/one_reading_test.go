@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/input/reading/judge"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/settle"
@@ -58,7 +58,7 @@ var pastedSamples = []pastedSample{
 func TestScriptReadsAsPersonOrIsRefused(t *testing.T) {
 	const bystander = "192.0.2.80"
 	ours := netip.MustParsePrefix("203.0.113.0/24")
-	c := judge.Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 0, time.UTC), Inbound: true,
+	c := reading.Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 0, time.UTC), Inbound: true,
 		IsSource: func(a netip.Addr) bool { return !ours.Contains(a) }}
 	for seed := range 8 * len(pastedSamples) {
 		r := rand.New(rand.NewPCG(uint64(seed), 0))
@@ -95,7 +95,7 @@ func TestScriptReadsAsPersonOrIsRefused(t *testing.T) {
 
 // settleAsPerson answers each question at random. It adds no time that the reader has left out,
 // which is no question: the row is true without it.
-func settleAsPerson(r *rand.Rand, c judge.Context, text string) (settled string, wasAsked bool) {
+func settleAsPerson(r *rand.Rand, c reading.Context, text string) (settled string, wasAsked bool) {
 	book, questions := codebook.Open(codebook.English), 0
 	d := settle.Dialogue{Book: book, Context: c, Ask: func(question string, options []form.Choice) (string, error) {
 		if strings.HasSuffix(question, book.Text("write.row-no-time")) {
@@ -116,7 +116,7 @@ func settleAsPerson(r *rand.Rand, c judge.Context, text string) (settled string,
 var offeredOption = regexp.MustCompile(`--lines '([^']+)'|--(map \S+)`)
 
 // followRefusals gives one of the options of each refusal, as a script's author would.
-func followRefusals(r *rand.Rand, c judge.Context, text string) (err error) {
+func followRefusals(r *rand.Rand, c reading.Context, text string) (err error) {
 	for range 8 {
 		if _, err = form.ReadCertainObservations([]string{text}, c); err == nil {
 			return nil

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/failure"
 	"example.org/hotline/ops/officer/history"
 )
@@ -22,7 +22,7 @@ func ReadList(ctx context.Context, s *Log, list hotline.Body) ([]hotline.Traffic
 	if err != nil {
 		return nil, err
 	}
-	parsed, err := flood.ParseList(text)
+	parsed, err := reading.ParseList(text)
 	if err != nil {
 		return nil, err
 	}

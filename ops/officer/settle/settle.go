@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/form"
@@ -23,7 +22,7 @@ import (
 // Dialogue is a conversation with one officer.
 type Dialogue struct {
 	Book    *codebook.Book
-	Context judge.Context
+	Context reading.Context
 	Memory  reading.Memory
 	// Ask returns the answer of one of the options, or any text if there are none.
 	Ask func(question string, options []form.Choice) (string, error)
@@ -129,7 +128,7 @@ func (d *Dialogue) complete(text *string, p *values.Problem) error {
 	return err
 }
 
-func (d *Dialogue) correct(text *string, row *judge.Row) error {
+func (d *Dialogue) correct(text *string, row *reading.Row) error {
 	b, question := d.Book, codebook.Key("write.row-ask")
 	var options []form.Choice
 	switch row.Open.Cause {
@@ -155,7 +154,7 @@ func (d *Dialogue) correct(text *string, row *judge.Row) error {
 }
 
 // confirmClaim asks what an address in a mail is.
-func (d *Dialogue) confirmClaim(text *string, row *judge.Row) error {
+func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
 	b := d.Book
 	words := func(source, target string) string {
 		switch {

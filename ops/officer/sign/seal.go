@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/flood"
+	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/draft"
@@ -314,7 +314,7 @@ func (s *Sealer) partsForLists(ctx context.Context, m *compose.Message, u *Unsig
 // it. The sample may still be a draft. The words of a list hold no value, so they need no check.
 func (s *Sealer) SealList(ctx context.Context, sample *hotline.Statement, rows []hotline.TrafficRow,
 	cosigner *hotline.Officer, issued hotline.Time) (*Unsigned, error) {
-	file, err := courier.SendList(ctx, s.Conn, flood.FormatList(rows))
+	file, err := courier.SendList(ctx, s.Conn, reading.FormatList(rows))
 	if err != nil {
 		return nil, err
 	}

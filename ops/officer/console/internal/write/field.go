@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
@@ -282,7 +281,7 @@ func markInvalidFields(fields []*field, failure *officer.Failure) (explained boo
 // paste box. A pasted text also gets the roles that they gave to the same fields before.
 func (r *request) postedAnswers(i *session.Session, fields []officer.Field) officer.Answers {
 	sent := withChosenEnds(withTickedIndicators(r.PostForm))
-	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), judge.Context{Now: r.Now().Std()}
+	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: r.Now().Std()}
 	for n, text := range a[schema.Observation] {
 		if n == len(a[schema.Observation])-1 {
 			for _, correction := range postedCorrections(sent) {

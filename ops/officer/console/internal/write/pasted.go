@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer"
@@ -192,7 +191,7 @@ func (r *request) addUnreadParts(t *pastedTable, read *reading.Result) {
 
 // newTableOfNames offers the links and names of a text that has no row yet, or returns nil.
 func (r *request) newTableOfNames(text string) *pastedTable {
-	read, err := reading.Read(judge.Context{Now: r.Now().Std()}, text)
+	read, err := reading.Read(reading.Context{Now: r.Now().Std()}, text)
 	if err != nil || len(read.Rows) > 0 || reading.Links(read) == nil {
 		return nil
 	}
@@ -302,7 +301,7 @@ func withTickedIndicators(sent url.Values) url.Values {
 	return sent
 }
 
-func (r *request) newPastedRow(row *judge.Row) pastedRow {
+func (r *request) newPastedRow(row *reading.Row) pastedRow {
 	const (
 		ofTime  = values.GuessedZone | values.GuessedDay | values.NoTime
 		ofRoles = values.GuessedRoles | values.AgainstBorder

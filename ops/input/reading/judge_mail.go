@@ -1,4 +1,4 @@
-package judge
+package reading
 
 import (
 	"example.org/hotline/ops/input/reading/assign"

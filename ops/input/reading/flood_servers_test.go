@@ -1,4 +1,4 @@
-package flood
+package reading
 
 import (
 	"errors"
@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -53,9 +51,9 @@ func TestForwardedAddressIsAskedAbout(t *testing.T) {
 				t.Fatalf("got %+v", l.Summary)
 			}
 			for answer, want := range map[string]string{
-				way(t, l, judge.DoubtRoles, reading.UseLast, client):  "XA: 198.51.100.7*6",
-				way(t, l, judge.DoubtRoles, reading.UseFirst, forged): "XA: 198.51.100.7*3; XC: 192.0.2.9*3",
-				way(t, l, judge.DoubtRoles, reading.CountThem, proxy): "XC: 192.0.2.80*6",
+				way(t, l, DoubtRoles, UseLast, client):  "XA: 198.51.100.7*6",
+				way(t, l, DoubtRoles, UseFirst, forged): "XA: 198.51.100.7*3; XC: 192.0.2.9*3",
+				way(t, l, DoubtRoles, CountThem, proxy): "XC: 192.0.2.80*6",
 			} {
 				expect(t, answer, sent(splitOf(t, read(t, log, options("zone UTC", answer)), 1, owners())), want)
 			}
@@ -70,7 +68,7 @@ func TestTwoProxiesAreSkipped(t *testing.T) {
 	for name, format := range behindProxy {
 		log := format[0] + linesOf(format[1], 1, inner, client) + linesOf(format[1], 3, inner, client+", "+outer) +
 			linesOf(format[1], 2, inner, forged+", "+client+", "+outer+", 10.0.0.3")
-		answer := way(t, read(t, log, options("zone UTC")), judge.DoubtRoles, reading.UseSecondLast, client)
+		answer := way(t, read(t, log, options("zone UTC")), DoubtRoles, UseSecondLast, client)
 		expect(t, name, sent(splitOf(t, read(t, log, options("zone UTC", answer)), 1, owners())), "XA: 198.51.100.7*6")
 	}
 
@@ -78,7 +76,7 @@ func TestTwoProxiesAreSkipped(t *testing.T) {
 	log := linesOf(`2026-03-20T10:00:00Z "GET / HTTP/1.1" 503 "curl" "$CHAIN"`, 2, "", client+", "+outer)
 	field := read(t, log, options()).Doubts[0].Ways[0]
 	expect(t, "chain", strings.Join(field.Chain, " "), client+" "+outer)
-	answer := way(t, read(t, log, options(field.Answer)), judge.DoubtRoles, reading.UseSecondLast, client)
+	answer := way(t, read(t, log, options(field.Answer)), DoubtRoles, UseSecondLast, client)
 	expect(t, "unknown", sent(splitOf(t, read(t, log, options(field.Answer, answer)), 1, owners())), "XA: 198.51.100.7*2")
 }
 
@@ -92,7 +90,7 @@ func TestRefererIsNoForwardedAddress(t *testing.T) {
 		expect(t, fields, sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.7*4")
 
 		log := linesOf(start+fields+` "$CHAIN"`, 4, "192.0.2.80", "198.51.100.7")
-		answer := way(t, read(t, log, options()), judge.DoubtRoles, reading.UseLast, "198.51.100.7")
+		answer := way(t, read(t, log, options()), DoubtRoles, UseLast, "198.51.100.7")
 		expect(t, fields, sent(splitOf(t, read(t, log, options(answer)), 1, owners())), "XA: 198.51.100.7*4")
 	}
 }
@@ -151,8 +149,8 @@ func TestUnknownFormatBringsFewQuestions(t *testing.T) {
 		l := read(t, log.String(), options())
 		for len(l.Doubts) > 0 {
 			d := l.Doubts[0]
-			i := slices.IndexFunc(d.Ways, func(w reading.Way) bool {
-				return w.Action == reading.UseUTC || strings.HasSuffix(w.Source, "7") && w.Source != "192.0.2.77"
+			i := slices.IndexFunc(d.Ways, func(w Way) bool {
+				return w.Action == UseUTC || strings.HasSuffix(w.Source, "7") && w.Source != "192.0.2.77"
 			})
 			if i < 0 || len(answers)+len(l.Doubts) > 3 {
 				t.Fatalf("%s: after %q, %d questions such as %+v", format, answers, len(l.Doubts), d)
@@ -160,7 +158,7 @@ func TestUnknownFormatBringsFewQuestions(t *testing.T) {
 			answers = append(answers, d.Ways[i].Answer)
 			l = read(t, log.String(), options(answers...))
 		}
-		all := Targets{Chosen: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0")}, Server: victim}
+		all := TargetChoice{Chosen: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0")}, Server: victim}
 		tally, _ := l.Tally(all)
 		expect(t, fmt.Sprint(format, answers), names(tally.Sources), "198.51.100.7*150 2001:db8:a::7*150")
 	}
@@ -193,7 +191,7 @@ func TestPublicAddressOnlyRenames(t *testing.T) {
 	l := read(t, "time,src_ip,dst_ip\n"+linesOf(line, 2, "10.0.0.4", "")+linesOf(line, 3, "10.0.0.5", "")+
 		linesOf(line, 7, "10.9.0.1", "")+linesOf(line, 1, "203.0.113.61", ""), options())
 	chosen := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/24"), netip.MustParsePrefix("203.0.113.61/32")}
-	tally, err := l.Tally(Targets{Chosen: chosen, Server: victim})
+	tally, err := l.Tally(TargetChoice{Chosen: chosen, Server: victim})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -208,7 +206,7 @@ func TestPublicAddressOnlyRenames(t *testing.T) {
 // Promise: the course of a long log loses no event, and takes limited memory.
 func TestCourseCountsEachEvent(t *testing.T) {
 	const events = 3 * maxSlots
-	l := new(Log)
+	l := new(Flood)
 	for i := range events {
 		l.course.add(second(i), 1)
 	}
@@ -228,7 +226,7 @@ func TestCourseCountsEachEvent(t *testing.T) {
 func TestMappingOfPastedTextIsRefused(t *testing.T) {
 	log := linesOf(`2026-03-20T10:00:00Z "GET /a/b HTTP/1.1" 503 $PEER 203.0.113.60`, 2, "198.51.100.7", "")
 	for _, answer := range []string{"map source=8,target=9,time=1,layout=188dc39f8d", "map source=5,time=1"} {
-		_, err := Read(t.Context(), strings.NewReader(log), options(answer))
+		_, err := ReadFlood(t.Context(), strings.NewReader(log), options(answer))
 		if p, ok := errors.AsType[*values.Problem](err); !ok || p.Cause != values.WrongMapping {
 			t.Errorf("%s: got %v", answer, err)
 		}

@@ -1,4 +1,4 @@
-package flood
+package reading
 
 import (
 	"cmp"
@@ -15,8 +15,8 @@ import (
 // ErrNoLeastCount says that the officer has not chosen the count that a source must reach.
 var ErrNoLeastCount = errors.New("no least count is chosen: choose one that ordinary visitors do not reach")
 
-// Owners says whose an address is.
-type Owners struct {
+// AddressOwners says whose an address is.
+type AddressOwners struct {
 	Self hotline.Party
 	// Of returns the parties that list an address, ours included.
 	Of func(netip.Addr) []hotline.Party
@@ -28,15 +28,15 @@ type Owners struct {
 
 // of returns the parties whose claim to an address counts. A private address is on nobody's
 // territory, whatever another party lists.
-func (o Owners) of(addr netip.Addr) []hotline.Party {
+func (o AddressOwners) of(addr netip.Addr) []hotline.Party {
 	return slices.DeleteFunc(slices.Clone(o.Of(addr)), func(p hotline.Party) bool {
 		return p != o.Self && (slices.Contains(o.Ignored, p) || !ipscope.IsPublic(addr))
 	})
 }
 
-// After returns the Options.After for a later round, in which each state's sources count only after
+// After returns the FloodOptions.After for a later round, in which each state's sources count only after
 // that state's time. The sources of other states count throughout the period.
-func (o Owners) After(times map[hotline.Party]hotline.Time) func(netip.Addr) hotline.Time {
+func (o AddressOwners) After(times map[hotline.Party]hotline.Time) func(netip.Addr) hotline.Time {
 	return func(addr netip.Addr) (after hotline.Time) {
 		for _, p := range o.of(addr) {
 			after = max(after, times[p])
@@ -45,9 +45,9 @@ func (o Owners) After(times map[hotline.Party]hotline.Time) func(netip.Addr) hot
 	}
 }
 
-// Split has each source that reaches the least count in exactly one place.
-type Split struct {
-	States []State // the one with the most sources first
+// SplitByState has each source that reaches the least count in exactly one place.
+type SplitByState struct {
+	States []StateSources // the one with the most sources first
 
 	// These are not sent.
 	Own      Sources // we list them, perhaps beside another state
@@ -58,18 +58,18 @@ type Split struct {
 	Below int // how many sources do not reach the least count
 }
 
-// State is a party with the sources that it alone lists.
-type State struct {
+// StateSources is a party with the sources that it alone lists.
+type StateSources struct {
 	Party   hotline.Party
 	Sources Sources
 }
 
 // Split gives the sources whose count is at least least to their owners.
-func (t *Tally) Split(least uint64, o Owners) (*Split, error) {
+func (t *Tally) Split(least uint64, o AddressOwners) (*SplitByState, error) {
 	if least == 0 {
 		return nil, ErrNoLeastCount
 	}
-	split := new(Split)
+	split := new(SplitByState)
 	states := map[hotline.Party]Sources{}
 	for i, s := range t.Sources {
 		if s.Count < least {
@@ -90,17 +90,17 @@ func (t *Tally) Split(least uint64, o Owners) (*Split, error) {
 		}
 	}
 	for party, sources := range states {
-		split.States = append(split.States, State{party, sources})
+		split.States = append(split.States, StateSources{party, sources})
 	}
-	slices.SortFunc(split.States, func(a, b State) int {
+	slices.SortFunc(split.States, func(a, b StateSources) int {
 		return cmp.Or(len(b.Sources)-len(a.Sources), cmp.Compare(a.Party, b.Party))
 	})
 	return split, nil
 }
 
-// Claim is what a review shows of a party's list of networks. A state could list the whole
+// NetworkClaim is what a review shows of a party's list of networks. A state could list the whole
 // internet, and would then get every source that no other state lists.
-type Claim struct {
+type NetworkClaim struct {
 	Sent     hotline.Time
 	Networks []netip.Prefix
 
@@ -110,7 +110,7 @@ type Claim struct {
 }
 
 // CompareClaims sets the widest networks and the overlaps of each claim.
-func CompareClaims(claims map[hotline.Party]*Claim) {
+func CompareClaims(claims map[hotline.Party]*NetworkClaim) {
 	var all networks.Table
 	overlaps := map[hotline.Party]map[hotline.Party]bool{}
 	for party, c := range claims {

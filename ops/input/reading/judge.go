@@ -1,4 +1,4 @@
-// Package judge is the reader's last step. It makes rows of the records of a document.
+// Package reading is the reader's last step. It makes rows of the records of a document.
 //
 // What a record lacks, it supplies from the other lines, the territory and the clock, and marks as
 // a guess. What is there and was not understood, it leaves out (unread.go). Where two readings
@@ -29,7 +29,7 @@
 // beside its request is left out, as is Cisco ASA's Teardown beside its Built. If only the ports or
 // the order suggest an answer, a person is asked, because the source may be a victim or a
 // reflector.
-package judge
+package reading
 
 import (
 	"cmp"
@@ -68,8 +68,8 @@ func (c Context) Territory() assign.Territory {
 
 func (c Context) side(addr netip.Addr) int { return c.Territory().Side(addr) }
 
-// Verdict is what the judge makes of a document.
-type Verdict struct {
+// verdict is what the judge makes of a document.
+type verdict struct {
 	Rows    []Row
 	Remarks values.Remarks // those of the document, and the judge's own
 	// Unassigned asks about the first record that gave no row because its roles are not certain.
@@ -85,7 +85,7 @@ type Verdict struct {
 // judge makes rows of the records of one document.
 type judge struct {
 	Context
-	*Verdict
+	*verdict
 	doc   *assign.Document
 	order values.DateOrder
 	seen  map[string]int // how often each text has given a row; nil in a stream
@@ -99,12 +99,12 @@ type judge struct {
 	lastDate  values.Stamp           // the latest date that the text gives with its year
 }
 
-// Rows returns the rows of a document, and gives its records their public ends. A row without a
+// judgeRows returns the rows of a document, and gives its records their public ends. A row without a
 // time has none until [DateUndatedRows].
-func Rows(c Context, doc *assign.Document) (*Verdict, *values.Problem) {
+func judgeRows(c Context, doc *assign.Document) (*verdict, *values.Problem) {
 	j := &judge{Context: c, doc: doc, order: doc.Corrections.Order, seen: map[string]int{},
 		opened: map[hotline.TrafficRow]bool{}, daysLater: map[*assign.Record]int{},
-		Verdict: &Verdict{Remarks: doc.Remarks, Records: slices.Clone(doc.Records), Around: map[*assign.Record]bool{}}}
+		verdict: &verdict{Remarks: doc.Remarks, Records: slices.Clone(doc.Records), Around: map[*assign.Record]bool{}}}
 	j.survey()
 	rows, wrong := j.rowsOfRecords()
 	if wrong != nil {
@@ -120,7 +120,7 @@ func Rows(c Context, doc *assign.Document) (*Verdict, *values.Problem) {
 	j.Remarks.Unused = slices.DeleteFunc(j.Remarks.Unused, func(text string) bool { return used[text] })
 	slices.Sort(j.Remarks.Skipped)
 	j.Remarks.Skipped = slices.Compact(j.Remarks.Skipped)
-	return j.Verdict, nil
+	return j.verdict, nil
 }
 
 // survey notes what the records say about each other.

@@ -1,4 +1,4 @@
-// Package flood turns the log of an attack from many hosts into one list of sources for each state.
+// Package reading turns the log of an attack from many hosts into one list of sources for each state.
 //
 //	Read         counts each source and target within a period, and says what it could not read
 //	Log.Course   shows the events over time
@@ -10,8 +10,8 @@
 // least count has no default, and a line in doubt is not counted until the officer has answered.
 //
 // Memory follows the sources, not the lines. So another period, or an answer to a doubt, needs
-// another Read of the file. Other targets and another least count do not.
-package flood
+// another ReadFlood of the file. Other targets and another least count do not.
+package reading
 
 import (
 	"cmp"
@@ -23,42 +23,41 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading"
 )
 
 const (
 	// MaxSources limits the distinct sources that are counted in one log.
 	MaxSources = 500_000
-	// MaxRows limits its pairs of source and target, and so the rows of a list.
-	MaxRows = 1_000_000
+	// MaxFloodRows limits its pairs of source and target, and so the rows of a list.
+	MaxFloodRows = 1_000_000
 	// maxCount is the most that a row of a statement can count.
 	maxCount = 1<<53 - 1
 )
 
-// ErrTooManySources says that a log passes MaxSources or MaxRows.
+// ErrTooManySources says that a log passes MaxSources or MaxFloodRows.
 var ErrTooManySources = errors.New("the log has more than 500,000 sources, or a million pairs of source and target: " +
 	"choose a shorter period")
 
-// Options say how to read a log, and which of its observations count.
-type Options struct {
-	reading.StreamOptions
+// FloodOptions say how to read a log, and which of its observations count.
+type FloodOptions struct {
+	StreamOptions
 	// From and To are the first and the last moment of the period. 0 leaves that end open. A record
 	// that lasts, such as a flow, belongs to the moment at which it began.
 	From, To hotline.Time
 	// After, unless it is nil, returns the time up to which a source's observations do not count.
-	// See [Owners.After].
+	// See [AddressOwners.After].
 	After func(source netip.Addr) hotline.Time
 }
 
-// Log is what a log says about each source and target.
-type Log struct {
-	reading.Summary
+// Flood is what a log says about each source and target.
+type Flood struct {
+	Summary
 	// First and Last are the times of the earliest and the latest observation, whatever the period.
 	First, Last hotline.Time
 	// Outside counts the observations outside the period, and Earlier those that After excludes.
 	Outside, Earlier int
 	// Targets has the targets within the period, the busiest first. There may be very many.
-	Targets []Target
+	Targets []FloodTarget
 	// Untargeted counts the events within the period whose lines name no target, as in the log of a
 	// web server. They count only if the officer names one.
 	Untargeted uint64
@@ -69,8 +68,8 @@ type Log struct {
 	course course
 }
 
-// Target is an address at which traffic was aimed.
-type Target struct {
+// FloodTarget is an address at which traffic was aimed.
+type FloodTarget struct {
 	Addr    netip.Addr
 	Count   uint64
 	Sources int
@@ -110,11 +109,11 @@ func (p *pair) row() hotline.TrafficRow {
 
 func sum(a, b uint64) uint64 { return min(a+b, maxCount) }
 
-// Read counts the observations of a log. A record counts as often as it says, or else once; packets
-// are not counted. The errors are ErrTooManySources, and those of [reading.Stream].
-func Read(ctx context.Context, file io.Reader, o Options) (*Log, error) {
+// ReadFlood counts the observations of a log. A record counts as often as it says, or else once; packets
+// are not counted. The errors are ErrTooManySources, and those of [Stream].
+func ReadFlood(ctx context.Context, file io.Reader, o FloodOptions) (*Flood, error) {
 	c := newCounter(o)
-	summary, err := reading.Stream(ctx, file, o.StreamOptions, c.count)
+	summary, err := Stream(ctx, file, o.StreamOptions, c.count)
 	if err != nil {
 		return nil, err
 	}
@@ -126,15 +125,15 @@ func Read(ctx context.Context, file io.Reader, o Options) (*Log, error) {
 
 // counter fills a log.
 type counter struct {
-	Options
-	log       *Log
+	FloodOptions
+	log       *Flood
 	index     map[ends]int32              // into log.pairs
 	after     map[netip.Addr]hotline.Time // has each source within the period
 	protocols map[string]string           // copies, since a name may be a part of its whole line
 }
 
-func newCounter(o Options) *counter {
-	return &counter{Options: o, log: new(Log), index: map[ends]int32{}, after: map[netip.Addr]hotline.Time{},
+func newCounter(o FloodOptions) *counter {
+	return &counter{FloodOptions: o, log: new(Flood), index: map[ends]int32{}, after: map[netip.Addr]hotline.Time{},
 		protocols: map[string]string{}}
 }
 
@@ -167,7 +166,7 @@ func (c *counter) count(row hotline.TrafficRow) error {
 		c.index[p.ends] = int32(len(l.pairs))
 		l.pairs = append(l.pairs, p)
 	}
-	if len(c.after) > MaxSources || len(l.pairs) > MaxRows {
+	if len(c.after) > MaxSources || len(l.pairs) > MaxFloodRows {
 		return ErrTooManySources
 	}
 	return nil
@@ -185,7 +184,7 @@ func (c *counter) protocolNamed(name string) string {
 	return kept
 }
 
-func (l *Log) leaveOutProxies() {
+func (l *Flood) leaveOutProxies() {
 	l.pairs = slices.DeleteFunc(l.pairs, func(p pair) bool {
 		if l.Proxies[p.source] {
 			l.OwnOfProxies = append(l.OwnOfProxies, p.source)
@@ -196,7 +195,7 @@ func (l *Log) leaveOutProxies() {
 	l.OwnOfProxies = slices.Compact(l.OwnOfProxies)
 }
 
-func (l *Log) sumTargets() {
+func (l *Flood) sumTargets() {
 	index := map[netip.Addr]int{}
 	for _, p := range l.pairs {
 		if !p.target.IsValid() {
@@ -207,10 +206,10 @@ func (l *Log) sumTargets() {
 		if !known {
 			i = len(l.Targets)
 			index[p.target] = i
-			l.Targets = append(l.Targets, Target{Addr: p.target})
+			l.Targets = append(l.Targets, FloodTarget{Addr: p.target})
 		}
 		l.Targets[i].Count = sum(l.Targets[i].Count, p.count)
 		l.Targets[i].Sources++
 	}
-	slices.SortFunc(l.Targets, func(a, b Target) int { return cmp.Or(cmp.Compare(b.Count, a.Count), a.Addr.Compare(b.Addr)) })
+	slices.SortFunc(l.Targets, func(a, b FloodTarget) int { return cmp.Or(cmp.Compare(b.Count, a.Count), a.Addr.Compare(b.Addr)) })
 }

@@ -1,6 +1,6 @@
 //go:build unix
 
-package flood
+package reading
 
 import (
 	"fmt"
@@ -92,7 +92,7 @@ func measure(b *testing.B, name string, lines int) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		l, err := Read(b.Context(), file, o)
+		l, err := ReadFlood(b.Context(), file, o)
 		file.Close()
 		if err != nil {
 			b.Fatal(err)

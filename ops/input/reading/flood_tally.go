@@ -1,4 +1,4 @@
-package flood
+package reading
 
 import (
 	"cmp"
@@ -14,8 +14,8 @@ import (
 // ErrNoTarget says that the officer has chosen no target.
 var ErrNoTarget = errors.New("no target is chosen: name the address that is attacked")
 
-// Targets is the officer's choice of what is attacked.
-type Targets struct {
+// TargetChoice is the officer's choice of what is attacked.
+type TargetChoice struct {
 	// Chosen has those of the log's targets that count, as single addresses or as networks.
 	Chosen []netip.Prefix
 	// Server is the target of the lines that name none. If it is zero, they do not count. If it is
@@ -57,13 +57,13 @@ func (list Sources) Rows() []hotline.TrafficRow {
 // Tally has every source of the chosen targets, ordinary visitors included.
 type Tally struct {
 	Sources Sources
-	// Chosen and Others divide the log's Targets.
-	Chosen, Others []Target
+	// Chosen and Others divide the log's TargetChoice.
+	Chosen, Others []FloodTarget
 	Public         netip.Addr // what has replaced the private ones among Chosen, or zero
 }
 
 // Tally sums the counts of each source for some targets.
-func (l *Log) Tally(t Targets) (*Tally, error) {
+func (l *Flood) Tally(t TargetChoice) (*Tally, error) {
 	if len(t.Chosen) == 0 && !t.Server.IsValid() {
 		return nil, ErrNoTarget
 	}
@@ -123,9 +123,9 @@ const maxShown = 10
 // Busiest returns the ten busiest sources.
 func (t *Tally) Busiest() Sources { return t.Sources[:min(len(t.Sources), maxShown)] }
 
-// Range tells how many sources have a count from Least to Most. Both are counts that occur, so a
+// CountRange tells how many sources have a count from Least to Most. Both are counts that occur, so a
 // gap between visitors and attackers shows.
-type Range struct {
+type CountRange struct {
 	Least, Most uint64
 	Sources     int
 	AtLeast     int // the sources that Least as the least count would keep
@@ -133,12 +133,12 @@ type Range struct {
 
 // Ranges returns at most ten ranges that hold all sources, the lowest counts first. Each range
 // spans at most a doubling, or a greater factor if ten would not suffice.
-func (t *Tally) Ranges() []Range {
+func (t *Tally) Ranges() []CountRange {
 	for factor := uint64(2); ; factor++ {
-		var list []Range
+		var list []CountRange
 		for i, s := range slices.Backward(t.Sources) {
 			if len(list) == 0 || s.Count >= factor*list[len(list)-1].Least {
-				list = append(list, Range{Least: s.Count, AtLeast: i + 1})
+				list = append(list, CountRange{Least: s.Count, AtLeast: i + 1})
 			}
 			last := &list[len(list)-1]
 			last.Most = s.Count

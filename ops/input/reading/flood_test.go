@@ -1,4 +1,4 @@
-package flood
+package reading
 
 import (
 	"fmt"
@@ -10,30 +10,28 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/networks"
-	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/input/reading/judge"
 	"example.org/hotline/testnet/greedy"
 )
 
 var (
 	start  = time.Date(2026, 3, 20, 10, 0, 0, 0, time.UTC)
 	victim = netip.MustParseAddr("203.0.113.60")
-	attack = Targets{Chosen: []netip.Prefix{netip.PrefixFrom(victim, 32)}, Server: victim}
+	attack = TargetChoice{Chosen: []netip.Prefix{netip.PrefixFrom(victim, 32)}, Server: victim}
 )
 
 // owners has XB as the victim. XD lists a part of XC's network.
-func owners() Owners {
+func owners() AddressOwners {
 	var lists networks.Table
 	for network, party := range map[string]hotline.Party{"198.51.100.0/24": "XA", "2001:db8:a::/48": "XA",
 		"203.0.113.0/24": "XB", "192.0.2.0/24": "XC", "192.0.2.240/28": "XD", "10.0.0.0/8": "XD"} {
 		lists.Add(netip.MustParsePrefix(network), party)
 	}
-	return Owners{Self: "XB", Of: lists.Parties, IsSpared: func(a netip.Addr) bool { return a.String() == "192.0.2.53" }}
+	return AddressOwners{Self: "XB", Of: lists.Parties, IsSpared: func(a netip.Addr) bool { return a.String() == "192.0.2.53" }}
 }
 
-func options(answers ...string) (o Options) {
+func options(answers ...string) (o FloodOptions) {
 	ours := netip.MustParsePrefix("203.0.113.0/24")
-	o.Context = judge.Context{Now: start.Add(24 * time.Hour), Inbound: true,
+	o.Context = Context{Now: start.Add(24 * time.Hour), Inbound: true,
 		IsSource: func(a netip.Addr) bool { return !ours.Contains(a) }}
 	o.Answers = answers
 	return o
@@ -53,16 +51,16 @@ func requests(source string, from, n int, tail string) string {
 	return b.String()
 }
 
-func read(t testing.TB, log string, o Options) *Log {
+func read(t testing.TB, log string, o FloodOptions) *Flood {
 	t.Helper()
-	l, err := Read(t.Context(), strings.NewReader(log), o)
+	l, err := ReadFlood(t.Context(), strings.NewReader(log), o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return l
 }
 
-func splitOf(t testing.TB, l *Log, least uint64, o Owners) *Split {
+func splitOf(t testing.TB, l *Flood, least uint64, o AddressOwners) *SplitByState {
 	t.Helper()
 	tally, err := l.Tally(attack)
 	if err != nil {
@@ -84,7 +82,7 @@ func names(list Sources) string {
 }
 
 // sent returns what each state would get.
-func sent(s *Split) string {
+func sent(s *SplitByState) string {
 	var states []string
 	for _, state := range s.States {
 		states = append(states, string(state.Party)+": "+names(state.Sources))
@@ -123,20 +121,20 @@ func TestEachStateGetsItsOwnSources(t *testing.T) {
 	expect(t, "with ignored lists", sent(s), "XC: 192.0.2.241*8 192.0.2.1*5")
 	expect(t, "own", names(s.Own), "203.0.113.9*5")
 
-	_, err := l.Tally(Targets{})
+	_, err := l.Tally(TargetChoice{})
 	expect(t, "without a target", err, ErrNoTarget)
 	_, err = new(Tally).Split(0, o)
 	expect(t, "without a least count", err, ErrNoLeastCount)
 }
 
 // way returns the answer to the only doubt of a log that has an action, and gives a source.
-func way(t *testing.T, l *Log, kind judge.DoubtKind, action reading.Action, source string) string {
+func way(t *testing.T, l *Flood, kind DoubtKind, action Action, source string) string {
 	t.Helper()
 	if len(l.Doubts) != 1 || l.Doubts[0].Kind != kind {
 		t.Fatalf("got %d doubts, want one about %s: %+v", len(l.Doubts), kind, l.Summary)
 	}
 	ways := l.Doubts[0].Ways
-	i := slices.IndexFunc(ways, func(w reading.Way) bool { return w.Action == action && w.Source == source && w.Target == "" })
+	i := slices.IndexFunc(ways, func(w Way) bool { return w.Action == action && w.Source == source && w.Target == "" })
 	if i < 0 {
 		t.Fatalf("no way %s %s among %v", action, source, ways)
 	}
@@ -152,9 +150,9 @@ func TestLateForwardedForIsAskedAbout(t *testing.T) {
 	expect(t, "unasked", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*5010")
 	expect(t, "held", l.Held, 50)
 	for answer, want := range map[string]string{
-		way(t, l, judge.DoubtRoles, reading.UseLast, "198.51.100.201"): "XA: 198.51.100.1*5010 198.51.100.201*30 2001:db8:a::7*20",
-		way(t, l, judge.DoubtRoles, reading.CountThem, "192.0.2.80"):   "XC: 192.0.2.80*30 192.0.2.81*20; XA: 198.51.100.1*5010",
-		way(t, l, judge.DoubtRoles, reading.LeaveOut, ""):              "XA: 198.51.100.1*5010",
+		way(t, l, DoubtRoles, UseLast, "198.51.100.201"): "XA: 198.51.100.1*5010 198.51.100.201*30 2001:db8:a::7*20",
+		way(t, l, DoubtRoles, CountThem, "192.0.2.80"):   "XC: 192.0.2.80*30 192.0.2.81*20; XA: 198.51.100.1*5010",
+		way(t, l, DoubtRoles, LeaveOut, ""):              "XA: 198.51.100.1*5010",
 	} {
 		again := read(t, log, options(answer))
 		expect(t, answer, sent(splitOf(t, again, 1, owners())), want)
@@ -197,9 +195,9 @@ func TestAnswersToOurUsersAreAskedAbout(t *testing.T) {
 	l := read(t, log, options(zone))
 	expect(t, "unasked", sent(splitOf(t, l, 1, owners())), "XA: 198.51.100.1*3000")
 	expect(t, "held and left out", [2]int{l.Held, l.LeftOut}, [2]int{60, 30})
-	left := read(t, log, options(zone, way(t, l, judge.DoubtAnswers, reading.LeaveOut, "")))
+	left := read(t, log, options(zone, way(t, l, DoubtAnswers, LeaveOut, "")))
 	expect(t, "left out", sent(splitOf(t, left, 1, owners())), "XA: 198.51.100.1*3000")
-	reflected := read(t, log, options(zone, way(t, l, judge.DoubtAnswers, reading.CountThem, "")))
+	reflected := read(t, log, options(zone, way(t, l, DoubtAnswers, CountThem, "")))
 	expect(t, "reflected", sent(splitOf(t, reflected, 1, owners())), "XC: 192.0.2.5*30 192.0.2.6*30; XA: 198.51.100.1*3000")
 }
 
@@ -228,7 +226,7 @@ func TestOnlyChosenTargetsCount(t *testing.T) {
 		"2026-03-20T10:00:02Z,192.0.2.1,203.0.113.61,443,9\n2026-03-20T10:00:02Z,192.0.2.2,203.0.113.200,25,50\n"+
 		requests("192.0.2.1", 7, 1, ""), options())
 	expect(t, "targets", fmt.Sprint(l.Targets, l.Untargeted), "[{203.0.113.200 50 1} {203.0.113.61 9 1} {203.0.113.60 7 1}] 1")
-	tally, err := l.Tally(Targets{Chosen: []netip.Prefix{netip.MustParsePrefix("203.0.113.0/25")}, Server: victim})
+	tally, err := l.Tally(TargetChoice{Chosen: []netip.Prefix{netip.MustParsePrefix("203.0.113.0/25")}, Server: victim})
 	expect(t, "error", err, nil)
 	expect(t, "list", string(FormatList(tally.Sources.Rows())), ListHeader+"\n"+
 		"2026-03-20T10:00:02Z,,192.0.2.1,,203.0.113.61,443,9\n2026-03-20T10:00:01Z,,192.0.2.1,,203.0.113.60,443,8\n")
@@ -273,14 +271,14 @@ func TestRanges(t *testing.T) {
 
 // Promise: the review can name a state that lists the whole internet, and those that it overlaps.
 func TestClaims(t *testing.T) {
-	claim := func(networks ...string) *Claim {
-		c := new(Claim)
+	claim := func(networks ...string) *NetworkClaim {
+		c := new(NetworkClaim)
 		for _, text := range networks {
 			c.Networks = append(c.Networks, netip.MustParsePrefix(text))
 		}
 		return c
 	}
-	claims := map[hotline.Party]*Claim{"XA": claim("198.51.100.128/25", "198.51.100.0/24"), "XB": claim("2001:db8::/32"),
+	claims := map[hotline.Party]*NetworkClaim{"XA": claim("198.51.100.128/25", "198.51.100.0/24"), "XB": claim("2001:db8::/32"),
 		"XC": claim("192.0.2.0/24"), "XD": claim("203.0.113.0/24", "0.0.0.0/0")}
 	CompareClaims(claims)
 	for party, want := range map[hotline.Party]string{"XA": "198.51.100.0/24 [XD]", "XB": "invalid Prefix []", "XD": "0.0.0.0/0 [XA XC]"} {
@@ -291,7 +289,7 @@ func TestClaims(t *testing.T) {
 
 // Promise: a log with too many sources is refused at the first that passes the limit.
 func TestTooManySources(t *testing.T) {
-	c := newCounter(Options{})
+	c := newCounter(FloodOptions{})
 	addr := netip.MustParseAddr("2001:db8::")
 	for range MaxSources {
 		addr = addr.Next()

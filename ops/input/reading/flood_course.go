@@ -1,4 +1,4 @@
-package flood
+package reading
 
 import (
 	"slices"
@@ -57,7 +57,7 @@ type Course struct {
 
 // Course returns the events between two times in at most most slots, which must be two or more. It
 // counts all targets, and ignores the period. The log must have an observation.
-func (l *Log) Course(from, to hotline.Time, most int) Course {
+func (l *Flood) Course(from, to hotline.Time, most int) Course {
 	step := l.course.step
 	for int(to/step-from/step) >= most {
 		step = StepAfter(step)

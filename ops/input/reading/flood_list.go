@@ -1,4 +1,4 @@
-package flood
+package reading
 
 import (
 	"bytes"
@@ -63,7 +63,7 @@ func ParseList(list []byte) (*Tally, error) {
 	seen := map[ends]bool{}
 	for line := range bytes.Lines(rest) {
 		p, ok := parseRow(line)
-		if !ok || seen[p.ends] || len(pairs) == MaxRows {
+		if !ok || seen[p.ends] || len(pairs) == MaxFloodRows {
 			return nil, &ListError{len(pairs) + 2}
 		}
 		seen[p.ends] = true
@@ -83,7 +83,7 @@ func ListSources(list []byte) (sources []netip.Addr, _ error) {
 	}
 	for line := range bytes.Lines(rest) {
 		p, ok := parseRow(line)
-		if !ok || len(sources) == MaxRows {
+		if !ok || len(sources) == MaxFloodRows {
 			return nil, &ListError{len(sources) + 2}
 		}
 		sources = append(sources, p.source)

@@ -1,4 +1,4 @@
-package judge
+package reading
 
 import (
 	"slices"
@@ -22,23 +22,23 @@ const (
 	DoubtDay       DoubtKind = "day"       // is the day right that the lines do not state?
 )
 
-// Stream is [Rows] for a log that comes in batches. It never pairs an answer with its request,
+// streamJudge is [judgeRows] for a log that comes in batches. It never pairs an answer with its request,
 // which may be in another batch. Each packet that may be an answer is in doubt instead.
-type Stream struct{ judge }
+type streamJudge struct{ judge }
 
 // maxOpened limits the connections that a stream remembers. If it forgets one, that one's later
 // packets may be taken for answers, and a person is asked.
 const maxOpened = 1 << 14
 
-// NewStream returns a judge for the batches of one log.
-func NewStream(c Context) *Stream {
-	return &Stream{judge{Context: c, opened: map[hotline.TrafficRow]bool{}}}
+// newStreamJudge returns a judge for the batches of one log.
+func newStreamJudge(c Context) *streamJudge {
+	return &streamJudge{judge{Context: c, opened: map[hotline.TrafficRow]bool{}}}
 }
 
-// Begin takes the next batch, and returns the records that [Stream.RowsOf] is to judge in their
+// Begin takes the next batch, and returns the records that [streamJudge.RowsOf] is to judge in their
 // order. skipped has the lines of those that only repeat others, or are prose around them.
-func (s *Stream) Begin(doc *assign.Document) (records []*assign.Record, skipped []int) {
-	s.doc, s.Verdict = doc, &Verdict{Records: doc.Records}
+func (s *streamJudge) Begin(doc *assign.Document) (records []*assign.Record, skipped []int) {
+	s.doc, s.verdict = doc, &verdict{Records: doc.Records}
 	s.order |= doc.Corrections.Order
 	s.daysLater = map[*assign.Record]int{s.lastClock: s.daysLater[s.lastClock]}
 	s.years, s.zoned = nil, nil
@@ -57,7 +57,7 @@ func (s *Stream) Begin(doc *assign.Document) (records []*assign.Record, skipped 
 }
 
 // RowsOf returns the rows of a record whose roles are certain.
-func (s *Stream) RowsOf(r *assign.Record) ([]Row, *values.Problem) {
+func (s *streamJudge) RowsOf(r *assign.Record) ([]Row, *values.Problem) {
 	rows, wrong := s.rowsOf(r)
 	for i := range rows {
 		// Without its request, only the ports show an answer of DNS, NTP or QUIC.
