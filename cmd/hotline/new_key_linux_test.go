@@ -20,8 +20,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -169,7 +169,7 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 	}
 	must(t, os.WriteFile(profile, []byte(strings.Split(after[profile], "[mobile]")[0]), 0o600))
 	atDesk(t, home, second, nil, func(s *officer.Session, page string) bool {
-		lists, err := bystate.Unsent(t.Context(), s)
+		lists, err := flood.Unsent(t.Context(), s)
 		if err != nil || len(lists) != 1 || lists[0].Err != nil {
 			t.Errorf("the unsent lists are %+v: %v", lists, err)
 		}

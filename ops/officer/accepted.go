@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/lineage"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -119,7 +119,7 @@ func (s *Session) compareWithGroup(ctx context.Context, req *desk.DocumentsReque
 	for _, raw := range sent {
 		st, err := hotline.Parse(raw)
 		if err != nil {
-			return false, failure.BadAnswer("%w", err)
+			return false, fault.BadAnswer("%w", err)
 		}
 		name, _ := ceremony.DocumentName(raw) // Add refuses what is no document
 		payloads[name] = st.Payload

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/elapsed"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
@@ -103,7 +103,7 @@ func CheckActAge(made, now time.Time) error {
 	if elapsed.Between(made, now) <= ActLifetime {
 		return nil
 	}
-	return failure.WithCause(Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(ActLifetime)), ErrOutdated)
+	return fault.WithCause(Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(ActLifetime)), ErrOutdated)
 }
 
 func (s *Session) newAct(kind steps, parts ...*Part) *Act {
@@ -172,7 +172,7 @@ func (a *Act) checkForNews(ctx context.Context, shown *SigningReview) error {
 	if news == nil || Explain(news).Code == string(hotline.CodeNotOwed) {
 		return news
 	}
-	return failure.WithCause(news, ErrOutdated)
+	return fault.WithCause(news, ErrOutdated)
 }
 
 // Sent returns the statements that our group has taken, in the order of the parts. It returns nil

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/needs"
@@ -357,7 +357,7 @@ func (x *resend) findReleaser(h *hotline.Header, name string) (*hotline.Officer,
 		}
 	}
 	if !slices.Contains(able, name) {
-		return nil, failure.WithHint(SayWrong("releaser", "choose"), "hotline documents lists the names")
+		return nil, fault.WithHint(SayWrong("releaser", "choose"), "hotline documents lists the names")
 	}
 	return x.log.Directory().OfficerByName(name), nil
 }

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/agenda"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
@@ -147,7 +147,7 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 	for i := range duties {
 		g.Go(func() (err error) {
 			if read[i], err = s.readUnacknowledgedStatement(reading, &duties[i], ackNote); read[i] != nil ||
-				err != nil && !failure.IsSingleStatementError(err) {
+				err != nil && !fault.IsSingleStatementError(err) {
 				return err
 			}
 			id := duties[i].Subject.Short()

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/party/instrument"
@@ -60,7 +60,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 			slices.ContainsFunc(homes, func(other string) bool { return unlock.ConfiguredHardwareToken(other) != in }) {
 			one.Passphrase = ""
 			if o.Warn != nil {
-				o.Warn(Refuse(failure.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, SettingsFile),
+				o.Warn(Refuse(fault.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, SettingsFile),
 					"--passphrase is not tried on the token %q, since it may belong to another key", in.Token))
 			}
 		}
@@ -78,7 +78,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 		open = append(open, s)
 	}
 	if len(homes) == 1 && len(failed) == 1 { // there is no other convention to tell it from
-		return nil, nil, failure.WithCause(errors.Unwrap(failed[0]), failed[0])
+		return nil, nil, fault.WithCause(errors.Unwrap(failed[0]), failed[0])
 	}
 	if len(open) == 0 {
 		return nil, nil, errors.Join(failed...)

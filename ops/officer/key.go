@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/agent"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/officer/view"
@@ -41,7 +41,7 @@ func (s *Session) explainKeyRefusal(err error) error {
 		return err
 	}
 	text := fmt.Sprintf("the key of %s %s, by directory %d", s.Settings.Officer, cause, own.Number)
-	return fmt.Errorf("%w: %w", failure.KeyRefused(text), err)
+	return fmt.Errorf("%w: %w", fault.KeyRefused(text), err)
 }
 
 // whyKeyUnusable returns why an officer, who is nil if not listed in the directory, cannot sign at
@@ -69,9 +69,9 @@ func (s *Session) Suspend(ctx context.Context, name string) error {
 	_, err := s.Client.Do(ctx, &desk.Request{Suspend: &desk.SuspendRequest{Officer: name}})
 	switch code := hotline.CodeOf(err); {
 	case code == hotline.CodeNotFound:
-		return failure.WithHint(err, "hotline documents lists the officers")
+		return fault.WithHint(err, "hotline documents lists the officers")
 	case code == hotline.CodeDenied && s.Self.Has(hotline.Authority):
-		return failure.WithHint(err, withRoot)
+		return fault.WithHint(err, withRoot)
 	}
 	if o := s.Directory().OfficerByName(name); err == nil && o != nil {
 		s.reportNonFatalError(kept.RememberSuspension(s.Settings.Home, o.Key.ID()))

@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -32,21 +32,21 @@ type VerifiedLog struct {
 func (v LogVerifier) VerifyProof(id string, p *desk.ProofView) (*VerifiedLog, error) {
 	_, st, err := hotline.StatementIn(p.Entry)
 	if err != nil {
-		return nil, failure.BadAnswer("%w", err)
+		return nil, fault.BadAnswer("%w", err)
 	}
 	proof, err := tlog.ParseProof(p.Proof)
 	if err != nil {
-		return nil, failure.BadAnswer("%w", err)
+		return nil, fault.BadAnswer("%w", err)
 	}
 	if !view.HasID(st, id) || proof.Index != p.Index {
-		return nil, failure.BadAnswer("it is of %s at entry %d", st.ID, proof.Index)
+		return nil, fault.BadAnswer("it is of %s at entry %d", st.ID, proof.Index)
 	}
 	log := &VerifiedLog{Note: proof.Checkpoint, Cosigned: proof.Checkpoint}
 	if log.Checkpoint, err = proof.Verify(tlog.LeafHash(p.Entry), v.checkpointOrigin(), v.Directory.Log); err == nil {
 		err = v.addWitnesses(log, log.Checkpoint)
 	}
 	if err != nil {
-		return nil, failure.BadAnswer("%w", err)
+		return nil, fault.BadAnswer("%w", err)
 	}
 	return log, nil
 }
@@ -60,22 +60,22 @@ func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.A
 	}
 	c, err := tlog.ParseCheckpoint(log.Note, v.checkpointOrigin(), v.Directory.Log)
 	if err != nil {
-		return nil, failure.BadAnswer("%w", err)
+		return nil, fault.BadAnswer("%w", err)
 	}
 	if c.Size != tiles.Size() || c.Root != tiles.Root() {
-		return nil, failure.BadAnswer("%d entries are not the tree of size %d that the log key signed", tiles.Size(), c.Size)
+		return nil, fault.BadAnswer("%d entries are not the tree of size %d that the log key signed", tiles.Size(), c.Size)
 	}
 	if log.Checkpoint = c; log.Cosigned == nil {
 		return log, nil
 	}
 	if c, err = tlog.ParseCheckpoint(log.Cosigned, v.checkpointOrigin(), v.Directory.Log); err == nil {
 		if root, err := tiles.RootAt(c.Size); err != nil || root != c.Root {
-			return nil, failure.BadAnswer("the cosigned checkpoint of size %d is of another history", c.Size)
+			return nil, fault.BadAnswer("the cosigned checkpoint of size %d is of another history", c.Size)
 		}
 		err = v.addWitnesses(log, c)
 	}
 	if err != nil {
-		return nil, failure.BadAnswer("cosigned checkpoint: %w", err)
+		return nil, fault.BadAnswer("cosigned checkpoint: %w", err)
 	}
 	return log, nil
 }
@@ -92,7 +92,7 @@ func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.A
 			}
 		}
 		if e == nil || log.Note != nil || e.From != tiles.Size() || e.From+uint64(len(e.Entries)) > e.Size {
-			return failure.BadAnswer("entries out of order")
+			return fault.BadAnswer("entries out of order")
 		}
 		if len(e.Checkpoint) > 0 {
 			log.Note, log.Cosigned = e.Checkpoint, e.Cosigned
@@ -100,7 +100,7 @@ func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.A
 		return tiles.Append(e.Entries...)
 	})
 	if err == nil && log.Note == nil {
-		err = failure.BadAnswer("the export ends without a checkpoint")
+		err = fault.BadAnswer("the export ends without a checkpoint")
 	}
 	return log, err
 }

@@ -3,7 +3,7 @@ package officer
 import (
 	"context"
 
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
 )
 
@@ -17,7 +17,7 @@ func CheckAge(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
-	f := *failure.Explain(err)
+	f := *fault.Explain(err)
 	f.Code = CodeOldAnswer
 	return &f
 }

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/guide"
@@ -38,8 +38,8 @@ type (
 	Check         = review.Check
 	Message       = compose.Message
 	SavedFile     = courier.SavedFile
-	Effect        = failure.Effect
-	Failure       = failure.Failure
+	Effect        = fault.Effect
+	Failure       = fault.Failure
 	Addressing    = form.Addressing
 	Answers       = form.Answers
 	Choice        = form.Choice
@@ -62,16 +62,16 @@ type (
 
 // These constants are documented where they are defined.
 const (
-	CodeFile         = failure.CodeFile
-	CodeKey          = failure.CodeKey
-	CodeLocked       = failure.CodeLocked
-	CodeRepeated     = failure.CodeRepeated
-	CodeStopped      = failure.CodeStopped
-	CodeUsage        = failure.CodeUsage
-	Invalid          = failure.Invalid
-	Refused          = failure.Refused
-	Unknown          = failure.Unknown
-	Unreachable      = failure.Unreachable
+	CodeFile         = fault.CodeFile
+	CodeKey          = fault.CodeKey
+	CodeLocked       = fault.CodeLocked
+	CodeRepeated     = fault.CodeRepeated
+	CodeStopped      = fault.CodeStopped
+	CodeUsage        = fault.CodeUsage
+	Invalid          = fault.Invalid
+	Refused          = fault.Refused
+	Unknown          = fault.Unknown
+	Unreachable      = fault.Unreachable
 	Assessed         = form.Assessed
 	Chosen           = form.Chosen
 	Everybody        = form.Everybody
@@ -109,29 +109,29 @@ func SafeName(st *hotline.Statement, f *hotline.File) string { return courier.Sa
 // CorrectionParts calls [draft.CorrectionParts].
 func CorrectionParts(d *view.Draft) []*view.Draft { return draft.CorrectionParts(d) }
 
-// Explain calls [failure.Explain].
-func Explain(err error) *Failure { return failure.Explain(err) }
+// Explain calls [fault.Explain].
+func Explain(err error) *Failure { return fault.Explain(err) }
 
-// ExplainFile calls [failure.ExplainFile].
-func ExplainFile(err error) *Failure { return failure.ExplainFile(err) }
+// ExplainFile calls [fault.ExplainFile].
+func ExplainFile(err error) *Failure { return fault.ExplainFile(err) }
 
-// Refuse calls [failure.Refuse].
+// Refuse calls [fault.Refuse].
 func Refuse(code hotline.Code, hint, format string, args ...any) error {
-	return failure.Refuse(code, hint, format, args...)
+	return fault.Refuse(code, hint, format, args...)
 }
 
-// Say calls [failure.Say].
+// Say calls [fault.Say].
 func Say(code hotline.Code, hint, textKey string, args ...any) error {
-	return failure.Say(code, hint, textKey, args...)
+	return fault.Say(code, hint, textKey, args...)
 }
 
-// SayWrong calls [failure.SayWrong].
+// SayWrong calls [fault.SayWrong].
 func SayWrong(formField, textKey string, args ...any) error {
-	return failure.SayWrong(formField, textKey, args...)
+	return fault.SayWrong(formField, textKey, args...)
 }
 
-// Wrong calls [failure.Wrong].
-func Wrong(field, format string, args ...any) error { return failure.Wrong(field, format, args...) }
+// Wrong calls [fault.Wrong].
+func Wrong(field, format string, args ...any) error { return fault.Wrong(field, format, args...) }
 
 // FormFor calls [form.For].
 func FormFor(d hotline.Duty) *Form { return form.For(d) }

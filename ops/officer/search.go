@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/search"
 	"example.org/hotline/ops/officer/view"
@@ -176,13 +176,13 @@ func (x *Searcher) readPage(ctx context.Context, c *group.Connection, from, befo
 		return nil, 0, err
 	}
 	if before != 0 && page.Before >= before {
-		return nil, 0, failure.BadAnswer("the list of statements does not advance")
+		return nil, 0, fault.BadAnswer("the list of statements does not advance")
 	}
 	records := make([]search.Record, len(page.Items))
 	for i, item := range page.Items {
 		st, err := hotline.Parse(item.Raw)
 		if err != nil {
-			return nil, 0, failure.BadAnswer("%w", err)
+			return nil, 0, fault.BadAnswer("%w", err)
 		}
 		body, err := view.OpenBody(st, item.Body, item.Blind)
 		if err != nil || st.SealedPart() != nil && item.Body == nil {

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/archive"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/unlock"
@@ -225,7 +225,7 @@ func (s *Session) Identify() error {
 	own := s.Directory()
 	s.Self = own.ActingOfficer(own.Officer(s.Key.Public().ID()), s.Time())
 	if s.Self == nil {
-		return Refuse(hotline.CodeUnknownKey, failure.GroupHints[hotline.CodeUnknownKey],
+		return Refuse(hotline.CodeUnknownKey, fault.GroupHints[hotline.CodeUnknownKey],
 			"directory %d of %s does not hold the key in %s",
 			own.Number, own.Party, s.Settings.Key)
 	}

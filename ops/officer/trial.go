@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Trial is the result of testing the line: we sent a TEST text, and the other party receipted it.
@@ -41,7 +41,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 			break
 		}
 		if !sleep.For(ctx, trialPause) {
-			return nil, Refuse(failure.CodeUnreachable,
+			return nil, Refuse(fault.CodeUnreachable,
 				"hotline line shows why each path fails: check its nodes, both firewalls, and the proxy if you use one",
 				"the line to %s is down, and no test was sent", to)
 		}
@@ -73,7 +73,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		// Waiting for an event would be less exact: a follower emits it only after the leader's
 		// next heartbeat.
 		if !sleep.For(ctx, min(max(s.session.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
-			return nil, Refuse(failure.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
+			return nil, Refuse(fault.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)
 		}
 	}

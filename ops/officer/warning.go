@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
@@ -254,7 +254,7 @@ func (s *Composer) readWarningProgress(ctx context.Context, src *guide.Source, i
 		return err
 	}
 	if opening.Statement.Header.Kind != hotline.KindDetection {
-		return failure.NotAdoptable(opening.Statement)
+		return fault.NotAdoptable(opening.Statement)
 	}
 	src.In, src.From.Subject = opening.Statement.InCase(), opening
 	if src.From.Case, err = s.query.History(ctx, *src.In); err != nil {
@@ -304,7 +304,7 @@ func (w warningSteps) sign(ctx context.Context, a *Act, r *SigningReview, given 
 		}
 	}
 	if stop != nil && (parts != nil || w.Done != nil) {
-		return failure.InOpenCase(stop, *w.Case)
+		return fault.InOpenCase(stop, *w.Case)
 	}
 	return stop
 }

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/world"
@@ -211,12 +211,12 @@ func (x script) sign(what string, a officer.Answers, act *officer.Act, err error
 func (x script) flood(log string, target *mark, a officer.Answers) outcome {
 	ctx, d := context.Background(), x.desk(x.p, "O1")
 	x.note("%s runs a flood with %v and the log %q", x.p.Code, a, log)
-	l, err := bystate.Read(ctx, d, bystate.Reading{Open: func() (io.ReadCloser, error) {
+	l, err := flood.Read(ctx, d, flood.Reading{Open: func() (io.ReadCloser, error) {
 		return io.NopCloser(strings.NewReader(log)), nil
 	}})
 	x.Must(err)
-	plan, err := bystate.Prepare(ctx, d, &view.Formatter{Book: codebook.Open(codebook.English)}, l,
-		bystate.Choice{Targets: bystate.Targets{Chosen: []string{target.String()}}, Least: 1,
+	plan, err := flood.Prepare(ctx, d, &view.Formatter{Book: codebook.Open(codebook.English)}, l,
+		flood.Choice{Targets: flood.Targets{Chosen: []string{target.String()}}, Least: 1,
 			Answers: with(a, officer.Answers{"releaser": {x.p.Name("R1")}})})
 	if err == nil {
 		err = plan.Send(ctx, d, officer.Consent{Despite: x.despite})

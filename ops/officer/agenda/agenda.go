@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -400,7 +400,7 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.A
 					t.Header, t.Body = &st.Header, body
 					t.Quoted = st.Label() // an automatic alert may carry a stricter assessment
 					known[t.Subject] = *t
-				} else if !failure.IsSingleStatementError(err) {
+				} else if !fault.IsSingleStatementError(err) {
 					// Stop fetching: each further request would wait for the same unresponsive
 					// node.
 					reads = maxAgendaReads

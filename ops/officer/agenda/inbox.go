@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
@@ -129,7 +129,7 @@ func (s *Reader) moveWaitingToFront(ctx context.Context, open []desk.DutyView, l
 		switch {
 		case err == nil:
 			first = append(first, v.Item)
-		case failure.IsSingleStatementError(err):
+		case fault.IsSingleStatementError(err):
 			first = append(first, inboxItemFromDuty(&open[i]))
 		default:
 			return nil, err
@@ -169,7 +169,7 @@ func (s *Reader) setTitles(ctx context.Context, items []*desk.InboxItem, wanted 
 		_, st, body, err := s.Read(ctx, it.ID.String())
 		if err == nil {
 			it.Title, it.TLP = title(body), st.Label()
-		} else if !failure.IsSingleStatementError(err) {
+		} else if !fault.IsSingleStatementError(err) {
 			s.Warn(err)
 			return
 		}

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
@@ -146,7 +146,7 @@ func (s *Reader) readMarkedStatements(ctx context.Context, list []view.MarkedCas
 	for i, id := range n.Statements {
 		if _, st, body, err := s.Read(ctx, id); st != nil {
 			list[i].Header, list[i].Body = &st.Header, body
-		} else if !failure.IsSingleStatementError(err) {
+		} else if !fault.IsSingleStatementError(err) {
 			return
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
@@ -86,8 +86,8 @@ func (s *Reader) countQuestions(ctx context.Context, items []desk.InboxItem) ([]
 		case err == nil:
 			it.TLP = st.Label()
 			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
-		case failure.IsSingleStatementError(err):
-			s.Warn(failure.Skipped(it.Kind, it.ID, it.From, err))
+		case fault.IsSingleStatementError(err):
+			s.Warn(fault.Skipped(it.Kind, it.ID, it.From, err))
 		default:
 			return nil, err
 		}

@@ -21,13 +21,13 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 )
 
 // locked returns the failure of a key that the agent no longer signs with.
 func locked(why string) error {
-	return failure.Refuse(failure.CodeLocked, "run the command again and give the passphrase", "the key is locked: %s", why)
+	return fault.Refuse(fault.CodeLocked, "run the command again and give the passphrase", "the key is locked: %s", why)
 }
 
 const (
@@ -119,7 +119,7 @@ func prepareSocketPath(home string) (string, error) {
 	path := filepath.Join(dir, agentName)
 	if conn, err := dial(path); err == nil {
 		_ = conn.Close()
-		return "", failure.Refuse(failure.CodeExists, "hotline lock ends it", "an agent holds the key already")
+		return "", fault.Refuse(fault.CodeExists, "hotline lock ends it", "an agent holds the key already")
 	}
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return "", err

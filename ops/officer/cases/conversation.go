@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/agenda"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -47,7 +47,7 @@ func (s *Reader) readAndLinkEntries(ctx context.Context, file *CaseFile, past *h
 		}
 		g.Go(func() error {
 			v, st, body, err := s.Read(reading, indexed[n].ID.String())
-			if st == nil && failure.IsSingleStatementError(err) {
+			if st == nil && fault.IsSingleStatementError(err) {
 				return nil
 			} else if st == nil {
 				return err

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
@@ -18,11 +18,11 @@ import (
 // also for a statement that was taken back with its alert.
 func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error) {
 	if proof := s.SignatureStatus(st); proof != view.Verified {
-		return nil, failure.Say(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
+		return nil, fault.Say(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
 			"unproven", "why", proof)
 	}
 	if v.Item.Code != "" {
-		return nil, failure.Say(v.Item.Code, "hotline send text asks its author to send it again",
+		return nil, fault.Say(v.Item.Code, "hotline send text asks its author to send it again",
 			"was-rejected", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
 	if err := s.MarkRetracted(ctx, &v.Item); err != nil {
@@ -33,7 +33,7 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 		return nil, err
 	}
 	if view.IncidentFactsOf(body) == nil {
-		return nil, failure.Say(hotline.CodeUnreadable,
+		return nil, fault.Say(hotline.CodeUnreadable,
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"no-facts", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
@@ -82,11 +82,11 @@ func (s *Reader) CaseReports(ctx context.Context, id hotline.CaseID) ([]indicato
 		return nil, err
 	}
 	if c.Partial {
-		s.Warn(failure.Say(hotline.CodeUnreadable, "", "case-partial"))
+		s.Warn(fault.Say(hotline.CodeUnreadable, "", "case-partial"))
 	}
 	return s.reportsOf(ctx, c, func(st *hotline.Statement) bool {
 		err := s.Verify(st)
-		s.Warn(failure.Skipped(st.Header.Kind, st.ID, st.Header.From, err))
+		s.Warn(fault.Skipped(st.Header.Kind, st.ID, st.Header.From, err))
 		return err == nil
 	})
 }
@@ -98,7 +98,7 @@ func (s *Reader) ExportCase(ctx context.Context, id hotline.CaseID, format strin
 		return nil, err
 	}
 	if len(reports) == 0 {
-		return nil, failure.Say(hotline.CodeUnreadable, "hotline show "+id.ID.Short()+" shows what the case holds", "no-addresses")
+		return nil, fault.Say(hotline.CodeUnreadable, "hotline show "+id.ID.Short()+" shows what the case holds", "no-addresses")
 	}
 	warnOfSkipped(s, reports[0].Spared)
 	return indicators.WriteCase(format, id.Key(), reports)
@@ -109,13 +109,13 @@ func (s *Reader) ExportCase(ctx context.Context, id hotline.CaseID, format strin
 func CheckShareableWithISP(r *indicators.Report) error {
 	switch {
 	case !r.Retracted.IsZero():
-		return failure.Say(hotline.CodeReference, "tell the provider, if it has a report already",
+		return fault.Say(hotline.CodeReference, "tell the provider, if it has a report already",
 			"was-retracted", "party", r.Party)
 	case r.TLP == hotline.TLPRed || r.TLP == hotline.TLPAmberStrict:
-		return failure.Say(hotline.CodeRole, "ask the sender with hotline send text for the observations under TLP:AMBER",
+		return fault.Say(hotline.CodeRole, "ask the sender with hotline send text for the observations under TLP:AMBER",
 			"not-for-provider", "tlp", r.TLP.String())
 	case !slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Source != "" }):
-		return failure.Say(hotline.CodeNotFound,
+		return fault.Say(hotline.CodeNotFound,
 			"ask the sender with hotline send text for source address, source port and time",
 			"no-source-row")
 	}

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/policy"
@@ -48,7 +48,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		return nil, err
 	}
 	if len(past.Entries) == 0 {
-		return nil, failure.Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
+		return nil, fault.Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
 	}
 	past = file.withPhrases(past)
 	index.learn(past.File)
@@ -239,7 +239,7 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 		}
 		if err == nil {
 			list = append(list, x)
-		} else if !failure.IsSingleStatementError(err) {
+		} else if !fault.IsSingleStatementError(err) {
 			return nil, err
 		}
 	}
@@ -464,7 +464,7 @@ func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Stateme
 		newest, err := s.ReadInquiry(ctx, current.ID)
 		if err == nil {
 			q = newest
-		} else if !failure.IsSingleStatementError(err) { // a reader may not open a stricter version
+		} else if !fault.IsSingleStatementError(err) { // a reader may not open a stricter version
 			return nil, err
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/agenda"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
@@ -108,7 +108,7 @@ func listedRows(rows []view.Attack) []view.Attack {
 
 func (s *Reporter) addBusiness(ctx context.Context, r *view.Report, status *desk.StatusView) (err error) {
 	r.Open.Business, r.Open.OlderBusiness, err = s.Now.Business(ctx, status)
-	if err != nil && failure.IsSingleStatementError(err) {
+	if err != nil && fault.IsSingleStatementError(err) {
 		r.Open.Unread = append(r.Open.Unread, err)
 		return nil
 	}
@@ -375,7 +375,7 @@ func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Ind
 	}
 	if v, st, body, err := s.Read(ctx, c.Subject.String()); st != nil {
 		x.Opening = &view.Entry{Statement: st, Body: body, Record: v}
-	} else if !failure.IsSingleStatementError(err) {
+	} else if !fault.IsSingleStatementError(err) {
 		return err
 	}
 	if x.Last, err = s.readLastSaid(ctx, r, c); err != nil {
@@ -403,7 +403,7 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, status *des
 	r.Party, r.Officer, r.Made = s.Party(), s.Self.Name, s.Time()
 	r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmber)
 	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
-		return failure.Refuse(hotline.CodeDenied, "make the report without notes", "%s cannot read notes", s.Self.Name)
+		return fault.Refuse(hotline.CodeDenied, "make the report without notes", "%s cannot read notes", s.Self.Name)
 	}
 	r.Status, r.MoreDuties = *status, int(r.Open.More)
 	r.Incomplete = r.Incomplete || len(r.Open.Unread) > 0

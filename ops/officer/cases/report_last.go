@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/answers"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -23,7 +23,7 @@ func (s *Reporter) readLastSaid(ctx context.Context, r *view.Report, c *view.Cas
 		switch {
 		case st != nil:
 			list = append(list, &view.Entry{Statement: st, Body: body, Record: record, Ours: x.From == s.Party()})
-		case failure.IsSingleStatementError(err):
+		case fault.IsSingleStatementError(err):
 			r.Incomplete = true
 		default:
 			return nil, err

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/indicators/spared"
 	"example.org/hotline/ops/input/ipvalue"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
@@ -135,7 +135,7 @@ func ownersBefore(ctx context.Context, s *Reader, it *desk.InboxItem, networks [
 // warnOfSkipped tells whoever exports that our list has entries which spare nothing.
 func warnOfSkipped(s *Reader, list *spared.List) {
 	if list.Skipped() > 0 {
-		s.Warn(failure.Say(failure.CodeFile, "", "spared-skipped", "file", list.Path(), "count", list.Skipped()))
+		s.Warn(fault.Say(fault.CodeFile, "", "spared-skipped", "file", list.Path(), "count", list.Skipped()))
 	}
 }
 
@@ -226,7 +226,7 @@ func (s *Reader) directoryBefore(ctx context.Context, it *desk.InboxItem, st *ho
 			_, earlier, err := s.Conn.Find(ctx, x.ID.String())
 			if err == nil {
 				number = earlier.Header.Directory
-			} else if !failure.IsSingleStatementError(err) {
+			} else if !fault.IsSingleStatementError(err) {
 				return false, err
 			}
 		}

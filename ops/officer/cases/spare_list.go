@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 )
 
@@ -18,7 +18,7 @@ import (
 func MarkSpared(ctx context.Context, s *Reader, st *hotline.Statement, list []byte) ([]byte, error) {
 	sources, err := reading.ListSources(list)
 	if err != nil {
-		return nil, failure.Say(hotline.CodeMalformed,
+		return nil, fault.Say(hotline.CodeMalformed,
 			"hotline file save --exact "+st.ID.Short()+" saves it without marks", "list-unmarked", "id", st.ID.Short())
 	}
 	if status := st.Header.Status; status != hotline.Actual {

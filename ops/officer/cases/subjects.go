@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
@@ -61,7 +61,7 @@ func (s *Reader) listReferableStatements(ctx context.Context, f *form.Form, scan
 				v, _, err = s.Conn.Find(ctx, request.String())
 			}
 		}
-		if failure.IsSingleStatementError(err) {
+		if fault.IsSingleStatementError(err) {
 			continue // Skip a duty whose subject cannot be found, such as that of a line test.
 		}
 		if err != nil {
@@ -179,7 +179,7 @@ func (s *Reader) oldestCaseTime(ctx context.Context, statementByCase map[hotline
 		}
 		v, _, err := s.Conn.Find(ctx, id.String())
 		switch {
-		case err != nil && !failure.IsSingleStatementError(err):
+		case err != nil && !fault.IsSingleStatementError(err):
 			return 0, err
 		case err == nil && v.Case != nil:
 			noLaterThan = min(noLaterThan, v.Case.Opened)

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
@@ -23,10 +23,10 @@ const codeWithheld hotline.Code = "withheld"
 // case's statements to its body.
 func (s *Composer) addAdviserAndExcerpts(m *Message, b *hotline.Admission, in *form.Input) error {
 	if !s.Convention().IsAdviser(b.Adviser) {
-		return failure.SayWrong(schema.Adviser, "no-adviser", "party", b.Adviser)
+		return fault.SayWrong(schema.Adviser, "no-adviser", "party", b.Adviser)
 	}
 	if m.Case == nil {
-		return failure.Say(hotline.CodeCase, "hotline inbox lists the statements with their cases", "no-case-to-admit")
+		return fault.Say(hotline.CodeCase, "hotline inbox lists the statements with their cases", "no-case-to-admit")
 	}
 	m.To = append(m.To, b.Adviser)
 	if in.WholeBody {
@@ -71,7 +71,7 @@ func (s *Composer) addExcerpts(m *Message, b *hotline.Admission, r history.Restr
 		alone.Excerpts, with.Excerpts = []hotline.Excerpt{*e}, append(slices.Clone(b.Excerpts), *e)
 		switch {
 		case len(hotline.MustMarshal(&alone)) > room:
-			m.notPassing(failure.Say(codeWithheld, "hand it over as a file: hotline show ID --disclose FILE", "too-large-to-pass",
+			m.notPassing(fault.Say(codeWithheld, "hand it over as a file: hotline show ID --disclose FILE", "too-large-to-pass",
 				"kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		case len(hotline.MustMarshal(&with)) > room, more > 0 && x.rank() == forwardLast:
 			more++
@@ -86,7 +86,7 @@ func (s *Composer) addExcerpts(m *Message, b *hotline.Admission, r history.Restr
 		b.Text = question
 	}
 	if more > 0 {
-		m.notPassing(failure.Say(codeWithheld, "", "more-to-pass", "count", more))
+		m.notPassing(fault.Say(codeWithheld, "", "more-to-pass", "count", more))
 	}
 }
 
@@ -120,11 +120,11 @@ func (m *Message) withoutRestricted(e *hotline.Excerpt, st *hotline.Statement, r
 			continue
 		}
 		if parts != nil {
-			m.notPassing(failure.Say(codeWithheld, "", "copy-withheld", "kind", st.Header.Kind, "id", st.ID.Short()))
+			m.notPassing(fault.Say(codeWithheld, "", "copy-withheld", "kind", st.Header.Kind, "id", st.ID.Short()))
 		}
 		return rest
 	}
-	m.notPassing(failure.Say(codeWithheld, "", "only-whole", "kind", st.Header.Kind, "id", st.ID.Short()))
+	m.notPassing(fault.Say(codeWithheld, "", "only-whole", "kind", st.Header.Kind, "id", st.ID.Short()))
 	return nil
 }
 
@@ -139,20 +139,20 @@ func maxSealableBodySize(readerCount int) int {
 // there is none, it notes that and returns nil.
 func (m *Message) excerptForAdviser(h *hotline.Header, b *hotline.Admission, x sealedStatement) *hotline.Excerpt {
 	if x.whole == nil || b.CheckDisclosable(h, x.st) != nil {
-		m.notPassing(failure.Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
+		m.notPassing(fault.Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		return nil
 	}
 	e, err := x.whole.Without(m.withholds...)
 	if err == nil && slices.Contains(m.withholds, hotline.PartObservations) {
 		if address := e.Address(); address != "" {
 			if e, err = e.Without(hotline.PartText); err == nil {
-				m.notPassing(failure.Say(codeWithheld, "", "text-withheld",
+				m.notPassing(fault.Say(codeWithheld, "", "text-withheld",
 					"kind", x.st.Header.Kind, "id", x.st.ID.Short(), "address", address))
 			}
 		}
 	}
 	if err != nil {
-		m.notPassing(failure.Say(codeWithheld, "", "only-whole", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
+		m.notPassing(fault.Say(codeWithheld, "", "only-whole", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		return nil
 	}
 	return e

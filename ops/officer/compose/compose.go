@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -45,7 +45,7 @@ func (s *Composer) Compose(in *form.Input) (*Message, error) {
 		FollowCase(m)
 	}
 	if labels := AllowedTLPLabels(m); int(in.TLP) > len(labels) {
-		return nil, failure.InvalidChoice(schema.TLP, policy.TLPWords[in.TLP-1], labels)
+		return nil, fault.InvalidChoice(schema.TLP, policy.TLPWords[in.TLP-1], labels)
 	}
 	inherited := m.Status
 	if m.take(in); m.asked != nil && m.Status != inherited {
@@ -54,7 +54,7 @@ func (s *Composer) Compose(in *form.Input) (*Message, error) {
 	s.ExpandEverybodyToParties(m)
 	m.dropAlreadyNotified()
 	if len(history.SortedParties(m.Notify)) > hotline.MaxAddressees && s.Convention().Suite < hotline.Suite2 {
-		return nil, failure.SayWrong(schema.Notify, "many-named", "most", hotline.MaxAddressees)
+		return nil, fault.SayWrong(schema.Notify, "many-named", "most", hotline.MaxAddressees)
 	}
 	if m.Cosigner, err = s.findCosigner(in.Releaser); err != nil {
 		return nil, err
@@ -190,7 +190,7 @@ func (s *Composer) copyHeaderFromStatement(f *form.Form, m *Message, e *history.
 		m.To = []hotline.Party{h.From}
 	case form.Everyone:
 		if f.Kind == hotline.KindPosition && h.Kind != hotline.KindQuestion {
-			return nil, failure.Say(hotline.CodeReference, "hotline question list lists the questions",
+			return nil, fault.Say(hotline.CodeReference, "hotline question list lists the questions",
 				"no-question", "id", st.ID.Short(), "kind", h.Kind)
 		}
 		m.To = s.FilterAddressable(slices.DeleteFunc(append(slices.Clone(h.To), h.From), func(p hotline.Party) bool {
@@ -220,12 +220,12 @@ func (m *Message) chooseLateDuty(list []desk.LateView) error {
 	i := slices.IndexFunc(list, func(l desk.LateView) bool { return l.Reason == "" })
 	switch {
 	case tells && len(list) == 0:
-		return failure.Say(hotline.CodeNotOwed, "hotline show "+id+" lists the overdue duties", "nobody-to-tell", "id", id)
+		return fault.Say(hotline.CodeNotOwed, "hotline show "+id+" lists the overdue duties", "nobody-to-tell", "id", id)
 	case tells:
 		i = max(i, 0)
 		m.To, m.Duty = []hotline.Party{list[i].Peer}, list[i].Class
 	case i < 0:
-		return failure.Say(hotline.CodeNotOwed, "hotline show "+id+" lists the overdue duties", "no-overdue", "id", id)
+		return fault.Say(hotline.CodeNotOwed, "hotline show "+id+" lists the overdue duties", "no-overdue", "id", id)
 	}
 	m.Cause = list[i].Entry + 1
 	return nil
@@ -239,12 +239,12 @@ func (m *Message) inheritFromAssessment() (hotline.Body, error) {
 	list := slices.DeleteFunc(c.Ours(hotline.KindAssessment),
 		func(e *history.Entry) bool { return e.Verdict != hotline.Notifiable })
 	if len(list) == 0 {
-		return nil, failure.Say(hotline.CodeNotOwed, "hotline assess "+c.ID.ID.Short()+" judges the case",
+		return nil, fault.Say(hotline.CodeNotOwed, "hotline assess "+c.ID.ID.Short()+" judges the case",
 			"no-assessment", "case", m.Case)
 	}
 	e, opening := list[len(list)-1], c.Find(c.ID.ID)
 	if view.FactsOf(e.Body) == nil || opening == nil || opening.Statement == nil {
-		return nil, failure.Say(hotline.CodeUnreadable, "hotline show "+e.ID.Short()+" says why",
+		return nil, fault.Say(hotline.CodeUnreadable, "hotline show "+e.ID.Short()+" says why",
 			"unread-assessment", "id", e.ID.Short())
 	}
 	h := &e.Statement.Header
@@ -271,12 +271,12 @@ func (s *Composer) RequireSecondOfficer(m *Message) error {
 		return nil
 	}
 	if m.Kind != hotline.KindAlert {
-		return failure.Say(hotline.CodeMissingAuthor, failure.SecondOfficer, "two-officers", "kind", m.Kind)
+		return fault.Say(hotline.CodeMissingAuthor, fault.SecondOfficer, "two-officers", "kind", m.Kind)
 	}
 	if m.Precedence == hotline.Flash && s.Self.Has(hotline.Releaser) && s.Convention().Terms.OneOfficer {
 		return nil
 	}
-	return failure.Say(hotline.CodeMissingAuthor, failure.SecondOfficer, "alert-officers")
+	return fault.Say(hotline.CodeMissingAuthor, fault.SecondOfficer, "alert-officers")
 }
 
 // setDetectionTime sets the time of a detection to the earliest of the hit's
@@ -300,7 +300,7 @@ func (s *Composer) setDetectionTime(m *Message) {
 func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
 	h := &st.Header
 	if v.Item.Direction != desk.Received || v.Item.Code != "" {
-		return nil, failure.Say(hotline.CodeNotOwed, "hotline ack offers the statements that wait", "not-accepted",
+		return nil, fault.Say(hotline.CodeNotOwed, "hotline ack offers the statements that wait", "not-accepted",
 			"kind", h.Kind, "id", st.ID.Short())
 	}
 	if v.Item.Ack != nil && v.Item.Ack.Acknowledged {
@@ -308,12 +308,12 @@ func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *ho
 		if s.Offline() {
 			next = fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.From)
 		}
-		return nil, failure.Say(hotline.CodeNotOwed, next, "acknowledged-already", "kind", h.Kind, "id", st.ID.Short())
+		return nil, fault.Say(hotline.CodeNotOwed, next, "acknowledged-already", "kind", h.Kind, "id", st.ID.Short())
 	}
 	seats := s.Self.Among(h.Seats)
 	if v.Item.Ack != nil && v.Item.Ack.Seats != 0 {
 		if seats = s.Self.Among(v.Item.Ack.Seats); seats == 0 {
-			return nil, failure.Say(hotline.CodeRole, "hotline documents lists the officers with their seats",
+			return nil, fault.Say(hotline.CodeRole, "hotline documents lists the officers with their seats",
 				"other-seat", "seat", codebook.Key("seat."+v.Item.Ack.Seats.String()), "officer", s.Self.Name)
 		}
 	}
@@ -332,10 +332,10 @@ func (s *Composer) findCosigner(name string) (*hotline.Officer, error) {
 	own := s.Directory()
 	switch o := own.OfficerByName(name); {
 	case o == nil:
-		return nil, failure.Say(hotline.CodeUnknownKey, "hotline documents lists the names", "no-officer",
+		return nil, fault.Say(hotline.CodeUnknownKey, "hotline documents lists the names", "no-officer",
 			"number", own.Number, "party", own.Party, "officer", name)
 	case o.Name == s.Self.Name:
-		return nil, failure.Say(hotline.CodeSameOfficer, failure.SecondOfficer, "signs-already", "officer", name)
+		return nil, fault.Say(hotline.CodeSameOfficer, fault.SecondOfficer, "signs-already", "officer", name)
 	default:
 		return o, nil
 	}

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -60,12 +60,12 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 			func(e *history.Entry) bool { // what stands only in words can be wrong, but is on no list
 				return name == schema.Wrong || len(plan.Values{value}.ListedIn(e.Statement, e.Body)) > 0
 			}) {
-			return nil, nil, failure.WithHint(failure.SayWrong(name, "not-listed", "text", view.OneLine(value)),
+			return nil, nil, fault.WithHint(fault.SayWrong(name, "not-listed", "text", view.OneLine(value)),
 				"hotline show "+m.Re.Short()+" lists the addresses of the case")
 		}
 	}
 	if in.WholeBody {
-		return nil, nil, failure.SayWrong("", "no-body-to-correct")
+		return nil, nil, fault.SayWrong("", "no-body-to-correct")
 	}
 	rest := all.RemoveFrom(*wrong.TakeBack(*m.told))
 	in = in.Without(&m.told.Facts, func(text string) bool { return all.Match(&indicators.Listing{Indicator: text}) })
@@ -209,7 +209,7 @@ func (s *Composer) VerifyCorrection(m *Message, d *view.Draft) error {
 			return r.Kind == h.Kind && r.TLP == h.TLP && slices.Equal(r.To, h.To) && reflect.DeepEqual(r.Re, h.Re) &&
 				bytes.Equal(hotline.MustMarshal(r.Body), hotline.MustMarshal(x.Body))
 		}) {
-			return failure.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
+			return fault.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
 				"correction-differs", "id", d.Statement.ID.Short())
 		}
 		if h.Kind == hotline.KindRetract {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -43,7 +43,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		}
 		r := in.Details
 		if r.LeadsTo == s.Party() {
-			return failure.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
+			return fault.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
 		}
 		book := form.CodebookFor(b.Language)
 		if b.Text == view.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
@@ -54,7 +54,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		}
 		request := s.From.Find(*m.Re)
 		if in.Attendance != 0 && request.Kind != hotline.KindConsult {
-			return failure.SayWrong(prose.AttendanceField, "no-call")
+			return fault.SayWrong(prose.AttendanceField, "no-call")
 		}
 		if n := view.TrafficOf(request.Body).Omitted; n > 0 && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultDone) {
 			m.addRemark("reply-sample", "count", strconv.FormatUint(n, 10))
@@ -89,7 +89,7 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 			return w.Victim == s.Party() && slices.Equal(m.To, []hotline.Party{w.Other})
 		})
 		if n < 0 {
-			return failure.WithHint(failure.SayWrong(schema.Re, "not-own-inquiry"),
+			return fault.WithHint(fault.SayWrong(schema.Re, "not-own-inquiry"),
 				"hotline inbox --kind alert,inquiry lists them; give --to if the case has several parties")
 		}
 		if about = words[n].About; f.Confirmable(s.Party(), m.To[0]) == about {
@@ -139,7 +139,7 @@ func (m *Message) stillSeen(answer []string) (t hotline.Traffic, _ error) {
 	replaced := history.ReplacedBy(m.known.Case, m.To[0])
 	for _, typed := range answer {
 		if !slices.ContainsFunc(replaced, func(l indicators.Listing) bool { return history.Names(l.Row.Source, typed) }) {
-			return t, failure.SayWrong(schema.StillSeen, "not-taken-back", "text", view.OneLine(typed))
+			return t, fault.SayWrong(schema.StillSeen, "not-taken-back", "text", view.OneLine(typed))
 		}
 	}
 	for _, l := range replaced {
@@ -242,12 +242,12 @@ func checkOutcomes(m *Message, requests []hotline.Request) error {
 	h := m.Header()
 	for _, r := range h.Answered() {
 		if !slices.Contains(requests, r) {
-			return failure.SayWrong(schema.Outcome, "not-requested", "request", r.String())
+			return fault.SayWrong(schema.Outcome, "not-requested", "request", r.String())
 		}
 	}
 	for _, r := range requests {
 		if m.Disposition.Concludes() && !slices.Contains(h.Answered(), r) {
-			return failure.WithHint(failure.SayWrong(form.OutcomePrefix+r.String(), "outcome-missing", "request", r.String()),
+			return fault.WithHint(fault.SayWrong(form.OutcomePrefix+r.String(), "outcome-missing", "request", r.String()),
 				"add --outcome "+r.String()+"=RESULT, or give --disposition interim")
 		}
 	}
@@ -263,13 +263,13 @@ func checkOutcomes(m *Message, requests []hotline.Request) error {
 func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.Input) error {
 	if s.From.Onward == nil {
 		if in.ReplaceObservations {
-			return failure.SayWrong(schema.ReplaceObservations, "only-onward")
+			return fault.SayWrong(schema.ReplaceObservations, "only-onward")
 		}
 		return nil
 	}
 	st, asked := s.From.Onward.Statement, s.From.Onward.Body.(*hotline.Inquiry)
 	if m.Re != nil || m.Case != nil || m.Hit != nil {
-		return failure.SayWrong(schema.Onward, "onward-alone")
+		return fault.SayWrong(schema.Onward, "onward-alone")
 	}
 	m.Re = &st.ID
 	if in.TLP == 0 {
@@ -324,7 +324,7 @@ func remarkOnSecondCase(s *Composer, m *Message) {
 func passNewRowsOn(s *Composer, m *Message) error {
 	forwarded := s.From.Earlier.Find(m.known.Case.File.Origin(s.Party()))
 	if forwarded == nil || forwarded.From != s.From.Onward.From {
-		return failure.SayWrong(schema.Case, "onward-case")
+		return fault.SayWrong(schema.Case, "onward-case")
 	}
 	m.Precedence = min(m.Precedence, s.From.Earlier.File.Urgency(s.From.Onward.From))
 	return s.passRowsOn(m, m.known.Case.File.Opening().Index)

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -266,7 +266,7 @@ func (s *Composer) ExpandEverybodyToParties(m *Message) {
 		if s.Documents.Directory(p) != nil {
 			*list = append(*list, p)
 		} else {
-			s.Warn(failure.Say(hotline.CodeWrongAddressee, "hotline documents import FILE adds it", "no-directory", "party", p))
+			s.Warn(fault.Say(hotline.CodeWrongAddressee, "hotline documents import FILE adds it", "no-directory", "party", p))
 			skipped = append(skipped, c.Answer)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
@@ -28,7 +28,7 @@ func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotl
 	case *hotline.Position:
 		of, ok := subject.(*hotline.Question)
 		if ok && int(b.Choice) > len(of.Options) {
-			return failure.SayWrong(schema.Choice, "no-option", "most", len(of.Options))
+			return fault.SayWrong(schema.Choice, "no-option", "most", len(of.Options))
 		}
 		if ok && s.Time() < of.Closes {
 			m.openUntil = of.Closes
@@ -50,7 +50,7 @@ func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotl
 // issue would tell every reader that it may count.
 func CheckStillOpen(m *Message, now hotline.Time) error {
 	if m.openUntil != 0 && m.openUntil <= now {
-		return failure.Say(hotline.CodeNotOwed, "", "vote-closed", "time", view.Clock(m.openUntil))
+		return fault.Say(hotline.CodeNotOwed, "", "vote-closed", "time", view.Clock(m.openUntil))
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 		}
 	}
 	if q.Share.Den != 0 && votes < q.Share.Of(len(voters)) {
-		return failure.SayWrong(schema.Share, "share-unreachable", "need", q.Share.Of(len(voters)), "parties", len(voters),
+		return fault.SayWrong(schema.Share, "share-unreachable", "need", q.Share.Of(len(voters)), "parties", len(voters),
 			"count", votes)
 	}
 	if q.Validate() == nil {
@@ -84,12 +84,12 @@ func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 		return nil
 	}
 	if c.Suite < hotline.Suite3 || s.Offline() {
-		return failure.SayWrong(schema.To, "many-asked", "most", hotline.MaxAddressees)
+		return fault.SayWrong(schema.To, "many-asked", "most", hotline.MaxAddressees)
 	}
 	if !m.toAll { // the officer may have named every party
 		all := &Message{Kind: m.Kind, Status: m.Status, To: []hotline.Party{form.Everybody}}
 		if s.ExpandEverybodyToParties(all); !slices.Equal(history.SortedParties(all.To), to) {
-			return failure.SayWrong(schema.To, "ask-all", "most", hotline.MaxAddressees)
+			return fault.SayWrong(schema.To, "ask-all", "most", hotline.MaxAddressees)
 		}
 	}
 	q.Salt = new(s.Salt)
@@ -110,10 +110,10 @@ func (s *Composer) countAndAddressTally(m *Message) error {
 	st, n := s.From.Subject.Statement, s.From.Count
 	switch {
 	case st.Header.Digest == nil || n.From != s.Party():
-		return failure.Say(hotline.CodeReference, "hotline question show "+st.ID.Short()+" shows the count", "no-tally",
+		return fault.Say(hotline.CodeReference, "hotline question show "+st.ID.Short()+" shows the count", "no-tally",
 			"most", hotline.MaxAddressees)
 	case s.Time() < n.Closes:
-		return failure.Say(hotline.CodeNotOwed, "hotline question show "+st.ID.Short()+" shows the count", "tally-early",
+		return fault.Say(hotline.CodeNotOwed, "hotline question show "+st.ID.Short()+" shows the count", "tally-early",
 			"time", view.Clock(n.Closes))
 	}
 	m.Re, m.digest, m.Body = nil, st.Header.Digest, n.Tally()

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/ends"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -180,7 +180,7 @@ func (s *Composer) audienceOf(m *Message, t hotline.Traffic, networks []netip.Pr
 		owners.Settle(readers[0], history.Targets(nil, history.SentTo(r.Case, readers[0]).Rows)...)
 	}
 	if len(networks) > 0 && len(readers) > 1 {
-		return nil, failure.SayWrong(schema.Target, "target-one-party")
+		return nil, fault.SayWrong(schema.Target, "target-one-party")
 	}
 	for _, network := range networks {
 		found := false
@@ -191,7 +191,7 @@ func (s *Composer) audienceOf(m *Message, t hotline.Traffic, networks []netip.Pr
 			}
 		}
 		if !found {
-			return nil, failure.SayWrong(schema.Target, "target-unseen", "network", network)
+			return nil, fault.SayWrong(schema.Target, "target-unseen", "network", network)
 		}
 	}
 	m.known.SetOwners(owners, r.Victims)
@@ -262,7 +262,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 	}
 	values.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
-		return failure.InvalidBody(err)
+		return fault.InvalidBody(err)
 	}
 	kept := len(hotline.TrafficOf(m.Body).Rows)
 	if kept >= len(t.Rows) {
@@ -384,7 +384,7 @@ func (s *Composer) checkEndsAreSeen(in *form.Input, entered hotline.Traffic) err
 	said := in.Refers.Ends
 	for i, named := range [][]string{said.Attackers, said.Victims, said.Bystanders} {
 		if unseen := seq.Without(named, seen...); len(unseen) > 0 {
-			return failure.SayWrong(ends.Fields[i], "end-unseen", "address", unseen[0])
+			return fault.SayWrong(ends.Fields[i], "end-unseen", "address", unseen[0])
 		}
 	}
 	return nil
@@ -406,7 +406,7 @@ func (m *Message) applyPastedMarks(marks values.Marks, in *form.Input) error {
 	switch {
 	case marks.Status == "" || marks.Status == m.Status.String():
 	case in.Status == 0 && m.Status == hotline.Actual:
-		return failure.SayWrong(schema.Status, "rows-status", "status", marks.Status)
+		return fault.SayWrong(schema.Status, "rows-status", "status", marks.Status)
 	default:
 		m.addRemark("rows-status-other", "status", marks.Status, "own", m.Status.String())
 	}

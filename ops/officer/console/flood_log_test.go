@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/auth"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
@@ -337,7 +337,7 @@ func TestUnsentListInTheBrowser(t *testing.T) {
 		_, err := s.Signer().WithdrawDraft(t.Context(), other.Statement.ID.String())
 		drafter.must(err)
 
-		unsent, err := bystate.Unsent(t.Context(), s.Session)
+		unsent, err := flood.Unsent(t.Context(), s.Session)
 		if err != nil || len(unsent) != 1 {
 			t.Fatalf("unsent: %v, %v", unsent, err)
 		}

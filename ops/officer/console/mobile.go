@@ -8,12 +8,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/read"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/console/internal/write"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -76,7 +76,7 @@ func (d mobileDesk) Addresses(b *codebook.Book, listings []indicators.Listing) [
 	return read.MobileAddresses(d.request(context.Background(), b), d.current.Load(), listings)
 }
 
-func (d mobileDesk) ReviewFlood(b *codebook.Book, t *bystate.Table) *mobile.DraftReview {
+func (d mobileDesk) ReviewFlood(b *codebook.Book, t *flood.Table) *mobile.DraftReview {
 	return write.MobileFloodReview(d.request(context.Background(), b), d.current.Load(), t)
 }
 

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/enclosed"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
@@ -42,13 +42,13 @@ const maxEnvelopes = 4096
 func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 	id, dir string) (list []view.WrittenEnvelope, err error) {
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return nil, failure.Refuse(failure.CodeFile, "hotline envelope write PARTY DIR needs a directory that exists",
+		return nil, fault.Refuse(fault.CodeFile, "hotline envelope write PARTY DIR needs a directory that exists",
 			"there is no directory %s", dir)
 	}
 	err = s.Conn.StreamOutgoingEnvelopes(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
 		e, err := hotline.ParseEnvelope(v.Envelope)
 		if err != nil {
-			return failure.BadAnswer("%w", err)
+			return fault.BadAnswer("%w", err)
 		}
 		f := e.Head.FileOf(v.Statement.ID.Short(), v.Envelope)
 		if post := s.envelopeAddress(to); post != nil {
@@ -163,9 +163,9 @@ func (s *Courier) submitEnvelopes(ctx context.Context, opened []*envelopeSource)
 // explainEnvelopeFailure explains an error that stops the reading of envelopes. The group may have
 // accepted earlier ones.
 func explainEnvelopeFailure(err error) error {
-	f := failure.Explain(err)
-	if f.Effect == failure.Unreachable || f.Effect == failure.Unknown {
-		return failure.WithHint(f, "check the network, then run hotline envelope read DIR again: the log takes each statement once")
+	f := fault.Explain(err)
+	if f.Effect == fault.Unreachable || f.Effect == fault.Unknown {
+		return fault.WithHint(f, "check the network, then run hotline envelope read DIR again: the log takes each statement once")
 	}
 	return f
 }
@@ -184,7 +184,7 @@ func scanEnvelopeFiles(paths []string) (list []*envelopeSource, err error) {
 		names = append(names, found...)
 	}
 	if len(names) > maxEnvelopes {
-		return nil, failure.Refuse(hotline.CodeTooLarge,
+		return nil, fault.Refuse(hotline.CodeTooLarge,
 			"move half of them to another directory and run hotline envelope read DIR for each",
 			"%d files, at most %d at once", len(names), maxEnvelopes)
 	}
@@ -256,11 +256,11 @@ func (s *Courier) envelopeOutcomes(f *envelopeSource) (list []view.EnvelopeOutco
 	o := view.EnvelopeOutcome{File: f.path, Party: f.head.From}
 	switch {
 	case f.skipped:
-		o.Result, o.Text = view.EnvelopeSkipped, failure.Explain(f.err).Text
+		o.Result, o.Text = view.EnvelopeSkipped, fault.Explain(f.err).Text
 	case f.err != nil:
-		why := failure.Explain(f.err)
+		why := fault.Explain(f.err)
 		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.Code(why.Code), why.Text
-		if why.Effect == failure.Unknown {
+		if why.Effect == fault.Unknown {
 			o.Result = view.EnvelopeUnknown
 		}
 	case f.head.To != s.Party():
@@ -331,7 +331,7 @@ func (s *Courier) WriteToOutbox(ctx context.Context, st *hotline.Statement) (fil
 	for _, p := range st.Header.To {
 		list, err := s.WriteEnvelopes(ctx, p, st.ID.String(), dir)
 		if err != nil && failed == nil { // the other addressees still get theirs
-			failed = failure.WithHint(failure.Explain(err),
+			failed = fault.WithHint(fault.Explain(err),
 				"the statement is signed and kept here: hotline envelope write "+string(p)+" DIR writes its file")
 		}
 		files = append(files, list...)

@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/sources"
@@ -38,7 +38,7 @@ func (s *Courier) SendFile(ctx context.Context, m *compose.Message) error {
 		return nil
 	}
 	if err := m.Body.Validate(); err != nil {
-		return failure.InvalidBody(err)
+		return fault.InvalidBody(err)
 	}
 	sealed, err := os.CreateTemp(s.Settings.Home, "sealed-*")
 	if err != nil {
@@ -91,7 +91,7 @@ func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, e
 		return nil, err
 	}
 	if hotline.ID(plain.Sum(nil)) != f.Hash {
-		return nil, failure.SayWrong(schema.Attached, "file-changed", "file", path)
+		return nil, fault.SayWrong(schema.Attached, "file-changed", "file", path)
 	}
 	size, err := to.Seek(0, io.SeekCurrent)
 	return &hotline.SealedFile{Hash: hotline.ID(outer.Sum(nil)), Size: uint64(size), Key: key}, err
@@ -153,7 +153,7 @@ func (s *Courier) saveFile(ctx context.Context, id, path string, marksLists bool
 		s.Warn(err)
 	}
 	if saved.Retracted {
-		s.Warn(failure.Say(hotline.CodeStale, "hotline show "+st.ID.Short()+" says why", "file-retracted", "party", saved.From))
+		s.Warn(fault.Say(hotline.CodeStale, "hotline show "+st.ID.Short()+" says why", "file-retracted", "party", saved.From))
 	}
 
 	// Scripts find a list by its name alone.
@@ -205,7 +205,7 @@ func checkPathFree(path string) error {
 func (s *Courier) findAttachedFile(ctx context.Context, id string) (*hotline.Statement, *hotline.File, error) {
 	v, st, body, err := s.Read(ctx, id)
 	if err == nil && body == nil && st.Header.Kind == hotline.KindEvidence {
-		return nil, nil, failure.Say(hotline.CodeUnreadable, "hotline send text --to PARTY asks another party for the file",
+		return nil, nil, fault.Say(hotline.CodeUnreadable, "hotline send text --to PARTY asks another party for the file",
 			"unread-file", "id", st.ID.Short(), "why", view.OneLine(v.Unreadable))
 	}
 	if hotline.CodeOf(err) == hotline.CodeNotFound {
@@ -222,10 +222,10 @@ func (s *Courier) findAttachedFile(ctx context.Context, id string) (*hotline.Sta
 	e, ok := body.(*hotline.Evidence)
 	switch {
 	case !ok || e.File == nil:
-		return nil, nil, failure.Say(hotline.CodeReference, "hotline file list lists the files", "names-no-file",
+		return nil, nil, fault.Say(hotline.CodeReference, "hotline file list lists the files", "names-no-file",
 			"id", st.ID.Short())
 	case e.File.Sealed == nil:
-		return nil, nil, failure.Say(hotline.CodeNotFound,
+		return nil, nil, fault.Say(hotline.CodeNotFound,
 			"hotline send text --to "+string(st.Header.From)+" asks for the file",
 			"file-stays", "id", st.ID.Short(), "party", st.Header.From)
 	}
@@ -269,7 +269,7 @@ func (s *Courier) hasArrived(ctx context.Context, st *hotline.Statement, f *hotl
 		return false, err
 	case err == nil && s.Self.IsReader() && desk.StaleAnswer(ctx) == nil:
 		// A current node lists a file for a reader as soon as its statement is logged.
-		return false, failure.Say(hotline.CodeDenied, "ask an officer, who can run hotline file save "+st.ID.Short(),
+		return false, fault.Say(hotline.CodeDenied, "ask an officer, who can run hotline file save "+st.ID.Short(),
 			"file-withheld", "id", st.ID.Short(), "tlp", s.Self.Roles[0].Ceiling().String())
 	}
 	return false, nil
@@ -297,7 +297,7 @@ func decryptSealedFile(to io.Writer, sealed io.Reader, f *hotline.File) error {
 	h := sha256.New()
 	size, err := io.Copy(io.MultiWriter(to, h), io.LimitReader(plain, int64(f.Size)+1))
 	if err == nil && (uint64(size) != f.Size || hotline.ID(h.Sum(nil)) != f.Hash) {
-		err = failure.Say(hotline.CodeMalformed, "hotline send text tells the author", "file-differs")
+		err = fault.Say(hotline.CodeMalformed, "hotline send text tells the author", "file-differs")
 	}
 	return err
 }
@@ -443,7 +443,7 @@ func (s *Courier) uploadSealedFile(ctx context.Context, path string) view.Envelo
 		}
 	}
 	if err != nil {
-		why := failure.Explain(err)
+		why := fault.Explain(err)
 		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.Code(why.Code), why.Text
 	}
 	return o

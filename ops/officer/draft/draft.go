@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
@@ -35,7 +35,7 @@ func CheckUpToDate(c *history.Case, d *view.Draft) error {
 	if e == nil {
 		return nil
 	}
-	return failure.Say(hotline.CodeStale, "hotline withdraw "+id.Short()+" removes it; then draft it anew",
+	return fault.Say(hotline.CodeStale, "hotline withdraw "+id.Short()+" removes it; then draft it anew",
 		"outdated-draft", "id", id.Short(), "other", e.ID.Short())
 }
 
@@ -60,7 +60,7 @@ func CheckTurn(c *history.Case, d *view.Draft, drafts []view.Draft) error {
 		}
 		if wrong := plan.Values(prose.NamedAsWrong(drafts[i].Body)); slices.ContainsFunc(append([]*view.Draft{d}, d.Further...),
 			func(part *view.Draft) bool { return len(wrong.ListedIn(part.Statement, part.Body)) > 0 }) {
-			return failure.Say(hotline.CodeBusy, "hotline release lists the drafts that wait", "correction-waits",
+			return fault.Say(hotline.CodeBusy, "hotline release lists the drafts that wait", "correction-waits",
 				"id", d.Statement.ID.Short(), "other", other.Statement.ID.Short())
 		}
 	}
@@ -157,7 +157,7 @@ func CheckListIsWanted(c *history.Case, d *view.Draft) error {
 	if by == nil {
 		return nil
 	}
-	return failure.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it", "outdated-draft", "id", id, "other", by.ID.Short())
+	return fault.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it", "outdated-draft", "id", id, "other", by.ID.Short())
 }
 
 // Whole returns the act of which d is a part, with its further parts among all: the copies for

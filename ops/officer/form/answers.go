@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/seq"
@@ -48,7 +48,7 @@ var (
 func parseNamedCode(fieldName, answer string, codeNames []string) (uint8, error) {
 	i := slices.IndexFunc(codeNames, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(answer)) })
 	if i < 0 {
-		return 0, failure.InvalidChoice(fieldName, answer, codeNames)
+		return 0, fault.InvalidChoice(fieldName, answer, codeNames)
 	}
 	return uint8(i + 1), nil
 }
@@ -77,7 +77,7 @@ func ParseParties(a Answers, name string) ([]hotline.Party, error) {
 	for _, code := range a[name] {
 		p := hotline.Party(strings.TrimSpace(code))
 		if !p.Valid() && (p != Everybody || name != schema.To && name != schema.Notify) {
-			return nil, failure.SayWrong(name, "no-party", "answer", code)
+			return nil, fault.SayWrong(name, "no-party", "answer", code)
 		}
 		list = append(list, p)
 	}
@@ -88,7 +88,7 @@ func ParseParties(a Answers, name string) ([]hotline.Party, error) {
 func ParseTime(a Answers, name string) (hotline.Time, error) {
 	t, err := ceremony.ParseTime(a.Text(name))
 	if err != nil {
-		return 0, failure.SayWrong(name, "no-time", "answer", a.Text(name))
+		return 0, fault.SayWrong(name, "no-time", "answer", a.Text(name))
 	}
 	return t, nil
 }
@@ -114,9 +114,9 @@ func (a Answers) checkTimes(now hotline.Time) error {
 			return err
 		}
 		if when == schema.Coming && t <= now {
-			return failure.SayWrong(name, "past", "time", a.Text(name))
+			return fault.SayWrong(name, "past", "time", a.Text(name))
 		} else if when == schema.Past && t > now+hotline.Time(hotline.SkewMark.Milliseconds()) {
-			return failure.SayWrong(name, "future", "time", a.Text(name))
+			return fault.SayWrong(name, "future", "time", a.Text(name))
 		}
 	}
 	return nil
@@ -301,15 +301,15 @@ func (a Answers) setField(field *schema.Value) (err error) {
 func bodyFromJSON(text []byte, b hotline.Body) error {
 	var loose map[string]any
 	if err := json.Unmarshal(text, &loose); err != nil {
-		return failure.Refuse(hotline.CodeMalformed, "write the body as one JSON object: hotline show ID --json prints one",
+		return fault.Refuse(hotline.CodeMalformed, "write the body as one JSON object: hotline show ID --json prints one",
 			"%v", err)
 	}
 	if err := replaceWordsWithCodes(loose); err != nil {
-		return failure.Refuse(hotline.CodeMalformed, "correct the word: hotline codebook lists the codes", "%v", err)
+		return fault.Refuse(hotline.CodeMalformed, "correct the word: hotline codebook lists the codes", "%v", err)
 	}
 	if file, ok := loose["file"].(map[string]any); ok {
 		if err := decodePrintedFile(file); err != nil {
-			return failure.Refuse(hotline.CodeMalformed, "hotline show ID --json prints a body of this kind", "%v", err)
+			return fault.Refuse(hotline.CodeMalformed, "hotline show ID --json prints a body of this kind", "%v", err)
 		}
 	}
 	strict, err := json.Marshal(loose)
@@ -319,7 +319,7 @@ func bodyFromJSON(text []byte, b hotline.Body) error {
 	d := json.NewDecoder(bytes.NewReader(strict))
 	d.DisallowUnknownFields()
 	if err := d.Decode(b); err != nil {
-		return failure.Refuse(hotline.CodeMalformed, "hotline show ID --json prints a body of this kind", "%v", err)
+		return fault.Refuse(hotline.CodeMalformed, "hotline show ID --json prints a body of this kind", "%v", err)
 	}
 	return nil
 }
@@ -406,7 +406,7 @@ func ParsePartsToWithhold(partNames []string) (parts []hotline.BodyPart, err err
 		}
 		part := hotline.BodyPartByName(WithholdWords[n-1])
 		if part == 0 && len(partNames) > 1 {
-			return nil, failure.InvalidChoice(schema.Withhold, strings.Join(partNames, ","), WithholdWords)
+			return nil, fault.InvalidChoice(schema.Withhold, strings.Join(partNames, ","), WithholdWords)
 		}
 		if part != 0 {
 			parts = append(parts, part)
@@ -447,7 +447,7 @@ func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error)
 		}
 		options = append(options, c.Answer+" ("+c.Words+")")
 	}
-	return nil, failure.InvalidChoice(schema.Choice, answer, options)
+	return nil, fault.InvalidChoice(schema.Choice, answer, options)
 }
 
 // parseDutyRecordStart parses the time from which a question's record of duties begins. Package
@@ -464,7 +464,7 @@ func parseFraction(text string) (s hotline.Share, err error) {
 		s.Den, err = strconv.ParseUint(den, 10, 8)
 	}
 	if err != nil || s.Num == 0 || s.Num > s.Den || s.Den > hotline.MaxParties {
-		return s, failure.SayWrong(schema.Share, "no-share", "answer", text)
+		return s, fault.SayWrong(schema.Share, "no-share", "answer", text)
 	}
 	return s, nil
 }

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -136,8 +136,8 @@ func TestWrongAnswerIsNamed(t *testing.T) {
 		if given == nil {
 			f = Of(hotline.KindReply)
 		}
-		var failed *failure.Failure
-		if err := f.Check("", given); !errors.As(err, &failed) || failed.Field != name || failed.Effect != failure.Invalid {
+		var failed *fault.Failure
+		if err := f.Check("", given); !errors.As(err, &failed) || failed.Field != name || failed.Effect != fault.Invalid {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

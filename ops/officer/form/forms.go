@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/ends"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
@@ -435,10 +435,10 @@ var WarningKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAssessment,
 func CheckOwnSubject(f *Form, st *hotline.Statement, it *desk.InboxItem, sentByUs bool) error {
 	switch h := &st.Header; {
 	case f.Kind == hotline.KindRatification && (h.Kind != hotline.KindAlert || !sentByUs):
-		return failure.Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
+		return fault.Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
 			"not-own-alert", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	case f.Kind == hotline.KindRetract && st.InCase() != nil && !CanReferTo(f, it, sentByUs):
-		return failure.Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable",
+		return fault.Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable",
 			"id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	}
 	return nil

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/ends"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -110,7 +110,7 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 	for _, text := range NonEmptyValues(a, schema.AllowAddress) {
 		addr, err := netip.ParseAddr(text)
 		if err != nil {
-			return nil, failure.SayWrong(schema.AllowAddress, "target-unread", "text", text)
+			return nil, fault.SayWrong(schema.AllowAddress, "target-unread", "text", text)
 		}
 		in.Allowed = append(in.Allowed, addr)
 	}
@@ -155,7 +155,7 @@ func (in *Input) parseOwnFields(a Answers) (err error) {
 		in.Withhold, err = ParsePartsToWithhold(NonEmptyValues(WithDefault(a, schema.Withhold, WithholdWords[0]), schema.Withhold))
 	case in.Kind != hotline.KindEvidence:
 	case a.Text(schema.Attached) != "" && a.Text(schema.Named) != "":
-		err = failure.SayWrong(schema.Named, "one-file")
+		err = fault.SayWrong(schema.Named, "one-file")
 	case a.Text(schema.Attached) != "":
 		in.Attached = a.Text(schema.Attached)
 		in.file, err = HashLocalFile(schema.Attached, in.Attached)
@@ -179,7 +179,7 @@ func (in *Input) build(a Answers, subject hotline.Body) (hotline.Body, error) {
 	body, err := BodyFromAnswers(in.Form, a, subject)
 	if e, ok := body.(*hotline.Evidence); ok && in.file != nil {
 		if e.File != nil && in.Attached == "" {
-			return body, failure.SayWrong(schema.Named, "one-file")
+			return body, fault.SayWrong(schema.Named, "one-file")
 		}
 		e.File = cmp.Or(e.File, new(*in.file))
 	}
@@ -233,7 +233,7 @@ func (f *Form) checkAnswers(subjectID string, a Answers) error {
 	a = f.withAnswersFromOutcomes(a)
 	switch {
 	case f.Kind == hotline.KindDetection && subjectID == "" && a.Text(schema.Text) == "" && a.Text(schema.Observation) == "":
-		return failure.SayWrong("", "no-observation")
+		return fault.SayWrong("", "no-observation")
 	case f.Kind == hotline.KindInquiry && subjectID+a.Text(schema.Onward) != "" && a.Text(schema.To) == "":
 		// Package guide proposes the addressee from the hit or from our reply, so a missing one is
 		// no error yet.
@@ -244,7 +244,7 @@ func (f *Form) checkAnswers(subjectID string, a Answers) error {
 		if a.Text(schema.Seat) == "" {
 			missing = schema.Seat
 		}
-		return failure.SayWrong(missing, "case-and-seat")
+		return fault.SayWrong(missing, "case-and-seat")
 	}
 	if err := f.fillHeader(new(hotline.Header), a); err != nil {
 		return err
@@ -256,7 +256,7 @@ func (f *Form) checkAnswers(subjectID string, a Answers) error {
 	}
 	body, err := BodyFromAnswers(f, a, nil)
 	if err == nil && f.Kind == hotline.KindText && view.TextOf(body) == "" {
-		return failure.SayWrong(schema.Text, "no-words")
+		return fault.SayWrong(schema.Text, "no-words")
 	}
 	return err
 }
@@ -266,7 +266,7 @@ func (f *Form) checkAnswers(subjectID string, a Answers) error {
 func checkAnswersFitVerdict(a Answers) error {
 	if SaysBelowThreshold(a) {
 		if len(a[schema.Notify]) > 0 {
-			return failure.SayWrong(schema.Notify, "notifies-none")
+			return fault.SayWrong(schema.Notify, "notifies-none")
 		}
 		return nil
 	}
@@ -277,7 +277,7 @@ func checkAnswersFitVerdict(a Answers) error {
 		}
 	}
 	if len(missing) > 0 {
-		return failure.SayWrong("", "notifiable-needs", "list", missing)
+		return fault.SayWrong("", "notifiable-needs", "list", missing)
 	}
 	return nil
 }
@@ -293,13 +293,13 @@ func (f *Form) fillHeader(h *hotline.Header, a Answers) (err error) {
 			return err
 		}
 		if len(h.To) == 0 {
-			return failure.SayWrong(schema.To, "no-addressee")
+			return fault.SayWrong(schema.To, "no-addressee")
 		}
 	}
 	if rules.Reason == hotline.Must {
 		list := ReasonChoices(f.Kind)
 		if h.Reason = hotline.Code(a.Text(schema.Reason)); !slices.Contains(list, string(h.Reason)) {
-			return failure.InvalidChoice(schema.Reason, string(h.Reason), list)
+			return fault.InvalidChoice(schema.Reason, string(h.Reason), list)
 		}
 	}
 	if rules.Dispositions != nil {
@@ -328,7 +328,7 @@ func (in *Input) fillDecisionAnswers(c *hotline.SignedConvention, a Answers) err
 	if item := a.Text(schema.Always); item != "" {
 		i := slices.Index(c.Always, item)
 		if i < 0 {
-			return failure.InvalidChoice(schema.Always, item, c.Always)
+			return fault.InvalidChoice(schema.Always, item, c.Always)
 		}
 		in.Always = uint64(i) + 1
 	}
@@ -338,7 +338,7 @@ func (in *Input) fillDecisionAnswers(c *hotline.SignedConvention, a Answers) err
 		for i, q := range c.Questions {
 			fmt.Fprintf(&list, " (%d) %s", i+1, q)
 		}
-		return failure.SayWrong(schema.Answer, "answers-needed", "count", len(given), "questions", len(c.Questions),
+		return fault.SayWrong(schema.Answer, "answers-needed", "count", len(given), "questions", len(c.Questions),
 			"list", strings.TrimSpace(list.String()))
 	}
 	for _, text := range given {
@@ -360,7 +360,7 @@ func ParseTLPInto(a Answers, label *hotline.TLP) error {
 // findInvalidAnswer finds the field responsible for an invalid body: one without which the body is
 // valid, or else one whose removal changes the error, or else a required one that is missing.
 func (in *Input) findInvalidAnswer(referencedBody hotline.Body, validationErr error) error {
-	f, a, invalid := in.Form, in.answers, failure.InvalidBody(validationErr)
+	f, a, invalid := in.Form, in.answers, fault.InvalidBody(validationErr)
 	if a.Text(schema.WholeBody) != "" {
 		return invalid
 	}
@@ -389,9 +389,9 @@ func (in *Input) findInvalidAnswer(referencedBody hotline.Body, validationErr er
 		}
 	}
 	if suspect != "" {
-		failure.SetInvalidField(invalid, suspect, a[suspect])
+		fault.SetInvalidField(invalid, suspect, a[suspect])
 	} else if missing != "" {
-		failure.SetMissingField(invalid, missing)
+		fault.SetMissingField(invalid, missing)
 	}
 	return invalid
 }
@@ -407,13 +407,13 @@ func (in *Input) checkEventStateGiven(body, subject hotline.Body) error {
 	final := in.Kind == hotline.KindFinal
 	switch {
 	case final && facts.State == stateOngoing && a.Text(schema.Ended) != "":
-		return failure.SayWrong(schema.State, "ongoing-ended")
+		return fault.SayWrong(schema.State, "ongoing-ended")
 	case a.Text(schema.State) != "", final && a.Text(schema.Ended) != "":
 		return nil
 	case final && facts.State == stateOngoing:
-		return failure.SayWrong(schema.State, "final-state")
+		return fault.SayWrong(schema.State, "final-state")
 	case answered || view.FactsOf(subject) == nil:
-		return failure.SayWrong(schema.State, "no-state")
+		return fault.SayWrong(schema.State, "no-state")
 	}
 	return nil
 }
@@ -428,7 +428,7 @@ func (in *Input) fillSuite3IncidentFields(body hotline.Body) error {
 	}
 	for _, name := range flagsWhere(func(f *schema.Field) bool { return f.Suite > c.Suite }) {
 		if len(NonEmptyValues(a, name)) > 0 {
-			return failure.SayWrong(name, "fact-needs-suite", "version", c.Version)
+			return fault.SayWrong(name, "fact-needs-suite", "version", c.Version)
 		}
 	}
 	if c.Suite < hotline.Suite3 {
@@ -459,16 +459,16 @@ func SaysBelowThreshold(answers Answers) bool {
 func HashLocalFile(formField, path string) (*hotline.File, error) {
 	f, err := OpenRegularFile(path)
 	if err != nil {
-		return nil, failure.SayWrong(formField, "no-file", "file", path)
+		return nil, fault.SayWrong(formField, "no-file", "file", path)
 	}
 	defer f.Close()
 	h := sha256.New()
 	size, err := io.Copy(h, io.LimitReader(f, hotline.MaxFile+1))
 	switch {
 	case err != nil:
-		return nil, failure.SayWrong(formField, "no-file", "file", path)
+		return nil, fault.SayWrong(formField, "no-file", "file", path)
 	case size == 0 || size > hotline.MaxFile:
-		return nil, failure.SayWrong(formField, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
+		return nil, fault.SayWrong(formField, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
 	}
 	return &hotline.File{Name: sanitizeFileName(path), Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)}, nil
 }

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -100,8 +100,8 @@ func splitList(text string) []string {
 // asMalformedFailure gives a usage error the code and exit status of a malformed statement, which
 // programs expect for a bad network.
 func asMalformedFailure(err error) error {
-	f := failure.Explain(err)
-	f.Effect, f.Code, f.Next = failure.Refused, string(hotline.CodeMalformed), "correct your answers and try again"
+	f := fault.Explain(err)
+	f.Effect, f.Code, f.Next = fault.Refused, string(hotline.CodeMalformed), "correct your answers and try again"
 	return f
 }
 
@@ -116,10 +116,10 @@ func parseNetworkList(text string) (list []string, err error) {
 			word = ipvalue.WithoutPort(word)
 			networks, err := strict.Networks(word)
 			if p, unread := netip.ParsePrefix(word); err != nil && unread == nil && p != p.Masked() {
-				return nil, asMalformedFailure(failure.SayWrong(schema.Network, "network-bits", "text", word, "address", p.Addr(),
+				return nil, asMalformedFailure(fault.SayWrong(schema.Network, "network-bits", "text", word, "address", p.Addr(),
 					"network", p.Masked()))
 			} else if err != nil {
-				return nil, asMalformedFailure(failure.SayWrong(schema.Network, "target-unread", "text",
+				return nil, asMalformedFailure(fault.SayWrong(schema.Network, "target-unread", "text",
 					view.Cut(view.OneLine(word), 50)))
 			}
 			list = append(list, seq.Map(networks, netip.Prefix.String)...)

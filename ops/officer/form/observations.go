@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/ends"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -54,7 +54,7 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 	for _, text := range NonEmptyValues(a, schema.Target) {
 		networks, err := strict.Networks(text)
 		if err != nil {
-			return nil, failure.SayWrong(schema.Target, "target-unread", "text", view.Cut(view.OneLine(text), 50))
+			return nil, fault.SayWrong(schema.Target, "target-unread", "text", view.Cut(view.OneLine(text), 50))
 		}
 		list = append(list, networks...)
 	}
@@ -68,7 +68,7 @@ func ParseEnds(a Answers) (said ends.Said, err error) {
 		for _, text := range splitList(defang.Undo(strings.Join(a[name], ","))) {
 			addr, unread := netip.ParseAddr(ipvalue.WithoutPort(text))
 			if unread != nil {
-				err = failure.SayWrong(name, "end-unread", "text", view.Cut(view.OneLine(text), 50))
+				err = fault.SayWrong(name, "end-unread", "text", view.Cut(view.OneLine(text), 50))
 				continue
 			}
 			list = append(list, addr.Unmap().String())
@@ -80,7 +80,7 @@ func ParseEnds(a Answers) (said ends.Said, err error) {
 	hasOtherRole := seq.In(slices.Concat(said.Victims, said.Bystanders))
 	for _, addr := range said.Attackers {
 		if hasOtherRole(addr) {
-			err = failure.SayWrong(schema.Attacker, "end-twice", "address", addr)
+			err = fault.SayWrong(schema.Attacker, "end-twice", "address", addr)
 		}
 	}
 	return said, err
@@ -91,31 +91,31 @@ func PasteFailure(p *values.Problem) error {
 	args := []any{"line", p.Line, "text", view.OneLine(p.Text)}
 	switch p.Cause {
 	case values.DayOrMonth:
-		return failure.SayWrong(schema.Observation, "row-date", args...)
+		return fault.SayWrong(schema.Observation, "row-date", args...)
 	case values.Direction:
-		return failure.SayWrong(schema.Observation, "row-direction", args...)
+		return fault.SayWrong(schema.Observation, "row-direction", args...)
 	case values.UnknownZone:
-		return failure.SayWrong(schema.Observation, "row-zone", args...)
+		return fault.SayWrong(schema.Observation, "row-zone", args...)
 	case values.PeriodOrOffset:
-		return failure.SayWrong(schema.Observation, "row-period", args...)
+		return fault.SayWrong(schema.Observation, "row-period", args...)
 	case values.EndBeforeStart:
-		return failure.SayWrong(schema.Observation, "row-end", args...)
+		return fault.SayWrong(schema.Observation, "row-end", args...)
 	case values.Misaligned:
-		return failure.SayWrong(schema.Observation, "row-cells", args...)
+		return fault.SayWrong(schema.Observation, "row-cells", args...)
 	case values.MailEncoding:
-		return failure.SayWrong(schema.Observation, "row-mail", args...)
+		return fault.SayWrong(schema.Observation, "row-mail", args...)
 	case values.MailParts:
-		return failure.SayWrong(schema.Observation, "row-mail-parts", args...)
+		return fault.SayWrong(schema.Observation, "row-mail-parts", args...)
 	case values.TimeElsewhere:
-		return failure.SayWrong(schema.Observation, "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
+		return fault.SayWrong(schema.Observation, "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
 	case values.InMail:
-		return failure.SayWrong(schema.Observation, "row-in-mail", args...)
+		return fault.SayWrong(schema.Observation, "row-in-mail", args...)
 	case values.WrongMapping:
-		return failure.SayWrong(schema.Observation, "rows-map", "text", view.OneLine(p.Text))
+		return fault.SayWrong(schema.Observation, "rows-map", "text", view.OneLine(p.Text))
 	case values.TooManyRows:
-		return failure.SayWrong(schema.Observation, "rows-too-many", "line", p.Line)
+		return fault.SayWrong(schema.Observation, "rows-too-many", "line", p.Line)
 	}
-	return failure.SayWrong(schema.Observation, "row-unread", args...)
+	return fault.SayWrong(schema.Observation, "row-unread", args...)
 }
 
 // ReadObservations reads the field "observation". Its rows may still need a person's decision.
@@ -127,7 +127,7 @@ func ReadObservations(given []string, c reading.Context) (*reading.Result, error
 	if wrong, ok := errors.AsType[*values.Problem](err); ok {
 		return nil, PasteFailure(wrong)
 	} else if err != nil {
-		return nil, failure.SayWrong(schema.Observation, "rows-encoding")
+		return nil, fault.SayWrong(schema.Observation, "rows-encoding")
 	} else if read.Unassigned == nil && len(read.Rows) == 0 && read.Omitted == 0 {
 		return nil, explainNoRows(read)
 	}
@@ -140,13 +140,13 @@ func explainNoRows(read *reading.Result) error {
 	addresses := reading.Addresses(read)
 	switch {
 	case len(read.Attached) > 0:
-		return failure.SayWrong(schema.Observation, "rows-only-attached", "list", join(read.Attached))
+		return fault.SayWrong(schema.Observation, "rows-only-attached", "list", join(read.Attached))
 	case len(addresses) > 0:
-		return failure.SayWrong(schema.Observation, "no-rows-unused", "list", join(addresses))
+		return fault.SayWrong(schema.Observation, "no-rows-unused", "list", join(addresses))
 	case reading.Links(read) != nil:
-		return failure.SayWrong(schema.Observation, "no-rows-links")
+		return fault.SayWrong(schema.Observation, "no-rows-links")
 	}
-	return failure.SayWrong(schema.Observation, "no-rows")
+	return fault.SayWrong(schema.Observation, "no-rows")
 }
 
 // ReadCertainObservations is ReadObservations, but refuses what a person would be asked about.
@@ -156,7 +156,7 @@ func ReadCertainObservations(given []string, c reading.Context) (*reading.Result
 	case err != nil:
 	case read.Unassigned != nil:
 		q := read.Unassigned
-		err = failure.SayWrong(schema.Observation, "row-fields", "line", q.Line, "list", view.OneLine(q.String()))
+		err = fault.SayWrong(schema.Observation, "row-fields", "line", q.Line, "list", view.OneLine(q.String()))
 	case read.FirstOpen() != nil:
 		err = PasteFailure(read.FirstOpen().Open)
 	default:
@@ -179,7 +179,7 @@ func withOffers(refusal error, given []string, c reading.Context) error {
 		}
 		if ways != nil {
 			hint := strings.Join(ways, "; or ")
-			return failure.WithHint(refusal, hint)
+			return fault.WithHint(refusal, hint)
 		}
 	}
 	return refusal

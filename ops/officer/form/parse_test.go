@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // parseTyped parses answers of the form "name=value|name=value" under a suite.
@@ -49,12 +49,12 @@ func TestParseNamesTheAnswerAtFault(t *testing.T) {
 		{hotline.KindReply, "outcome=stop=leads-on", "leads-to"},
 	} {
 		_, err := parseTyped(c.kind, hotline.Suite3, c.typed)
-		if (err == nil) != (c.field == "") || err != nil && failure.Explain(err).Field != c.field {
+		if (err == nil) != (c.field == "") || err != nil && fault.Explain(err).Field != c.field {
 			t.Errorf("%s %s: %v, want a refusal of %q", c.kind, c.typed, err, c.field)
 		}
 	}
 	if _, err := parseTyped(hotline.KindInquiry, hotline.Suite2, "to=XB|question=Yours?|request=stop"); err == nil ||
-		failure.Explain(err).Field != "request" {
+		fault.Explain(err).Field != "request" {
 		t.Errorf("a request under suite 2: %v", err)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -132,7 +132,7 @@ func ParseResults(a Answers) (map[hotline.Request]hotline.Result, error) {
 			n, err = codeForAbbreviatedWord(field, result, ResultWords)
 		}
 		if old, twice := results[hotline.Request(r)]; err == nil && twice && old != hotline.Result(n) {
-			return failure.SayWrong(field, "outcome-twice", "request", RequestWords[r-1])
+			return fault.SayWrong(field, "outcome-twice", "request", RequestWords[r-1])
 		}
 		results[hotline.Request(r)] = hotline.Result(n)
 		return err
@@ -140,7 +140,7 @@ func ParseResults(a Answers) (map[hotline.Request]hotline.Result, error) {
 	for _, pair := range NonEmptyValues(a, schema.Outcome) {
 		request, result, ok := strings.Cut(pair, "=")
 		if !ok {
-			return nil, failure.SayWrong(schema.Outcome, "no-outcome", "answer", pair)
+			return nil, fault.SayWrong(schema.Outcome, "no-outcome", "answer", pair)
 		}
 		if err := add(schema.Outcome, request, result); err != nil {
 			return nil, err
@@ -231,7 +231,7 @@ func (f *Form) withAnswersFromOutcomes(a Answers) Answers {
 func CheckSuiteAllowsRequests(c *hotline.SignedConvention, f *Form, a Answers) error {
 	for _, x := range requestFields(f.Kind) {
 		if c.Suite < hotline.Suite3 && len(NonEmptyValues(a, x.Name)) > 0 && (!x.Switch || a.isYes(x.Name)) {
-			return failure.WithHint(failure.SayWrong(x.Name, "needs-suite-3", "suite", c.Suite),
+			return fault.WithHint(fault.SayWrong(x.Name, "needs-suite-3", "suite", c.Suite),
 				"say it in your own words, or amend the convention to suite 3")
 		}
 	}
@@ -253,9 +253,9 @@ func (in *Input) parseOutcomeDetails(a Answers) (err error) {
 	needed := FieldsRequiredByOutcomes(in.Outcomes)
 	for _, name := range slices.Sorted(maps.Keys(needed)) {
 		if given := a.Text(name) != ""; needed[name] && !given {
-			return failure.SayWrong(name, "particular-missing")
+			return fault.SayWrong(name, "particular-missing")
 		} else if given && !needed[name] {
-			return failure.SayWrong(name, "particular-unneeded")
+			return fault.SayWrong(name, "particular-unneeded")
 		}
 	}
 	r := &in.Details

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
@@ -104,7 +104,7 @@ func (s *Connection) OpenEntries(ctx context.Context, entries []*history.Entry) 
 	g.SetLimit(ReadsAtOnce)
 	for _, e := range entries {
 		g.Go(func() (err error) {
-			if e.Record, e.Statement, err = s.Find(ctx, e.ID.String()); failure.IsSingleStatementError(err) {
+			if e.Record, e.Statement, err = s.Find(ctx, e.ID.String()); fault.IsSingleStatementError(err) {
 				return nil
 			} else if err != nil {
 				return err
@@ -128,7 +128,7 @@ func (s *Connection) FetchSearchCacheKey(ctx context.Context) ([]byte, error) {
 	if err == nil {
 		return v.Key, nil
 	}
-	switch hotline.Code(failure.Explain(err).Code) {
+	switch hotline.Code(fault.Explain(err).Code) {
 	case hotline.CodeDenied, hotline.CodeNotFound:
 		return nil, nil
 	}

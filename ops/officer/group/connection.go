@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -50,7 +50,7 @@ func SendRequest[V any](ctx context.Context, s *Connection, req *desk.Request, p
 	}
 	v := pick(r)
 	if v == nil {
-		return nil, failure.BadAnswer("the reply holds no %T", v)
+		return nil, fault.BadAnswer("the reply holds no %T", v)
 	}
 	return v, nil
 }
@@ -62,7 +62,7 @@ func ExplainUnsupportedRequest(err error) error {
 	if !errors.As(err, &r) || r.Code != hotline.CodeMalformed || !strings.HasPrefix(r.Text, "not strict cbor") {
 		return err
 	}
-	return failure.Refuse(hotline.CodeVersion, "update hotlined on the nodes of your group",
+	return fault.Refuse(hotline.CodeVersion, "update hotlined on the nodes of your group",
 		"the program of the node that answers is too old for this request")
 }
 
@@ -81,7 +81,7 @@ func (s *Connection) StreamOutgoingEnvelopes(ctx context.Context, r *desk.Outgoi
 	take func(*desk.OutgoingView) error) error {
 	err := s.Client.Stream(ctx, &desk.Request{Outgoing: r}, func(reply *desk.Reply) error {
 		if reply.Outgoing == nil {
-			return failure.BadAnswer("no envelope")
+			return fault.BadAnswer("no envelope")
 		}
 		return take(reply.Outgoing)
 	})
@@ -103,12 +103,12 @@ func (s *Connection) UploadFile(ctx context.Context, src io.ReaderAt, f *hotline
 			return err
 		}
 		if r.Keep == nil {
-			return failure.BadAnswer("no number of bytes")
+			return fault.BadAnswer("no number of bytes")
 		}
 		if r.Keep.Held > held {
 			tries = 0
 		} else if tries++; tries == uploadTries || !sleep.For(ctx, hotline.DeskRetry) {
-			return failure.Say(hotline.CodeBusy, "hotline status shows the nodes", "file-refused")
+			return fault.Say(hotline.CodeBusy, "hotline status shows the nodes", "file-refused")
 		}
 		held = min(r.Keep.Held, f.Size)
 	}
@@ -119,7 +119,7 @@ func (s *Connection) UploadFile(ctx context.Context, src io.ReaderAt, f *hotline
 func (s *Connection) Files(ctx context.Context) (list []desk.FileView, err error) {
 	err = s.Client.Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}}, func(r *desk.Reply) error {
 		if r.File == nil || len(list) >= hotline.MaxFileTags*hotline.MaxParties {
-			return failure.BadAnswer("no file")
+			return fault.BadAnswer("no file")
 		}
 		list = append(list, *r.File)
 		return nil
@@ -135,7 +135,7 @@ func (s *Connection) DownloadFile(ctx context.Context, to *os.File, f *hotline.S
 		same, err = s.downloadPieces(ctx, to, f, true)
 	}
 	if err == nil && !same {
-		err = failure.Say(hotline.CodeMalformed, "hotline file list shows the progress", "file-differs")
+		err = fault.Say(hotline.CodeMalformed, "hotline file list shows the progress", "file-differs")
 	}
 	return err
 }
@@ -152,10 +152,10 @@ func (s *Connection) downloadPieces(ctx context.Context, dst *os.File, f *hotlin
 			return false, err
 		}
 		if r.Piece == nil || held+uint64(len(r.Piece.Bytes)) > f.Size {
-			return false, failure.BadAnswer("no piece of the file")
+			return false, fault.BadAnswer("no piece of the file")
 		}
 		if len(r.Piece.Bytes) == 0 {
-			return false, failure.Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
+			return false, fault.Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
 				"held", view.Bytes(held), "size", view.Bytes(f.Size))
 		}
 		h.Write(r.Piece.Bytes)
@@ -194,7 +194,7 @@ func (s *Connection) OutsideProof(ctx context.Context, id string) (*desk.ProofVi
 	v, err := SendRequest(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id, Outside: true}},
 		func(r *desk.Reply) *desk.ProofView { return r.Proof })
 	if hotline.CodeOf(err) == hotline.CodeNeed {
-		err = failure.WithHint(err, "have a technician add a witness on every node (WITNESSES.md), or run hotline proof ID")
+		err = fault.WithHint(err, "have a technician add a witness on every node (WITNESSES.md), or run hotline proof ID")
 	}
 	return v, err
 }
@@ -209,7 +209,7 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 func (s *Connection) FetchInboxPage(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
 	if err == nil && uint64(len(v.Items)) > r.Limit {
-		return nil, failure.BadAnswer("%d statements instead of %d", len(v.Items), r.Limit)
+		return nil, fault.BadAnswer("%d statements instead of %d", len(v.Items), r.Limit)
 	}
 	return v, err
 }
@@ -255,14 +255,14 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 	v, err := SendRequest(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
 		func(r *desk.Reply) *desk.ShowView { return r.Show })
 	if err != nil {
-		return nil, nil, failure.OfShow(err)
+		return nil, nil, fault.OfShow(err)
 	}
 	st, err := hotline.Parse(v.Raw)
 	if err != nil {
-		return nil, nil, failure.BadAnswer("%w", err)
+		return nil, nil, fault.BadAnswer("%w", err)
 	}
 	if !view.HasID(st, id) || st.ID != v.Item.ID {
-		return nil, nil, failure.BadAnswer("asked for %s, got %s", id, st.ID)
+		return nil, nil, fault.BadAnswer("asked for %s, got %s", id, st.ID)
 	}
 	return v, st, nil
 }
@@ -296,7 +296,7 @@ func (s *Connection) FetchOpenDuties(ctx context.Context, v *desk.StatusView,
 	all := new(desk.DutiesView)
 	add := func(reply *desk.Reply) error {
 		if reply.Duties == nil || len(all.Rows) > maxDutyRows {
-			return failure.BadAnswer("no list of duties")
+			return fault.BadAnswer("no list of duties")
 		}
 		all.Rows, all.More = append(all.Rows, reply.Duties.Rows...), all.More+reply.Duties.More
 		return nil
@@ -312,7 +312,7 @@ func (s *Connection) StreamDocuments(ctx context.Context, req *desk.DocumentsReq
 	take func(raw []byte) error) error {
 	return s.Client.Stream(ctx, &desk.Request{Documents: req}, func(r *desk.Reply) error {
 		if r.Documents == nil {
-			return failure.BadAnswer("no documents")
+			return fault.BadAnswer("no documents")
 		}
 		for _, raw := range r.Documents.Raw {
 			if err := take(raw); err != nil {
@@ -333,7 +333,7 @@ func (s *Connection) FetchGroupDocuments(ctx context.Context) (list [][]byte, er
 func (s *Connection) FetchDocuments(ctx context.Context, req *desk.DocumentsRequest) (list [][]byte, err error) {
 	err = s.StreamDocuments(ctx, req, func(raw []byte) error {
 		if len(list) == ceremony.MaxDocumentFiles {
-			return failure.BadAnswer("too many documents")
+			return fault.BadAnswer("too many documents")
 		}
 		list = append(list, raw)
 		return nil
@@ -367,7 +367,7 @@ func (s *Connection) StatusWithAttention(ctx context.Context) (*desk.StatusView,
 	}
 	v := r.Status
 	if v == nil {
-		return nil, failure.BadAnswer("no status")
+		return nil, fault.BadAnswer("no status")
 	}
 	if r.Attention != nil {
 		v.Attention = r.Attention
@@ -394,9 +394,9 @@ func (s *Connection) Events(ctx context.Context, r *desk.EventsRequest) (*desk.E
 	s.findMovedNodes(err)
 	switch hotline.CodeOf(err) {
 	case hotline.CodeInconsistent:
-		err = failure.WithHint(err, "hotline events without --after starts again: skip the statements that you have")
+		err = fault.WithHint(err, "hotline events without --after starts again: skip the statements that you have")
 	case hotline.CodeMalformed:
-		err = failure.WithHint(err, "hotline events lists the cursors")
+		err = fault.WithHint(err, "hotline events lists the cursors")
 	}
 	return v, err
 }
@@ -409,7 +409,7 @@ func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost fu
 		pause := watchRetry
 		err := s.Client.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
 			if r.Event == nil {
-				return failure.BadAnswer("no event")
+				return fault.BadAnswer("no event")
 			}
 			pause = failoverDelay
 			event(r.Event)
@@ -484,7 +484,7 @@ const ReviewWorkers = 16
 func (s *Connection) DismissHits(ctx context.Context, keys []string) (dismissed []string, err error) {
 	return ChangeEach(ctx, ReviewWorkers, keys, func(key string) (bool, error) {
 		_, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
-		if failure.IsNotFound(err) {
+		if fault.IsNotFound(err) {
 			return false, nil
 		}
 		return err == nil, err

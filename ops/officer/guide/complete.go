@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -32,9 +32,9 @@ func (s *Asker) Complete(f *form.Form, given form.Answers) (form.Answers, error)
 		case isAnswered:
 			a[q.Name] = keepLifeAtRisk(&q, given)
 		case lacksState && f.Kind != hotline.KindFinal:
-			return nil, failure.SayWrong(schema.State, "no-state")
+			return nil, fault.SayWrong(schema.State, "no-state")
 		case lacksState:
-			return nil, failure.SayWrong(schema.State, "final-state")
+			return nil, fault.SayWrong(schema.State, "final-state")
 		case q.Name == schema.Status, q.Name == schema.TLP:
 			// Compose sets these. An answer would keep it from refusing a pasted exercise, and from
 			// raising the label.

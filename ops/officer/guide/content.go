@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/ends"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -29,7 +29,7 @@ func UnfitContent(err error, given form.Answers) (field string, isUnfit bool) {
 	if err == nil {
 		return "", false
 	}
-	f := failure.Explain(err)
+	f := fault.Explain(err)
 	if _, hasNote := given[schema.Note]; f.Field == schema.Note && !hasNote {
 		return schema.Text, true // the note is a copy of the text
 	}
@@ -76,7 +76,7 @@ func without(given form.Answers, names ...string) form.Answers {
 func (p *Planner) checkSizeOfRows() error {
 	isTooLarge := func(text string) bool { return len(text) > MaxRowsText }
 	if !p.Attended && slices.ContainsFunc(p.Given[schema.Observation], isTooLarge) {
-		return failure.SayWrong(schema.Observation, "too-long")
+		return fault.SayWrong(schema.Observation, "too-long")
 	}
 	return nil
 }

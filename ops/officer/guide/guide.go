@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/ends"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
@@ -469,7 +469,7 @@ func (s *Asker) CheckChoices(f *form.Form, answers form.Answers) error {
 		for _, answer := range answers[q.Name] {
 			plain := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(answer)), "TLP:")
 			if plain != "" && !slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, plain) }) {
-				return failure.InvalidChoice(q.Name, answer, words)
+				return fault.InvalidChoice(q.Name, answer, words)
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -49,7 +49,7 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draf
 	c := src.From.Case
 	for _, e := range c.Ours(form.WarningKinds...) {
 		if e.Statement == nil {
-			return failure.Say(hotline.CodeUnreadable, "hotline show "+e.ID.Short()+" says why", "unread-assessment", "id", e.ID.Short())
+			return fault.Say(hotline.CodeUnreadable, "hotline show "+e.ID.Short()+" says why", "unread-assessment", "id", e.ID.Short())
 		}
 		src.Done, src.alerted = append(src.Done, WarningStep{Statement: e.Statement}), append(src.alerted, e.To...)
 		if e.Kind == hotline.KindAlert && e.Body != nil {
@@ -119,14 +119,14 @@ func (src *Source) checkAnswersMatchDetection(a form.Answers) error {
 		return err
 	}
 	if status != opening.Status {
-		return failure.SayWrong(schema.Status, "signed-before", "id", src.In.ID.Short())
+		return fault.SayWrong(schema.Status, "signed-before", "id", src.In.ID.Short())
 	}
 	if a.Text(schema.Detected) == "" {
 		return nil
 	}
 	t, err := form.ParseTime(a, schema.Detected)
 	if err == nil && t != opening.Detected {
-		err = failure.SayWrong(schema.Detected, "signed-before", "id", src.In.ID.Short())
+		err = fault.SayWrong(schema.Detected, "signed-before", "id", src.In.ID.Short())
 	}
 	return err
 }
@@ -162,7 +162,7 @@ func (src *Source) CheckOptionsAreSigned() error {
 	for _, name := range slices.Sorted(maps.Keys(isSigned)) {
 		if !isSigned[name] && isOption(a, name) && a.Text(name) != "" {
 			id := alerts[len(alerts)-1].ID.Short()
-			return failure.WithHint(failure.SayWrong(name, "warned-before", "id", id),
+			return fault.WithHint(fault.SayWrong(name, "warned-before", "id", id),
 				"hotline withdraw "+id+" removes its draft; once it has left, hotline send supplement "+id+" adds to it")
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -50,7 +50,7 @@ func (s *Asker) readersOfChange(asked []hotline.Party, given form.Answers) ([]ho
 	if to := hotline.Party(given.Text(schema.To)); slices.Contains(asked, to) {
 		return []hotline.Party{to}, nil
 	}
-	return nil, failure.WithHint(failure.SayWrong(schema.To, "which-state"),
+	return nil, fault.WithHint(fault.SayWrong(schema.To, "which-state"),
 		"hotline send information --case "+s.From.Subject.ID.Short()+" --to "+string(asked[0])+" adds for one of them")
 }
 
@@ -148,7 +148,7 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 		to = readers[0]
 	}
 	if f.Kind == hotline.KindSupplement && given.Text(schema.Traffic) != "" && (!s.isVictimOf(to) || given.Text(schema.Wrong) != "") {
-		return nil, nil, failure.SayWrong(schema.Traffic, "only-victim-adds")
+		return nil, nil, fault.SayWrong(schema.Traffic, "only-victim-adds")
 	}
 	if to == "" {
 		return nil, nil, nil
@@ -170,7 +170,7 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 	for _, x := range f.Fields() {
 		takes := slices.ContainsFunc(instead.Fields(), func(y form.Field) bool { return y.Name == x.Name })
 		if a[x.Name] != nil && !takes && x.Name != schema.Wrong && x.Name != schema.Releaser {
-			return nil, nil, failure.SayWrong(x.Name, "only-after-warning")
+			return nil, nil, fault.SayWrong(x.Name, "only-after-warning")
 		}
 	}
 	if a[schema.Text] == nil && kind != hotline.KindInquiry && len(a[schema.Observation])+len(a[schema.Wrong]) > 0 {
@@ -204,7 +204,7 @@ func (s *Asker) sayAnew(readers []hotline.Party, wrong plan.Values) (*history.En
 	c := s.From.Case
 	for _, value := range wrong {
 		if plan.CorrectUnwarned(c, readers, plan.Values{value}).Retract == nil {
-			return nil, nil, failure.WithHint(failure.SayWrong(schema.Wrong, "not-listed", "text", view.OneLine(value)),
+			return nil, nil, fault.WithHint(fault.SayWrong(schema.Wrong, "not-listed", "text", view.OneLine(value)),
 				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract ID takes back a whole statement")
 		}
 	}

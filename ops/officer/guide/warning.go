@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -81,7 +81,7 @@ func Unanswered(missing []Question) error {
 	if len(names) == 0 {
 		return nil
 	}
-	return failure.SayWrong("", "warning-needs", "list", strings.Join(names, ", "))
+	return fault.SayWrong("", "warning-needs", "list", strings.Join(names, ", "))
 }
 
 func unanswered(missing []Question) (names []string) {
@@ -321,7 +321,7 @@ func (p *Planner) chooseAddressees() error {
 	if list := form.NonEmptyValues(p.Given, schema.To); len(list) > 0 {
 		chosen[schema.To] = list
 	} else if _, emptied := p.Given[schema.To]; emptied && p.Proposes && !below {
-		p.refuse(failure.SayWrong(schema.To, "no-addressee"))
+		p.refuse(fault.SayWrong(schema.To, "no-addressee"))
 	}
 	if m.To, err = form.ParseParties(chosen, schema.To); err != nil {
 		return err
@@ -434,7 +434,7 @@ func (p *Planner) planAssessment() (form.Answers, error) {
 	case p.Below && p.IsNotifiableByAnswers(p.Given):
 		// The answers make the case notifiable, so the group would refuse a BELOW-THRESHOLD
 		// assessment. Fail now, before the detection is signed.
-		return nil, failure.SayWrong(schema.Verdict, "must-notify")
+		return nil, fault.SayWrong(schema.Verdict, "must-notify")
 	case p.Below && src.newest != nil && src.newest.Verdict == verdict:
 		return nil, nil
 	case !p.Below && len(src.notified) > 0 && (len(notify) == 0 || p.Convention().Suite < hotline.Suite2):

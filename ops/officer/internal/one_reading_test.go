@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/settle"
 )
@@ -121,7 +121,7 @@ func followRefusals(r *rand.Rand, c reading.Context, text string) (err error) {
 		if _, err = form.ReadCertainObservations([]string{text}, c); err == nil {
 			return nil
 		}
-		ways := strings.Split(failure.Explain(err).Next, "; or ")
+		ways := strings.Split(fault.Explain(err).Next, "; or ")
 		way := ways[r.IntN(len(ways))]
 		if strings.Contains(way, "'drop ") {
 			way = ways[0] // Without any row, the text would be refused for that.

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
@@ -249,7 +249,7 @@ func PlainID(typedID string) string {
 func CheckID(text string) error {
 	id := StripPartyPrefix(text)
 	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !IsLowerHex(id) {
-		return failure.WithHint(failure.SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
+		return fault.WithHint(fault.SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
 			"hotline inbox lists the ids")
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
@@ -29,7 +29,7 @@ func WeekOf(day string, now hotline.Time) (hotline.Time, error) {
 	}
 	t, _, err := strict.Time(day)
 	if err != nil || t.Year() <= 1970 {
-		return 0, failure.SayWrong("week", "no-time", "answer", day)
+		return 0, fault.SayWrong("week", "no-time", "answer", day)
 	}
 	return hotline.WeekOf(hotline.TimeOf(t)), nil
 }
@@ -42,7 +42,7 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 	}
 	of := &hotline.Picture{Week: week}
 	if of.End() > s.Time() {
-		return nil, failure.SayWrong("week", "future", "time", view.Clock(of.End()))
+		return nil, fault.SayWrong("week", "future", "time", view.Clock(of.End()))
 	}
 	hits, lost, err := s.Hits(ctx)
 	if err != nil {
@@ -93,7 +93,7 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 		}
 		switch b := body.(type) {
 		case nil:
-			return false, failure.Say(hotline.CodeUnreadable,
+			return false, fault.Say(hotline.CodeUnreadable,
 				"hotline documents lists the roles: ask an officer who reads bodies",
 				"not-countable", "id", it.ID.Short(), "why", view.OneLine(v.Unreadable))
 		case *hotline.Assessment:
@@ -158,7 +158,7 @@ func (s *Reader) checkSuiteAllowsPicture() error {
 	if s.HasPicture() {
 		return nil
 	}
-	return failure.Say(hotline.CodeUnknownKind, "hotline convention new --output FILE drafts a version; choose suite 2",
+	return fault.Say(hotline.CodeUnknownKind, "hotline convention new --output FILE drafts a version; choose suite 2",
 		"no-picture", "version", s.Convention().Version)
 }
 

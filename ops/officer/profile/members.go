@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 )
 
@@ -84,7 +84,7 @@ func advisers(s *Profile) []hotline.Party {
 func (s *Profile) Restriction(p hotline.Party) error {
 	c := s.Convention()
 	if left := leftWith(s, p); left != nil {
-		return failure.Say(hotline.CodeConvention, "telephone if it is urgent: hotline card has the numbers",
+		return fault.Say(hotline.CodeConvention, "telephone if it is urgent: hotline card has the numbers",
 			"party-left", "party", p, "version", left.Version)
 	}
 	if c.Member(p) == nil {
@@ -98,17 +98,17 @@ func (s *Profile) Restriction(p hotline.Party) error {
 	}
 	switch t := c.Member(p).Type(); {
 	case t == hotline.ObserverMember:
-		return failure.Say(hotline.CodeObserver, hint("use another channel", "leave it out"),
+		return fault.Say(hotline.CodeObserver, hint("use another channel", "leave it out"),
 			"party-observes", "party", p, "version", c.Version)
 	case t == hotline.SecretariatBody:
-		return failure.Say(hotline.CodeStatus, hint("send only an EXERCISE or a TEST, with --status if the command has it", "leave it out"),
+		return fault.Say(hotline.CodeStatus, hint("send only an EXERCISE or a TEST, with --status if the command has it", "leave it out"),
 			"party-secretariat", "party", p)
 	case t == hotline.TechnicalBody && p == s.Party():
-		return failure.Say(hotline.CodeNoPart, "name that information with --case", "party-uninvited", "party", p)
+		return fault.Say(hotline.CodeNoPart, "name that information with --case", "party-uninvited", "party", p)
 	case t == hotline.TechnicalBody:
-		return failure.Say(hotline.CodeNoPart, "leave it out", "party-no-part", "party", p)
+		return fault.Say(hotline.CodeNoPart, "leave it out", "party-no-part", "party", p)
 	case t == hotline.AdviserBody:
-		return failure.Say(hotline.CodeNoPart,
+		return fault.Say(hotline.CodeNoPart,
 			hint("send evidence or a finding in such a case", "hotline admit STATEMENT passes it on afterwards"),
 			"party-adviser", "party", p)
 	}

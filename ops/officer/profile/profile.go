@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/officer/view"
@@ -296,7 +296,7 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 		return c.Version == st.Header.ConventionVersion
 	})
 	if i < 0 {
-		return nil, failure.Say(hotline.CodeNeed, "hotline documents lists the versions", "no-version",
+		return nil, fault.Say(hotline.CodeNeed, "hotline documents lists the versions", "no-version",
 			"version", st.Header.ConventionVersion)
 	}
 	said = slices.DeleteFunc(slices.Clone(said), func(x hotline.Said) bool {
@@ -306,7 +306,7 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 			return false
 		}
 		err := s.Verify(x.Statement)
-		s.warn(failure.Skipped(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
+		s.warn(fault.Skipped(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
 		return err != nil
 	})
 	count := hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said)

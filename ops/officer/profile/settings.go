@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators/spared"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/instrument"
@@ -98,7 +98,7 @@ func LoadSettings(home string) (*Settings, error) {
 	path := filepath.Join(home, SettingsFile)
 	text, err := ceremony.ReadFile(path, maxSettings)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, failure.Refuse(failure.CodeFile,
+		return nil, fault.Refuse(fault.CodeFile,
 			"on your first day, run hotline console FOLDER with the folder from hotline setup; "+
 				"--home names the directory of settings that exist",
 			"%s does not exist", path)
@@ -108,7 +108,7 @@ func LoadSettings(home string) (*Settings, error) {
 	}
 	s, err := parseSettings(text)
 	if err != nil {
-		return nil, failure.Refuse(failure.CodeFile, CorrectSettings, "%s: %v", path, err)
+		return nil, fault.Refuse(fault.CodeFile, CorrectSettings, "%s: %v", path, err)
 	}
 	s.Home = home
 	s.Proxy.ResolvePaths(home)

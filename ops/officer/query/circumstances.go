@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 )
@@ -34,7 +34,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 		if x.Re = known.Find(*h.Re); x.Re == nil || x.Re.Statement == nil {
 			x.Re, err = s.Entry(ctx, h.Re.String())
 		}
-		x.Unanswered = x.Unanswered || err != nil && !failure.IsSingleStatementError(err)
+		x.Unanswered = x.Unanswered || err != nil && !fault.IsSingleStatementError(err)
 	}
 	if n.Networks {
 		x.Owners, _ = s.ReadAddressOwners(ctx) // the review says that it could not tell

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/needs"
 )
 
@@ -19,13 +19,13 @@ func (s *Log) CountQuestion(ctx context.Context,
 		return nil, nil, nil, nil, err
 	}
 	if st.Header.Kind != hotline.KindQuestion {
-		return nil, nil, nil, nil, failure.Say(hotline.CodeReference, "hotline question list lists the questions",
+		return nil, nil, nil, nil, fault.Say(hotline.CodeReference, "hotline question list lists the questions",
 			"no-question", "id", st.ID.Short(), "kind", st.Header.Kind)
 	}
 	asks, ok := body.(*hotline.Question)
 	if !ok {
 		return nil, nil, nil, nil,
-			failure.Say(hotline.CodeUnreadable, "hotline show "+st.ID.Short()+" says why", "unread-question",
+			fault.Say(hotline.CodeUnreadable, "hotline show "+st.ID.Short()+" says why", "unread-question",
 				"id", st.ID.Short())
 	}
 	about := []hotline.ID{st.ID}

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
@@ -20,7 +20,7 @@ import (
 // affected.
 type BadDraft struct {
 	ID hotline.ID
-	*failure.Failure
+	*fault.Failure
 }
 
 func (d *BadDraft) Unwrap() error { return d.Failure }
@@ -40,7 +40,7 @@ func (s *Log) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDr
 	}
 	err = s.Conn.Client.Stream(ctx, &desk.Request{Drafts: &desk.DraftsRequest{}}, func(r *desk.Reply) error {
 		if r.Draft == nil || len(list)+len(bad) >= hotline.MaxDrafts {
-			return failure.BadAnswer("no draft")
+			return fault.BadAnswer("no draft")
 		}
 		if d, err := s.openDraft(r.Draft); err != nil {
 			bad = append(bad, &BadDraft{r.Draft.ID, badDraftFailure(r.Draft.ID, err)})
@@ -66,9 +66,9 @@ func (s *Log) openDraft(v *desk.DraftView) (*view.Draft, error) {
 }
 
 // badDraftFailure returns the failure of a draft that does not verify.
-func badDraftFailure(id hotline.ID, cause error) *failure.Failure {
+func badDraftFailure(id hotline.ID, cause error) *fault.Failure {
 	code := hotline.CodeOf(cause)
-	return failure.Explain(failure.Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it",
+	return fault.Explain(fault.Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it",
 		"bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
 }
 
@@ -82,14 +82,14 @@ func (s *Log) FindDraft(ctx context.Context, id string) (*view.Draft, error) {
 	}
 	d, err := findByPrefix(list, id, "hotline release lists the drafts that wait",
 		func(d *view.Draft) string { return d.Statement.ID.String() })
-	if failure.IsNotFound(err) {
+	if fault.IsNotFound(err) {
 		if i := slices.IndexFunc(bad, func(d *BadDraft) bool { return strings.HasPrefix(d.ID.String(), id) }); i >= 0 {
 			err = bad[i]
 		} else if _, st, unsent := s.Conn.Find(ctx, id); unsent == nil {
-			err = failure.Say(hotline.CodeDuplicate, "hotline retract "+st.ID.Short()+" takes it back",
+			err = fault.Say(hotline.CodeDuplicate, "hotline retract "+st.ID.Short()+" takes it back",
 				"sent-already", "id", st.ID.Short())
 			if st.Header.Kind == hotline.KindDetection || st.Header.From != s.Party() { // The officer means its case.
-				err = failure.WithHint(err, "no draft has this id: hotline release lists the drafts that wait")
+				err = fault.WithHint(err, "no draft has this id: hotline release lists the drafts that wait")
 			}
 		}
 	}
@@ -114,15 +114,15 @@ func (s *Log) Draft(ctx context.Context, id string) (*view.Draft, error) {
 // checkReleasable refuses a draft that this officer cannot release.
 func (s *Log) checkReleasable(d *view.Draft) error {
 	if next := d.Next(); next != s.Self.Key.ID() {
-		return failure.Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
+		return fault.Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
 			"officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
 	}
 	if d.Expired(s.Time()) {
-		return failure.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
+		return fault.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
 			"old-draft", "id", d.Statement.ID.Short())
 	}
 	if d.Body == nil {
-		return failure.Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release",
+		return fault.Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release",
 			"unread-draft", "id", d.Statement.ID.Short())
 	}
 	return nil
@@ -186,7 +186,7 @@ func wholeDraftsInCase(all []view.Draft, prefix string) (list []*view.Draft) {
 func (s *Log) checkCaseMeansDraft(ctx context.Context, drafts []*view.Draft) error {
 	if len(drafts) > 1 {
 		ids := seq.Map(drafts, func(d *view.Draft) string { return d.Statement.ID.Short() })
-		return failure.Say(hotline.CodeReference, "hotline release ID releases one of them",
+		return fault.Say(hotline.CodeReference, "hotline release ID releases one of them",
 			"several-drafts", "list", strings.Join(ids, ", "))
 	}
 
@@ -202,7 +202,7 @@ func (s *Log) checkCaseMeansDraft(ctx context.Context, drafts []*view.Draft) err
 	} else if err != nil || len(first.Header.Authors) < 2 {
 		return err
 	}
-	return failure.Say(hotline.CodeDuplicate, "hotline release "+d.ID.Short()+" releases the draft that waits in its case",
+	return fault.Say(hotline.CodeDuplicate, "hotline release "+d.ID.Short()+" releases the draft that waits in its case",
 		"sent-already", "id", first.ID.Short())
 }
 
@@ -218,7 +218,7 @@ func (s *Log) CheckTurnAgain(ctx context.Context, d *view.Draft) error {
 	defer cancel()
 	defer context.AfterFunc(ctx, cancel)()
 	c, err := s.History(outside, *d.Statement.Header.Case)
-	if failure.IsSingleStatementError(err) {
+	if fault.IsSingleStatementError(err) {
 		return nil // the check has told the officer that it is incomplete
 	} else if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -18,8 +18,8 @@ import (
 )
 
 func (s *Gatherer) addHitToAdopt(ctx context.Context, from *history.Material, name string) (err error) {
-	if from.Hit, err = s.Hit(ctx, name); failure.IsNotFound(err) {
-		if other := s.adoptInquiry(ctx, from, name); !failure.IsNotFound(other) {
+	if from.Hit, err = s.Hit(ctx, name); fault.IsNotFound(err) {
+		if other := s.adoptInquiry(ctx, from, name); !fault.IsNotFound(other) {
 			return other
 		}
 		if first := s.checkHitNotAdopted(ctx, name); first != nil {
@@ -42,7 +42,7 @@ func (s *Gatherer) adoptInquiry(ctx context.Context, from *history.Material, inq
 	}
 	q, ok := body.(*hotline.Inquiry)
 	if !ok || st.Header.From == s.Party() {
-		return failure.NotAdoptable(st)
+		return fault.NotAdoptable(st)
 	}
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
@@ -58,7 +58,7 @@ func (s *Gatherer) adoptInquiry(ctx context.Context, from *history.Material, inq
 func (s *Gatherer) checkHitNotAdopted(ctx context.Context, key string) error {
 	for _, e := range s.recentDetections(ctx) {
 		if d, ok := e.Body.(*hotline.Detection); ok && e.Status == hotline.Actual && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
-			return failure.Say(failure.CodeRepeated, "hotline show "+e.ID.Short()+" shows the first one", "reported-already",
+			return fault.Say(fault.CodeRepeated, "hotline show "+e.ID.Short()+" shows the first one", "reported-already",
 				"kind", e.Kind, "id", e.ID.Short(), "time", view.Clock(e.Time))
 		}
 	}
@@ -106,12 +106,12 @@ func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID strin
 	answers form.Answers) (detection hotline.ID, isCaseStatement bool, err error) {
 	since, key, status := s.Time()-needs.RepeatSpan, hitOrStatementID, hotline.Actual
 	_, noHit := s.Hit(ctx, needs.StripPartyPrefix(hitOrStatementID))
-	if !failure.IsNotFound(noHit) {
+	if !fault.IsNotFound(noHit) {
 		return detection, false, noHit // a hit leaves triage when it is adopted
 	}
 	v, st, err := s.Conn.Find(ctx, needs.StripPartyPrefix(hitOrStatementID))
 	switch {
-	case failure.IsNotFound(err):
+	case fault.IsNotFound(err):
 	case err != nil:
 		return detection, false, err
 	case s.Adoptable(st):
@@ -123,7 +123,7 @@ func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID strin
 	case st.InCase() != nil && st.InCase().Party == s.Party():
 		return st.InCase().ID, true, nil
 	default:
-		return detection, false, failure.NotAdoptable(st)
+		return detection, false, fault.NotAdoptable(st)
 	}
 	if err := form.ParseCodeInto(answers, schema.Status, form.StatusWords, &status); err != nil {
 		return detection, false, err

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/profile"
@@ -56,7 +56,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.R
 		received, err := s.ReadInquiry(ctx, *origin)
 		if err == nil {
 			v.Linked = []*casefile.File{received.Case.File}
-		} else if !failure.IsSingleStatementError(err) {
+		} else if !fault.IsSingleStatementError(err) {
 			return nil, nil, err
 		}
 	}
@@ -140,7 +140,7 @@ func (s *Log) LinkedCases(ctx context.Context, c *history.Case) (list []view.Lin
 	if origin := c.Origin(); origin != nil {
 		if v, _, err := s.Conn.Find(ctx, origin.String()); err == nil && v.Item.Case != nil {
 			add("passes-on", &v.Item, v.Item.From)
-		} else if err != nil && !failure.IsSingleStatementError(err) {
+		} else if err != nil && !fault.IsSingleStatementError(err) {
 			return nil, err
 		}
 	}
@@ -210,7 +210,7 @@ func (s *Log) AddOrigins(ctx context.Context, c *history.Case) error {
 	q, err := s.ReadInquiry(ctx, *origin)
 	if err == nil {
 		c.Origins = []*history.Case{q.Case}
-	} else if failure.IsSingleStatementError(err) {
+	} else if fault.IsSingleStatementError(err) {
 		return nil
 	}
 	return err
@@ -279,7 +279,7 @@ func (s *Log) findAdoption(ctx context.Context, key string, since hotline.Time,
 			if d, ok := body.(*hotline.Detection); ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
 				found = it
 			}
-			if err != nil && !failure.IsSingleStatementError(err) {
+			if err != nil && !fault.IsSingleStatementError(err) {
 				return false, err
 			}
 			return found == nil && it.Time >= since, nil

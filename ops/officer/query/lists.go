@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 )
 
@@ -49,7 +49,7 @@ func (s *Log) fetchFile(ctx context.Context, f *hotline.File) ([]byte, error) {
 		return nil, err
 	}
 	if uint64(len(text)) != f.Size || sha256.Sum256(text) != f.Hash {
-		return nil, failure.Say(hotline.CodeMalformed, "", "file-differs")
+		return nil, fault.Say(hotline.CodeMalformed, "", "file-differs")
 	}
 	return text, nil
 }

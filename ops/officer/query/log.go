@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
@@ -105,7 +105,7 @@ func (s *Log) FindCase(ctx context.Context, name string) (*hotline.Statement, *h
 	}
 	in := st.InCase()
 	if in == nil {
-		return nil, nil, failure.Say(hotline.CodeCase, "hotline inbox --kind detection,alert lists statements of cases",
+		return nil, nil, fault.Say(hotline.CodeCase, "hotline inbox --kind detection,alert lists statements of cases",
 			"no-case", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
 	return st, in, nil
@@ -142,7 +142,7 @@ func (s *Log) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err er
 	seen := 0
 	err = s.Conn.Client.Stream(ctx, &desk.Request{Triage: &desk.TriageRequest{}}, func(r *desk.Reply) error {
 		if r.Triage == nil || seen+len(r.Triage.Hits) > hotline.MaxTriage {
-			return failure.BadAnswer("no triage queue")
+			return fault.BadAnswer("no triage queue")
 		}
 		seen += len(r.Triage.Hits)
 		for i := range r.Triage.Hits {
@@ -162,7 +162,7 @@ func (s *Log) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err er
 // Hit finds a sensor hit in the triage queue by a prefix of its key.
 func (s *Log) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
 	if len(prefix) < hotline.MinIDDigits || !needs.IsLowerHex(prefix) {
-		return nil, failure.WithHint(failure.SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
+		return nil, fault.WithHint(fault.SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
 			"hotline triage lists the keys")
 	}
 	list, _, err := s.Hits(ctx)
@@ -182,12 +182,12 @@ func findByPrefix[E any](list []E, prefix, errorHint string, key func(*E) string
 			continue
 		}
 		if found != nil {
-			return nil, failure.Say(hotline.CodeReference, errorHint, "several-keys", "id", prefix)
+			return nil, fault.Say(hotline.CodeReference, errorHint, "several-keys", "id", prefix)
 		}
 		found = &list[i]
 	}
 	if found == nil {
-		return nil, failure.Say(hotline.CodeNotFound, errorHint, "no-such-key", "id", prefix)
+		return nil, fault.Say(hotline.CodeNotFound, errorHint, "no-such-key", "id", prefix)
 	}
 	return found, nil
 }
@@ -207,7 +207,7 @@ func (s *Log) CaseOf(ctx context.Context, id *hotline.CaseID, hit *hotline.Hit) 
 		return history.OfHit(s.Party(), hit), nil
 	}
 	c, err := s.History(ctx, *id)
-	if failure.IsSingleStatementError(err) {
+	if fault.IsSingleStatementError(err) {
 		// A warning without the earlier rows is better than none. The check says what it lacked.
 		return history.Unread(*id, s.Party()), nil
 	}
@@ -270,7 +270,7 @@ const maxAcknowledgementsSearched = hotline.MaxDeskInbox
 // the colleague who was faster. If refusal has another cause, or no such colleague is found, it
 // returns refusal. in is the statement's case, or nil.
 func (s *Log) NameWhoHasIt(ctx context.Context, id hotline.ID, in *hotline.CaseID, refusal error) error {
-	if refusal == nil || failure.Explain(refusal).Code != string(hotline.CodeNotOwed) {
+	if refusal == nil || fault.Explain(refusal).Code != string(hotline.CodeNotOwed) {
 		return refusal
 	}
 	var found desk.InboxItem
@@ -293,9 +293,9 @@ func (s *Log) NameWhoHasIt(ctx context.Context, id hotline.ID, in *hotline.CaseI
 	}
 	next := "nothing more is to be done"
 	if s.Offline() {
-		next = failure.Explain(refusal).Next
+		next = fault.Explain(refusal).Next
 	}
-	return failure.WithCause(failure.Say(hotline.CodeNotOwed, next, "acknowledged-by", "officer", s.OfficerName(s.Party(), ack.Header.Authors[0]),
+	return fault.WithCause(fault.Say(hotline.CodeNotOwed, next, "acknowledged-by", "officer", s.OfficerName(s.Party(), ack.Header.Authors[0]),
 		"time", found.Time.Std().Format("2006-01-02 15:04:05 UTC")), refusal)
 }
 
@@ -330,7 +330,7 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 		// A retraction can overtake its statement, but is signed after it.
 		if _, st, err := s.Conn.Find(ctx, it.ID.String()); err == nil {
 			since = min(since, st.Header.Issued)
-		} else if !failure.IsSingleStatementError(err) {
+		} else if !fault.IsSingleStatementError(err) {
 			return err
 		}
 	}
@@ -339,7 +339,7 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	seen := 0
 	err := s.Conn.ScanLog(ctx, request, func(by *desk.InboxItem) (bool, error) {
 		if seen++; seen == group.SearchDepth {
-			return false, failure.Say(hotline.CodeTooLarge, "hotline send text asks the author whether it still holds",
+			return false, fault.Say(hotline.CodeTooLarge, "hotline send text asks the author whether it still holds",
 				"retraction-unsearched", "most", group.SearchDepth)
 		}
 		found := history.FilesOf(*by)
@@ -351,7 +351,7 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 			_, st, err := s.Conn.Find(ctx, by.ID.String())
 			if err == nil {
 				it.Retracted.Issued, it.Retracted.Reason = st.Header.Issued, st.Header.Reason
-			} else if !failure.IsSingleStatementError(err) { // a reader may not open a stricter retraction
+			} else if !fault.IsSingleStatementError(err) { // a reader may not open a stricter retraction
 				return false, err
 			}
 		}
@@ -399,10 +399,10 @@ func CheckCurrent(ctx context.Context) error {
 	case s == nil:
 		return nil
 	case s.AsOf == 0:
-		return failure.Say(hotline.CodeNotLeader, staleHint, "stale-empty", "node", view.OneLine(s.Node))
+		return fault.Say(hotline.CodeNotLeader, staleHint, "stale-empty", "node", view.OneLine(s.Node))
 	}
 	minutes := s.Age/uint64(time.Minute.Milliseconds()) + 1
-	return failure.Say(hotline.CodeNotLeader, staleHint, "stale", "node", view.OneLine(s.Node), "time", view.Clock(s.AsOf),
+	return fault.Say(hotline.CodeNotLeader, staleHint, "stale", "node", view.OneLine(s.Node), "time", view.Clock(s.AsOf),
 		"minutes", minutes)
 }
 
@@ -410,7 +410,7 @@ func CheckCurrent(ctx context.Context) error {
 // rests on a stale answer. It then returns the failure of CheckCurrent.
 func DoubtIfStale(ctx context.Context, err error) error {
 	if stale := CheckCurrent(ctx); err != nil && stale != nil {
-		switch hotline.Code(failure.Explain(err).Code) {
+		switch hotline.Code(fault.Explain(err).Code) {
 		case hotline.CodeNotOwed, hotline.CodeNotFound:
 			return stale
 		}

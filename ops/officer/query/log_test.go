@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/profile"
@@ -81,7 +81,7 @@ func codeOf(err error) hotline.Code {
 	if err == nil {
 		return ""
 	}
-	return hotline.Code(failure.Explain(err).Code)
+	return hotline.Code(fault.Explain(err).Code)
 }
 
 // Promise: the victim finds a case by its id, although only the other party holds the detection.

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/homekey"
 	"example.org/hotline/ops/officer/kept"
@@ -172,7 +172,7 @@ func (s *Log) WaitingStatements(ctx context.Context) (list []*hotline.Statement,
 	seen := 0
 	err = s.Conn.Client.Stream(ctx, &desk.Request{Drafts: &desk.DraftsRequest{}}, func(r *desk.Reply) error {
 		if seen++; r.Draft == nil || seen > hotline.MaxDrafts {
-			return failure.BadAnswer("no draft")
+			return fault.BadAnswer("no draft")
 		}
 		st, err := hotline.Parse(r.Draft.Raw)
 		if err == nil && !(&view.Draft{Statement: st, Since: r.Draft.Since}).Expired(s.Time()) {
@@ -252,7 +252,7 @@ func (s *Log) Logged(ctx context.Context, id hotline.ID) (*desk.InboxItem, error
 	switch {
 	case desk.StaleAnswer(ctx) != nil:
 		return nil, errNotCurrent
-	case failure.IsNotFound(err):
+	case fault.IsNotFound(err):
 		return nil, nil
 	case err != nil:
 		return nil, err

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -85,7 +85,7 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 	id, err := s.addSubject(ctx, &from, f, r)
 	if err == nil && f.About == "" && from.Hit == nil && from.Report == nil && r.Subject != "" {
 		v, st, body, failed := s.ReadNamed(ctx, r.Subject)
-		if f.Kind == hotline.KindInquiry && failure.IsNotFound(failed) {
+		if f.Kind == hotline.KindInquiry && fault.IsNotFound(failed) {
 			_, failed = s.Hit(ctx, r.Subject) // most requests are about a hit
 		}
 		if st == nil {
@@ -124,7 +124,7 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 			err = s.addHitToAdopt(ctx, from, name)
 		}
 	case f.Kind == hotline.KindInquiry && name != "":
-		if from.Hit, err = s.Hit(ctx, name); failure.IsNotFound(err) {
+		if from.Hit, err = s.Hit(ctx, name); fault.IsNotFound(err) {
 			err = s.addReport(ctx, from, r) // not a hit, so name refers to a statement
 		}
 	case f.Kind == hotline.KindAssessment || f.To == form.Assessed:
@@ -151,7 +151,7 @@ func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form
 		return nil
 	}
 	e, err := s.Entry(ctx, needs.StripPartyPrefix(r.Subject))
-	if failure.IsSingleStatementError(err) || failure.IsNotFound(err) {
+	if fault.IsSingleStatementError(err) || fault.IsNotFound(err) {
 		return nil
 	}
 	if err != nil || e.Body == nil {
@@ -285,7 +285,7 @@ func asksFurtherAgain(in *form.Input, c *history.Case) bool {
 // a further state, and may be passed on.
 func (s *Gatherer) addRepeatedRequest(ctx context.Context, from *history.Material, further hotline.Party) error {
 	first, err := s.ReadInquiry(ctx, *from.Case.Origin())
-	if failure.IsSingleStatementError(err) || failure.IsNotFound(err) {
+	if fault.IsSingleStatementError(err) || fault.IsNotFound(err) {
 		return nil
 	} else if err != nil {
 		return err
@@ -310,7 +310,7 @@ func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply *
 	if err == nil {
 		v.Linked, err = furtherFiles(ctx, s.Log, received.Case)
 	}
-	if failure.IsSingleStatementError(err) {
+	if fault.IsSingleStatementError(err) {
 		return nil, false, nil
 	} else if err != nil {
 		return nil, false, err
@@ -330,7 +330,7 @@ func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply *
 // as partial, which the check then says.
 func (s *Gatherer) LinkedHistories(ctx context.Context, c *history.Case) (list []*history.Case, err error) {
 	linked, err := s.LinkedCases(ctx, c)
-	if failure.IsSingleStatementError(err) {
+	if fault.IsSingleStatementError(err) {
 		return []*history.Case{history.Unread(hotline.CaseID{}, s.Party())}, nil
 	}
 	list = make([]*history.Case, len(linked))
@@ -352,11 +352,11 @@ func alertToFollow(c *history.Case) (*history.Entry, error) {
 	}
 	switch len(alerts) {
 	case 0:
-		return nil, failure.Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts", "no-alert", "case", &c.ID)
+		return nil, fault.Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts", "no-alert", "case", &c.ID)
 	case 1:
 		return alerts[0], nil
 	}
-	return nil, failure.Say(hotline.CodeReference, "give the id of one in place of the case: hotline show ID prints it",
+	return nil, fault.Say(hotline.CodeReference, "give the id of one in place of the case: hotline show ID prints it",
 		"several-alerts", "list", strings.Join(choices, ", "))
 }
 
@@ -369,11 +369,11 @@ func (s *Gatherer) readInquiryToForward(ctx context.Context, id string) (*histor
 	}
 	q, ok := body.(*hotline.Inquiry)
 	if !ok || st.Header.From == s.Party() {
-		return nil, failure.WithHint(failure.SayWrong(schema.Onward, "not-onward", "id", st.ID.Short()),
+		return nil, fault.WithHint(fault.SayWrong(schema.Onward, "not-onward", "id", st.ID.Short()),
 			"hotline inbox --kind inquiry lists the inquiries")
 	}
 	if !st.Header.TLP.MayPassOn() && !q.PassOn { // a signed inquiry always has a label
-		return nil, failure.Say(hotline.CodeReference, "hotline send text asks "+string(st.Header.From)+" for permission",
+		return nil, fault.Say(hotline.CodeReference, "hotline send text asks "+string(st.Header.From)+" for permission",
 			"onward-label", "label", st.Header.TLP.String())
 	}
 	return newEntry(v, st, body), nil
@@ -397,7 +397,7 @@ func (s *Gatherer) fetchRecord(ctx context.Context, q *hotline.Question) (*hotli
 		from = q.Record.From
 	}
 	if from >= until {
-		return nil, failure.SayWrong(schema.Record, "future", "time", view.Clock(from))
+		return nil, fault.SayWrong(schema.Record, "future", "time", view.Clock(from))
 	}
 	return s.Record(ctx, q.Concerned[0], from, until)
 }

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/profile"
@@ -76,9 +76,9 @@ func forEachSelected(ctx context.Context, s *Log, only selection,
 			if unreadable {
 				err = errors.New(view.OneLine(v.Unreadable))
 			}
-			if unreadable || failure.IsSingleStatementError(err) {
+			if unreadable || fault.IsSingleStatementError(err) {
 				skip(it, err)
-				s.Warn(failure.Skipped(it.Kind, it.ID, it.From, err))
+				s.Warn(fault.Skipped(it.Kind, it.ID, it.From, err))
 				return true, nil
 			}
 			if err != nil {
@@ -114,7 +114,7 @@ func (s *Log) ContactsUpTo(ctx context.Context, ceiling hotline.TLP) (map[hotlin
 		}
 		if hotline.StrictestTLP(ceiling, st.Label()) != ceiling {
 			delete(found, p)
-			s.Warn(failure.Skipped(hotline.KindContacts, st.ID, p, fmt.Errorf("it is %s, and a card only %s", st.Label(), ceiling)))
+			s.Warn(fault.Skipped(hotline.KindContacts, st.ID, p, fmt.Errorf("it is %s, and a card only %s", st.Label(), ceiling)))
 		}
 	}
 	return found, nil

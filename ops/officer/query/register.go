@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -167,8 +167,8 @@ func (s *Log) openRegistered(ctx context.Context, entries []*history.Entry) erro
 			switch {
 			case err == nil:
 				*e = *opened
-			case failure.IsSingleStatementError(err):
-				s.Warn(failure.Skipped(e.Kind, e.ID, e.From, err))
+			case fault.IsSingleStatementError(err):
+				s.Warn(fault.Skipped(e.Kind, e.ID, e.From, err))
 			default:
 				return err
 			}

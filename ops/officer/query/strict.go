@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/glean"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -35,7 +35,7 @@ func (s *Log) readStrict(ctx context.Context) StrictStatements {
 	defer reads.End()
 	r := needs.Strict(s.Time())
 	entries, isCut, err := s.openNewestOfEachParty(ctx, r)
-	if err != nil && failure.Explain(err).Code == string(hotline.CodeVersion) {
+	if err != nil && fault.Explain(err).Code == string(hotline.CodeVersion) {
 		r.Gather.Inbox.Strict = false // a node of 0.13 cannot choose by the label
 		entries, isCut, err = s.openNewestOfEachParty(ctx, r)
 	}
@@ -76,7 +76,7 @@ func (s *Log) readStrictFiles(ctx context.Context, list []history.Quoted) (hasAl
 }
 
 func isStillOnItsWay(err error) bool {
-	reason, _ := failure.ReasonAndID(err)
+	reason, _ := fault.ReasonAndID(err)
 	return reason == "file-waits"
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -71,7 +71,7 @@ func (s *Gatherer) surveyVictims(ctx context.Context, known *history.Known, h *h
 	}
 	if known.Owners == nil && mentions {
 		var err error
-		if known.Owners, err = s.ReadAddressOwners(ctx); failure.IsSingleStatementError(err) {
+		if known.Owners, err = s.ReadAddressOwners(ctx); fault.IsSingleStatementError(err) {
 			known.Owners, known.Partial = new(history.Owners), true
 		} else if err != nil {
 			return err
@@ -190,7 +190,7 @@ func (s *Gatherer) linkTrail(ctx context.Context, known *history.Known, h *hotli
 	for _, id := range ids {
 		if q, err := s.ReadInquiry(ctx, id); err == nil {
 			known.LinkTrail(q.Case)
-		} else if known.Partial = true; !failure.IsSingleStatementError(err) {
+		} else if known.Partial = true; !fault.IsSingleStatementError(err) {
 			return err
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
@@ -518,7 +518,7 @@ func (x *adviser) addRemarks() {
 		}
 	}
 	x.addEach(seq.Map(compose.NotPassed(x.Message), func(err error) cautionAbout {
-		reason, id := failure.ReasonAndID(err)
+		reason, id := fault.ReasonAndID(err)
 		return cautionAbout{x.ofFailure(NotPassed, err), reason, id}
 	}))
 }
@@ -538,7 +538,7 @@ func (x *Part) EarlierReport(s *profile.Profile) error {
 			(len(h.To) == 0 || seq.Overlap(other.To, h.To)) && x.isSameEvent(s, other, body) && !x.includes(other)
 	}
 	found := func(hint string, id hotline.ID, t hotline.Time) error {
-		return failure.Say(failure.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", view.Clock(t))
+		return fault.Say(fault.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", view.Clock(t))
 	}
 	for _, d := range x.Around.Drafts {
 		if same(&d.Statement.Header, d.Body) {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
@@ -277,7 +277,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 			e := known.Case.Find(*part.Statement.Header.Re)
 			if !slices.Contains(along, e) {
 				id := d.Statement.ID.Short()
-				return nil, failure.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it; then draft it anew",
+				return nil, fault.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it; then draft it anew",
 					"correction-differs", "id", id)
 			}
 			c.takesAlong = append(c.takesAlong, e)
@@ -317,7 +317,7 @@ func checkStatus(c *history.Case, m *compose.Message) error {
 	if status == 0 || status == m.Status {
 		return nil
 	}
-	return failure.Say(hotline.CodeStatus, failure.GroupHints[hotline.CodeStatus], "other-status",
+	return fault.Say(hotline.CodeStatus, fault.GroupHints[hotline.CodeStatus], "other-status",
 		"own", codebook.Key("status."+strings.ToLower(m.Status.String())),
 		"status", codebook.Key("status."+strings.ToLower(status.String())))
 }
@@ -329,14 +329,14 @@ func checkSubjectStands(c *history.Case, m *compose.Message) error {
 		return nil
 	}
 	if m.Kind == hotline.KindRetract && c.File.Retraction(c.Self, *m.Re) != nil {
-		return failure.Say(hotline.CodeDuplicate, "nothing more is to be done: hotline inbox lists the retraction", "retracted-already", "id", m.Re.Short())
+		return fault.Say(hotline.CodeDuplicate, "nothing more is to be done: hotline inbox lists the retraction", "retracted-already", "id", m.Re.Short())
 	}
 	unwarned := m.To
 	for _, alert := range c.Alerts() {
 		unwarned = seq.Without(unwarned, alert.To...)
 	}
 	if form.IsFollowUp(m.Kind) && len(unwarned) > 0 {
-		return failure.Say(hotline.CodeNotOwed, "hotline warn "+c.ID.ID.Short()+" warns again; hotline send text says it in your words",
+		return fault.Say(hotline.CodeNotOwed, "hotline warn "+c.ID.ID.Short()+" warns again; hotline send text says it in your words",
 			"no-standing-alert", "parties", view.JoinParties(unwarned))
 	}
 	return nil
@@ -353,11 +353,11 @@ func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
 	}
 	switch request, id := asked[0], m.Re.Short(); {
 	case request.Withdrawn():
-		return failure.Say(hotline.CodeNotOwed, "hotline send text says it in your words", "request-retracted",
+		return fault.Say(hotline.CodeNotOwed, "hotline send text says it in your words", "request-retracted",
 			"party", request.From, "id", id)
 	case request.Concluded():
 		answer := request.Answer.ID.Short()
-		return failure.Say(hotline.CodeNotOwed, "hotline send text --to "+string(request.From)+" --re "+id+" adds to it; "+
+		return fault.Say(hotline.CodeNotOwed, "hotline send text --to "+string(request.From)+" --re "+id+" adds to it; "+
 			"hotline retract "+answer+" takes it back", "answered", "id", id, "answer", answer)
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -117,7 +117,7 @@ func stopFor(open []Caution) error {
 	codes = seq.Unique(codes)
 	hints = append(seq.Unique(seq.Without(hints, "")), "if it is right all the same, add --despite "+strings.Join(codes, ","))
 
-	return failure.Stop(codes, strings.Join(texts, ". "), strings.Join(hints, "; "))
+	return fault.Stop(codes, strings.Join(texts, ". "), strings.Join(hints, "; "))
 }
 
 // admitAddresses refuses a statement with a victim's address that is not among those allowed.
@@ -126,11 +126,11 @@ func (c *Check) admitAddresses(allowed []netip.Addr) error {
 	if refused == nil {
 		return nil
 	}
-	err := failure.SayWrong("", "victim-address", "list", strings.Join(refused, ", "))
+	err := fault.SayWrong("", "victim-address", "list", strings.Join(refused, ", "))
 	if c.found.CaseUnread {
-		err = failure.SayWrong("", "unchecked-address", "list", strings.Join(refused, ", "))
+		err = fault.SayWrong("", "unchecked-address", "list", strings.Join(refused, ", "))
 	}
-	return failure.WithHint(err, "leave it out, or send it on purpose with --allow-address "+strict.Shell(strings.Join(refused, ",")))
+	return fault.WithHint(err, "leave it out, or send it on purpose with --allow-address "+strict.Shell(strings.Join(refused, ",")))
 }
 
 // passesOnOnly reports whether each value that c passes on against its label is an allowed address.

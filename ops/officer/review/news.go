@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -46,7 +46,7 @@ func FreshNews(r *Review, check func(*view.Draft) (*Check, error)) error {
 		}
 		for _, n := range now.news {
 			if !slices.ContainsFunc(shown.news, n.isPartOf) {
-				return failure.Say(hotline.CodeStale, "hotline release "+n.draft.Short()+" shows the news",
+				return fault.Say(hotline.CodeStale, "hotline release "+n.draft.Short()+" shows the news",
 					"victim-news", "party", n.victim)
 			}
 		}

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/seq"
@@ -271,7 +271,7 @@ func (c *cautions) say(code Code, text codebook.Key, args ...string) {
 func (c *cautions) addFailure(code Code, err error) { c.list = append(c.list, c.ofFailure(code, err)) }
 
 func (c *cautions) ofFailure(code Code, err error) Caution {
-	f := failure.Explain(err)
+	f := fault.Explain(err)
 	text, _, _ := f.In(c.Book)
 	return Caution{Code: code, Text: text, Next: f.Next}
 }

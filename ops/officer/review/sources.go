@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -26,7 +26,7 @@ type ListFile struct {
 func (x *adviser) addList() {
 	to := x.Header.To
 	if x.ListFile.Err != nil {
-		why, _, _ := failure.Explain(x.ListFile.Err).In(x.Book)
+		why, _, _ := fault.Explain(x.ListFile.Err).In(x.Book)
 		x.say(Unchecked, "write.check-list-unread", "parties", view.JoinParties(to), "cause", view.OneLine(why))
 		return
 	}

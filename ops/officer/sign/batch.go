@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -100,7 +100,7 @@ func (s *Sealer) resumeBatch(ctx context.Context, m *compose.Message) (*sendBatc
 			continue
 		}
 		if !slices.ContainsFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == part.ID }) {
-			if _, _, err := s.Conn.Find(ctx, part.ID.String()); failure.IsNotFound(err) {
+			if _, _, err := s.Conn.Find(ctx, part.ID.String()); fault.IsNotFound(err) {
 				continue // the statement was withdrawn, refused, or never sent
 			} else if err != nil {
 				return nil, err
@@ -230,7 +230,7 @@ func (s *Sealer) ReadSavedDetectionID(ctx context.Context, answers form.Answers)
 		return none, err
 	}
 	id := before.Statements[0].ID
-	if _, _, err = s.Conn.Find(ctx, id.String()); failure.IsNotFound(err) {
+	if _, _, err = s.Conn.Find(ctx, id.String()); fault.IsNotFound(err) {
 		return none, nil
 	}
 	return id, err

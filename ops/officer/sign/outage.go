@@ -1,6 +1,6 @@
 package sign
 
-import "example.org/hotline/ops/officer/failure"
+import "example.org/hotline/ops/officer/fault"
 
 // maxUnanswered is how many submissions in a row may go unanswered before an act gives up.
 const maxUnanswered = 2
@@ -18,7 +18,7 @@ func (o *Outage) Try(submit func() error) error {
 		return o.cause
 	}
 	err := submit()
-	if err == nil || failure.Explain(err).Effect < failure.Unreachable {
+	if err == nil || fault.Explain(err).Effect < fault.Unreachable {
 		o.unanswered = 0
 	} else {
 		o.unanswered++

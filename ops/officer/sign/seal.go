@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
@@ -109,12 +109,12 @@ func (s *Sealer) prepareParts(ctx context.Context, m *compose.Message) (*Unsigne
 		}
 	}
 	if len(list) == 0 {
-		return nil, failure.Say(hotline.CodeDuplicate, failure.GroupHints[hotline.CodeDuplicate], "all-told")
+		return nil, fault.Say(hotline.CodeDuplicate, fault.GroupHints[hotline.CodeDuplicate], "all-told")
 	}
 	first := list[0]
 	first.Further, first.act, first.Told, first.message = list[1:], a, a.partiesAlreadySent(), whole
 	if len(first.Told) > 0 {
-		s.Warn(failure.Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties",
+		s.Warn(fault.Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties",
 			view.JoinParties(first.Told)))
 	}
 	return first, nil
@@ -122,10 +122,10 @@ func (s *Sealer) prepareParts(ctx context.Context, m *compose.Message) (*Unsigne
 
 func (s *Sealer) buildUnsigned(ctx context.Context, m *compose.Message, issued hotline.Time) (*Unsigned, error) {
 	if err := m.Body.Validate(); err != nil {
-		return nil, failure.InvalidBody(err)
+		return nil, fault.InvalidBody(err)
 	}
 	if slices.Contains(m.To, s.Party()) || slices.Contains(m.Notify, s.Party()) {
-		return nil, failure.Say(hotline.CodeWrongAddressee, "hotline documents lists the other parties",
+		return nil, fault.Say(hotline.CodeWrongAddressee, "hotline documents lists the other parties",
 			"own-party", "party", s.Party())
 	}
 	if err := s.rejectIfWeHaveLeft(m); err != nil {
@@ -144,7 +144,7 @@ func (s *Sealer) buildUnsigned(ctx context.Context, m *compose.Message, issued h
 		return nil, err
 	}
 	if err := convention.CheckBody(&h, m.Body); err != nil {
-		return nil, failure.InvalidBody(err)
+		return nil, fault.InvalidBody(err)
 	}
 	payload, err := hotline.Marshal(m.Body)
 	if err != nil {
@@ -194,7 +194,7 @@ func (s *Sealer) rejectIfAlreadyDrafted(ctx context.Context, u *Unsigned) error 
 	drafts, _ := s.Drafts(ctx) // an error here must not block a warning
 	for i := range drafts {
 		if d := &drafts[i]; draft.HasSameContent(d, &u.Header, u.Body) {
-			return failure.Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes it back",
+			return fault.Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes it back",
 				"drafted-already", "id", d.Statement.ID.Short())
 		}
 	}
@@ -216,13 +216,13 @@ func (s *Sealer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 		directory := s.Documents.Directory(p)
 		switch {
 		case c.Member(p) == nil && h.Kind == hotline.KindAcknowledgement && s.wasMember(p, c):
-			return nil, failure.Say(hotline.CodeWrongAddressee, "no statement of "+string(p)+" needs an acknowledgement",
+			return nil, fault.Say(hotline.CodeWrongAddressee, "no statement of "+string(p)+" needs an acknowledgement",
 				"party-left", "party", p, "version", c.Version)
 		case c.Member(p) == nil:
-			return nil, failure.Say(hotline.CodeWrongAddressee, "leave "+string(p)+" out", "party-unknown",
+			return nil, fault.Say(hotline.CodeWrongAddressee, "leave "+string(p)+" out", "party-unknown",
 				"party", p, "version", c.Version)
 		case directory == nil:
-			return nil, failure.Say(hotline.CodeWrongAddressee, "hotline documents import FILE publishes it",
+			return nil, fault.Say(hotline.CodeWrongAddressee, "hotline documents import FILE publishes it",
 				"no-directory", "party", p)
 		}
 		if err := s.rejectIfExcluded(p, h); err != nil {
@@ -231,7 +231,7 @@ func (s *Sealer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 		if directory.Sealing.HasLowOrder() {
 			// It stays an addressee: the header wakes its officers, and its group answers
 			// "unreadable".
-			s.Warn(failure.Say(hotline.CodeUnreadable, "hotline card "+string(p)+" has the numbers", "bad-key", "party", p))
+			s.Warn(fault.Say(hotline.CodeUnreadable, "hotline card "+string(p)+" has the numbers", "bad-key", "party", p))
 			continue
 		}
 		readers = append(readers, seal.Recipient{Party: string(p), Key: directory.Sealing})

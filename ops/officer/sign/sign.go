@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
@@ -77,10 +77,10 @@ type NewNote struct {
 // director, or to end the call, the text is kept as a plain note.
 func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
 	if !s.Directory().KeepsLog() {
-		return nil, failure.Say(hotline.CodeDenied, "", "notes-no-nodes")
+		return nil, fault.Say(hotline.CodeDenied, "", "notes-no-nodes")
 	}
 	if len(n.Text) > hotline.MaxNoteText {
-		return nil, failure.Say(hotline.CodeTooLarge, "", "note-too-long", "size", len(n.Text), "most", hotline.MaxNoteText)
+		return nil, fault.Say(hotline.CodeTooLarge, "", "note-too-long", "size", len(n.Text), "most", hotline.MaxNoteText)
 	}
 	raw, err := hotline.SignCaseNote(hotline.CaseNote{Convention: s.Convention().ID, Case: n.Case, Status: n.Status,
 		Issued: s.Time(), Act: n.Act, Owner: n.Owner, Call: n.Call}, n.Text, &s.Directory().Directory, s.Key)
@@ -91,19 +91,19 @@ func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
 	switch code := hotline.CodeOf(err); {
 	case code == hotline.CodeDuplicate && n.Act == hotline.NoteCalls, code == hotline.CodeNotOwed && n.Act == hotline.NoteEndsCall:
 		if n.Text == "" {
-			return nil, failure.WithHint(err, "hotline note "+n.Case.ID.Short()+" shows the notes and the call")
+			return nil, fault.WithHint(err, "hotline note "+n.Case.ID.Short()+" shows the notes and the call")
 		}
 		b, failed := s.Note(ctx, NewNote{Case: n.Case, Status: n.Status, Act: hotline.NoteWrites, Text: n.Text})
 		if failed == nil {
-			s.Warn(failure.WithHint(err, "your text is kept as a note: hotline note "+n.Case.ID.Short()+" shows it"))
+			s.Warn(fault.WithHint(err, "your text is kept as a note: hotline note "+n.Case.ID.Short()+" shows it"))
 		}
 		return b, failed
 	case code == hotline.CodeVersion:
-		return nil, failure.Say(code, failure.Explain(err).Text, "notes-too-new")
+		return nil, fault.Say(code, fault.Explain(err).Text, "notes-too-new")
 	case code == hotline.CodeLadder:
-		return nil, failure.Say(code, "telephone a superior; an authority can name a director with hotline ladder", "no-director")
+		return nil, fault.Say(code, "telephone a superior; an authority can name a director with hotline ladder", "no-director")
 	case code == hotline.CodeUnknown:
-		return nil, failure.WithHint(err, "read the notes of the case before you write this one again")
+		return nil, fault.WithHint(err, "read the notes of the case before you write this one again")
 	case err != nil || r.Notebook == nil:
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/ops/officer/agent"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -211,13 +211,13 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 	key, err := ceremony.OpenKey(settings.Key, keys.PurposeOfficer, pass)
 	if err != nil {
-		return failure.ExplainFile(err)
+		return fault.ExplainFile(err)
 	}
 	if inToken, ok := key.(io.Closer); ok {
 		defer inToken.Close()
 	}
 	if key.Public().ID() != inUse.Public().ID() {
-		return failure.Say(failure.CodeKey, "start again", "other-key", "file", settings.Key)
+		return fault.Say(fault.CodeKey, "start again", "other-key", "file", settings.Key)
 	}
 	switch inUse := inUse.(type) {
 	case *agent.Held:

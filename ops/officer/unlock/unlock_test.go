@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/agent"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 )
 
@@ -203,8 +203,8 @@ func TestOfficerIsToldOfAKeyOutsideTheAgent(t *testing.T) {
 }
 
 func isLocked(err error) bool {
-	var f *failure.Failure
-	return errors.As(err, &f) && f.Code == string(failure.CodeLocked)
+	var f *fault.Failure
+	return errors.As(err, &f) && f.Code == string(fault.CodeLocked)
 }
 
 // Promise: a lock reaches neither a script, which cannot type, nor a desk in a browser, which has

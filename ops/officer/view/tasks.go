@@ -36,7 +36,7 @@ type Overview struct {
 // UnsentList is an act of this officer about a flood, with requests or lists of sources that are
 // not drafted yet. Only this machine has it.
 type UnsentList struct {
-	Name    string // for bystate.Resume and Discard
+	Name    string // for flood.Resume and Discard
 	Issued  hotline.Time
 	Status  hotline.Status
 	Parties []hotline.Party // the states that lack something

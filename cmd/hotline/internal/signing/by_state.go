@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -60,11 +60,11 @@ type byStateOptions struct {
 // addByState gives the command inquire its second form.
 func addByState(a *cli.App, cmd *cobra.Command) {
 	o := &byStateOptions{flags: pflag.NewFlagSet("", pflag.ContinueOnError)}
-	o.flags.Uint64Var(&o.least, bystate.FieldLeast, 0, "the count that a source must reach; no ordinary visitor should")
+	o.flags.Uint64Var(&o.least, flood.FieldLeast, 0, "the count that a source must reach; no ordinary visitor should")
 	o.flags.StringVar(&o.from, "from", "", "count only the lines from this time on; 18:04 is on the day of the log, in UTC")
 	o.flags.StringVar(&o.until, "until", "", "count only the lines up to this time")
-	o.flags.StringVar(&o.server, bystate.FieldServer, "", "the public address of private targets, and of the lines that name none")
-	o.flags.StringSliceVar(&o.ignore, bystate.FieldIgnore, nil, "a party whose list of networks counts for nothing")
+	o.flags.StringVar(&o.server, flood.FieldServer, "", "the public address of private targets, and of the lines that name none")
+	o.flags.StringSliceVar(&o.ignore, flood.FieldIgnore, nil, "a party whose list of networks counts for nothing")
 	o.flags.BoolVar(&o.newCases, "new-cases", false, "this is another attack than the one on the same targets before")
 	o.flags.StringVar(&o.notSent, "not-sent", "", "new file for the sources that reach the count and go to no state")
 	o.flags.BoolVar(&o.discard, "discard", false, "forget the unsent lists instead of signing them")
@@ -107,7 +107,7 @@ func (o *byStateOptions) run(a *cli.App, cmd *cobra.Command, args []string) (err
 	case o.discard:
 		return cli.NewUsageError("--discard takes no log")
 	}
-	r := bystate.Reading{Open: openLog(path, a.In), Answers: readerAnswers(cmd)}
+	r := flood.Reading{Open: openLog(path, a.In), Answers: readerAnswers(cmd)}
 	if r.From, err = parseEnd(a, "from", o.from); err != nil {
 		return err
 	}
@@ -125,22 +125,22 @@ func (o *byStateOptions) run(a *cli.App, cmd *cobra.Command, args []string) (err
 }
 
 // parseEnd parses one end of the period. The empty text leaves it open.
-func parseEnd(a *cli.App, flag, text string) (bystate.End, error) {
+func parseEnd(a *cli.App, flag, text string) (flood.End, error) {
 	if text == "" {
-		return bystate.End{}, nil
+		return flood.End{}, nil
 	}
-	if clock, ok := bystate.ParseClock(text); ok {
+	if clock, ok := flood.ParseClock(text); ok {
 		return clock, nil
 	}
 	t, err := a.ParseTime(text)
 	if err != nil {
-		return bystate.End{}, officer.Wrong(flag, "%v", err)
+		return flood.End{}, officer.Wrong(flag, "%v", err)
 	}
-	return bystate.End{Time: t}, nil
+	return flood.End{Time: t}, nil
 }
 
-func (o *byStateOptions) choiceFrom(answers officer.Answers) bystate.Choice {
-	c := bystate.Choice{Targets: bystate.Targets{Chosen: answers[schema.Victim], Server: o.server}, Least: o.least,
+func (o *byStateOptions) choiceFrom(answers officer.Answers) flood.Choice {
+	c := flood.Choice{Targets: flood.Targets{Chosen: answers[schema.Victim], Server: o.server}, Least: o.least,
 		Ignore: cli.PartyCodes(o.ignore), NewCases: o.newCases, Answers: answers}
 	if !slices.Contains(answers[schema.To], officer.Everybody) {
 		c.To = cli.PartyCodes(answers[schema.To])
@@ -192,9 +192,9 @@ type floodDialogue struct {
 	*cli.Session
 	p       *terminal.Sheet
 	mayAsk  bool
-	reading bystate.Reading
-	choice  bystate.Choice
-	log     *bystate.Log
+	reading flood.Reading
+	choice  flood.Choice
+	log     *flood.Log
 }
 
 func (d *floodDialogue) run(ctx context.Context, notSentPath string) error {
@@ -230,7 +230,7 @@ func (d *floodDialogue) run(ctx context.Context, notSentPath string) error {
 	} else if file != nil {
 		plan.Notes = append(plan.Notes, "--not-sent FILE saves the sources that reach the count and go to no state")
 	}
-	return signPlan(ctx, d.Session, plan, d.mayAsk, func(ticked []hotline.Party) (*bystate.Plan, error) {
+	return signPlan(ctx, d.Session, plan, d.mayAsk, func(ticked []hotline.Party) (*flood.Plan, error) {
 		d.choice.To = ticked
 		return d.prepare(ctx)
 	})
@@ -256,7 +256,7 @@ func (d *floodDialogue) read(ctx context.Context) error {
 	}
 	return d.interruptibly(func() error {
 		// The interrupt must end the program with its own exit code, not fail the read first.
-		log, err := bystate.Read(context.WithoutCancel(ctx), d.Session.Session, d.reading)
+		log, err := flood.Read(context.WithoutCancel(ctx), d.Session.Session, d.reading)
 		d.log = cmp.Or(log, d.log)
 		return err
 	})
@@ -331,7 +331,7 @@ func (d *floodDialogue) choose(ctx context.Context) error {
 	if err := d.askTargets(); err != nil {
 		return err
 	}
-	var spread *bystate.Spread
+	var spread *flood.Spread
 	err := d.interruptibly(func() (err error) {
 		spread, err = d.log.Spread(context.WithoutCancel(ctx), d.Session.Session, d.p.Formatter(), d.choice)
 		return err
@@ -363,7 +363,7 @@ func (d *floodDialogue) showCounts(ctx context.Context) {
 	}
 }
 
-func writeSpread(p *terminal.Sheet, spread *bystate.Spread) {
+func writeSpread(p *terminal.Sheet, spread *flood.Spread) {
 	writeGrid(p, spread.Busiest)
 	writeGrid(p, spread.Ranges)
 	p.Line()
@@ -373,7 +373,7 @@ func writeSpread(p *terminal.Sheet, spread *bystate.Spread) {
 func (d *floodDialogue) askPeriod(ctx context.Context) error {
 	const mostBars = 24 // as fit a screen
 	writeGrid(d.p, d.log.Picture(d.p.Formatter(), mostBars).Grid(d.p.Book))
-	ask := func(question codebook.Key, usual hotline.Time, end *bystate.End) error {
+	ask := func(question codebook.Key, usual hotline.Time, end *flood.End) error {
 		return d.askUntilValid(question, view.Clock(usual), func(text string) (err error) {
 			text, _ = cli.FlagValueNormalizer("from")(text) // it leaves what is no time as it is
 			*end, err = parseEnd(d.App, "", text)
@@ -395,7 +395,7 @@ func (d *floodDialogue) askPeriod(ctx context.Context) error {
 			return nil
 		}
 		f := officer.Explain(err)
-		if f.Field != bystate.FieldFrom && f.Field != bystate.FieldUntil {
+		if f.Field != flood.FieldFrom && f.Field != flood.FieldUntil {
 			return err
 		}
 		text, _, _ := f.In(d.p.Book)
@@ -436,11 +436,11 @@ func (d *floodDialogue) askTargets() error {
 }
 
 // prepare plans the act, and asks for each answer that it lacks.
-func (d *floodDialogue) prepare(ctx context.Context) (*bystate.Plan, error) {
+func (d *floodDialogue) prepare(ctx context.Context) (*flood.Plan, error) {
 	for {
-		var plan *bystate.Plan
+		var plan *flood.Plan
 		err := d.interruptibly(func() (err error) {
-			plan, err = bystate.Prepare(context.WithoutCancel(ctx), d.Session.Session, d.p.Formatter(), d.log, d.choice)
+			plan, err = flood.Prepare(context.WithoutCancel(ctx), d.Session.Session, d.p.Formatter(), d.log, d.choice)
 			return err
 		})
 		if err == nil || !d.mayAsk {
@@ -448,7 +448,7 @@ func (d *floodDialogue) prepare(ctx context.Context) (*bystate.Plan, error) {
 		}
 		lacksTargets := d.choice.Targets.Chosen == nil && d.choice.Targets.Server == ""
 		switch f := officer.Explain(err); {
-		case f.Field == bystate.FieldTargets && lacksTargets && len(d.log.Targets)+int(d.log.Untargeted) > 0:
+		case f.Field == flood.FieldTargets && lacksTargets && len(d.log.Targets)+int(d.log.Untargeted) > 0:
 			err = d.askTargets()
 		case f.Code == string(hotline.CodeMissingAuthor) && d.choice.Answers.Text(schema.Releaser) == "":
 			err = d.askReleaser(ctx)
@@ -470,10 +470,10 @@ func (d *floodDialogue) askReleaser(ctx context.Context) (err error) {
 
 // completeUnsent signs what earlier acts have left unsent, the oldest act first.
 func (o *byStateOptions) completeUnsent(ctx context.Context, s *cli.Session, _ []string) error {
-	if err := bystate.CheckSuite(s.Session); err != nil {
+	if err := flood.CheckSuite(s.Session); err != nil {
 		return err
 	}
-	unsent, err := bystate.Unsent(ctx, s.Session)
+	unsent, err := flood.Unsent(ctx, s.Session)
 	if err != nil {
 		return err
 	}
@@ -486,12 +486,12 @@ func (o *byStateOptions) completeUnsent(ctx context.Context, s *cli.Session, _ [
 		defer fmt.Fprintln(s.Err, "hotline: another log has unsent lists too: run the same command again")
 	}
 	if o.discard {
-		if err := bystate.Discard(s.Session, w.Name); err != nil {
+		if err := flood.Discard(s.Session, w.Name); err != nil {
 			return err
 		}
 		return s.PrintJSONOrTextf(map[string]string{"discarded": w.Name}, "discarded\n")
 	}
-	plan, err := bystate.Resume(ctx, s.Session, p.Formatter(), w.Name)
+	plan, err := flood.Resume(ctx, s.Session, p.Formatter(), w.Name)
 	if err != nil {
 		return err
 	}

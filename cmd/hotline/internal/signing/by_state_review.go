@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -22,7 +22,7 @@ import (
 // what became of each state.
 
 // writeGrid prints a table after an empty line.
-func writeGrid(p *terminal.Sheet, g bystate.Grid) {
+func writeGrid(p *terminal.Sheet, g flood.Grid) {
 	if g == nil {
 		return
 	}
@@ -43,7 +43,7 @@ func writeGrid(p *terminal.Sheet, g bystate.Grid) {
 }
 
 // writeTable prints a review: each different wording once, and then the table of states.
-func writeTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table) {
+func writeTable(s *cli.Session, p *terminal.Sheet, t *flood.Table) {
 	for _, l := range t.Representatives() {
 		p.Line()
 		p.WriteStatement(s.Documents, l.Request, l.WithoutRows())
@@ -59,7 +59,7 @@ func writeTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table) {
 // confirmTable asks whether to sign a table, and shows the statement and the list of each state
 // that the officer names. It returns the line that the officer wants ticked or unticked first, or
 // nil.
-func confirmTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table, mayUntick bool) (toggled *bystate.Line, _ error) {
+func confirmTable(s *cli.Session, p *terminal.Sheet, t *flood.Table, mayUntick bool) (toggled *flood.Line, _ error) {
 	if mayUntick {
 		cli.WriteWrappedText(p, p.Text("write.flood-untick"))
 	}
@@ -69,7 +69,7 @@ func confirmTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table, mayUntick
 			return nil, err
 		}
 		code, unticks := strings.CutPrefix(answer, "-")
-		i := slices.IndexFunc(t.Lines, func(l *bystate.Line) bool { return string(l.Party) == strict.Party(code) })
+		i := slices.IndexFunc(t.Lines, func(l *flood.Line) bool { return string(l.Party) == strict.Party(code) })
 		if i < 0 || cli.YesOrNo[answer] != "" { // "no" is an answer, and NO a state
 			return nil, cli.RequireYes(answer)
 		}
@@ -88,8 +88,8 @@ func confirmTable(s *cli.Session, p *terminal.Sheet, t *bystate.Table, mayUntick
 
 // signPlan shows a plan, and signs it. If mayAsk is set, the officer must agree first, and can have
 // it planned again for other states unless replan is nil.
-func signPlan(ctx context.Context, s *cli.Session, plan *bystate.Plan, mayAsk bool,
-	replan func(ticked []hotline.Party) (*bystate.Plan, error)) error {
+func signPlan(ctx context.Context, s *cli.Session, plan *flood.Plan, mayAsk bool,
+	replan func(ticked []hotline.Party) (*flood.Plan, error)) error {
 	p := s.NewPrinter(s.Err)
 	given := s.Consent()
 	for {
@@ -98,7 +98,7 @@ func signPlan(ctx context.Context, s *cli.Session, plan *bystate.Plan, mayAsk bo
 		} else {
 			writeTable(s, p, &plan.Table)
 		}
-		if !mayAsk || !slices.ContainsFunc(plan.Lines, func(l *bystate.Line) bool { return l.Step.MayTick() }) {
+		if !mayAsk || !slices.ContainsFunc(plan.Lines, func(l *flood.Line) bool { return l.Step.MayTick() }) {
 			break
 		}
 		toggled, err := confirmTable(s, p, &plan.Table, replan != nil)
@@ -131,7 +131,7 @@ func signPlan(ctx context.Context, s *cli.Session, plan *bystate.Plan, mayAsk bo
 }
 
 // tickedStates returns a list that is not nil, which would tick all.
-func tickedStates(t *bystate.Table) []hotline.Party {
+func tickedStates(t *flood.Table) []hotline.Party {
 	ticked := []hotline.Party{}
 	for _, l := range t.Ticked() {
 		ticked = append(ticked, l.Party)
@@ -140,7 +140,7 @@ func tickedStates(t *bystate.Table) []hotline.Party {
 }
 
 // releaseByState shows the drafts of an act, asks once unless yes is set, and releases them.
-func releaseByState(ctx context.Context, s *cli.Session, r *bystate.Release, yes bool) error {
+func releaseByState(ctx context.Context, s *cli.Session, r *flood.Release, yes bool) error {
 	p := s.NewPrinter(s.Err)
 	given := s.Consent()
 	writeTable(s, p, &r.Table)
@@ -164,7 +164,7 @@ func releaseByState(ctx context.Context, s *cli.Session, r *bystate.Release, yes
 
 // showTable prints what became of each state, and returns a failure if one has failed. result holds
 // further fields for the JSON.
-func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
+func showTable(s *cli.Session, t *flood.Table, result map[string]any) error {
 	var sent, placed []*view.Sent
 	states := []map[string]any{}
 	for _, l := range t.Lines {
@@ -213,7 +213,7 @@ func showTable(s *cli.Session, t *bystate.Table, result map[string]any) error {
 			cli.WriteWrappedText(p, p.Text("write.flood-waits", "releaser", waiting[0].WaitsFor.Name))
 			p.Line(codebook.Command(p.Book, "    hotline release "+waiting[0].Statement.ID.Short()))
 		}
-		if slices.ContainsFunc(t.Lines, func(l *bystate.Line) bool { return l.ListWaits || l.RequestWaits }) {
+		if slices.ContainsFunc(t.Lines, func(l *flood.Line) bool { return l.ListWaits || l.RequestWaits }) {
 			cli.WriteWrappedText(p, p.Text("write.flood-then"))
 			p.Line(codebook.Command(p.Book, "    hotline inquire --by-state"))
 		}

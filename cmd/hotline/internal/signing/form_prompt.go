@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/dayonly"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -397,10 +397,10 @@ func chooseDraft(ctx context.Context, s *cli.Session) (string, error) {
 				id = h.Case.ID
 			}
 			h := d.Statement.Header
-			if act := bystate.Together(d.Statement, d.Body, all); act != nil && act[0] != d {
+			if act := flood.Together(d.Statement, d.Body, all); act != nil && act[0] != d {
 				continue
 			} else if act != nil {
-				h.To = bystate.Parties(act)
+				h.To = flood.Parties(act)
 			}
 			ids, lines = append(ids, id.String()), append(lines, p.DraftLine(&h, d.Statement.ID, d.Since, s.Self.Name))
 		}

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 )
 
 // TrafficFileFlag is the name of the flag that takes a file of observed attack traffic.
@@ -72,7 +72,7 @@ func ReadObservationsFile(cmd *cobra.Command, in io.Reader) error {
 // and linesFlag takes any answer.
 const (
 	mapFlag   = "map"
-	linesFlag = bystate.FieldLines
+	linesFlag = flood.FieldLines
 )
 
 // readerAnswers returns the values of those flags, as the reader's corrections without their "#!".

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -52,7 +52,7 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 		if id == "" {
 			return listDrafts(ctx, s)
 		}
-		act, err := bystate.FindRelease(ctx, s.Session, s.NewPrinter(s.Err).Formatter(), id)
+		act, err := flood.FindRelease(ctx, s.Session, s.NewPrinter(s.Err).Formatter(), id)
 		if err != nil {
 			return err
 		} else if act != nil {
@@ -73,7 +73,7 @@ func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, 
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {
 		all, err := s.Reader().Drafts(ctx)
-		return append([]*view.Draft{d}, bystate.ListsOf(d, all)...), err
+		return append([]*view.Draft{d}, flood.ListsOf(d, all)...), err
 	}
 	if code := hotline.Code(officer.Explain(err).Code); code != hotline.CodeNotFound && code != hotline.CodeDuplicate {
 		return nil, err // The id is that of a draft, so it must not release another.

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -51,7 +51,7 @@ func NewWatch(s *cli.Session) *watch.Watch {
 		WriteRelease: func(ctx context.Context, p *terminal.Sheet, a *officer.Act, r *officer.SigningReview) {
 			writeRelease(ctx, s, p, a, r)
 		},
-		WriteTable: func(p *terminal.Sheet, t *bystate.Table) { writeTable(s, p, t) },
+		WriteTable: func(p *terminal.Sheet, t *flood.Table) { writeTable(s, p, t) },
 		CaseStages: func(ctx context.Context, c *desk.CaseView) *desk.CaseView { return viewing.CaseStages(ctx, s, c) },
 		AddNumbers: func(ctx context.Context, phones *card.PhoneBook, v *desk.StatusView) error {
 			return viewing.AddTelephoneNumbers(ctx, s, phones, v)

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/unwarned"
 	"example.org/hotline/ops/officer/view"
@@ -53,7 +53,7 @@ func newWithdrawCmd(a *cli.App) *cobra.Command {
 }
 
 func withdrawAllStates(ctx context.Context, s *cli.Session, id string) error {
-	ids, failed := bystate.Withdraw(ctx, s.Session, id)
+	ids, failed := flood.Withdraw(ctx, s.Session, id)
 	if len(ids) == 0 {
 		return failed
 	}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
 )
@@ -78,7 +78,7 @@ func writePeriodReport(ctx context.Context, s *cli.Session, since hotline.Time, 
 	if err != nil {
 		return err
 	}
-	if r.Open.Unsent, err = bystate.Unsent(ctx, s.Session); err != nil {
+	if r.Open.Unsent, err = flood.Unsent(ctx, s.Session); err != nil {
 		r.Open.Unread = append(r.Open.Unread, err)
 	}
 	return saveReport(s, r, f)

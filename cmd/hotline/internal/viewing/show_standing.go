@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/admissions"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -89,7 +89,7 @@ func (x *Standing) correctionsSince() (list []*casefile.Correction) {
 }
 
 func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
-	return p.Formatter().Labelled(c.Label(), view.OneLine(bystate.WrongInFull(p.Book, c)))
+	return p.Formatter().Labelled(c.Label(), view.OneLine(flood.WrongInFull(p.Book, c)))
 }
 
 // writeLists says how to get each list of sources in the case, the newest first. It begins with
@@ -101,7 +101,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 	f := p.Formatter()
 	own := slices.IndexFunc(x.samples, func(s view.Sample) bool { return s.Of == shown || s.List == shown })
 	name := p.Text("console.save-list")
-	newer, size := bystate.NewerRound(p.Book, x.file, x.samples[0].Of)
+	newer, size := flood.NewerRound(p.Book, x.file, x.samples[0].Of)
 	if newer != nil {
 		p.Line(p.Text("console.round-newest"), "·", size)
 		fmt.Fprintf(p, "  %s %s\n", codebook.Command(p.Book, "hotline show"), newer.ID.Short())
@@ -126,7 +126,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 func (x *Standing) writeTakenOffLists(p *terminal.Sheet, except ...*casefile.Correction) {
 	for _, c := range x.corrections {
 		inRows, _ := c.Wrong()
-		if !slices.Contains(except, c) && len(bystate.AllWrong(c)) > len(inRows) {
+		if !slices.Contains(except, c) && len(flood.AllWrong(c)) > len(inRows) {
 			cli.WriteWrappedText(p, whatWasWrong(p, c))
 		}
 	}

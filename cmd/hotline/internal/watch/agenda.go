@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -60,7 +60,7 @@ func AddSlowParts(ctx context.Context, s *officer.Session, o *view.Overview, sta
 	var wg sync.WaitGroup
 	wg.Go(func() { o.Attacks, o.UnreadCases, failed[0] = s.Reader().Attacks(ctx, new(officer.Cases), status) })
 	wg.Go(func() { o.Business, o.OlderBusiness, failed[1] = s.Reader().Business(ctx, status) })
-	o.Unsent, failed[2] = bystate.Unsent(ctx, s)
+	o.Unsent, failed[2] = flood.Unsent(ctx, s)
 	wg.Wait()
 	for _, err := range failed {
 		if err != nil {

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -76,7 +76,7 @@ type Screen struct {
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
 	review *officer.BulkAck
 	draft  *view.Draft            // if not nil, the draft that is shown and will be released
-	flood  *bystate.Release       // if not nil, all that is released together with draft
+	flood  *flood.Release         // if not nil, all that is released together with draft
 	act    *officer.Act           // signs review, pending, or else a draft without a flood
 	shown  *officer.SigningReview // of act or flood
 	// the item on panelTake, and the time of the status that it is from

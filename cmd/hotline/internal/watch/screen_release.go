@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -41,11 +41,11 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 	p, id := s.newPrinter(&out), s.drafts[0].Subject.String()
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {
-		s.flood, err = bystate.FindRelease(ctx, s.Session, p.Formatter(), id)
+		s.flood, err = flood.FindRelease(ctx, s.Session, p.Formatter(), id)
 	}
 	if err == nil && s.flood == nil {
 		all, _ := s.Reader().Drafts(ctx) // If they cannot be read, each list gets its own release.
-		err = s.reviewAct(ctx, s.PrepareRelease(append([]*view.Draft{d}, bystate.ListsOf(d, all)...)...))
+		err = s.reviewAct(ctx, s.PrepareRelease(append([]*view.Draft{d}, flood.ListsOf(d, all)...)...))
 	}
 	if err != nil {
 		s.showError(err)

@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -48,7 +48,7 @@ type Desk struct {
 	// WriteRelease prints the drafts of an act for their releaser, with their review.
 	WriteRelease func(context.Context, *terminal.Sheet, *officer.Act, *officer.SigningReview)
 	// WriteTable prints the drafts that ask many states at once.
-	WriteTable func(*terminal.Sheet, *bystate.Table)
+	WriteTable func(*terminal.Sheet, *flood.Table)
 	// AddNumbers adds the peer's numbers to each item about which an officer has to telephone.
 	AddNumbers func(context.Context, *card.PhoneBook, *desk.StatusView) error
 	// CaseStages returns the stages of a case as a screen shows them.

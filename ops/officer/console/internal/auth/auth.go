@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 )
 
 // entryFile is the name of the entry file in the officer's home directory.
@@ -183,7 +183,7 @@ func secretsEqual(a, b string) bool {
 // maxBodyBytes returns the limit of a request's body in bytes.
 func maxBodyBytes(r *http.Request) int64 {
 	if strings.HasPrefix(r.URL.Path, "/flood/") && strings.HasSuffix(r.URL.Path, "/log") {
-		return bystate.MaxBytes + MaxForm
+		return flood.MaxBytes + MaxForm
 	}
 	if IsUpload(r) {
 		return 2*hotline.MaxFile + MaxForm

@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/party/ceremony"
@@ -234,7 +234,7 @@ func (d *fakeDesk) Review(_ context.Context, b *codebook.Book, draft *view.Draft
 		Act: d.state.PrepareRelease(draft)}
 }
 
-func (d *fakeDesk) ReviewFlood(*codebook.Book, *bystate.Table) *DraftReview {
+func (d *fakeDesk) ReviewFlood(*codebook.Book, *flood.Table) *DraftReview {
 	return &DraftReview{SigningReview: new(d.review)}
 }
 

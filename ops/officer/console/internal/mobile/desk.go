@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/business"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -27,7 +27,7 @@ type Desk interface {
 	// Review arranges a draft as the desk does before its release.
 	Review(context.Context, *codebook.Book, *view.Draft) *DraftReview
 	// ReviewFlood is Review for all drafts of a flood. It leaves out the table itself.
-	ReviewFlood(*codebook.Book, *bystate.Table) *DraftReview
+	ReviewFlood(*codebook.Book, *flood.Table) *DraftReview
 	// Addresses returns the lists that the page of a case has for some listings.
 	Addresses(*codebook.Book, []indicators.Listing) []AddressList
 	// Formatter returns the desk's formatter for a language, with its names of states.

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -54,7 +54,7 @@ func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *scree
 		return atDesk(say("mobile.release-not-allowed"))
 	}
 	f := s.desk.Formatter(c.book.Language())
-	flood, err := bystate.FindRelease(ctx, c.state.Session.Session, f, t.Subject.String())
+	flood, err := flood.FindRelease(ctx, c.state.Session.Session, f, t.Subject.String())
 	var drafts []*view.Draft
 	if flood != nil {
 		for _, l := range flood.Lines {
@@ -144,7 +144,7 @@ func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*s
 
 // afterFlood returns the screen after the release of a flood. If some states have failed, it names
 // those that were released, and still lists the other drafts.
-func (d *deed) afterFlood(flood *bystate.Release) *screen {
+func (d *deed) afterFlood(flood *flood.Release) *screen {
 	var released []hotline.Party
 	for _, l := range flood.Lines {
 		d.note(l.Party, flood.Drafts(l)[0].Statement.ID.String(), l.Err)

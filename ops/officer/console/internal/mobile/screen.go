@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -47,9 +47,9 @@ type screen struct {
 	missing    int // statements that belong on the screen, and are not
 	addresses  *caseAddresses
 	draft      *DraftReview
-	flood      *bystate.Release // set if draft stands for all drafts of a flood
-	background                  // of the draft or the correction
-	needsDesk  sentence         // why the task cannot be done here, or nil
+	flood      *flood.Release // set if draft stands for all drafts of a flood
+	background                // of the draft or the correction
+	needsDesk  sentence       // why the task cannot be done here, or nil
 	offers     []*offer
 	call       []hotline.Party // whose numbers are shown
 }

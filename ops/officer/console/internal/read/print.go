@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
 )
@@ -38,7 +38,7 @@ func printShift(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if made.Open.Unsent, err = bystate.Unsent(r.Context(), i.Session); err != nil {
+	if made.Open.Unsent, err = flood.Unsent(r.Context(), i.Session); err != nil {
 		made.Open.Unread = append(made.Open.Unread, err)
 	}
 	return pageToPrint(r, made)

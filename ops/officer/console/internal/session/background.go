@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/console/internal/planner"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -144,7 +144,7 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
-	if b.UnsentLists, err = bystate.Unsent(ctx, i.Session); err != nil {
+	if b.UnsentLists, err = flood.Unsent(ctx, i.Session); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
 	// A new mark is an entry of the log, but an old one also ends with time.

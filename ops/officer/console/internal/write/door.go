@@ -10,11 +10,11 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -121,8 +121,8 @@ func doorView(r *request) (*web.Response, error) {
 	if a.ListsUnread {
 		d.Notes = append(d.Notes, r.TranslateFormText("attack-lists-unread"))
 	}
-	if a.Hit == nil && i.MaySignKind(hotline.KindInquiry) && bystate.CheckSuite(i.Session) == nil {
-		d.Log = &logPicker{Path: floodPath(i), MaxBytes: bystate.MaxBytes, IsBegun: r.signing.floods.find(i) != nil,
+	if a.Hit == nil && i.MaySignKind(hotline.KindInquiry) && flood.CheckSuite(i.Session) == nil {
+		d.Log = &logPicker{Path: floodPath(i), MaxBytes: flood.MaxBytes, IsBegun: r.signing.floods.find(i) != nil,
 			Flood: r.FormValue("flood"), TooLarge: codebook.Sentence(r.Text("failure.flood-too-long"))}
 	}
 	d.addOtherConventions(r, i, a)

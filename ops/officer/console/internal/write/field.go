@@ -16,9 +16,9 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -184,7 +184,7 @@ func (r *request) summarizeChoices(x *field) string {
 	return chosen
 }
 
-var partyFields = []string{schema.To, schema.Notify, schema.Adviser, bystate.FieldIgnore}
+var partyFields = []string{schema.To, schema.Notify, schema.Adviser, flood.FieldIgnore}
 
 // Sole returns the only possible releaser, about whom nobody needs to be asked, or "".
 func (x *field) Sole() string { return web.SoleReleaser(&x.Question) }

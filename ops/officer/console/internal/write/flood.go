@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/flood"
 )
 
 var floodTemplate = web.NewTemplate[*floodPage]("flood")
@@ -31,7 +31,7 @@ type floodPage struct {
 	Busiest          *gridChoice // the targets of the log, or nil
 
 	// These are set once the targets are chosen.
-	Spread          *bystate.Spread
+	Spread          *flood.Spread
 	Sources, Ranges *gridChoice
 	Least           *field
 	First           []*field
@@ -40,7 +40,7 @@ type floodPage struct {
 
 // floodQuestion asks about a kind of line in doubt.
 type floodQuestion struct {
-	bystate.Question
+	flood.Question
 	Name      string
 	TakesText bool
 }
@@ -61,7 +61,7 @@ type gridRow struct {
 	Bar        int // its length in percent, if the table has bars
 }
 
-func newGrid(g bystate.Grid) *gridChoice {
+func newGrid(g flood.Grid) *gridChoice {
 	x := &gridChoice{Headings: g[0]}
 	for _, cells := range g[1:] {
 		row := gridRow{Option: web.Option{Text: cells[0]}}
@@ -111,13 +111,13 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 	}
 	if targets := x.counts.BusiestTargets(r.Book); targets != nil {
 		d.Busiest = newGrid(targets)
-		d.Busiest.Name, d.Busiest.Label, d.Busiest.Many = bystate.FieldTargets, r.TranslateFormText("flood-ask-targets"), true
+		d.Busiest.Name, d.Busiest.Label, d.Busiest.Many = flood.FieldTargets, r.TranslateFormText("flood-ask-targets"), true
 		for n, row := range d.Busiest.Rows {
-			d.Busiest.Rows[n].offer(row.Text, x.answers[bystate.FieldTargets])
+			d.Busiest.Rows[n].offer(row.Text, x.answers[flood.FieldTargets])
 		}
 		d.Targets = append(d.Targets, line(otherTargetsAnswer, "write.flood-other-targets"))
 	}
-	server, askPublic := line(bystate.FieldServer, "write.flood-ask-server"), x.counts.AskPublic(r.Book, x.targetsLocked())
+	server, askPublic := line(flood.FieldServer, "write.flood-ask-server"), x.counts.AskPublic(r.Book, x.targetsLocked())
 	if askPublic != "" || x.counts.Untargeted > 0 || server.Value != "" {
 		server.Label = cmp.Or(askPublic, server.Label)
 		d.Targets = append(d.Targets, server)
@@ -125,9 +125,9 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 	d.Least = line(otherLeastAnswer, "write.flood-other-least")
 	if x.spread != nil {
 		d.Sources, d.Ranges = newGrid(x.spread.Busiest), newGrid(x.spread.Ranges)
-		d.Ranges.Name, d.Ranges.Label, d.Ranges.Hint = bystate.FieldLeast, r.TranslateFormText("flood-ask-least"), x.spread.Advice
+		d.Ranges.Name, d.Ranges.Label, d.Ranges.Hint = flood.FieldLeast, r.TranslateFormText("flood-ask-least"), x.spread.Advice
 		for n, least := range x.spread.Least {
-			d.Ranges.Rows[n].offer(strconv.FormatUint(least, 10), x.answers[bystate.FieldLeast])
+			d.Ranges.Rows[n].offer(strconv.FormatUint(least, 10), x.answers[flood.FieldLeast])
 			d.Ranges.Rows[n].Bar = x.spread.Shares[n]
 		}
 		d.Ranges.HasBars = true
@@ -181,7 +181,7 @@ func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog
 			d.More.Fields = append(d.More.Fields, ask(q))
 		}
 	}
-	ignore := officer.Question{Field: officer.Field{Name: bystate.FieldIgnore, Many: true}, Label: "write.flood-ask-ignore"}
+	ignore := officer.Question{Field: officer.Field{Name: flood.FieldIgnore, Many: true}, Label: "write.flood-ask-ignore"}
 	for _, c := range g.Questions[question(schema.To)].Choices {
 		if c.Answer != officer.Everybody {
 			ignore.Choices = append(ignore.Choices, c)
@@ -204,9 +204,9 @@ func (d *floodPage) showFailure(failure *officer.Failure) {
 	}
 	names := []string{failure.Field}
 	switch {
-	case failure.Field == bystate.FieldTargets:
-		names = []string{otherTargetsAnswer, bystate.FieldServer}
-	case failure.Field == bystate.FieldLeast && d.Spread != nil:
+	case failure.Field == flood.FieldTargets:
+		names = []string{otherTargetsAnswer, flood.FieldServer}
+	case failure.Field == flood.FieldLeast && d.Spread != nil:
 		fields, names = append(fields, d.Least), []string{otherLeastAnswer}
 	}
 	if n := slices.IndexFunc(fields, func(f *field) bool { return slices.Contains(names, f.Name) }); n >= 0 {
@@ -250,21 +250,21 @@ func submitFlood(r *request, i *session.Session) (*web.Response, error) {
 type plannedFlood struct {
 	usualAct
 	progress
-	*bystate.Table
-	plan    *bystate.Plan    // nil for the releaser
-	release *bystate.Release // nil for the drafter
-	draft   string           // id of one of the drafts of release
-	again   string           // path at which the act can be repeated
+	*flood.Table
+	plan    *flood.Plan    // nil for the releaser
+	release *flood.Release // nil for the drafter
+	draft   string         // id of one of the drafts of release
+	again   string         // path at which the act can be repeated
 
 	// These allow a new plan with other ticks. log is nil unless the plan was made from one.
 	log    *floodLog
-	counts *bystate.Log
-	choice bystate.Choice
+	counts *flood.Log
+	choice flood.Choice
 }
 
 // planFlood plans an act for the choice of p, and leads to its review.
 func (r *request) planFlood(i *session.Session, p *plannedFlood) (*web.Response, error) {
-	plan, err := bystate.Prepare(r.Context(), i.Session, r.Formatter(), p.counts, p.choice)
+	plan, err := flood.Prepare(r.Context(), i.Session, r.Formatter(), p.counts, p.choice)
 	if err != nil {
 		return nil, err
 	}
@@ -274,7 +274,7 @@ func (r *request) planFlood(i *session.Session, p *plannedFlood) (*web.Response,
 
 // unsentFloodView leads to the review of what an earlier act has left unsent.
 func unsentFloodView(r *request, i *session.Session) (*web.Response, error) {
-	plan, err := bystate.Resume(r.Context(), i.Session, r.Formatter(), r.PathValue("name"))
+	plan, err := flood.Resume(r.Context(), i.Session, r.Formatter(), r.PathValue("name"))
 	if err != nil {
 		return nil, err
 	}
@@ -284,5 +284,5 @@ func unsentFloodView(r *request, i *session.Session) (*web.Response, error) {
 
 func discardUnsentFlood(r *request, i *session.Session) (*web.Response, error) {
 	defer i.NoteSigning()
-	return web.Redirect("/"), bystate.Discard(i.Session, r.PathValue("name"))
+	return web.Redirect("/"), flood.Discard(i.Session, r.PathValue("name"))
 }

@@ -16,10 +16,10 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -27,7 +27,7 @@ import (
 
 // uploadLog reads a posted log while it arrives, and leads to the choices.
 func uploadLog(r *request, i *session.Session) (*web.Response, error) {
-	if r.ContentLength > bystate.MaxBytes+auth.MaxForm {
+	if r.ContentLength > flood.MaxBytes+auth.MaxForm {
 		return nil, officer.SayWrong("", "flood-too-long")
 	}
 	// A browser shows no answer until it has sent all.
@@ -59,7 +59,7 @@ func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 		}
 		return flate.NewReader(bytes.NewReader(packed.Bytes())), nil
 	}
-	x.counts, err = bystate.Read(r.Context(), i.Session, x.reading)
+	x.counts, err = flood.Read(r.Context(), i.Session, x.reading)
 	if err = cmp.Or(err, packer.Close()); err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func (x *floodLog) proposeTargetsLocked() {
 	t := x.counts.TargetsLike(x.earlier)
 	x.earlier = nil
 	x.answers[otherTargetsAnswer] = []string{strings.Join(t.Chosen, ", ")}
-	x.answers[bystate.FieldServer] = []string{t.Server}
+	x.answers[flood.FieldServer] = []string{t.Server}
 }
 
 // proposeUrgencyLocked proposes IMMEDIATE, or the higher urgency with which we have asked about the
@@ -148,8 +148,8 @@ func download(name string, content []byte) *web.Response {
 
 // The names of the answers that are no part of an inquiry's form.
 const (
-	fromAnswer         = bystate.FieldFrom
-	untilAnswer        = bystate.FieldUntil
+	fromAnswer         = flood.FieldFrom
+	untilAnswer        = flood.FieldUntil
 	otherTargetsAnswer = "other-targets"
 	otherLeastAnswer   = "other-min-count"
 	newCasesAnswer     = "new-cases"
@@ -161,9 +161,9 @@ var requestAnswers = []string{schema.Precedence, schema.Status, schema.Releaser,
 	schema.Request, schema.PassOn, schema.Incident, schema.TLP}
 
 func floodFields() []officer.Field {
-	fields := []officer.Field{{Name: fromAnswer}, {Name: untilAnswer}, {Name: bystate.FieldTargets, Many: true},
-		{Name: otherTargetsAnswer}, {Name: bystate.FieldServer}, {Name: bystate.FieldLeast},
-		{Name: otherLeastAnswer}, {Name: bystate.FieldIgnore, Many: true}, {Name: newCasesAnswer}}
+	fields := []officer.Field{{Name: fromAnswer}, {Name: untilAnswer}, {Name: flood.FieldTargets, Many: true},
+		{Name: otherTargetsAnswer}, {Name: flood.FieldServer}, {Name: flood.FieldLeast},
+		{Name: otherLeastAnswer}, {Name: flood.FieldIgnore, Many: true}, {Name: newCasesAnswer}}
 	for _, x := range officer.FormOf(hotline.KindInquiry).Fields() {
 		if slices.Contains(requestAnswers, x.Name) {
 			fields = append(fields, x)
@@ -178,7 +178,7 @@ func (x *floodLog) takeLocked(r *request, i *session.Session) {
 	if x.spread != nil {
 		x.answers = officer.Answers{} // The page had all fields. Otherwise those that it lacked stay.
 	} else if len(x.counts.Doubts) == 0 {
-		delete(x.answers, bystate.FieldTargets) // A browser posts nothing if no box is ticked.
+		delete(x.answers, flood.FieldTargets) // A browser posts nothing if no box is ticked.
 	}
 	maps.Copy(x.answers, readAnswers(floodFields(), r.PostForm))
 	x.spread, x.failure = nil, nil
@@ -212,7 +212,7 @@ func (x *floodLog) readAgainLocked(r *request, i *session.Session) (err error) {
 	if next.To, err = x.timeLocked(untilAnswer); err != nil {
 		return err
 	}
-	next.Answers = slices.Concat(next.Answers, r.PostForm[bystate.FieldLines])
+	next.Answers = slices.Concat(next.Answers, r.PostForm[flood.FieldLines])
 	for n, q := range x.counts.Questions(r.Formatter()) {
 		typed := officer.Typed(r.PostForm.Get(questionName(n)))
 		if typed == "" || q.Typed == nil || r.isAutosave() { // The officer may still be typing.
@@ -229,7 +229,7 @@ func (x *floodLog) readAgainLocked(r *request, i *session.Session) (err error) {
 	if next.From == x.reading.From && next.To == x.reading.To && slices.Equal(next.Answers, x.reading.Answers) {
 		return nil
 	}
-	counts, err := bystate.Read(r.Context(), i.Session, next)
+	counts, err := flood.Read(r.Context(), i.Session, next)
 	if err == nil {
 		x.reading, x.counts = next, counts
 	}
@@ -239,31 +239,31 @@ func (x *floodLog) readAgainLocked(r *request, i *session.Session) (err error) {
 func questionName(n int) string { return "lines-" + strconv.Itoa(n) }
 
 // timeLocked returns one end of the period, which may be open.
-func (x *floodLog) timeLocked(name string) (bystate.End, error) {
+func (x *floodLog) timeLocked(name string) (flood.End, error) {
 	text := x.answers.Text(name)
 	if text == "" {
-		return bystate.End{}, nil
+		return flood.End{}, nil
 	}
-	if clock, ok := bystate.ParseClock(text); ok {
+	if clock, ok := flood.ParseClock(text); ok {
 		return clock, nil
 	}
 	t, _, err := strict.Time(text)
 	if err != nil {
-		return bystate.End{}, officer.SayWrong(name, "unfit")
+		return flood.End{}, officer.SayWrong(name, "unfit")
 	}
-	return bystate.End{Time: hotline.TimeOf(t)}, nil
+	return flood.End{Time: hotline.TimeOf(t)}, nil
 }
 
-func (x *floodLog) targetsLocked() bystate.Targets {
+func (x *floodLog) targetsLocked() flood.Targets {
 	typed := strings.FieldsFunc(x.answers.Text(otherTargetsAnswer), func(r rune) bool { return r == ',' || r == ';' })
-	return bystate.Targets{Chosen: slices.Concat(x.answers[bystate.FieldTargets], typed),
-		Server: x.answers.Text(bystate.FieldServer)}
+	return flood.Targets{Chosen: slices.Concat(x.answers[flood.FieldTargets], typed),
+		Server: x.answers.Text(flood.FieldServer)}
 }
 
 // choiceLocked returns what the officer has chosen, with all states ticked.
-func (x *floodLog) choiceLocked() (bystate.Choice, error) {
-	c := bystate.Choice{Targets: x.targetsLocked(), NewCases: x.answers.Text(newCasesAnswer) != "", Answers: officer.Answers{}}
-	for _, code := range x.answers[bystate.FieldIgnore] {
+func (x *floodLog) choiceLocked() (flood.Choice, error) {
+	c := flood.Choice{Targets: x.targetsLocked(), NewCases: x.answers.Text(newCasesAnswer) != "", Answers: officer.Answers{}}
+	for _, code := range x.answers[flood.FieldIgnore] {
 		c.Ignore = append(c.Ignore, hotline.Party(code))
 	}
 	if x.urgency != 0 {
@@ -274,10 +274,10 @@ func (x *floodLog) choiceLocked() (bystate.Choice, error) {
 			c.Answers[name] = x.answers[name]
 		}
 	}
-	least := cmp.Or(x.answers.Text(otherLeastAnswer), x.answers.Text(bystate.FieldLeast), "0")
+	least := cmp.Or(x.answers.Text(otherLeastAnswer), x.answers.Text(flood.FieldLeast), "0")
 	var err error
 	if c.Least, err = strconv.ParseUint(least, 10, 64); err != nil {
-		return c, officer.SayWrong(bystate.FieldLeast, "unfit")
+		return c, officer.SayWrong(flood.FieldLeast, "unfit")
 	}
 	return c, nil
 }

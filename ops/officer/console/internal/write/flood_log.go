@@ -8,8 +8,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/flood"
 )
 
 // Package bystate decides all about the log of a flood. The console only holds the log and the
@@ -31,12 +31,12 @@ type floodLog struct {
 	packed atomic.Pointer[bytes.Buffer] // nil once it is dropped, though a review may still refer to it
 
 	mu      sync.Mutex
-	reading bystate.Reading
-	counts  *bystate.Log
+	reading flood.Reading
+	counts  *flood.Log
 	answers officer.Answers
 	earlier []string           // the targets of the round before, until they are proposed
 	urgency hotline.Precedence // what the form has last proposed; it is sent unless the officer changes it
-	spread  *bystate.Spread    // for the chosen targets, or nil
+	spread  *flood.Spread      // for the chosen targets, or nil
 	failure *officer.Failure   // why there is no spread, or nil
 }
 

@@ -3,7 +3,7 @@ package write
 import (
 	"fmt"
 
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 )
 
 // floodPicture is the data of the part "flood-picture". Its widths are percentages, so that the
@@ -14,7 +14,7 @@ type floodPicture struct {
 }
 
 type floodBar struct {
-	bystate.Bar
+	flood.Bar
 	X           string
 	Top, Height int
 	Anchor      string // of its label, which must not leave the drawing
@@ -26,14 +26,14 @@ const (
 )
 
 // newFloodPicture lays out a picture, which may be nil.
-func newFloodPicture(p *bystate.Picture) *floodPicture {
+func newFloodPicture(p *flood.Picture) *floodPicture {
 	if p == nil {
 		return nil
 	}
 	percent := func(n int) string { return fmt.Sprintf("%.3f%%", 100*float64(n)/float64(len(p.Bars))) }
 	d := &floodPicture{Caption: p.Caption, Width: percent(1)}
 	for n, bar := range p.Bars {
-		height := bystate.Scale(bar.Count, p.Most, highestBar)
+		height := flood.Scale(bar.Count, p.Most, highestBar)
 		x := floodBar{Bar: bar, X: percent(n), Top: highestBar - height, Height: height, Anchor: "middle"}
 		switch tenth := 10 * n / len(p.Bars); tenth {
 		case 0:

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -88,7 +88,7 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation, p *plannedFlood
 			d.NotSentPath = s.path() + "/not-sent"
 		}
 	}
-	needsRelease := func(l *bystate.Line) bool { return l.Step != bystate.GoesOn || l.HasList }
+	needsRelease := func(l *flood.Line) bool { return l.Step != flood.GoesOn || l.HasList }
 	if p.plan != nil && p.plan.Releaser != nil && slices.ContainsFunc(p.Ticked(), needsRelease) {
 		d.Says += " " + r.TranslateFormText("flood-waits", "releaser", p.plan.Releaser.Name)
 		d.Button.Act = r.Translate("sign")
@@ -118,7 +118,7 @@ func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFloo
 	if waitsFor != nil {
 		d.Next = append(d.Next, r.TranslateFormText("flood-waits", "releaser", waitsFor.Name))
 	}
-	if slices.ContainsFunc(p.Lines, func(l *bystate.Line) bool { return l.ListWaits || l.RequestWaits }) {
+	if slices.ContainsFunc(p.Lines, func(l *flood.Line) bool { return l.ListWaits || l.RequestWaits }) {
 		d.Next = append(d.Next, r.TranslateFormText("flood-then"))
 	}
 	if err := p.Err(); err != nil {
@@ -128,7 +128,7 @@ func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFloo
 
 // whereIs says whether the statements of a line have left. Our word that a flood goes on leaves at
 // once, but its list still needs a release.
-func (r *request) whereIs(i *session.Session, l *bystate.Line) web.Link {
+func (r *request) whereIs(i *session.Session, l *flood.Line) web.Link {
 	first := cmp.Or(l.Sent, l.ListSent)
 	if first == nil {
 		return web.Link{}
@@ -143,7 +143,7 @@ func (r *request) whereIs(i *session.Session, l *bystate.Line) web.Link {
 }
 
 // floodWordings lays out each different request of a table once, without its rows.
-func (r *request) floodWordings(i *session.Session, t *bystate.Table) (letters []*web.StatementLayout) {
+func (r *request) floodWordings(i *session.Session, t *flood.Table) (letters []*web.StatementLayout) {
 	for _, l := range t.Representatives() {
 		letter := r.newFloodLetter(i, l, l.WithoutRows())
 		letter.Headline = codebook.Sentence(r.KindName(l.Request.Header.Kind))
@@ -152,7 +152,7 @@ func (r *request) floodWordings(i *session.Session, t *bystate.Table) (letters [
 	return letters
 }
 
-func (r *request) newFloodLetter(i *session.Session, l *bystate.Line, body hotline.Body) *web.StatementLayout {
+func (r *request) newFloodLetter(i *session.Session, l *flood.Line, body hotline.Body) *web.StatementLayout {
 	rows := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, l.Request, body).Rows
 	return r.NewStatementLayout(r.Book, &l.Request.Header, body, rows, i.Party())
 }
@@ -243,7 +243,7 @@ func (p *plannedFlood) revise(r *request, s *confirmation) (*web.Response, error
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	ticked := r.postedStates()
-	differs := func(l *bystate.Line) bool { return l.Step.MayTick() && l.Ticked != slices.Contains(ticked, l.Party) }
+	differs := func(l *flood.Line) bool { return l.Step.MayTick() && l.Ticked != slices.Contains(ticked, l.Party) }
 	if p.log == nil || p.done || !slices.ContainsFunc(p.Lines, differs) && !r.PostForm.Has("do") {
 		return nil, nil
 	}
@@ -275,7 +275,7 @@ func (p *plannedFlood) signsFor(r *request) (id hotline.ID) {
 // made with the plan and never renewed, so the consent is that of the plan.
 func (p *plannedFlood) sign(r *request, s *confirmation, _ officer.Consent) error {
 	ticked := r.postedStates()
-	if !slices.ContainsFunc(p.Ticked(), func(l *bystate.Line) bool { return slices.Contains(ticked, l.Party) }) {
+	if !slices.ContainsFunc(p.Ticked(), func(l *flood.Line) bool { return slices.Contains(ticked, l.Party) }) {
 		return officer.SayWrong("", "choose")
 	}
 	for _, l := range p.Lines {

@@ -3,10 +3,10 @@ package write
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -96,7 +96,7 @@ func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.Dr
 }
 
 // MobileFloodReview is MobileReview for all drafts of a flood.
-func MobileFloodReview(in *web.Request, i *session.Session, t *bystate.Table) *mobile.DraftReview {
+func MobileFloodReview(in *web.Request, i *session.Session, t *flood.Table) *mobile.DraftReview {
 	r := &request{Request: in}
 	cautions := r.newCautions(t.Review)
 	review := &mobile.DraftReview{SigningReview: t.Review, Readers: r.CapitalizeAndShortenTimes(t.Review.Readers),

@@ -4,9 +4,9 @@ import (
 	"net/http"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/bystate"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -81,7 +81,7 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 	d, err := i.Reader().Draft(r.Context(), id)
 	// After an interrupted release, the draft with this id may have left before the others.
 	if err != nil || d.Statement.Header.Kind == hotline.KindInquiry || d.Statement.Header.Kind == hotline.KindEvidence {
-		release, err := bystate.FindRelease(r.Context(), i.Session, r.Formatter(), id)
+		release, err := flood.FindRelease(r.Context(), i.Session, r.Formatter(), id)
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +96,7 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 	released := []*view.Draft{d}
 	if d.Statement.Header.Kind == hotline.KindInquiry { // A corrected request of a flood has new lists.
 		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, each list gets its own release.
-		released = append(released, bystate.ListsOf(d, drafts)...)
+		released = append(released, flood.ListsOf(d, drafts)...)
 	}
 	return r.storeConfirmationAndRedirect(i, &release{act: i.PrepareRelease(released...)}), nil
 }
@@ -106,7 +106,7 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 func withdrawDraft(r *request, i *session.Session) (*web.Response, error) {
 	if r.URL.Query().Has("all") { // the drafts of a flood
 		defer i.NoteSigning()
-		_, err := bystate.Withdraw(r.Context(), i.Session, r.PathValue("id"))
+		_, err := flood.Withdraw(r.Context(), i.Session, r.PathValue("id"))
 		return web.Redirect("/"), err
 	}
 	drafts, _, err := i.Reader().StoredDrafts(r.Context())

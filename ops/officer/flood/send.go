@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"context"
@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
@@ -74,7 +74,7 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, given officer.Conse
 }
 
 func errSentMeanwhile() error {
-	return failure.Say(hotline.CodeDuplicate, "run the same command again: it sends only what is missing", "case-changed")
+	return fault.Say(hotline.CodeDuplicate, "run the same command again: it sends only what is missing", "case-changed")
 }
 
 // untickAskedMeanwhile leaves out the states that were asked about the same attack while the

@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
@@ -173,7 +173,7 @@ var stepTexts = map[Step]codebook.Key{Ask: "write.flood-step-ask", AskAgain: "wr
 func (l *Line) Says(b *codebook.Book) string {
 	switch {
 	case l.Step == Barred:
-		why, _, _ := failure.Explain(l.Err).In(b)
+		why, _, _ := fault.Explain(l.Err).In(b)
 		return why
 	case l.Step.MayTick() && !l.Ticked:
 		return b.Text("write.flood-step-unticked")
@@ -240,10 +240,10 @@ func (t *Table) Ticked() []*Line {
 // the officer must then repeat the act. A table without any state is a failure too.
 func (t *Table) Err() (err error) {
 	if len(t.Lines) == 0 {
-		return failure.Say(hotline.CodeNotFound, "hotline networks lists whose networks we know", "flood-no-state")
+		return fault.Say(hotline.CodeNotFound, "hotline networks lists whose networks we know", "flood-no-state")
 	}
 	for _, l := range t.Ticked() {
-		if l.Err != nil && (err == nil || failure.Explain(l.Err).Effect == failure.Unknown) {
+		if l.Err != nil && (err == nil || fault.Explain(l.Err).Effect == fault.Unknown) {
 			err = l.Err
 		}
 	}

@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"context"
@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
@@ -141,7 +141,7 @@ func (p *Plan) resume(ctx context.Context, j *job) (*item, error) {
 		}
 		x.Step, x.sample = Asked, currentVersion(logged, e.ID)
 		x.setRows(p.withoutCorrected(logged, x.Rows))
-	} else if !failure.IsNotFound(err) {
+	} else if !fault.IsNotFound(err) {
 		return nil, err
 	} else if x.sample = sign.Pending(&p.log.Profile, j.Request); x.sample != nil {
 		x.isPending = true
@@ -235,9 +235,9 @@ func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
 
 // concernsOneState reports whether the other states can be asked in spite of a failure.
 func concernsOneState(err error) bool {
-	f := failure.Explain(err)
+	f := fault.Explain(err)
 	forAll := []hotline.Code{hotline.CodeMissingAuthor, hotline.CodeUnknownKey, hotline.CodeSameOfficer}
-	return f.Effect == failure.Refused && !slices.Contains(forAll, hotline.Code(f.Code))
+	return f.Effect == fault.Refused && !slices.Contains(forAll, hotline.Code(f.Code))
 }
 
 // build makes the request of an item as its form would, so that it passes the same checks.
@@ -283,7 +283,7 @@ func (p *Plan) findReleaser() error {
 		return p.session.Composer().CheckChoices(officer.FormOf(hotline.KindInquiry), officer.Answers{schema.Releaser: {name}})
 	}
 	if hasLists {
-		return failure.Say(hotline.CodeMissingAuthor, failure.SecondOfficer, "two-officers", "kind", hotline.KindEvidence)
+		return fault.Say(hotline.CodeMissingAuthor, fault.SecondOfficer, "two-officers", "kind", hotline.KindEvidence)
 	}
 	return nil
 }

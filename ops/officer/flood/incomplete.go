@@ -1,11 +1,11 @@
-package bystate
+package flood
 
 import (
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -71,7 +71,7 @@ func (p *Plan) Incomplete() error {
 		if len(p.Lines) == 0 {
 			return open
 		}
-		f := failure.Explain(open)
+		f := fault.Explain(open)
 		causes = append(causes, strings.TrimSuffix(f.Text, "."))
 		steps = append(steps, "run the command again, and "+f.Next)
 	}
@@ -86,7 +86,7 @@ func (p *Plan) Incomplete() error {
 	if causes == nil {
 		return nil
 	}
-	return failure.Refuse(codeIncomplete, strings.Join(steps, "; "), "a part is not drafted: %s", strings.Join(causes, "; "))
+	return fault.Refuse(codeIncomplete, strings.Join(steps, "; "), "a part is not drafted: %s", strings.Join(causes, "; "))
 }
 
 // isHeldBack reports whether an earlier request surely lacks some of an item's sources. The list of

@@ -1,4 +1,4 @@
-package bystate_test
+package flood_test
 
 import (
 	"slices"
@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -36,11 +36,11 @@ func TestOnlyAFloodIsReleasedTogether(t *testing.T) {
 		}
 		ofFlood := []*view.Draft{&all[1], &all[3]}
 		for n, want := range [][]*view.Draft{nil, ofFlood, nil, ofFlood} {
-			if got := bystate.Together(all[n].Statement, all[n].Body, all); !slices.Equal(got, want) {
+			if got := flood.Together(all[n].Statement, all[n].Body, all); !slices.Equal(got, want) {
 				t.Errorf("in %q, draft %d goes with %d drafts, want %d", language, n, len(got), len(want))
 			}
 		}
-		if got := bystate.Together(all[0].Statement, all[0].Body, all[1:]); got != nil {
+		if got := flood.Together(all[0].Statement, all[0].Body, all[1:]); got != nil {
 			t.Errorf("in %q, an ordinary request that has left releases %d drafts", language, len(got))
 		}
 	}
@@ -61,7 +61,7 @@ func TestListWaitsWhileItsSampleIsCorrected(t *testing.T) {
 		b.send(second)
 		word, list := second.Lines[0].Sent.Statement.ID, second.Lines[0].ListSent.Statement.ID
 		cautions := func() []string {
-			r, err := bystate.FindRelease(b.Context(), b.releaser, b.format, list.String())
+			r, err := flood.FindRelease(b.Context(), b.releaser, b.format, list.String())
 			b.must(err)
 			return r.Review.Texts("relisted")
 		}
@@ -89,7 +89,7 @@ func TestListWaitsWhileItsSampleIsCorrected(t *testing.T) {
 			b.must(b.releaser.PrepareRelease(d).Sign(b.Context(), officer.Consent{}))
 		}
 		again := b.prepare(b.drafter, target, log).Lines[0]
-		if again.Step != bystate.ListOnly || again.Sources != sourcesOfEach-1 || strings.Contains(string(again.List()), wrong+",") {
+		if again.Step != flood.ListOnly || again.Sources != sourcesOfEach-1 || strings.Contains(string(again.List()), wrong+",") {
 			b.Errorf("the same log gives the step %s with %d sources", again.Step, again.Sources)
 		}
 	})

@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
@@ -99,7 +99,7 @@ func findTogether(ctx context.Context, log *query.Log, id string) ([]*view.Draft
 	if err == nil {
 		return Together(d.Statement, d.Body, all), nil
 	}
-	if failure.Explain(err).Code != string(hotline.CodeDuplicate) {
+	if fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, nil // the release of a single draft says what is wrong
 	}
 	_, st, body, err := log.Read(ctx, id)
@@ -225,7 +225,7 @@ func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []h
 		_, failed := s.Client.Do(ctx, &desk.Request{Withdraw: &desk.WithdrawRequest{ID: d.Statement.ID}})
 		if failed == nil {
 			withdrawn = append(withdrawn, d.Statement.ID)
-		} else if err = errors.Join(err, failed); failure.Explain(failed).Effect != failure.Refused {
+		} else if err = errors.Join(err, failed); fault.Explain(failed).Effect != fault.Refused {
 			break
 		}
 	}

@@ -1,4 +1,4 @@
-package bystate_test
+package flood_test
 
 import (
 	"context"
@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/bystate"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
@@ -90,18 +90,18 @@ func logOfNow() string {
 	return log.String()
 }
 
-func (b *flooded) prepare(s *officer.Session, target, log string) *bystate.Plan {
+func (b *flooded) prepare(s *officer.Session, target, log string) *flood.Plan {
 	b.Helper()
 	open := func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(log)), nil }
-	counts, err := bystate.Read(b.Context(), s, bystate.Reading{Open: open})
+	counts, err := flood.Read(b.Context(), s, flood.Reading{Open: open})
 	b.must(err)
-	plan, err := bystate.Prepare(b.Context(), s, b.format, counts, bystate.Choice{Least: 1,
-		Targets: bystate.Targets{Server: target}, Answers: officer.Answers{schema.Releaser: {"XB-R1"}}})
+	plan, err := flood.Prepare(b.Context(), s, b.format, counts, flood.Choice{Least: 1,
+		Targets: flood.Targets{Server: target}, Answers: officer.Answers{schema.Releaser: {"XB-R1"}}})
 	b.must(err)
 	return plan
 }
 
-func (b *flooded) send(plan *bystate.Plan) {
+func (b *flooded) send(plan *flood.Plan) {
 	b.Helper()
 	b.must(plan.Send(b.Context(), b.drafter, officer.Consent{}))
 	b.must(plan.Err())
@@ -117,7 +117,7 @@ func (b *flooded) drafts() []view.Draft {
 // release releases the flood that has the statement with an id, if anything of it waits.
 func (b *flooded) release(id hotline.ID) {
 	b.Helper()
-	r, err := bystate.FindRelease(b.Context(), b.releaser, b.format, id.String())
+	r, err := flood.FindRelease(b.Context(), b.releaser, b.format, id.String())
 	b.must(err)
 	if r != nil {
 		b.must(r.Send(b.Context(), b.releaser, officer.Consent{}))
@@ -159,7 +159,7 @@ func (b *flooded) wantEachGot(kind hotline.Kind, when string) {
 			b.Errorf("%s: the list of %s has %d sources", when, p, n)
 		}
 	}
-	unsent, err := bystate.Unsent(b.Context(), b.drafter)
+	unsent, err := flood.Unsent(b.Context(), b.drafter)
 	b.must(err)
 	if drafts := b.drafts(); len(drafts)+len(unsent) > 0 {
 		b.Fatalf("%s: %d drafts and %d unsent acts are left", when, len(drafts), len(unsent))
@@ -262,7 +262,7 @@ func (b *flooded) repeatAtEachStop(kind hotline.Kind, hasLog bool) {
 			}
 		})
 		time.Sleep(time.Second)
-		unsent, err := bystate.Unsent(b.Context(), b.drafter)
+		unsent, err := flood.Unsent(b.Context(), b.drafter)
 		b.must(err)
 		if (len(unsent) == 1) != how.happened {
 			b.Fatalf("%+v: %d acts are unsent", *how, len(unsent))
@@ -270,7 +270,7 @@ func (b *flooded) repeatAtEachStop(kind hotline.Kind, hasLog bool) {
 		if hasLog {
 			b.send(b.prepare(b.drafter, target, log))
 		} else if how.happened {
-			plan, err := bystate.Resume(b.Context(), b.drafter, b.format, unsent[0].Name)
+			plan, err := flood.Resume(b.Context(), b.drafter, b.format, unsent[0].Name)
 			b.must(err)
 			b.send(plan)
 		}
@@ -289,7 +289,7 @@ func TestActIsRepeatedDuringItsRelease(t *testing.T) {
 			b.send(plan)
 			id := plan.Lines[0].Sent.Statement.ID
 			b.interrupt(b.releaser, how, func(s *officer.Session) {
-				r, err := bystate.FindRelease(b.Context(), s, b.format, id.String())
+				r, err := flood.FindRelease(b.Context(), s, b.format, id.String())
 				b.must(err)
 				b.must(r.Send(b.Context(), s, officer.Consent{}))
 				if failed := r.Err() != nil; failed != how.happened {

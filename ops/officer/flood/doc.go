@@ -1,4 +1,4 @@
-// Package bystate asks many states at once to stop a flood. Each state gets a request in a case of
+// Package flood asks many states at once to stop a flood. Each state gets a request in a case of
 // its own, with its own sources and none of another's. If they do not all fit, the request holds
 // the busiest, and a list of all follows as evidence.
 //
@@ -17,4 +17,4 @@
 //
 // An officer has room for about fifty drafts. What does not fit stays on the drafter's machine,
 // sealed; see [Unsent] and [Resume]. That file also lets a repeated act complete the first one.
-package bystate
+package flood

@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"cmp"
@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -60,7 +60,7 @@ func (l *Log) checkPeriod() error {
 	if l.reading.From.Time == 0 {
 		field = FieldUntil
 	}
-	return failure.SayWrong(field, "flood-backwards", "first", view.Clock(from), "last", view.Clock(to))
+	return fault.SayWrong(field, "flood-backwards", "first", view.Clock(from), "last", view.Clock(to))
 }
 
 func (l *Log) describePeriod(f *view.Formatter) string {

@@ -1,4 +1,4 @@
-package bystate_test
+package flood_test
 
 import (
 	"crypto/sha256"

@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -83,7 +83,7 @@ func Read(ctx context.Context, s *officer.Session, r Reading) (*Log, error) {
 // CheckSuite refuses under a convention in which the states send no lists of networks.
 func CheckSuite(s *officer.Session) error {
 	if s.Convention().Suite < hotline.Suite2 {
-		return failure.Say(hotline.CodeConvention, "hotline inquire --to PARTY asks one state", "flood-suite")
+		return fault.Say(hotline.CodeConvention, "hotline inquire --to PARTY asks one state", "flood-suite")
 	}
 	return nil
 }
@@ -116,11 +116,11 @@ var readingFailures = map[error]string{split.ErrTooManyLines: "flood-too-long", 
 func explainReading(err error) error {
 	for cause, text := range readingFailures {
 		if errors.Is(err, cause) {
-			return failure.SayWrong(schema.Observation, text)
+			return fault.SayWrong(schema.Observation, text)
 		}
 	}
 	if p, ok := errors.AsType[*values.Problem](err); ok {
-		wrong := failure.Explain(form.PasteFailure(p))
+		wrong := fault.Explain(form.PasteFailure(p))
 		wrong.Field = FieldLines
 		if p.Cause == values.WrongMapping {
 			wrong.Next = "run the command without that answer, and give the --" + FieldLines + " that it then shows"
@@ -269,8 +269,8 @@ func checkDoubts(doubts []*reading.Doubt) error {
 		return nil
 	}
 	d := doubts[0]
-	err := failure.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", view.OneLine(d.Text), "cause", doubtTexts[d.Kind])
-	return failure.WithHint(err, hintOfWays(d))
+	err := fault.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", view.OneLine(d.Text), "cause", doubtTexts[d.Kind])
+	return fault.WithHint(err, hintOfWays(d))
 }
 
 // Targets is the officer's choice of what is attacked, as it was typed.
@@ -286,14 +286,14 @@ func (l *Log) chosen(t Targets) (chosen reading.TargetChoice, _ error) {
 	for _, text := range t.Chosen {
 		networks, err := strict.Networks(text)
 		if err != nil {
-			return chosen, failure.SayWrong(FieldTargets, "target-unread", "text", view.Cut(view.OneLine(text), 50))
+			return chosen, fault.SayWrong(FieldTargets, "target-unread", "text", view.Cut(view.OneLine(text), 50))
 		}
 		chosen.Chosen = append(chosen.Chosen, networks...)
 	}
 	if t.Server != "" {
 		server, err := strict.Networks(t.Server)
 		if err != nil || len(server) != 1 || !server[0].IsSingleIP() {
-			return chosen, failure.SayWrong(FieldServer, "end-unread", "text", view.Cut(view.OneLine(t.Server), 50))
+			return chosen, fault.SayWrong(FieldServer, "end-unread", "text", view.Cut(view.OneLine(t.Server), 50))
 		}
 		chosen.Server, chosen.Chosen = server[0].Addr(), append(chosen.Chosen, server[0])
 	} else if len(l.Targets) == 0 && len(chosen.Chosen) == 1 && chosen.Chosen[0].IsSingleIP() {
@@ -301,7 +301,7 @@ func (l *Log) chosen(t Targets) (chosen reading.TargetChoice, _ error) {
 	}
 	lacksServer := len(l.Targets) == 0 && l.Untargeted > 0 && !chosen.Server.IsValid()
 	if len(chosen.Chosen) == 0 || lacksServer {
-		return chosen, failure.SayWrong(FieldTargets, "flood-no-target")
+		return chosen, fault.SayWrong(FieldTargets, "flood-no-target")
 	}
 	return chosen, nil
 }
@@ -314,7 +314,7 @@ func (l *Log) CheckTargets(t Targets) error {
 
 func (l *Log) tally(t Targets) (*reading.Tally, error) {
 	if l.Counted == 0 {
-		return nil, failure.SayWrong(schema.Observation, "flood-no-lines")
+		return nil, fault.SayWrong(schema.Observation, "flood-no-lines")
 	}
 	chosen, err := l.chosen(t)
 	if err != nil {
@@ -331,10 +331,10 @@ func (l *Log) tally(t Targets) (*reading.Tally, error) {
 // public address of a server that logs its private one.
 func (l *Log) errNoTraffic() error {
 	if len(l.Targets) == 0 || !ipscope.IsPrivate(l.Targets[0].Addr) {
-		return failure.SayWrong(FieldTargets, "flood-no-traffic")
+		return fault.SayWrong(FieldTargets, "flood-no-traffic")
 	}
 	logged := l.Targets[0].Addr.String()
-	return failure.WithHint(failure.SayWrong(FieldTargets, "flood-logs-private", "address", logged),
+	return fault.WithHint(fault.SayWrong(FieldTargets, "flood-logs-private", "address", logged),
 		"give --"+FieldTargets+" "+logged+" --"+FieldServer+" PUBLIC-ADDRESS")
 }
 

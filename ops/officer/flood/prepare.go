@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/ends"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -133,15 +133,15 @@ func (p *Plan) cautionOfOtherTargets(ctx context.Context) error {
 func checkChoice(s *officer.Session, l *Log, c Choice) (status hotline.Status, err error) {
 	for _, name := range setByState {
 		if c.Answers.Text(name) != "" {
-			return 0, failure.SayWrong(name, "flood-not-for-all")
+			return 0, fault.SayWrong(name, "flood-not-for-all")
 		}
 	}
 	for field, parties := range map[string][]hotline.Party{schema.To: c.To, FieldIgnore: c.Ignore} {
 		for _, p := range parties {
 			if p == s.Party() {
-				return 0, failure.SayWrong(field, "own-party", "party", p)
+				return 0, fault.SayWrong(field, "own-party", "party", p)
 			} else if s.Convention().Member(p) == nil {
-				return 0, failure.SayWrong(field, "party-unknown", "party", p, "version", s.Convention().Version)
+				return 0, fault.SayWrong(field, "party-unknown", "party", p, "version", s.Convention().Version)
 			}
 		}
 	}
@@ -151,10 +151,10 @@ func checkChoice(s *officer.Session, l *Log, c Choice) (status hotline.Status, e
 	}
 	// As in a pasted text, a status is never taken from words that an attacker may have shaped.
 	if marked := l.Marks.Status; status == 0 && marked != "" && marked != hotline.Actual.String() {
-		return 0, failure.SayWrong(schema.Status, "rows-status", "status", marked)
+		return 0, fault.SayWrong(schema.Status, "rows-status", "status", marked)
 	}
 	if c.Least == 0 {
-		return 0, failure.SayWrong(FieldLeast, "flood-no-least")
+		return 0, fault.SayWrong(FieldLeast, "flood-no-least")
 	}
 	return cmp.Or(status, hotline.Actual), nil
 }
@@ -199,8 +199,8 @@ func (d *divider) begin(status hotline.Status) (err error) {
 	targets := slices.Sorted(maps.Keys(attacked))
 	for _, target := range targets {
 		if of := d.owners.Of(history.Addr(target)); len(of) > 0 && !slices.Contains(of, d.log.Party()) {
-			err := failure.SayWrong(FieldTargets, "flood-foreign-target", "address", target, "parties", view.JoinParties(of))
-			return failure.WithHint(err, "choose only our own targets; --"+FieldIgnore+" PARTY ignores a list that is wrong")
+			err := fault.SayWrong(FieldTargets, "flood-foreign-target", "address", target, "parties", view.JoinParties(of))
+			return fault.WithHint(err, "choose only our own targets; --"+FieldIgnore+" PARTY ignores a list that is wrong")
 		}
 	}
 	fresh := &act{Status: status, name: hex.EncodeToString(name.Sum(nil))}

@@ -1,6 +1,6 @@
-// Package failure gives every error of the officer's side a code for programs and a hint for
+// Package fault gives every error of the officer's side a code for programs and a hint for
 // people, in the officer's language.
-package failure
+package fault
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package bystate
+package flood
 
 import (
 	"bytes"
@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/failure"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/homekey"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
@@ -122,7 +122,7 @@ func (st *store) load(name string) (*act, error) {
 	}
 	text := homekey.Open(name, sealed, append([]homekey.Key{*st.key}, st.earlier...)...)
 	if text == nil {
-		return nil, failure.Say(hotline.CodeUnreadable, "give the log again", "flood-kept-unread")
+		return nil, fault.Say(hotline.CodeUnreadable, "give the log again", "flood-kept-unread")
 	}
 	a := &act{name: name}
 	return a, json.Unmarshal(text, a)
@@ -184,7 +184,7 @@ func Unsent(ctx context.Context, s *officer.Session) (list []Waiting, err error)
 			}
 		}
 		if a, err := st.load(name); err != nil {
-			list = append(list, Waiting{Name: name, Status: hotline.Actual, Err: failure.Explain(err)})
+			list = append(list, Waiting{Name: name, Status: hotline.Actual, Err: fault.Explain(err)})
 		} else if a != nil {
 			list = append(list, a.waiting())
 		}
@@ -206,7 +206,7 @@ func (a *act) waiting() Waiting {
 func isName(name string) bool { return len(name) == 2*sha256.Size && needs.IsLowerHex(name) }
 
 func errNoSuchAct() error {
-	return failure.Say(hotline.CodeNotFound, "give the log again", "flood-gone")
+	return fault.Say(hotline.CodeNotFound, "give the log again", "flood-gone")
 }
 
 // Discard forgets what an act has not drafted.
